@@ -135,7 +135,7 @@ void ConsumerGroupChange::add(const MemberRecord& record) {
     state_.members -= is_known ? 1 : 0;
     replaced_ = id;
     if (is_known) {
-      note_cause(group_ != nullptr && group_->is_given_up(id) ? "expired" : "left", id);
+      note_cause(group_ != nullptr && group_->deadlines().has_expired(id) ? "expired" : "left", id);
     }
     return;
   }
@@ -187,7 +187,7 @@ std::vector<evidence::GroupState> group_changes(const std::vector<GroupRecord>& 
   std::map<std::string, evidence::GroupState> changed;
   std::map<std::string, ConsumerGroupChange> consumers;
   const auto look = [&](const auto& record) {
-    if constexpr (requires { record.key.group_id; }) {
+    if constexpr (Applies<ConsumerGroup, decltype(record)>) {
       const std::string& id = record.key.group_id;
       if (std::is_same_v<decltype(record), const GroupEpochRecord&> && !record.value) {
         consumers.erase(id);

@@ -27,7 +27,7 @@ Task describe_consumer_groups(Node& node, ReplyTo to, ConsumerGroupDescribeReque
       refused.error_code = static_cast<int16_t>(ErrorCode::UnsupportedVersion);
       continue;
     }
-    auto& group = response.groups.emplace_back(node.groups().describe_consumer_group(group_id));
+    auto& group = response.groups.emplace_back(node.groups().describe_as<ConsumerGroup>(group_id));
     if (message.include_authorized_operations && group.error_code == 0) {
       group.authorized_operations = group_operations;
     }

@@ -4,11 +4,13 @@
 //   ConsumerGroup   the consumer protocol (KIP-848)
 //
 // Each kind is a state machine of its own, and knows nothing of the others. They share the offset store.
+// A new kind is a HeartbeatGroup in GroupKinds, with its own GroupShard::remove_from().
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <type_traits>
 #include <variant>
 #include <vector>
 
@@ -17,19 +19,73 @@
 
 namespace kafka {
 
+using GroupKinds = std::variant<Group, ConsumerGroup>;
+
+template <class Kind, class Record>
+concept Applies =
+    requires(Kind group, Record record, TimeMs now_ms) { group.apply(record, now_ms); };
+
+// A kind whose members only send heartbeats, and whose state changes only by apply(record). It has:
+//
+//   EpochRecord            its tombstone removes the group
+//   JoinRecord             describes a member, whose session begins with it
+//   Description            what describe(image) returns
+//   settings_in()          its part of GroupSettings, for its constructor
+//   members(), deadlines(), session_timeout_ms(), note_checked()
+//   may_commit(), may_fetch_offsets()     unless the kind keeps no committed offsets
+template <class Kind>
+concept HeartbeatGroup = Applies<Kind, typename Kind::EpochRecord>;
+
+template <class Kind>
+concept CommitsByEpoch = HeartbeatGroup<Kind> && requires { &Kind::may_fetch_offsets; };
+
+// KindOf<Record>::type: the HeartbeatGroup that applies a record; void if none does.
+template <class Record, class Kinds = GroupKinds>
+struct KindOf : std::type_identity<void> {};
+template <class Record, class Kind, class... Others>
+struct KindOf<Record, std::variant<Kind, Others...>>
+    : std::conditional_t<Applies<Kind, Record>, std::type_identity<Kind>,
+                         KindOf<Record, std::variant<Others...>>> {};
+
+template <class Record>
+concept IsEpochRecord = std::is_same_v<Record, typename KindOf<Record>::type::EpochRecord>;
+
 class AnyGroup {
   auto ask(auto&& question) const { return std::visit(question, group_); }
 
  public:
-  explicit AnyGroup(Group group) : group_(std::move(group)) {}
-  explicit AnyGroup(ConsumerGroup group) : group_(std::move(group)) {}
+  explicit AnyGroup(GroupKinds group) : group_(std::move(group)) {}
 
   // Null if it is of another kind.
-  Group* classic() { return std::get_if<Group>(&group_); }
-  const Group* classic() const { return std::get_if<Group>(&group_); }
-  ConsumerGroup* consumer() { return std::get_if<ConsumerGroup>(&group_); }
-  const ConsumerGroup* consumer() const { return std::get_if<ConsumerGroup>(&group_); }
+  template <class Kind>
+  Kind* as() {
+    return std::get_if<Kind>(&group_);
+  }
+  template <class Kind>
+  const Kind* as() const {
+    return std::get_if<Kind>(&group_);
+  }
+  Group* classic() { return as<Group>(); }
+  const Group* classic() const { return as<Group>(); }
+  ConsumerGroup* consumer() { return as<ConsumerGroup>(); }
+  const ConsumerGroup* consumer() const { return as<ConsumerGroup>(); }
 
+  // Calls `act` if it accepts the group's kind: [](HeartbeatGroup auto& group) { ... }
+  void if_kind(auto&& act) {
+    std::visit([&](auto& group) { call_if_accepted(act, group); }, group_);
+  }
+  void if_kind(auto&& act) const {
+    ask([&](const auto& group) { call_if_accepted(act, group); });
+  }
+
+  std::string_view type_name() const {
+    return ask([](const auto& group) { return group.type_name; });
+  }
+  // If it does, it becomes a classic group once it is empty and a classic member joins.
+  bool keeps_offsets() const {
+    return classic() != nullptr ||
+           ask([]<class Kind>(const Kind&) { return CommitsByEpoch<Kind>; });
+  }
   const std::string& id() const {
     return std::visit([](const auto& group) -> const std::string& { return group.id(); }, group_);
   }
@@ -76,13 +132,19 @@ class AnyGroup {
   }
 
  private:
-  std::variant<Group, ConsumerGroup> group_;
+  static void call_if_accepted(auto& act, auto& group) {
+    if constexpr (requires { act(group); }) {
+      act(group);
+    }
+  }
+
+  GroupKinds group_;
 };
 
 // The last record of a group's removal.
 inline bool ends_group(const GroupRecord& record) {
   return std::holds_alternative<MetadataOfGroup>(record) ||
-         std::holds_alternative<GroupEpochRecord>(record);
+         std::visit([]<class Record>(const Record&) { return IsEpochRecord<Record>; }, record);
 }
 
 }  // namespace kafka

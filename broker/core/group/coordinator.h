@@ -58,8 +58,16 @@ class GroupCoordinator : public CoordinatorRuntime<GroupShard> {
       const OffsetFetchRequest::OffsetFetchRequestGroup& request, bool require_stable) const;
   DescribeGroupsResponse::DescribedGroup describe(const std::string& group_id,
                                                   int16_t version) const;
-  ConsumerGroupDescribeResponse::DescribedGroup describe_consumer_group(
-      const std::string& group_id) const;
+  template <HeartbeatGroup Kind>
+  typename Kind::Description describe_as(const std::string& group_id) const {
+    const auto shard = shard_for(group_id);
+    const auto group =
+        shard ? (*shard)->template find_as<Kind>(group_id) : std::unexpected(shard.error());
+    auto described = group ? (*group)->describe(settings_.image())
+                           : response_with<typename Kind::Description>(group.error());
+    described.group_id = group_id;
+    return described;
+  }
   ListGroupsResponse list(const ListGroupsRequest& request) const;
   // Null: there is none, or another broker coordinates it.
   const AnyGroup* find(const std::string& group_id) const;

@@ -137,10 +137,7 @@ GroupOutput GroupCoordinator::consumer_heartbeat(ConsumerGroupHeartbeatRequest r
   const auto shard = valid ? shard_for_members(request.group_id)
                            : Result<GroupShard*>(std::unexpected(valid.error()));
   if (!shard) {
-    ConsumerGroupHeartbeatResponse response;
-    response.error_code = static_cast<int16_t>(shard.error().code);
-    response.error_message = shard.error().message;
-    return answer(reply_to, std::move(response));
+    return answer(reply_to, response_with<ConsumerGroupHeartbeatResponse>(shard.error()));
   }
   if (request.member_id.empty()) {  // before v1 the coordinator made the id
     request.member_id = Uuid{random_.next(), random_.next()}.to_string();
@@ -256,7 +253,7 @@ DescribeGroupsResponse::DescribedGroup GroupCoordinator::describe(const std::str
   described.group_state = name(GroupState::Dead);
   if (version >= 6) {  // before, a group that nobody knows was a dead one (KIP-1043)
     described.error_code = static_cast<int16_t>(ErrorCode::GroupIdNotFound);
-    described.error_message = "Group " + group_id + " not found.";
+    described.error_message = (*shard)->not_found(group_id, Group::type_name).message;
   }
   return described;
 }
@@ -264,19 +261,6 @@ DescribeGroupsResponse::DescribedGroup GroupCoordinator::describe(const std::str
 const AnyGroup* GroupCoordinator::find(const std::string& group_id) const {
   const auto shard = shard_for(group_id);
   return shard ? (*shard)->find(group_id) : nullptr;
-}
-
-ConsumerGroupDescribeResponse::DescribedGroup GroupCoordinator::describe_consumer_group(
-    const std::string& group_id) const {
-  const auto shard = shard_for(group_id);
-  if (shard) {
-    return (*shard)->describe_consumer_group(group_id);
-  }
-  ConsumerGroupDescribeResponse::DescribedGroup described;
-  described.group_id = group_id;
-  described.error_code = static_cast<int16_t>(shard.error().code);
-  described.error_message = shard.error().message;
-  return described;
 }
 
 ListGroupsResponse GroupCoordinator::list(const ListGroupsRequest& request) const {

@@ -122,6 +122,8 @@ struct GroupEffects {
 
 class Group {
  public:
+  static constexpr std::string_view type_name = "classic";
+
   Group(std::string id, const GroupSettings& settings, TimeMs now_ms);
   // As its record says; members must heartbeat within their session timeout from now on.
   static Group restored(std::string id, const GroupMetadataValue& value,

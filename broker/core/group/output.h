@@ -36,6 +36,15 @@ struct GroupOutput : CoordinatorOutput<GroupRecord, GroupResponse> {
   void reply(std::vector<GroupReply> several);
 };
 
+// A response, or a part of one, that only reports an error.
+template <class Response>
+Response response_with(const Error& error) {
+  Response response;
+  response.error_code = static_cast<int16_t>(error.code);
+  response.error_message = error.message;
+  return response;
+}
+
 // Finds the topics of a response by name, or adds them.
 template <class Response>
 class TopicsOf {

@@ -19,52 +19,49 @@ void GroupShard::apply(const GroupRecord& record, TimeMs now_ms, const GroupPurp
     apply_group(*classic, now_ms, purpose.downgrades);
   } else {
     std::visit(
-        [&](const auto& keyed) {
-          if constexpr (requires { keyed.key.group_id; }) {
-            apply_to_consumer_group(keyed, now_ms, purpose.from);
+        [&]<class Keyed>(const Keyed& keyed) {
+          using Kind = typename KindOf<Keyed>::type;
+          if constexpr (HeartbeatGroup<Kind>) {
+            apply_to<Kind>(keyed, now_ms, purpose.from);
           }
         },
         record);
   }
 }
 
-template <class Keyed>
-void GroupShard::apply_to_consumer_group(const Keyed& record, TimeMs now_ms,
-                                         const ClientKey& from) {
+template <HeartbeatGroup Kind, class Keyed>
+void GroupShard::apply_to(const Keyed& record, TimeMs now_ms, const ClientKey& from) {
   const std::string& id = record.key.group_id;
-  const Entry* known = entry(id);
-  if (!record.value && (known == nullptr || known->group.consumer() == nullptr)) {
+  if (!record.value && group_as<Kind>(id) == nullptr) {
     return;  // removes something of a group that was removed before
   }
-  ConsumerGroup& group = consumer_group(id, now_ms, from);
+  Entry& known = entry_of_kind<Kind>(id, now_ms, from);
+  Kind& group = *known.group.as<Kind>();
   group.apply(record, now_ms);
-  if (std::is_same_v<Keyed, GroupEpochRecord> && !record.value) {
+  if (IsEpochRecord<Keyed> && !record.value) {
     return forget_group(id, now_ms);
   }
-  if constexpr (std::is_same_v<Keyed, MemberRecord>) {
-    if (const ConsumerMember* member = group.member(record.key.member_id); member && active()) {
-      const int32_t of_group =
-          settings_.consumer.of_group(settings_.image(), id).session_timeout_ms;
-      group.heard_from(member->id, member->session_timeout_ms(of_group), now_ms);
+  if constexpr (std::is_same_v<Keyed, typename Kind::JoinRecord>) {
+    if (record.value && active()) {
+      begin_session(group, record.key.member_id, now_ms);
     }
   }
-  count(*entry(id));
-  if constexpr (std::is_same_v<Keyed, MemberRecord> ||
-                std::is_same_v<Keyed, CurrentAssignmentRecord>) {
-    queue_wake(*entry(id));  // the others set no time limits
-  }
+  count(known);  // its deadlines are queued by activate() or decision_over()
 }
 
-// A group that only had offsets becomes one of the consumer protocol, and keeps them.
-ConsumerGroup& GroupShard::consumer_group(const std::string& group_id, TimeMs now_ms,
-                                          const ClientKey& from) {
+// A group that only had offsets changes its kind, and keeps them.
+template <HeartbeatGroup Kind>
+GroupShard::Entry& GroupShard::entry_of_kind(const std::string& group_id, TimeMs now_ms,
+                                             const ClientKey& from) {
+  const auto fresh = [&] { return AnyGroup(Kind(group_id, Kind::settings_in(settings_), now_ms)); };
   Entry* known = entry(group_id);
   if (known == nullptr) {
-    known = &add_group(AnyGroup(ConsumerGroup(group_id, settings_.consumer, now_ms)), from);
-  } else if (known->group.consumer() == nullptr) {
-    known->group = AnyGroup(ConsumerGroup(group_id, settings_.consumer, now_ms));
+    return add_group(fresh(), from);
   }
-  return *known->group.consumer();
+  if (known->group.as<Kind>() == nullptr) {
+    known->group = fresh();
+  }
+  return *known;
 }
 
 void GroupShard::apply_offset(const OffsetRecord& record, TimeMs now_ms, const ClientKey& from) {
@@ -122,7 +119,7 @@ void GroupShard::apply_group(const MetadataOfGroup& record, TimeMs now_ms, bool 
   }
   // A record of the classic group that it was, overtaken by its upgrade.
   const Entry* known = entry(record.key.group);
-  if (known != nullptr && known->group.consumer() != nullptr) {
+  if (known != nullptr && known->group.classic() == nullptr) {
     return;
   }
   if (!active() || downgrades) {
@@ -146,10 +143,12 @@ void GroupShard::forget_group(const std::string& group_id, TimeMs now_ms) {
 
 void GroupShard::activate(int64_t now_ms) {
   for (auto& [id, entry] : groups_) {
-    if (ConsumerGroup* group = entry.group.consumer()) {
-      const auto settings = settings_.consumer.of_group(settings_.image(), id);
-      group->begin_sessions(settings.session_timeout_ms, now_ms);
-    }
+    entry.group.if_kind([&](HeartbeatGroup auto& group) {
+      for (const auto& [member_id, member] : group.members()) {
+        begin_session(group, member_id, now_ms);
+      }
+    });
+    queue_wake(entry);
   }
   next_expiry_check_ms_ = now_ms + settings_.offsets_retention_check_interval_ms;
 }
@@ -258,8 +257,8 @@ void GroupShard::stored(const GroupPurpose& purpose, ErrorCode error, TimeMs now
     settle(*classic, std::move(effects), std::nullopt, out);
   }
   Entry* undecided = error == ErrorCode::None ? nullptr : entry(purpose.decided_for);
-  if (undecided != nullptr && undecided->group.consumer() != nullptr) {
-    undecided->group.consumer()->note_checked(0);  // what it found out about the topics is lost
+  if (undecided != nullptr) {  // what it found out about the topics is lost
+    undecided->group.if_kind([](HeartbeatGroup auto& group) { group.note_checked(0); });
   }
   if (!purpose.decided_for.empty()) {
     decision_over(purpose.decided_for, error == ErrorCode::None, now_ms, out);
@@ -307,8 +306,8 @@ void GroupShard::advance(TimeMs now_ms, GroupOutput& out) {
     if (is_deciding(group_id)) {
       continue;  // decision_over() comes back to it
     }
-    if (ConsumerGroup* group = due.group.consumer()) {
-      remove_silent_members(*group, now_ms, out);
+    if (due.group.classic() == nullptr) {
+      remove_silent_members(due, now_ms, out);
       continue;
     }
     GroupEffects effects;

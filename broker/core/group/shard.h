@@ -5,7 +5,7 @@
 //
 // shard.cc          applying, storing, timers      shard_members.cc   classic groups' members
 // shard_offsets.cc  commit, fetch, delete, expire  shard_consumers.cc consumer groups' members
-// shard_admin.cc    describe, list, delete groups
+// shard_admin.cc    describe, list, delete groups   shard_heartbeats.cc all kinds but the classic one
 //
 // Note: notes/groups.md
 #pragma once
@@ -66,11 +66,11 @@ struct GroupPurpose {
   std::vector<std::string> deleting = {};  // groups that are Dead until then
   uint64_t parked_id = 0;                  // in GroupLedger::parked
   ClientKey from = {};                     // who makes the group, if that is new
-  std::string decided_for = {};  // a consumer group whose other requests wait for this decision
-  bool downgrades = false;       // it becomes a classic group, whose members join again
+  std::string decided_for = {};            // a group whose other requests wait for this decision
+  bool downgrades = false;                 // it becomes a classic group, whose members join again
 };
 
-// A request to a consumer group that has to wait for the decision before it.
+// A request to a HeartbeatGroup that has to wait for the decision before it.
 struct PostponedRequest {
   GroupReply refusal;  // its response is there for the error
   std::function<void(TimeMs, GroupOutput&)> run;
@@ -121,8 +121,6 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
   // ---- members of consumer groups (shard_consumers.cc)
   void consumer_heartbeat(const ConsumerGroupHeartbeatRequest& request, const Joiner& joiner,
                           TimeMs now_ms, GroupOutput& out);
-  ConsumerGroupDescribeResponse::DescribedGroup describe_consumer_group(
-      const std::string& group_id) const;
 
   // ---- offsets (shard_offsets.cc)
   // Topics of `request` are known to exist; `response` already holds those that do not.
@@ -162,6 +160,16 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
 
   // ---- for questions
   const AnyGroup* find(std::string_view group_id) const;
+  // GROUP_ID_NOT_FOUND: there is no such group, or it is of another kind.
+  Error not_found(std::string_view group_id, std::string_view type_name) const;
+  template <class Kind>
+  Result<const Kind*> find_as(std::string_view group_id) const {
+    const AnyGroup* group = find(group_id);
+    if (group == nullptr || group->as<Kind>() == nullptr) {
+      return std::unexpected(not_found(group_id, Kind::type_name));
+    }
+    return group->as<Kind>();
+  }
   const OffsetStore& offsets() const { return offsets_; }
   size_t group_count() const { return groups_.size(); }
 
@@ -175,6 +183,11 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
   };
 
   Entry* entry(std::string_view group_id);
+  template <class Kind>
+  Kind* group_as(std::string_view group_id) {
+    Entry* known = entry(group_id);
+    return known == nullptr ? nullptr : known->group.as<Kind>();
+  }
   Entry& add_group(AnyGroup group, const ClientKey& made_by);
   void count(Entry& entry);
   void remove_group(std::string_view group_id);
@@ -184,9 +197,10 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
   Entry& group_with_offsets(const std::string& group_id, TimeMs now_ms, const ClientKey& from);
   void count_offsets(Entry& group, int64_t growth);
   void apply_group(const MetadataOfGroup& record, TimeMs now_ms, bool downgrades);
-  template <class Keyed>
-  void apply_to_consumer_group(const Keyed& record, TimeMs now_ms, const ClientKey& from);
-  ConsumerGroup& consumer_group(const std::string& group_id, TimeMs now_ms, const ClientKey& from);
+  template <HeartbeatGroup Kind, class Keyed>
+  void apply_to(const Keyed& record, TimeMs now_ms, const ClientKey& from);
+  template <HeartbeatGroup Kind>
+  Entry& entry_of_kind(const std::string& group_id, TimeMs now_ms, const ClientKey& from);
   void queue_wake(Entry& entry);
   void append_store(const std::string& group_id, GroupStore store, std::optional<GroupReply> reply,
                     GroupOutput& out);
@@ -194,14 +208,34 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
   void settle(Entry& entry, GroupEffects effects, std::optional<GroupReply> reply,
               GroupOutput& out);
   void finish_parked(const GroupPurpose& purpose, ErrorCode error, GroupOutput& out);
-  // shard_consumers.cc: one decision at a time for each consumer group.
+  // shard_heartbeats.cc: one decision at a time for each HeartbeatGroup.
   bool is_deciding(std::string_view group_id) const { return deciding_.contains(group_id); }
   void postpone(const std::string& group_id, PostponedRequest request, GroupOutput& out);
   void decide_for(const std::string& group_id, Decision decision, GroupOutput& out);
   void decision_over(const std::string& group_id, bool stored, TimeMs now_ms, GroupOutput& out);
+  template <class Response>
+  void postpone_heartbeat(auto handle, const auto& request, const Joiner& joiner,
+                          GroupOutput& out) {
+    const auto run = [=, this](TimeMs later_ms, GroupOutput& output) {
+      (this->*handle)(request, joiner, later_ms, output);
+    };
+    postpone(request.group_id, {{joiner.reply_to, Response()}, run}, out);
+  }
+  struct Admission {
+    std::string_view type_name;
+    int32_t member_epoch = 0;
+    size_t bytes = 0;          // that a new member adds
+    bool may_convert = false;  // a new member may change the kind of the existing group
+  };
+  Result<> admit_heartbeat(const std::string& group_id, const Admission& asked) const;
+  void begin_session(HeartbeatGroup auto& group, const std::string& member_id, int64_t now_ms) {
+    const int32_t timeout_ms = group.session_timeout_ms(member_id, settings_.image());
+    group.deadlines().heard_from(member_id, timeout_ms, now_ms);
+  }
+  void remove_silent_members(Entry& due, TimeMs now_ms, GroupOutput& out);
+  // One for each HeartbeatGroup.
   void remove_from(const ConsumerGroup& group, const std::vector<std::string>& members,
                    std::optional<GroupReply> reply, TimeMs now_ms, GroupOutput& out);
-  void remove_silent_members(ConsumerGroup& group, TimeMs now_ms, GroupOutput& out);
   // Members of consumer groups that speak the classic protocol. True: the request was one of theirs.
   bool join_consumer_group(const JoinGroupRequest& request, const Joiner& joiner, TimeMs now_ms,
                            GroupOutput& out);

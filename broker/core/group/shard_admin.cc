@@ -66,12 +66,12 @@ void GroupShard::list(const std::set<std::string>& states, const std::set<std::s
   for (const auto& [id, entry] : groups_) {
     const Group* classic = entry.group.classic();
     const std::string_view state = entry.group.state_name();
-    const std::string type = classic != nullptr ? "classic" : "consumer";
+    const std::string type(entry.group.type_name());
     if ((states.empty() || states.contains(lower(state))) &&
         (types.empty() || types.contains(type))) {
       auto& group = listed.emplace_back();
       group.group_id = id;
-      group.protocol_type = classic != nullptr ? classic->protocol_type().value_or("") : "consumer";
+      group.protocol_type = classic != nullptr ? classic->protocol_type().value_or("") : type;
       group.group_state = state;
       group.group_type = type;
     }

@@ -30,19 +30,22 @@ bool GroupShard::join_consumer_group(const JoinGroupRequest& request, const Join
     return true;
   }
   Entry* known = entry(id);
-  ConsumerGroup* group = known == nullptr ? nullptr : known->group.consumer();
-  if (group == nullptr) {
+  if (known == nullptr || known->group.classic() != nullptr) {
     return false;
   }
-  if (group->is_dead()) {
+  if (known->group.is_dead()) {
     out.reply(GroupReply{joiner.reply_to,
                          join_error(request.member_id, ErrorCode::CoordinatorNotAvailable)});
     return true;
   }
-  if (group->is_empty()) {  // it makes way for a classic one
-    decide_for(id, {.records = group->tombstones()}, out);
+  if (known->group.is_empty() && known->group.keeps_offsets()) {  // it makes way for a classic one
+    decide_for(id, {.records = known->group.tombstones()}, out);
     join_consumer_group(request, joiner, now_ms, out);
     return true;
+  }
+  ConsumerGroup* group = known->group.consumer();
+  if (group == nullptr) {
+    return false;
   }
   JoinGroupRequest named = request;
   const bool is_new = request.member_id.empty();
@@ -62,8 +65,8 @@ bool GroupShard::join_consumer_group(const JoinGroupRequest& request, const Join
     return true;
   }
   group->note_checked(around.topics_version);
-  group->heard_from(named.member_id, request.session_timeout_ms, now_ms);
-  group->expect_request(named.member_id, request.rebalance_timeout_ms, true, now_ms);
+  group->deadlines().heard_from(named.member_id, request.session_timeout_ms, now_ms);
+  group->deadlines().expect_action(named.member_id, request.rebalance_timeout_ms, true, now_ms);
   Decision decision{.records = std::move(decided->records)};
   decision.reply = GroupReply{joiner.reply_to, std::move(decided->response)};
   decide_for(id, std::move(decision), out);
@@ -82,16 +85,15 @@ bool GroupShard::sync_consumer_group(const SyncGroupRequest& request, const Repl
              out);
     return true;
   }
-  Entry* known = entry(id);
-  ConsumerGroup* group = known == nullptr ? nullptr : known->group.consumer();
+  ConsumerGroup* group = group_as<ConsumerGroup>(id);
   if (group == nullptr) {
     return false;
   }
   auto answer = answer_classic_sync(*group, request, settings_.image());
   if (answer) {
     const ConsumerMember& member = *group->member(request.member_id);
-    group->heard_from(member.id, member.session_timeout_ms(0), now_ms);
-    group->request_came(member.id);
+    group->deadlines().heard_from(member.id, member.session_timeout_ms(0), now_ms);
+    group->deadlines().action_done(member.id);
   }
   out.reply(GroupReply{reply_to, answer ? std::move(*answer) : failed_sync(answer.error().code)});
   return true;
@@ -104,9 +106,9 @@ ErrorCode GroupShard::heartbeat_in(ConsumerGroup& group, const HeartbeatRequest&
     return error;
   }
   const ConsumerMember& member = *group.member(request.member_id);
-  group.heard_from(member.id, member.session_timeout_ms(0), now_ms);
+  group.deadlines().heard_from(member.id, member.session_timeout_ms(0), now_ms);
   if (error == ErrorCode::RebalanceInProgress) {
-    group.expect_request(member.id, member.metadata.rebalance_timeout_ms, false, now_ms);
+    group.deadlines().expect_action(member.id, member.metadata.rebalance_timeout_ms, false, now_ms);
   }
   return error;
 }
@@ -123,8 +125,7 @@ bool GroupShard::leave_consumer_group(const LeaveGroupRequest& request, const Re
              out);
     return true;
   }
-  const Entry* known = entry(id);
-  const ConsumerGroup* group = known == nullptr ? nullptr : known->group.consumer();
+  const ConsumerGroup* group = group_as<ConsumerGroup>(id);
   if (group == nullptr) {
     return false;
   }

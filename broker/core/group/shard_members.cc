@@ -45,6 +45,10 @@ void GroupShard::join(const JoinGroupRequest& request, const Joiner& joiner, Tim
     return;
   }
   Entry* existing = entry(request.group_id);
+  if (existing != nullptr && existing->group.classic() == nullptr) {
+    return out.reply(
+        GroupReply{joiner.reply_to, join_error("", ErrorCode::InconsistentGroupProtocol)});
+  }
   if (existing == nullptr && !request.member_id.empty()) {
     return refuse(ErrorCode::UnknownMemberId);
   }
@@ -80,7 +84,7 @@ void GroupShard::sync(const SyncGroupRequest& request, const ReplyTo& reply_to, 
     return;
   }
   Entry* existing = entry(request.group_id);
-  if (existing == nullptr) {
+  if (existing == nullptr || existing->group.classic() == nullptr) {
     return refuse(ErrorCode::UnknownMemberId);
   }
   if (!ledger_.has_room_for(bytes_of(request))) {
@@ -93,7 +97,8 @@ void GroupShard::sync(const SyncGroupRequest& request, const ReplyTo& reply_to, 
 
 ErrorCode GroupShard::heartbeat(const HeartbeatRequest& request, int64_t now_ms) {
   Entry* existing = entry(request.group_id);
-  if (existing == nullptr) {
+  if (existing == nullptr ||
+      (existing->group.classic() == nullptr && existing->group.consumer() == nullptr)) {
     return ErrorCode::UnknownMemberId;
   }
   if (is_deciding(request.group_id)) {
@@ -111,7 +116,7 @@ void GroupShard::leave(const LeaveGroupRequest& request, const ReplyTo& reply_to
     return;
   }
   Entry* existing = entry(request.group_id);
-  if (existing == nullptr) {
+  if (existing == nullptr || existing->group.classic() == nullptr) {
     LeaveGroupResponse response;
     for (const auto& who : request.members) {
       response.members.push_back(

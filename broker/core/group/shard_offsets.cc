@@ -94,9 +94,12 @@ ErrorCode GroupShard::may_commit(const OffsetCommitRequest& request, const Offse
   ErrorCode error = ErrorCode::None;
   if (group == nullptr) {
     error = no_such_group(request, by.reply_to.api_version);
-  } else if (const ConsumerGroup* consumers = group->group.consumer()) {
-    error = consumers->may_commit(member, generation, by.reply_to.api_version,
-                                  by.transaction.has_value());
+  } else if (group->group.classic() == nullptr) {
+    error = ErrorCode::GroupIdNotFound;  // unless its kind keeps offsets
+    group->group.if_kind([&](const CommitsByEpoch auto& kind) {
+      error =
+          kind.may_commit(member, generation, by.reply_to.api_version, by.transaction.has_value());
+    });
   } else if (by.transaction) {
     error = group->group.classic()->may_commit_in_transaction(member, request.group_instance_id,
                                                               generation);
@@ -108,18 +111,22 @@ ErrorCode GroupShard::may_commit(const OffsetCommitRequest& request, const Offse
              : error;
 }
 
-// A member of a consumer group may commit with an older epoch what was its own then.
+// A member of a HeartbeatGroup may commit with an older epoch what was its own then.
 ErrorCode GroupShard::may_commit_partition(
     const OffsetCommitRequest& request, const OffsetCommitRequest::OffsetCommitRequestTopic& topic,
     int32_t partition) const {
   const AnyGroup* group = find(request.group_id);
-  if (group == nullptr || group->consumer() == nullptr) {
+  if (group == nullptr || group->classic() != nullptr) {
     return ErrorCode::None;
   }
   const TopicImage* known =
       topic.topic_id.is_zero() ? settings_.image().topic(topic.name) : nullptr;
-  return group->consumer()->may_commit(request.member_id, request.generation_id_or_member_epoch,
-                                       known != nullptr ? known->id : topic.topic_id, partition);
+  ErrorCode error = ErrorCode::None;
+  group->if_kind([&](const CommitsByEpoch auto& kind) {
+    error = kind.may_commit(request.member_id, request.generation_id_or_member_epoch, topic.name,
+                            known != nullptr ? known->id : topic.topic_id, partition);
+  });
+  return error;
 }
 
 size_t GroupShard::growth_by(const OffsetCommitRequest& request) const {
@@ -148,13 +155,14 @@ OffsetFetchResponse::OffsetFetchResponseGroup GroupShard::fetch_offsets(
   response.group_id = request.group_id;
   const AnyGroup* group = find(request.group_id);
   const bool known = group != nullptr && !group->is_dead();
-  if (known && group->consumer() != nullptr) {
-    const ErrorCode error =
-        group->consumer()->may_fetch_offsets(request.member_id, request.member_epoch);
-    if (error != ErrorCode::None) {
-      response.error_code = static_cast<int16_t>(error);
-      return response;
-    }
+  if (known) {
+    group->if_kind([&](const CommitsByEpoch auto& kind) {
+      response.error_code =
+          static_cast<int16_t>(kind.may_fetch_offsets(request.member_id, request.member_epoch));
+    });
+  }
+  if (response.error_code != 0) {
+    return response;
   }
   // A commit on its way, or in an open transaction, makes its partition unstable: the answer may be
   // out of date at once.
@@ -274,7 +282,7 @@ void GroupShard::expire_offsets(TimeMs now_ms, GroupOutput& out) {
   std::vector<std::string> deleting;
   for (auto& [id, entry] : groups_) {
     const bool nothing_left = expired_offsets_of(entry.group, now_ms, tombstones);
-    if (nothing_left && entry.group.is_empty() && !is_deciding(id)) {
+    if (nothing_left && entry.group.is_empty() && entry.group.keeps_offsets() && !is_deciding(id)) {
       std::ranges::move(entry.group.tombstones(), std::back_inserter(tombstones));
       entry.group.begin_deletion(now_ms);
       deleting.push_back(id);

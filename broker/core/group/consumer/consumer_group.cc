@@ -69,15 +69,13 @@ void ConsumerGroup::apply(const CurrentAssignmentRecord& record, TimeMs now_ms) 
   bytes_ += member.bytes();
   take_ownership(member);
 
-  Deadlines& deadlines = deadlines_[id];
   if (member.is_classic()) {
-    return;  // expect_request()
+    return;  // its own requests set its deadlines
   }
-  if (member.state != MemberState::UnrevokedPartitions) {
-    deadlines.action_ms = INT64_MAX;
-  } else if (deadlines.action_ms == INT64_MAX || deadlines.revocation_epoch != member.epoch) {
-    deadlines.action_ms = now_ms + std::max(member.metadata.rebalance_timeout_ms, 1);
-    deadlines.revocation_epoch = member.epoch;
+  if (member.state == MemberState::UnrevokedPartitions) {
+    deadlines_.expect_revocation(id, member.epoch, member.metadata.rebalance_timeout_ms, now_ms);
+  } else {
+    deadlines_.action_done(id);
   }
 }
 
@@ -105,7 +103,7 @@ ConsumerMember& ConsumerGroup::member_or_new(const std::string& member_id, TimeM
   const auto [at, is_new] = members_.try_emplace(member_id, member_id);
   if (is_new) {
     bytes_ += at->second.bytes();
-    deadlines_[member_id].session_ms = now_ms + settings_->session_timeout_ms;
+    deadlines_.add(member_id, settings_->session_timeout_ms, now_ms);
   }
   return at->second;
 }
@@ -123,7 +121,7 @@ void ConsumerGroup::forget_member(const std::string& member_id) {
       static_members_.erase(holder);
     }
   }
-  deadlines_.erase(member_id);
+  deadlines_.remove(member_id);
   members_.erase(found);
 }
 
@@ -155,64 +153,9 @@ void ConsumerGroup::drop_ownership(const ConsumerMember& member) {
 
 // ---- time limits
 
-void ConsumerGroup::heard_from(std::string_view member_id, int32_t session_timeout_ms,
-                               int64_t now_ms) {
-  if (const auto found = deadlines_.find(member_id); found != deadlines_.end()) {
-    found->second.session_ms = now_ms + std::max(session_timeout_ms, 1);
-    found->second.given_up = false;
-  }
-}
-
-void ConsumerGroup::expect_request(std::string_view member_id, int32_t timeout_ms, bool anew,
-                                   int64_t now_ms) {
-  const auto found = deadlines_.find(member_id);
-  if (found != deadlines_.end() && (anew || found->second.action_ms == INT64_MAX)) {
-    found->second.action_ms = now_ms + std::max(timeout_ms, 1);
-  }
-}
-
-void ConsumerGroup::request_came(std::string_view member_id) {
-  if (const auto found = deadlines_.find(member_id); found != deadlines_.end()) {
-    found->second.action_ms = INT64_MAX;
-  }
-}
-
-void ConsumerGroup::begin_sessions(int32_t session_timeout_ms, int64_t now_ms) {
-  for (const auto& [id, member] : members_) {
-    heard_from(id, member.session_timeout_ms(session_timeout_ms), now_ms);
-  }
-}
-
-std::vector<std::string> ConsumerGroup::silent_members(int64_t now_ms) const {
-  std::vector<std::string> silent;
-  for (const auto& [id, deadlines] : deadlines_) {
-    if (deadlines.session_ms <= now_ms || deadlines.action_ms <= now_ms) {
-      silent.push_back(id);
-    }
-  }
-  return silent;
-}
-
-void ConsumerGroup::give_up(std::string_view member_id, int32_t retry_ms, int64_t now_ms) {
-  if (const auto found = deadlines_.find(member_id); found != deadlines_.end()) {
-    for (int64_t* deadline : {&found->second.session_ms, &found->second.action_ms}) {
-      *deadline = *deadline <= now_ms ? now_ms + retry_ms : *deadline;
-    }
-    found->second.given_up = true;
-  }
-}
-
-bool ConsumerGroup::is_given_up(std::string_view member_id) const {
-  const auto found = deadlines_.find(member_id);
-  return found != deadlines_.end() && found->second.given_up;
-}
-
-int64_t ConsumerGroup::wake_at_ms() const {
-  int64_t earliest = INT64_MAX;
-  for (const auto& [id, deadlines] : deadlines_) {
-    earliest = std::min({earliest, deadlines.session_ms, deadlines.action_ms});
-  }
-  return earliest;
+int32_t ConsumerGroup::session_timeout_ms(std::string_view member_id,
+                                          const MetadataImage& image) const {
+  return member(member_id)->session_timeout_ms(settings_->of_group(image, id_).session_timeout_ms);
 }
 
 }  // namespace kafka

@@ -11,10 +11,7 @@
 //   Stable        everybody has
 //
 // apply() alone changes what is replicated, record by record, whether the group lives or is read from
-// the log. What a request leads to is decided by MemberRequest (member_request.h).
-//
-// Time limits are not in the log. After a coordinator has moved, every member has its full session
-// timeout again.
+// the log. What a request leads to is decided by MemberChange (member_change.h).
 //
 // Note: notes/groups.md
 #pragma once
@@ -30,6 +27,7 @@
 #include "broker/base/time_ms.h"
 #include "broker/core/group/consumer/member.h"
 #include "broker/core/group/consumer/settings.h"
+#include "broker/core/group/member_deadlines.h"
 #include "protocol/api/69_consumer_group_describe.h"
 #include "protocol/error.h"
 
@@ -37,6 +35,12 @@ namespace kafka {
 
 class ConsumerGroup {
  public:
+  static constexpr std::string_view type_name = "consumer";
+  using EpochRecord = GroupEpochRecord;
+  using JoinRecord = MemberRecord;
+  using Description = ConsumerGroupDescribeResponse::DescribedGroup;
+  static const ConsumerGroupSettings& settings_in(const auto& all) { return all.consumer; }
+
   ConsumerGroup(std::string id, const ConsumerGroupSettings& settings, TimeMs now_ms);
 
   // ---- records of the log
@@ -52,20 +56,10 @@ class ConsumerGroup {
   void replay(const std::vector<GroupRecord>& records, TimeMs now_ms);
 
   // ---- what the log does not know
-  // The member is alive: its session begins anew.
-  void heard_from(std::string_view member_id, int32_t session_timeout_ms, int64_t now_ms);
-  // The group was read from the log: it is not known when each member was heard from.
-  void begin_sessions(int32_t session_timeout_ms, int64_t now_ms);
-  // A member of the classic protocol was told to join again, or has to fetch its assignment: it is
-  // removed if it does not. A time limit that runs already stays, unless `anew`.
-  void expect_request(std::string_view member_id, int32_t timeout_ms, bool anew, int64_t now_ms);
-  void request_came(std::string_view member_id);
-  // Members whose session, or whose time to do as they were told, is over.
-  std::vector<std::string> silent_members(int64_t now_ms) const;
-  // It is being removed for its silence. If that cannot be stored, it is tried again.
-  void give_up(std::string_view member_id, int32_t retry_ms, int64_t now_ms);
-  bool is_given_up(std::string_view member_id) const;
-  int64_t wake_at_ms() const;
+  MemberDeadlines& deadlines() { return deadlines_; }
+  const MemberDeadlines& deadlines() const { return deadlines_; }
+  int64_t wake_at_ms() const { return deadlines_.earliest_ms(); }
+  int32_t session_timeout_ms(std::string_view member_id, const MetadataImage& image) const;
   // The subscribed topics were compared with this version of the topics.
   void note_checked(uint64_t topics_version) { checked_version_ = topics_version; }
   bool must_check(uint64_t topics_version) const { return checked_version_ < topics_version; }
@@ -88,8 +82,7 @@ class ConsumerGroup {
   using Patterns = std::map<std::string, ConsumerGroupRegularExpressionValue, std::less<>>;
   const Patterns& patterns() const { return patterns_; }
 
-  // The assignor that most members ask for; the first one of the settings if nobody does.
-  ConsumerGroupDescribeResponse::DescribedGroup describe(const MetadataImage& image) const;
+  Description describe(const MetadataImage& image) const;
   std::vector<GroupRecord> tombstones() const;
 
   // Offsets. A commit is checked for each partition: it may carry an older epoch of the member, if
@@ -97,8 +90,8 @@ class ConsumerGroup {
   ErrorCode may_fetch_offsets(const std::optional<std::string>& member_id, int32_t epoch) const;
   ErrorCode may_commit(std::string_view member_id, int32_t epoch, int16_t api_version,
                        bool in_transaction) const;
-  ErrorCode may_commit(std::string_view member_id, int32_t epoch, const Uuid& topic,
-                       int32_t partition) const;
+  ErrorCode may_commit(std::string_view member_id, int32_t epoch, std::string_view topic_name,
+                       const Uuid& topic, int32_t partition) const;
 
   // ---- what all kinds of groups are asked (core/group/shard.h)
   bool is_dead() const { return deleting_; }
@@ -113,12 +106,6 @@ class ConsumerGroup {
   size_t bytes() const { return bytes_; }
 
  private:
-  struct Deadlines {
-    int64_t session_ms = INT64_MAX;
-    int64_t action_ms = INT64_MAX;  // until then it has to give up partitions, or to join again
-    int32_t revocation_epoch = -1;  // the member epoch in which it was told to give up partitions
-    bool given_up = false;
-  };
   using Owners = std::map<Uuid, std::map<int32_t, std::string>>;
 
   ConsumerMember& member_or_new(const std::string& member_id, TimeMs now_ms);
@@ -139,7 +126,7 @@ class ConsumerGroup {
   std::map<std::string, PartitionSet, std::less<>> targets_;
   Patterns patterns_;
   Owners owners_;  // of partitions that are assigned or being given up
-  std::map<std::string, Deadlines, std::less<>> deadlines_;
+  MemberDeadlines deadlines_;
   uint64_t checked_version_ = 0;
   size_t bytes_ = 0;
   bool deleting_ = false;

@@ -163,7 +163,8 @@ ErrorCode ConsumerGroup::may_commit(std::string_view member_id, int32_t epoch, i
   return epoch > committing->epoch ? wrong_epoch(*committing) : ErrorCode::None;
 }
 
-ErrorCode ConsumerGroup::may_commit(std::string_view member_id, int32_t epoch, const Uuid& topic,
+ErrorCode ConsumerGroup::may_commit(std::string_view member_id, int32_t epoch,
+                                    std::string_view /*topic_name*/, const Uuid& topic,
                                     int32_t partition) const {
   const ConsumerMember* committing = member(member_id);
   if (committing == nullptr || committing->epoch == epoch) {

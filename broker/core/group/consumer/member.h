@@ -14,6 +14,7 @@
 #include <string>
 
 #include "broker/core/group/consumer/partitions.h"
+#include "broker/core/group/epochs.h"
 #include "broker/core/group/records.h"
 
 namespace kafka {
@@ -24,11 +25,6 @@ enum class MemberState : int8_t {
   UnreleasedPartitions = 2,  // partitions of its target still belong to others
   Unknown = 127,             // of a later version of Kafka
 };
-
-// Member epochs with a meaning of their own in ConsumerGroupHeartbeat.
-inline constexpr int32_t joining_epoch = 0;
-inline constexpr int32_t leaving_epoch = -1;
-inline constexpr int32_t static_leaving_epoch = -2;  // it will be back within the session timeout
 
 using MemberMetadata = ConsumerGroupMemberMetadataValue;
 

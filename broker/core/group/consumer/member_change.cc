@@ -162,11 +162,8 @@ std::set<std::string> MemberChange::topics_of(const ConsumerMember& member) cons
 // ---- 2. the target assignment
 
 bool MemberChange::may_retarget() const {
-  const int64_t last_ms = group_.assignment_timestamp();
-  const int32_t interval_ms = around_.settings.assignment_interval_ms;
-  // A clock that was set back must not hold the group up.
-  return last_ms == 0 || around_.now_ms.wall >= last_ms + interval_ms ||
-         around_.now_ms.wall < last_ms;
+  return assignment_interval_is_over(group_.assignment_timestamp(),
+                                     around_.settings.assignment_interval_ms, around_.now_ms.wall);
 }
 
 void MemberChange::retarget() {

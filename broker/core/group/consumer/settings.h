@@ -8,15 +8,9 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/core/controller/image.h"
+#include "broker/core/group/own_configs.h"
 
 namespace kafka {
-
-// What a group may set for itself: group.consumer.min.session.timeout.ms and its like.
-struct GroupConfigBounds {
-  int32_t min = 0;
-  int32_t max = INT32_MAX;
-};
 
 struct ConsumerGroupSettings {
   int32_t session_timeout_ms = 45'000;
@@ -31,8 +25,7 @@ struct ConsumerGroupSettings {
   bool may_upgrade = true;
   bool may_downgrade = true;
 
-  // The same for one group, with its own configurations on top. A value that was set under other
-  // bounds counts as the nearest one that they allow now.
+  // The same for one group, with its own configurations on top.
   ConsumerGroupSettings of_group(const MetadataImage& image, const std::string& group_id) const;
 };
 

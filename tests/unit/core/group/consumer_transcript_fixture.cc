@@ -126,7 +126,7 @@ void GroupTranscript::send_heartbeat(const std::string& who,
 
 void GroupTranscript::describe_consumers(const Command& command) {
   const auto group =
-      coordinator_->describe_consumer_group(command.words.empty() ? "g" : command.words.front());
+      coordinator_->describe_as<ConsumerGroup>(command.words.empty() ? "g" : command.words.front());
   if (group.error_code != 0) {
     return say(
         fmt::format("{}: {}", group.group_id, name(static_cast<ErrorCode>(group.error_code))));
