@@ -19,6 +19,11 @@ namespace kafka {
 // The topic in which groups keep their offsets.
 inline constexpr std::string_view offsets_topic = "__consumer_offsets";
 
+// Topics that only the broker itself writes to.
+constexpr bool is_internal_topic(std::string_view topic) {
+  return topic == offsets_topic || topic == "__transaction_state" || topic == "__share_group_state";
+}
+
 inline constexpr int64_t no_offset = -1;
 inline constexpr int64_t no_timestamp = -1;
 inline constexpr int32_t no_epoch = -1;

@@ -153,6 +153,13 @@ class BrokerConfig {
   int32_t group_initial_rebalance_delay_ms = 0;
   int32_t group_max_size = 0;
   std::vector<std::string> group_coordinator_rebalance_protocols;
+  int32_t group_streams_session_timeout_ms = 0;
+  int32_t group_streams_heartbeat_interval_ms = 0;
+  int32_t group_streams_assignment_interval_ms = 0;
+  int32_t group_streams_initial_rebalance_delay_ms = 0;
+  int32_t group_streams_num_standby_replicas = 0;
+  int32_t group_streams_max_standby_replicas = 0;
+  int32_t group_streams_max_size = 0;
   int32_t group_consumer_session_timeout_ms = 0;
   int32_t group_consumer_heartbeat_interval_ms = 0;
   int32_t group_consumer_assignment_interval_ms = 0;

@@ -6,41 +6,16 @@
 
 #include <utility>
 
-#include "broker/core/group/coordinator.h"
-#include "broker/handlers/authorization.h"
 #include "broker/handlers/consumer_protocol_enabled.h"
-#include "broker/node/node.h"
-#include "broker/node/turns.h"
+#include "broker/handlers/describe_kind.h"
 
 namespace kafka {
 
-namespace {
-
-Task describe_consumer_groups(Node& node, ReplyTo to, ConsumerGroupDescribeRequest message) {
-  const bool enabled = consumer_protocol_enabled(node);
-  ConsumerGroupDescribeResponse response;
-  for (const std::string& group_id : message.group_ids) {
-    co_await node.turns().pause();
-    if (!enabled) {
-      auto& refused = response.groups.emplace_back();
-      refused.group_id = group_id;
-      refused.error_code = static_cast<int16_t>(ErrorCode::UnsupportedVersion);
-      continue;
-    }
-    auto& group = response.groups.emplace_back(node.groups().describe_as<ConsumerGroup>(group_id));
-    if (message.include_authorized_operations && group.error_code == 0) {
-      group.authorized_operations = group_operations;
-    }
-  }
-  node.reply(to, response);
-}
-
-}  // namespace
-
 void handle_consumer_group_describe(Node& node, Request& request) {
   if (auto message = node.decode_or_close<ConsumerGroupDescribeRequest>(request)) {
-    node.in_turns(request.reply_to,
-                  describe_consumer_groups(node, request.reply_to, std::move(*message)));
+    node.in_turns(request.reply_to, describe_kind<ConsumerGroup, ConsumerGroupDescribeResponse>(
+                                        node, request.reply_to, std::move(*message),
+                                        consumer_protocol_enabled(node)));
   }
 }
 

@@ -1,6 +1,7 @@
 #include "broker/handlers/auto_create.h"
 
 #include "broker/base/types.h"
+#include "broker/core/group/coordinator.h"
 #include "broker/io/log_format.h"
 #include "broker/node/node.h"
 #include "broker/node/to_controller.h"
@@ -33,6 +34,34 @@ Result<> outcome_of(const std::string& name, const Result<CreateTopicsResponse>&
     log_info(logger, "CreatableTopic {} was created on demand", name);
   }
   return {};
+}
+
+void create_on_demand(Node& node, const CreatableTopic& topic, std::function<void(Result<>)> done) {
+  const std::string& name = topic.name;
+  const auto [waiting, is_first] = node.topics_on_demand().try_emplace(name);
+  if (done) {
+    waiting->second.push_back(std::move(done));
+  }
+  if (!is_first) {
+    return;
+  }
+  CreateTopicsRequest request;
+  request.timeout_ms = node.config().request_timeout_ms;
+  request.topics.push_back(topic);
+  node.to_controller<CreateTopicsRequest, CreateTopicsResponse>(
+      request,
+      [&node, name](const Result<CreateTopicsResponse>& answer) {
+        const Result<> outcome = outcome_of(name, answer);
+        if (!outcome) {
+          log_warn(logger, "CreatableTopic {} cannot be created on demand: {} {}", name,
+                   kafka::name(outcome.error().code), outcome.error().message);
+        }
+        const auto asked = node.topics_on_demand().extract(name);
+        for (const auto& tell : asked.mapped()) {
+          tell(outcome);
+        }
+      },
+      request.timeout_ms);
 }
 
 }  // namespace
@@ -71,30 +100,22 @@ CreatableTopic auto_created_topic(const std::string& name, const BrokerConfig& c
 }
 
 void auto_create_topic(Node& node, const std::string& name, std::function<void(Result<>)> done) {
-  const auto [waiting, is_first] = node.topics_on_demand().try_emplace(name);
-  if (done) {
-    waiting->second.push_back(std::move(done));
+  create_on_demand(node, auto_created_topic(name, node.config()), std::move(done));
+}
+
+void create_internal_topics(Node& node, const std::vector<InternalTopic>& topics) {
+  for (const InternalTopic& wanted : topics) {
+    const std::string& name = wanted.topic.name;
+    if (node.topics_on_demand().size() >= topics_on_demand_max ||
+        node.topics_on_demand().contains(name)) {
+      continue;
+    }
+    create_on_demand(node, wanted.topic, [&node, name, group = wanted.group_id](Result<> outcome) {
+      if (!outcome) {
+        node.groups().topic_creation_failed(group, name, outcome.error().message, node.now_ms());
+      }
+    });
   }
-  if (!is_first) {
-    return;
-  }
-  CreateTopicsRequest request;
-  request.timeout_ms = node.config().request_timeout_ms;
-  request.topics.push_back(auto_created_topic(name, node.config()));
-  node.to_controller<CreateTopicsRequest, CreateTopicsResponse>(
-      request,
-      [&node, name](const Result<CreateTopicsResponse>& answer) {
-        const Result<> outcome = outcome_of(name, answer);
-        if (!outcome) {
-          log_warn(logger, "CreatableTopic {} cannot be created on demand: {} {}", name,
-                   kafka::name(outcome.error().code), outcome.error().message);
-        }
-        const auto asked = node.topics_on_demand().extract(name);
-        for (const auto& tell : asked.mapped()) {
-          tell(outcome);
-        }
-      },
-      request.timeout_ms);
 }
 
 void auto_create_topics(Node& node, const std::vector<std::string>& names) {

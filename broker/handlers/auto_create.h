@@ -13,6 +13,7 @@
 namespace kafka {
 
 class Node;
+struct InternalTopic;
 
 // Asks the active controller for the topic with what the broker's configuration says about it:
 // partitions, replicas and configurations of its own for __consumer_offsets, __transaction_state and
@@ -27,6 +28,9 @@ void auto_create_topic(Node& node, const std::string& name,
 // again until its topics exist, and then the next ones come into being.
 inline constexpr size_t topics_on_demand_max = 100;
 void auto_create_topics(Node& node, const std::vector<std::string>& names);
+
+// The same for streams groups, whose every heartbeat asks again. A group is told why a topic was refused.
+void create_internal_topics(Node& node, const std::vector<InternalTopic>& topics);
 
 // The topic as it is asked of the controller.
 CreateTopicsRequest::CreatableTopic auto_created_topic(const std::string& name,

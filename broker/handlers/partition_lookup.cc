@@ -51,8 +51,4 @@ Result<Partition*> find_partition(Node& node, const Uuid& topic_id, int32_t inde
   return missing(node, node.image().topic(topic_id), index, ErrorCode::UnknownTopicId);
 }
 
-bool is_internal_topic(std::string_view topic) {
-  return topic == offsets_topic || topic == "__transaction_state" || topic == "__share_group_state";
-}
-
 }  // namespace kafka

@@ -21,9 +21,6 @@ Result<Partition*> find_partition(Node& node, std::string_view topic, int32_t in
 // The same by id: UNKNOWN_TOPIC_ID when no topic has it.
 Result<Partition*> find_partition(Node& node, const Uuid& topic_id, int32_t index);
 
-// Topics that only the broker itself writes to.
-bool is_internal_topic(std::string_view topic);
-
 // With NOT_LEADER_OR_FOLLOWER or FENCED_LEADER_EPOCH a client is told the new leader and where it
 // listens (KIP-951), so that it need not ask for metadata. `image` may be null; call it only for
 // versions that have current_leader.

@@ -78,6 +78,8 @@ void handle_describe_topic_partitions(Node& node, Request& request);
 void handle_add_raft_voter(Node& node, Request& request);
 void handle_remove_raft_voter(Node& node, Request& request);
 void handle_update_raft_voter(Node& node, Request& request);
+void handle_streams_group_heartbeat(Node& node, Request& request);
+void handle_streams_group_describe(Node& node, Request& request);
 
 namespace {
 
@@ -169,6 +171,8 @@ constexpr std::array rows{
     RegistryRow{ApiKey::AddRaftVoter, handle_add_raft_voter, both, by_controller},
     RegistryRow{ApiKey::RemoveRaftVoter, handle_remove_raft_voter, both, by_controller},
     RegistryRow{ApiKey::UpdateRaftVoter, handle_update_raft_voter, controller},
+    RegistryRow{ApiKey::StreamsGroupHeartbeat, handle_streams_group_heartbeat, broker},
+    RegistryRow{ApiKey::StreamsGroupDescribe, handle_streams_group_describe, broker},
 };
 
 constexpr bool by_key(const RegistryRow& a, const RegistryRow& b) {

@@ -5,6 +5,7 @@
 
 #include "broker/core/group/coordinator.h"
 #include "broker/core/txn/coordinator.h"
+#include "broker/handlers/auto_create.h"
 #include "broker/io/log_format.h"
 #include "broker/node/node.h"
 #include "protocol/record_batch.h"
@@ -44,6 +45,9 @@ void CoordinatorDriver<Shard>::run(Output output) {
     }
     for (Append& append_wanted : output.appends) {
       append(std::move(append_wanted), next);
+    }
+    if constexpr (requires { output.topics_to_create; }) {
+      create_internal_topics(node_, output.topics_to_create);
     }
     output = std::move(next);
   }

@@ -47,10 +47,11 @@ bool is_set(const BrokerConfig& config, std::string_view name) {
 }
 
 // `name`: session.timeout.ms
-GroupConfigBounds consumer_group_bounds(const BrokerConfig& config, std::string_view name) {
+GroupConfigBounds group_bounds(const BrokerConfig& config, std::string_view kind,
+                               std::string_view name) {
   const auto bound = [&](std::string_view which) {
-    const auto text = config.text(fmt::format("group.consumer.{}.{}", which, name));
-    CHECK(text.has_value(), "group.consumer.{}.{} has no value", which, name);
+    const auto text = config.text(fmt::format("group.{}.{}.{}", kind, which, name));
+    CHECK(text.has_value(), "group.{}.{}.{} has no value", kind, which, name);
     return static_cast<int32_t>(to_int(*text));
   };
   return {bound("min"), bound("max")};
@@ -61,9 +62,9 @@ ConsumerGroupSettings consumer_group_settings(const BrokerConfig& config) {
   settings.session_timeout_ms = config.group_consumer_session_timeout_ms;
   settings.heartbeat_interval_ms = config.group_consumer_heartbeat_interval_ms;
   settings.assignment_interval_ms = config.group_consumer_assignment_interval_ms;
-  settings.session_timeout_bounds = consumer_group_bounds(config, "session.timeout.ms");
-  settings.heartbeat_interval_bounds = consumer_group_bounds(config, "heartbeat.interval.ms");
-  settings.assignment_interval_bounds = consumer_group_bounds(config, "assignment.interval.ms");
+  settings.session_timeout_bounds = group_bounds(config, "consumer", "session.timeout.ms");
+  settings.heartbeat_interval_bounds = group_bounds(config, "consumer", "heartbeat.interval.ms");
+  settings.assignment_interval_bounds = group_bounds(config, "consumer", "assignment.interval.ms");
   settings.max_size =
       std::min(config.group_consumer_max_size, static_cast<int32_t>(members_per_group_max));
   settings.assignors = config.group_consumer_assignors;
@@ -76,6 +77,22 @@ ConsumerGroupSettings consumer_group_settings(const BrokerConfig& config) {
   return settings;
 }
 
+StreamsGroupSettings streams_group_settings(const BrokerConfig& config) {
+  StreamsGroupSettings settings;
+  settings.session_timeout_ms = config.group_streams_session_timeout_ms;
+  settings.heartbeat_interval_ms = config.group_streams_heartbeat_interval_ms;
+  settings.assignment_interval_ms = config.group_streams_assignment_interval_ms;
+  settings.initial_rebalance_delay_ms = config.group_streams_initial_rebalance_delay_ms;
+  settings.standby_replicas = config.group_streams_num_standby_replicas;
+  settings.session_timeout_bounds = group_bounds(config, "streams", "session.timeout.ms");
+  settings.heartbeat_interval_bounds = group_bounds(config, "streams", "heartbeat.interval.ms");
+  settings.assignment_interval_bounds = group_bounds(config, "streams", "assignment.interval.ms");
+  settings.standby_replicas_bounds = {0, config.group_streams_max_standby_replicas};
+  settings.max_size =
+      std::min(config.group_streams_max_size, static_cast<int32_t>(members_per_group_max));
+  return settings;
+}
+
 GroupSettings group_settings(const BrokerConfig& config, const Node& node) {
   GroupSettings settings;
   settings.initial_rebalance_delay_ms = config.group_initial_rebalance_delay_ms;
@@ -85,6 +102,7 @@ GroupSettings group_settings(const BrokerConfig& config, const Node& node) {
   settings.offset_metadata_max_bytes = config.offset_metadata_max_bytes;
   settings.offsets_retention_ms = config.offsets_retention_minutes * 60'000;
   settings.offsets_retention_check_interval_ms = config.offsets_retention_check_interval_ms;
+  settings.streams = streams_group_settings(config);
   settings.consumer = consumer_group_settings(config);
   settings.image = [&node]() -> const MetadataImage& { return node.image(); };
   return settings;

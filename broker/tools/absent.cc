@@ -50,7 +50,6 @@ constexpr auto not_built = std::to_array<Absent>({
     {"kafka-run-class", "Java classes"},
     {"kafka-share-consumer-perf-test", "share groups"},
     {"kafka-share-groups", "share groups"},
-    {"kafka-streams-groups", "Kafka Streams"},
     {"kafka-verifiable-share-consumer", "system tests of clients"},
     {"trogdor", "fault injection of Kafka's own system tests"},
 });

@@ -15,7 +15,7 @@ set(TOOL_SCRIPTS
     kafka-log-dirs kafka-delete-records kafka-broker-api-versions kafka-cluster kafka-dump-log
     kafka-leader-election kafka-reassign-partitions kafka-features kafka-transactions
     kafka-producer-perf-test kafka-consumer-perf-test kafka-verifiable-producer
-    kafka-verifiable-consumer kafka-streams-application-reset
+    kafka-verifiable-consumer kafka-streams-application-reset kafka-streams-groups
     # gone with ZooKeeper
     zookeeper-server-start zookeeper-server-stop zookeeper-shell zookeeper-security-migration
     kafka-preferred-replica-election
@@ -23,7 +23,7 @@ set(TOOL_SCRIPTS
     connect-distributed connect-mirror-maker connect-plugin-path connect-standalone kafka-acls
     kafka-client-metrics kafka-console-share-consumer kafka-delegation-tokens kafka-e2e-latency
     kafka-jmx kafka-metadata-shell kafka-mirror-maker kafka-replica-verification
-    kafka-run-class kafka-share-consumer-perf-test kafka-share-groups kafka-streams-groups
+    kafka-run-class kafka-share-consumer-perf-test kafka-share-groups
     kafka-verifiable-share-consumer trogdor)
 
 set(TREE_FILES)

@@ -46,6 +46,7 @@ int run_producer_perf_test(const Words& words);
 int run_consumer_perf_test(const Words& words);
 int run_verifiable_producer(const Words& words);
 int run_verifiable_consumer(const Words& words);
+int run_streams_groups(const Words& words);
 int run_streams_application_reset(const Words& words);
 
 // Names that Kafka has or had and that are not here: one sentence that says what to do instead.

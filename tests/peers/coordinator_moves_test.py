@@ -1,18 +1,23 @@
 """The coordinator of a consumer group (KIP-848) dies, and another broker takes over: the members go on with
 the partitions that they have, and nobody rebalances. On brokers of ours, and from ours to Apache Kafka's and
-back: each reads what the other has stored, the hash of the topics' metadata and racks included."""
+back: each reads what the other has stored, the hash of the topics' metadata and racks included.
+The same holds for a streams group (KIP-1071)."""
 
 import pytest
 
 from kit import nodes
 from kit.clusters import Cluster, broker, controller, wait_until
+from kit.heartbeats import coordinator_of
 from kit.members import Member, fill, shared, wait_for
 from kit.nodes import ApacheKafka, Kraftlab
+from kit.stream_threads import RawThread, settle, word_count
 from kit.traffic import create_topic, metadata
 
 OFFSETS = "__consumer_offsets"
 PROPERTIES = {"offsets.topic.num.partitions": "1", "group.consumer.heartbeat.interval.ms": "500",
-              "group.consumer.min.heartbeat.interval.ms": "500", "broker.session.timeout.ms": "6000"}
+              "group.consumer.min.heartbeat.interval.ms": "500", "broker.session.timeout.ms": "6000",
+              "group.streams.initial.rebalance.delay.ms": "0", "group.streams.assignment.interval.ms": "0",
+              "group.streams.num.standby.replicas": "1", "group.streams.session.timeout.ms": "60000"}
 
 
 def coordinator(cluster):
@@ -33,6 +38,18 @@ def epochs(cluster, group):
     return wait_until(described, f"{group} can be described")
 
 
+def streams_go_on(node, threads):
+    """The node has taken over: nothing changes. Then a thread joins, so that the next node reads this one's records."""
+    wire = coordinator_of(node, "s")
+    for thread in threads:
+        thread.wire, epoch = wire, thread.epoch
+        answer = thread.beat()
+        assert (answer.error, answer.epoch, answer.statuses, answer.tasks) == (0, epoch, [], None)
+    threads.append(RawThread(wire, "s", f"m{len(threads)}", endpoint="host"))
+    assert threads[-1].join(word_count("s", "t", replicas=2)).error == 0
+    settle(threads, active=8, standby=4 if len(threads) > 1 else 0)
+
+
 @pytest.mark.parametrize("kinds", [(Kraftlab, Kraftlab), (Kraftlab, ApacheKafka)],
                          ids=["ours", "ours and Apache Kafka's"])
 def test_nobody_rebalances_when_the_coordinator_moves(kinds, tmp_path):
@@ -49,7 +66,8 @@ def test_nobody_rebalances_when_the_coordinator_moves(kinds, tmp_path):
         before = wait_until(lambda: (found := epochs(cluster, "g"))[0] == "Stable" and found, "the group is stable")
         held = [member.assigned for member in members]
         rebalances = [len(member.assignments) for member in members]
-        led = []
+        led, threads = [], []
+        streams_go_on(cluster[coordinator(cluster)], threads)
         for count in (5, 10):
             led.append(coordinator(cluster))
             cluster[led[-1]].kill()
@@ -57,6 +75,7 @@ def test_nobody_rebalances_when_the_coordinator_moves(kinds, tmp_path):
             wait_for(lambda: len({value for m in members for value in m.got}) == 4 * count,
                      "they read and commit with the next coordinator")
             assert epochs(cluster, "g") == before
+            streams_go_on(next(node for node in cluster.brokers if node is not cluster[led[-1]]), threads)
             cluster[led[-1]].start()
         led.append(coordinator(cluster))
         assert led == [led[0], led[1], led[0]] and led[0] != led[1], "both have coordinated the group"

@@ -2,6 +2,7 @@
 //
 //   Group           classic groups, and groups that only have committed offsets
 //   ConsumerGroup   the consumer protocol (KIP-848)
+//   StreamsGroup    Kafka Streams applications (KIP-1071)
 //
 // Each kind is a state machine of its own, and knows nothing of the others. They share the offset store.
 // A new kind is a HeartbeatGroup in GroupKinds, with its own GroupShard::remove_from().
@@ -16,10 +17,11 @@
 
 #include "broker/core/group/consumer/consumer_group.h"
 #include "broker/core/group/group.h"
+#include "broker/core/group/streams/streams_group.h"
 
 namespace kafka {
 
-using GroupKinds = std::variant<Group, ConsumerGroup>;
+using GroupKinds = std::variant<Group, ConsumerGroup, StreamsGroup>;
 
 template <class Kind, class Record>
 concept Applies =

@@ -42,6 +42,12 @@ class GroupCoordinator : public CoordinatorRuntime<GroupShard> {
   GroupOutput sync(const SyncGroupRequest& request, const ReplyTo& reply_to, TimeMs now_ms);
   ErrorCode heartbeat(const HeartbeatRequest& request, int64_t now_ms);
   GroupOutput leave(LeaveGroupRequest request, const ReplyTo& reply_to, TimeMs now_ms);
+  // A member of a streams group (KIP-1071) joins, is alive or leaves (shard_streams.cc).
+  GroupOutput streams_heartbeat(const StreamsGroupHeartbeatRequest& request,
+                                const GroupClient& client, const ReplyTo& reply_to, TimeMs now_ms);
+  // The controller refused one of GroupOutput::topics_to_create.
+  void topic_creation_failed(const std::string& group_id, const std::string& topic,
+                             const std::string& why, int64_t now_ms);
   // A member of a consumer group (KIP-848) joins, is alive or leaves.
   GroupOutput consumer_heartbeat(ConsumerGroupHeartbeatRequest request, const GroupClient& client,
                                  const ReplyTo& reply_to, TimeMs now_ms);
@@ -75,6 +81,9 @@ class GroupCoordinator : public CoordinatorRuntime<GroupShard> {
   // group.consumer.assignment.interval.ms may change while the broker runs.
   void set_assignment_interval(int32_t interval_ms) {
     settings_.consumer.assignment_interval_ms = interval_ms;
+  }
+  void set_streams_assignment_interval(int32_t interval_ms) {
+    settings_.streams.assignment_interval_ms = interval_ms;
   }
   // Partitions changed: consumer groups look at their topics again. If topics came or went, they also
   // look for those that match their patterns.

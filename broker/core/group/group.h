@@ -40,6 +40,7 @@
 #include "broker/core/group/consumer/settings.h"
 #include "broker/core/group/members.h"
 #include "broker/core/group/output.h"
+#include "broker/core/group/streams/settings.h"
 #include "protocol/api/12_heartbeat.h"
 #include "protocol/api/15_describe_groups.h"
 #include "protocol/error.h"
@@ -60,6 +61,7 @@ struct GroupSettings {
   int32_t offset_metadata_max_bytes = 4'096;
   int64_t offsets_retention_ms = 7LL * 24 * 60 * 60 * 1000;
   int64_t offsets_retention_check_interval_ms = 600'000;
+  StreamsGroupSettings streams = {};
   ConsumerGroupSettings consumer = {};
   std::function<const MetadataImage&()> image = no_metadata;  // the topics that there are
 

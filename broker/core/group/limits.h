@@ -35,6 +35,16 @@ inline constexpr size_t postponed_per_group_max = 10'000;
 // them is compared with the names of all topics.
 inline constexpr size_t patterns_per_group_max = 50;
 
+// Streams groups. A topology is one record, and the assignor places all of its tasks in one event.
+inline constexpr size_t topology_bytes_max = 2u << 20;
+inline constexpr size_t topology_entry_bytes = 200;  // what an entry of any of its lists counts as
+inline constexpr size_t subtopologies_max = 500;
+inline constexpr size_t partitions_per_topology_max = 20'000;
+inline constexpr size_t topology_name_bytes_max = 255;  // ids that are kept once for each task
+inline constexpr size_t task_bytes = 420;
+inline constexpr size_t client_tags_max = 100;
+inline constexpr size_t status_bytes_max = 2'000;  // longer explanations are cut
+
 // Assignors one member may offer.
 inline constexpr size_t protocols_per_member_max = 64;
 

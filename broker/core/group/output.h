@@ -15,22 +15,32 @@
 #include "protocol/api/11_join_group.h"
 #include "protocol/api/13_leave_group.h"
 #include "protocol/api/14_sync_group.h"
+#include "protocol/api/19_create_topics.h"
 #include "protocol/api/28_txn_offset_commit.h"
 #include "protocol/api/42_delete_groups.h"
 #include "protocol/api/47_offset_delete.h"
 #include "protocol/api/68_consumer_group_heartbeat.h"
+#include "protocol/api/88_streams_group_heartbeat.h"
 
 namespace kafka {
 
 using GroupResponse =
     std::variant<JoinGroupResponse, SyncGroupResponse, LeaveGroupResponse, OffsetCommitResponse,
                  TxnOffsetCommitResponse, OffsetDeleteResponse, DeleteGroupsResponse,
-                 ConsumerGroupHeartbeatResponse>;
+                 ConsumerGroupHeartbeatResponse, StreamsGroupHeartbeatResponse>;
 
 using GroupReply = CoordinatorReply<GroupResponse>;
 using GroupAppend = CoordinatorAppend<GroupRecord>;
 
+// A repartition or changelog topic that a streams group lacks.
+struct InternalTopic {
+  std::string group_id;
+  CreateTopicsRequest::CreatableTopic topic;
+};
+
 struct GroupOutput : CoordinatorOutput<GroupRecord, GroupResponse> {
+  std::vector<InternalTopic> topics_to_create;
+
   // Says the response in the API and version that were asked in.
   void reply(GroupReply reply);
   void reply(std::vector<GroupReply> several);

@@ -9,9 +9,11 @@
 //   (KIP-848)        6   the target assignment's epoch    7   a member's target assignment
 //                    8   what a member owns now      16   the topics that a pattern stands for
 //                    4   the topics' partitions: groups from before Kafka 4.1, until they change
+//   streams groups  17   the group's epoch           19   a member          23   the topology
+//   (KIP-1071)      20   the target assignment's epoch   21   a member's target tasks
+//                   22   the tasks that a member has now
 //
-// Other types belong to share and streams groups (KIP-932, 1071). This broker does not offer those
-// yet: it reads past their records and leaves them in the log.
+// The broker reads past records of other types, and leaves them in the log.
 //
 // Note: notes/groups.md
 #pragma once
@@ -57,9 +59,22 @@ using CurrentAssignmentRecord =
 using PatternRecord =
     KeyedRecord<ConsumerGroupRegularExpressionKey, ConsumerGroupRegularExpressionValue>;
 
-using GroupRecord = std::variant<OffsetRecord, MetadataOfGroup, GroupEpochRecord,
-                                 PartitionMetadataRecord, MemberRecord, TargetEpochRecord,
-                                 TargetAssignmentRecord, CurrentAssignmentRecord, PatternRecord>;
+using StreamsEpochRecord = KeyedRecord<StreamsGroupMetadataKey, StreamsGroupMetadataValue>;
+using TopologyRecord = KeyedRecord<StreamsGroupTopologyKey, StreamsGroupTopologyValue>;
+using StreamsMemberRecord =
+    KeyedRecord<StreamsGroupMemberMetadataKey, StreamsGroupMemberMetadataValue>;
+using StreamsTargetEpochRecord =
+    KeyedRecord<StreamsGroupTargetAssignmentMetadataKey, StreamsGroupTargetAssignmentMetadataValue>;
+using TargetTasksRecord =
+    KeyedRecord<StreamsGroupTargetAssignmentMemberKey, StreamsGroupTargetAssignmentMemberValue>;
+using CurrentTasksRecord =
+    KeyedRecord<StreamsGroupCurrentMemberAssignmentKey, StreamsGroupCurrentMemberAssignmentValue>;
+
+using GroupRecord =
+    std::variant<OffsetRecord, MetadataOfGroup, GroupEpochRecord, PartitionMetadataRecord,
+                 MemberRecord, TargetEpochRecord, TargetAssignmentRecord, CurrentAssignmentRecord,
+                 PatternRecord, StreamsEpochRecord, TopologyRecord, StreamsMemberRecord,
+                 StreamsTargetEpochRecord, TargetTasksRecord, CurrentTasksRecord>;
 
 KeyAndValue encode_group_record(const GroupRecord& record);
 

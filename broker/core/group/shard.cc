@@ -256,6 +256,9 @@ void GroupShard::stored(const GroupPurpose& purpose, ErrorCode error, TimeMs now
     classic->group.classic()->rebalance(GroupCause::What::Downgraded, now_ms, effects);
     settle(*classic, std::move(effects), std::nullopt, out);
   }
+  if (purpose.streams_memory && error == ErrorCode::None) {
+    group_as<StreamsGroup>(purpose.decided_for)->remember(*purpose.streams_memory);
+  }
   Entry* undecided = error == ErrorCode::None ? nullptr : entry(purpose.decided_for);
   if (undecided != nullptr) {  // what it found out about the topics is lost
     undecided->group.if_kind([](HeartbeatGroup auto& group) { group.note_checked(0); });

@@ -6,6 +6,7 @@
 // shard.cc          applying, storing, timers      shard_members.cc   classic groups' members
 // shard_offsets.cc  commit, fetch, delete, expire  shard_consumers.cc consumer groups' members
 // shard_admin.cc    describe, list, delete groups   shard_heartbeats.cc all kinds but the classic one
+// shard_streams.cc  streams groups' members
 //
 // Note: notes/groups.md
 #pragma once
@@ -32,6 +33,7 @@
 #include "broker/core/group/offset_store.h"
 #include "broker/core/group/output.h"
 #include "broker/core/group/pending_offsets.h"
+#include "broker/core/group/streams/heartbeat.h"
 #include "broker/core/shares.h"
 #include "protocol/api/08_offset_commit.h"
 #include "protocol/api/09_offset_fetch.h"
@@ -68,6 +70,7 @@ struct GroupPurpose {
   ClientKey from = {};                     // who makes the group, if that is new
   std::string decided_for = {};            // a group whose other requests wait for this decision
   bool downgrades = false;                 // it becomes a classic group, whose members join again
+  std::optional<StreamsMemory> streams_memory = {};
 };
 
 // A request to a HeartbeatGroup that has to wait for the decision before it.
@@ -117,6 +120,13 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
   void leave(const LeaveGroupRequest& request, const ReplyTo& reply_to, TimeMs now_ms,
              GroupOutput& out);
   void rebalance_all(TimeMs now_ms, GroupOutput& out);
+
+  // ---- members of streams groups (shard_streams.cc)
+  // Returns 0, or the bytes for which the coordinator had no room.
+  size_t streams_heartbeat(const StreamsGroupHeartbeatRequest& request, const Joiner& joiner,
+                           TimeMs now_ms, GroupOutput& out);
+  void topic_creation_failed(const std::string& group_id, const std::string& topic,
+                             const std::string& why, int64_t now_ms);
 
   // ---- members of consumer groups (shard_consumers.cc)
   void consumer_heartbeat(const ConsumerGroupHeartbeatRequest& request, const Joiner& joiner,
@@ -233,7 +243,11 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
     group.deadlines().heard_from(member_id, timeout_ms, now_ms);
   }
   void remove_silent_members(Entry& due, TimeMs now_ms, GroupOutput& out);
+  Result<StreamsDecision> decide_streams(const StreamsGroupHeartbeatRequest& request,
+                                         const Joiner& joiner, TimeMs now_ms) const;
   // One for each HeartbeatGroup.
+  void remove_from(const StreamsGroup& group, const std::vector<std::string>& members,
+                   std::optional<GroupReply> reply, TimeMs now_ms, GroupOutput& out);
   void remove_from(const ConsumerGroup& group, const std::vector<std::string>& members,
                    std::optional<GroupReply> reply, TimeMs now_ms, GroupOutput& out);
   // Members of consumer groups that speak the classic protocol. True: the request was one of theirs.
@@ -252,9 +266,8 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
                          GroupOutput& out);
   ErrorCode may_commit(const OffsetCommitRequest& request, const OffsetCommitter& by,
                        TimeMs now_ms);
-  ErrorCode may_commit_partition(const OffsetCommitRequest& request,
-                                 const OffsetCommitRequest::OffsetCommitRequestTopic& topic,
-                                 int32_t partition) const;
+  ErrorCode may_commit_partitions(const CommitsByEpoch auto& group,
+                                  const OffsetCommitRequest& request) const;
   bool in_flight(std::string_view group, std::string_view topic, int32_t partition) const;
   std::vector<GroupRecord> tombstones_of(const std::string& group_id) const;
 

@@ -16,6 +16,11 @@ std::string lower(std::string_view text) {
   return result;
 }
 
+// Apache Kafka finds NotReady only as "not_ready", although its own admin client sends "NotReady".
+bool is_among(std::string_view state, const std::set<std::string>& states) {
+  return states.contains(lower(state)) || (state == "NotReady" && states.contains("not_ready"));
+}
+
 void set_missing(int16_t& code, ErrorCode error) {
   code = code == 0 ? static_cast<int16_t>(error) : code;
 }
@@ -67,8 +72,7 @@ void GroupShard::list(const std::set<std::string>& states, const std::set<std::s
     const Group* classic = entry.group.classic();
     const std::string_view state = entry.group.state_name();
     const std::string type(entry.group.type_name());
-    if ((states.empty() || states.contains(lower(state))) &&
-        (types.empty() || types.contains(type))) {
+    if ((states.empty() || is_among(state, states)) && (types.empty() || types.contains(type))) {
       auto& group = listed.emplace_back();
       group.group_id = id;
       group.protocol_type = classic != nullptr ? classic->protocol_type().value_or("") : type;

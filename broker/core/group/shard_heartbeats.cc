@@ -97,7 +97,8 @@ Result<> GroupShard::admit_heartbeat(const std::string& group_id, const Admissio
 // Members that were not heard from for too long, or did not do in time what they were told.
 void GroupShard::remove_silent_members(Entry& due, TimeMs now_ms, GroupOutput& out) {
   due.group.if_kind([&](HeartbeatGroup auto& group) {
-    if (const auto silent = group.deadlines().expire(removal_retry_ms, now_ms); !silent.empty()) {
+    const auto silent = group.deadlines().expire(removal_retry_ms, now_ms);
+    if (!silent.empty() && !group.is_dead()) {  // a new epoch would bring a deleted group back
       remove_from(group, silent, std::nullopt, now_ms, out);
     } else {
       queue_wake(due);

@@ -66,9 +66,6 @@ void GroupShard::commit_offsets(const OffsetCommitRequest& request, OffsetCommit
     answered.topic_id = topic.topic_id;
     for (const auto& partition : topic.partitions) {
       ErrorCode result = error;
-      if (error == ErrorCode::None) {
-        result = may_commit_partition(request, topic, partition.partition_index);
-      }
       if (result == ErrorCode::None &&
           utf16_length(partition.committed_metadata.value_or("")) >
               static_cast<size_t>(std::max(settings_.offset_metadata_max_bytes, 0))) {
@@ -99,7 +96,11 @@ ErrorCode GroupShard::may_commit(const OffsetCommitRequest& request, const Offse
     group->group.if_kind([&](const CommitsByEpoch auto& kind) {
       error =
           kind.may_commit(member, generation, by.reply_to.api_version, by.transaction.has_value());
+      error = error == ErrorCode::None ? may_commit_partitions(kind, request) : error;
     });
+    if (by.transaction && error == ErrorCode::StaleMemberEpoch) {
+      error = ErrorCode::IllegalGeneration;  // producers know only this one, and abort
+    }
   } else if (by.transaction) {
     error = group->group.classic()->may_commit_in_transaction(member, request.group_instance_id,
                                                               generation);
@@ -112,21 +113,22 @@ ErrorCode GroupShard::may_commit(const OffsetCommitRequest& request, const Offse
 }
 
 // A member of a HeartbeatGroup may commit with an older epoch what was its own then.
-ErrorCode GroupShard::may_commit_partition(
-    const OffsetCommitRequest& request, const OffsetCommitRequest::OffsetCommitRequestTopic& topic,
-    int32_t partition) const {
-  const AnyGroup* group = find(request.group_id);
-  if (group == nullptr || group->classic() != nullptr) {
-    return ErrorCode::None;
+// One other partition fails the whole request.
+ErrorCode GroupShard::may_commit_partitions(const CommitsByEpoch auto& group,
+                                            const OffsetCommitRequest& request) const {
+  for (const auto& topic : request.topics) {
+    const TopicImage* known =
+        topic.topic_id.is_zero() ? settings_.image().topic(topic.name) : nullptr;
+    for (const auto& partition : topic.partitions) {
+      const ErrorCode error = group.may_commit(
+          request.member_id, request.generation_id_or_member_epoch, topic.name,
+          known != nullptr ? known->id : topic.topic_id, partition.partition_index);
+      if (error != ErrorCode::None) {
+        return error;
+      }
+    }
   }
-  const TopicImage* known =
-      topic.topic_id.is_zero() ? settings_.image().topic(topic.name) : nullptr;
-  ErrorCode error = ErrorCode::None;
-  group->if_kind([&](const CommitsByEpoch auto& kind) {
-    error = kind.may_commit(request.member_id, request.generation_id_or_member_epoch, topic.name,
-                            known != nullptr ? known->id : topic.topic_id, partition);
-  });
-  return error;
+  return ErrorCode::None;
 }
 
 size_t GroupShard::growth_by(const OffsetCommitRequest& request) const {

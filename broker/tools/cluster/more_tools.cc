@@ -25,6 +25,8 @@ std::span<const Tool> more_tools() {
       {"kafka-consumer-perf-test", run_consumer_perf_test, "how fast records are consumed"},
       {"kafka-verifiable-producer", run_verifiable_producer, "produce and report in JSON"},
       {"kafka-verifiable-consumer", run_verifiable_consumer, "consume and report in JSON"},
+      {"kafka-streams-groups", run_streams_groups,
+       "list, describe, reset and delete streams groups"},
       {"kafka-streams-application-reset", run_streams_application_reset,
        "have a Kafka Streams application start over"},
   });

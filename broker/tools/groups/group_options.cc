@@ -39,7 +39,8 @@ std::optional<std::string> describe_complaint(const Options& options) {
   return std::nullopt;
 }
 
-std::optional<std::string> reset_complaint(const Options& options) {
+std::optional<std::string> reset_complaint(const Options& options,
+                                           const std::vector<std::string>& scopes) {
   if (options.has("dry-run") && options.has("execute")) {
     return "Option [reset-offsets] only accepts one of [execute] and [dry-run]";
   }
@@ -58,8 +59,9 @@ std::optional<std::string> reset_complaint(const Options& options) {
       return conflict;
     }
   }
-  if (!options.has("topic") && !options.has("all-topics") && !options.has("from-file")) {
-    return "One of the reset scopes should be defined: --all-topics, --topic.";
+  if (count_given(options, scopes) == 0 && !options.has("from-file")) {
+    return fmt::format("One of the reset scopes should be defined: --{}.",
+                       fmt::join(scopes, ", --"));
   }
   return std::nullopt;
 }
@@ -72,6 +74,69 @@ std::optional<std::string> delete_complaint(const Options& options) {
     return "The consumer does not support topic-specific offset deletion from a consumer group.";
   }
   return std::nullopt;
+}
+
+OptionParser& add_reset_options(OptionParser& parser) {
+  return parser.flag("dry-run", "With --reset-offsets: only print what would be done.")
+      .flag("execute", "With --reset-offsets: do it.")
+      .flag("export", "With --reset-offsets: print comma separated values.")
+      .flag("to-earliest", "To the oldest record.")
+      .flag("to-latest", "Behind the newest record.")
+      .flag("to-current", "To where the group is.")
+      .number("to-offset", "offset", "To this offset.", ValueType::Int64)
+      .number("shift-by", "count", "So many records on, or back.", ValueType::Int64)
+      .value("to-datetime", "time",
+             "To the first record at or after a time: YYYY-MM-DDThh:mm:ss.sss, UTC.")
+      .value("by-duration", "duration", "To that long ago: PnDTnHnMnS.")
+      .value("from-file", "file", "To the offsets in a file that --export wrote.");
+}
+
+std::optional<std::string> streams_deletion_complaint(const Options& options) {
+  const bool has_topics = options.has("input-topic") || options.has("all-input-topics");
+  const bool resets = options.has("reset-offsets");
+  if (options.has("delete") && has_topics) {
+    return "Kafka Streams does not support topic-specific offset deletion from a streams group.";
+  }
+  if (options.has("delete-offsets") && !(has_topics && options.has("group"))) {
+    return "Option [delete-offsets] takes the [group] and one of these options: "
+           "[all-input-topics], [input-topic]";
+  }
+  if (options.has("delete-offsets") && options.all("group").size() > 1) {
+    return fmt::format(
+        "Option [delete-offsets] supports only one [group] at a time, but found: [{}]",
+        fmt::join(options.all("group"), ", "));
+  }
+  if (options.has("delete-all-internal-topics") && !resets && !options.has("delete")) {
+    return "Option [delete-all-internal-topics] takes one of these options: [delete], "
+           "[reset-offsets]";
+  }
+  if (options.has("delete-all-internal-topics") && resets && !options.has("execute")) {
+    return "Option [delete-all-internal-topics] takes [execute] when [reset-offsets] is used.";
+  }
+  if (options.has("delete-internal-topic") && !(resets && options.has("execute"))) {
+    return "Option [delete-internal-topic] takes [reset-offsets] when [execute] is used.";
+  }
+  return std::nullopt;
+}
+
+std::optional<std::string> streams_action_complaint(const Options& options) {
+  const bool has_mode = options.has("execute") || options.has("dry-run");
+  if (count_given(options, actions) != 1) {
+    return "Command must include exactly one action: --list, --describe, --delete, "
+           "--reset-offsets, or --delete-offsets.";
+  }
+  if (options.has("reset-offsets")) {
+    return has_mode ? reset_complaint(options, {"all-input-topics", "input-topic"})
+                    : "Option [reset-offsets] takes the option: [execute] or [dry-run]";
+  }
+  if (has_mode) {
+    return "Only Option [reset-offsets] accepts [execute] or [dry-run]";
+  }
+  if (options.has("describe")) {
+    return options.text("state") ? "Option [describe] does not take a value for [state]"
+                                 : describe_complaint(options);
+  }
+  return options.has("delete") ? needs_a_group(options, "delete") : std::nullopt;
 }
 
 }  // namespace
@@ -107,19 +172,8 @@ OptionParser group_option_parser() {
                       "With --describe: the state of the group. With --list: print states, only "
                       "these if any are given.")
       .optional_value("type", "types",
-                      "With --list: print the kind of group, only these if any are given.")
-      .flag("dry-run", "With --reset-offsets: only print what would be done.")
-      .flag("execute", "With --reset-offsets: do it.")
-      .flag("export", "With --reset-offsets: print comma separated values.")
-      .flag("to-earliest", "To the oldest record.")
-      .flag("to-latest", "Behind the newest record.")
-      .flag("to-current", "To where the group is.")
-      .number("to-offset", "offset", "To this offset.", ValueType::Int64)
-      .number("shift-by", "count", "So many records on, or back.", ValueType::Int64)
-      .value("to-datetime", "time",
-             "To the first record at or after a time: YYYY-MM-DDThh:mm:ss.sss, UTC.")
-      .value("by-duration", "duration", "To that long ago: PnDTnHnMnS.")
-      .value("from-file", "file", "To the offsets in a file that --export wrote.")
+                      "With --list: print the kind of group, only these if any are given.");
+  add_reset_options(parser)
       .number("timeout", "ms", "How long to wait for the cluster (5000).", ValueType::Int64)
       .help_and_version();
   return parser;
@@ -147,7 +201,7 @@ std::optional<std::string> group_options_complaint(const Options& options) {
     return "Option [delete-offsets] takes the following options: [topic], [group]";
   }
   if (options.has("reset-offsets")) {
-    if (auto complaint = reset_complaint(options)) {
+    if (auto complaint = reset_complaint(options, {"all-topics", "topic"})) {
       return complaint;
     }
   }
@@ -163,6 +217,48 @@ std::optional<std::string> group_options_complaint(const Options& options) {
   if (count_given(options, actions) > 1) {
     return "Command must include exactly one action: --list, --describe, --delete, "
            "--reset-offsets, --delete-offsets, --validate-regex";
+  }
+  return std::nullopt;
+}
+
+OptionParser streams_option_parser() {
+  OptionParser parser(
+      "Lists and describes streams groups, deletes them, and moves their committed offsets.");
+  parser.value("bootstrap-server", "host:port,...", "Brokers to ask first. Required.")
+      .value("command-config", "file", "Properties for the connection.")
+      .flag("list", "Print the streams groups.")
+      .flag("describe", "Print the lag (or --members, --state) of groups.")
+      .flag("delete", "Delete groups without members, with their offsets.")
+      .flag("reset-offsets", "Choose new offsets for a group without members.")
+      .flag("delete-offsets", "Delete offsets of one group without members.")
+      .repeated("group", "id", "The group, which is the application.id; may be repeated.")
+      .flag("all-groups", "All streams groups.")
+      .repeated("input-topic", "topic[:partition,...]", "The topic or partitions; may be repeated.")
+      .flag("all-input-topics", "All source topics of which the group has offsets.")
+      .repeated("delete-internal-topic", "topic", "With --reset-offsets: delete this topic, too.")
+      .flag("delete-all-internal-topics",
+            "With --delete or --reset-offsets: delete the repartition and changelog topics, too.")
+      .flag("offsets", "With --describe: the lag, as without it.")
+      .flag("members", "With --describe: the members and their tasks.")
+      .flag("verbose", "With --describe: more columns.")
+      .optional_value("state", "states",
+                      "With --describe: the state of the group. With --list: print states, only "
+                      "these if any are given.");
+  add_reset_options(parser)
+      .number("timeout", "ms", "How long to wait for the cluster (30000).", ValueType::Int64)
+      .help_and_version();
+  return parser;
+}
+
+std::optional<std::string> streams_options_complaint(const Options& options) {
+  for (const auto& complaint :
+       {unavailable_options(options), missing_option(options, {"bootstrap-server"}),
+        streams_action_complaint(options), streams_deletion_complaint(options),
+        option_conflict(options, "group", {"all-groups", "list"}),
+        option_conflict(options, "input-topic", {"list", "describe"})}) {
+    if (complaint) {
+      return complaint;
+    }
   }
   return std::nullopt;
 }

@@ -14,6 +14,7 @@
 #include "broker/tools/common/console.h"
 #include "broker/tools/common/text.h"
 #include "broker/tools/groups/group_admin.h"
+#include "broker/tools/groups/group_commands.h"
 #include "broker/tools/groups/group_options.h"
 #include "broker/tools/groups/group_report.h"
 #include "broker/tools/groups/reset.h"
@@ -25,49 +26,12 @@ namespace {
 
 constexpr int64_t timeout_ms = 5000;
 
-void print_error(std::string_view sentence) {
-  fmt::print("\nError: {}\n", sentence);
-}
-
 // --- list ----------------------------------------------------------------------------------------
-
-// The words of --state or --type, in the spelling that Kafka has for them.
-std::optional<std::vector<std::string>> known_words(const std::string& text,
-                                                    const std::vector<std::string>& allowed) {
-  std::vector<std::string> words;
-  for (const std::string& item : split(text, ',')) {
-    const std::string word = lower_case(trim(item));
-    const auto found = std::ranges::find(
-        allowed, word, [](const std::string& known) { return lower_case(known); });
-    if (found == allowed.end()) {
-      return std::nullopt;
-    }
-    words.push_back(*found);
-  }
-  return words;
-}
 
 const std::vector<std::string> group_states = {"Dead",        "CompletingRebalance", "Assigning",
                                                "Reconciling", "PreparingRebalance",  "Empty",
                                                "Stable"};
 const std::vector<std::string> group_types = {"Consumer", "Classic"};
-
-// The filter that an option gives; empty when it comes without a value.
-ToolResult<std::vector<std::string>> filter_of(const Options& options, std::string_view option,
-                                               const std::vector<std::string>& allowed) {
-  const std::string text = options.text_or(option, "");
-  if (text.empty()) {
-    return std::vector<std::string>{};
-  }
-  const auto words = known_words(text, allowed);
-  if (!words) {
-    const std::string_view kind = option == "state" ? "state" : "types";
-    return tool_failure(usage_complaint, fmt::format("Invalid {} list '{}'. Valid {} are: {}", kind,
-                                                     text, option == "state" ? "states" : "types",
-                                                     fmt::join(allowed, ", ")));
-  }
-  return *words;
-}
 
 ToolResult<> print_list(AdminClient& client, const Options& options) {
   auto states = TRY(filter_of(options, "state", group_states));
@@ -99,7 +63,7 @@ ToolResult<std::vector<std::string>> chosen_groups(AdminClient& client, const Op
 // Says what there is to say about the state; false when there is no table to print.
 bool has_table(const GroupDescription& group, bool has_rows) {
   if (group.state == "Dead") {
-    print_error(fmt::format("Consumer group '{}' does not exist.", group.id));
+    print_group_error(fmt::format("Consumer group '{}' does not exist.", group.id));
     return false;
   }
   std::fflush(stdout);
@@ -159,10 +123,6 @@ ToolResult<> describe(AdminClient& client, const Options& options) {
 
 // --- delete --------------------------------------------------------------------------------------
 
-std::string quoted(const std::vector<std::string>& names) {
-  return fmt::format("'{}'", fmt::join(names, "', '"));
-}
-
 ToolResult<> delete_groups(AdminClient& client, const Options& options) {
   auto names = TRY(chosen_groups(client, options));
   std::vector<std::string> deleted;
@@ -179,58 +139,14 @@ ToolResult<> delete_groups(AdminClient& client, const Options& options) {
         fmt::format("* Group '{}' could not be deleted due to: {}", name, why.to_string()));
   }
   if (failures.empty()) {
-    fmt::print("Deletion of requested consumer groups ({}) was successful.\n", quoted(deleted));
+    fmt::print("Deletion of requested consumer groups ({}) was successful.\n",
+               quoted_names(deleted));
     return {};
   }
-  print_error("Deletion of some consumer groups failed:");
+  print_group_error("Deletion of some consumer groups failed:");
   fmt::print("{}\n", fmt::join(failures, "\n"));
   if (!deleted.empty()) {
-    fmt::print("\nThese consumer groups were deleted successfully: {}\n", quoted(deleted));
-  }
-  return {};
-}
-
-// What --delete-offsets says of a partition.
-std::string status_text(ErrorCode error) {
-  return error == ErrorCode::None
-             ? "Successful"
-             : "Error: " + server_error(static_cast<int16_t>(error)).to_string();
-}
-
-ToolResult<> delete_group_offsets(AdminClient& client, const Options& options) {
-  const std::string group = options.all("group").front();
-  std::vector<TopicPartition> partitions;
-  std::vector<std::string> missing;
-  for (const std::string& argument : options.all("topic")) {
-    auto named = named_partitions(client, {argument});
-    if (!named && named.error().code == ErrorCode::UnknownTopicOrPartition) {
-      missing.push_back(argument);
-    } else if (!named) {
-      return std::unexpected(std::move(named.error()));
-    } else {
-      partitions.insert(partitions.end(), named->begin(), named->end());
-    }
-  }
-  std::ranges::sort(partitions);
-  auto deleted = TRY(delete_offsets(client, group, partitions));
-  const bool all_well = std::ranges::all_of(
-      deleted.partitions, [](const auto& entry) { return entry.second == ErrorCode::None; });
-  if (deleted.error != ErrorCode::None) {
-    print_error(server_error(static_cast<int16_t>(deleted.error)).message);
-  } else if (all_well) {
-    fmt::print("Request succeeded for deleting offsets from group {}.\n", group);
-  } else {
-    print_error("Encountered some partition-level error, see the follow-up details.");
-  }
-  fmt::print("\n{:<15} {:<10} {:<15}\n", "TOPIC", "PARTITION", "STATUS");
-  for (const TopicPartition& partition : partitions) {
-    const auto found = deleted.partitions.find(partition);
-    const ErrorCode error = found == deleted.partitions.end() ? deleted.error : found->second;
-    fmt::print("{:<15} {:<10} {:<15}\n", partition.topic, partition.partition, status_text(error));
-  }
-  for (const std::string& topic : missing) {
-    fmt::print("{:<15} {:<10} {:<15}\n", topic, "-",
-               status_text(ErrorCode::UnknownTopicOrPartition));
+    fmt::print("\nThese consumer groups were deleted successfully: {}\n", quoted_names(deleted));
   }
   return {};
 }
@@ -249,7 +165,7 @@ ToolResult<bool> may_reset(AdminClient& client, const std::string& group) {
   if (described->state == "Empty" || described->state == "Dead") {
     return true;
   }
-  print_error(fmt::format(
+  print_group_error(fmt::format(
       "Assignments can only be reset if the group '{}' is inactive, but the current state is {}.",
       group, described->state));
   return false;
@@ -297,8 +213,9 @@ ToolResult<> run(AdminClient& client, const Options& options) {
   if (options.has("delete")) {
     return delete_groups(client, options);
   }
-  return options.has("reset-offsets") ? reset_offsets(client, options)
-                                      : delete_group_offsets(client, options);
+  return options.has("reset-offsets")
+             ? reset_offsets(client, options)
+             : delete_group_offsets(client, options.all("group").front(), options.all("topic"));
 }
 
 int run_command(const OptionParser& parser, const Options& options) {
@@ -316,7 +233,7 @@ int run_command(const OptionParser& parser, const Options& options) {
     return print_usage(parser, done.error().message);
   }
   if (!done) {
-    print_error("Executing consumer group command failed due to " + done.error().message);
+    print_group_error("Executing consumer group command failed due to " + done.error().message);
   }
   return 0;
 }

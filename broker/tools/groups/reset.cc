@@ -223,6 +223,12 @@ ToolResult<NewOffsets> plan_reset(AdminClient& client, const std::string& group,
     return in_range(client, all[group]);
   }
   const auto partitions = TRY(partitions_to_reset(client, group, options));
+  return plan_reset_of(client, group, partitions, options, now_ms);
+}
+
+ToolResult<NewOffsets> plan_reset_of(AdminClient& client, const std::string& group,
+                                     const Partitions& partitions, const Options& options,
+                                     int64_t now_ms) {
   if (options.has("to-earliest")) {
     return offsets_at(client, partitions, earliest_offset);
   }

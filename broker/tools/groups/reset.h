@@ -26,5 +26,9 @@ inline constexpr std::string_view usage_complaint = "usage";
 // be brought into the log's range.
 [[nodiscard]] ToolResult<NewOffsets> plan_reset(AdminClient& client, const std::string& group,
                                                 const Options& options, int64_t now_ms);
+// The same for given partitions, by any scenario but --from-file.
+[[nodiscard]] ToolResult<NewOffsets> plan_reset_of(AdminClient& client, const std::string& group,
+                                                   const std::vector<TopicPartition>& partitions,
+                                                   const Options& options, int64_t now_ms);
 
 }  // namespace kafka

@@ -10,7 +10,6 @@
 
 #include <algorithm>
 #include <fstream>
-#include <regex>
 #include <set>
 
 #include "broker/tools/admin/ask_coordinator.h"
@@ -21,6 +20,7 @@
 #include "broker/tools/common/text.h"
 #include "broker/tools/common/time_text.h"
 #include "broker/tools/groups/group_admin.h"
+#include "broker/tools/groups/group_commands.h"
 #include "broker/tools/groups/group_report.h"
 #include "broker/tools/groups/reset.h"
 #include "broker/tools/tools.h"
@@ -284,13 +284,6 @@ ToolResult<bool> move_offsets(AdminClient& client, const Options& options,
   }
   fmt::print("Done.\n");
   return complete;
-}
-
-bool is_internal_name(const std::string& topic, const std::string& application) {
-  static const std::regex ending(
-      ".*(-changelog|-repartition|-subscription-registration-topic|-subscription-response-topic)|"
-      ".+-KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-[0-9]+-topic");
-  return topic.starts_with(application + "-") && std::regex_match(topic, ending);
 }
 
 ToolResult<> delete_internal_topics(AdminClient& client, const Options& options,

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
+#include "broker/base/java_order.h"
 #include "broker/config/config_def.h"
-#include "broker/tools/common/java_order.h"
 #include "broker/tools/common/text.h"
 
 namespace kafka {

@@ -32,6 +32,7 @@
 #include "protocol/api/42_delete_groups.h"
 #include "protocol/api/49_alter_client_quotas.h"
 #include "tests/kit/source_folder.h"
+#include "tests/unit/core/group/streams_model.h"
 #include "tests/unit/node/group_fixture.h"
 #include "tests/unit/node/node_fixture.h"
 
@@ -393,6 +394,52 @@ class LimitsTest : public NodeTest {
     EXPECT_EQ(join(patterns_per_group_max), ErrorCode::GroupMaxSizeReached);
     EXPECT_EQ(join(0), ErrorCode::None) << "a pattern that the group has already";
   }
+  // A stream thread joins with `most` of something, and with one more.
+  static void expect_streams_limit(size_t most, ErrorCode error, auto set) {
+    MetadataImage image;
+    test::grow_topic(image, "t", 2);
+    for (const size_t count : {most, most + 1}) {
+      auto request = test::StreamThread{"m", "p"}.heartbeat();
+      set(request, request.topology->subtopologies, count);
+      const auto checked = check_streams_heartbeat(request);
+      const auto plan = checked ? plan_topology(to_topology(*request.topology), image)
+                                : std::unexpected(checked.error());
+      EXPECT_EQ(plan ? ErrorCode::None : plan.error().code,
+                count == most ? ErrorCode::None : error);
+    }
+  }
+  static constexpr ErrorCode bad_topology = ErrorCode::StreamsInvalidTopology;
+  void topology_size() {
+    const size_t room = topology_bytes_max - topology_bytes(to_topology(test::word_count()));
+    expect_streams_limit(
+        room / topology_entry_bytes, bad_topology,
+        [](auto&, auto& parts, size_t n) { parts[0].copartition_groups.resize(n); });
+  }
+  void subtopologies() {
+    expect_streams_limit(subtopologies_max, bad_topology, [](auto&, auto& parts, size_t n) {
+      while (parts.size() < n) {
+        parts.push_back({std::to_string(parts.size()), {"t"}});
+      }
+    });
+  }
+  void task_partitions() {
+    const size_t most =
+        (partitions_per_topology_max - 2) / 2;  // t has 2; the changelog doubles the rest
+    expect_streams_limit(most, bad_topology, [](auto&, auto& parts, size_t n) {
+      parts[1].repartition_source_topics[0].partitions = static_cast<int32_t>(n);
+    });
+  }
+  void streams_ids() {
+    expect_streams_limit(topology_name_bytes_max, ErrorCode::InvalidRequest,
+                         [](auto& request, auto&, size_t n) { request.member_id.assign(n, 'm'); });
+    expect_streams_limit(topology_name_bytes_max, bad_topology, [](auto&, auto& parts, size_t n) {
+      parts[0].subtopology_id.assign(n, 's');
+    });
+  }
+  void client_tags() {
+    expect_streams_limit(client_tags_max, ErrorCode::InvalidRequest,
+                         [](auto& request, auto&, size_t n) { request.client_tags.emplace(n); });
+  }
   void assignors() {
     GroupsAlone groups;
     EXPECT_EQ(groups.join("g", {.assignors = protocols_per_member_max}), ErrorCode::None);
@@ -587,6 +634,11 @@ TEST_F(LimitsTest, EachIsReachedAndDoesWhatTheTableSays) {
       {"requests to one consumer group that wait for the decision before them",
        &T::postponed_requests},
       {"regular expressions that one consumer group subscribes to", &T::patterns},
+      {"the topology of a streams group", &T::topology_size},
+      {"subtopologies of a streams group", &T::subtopologies},
+      {"input and changelog partitions of a streams group's tasks", &T::task_partitions},
+      {"a member id or subtopology id in a streams group", &T::streams_ids},
+      {"client tags of a member of a streams group", &T::client_tags},
       {"assignors of one member", &T::assignors},
       {"metadata of one committed offset", &T::offset_metadata},
       {"groups that one request deletes", &T::deleted_groups},

@@ -3,9 +3,9 @@
 
 #include <nlohmann/json.hpp>
 
+#include "broker/base/java_order.h"
 #include "broker/tools/common/addresses.h"
 #include "broker/tools/common/camel_case.h"
-#include "broker/tools/common/java_order.h"
 #include "broker/tools/common/partition_filter.h"
 #include "broker/tools/common/replica_assignment.h"
 #include "broker/tools/common/subcommands.h"
@@ -124,7 +124,7 @@ TEST(ReassignmentPlan, IsWrittenAsApacheKafkaWritesIt) {
 
 // The order of a topic's settings in the output of Apache Kafka's kafka-topics.sh --describe.
 TEST(JavaOrder, IsThatOfAHashMap) {
-  EXPECT_EQ(java_hash("hello"), 99162322u);
+  EXPECT_EQ(java_hash("hello"), 99162322);
   std::vector<std::string> names;
   for (const char* name : {"cleanup.policy",
                            "compression.gzip.level",

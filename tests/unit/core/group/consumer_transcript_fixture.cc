@@ -39,22 +39,7 @@ PartitionSet without_epochs(const OwnedPartitions& owned) {
 // ---- requests
 
 void GroupTranscript::make_topic(const Command& command) {
-  const std::string& name = command.words.at(0);
-  const TopicImage* known = image_.topic(name);
-  const Uuid id = known != nullptr ? known->id : Uuid{0, image_.topics().size() + 1};
-  if (known == nullptr) {
-    CHECK(image_.apply(TopicRecord{name, id}).has_value(), "the topic {} cannot be made", name);
-  }
-  for (auto i = static_cast<int32_t>(image_.topic(name)->partitions.size());
-       i < command.number("partitions", 1); ++i) {
-    PartitionRecord partition;
-    partition.partition_id = i;
-    partition.topic_id = id;
-    partition.replicas = partition.isr = {0};
-    partition.leader = partition.leader_epoch = partition.partition_epoch = 0;
-    partition.directories = {Uuid{0, 1}};
-    CHECK(image_.apply(partition).has_value(), "the topic {} cannot be made", name);
-  }
+  grow_topic(image_, command.words.at(0), command.number("partitions", 1));
   coordinator_->topics_changed();
 }
 

@@ -157,7 +157,7 @@ TEST(GroupLoader, LaterRecordsReplaceEarlierOnes) {
 
 TEST(GroupLoader, SkipsTheRecordsOfOtherKindsOfGroups) {
   WrittenLog log;
-  for (const uint8_t type : {9, 10, 11, 12, 13, 14, 15, 17, 99}) {
+  for (const uint8_t type : {9, 10, 11, 12, 13, 14, 15, 18, 99}) {
     log.add(Bytes{0, type, 0, 1, 'c'}, Bytes{0, 0, 0});
   }
   log.add(offset("g", "t", 0, 5));

@@ -184,6 +184,9 @@ void GroupTranscript::run_request(const Command& command) {
       {"causes", &GroupTranscript::causes},
       {"describe", &GroupTranscript::describe},
       {"list", &GroupTranscript::list},
+      {"stream", &GroupTranscript::stream},
+      {"refuse-topic", &GroupTranscript::refuse_topic},
+      {"group-config", &GroupTranscript::set_group_config},
       {"consume", &GroupTranscript::consume},
       {"beat", &GroupTranscript::beat},
       {"quit", &GroupTranscript::quit},
@@ -235,6 +238,10 @@ void GroupTranscript::advance_to(int64_t t) {
 }
 
 void GroupTranscript::drive(GroupOutput output) {
+  for (const auto& [group, topic] : output.topics_to_create) {
+    say(fmt::format("controller <- create {} with {} partitions", topic.name,
+                    topic.num_partitions));
+  }
   for (const GroupReply& reply : output.replies) {
     show(reply);
   }
@@ -517,6 +524,9 @@ std::string GroupTranscript::letter_of(const std::string& member_id) const {
 
 void GroupTranscript::show(const GroupReply& reply) {
   const std::string who = asked_.at(reply.to.sequence);
+  if (const auto* heartbeat = std::get_if<StreamsGroupHeartbeatResponse>(&reply.response)) {
+    return show(who, *heartbeat);
+  }
   if (const auto* heartbeat = std::get_if<ConsumerGroupHeartbeatResponse>(&reply.response)) {
     return show(who, *heartbeat);
   }

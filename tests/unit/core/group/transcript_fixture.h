@@ -19,6 +19,8 @@
 //   causes [g]    why a classic group rebalanced the last time
 //   topic-deleted t
 //
+// Members of streams groups: streams_transcript_fixture.cc.
+//
 // Members of consumer groups (consumer_transcript_fixture.cc) send only heartbeats. They do as they are
 // told: each heartbeat confirms what the last answer said.
 //   consume A     [topics=t pattern= assignor= instance= rack= rebalance=60000 id=known|new]   joins
@@ -42,6 +44,7 @@
 #include <vector>
 
 #include "broker/core/group/coordinator.h"
+#include "tests/unit/core/group/streams_model.h"
 #include "tests/unit/core/test_time.h"
 
 namespace kafka::test {
@@ -98,6 +101,17 @@ class GroupTranscript {
   void describe(const Command& command);
   void list(const Command& command);
 
+  void stream(const Command& command);
+  void refuse_topic(const Command& command);
+  void set_group_config(const Command& command);
+  void show(const std::string& who, const StreamsGroupHeartbeatResponse& response);
+  std::string text_of(const StreamsEpochRecord& record) const;
+  std::string text_of(const TopologyRecord& record) const;
+  std::string text_of(const StreamsMemberRecord& record) const;
+  std::string text_of(const StreamsTargetEpochRecord& record) const;
+  std::string text_of(const TargetTasksRecord& record) const;
+  std::string text_of(const CurrentTasksRecord& record) const;
+
   void consume(const Command& command);
   void beat(const Command& command);
   void quit(const Command& command);
@@ -133,6 +147,7 @@ class GroupTranscript {
   int64_t log_end_ = 0;
   std::map<std::string, Client> clients_;
   std::map<std::string, std::string> letters_;  // member id -> how to show it
+  std::map<std::string, StreamThread> threads_;
   std::map<std::string, int> ids_given_;
   std::map<uint64_t, std::string> asked_;  // ReplyTo::sequence -> who
   uint64_t next_sequence_ = 1;

@@ -1,0 +1,372 @@
+#include "broker/core/group/streams/heartbeat.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <ranges>
+#include <utility>
+
+#include "broker/core/group/consumer/topics.h"
+#include "broker/core/group/epochs.h"
+#include "broker/core/group/streams/endpoints.h"
+#include "broker/core/group/streams/sticky_assignor.h"
+
+namespace kafka {
+
+namespace {
+
+// Apache Kafka's coordinator cannot load a record that has a key twice.
+auto tags_by_key(const std::vector<StreamsGroupHeartbeatRequest::KeyValue>& sent) {
+  std::map<std::string, std::string> by_key;
+  for (const auto& [key, value] : sent) {
+    by_key[key] = value;
+  }
+  std::vector<StreamsGroupMemberMetadataValue::KeyValue> tags;
+  for (const auto& [key, value] : by_key) {
+    tags.push_back({key, value});
+  }
+  return tags;
+}
+
+// Only looks at the group, and collects a decision.
+class StreamsHeartbeat {
+ public:
+  StreamsHeartbeat(const StreamsGroup& group, const StreamsGroupHeartbeatRequest& request,
+                   const StreamsSurroundings& around)
+      : group_(group),
+        request_(request),
+        around_(around),
+        known_(group.member(request.member_id)),
+        member_(known_ != nullptr ? *known_ : StreamsMember{request.member_id}),
+        metadata_(group.metadata()),
+        target_epoch_(group.assignment_epoch()),
+        decision_{.memory = group.memory()} {
+    if (request.active_tasks) {
+      running_ = to_task_set(*request.active_tasks, *request.standby_tasks, *request.warmup_tasks);
+    }
+  }
+
+  Result<StreamsDecision> decide() &&;
+
+ private:
+  bool joins() const { return request_.member_epoch == joining_epoch; }
+  const Topology& topology() const { return new_topology_ ? *new_topology_ : *group_.topology(); }
+  const TopologyPlan& plan() const { return *decision_.memory.plan; }
+  std::vector<const StreamsMember*> everybody() const;
+  void tell(StreamsStatus::Code code, std::string detail) {
+    decision_.response.status->push_back({code, std::move(detail)});
+  }
+
+  Result<> check_member() const;
+  Result<> check_member_epoch() const;
+  bool update_member();
+  Result<> update_topology();
+  Result<> update_plan();
+  Result<> check_running_tasks() const;
+  void update_group_epoch(bool member_changed);
+  bool is_target_due();
+  void retarget();
+  Result<> reconcile();
+  void tell_tasks();
+  void tell_obstacle();
+
+  const StreamsGroup& group_;
+  const StreamsGroupHeartbeatRequest& request_;
+  const StreamsSurroundings& around_;
+  const StreamsMember* known_;  // the member before this request; null if it is new
+  std::optional<TaskSet> running_;
+  // As they will be after this request:
+  StreamsMember member_;
+  StreamsGroupMetadataValue metadata_;
+  int32_t target_epoch_;
+  std::optional<Topology> new_topology_;
+  std::optional<TaskSet> new_target_;
+  StreamsDecision decision_;
+};
+
+Result<StreamsDecision> StreamsHeartbeat::decide() && {
+  TRY(check_member());
+  std::string& shutdown_by = decision_.memory.shutdown_by;
+  if (request_.shutdown_application && shutdown_by.empty()) {
+    shutdown_by = member_.id;
+  }
+  decision_.response.member_id = member_.id;
+  if (request_.member_epoch == leaving_epoch) {
+    decision_.response.member_epoch = leaving_epoch;
+    decision_.records = group_.removal_of({member_.id});
+    return std::move(decision_);
+  }
+  TRY(check_member_epoch());
+  const bool member_changed = update_member();
+  TRY(update_topology());
+  TRY(update_plan());
+  TRY(check_running_tasks());
+  update_group_epoch(member_changed);
+  if (is_target_due()) {
+    retarget();
+  }
+  TRY(reconcile());
+  tell_tasks();
+  tell_obstacle();
+  if (!shutdown_by.empty()) {
+    tell(StreamsStatus::ShutdownApplication,
+         fmt::format("Streams group member {} encountered a fatal error and requested a shutdown "
+                     "for the entire application.",
+                     shutdown_by));
+  }
+  return std::move(decision_);
+}
+
+// The members after this request; the sender is the last.
+std::vector<const StreamsMember*> StreamsHeartbeat::everybody() const {
+  std::vector<const StreamsMember*> members;
+  for (const auto& [id, member] : group_.members()) {
+    if (&member != known_) {
+      members.push_back(&member);
+    }
+  }
+  members.push_back(&member_);
+  return members;
+}
+
+// ---- 1. the member and its topology
+
+Result<> StreamsHeartbeat::check_member() const {
+  if (!joins() && (known_ == nullptr || !group_.topology())) {
+    return fail(ErrorCode::UnknownMemberId,
+                fmt::format("Member {} is not a member of group {}.", member_.id, group_.id()));
+  }
+  if (joins() && std::ssize(group_.members()) >= around_.settings.max_size) {
+    return fail(ErrorCode::GroupMaxSizeReached,
+                fmt::format("The streams group has reached its maximum capacity of {} members.",
+                            around_.settings.max_size));
+  }
+  return {};
+}
+
+Result<> StreamsHeartbeat::check_member_epoch() const {
+  const int32_t sent = request_.member_epoch;
+  if (joins() || sent == member_.epoch) {
+    return {};
+  }
+  // The response with its new epoch may have been lost.
+  const auto is_assigned = [&](const StreamsTask& task) { return member_.assigned.contains(task); };
+  if (sent == member_.previous_epoch && running_ && std::ranges::all_of(*running_, is_assigned)) {
+    return {};
+  }
+  return fail(
+      ErrorCode::FencedMemberEpoch,
+      fmt::format("The streams group member has a {} member epoch ({}) than the one known by the "
+                  "group coordinator ({}). The member must abandon all its partitions and rejoin.",
+                  sent > member_.epoch ? "greater" : "smaller", sent, member_.epoch));
+}
+
+// Null fields did not change since the last heartbeat. True if the member changed.
+bool StreamsHeartbeat::update_member() {
+  auto& said = member_.metadata;
+  said.client_id = around_.client_id;
+  said.client_host = around_.client_host;
+  said.rack_id = request_.rack_id ? request_.rack_id : said.rack_id;
+  said.process_id = request_.process_id.value_or(said.process_id);
+  said.topology_epoch = request_.topology ? request_.topology->epoch : said.topology_epoch;
+  if (request_.rebalance_timeout_ms != -1) {
+    said.rebalance_timeout_ms = request_.rebalance_timeout_ms;
+  }
+  if (const auto& endpoint = request_.user_endpoint) {
+    said.user_endpoint = {endpoint->host, endpoint->port};
+  }
+  if (request_.client_tags) {
+    said.client_tags = tags_by_key(*request_.client_tags);
+  }
+  if (known_ != nullptr && known_->metadata == said) {
+    return false;
+  }
+  decision_.records.emplace_back(StreamsMemberRecord{{group_.id(), member_.id}, said});
+  decision_.added_bytes += bytes_of(said);
+  decision_.freed_bytes += known_ != nullptr ? bytes_of(known_->metadata) : 0;
+  return true;
+}
+
+// The first member's topology stays until the group is deleted.
+Result<> StreamsHeartbeat::update_topology() {
+  if (!group_.topology()) {
+    new_topology_ = to_topology(*request_.topology);
+    decision_.records.emplace_back(TopologyRecord{{group_.id()}, new_topology_});
+    decision_.added_bytes += topology_bytes(*new_topology_);
+  } else if (member_.metadata.topology_epoch < topology().epoch) {
+    tell(StreamsStatus::StaleTopology,
+         fmt::format("The member's topology epoch {} is behind the group's topology epoch {}.",
+                     member_.metadata.topology_epoch, topology().epoch));
+  } else if (request_.topology && !is_same_topology(to_topology(*request_.topology), topology())) {
+    return fail(ErrorCode::InvalidRequest, "Topology updates are not supported yet.");
+  }
+  return {};
+}
+
+// ---- 2. the topics and the group epoch
+
+Result<> StreamsHeartbeat::update_plan() {
+  StreamsMemory& memory = decision_.memory;
+  if (memory.plan && memory.topics_version == around_.topics_version) {
+    return {};
+  }
+  memory.topics_version = around_.topics_version;
+  metadata_.metadata_hash = metadata_hash(required_topics(topology()), around_.image);
+  if (!memory.plan || metadata_.metadata_hash != group_.metadata().metadata_hash) {
+    auto planned = TRY(plan_topology(topology(), around_.image));
+    memory.plan = std::make_shared<const TopologyPlan>(std::move(planned));
+  }
+  return {};
+}
+
+Result<> StreamsHeartbeat::check_running_tasks() const {
+  if (!running_ || plan().obstacle) {
+    return {};
+  }
+  for (const StreamsTask& task : *running_) {
+    const auto planned = plan().tasks.find(task.subtopology);
+    if (planned == plan().tasks.end()) {
+      return fail(ErrorCode::InvalidRequest,
+                  fmt::format("Subtopology {} does not exist in the topology.", task.subtopology));
+    }
+    if (task.partition < 0 || task.partition >= planned->second.count) {
+      return fail(
+          ErrorCode::InvalidRequest,
+          fmt::format(
+              "Task {} for subtopology {} is invalid. Number of tasks for this subtopology: {}",
+              task.partition, task.subtopology, planned->second.count));
+    }
+  }
+  return {};
+}
+
+void StreamsHeartbeat::update_group_epoch(bool member_changed) {
+  metadata_.validated_topology_epoch = plan().obstacle ? -1 : topology().epoch;
+  metadata_.last_assignment_configs.emplace().push_back(
+      {"num.standby.replicas", std::to_string(around_.settings.standby_replicas)});
+  if (member_changed || metadata_ != group_.metadata()) {
+    metadata_.epoch += 1;
+    decision_.records.emplace_back(StreamsEpochRecord{{group_.id()}, metadata_});
+  }
+}
+
+// ---- 3. the target assignment
+
+// An empty group waits for more members, so that tasks do not move right after they have started.
+// Apache Kafka assigns when that delay ends; here the next heartbeat does. Members see no difference.
+bool StreamsHeartbeat::is_target_due() {
+  const TimeMs now_ms = around_.now_ms;
+  int64_t& delayed_until_ms = decision_.memory.delayed_until_ms;
+  if (group_.members().empty() && delayed_until_ms <= now_ms) {
+    delayed_until_ms = now_ms + around_.settings.initial_rebalance_delay_ms;
+  }
+  if (now_ms < delayed_until_ms) {
+    tell(StreamsStatus::AssignmentDelayed,
+         "Assignment delayed due to the configured initial rebalance delay.");
+    return false;
+  }
+  if (metadata_.epoch <= target_epoch_) {
+    return false;
+  }
+  if (!assignment_interval_is_over(group_.assignment_timestamp(),
+                                   around_.settings.assignment_interval_ms, now_ms.wall)) {
+    tell(StreamsStatus::AssignmentDelayed,
+         "Assignment delayed due to the configured assignment interval.");
+    return false;
+  }
+  return true;
+}
+
+void StreamsHeartbeat::retarget() {
+  const std::vector<const StreamsMember*> members = everybody();
+  std::vector<TaskCandidate> candidates;
+  for (const StreamsMember* member : members) {
+    candidates.push_back({member->metadata.process_id, group_.target_of(member->id)});
+  }
+  std::vector<TaskSet> targets =
+      assign_tasks(candidates, plan(), around_.settings.standby_replicas);
+  for (size_t i = 0; i < members.size(); ++i) {
+    const std::string& id = members[i]->id;
+    const TaskSet* last = candidates[i].last_target;
+    if (last == nullptr || *last != targets[i]) {
+      decision_.records.emplace_back(
+          TargetTasksRecord{{group_.id(), id}, task_lists<TargetTasksRecord::Value>(targets[i])});
+      decision_.added_bytes += bytes_of(targets[i], id);
+      decision_.freed_bytes += last != nullptr ? bytes_of(*last, id) : 0;
+    }
+  }
+  new_target_ = std::move(targets.back());
+  target_epoch_ = metadata_.epoch;
+  decision_.records.emplace_back(
+      StreamsTargetEpochRecord{{group_.id()}, {{target_epoch_, around_.now_ms.wall}}});
+}
+
+// ---- 4. the member's own tasks
+
+Result<> StreamsHeartbeat::reconcile() {
+  static const TaskSet none;
+  const TaskSet* target = new_target_ ? &*new_target_ : group_.target_of(member_.id);
+  const auto is_free = [&](const StreamsTask& task) {
+    return group_.is_free(task, member_.metadata.process_id);
+  };
+  const TaskReconciliation how{target_epoch_, target != nullptr ? *target : none,
+                               running_ ? &*running_ : nullptr, is_free};
+  auto next = TRY(reconcile_tasks(member_, how));
+  if (next != member_) {
+    member_ = std::move(next);
+    decision_.records.emplace_back(
+        CurrentTasksRecord{{group_.id(), member_.id}, member_.assignment()});
+  }
+  return {};
+}
+
+// ---- the response
+
+void StreamsHeartbeat::tell_tasks() {
+  StreamsGroupHeartbeatResponse& response = decision_.response;
+  response.member_epoch = member_.epoch;
+  response.heartbeat_interval_ms = around_.settings.heartbeat_interval_ms;
+  const auto assigned = member_.assigned | std::views::keys;
+  const bool changed = joins() || known_->assigned != member_.assigned;
+  // A member that reports other tasks may have missed a response. Apache Kafka 4.3 does not repeat it.
+  if (changed || (running_ && !std::ranges::equal(*running_, assigned))) {
+    list_tasks(assigned, response.active_tasks.emplace(), response.standby_tasks.emplace(),
+               response.warmup_tasks.emplace());
+  }
+  int32_t& endpoint_epoch = decision_.memory.endpoint_epoch;
+  const bool endpoints_changed = changed && member_.metadata.user_endpoint;
+  endpoint_epoch += endpoints_changed && !new_topology_ ? 1 : 0;  // a new group starts at 0
+  response.endpoint_information_epoch = endpoint_epoch;
+  if (endpoints_changed || request_.endpoint_information_epoch != endpoint_epoch) {
+    response.partitions_by_user_endpoint =
+        partitions_by_endpoint(everybody(), plan(), around_.image);
+  }
+}
+
+void StreamsHeartbeat::tell_obstacle() {
+  if (!plan().obstacle) {
+    return;
+  }
+  std::vector<std::string> failures;
+  for (const auto& topic : plan().missing) {
+    if (const std::string* why = group_.creation_error(topic.name, around_.now_ms)) {
+      failures.push_back(fmt::format("{} ({})", topic.name, *why));
+    } else {
+      decision_.topics_to_create.push_back(topic);
+    }
+  }
+  const auto& [code, detail] = *plan().obstacle;
+  tell(code, failures.empty()
+                 ? detail
+                 : fmt::format("{}; Creation failed: {}.", detail, first_few(failures, "more")));
+}
+
+}  // namespace
+
+Result<StreamsDecision> decide_streams_heartbeat(const StreamsGroup& group,
+                                                 const StreamsGroupHeartbeatRequest& request,
+                                                 const StreamsSurroundings& around) {
+  return StreamsHeartbeat(group, request, around).decide();
+}
+
+}  // namespace kafka

@@ -1,0 +1,104 @@
+// Heartbeats that no streams group accepts. The messages and their order are Apache Kafka's.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <initializer_list>
+#include <string_view>
+
+#include "broker/base/text.h"
+#include "broker/core/group/epochs.h"
+#include "broker/core/group/limits.h"
+#include "broker/core/group/streams/heartbeat.h"
+
+namespace kafka {
+
+namespace {
+
+using ReportedTasks = std::optional<std::vector<StreamsGroupHeartbeatRequest::TaskIds>>;
+
+struct RequestFault {
+  bool applies;
+  std::string_view message;
+};
+
+Result<> refuse_first(std::initializer_list<RequestFault> faults) {
+  const auto* first = std::ranges::find_if(faults, &RequestFault::applies);
+  return first == faults.end() ? Result<>()
+                               : fail(ErrorCode::InvalidRequest, std::string(first->message));
+}
+
+bool is_too_long(const ReportedTasks& list) {
+  if (!list) {
+    return false;
+  }
+  size_t tasks = 0;
+  return list->size() > subtopologies_max || std::ranges::any_of(*list, [&](const auto& entry) {
+           tasks += entry.partitions.size();
+           return tasks > partitions_per_topology_max ||
+                  entry.subtopology_id.size() > topology_name_bytes_max;
+         });
+}
+
+// Apache Kafka 4.3 has the fields for these, and not the rules.
+Result<> check_features(const StreamsGroupHeartbeatRequest& request) {
+  return refuse_first({
+      {request.instance_id.has_value(), "Static membership is not yet supported."},
+      {request.task_offsets.has_value(), "TaskOffsets are not supported yet."},
+      {request.task_end_offsets.has_value(), "TaskEndOffsets are not supported yet."},
+      {request.warmup_tasks && !request.warmup_tasks->empty(),
+       "WarmupTasks are not supported yet."},
+  });
+}
+
+Result<> check_join(const StreamsGroupHeartbeatRequest& request) {
+  const auto is_empty = [](const ReportedTasks& list) { return list && list->empty(); };
+  return refuse_first({
+      {request.rebalance_timeout_ms == -1, "RebalanceTimeoutMs must be provided in first request."},
+      {!is_empty(request.active_tasks), "ActiveTasks must be empty when (re-)joining."},
+      {!is_empty(request.standby_tasks), "StandbyTasks must be empty when (re-)joining."},
+      {!is_empty(request.warmup_tasks), "WarmupTasks must be empty when (re-)joining."},
+      {!request.topology, "Topology must be non-null when (re-)joining."},
+  });
+}
+
+Result<> check_later_heartbeat(const StreamsGroupHeartbeatRequest& request) {
+  if (request.member_epoch < static_leaving_epoch) {
+    return fail(ErrorCode::InvalidRequest,
+                fmt::format("MemberEpoch is {}, but must be greater than or equal to -2.",
+                            request.member_epoch));
+  }
+  const bool reports = request.active_tasks.has_value();
+  return refuse_first({
+      {request.member_epoch == static_leaving_epoch, "InstanceId can't be null."},
+      {request.standby_tasks.has_value() != reports || request.warmup_tasks.has_value() != reports,
+       "If one task-type is non-null, all must be non-null."},
+      {request.topology.has_value(), "Topology can only be provided when (re-)joining."},
+      {is_too_long(request.active_tasks) || is_too_long(request.standby_tasks),
+       "The member reports more tasks than a topology can have."},
+  });
+}
+
+Result<> check_names(const StreamsGroupHeartbeatRequest& request) {
+  return refuse_first({
+      {trim(request.member_id).empty(), "MemberId can't be empty."},
+      {trim(request.group_id).empty(), "GroupId can't be empty."},
+      {request.rack_id && trim(*request.rack_id).empty(), "RackId can't be empty."},
+      {request.member_id.size() > topology_name_bytes_max, "MemberId is too long."},
+      {request.client_tags && request.client_tags->size() > client_tags_max,
+       "The member has too many ClientTags."},
+  });
+}
+
+}  // namespace
+
+Result<> check_streams_heartbeat(const StreamsGroupHeartbeatRequest& request) {
+  if (request.topology) {
+    TRY(check_topology(*request.topology));
+  }
+  TRY(check_features(request));
+  TRY(check_names(request));
+  return request.member_epoch == joining_epoch ? check_join(request)
+                                               : check_later_heartbeat(request);
+}
+
+}  // namespace kafka

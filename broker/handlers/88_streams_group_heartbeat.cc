@@ -1,0 +1,29 @@
+// StreamsGroupHeartbeat: all that a stream thread says to its streams group (KIP-1071). It joins with
+// epoch 0 and its topology, leaves with -1, and sends its epoch in between. Fields that are null did not
+// change. The response has its tasks if they changed, and statuses that say why it has none yet
+// (notes/streams_groups.md). The broker creates the topology's internal topics.
+//
+// Without streams.version=1 or "streams" in group.coordinator.rebalance.protocols: UNSUPPORTED_VERSION.
+#include "protocol/api/88_streams_group_heartbeat.h"
+
+#include "broker/handlers/group_client.h"
+#include "broker/handlers/streams_protocol_enabled.h"
+#include "broker/node/node.h"
+
+namespace kafka {
+
+void handle_streams_group_heartbeat(Node& node, Request& request) {
+  const auto message = node.decode_or_close<StreamsGroupHeartbeatRequest>(request);
+  if (!message) {
+    return;
+  }
+  if (!streams_protocol_enabled(node)) {
+    StreamsGroupHeartbeatResponse response;
+    response.error_code = static_cast<int16_t>(ErrorCode::UnsupportedVersion);
+    return node.reply(request.reply_to, response);
+  }
+  node.run(node.groups().streams_heartbeat(*message, group_client(request), request.reply_to,
+                                           node.now_ms()));
+}
+
+}  // namespace kafka

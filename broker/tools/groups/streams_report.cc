@@ -1,0 +1,197 @@
+#include "broker/tools/groups/streams_report.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "broker/tools/admin/ask_coordinator.h"
+#include "broker/tools/admin/offsets.h"
+#include "broker/tools/common/table.h"
+#include "broker/tools/common/text.h"
+#include "broker/tools/groups/group_admin.h"
+#include "broker/tools/groups/group_commands.h"
+
+namespace kafka {
+
+namespace {
+
+struct StreamsColumn {
+  std::string title;
+  size_t width = 15;
+  bool only_verbose = false;
+};
+
+// The last column is not padded.
+void print_columns(const std::vector<StreamsColumn>& columns, const Rows& cells, bool verbose) {
+  Rows rows(cells.size() + 1);
+  std::vector<size_t> widths;
+  for (size_t column = 0; column < columns.size(); ++column) {
+    if (verbose || !columns[column].only_verbose) {
+      widths.push_back(columns[column].width);
+      rows.front().push_back(columns[column].title);
+      for (size_t row = 0; row < cells.size(); ++row) {
+        rows[row + 1].push_back(cells[row][column]);
+      }
+    }
+  }
+  widths.pop_back();
+  fmt::print("{}", ragged_table(rows, widths));
+}
+
+// "ACTIVE: 0:[0,1]; 1:[0]; STANDBY: 1:[1]; "
+std::string tasks_text(const StreamsGroupDescribeResponse::Assignment& tasks,
+                       std::string_view prefix) {
+  std::string text;
+  const auto add = [&](std::string_view role, const auto& list) {
+    text += list.empty() ? "" : fmt::format("{}{}: ", prefix, role);
+    for (const auto& [subtopology, partitions] : list) {
+      text += fmt::format("{}:[{}]; ", subtopology, join(partitions, ","));
+    }
+  };
+  add("ACTIVE", tasks.active_tasks);
+  add("STANDBY", tasks.standby_tasks);
+  add("WARMUP", tasks.warmup_tasks);
+  return text;
+}
+
+void print_streams_members(const StreamsDescription& group, bool verbose) {
+  Rows rows;
+  for (const auto& member : group.members) {
+    const std::string target = verbose ? tasks_text(member.target_assignment, "TARGET-") : "";
+    rows.push_back({group.group_id, std::to_string(group.assignment_epoch),
+                    std::to_string(group.topology->epoch), member.member_id,
+                    member.is_classic ? "classic" : "streams", std::to_string(member.member_epoch),
+                    member.process_id, member.client_id,
+                    tasks_text(member.assignment, "") + target});
+  }
+  print_columns({{"GROUP"},
+                 {"TARGET-ASSIGNMENT-EPOCH", 25, true},
+                 {"TOPOLOGY-EPOCH", 14, true},
+                 {"MEMBER"},
+                 {"MEMBER-PROTOCOL", 15, true},
+                 {"MEMBER-EPOCH", 15, true},
+                 {"PROCESS"},
+                 {"CLIENT-ID"},
+                 {"ASSIGNMENTS"}},
+                rows, verbose);
+}
+
+ToolResult<> print_streams_state(AdminClient& client, const StreamsDescription& group,
+                                 bool verbose) {
+  const auto node = TRY(client.coordinator(group.group_id));
+  if (group.members.empty()) {
+    print_group_error(
+        fmt::format("Streams group '{}' {}.", group.group_id,
+                    group.group_state == "Dead" ? "does not exist" : "has no active members"));
+  }
+  const std::vector<std::string> row = {
+      group.group_id,
+      fmt::format("{}:{} ({})", node.address.host, node.address.port, node.id),
+      group.group_state,
+      std::to_string(group.group_epoch),
+      std::to_string(group.assignment_epoch),
+      std::to_string(group.members.size())};
+  print_columns({{"GROUP"},
+                 {"COORDINATOR (ID)", 25},
+                 {"STATE", 25},
+                 {"GROUP-EPOCH", 15, true},
+                 {"TARGET-ASSIGNMENT-EPOCH", 25, true},
+                 {"#MEMBERS"}},
+                {row}, verbose);
+  return {};
+}
+
+std::vector<TopicPartition> partitions_of_active_tasks(const StreamsDescription& group) {
+  std::map<std::string, std::vector<std::string>> inputs;
+  for (const auto& part : *group.topology->subtopologies) {
+    inputs[part.subtopology_id] = part.source_topics;
+    for (const auto& topic : part.repartition_source_topics) {
+      inputs[part.subtopology_id].push_back(topic.name);
+    }
+  }
+  std::vector<TopicPartition> partitions;
+  for (const auto& member : group.members) {
+    for (const auto& [subtopology, numbers] : member.assignment.active_tasks) {
+      for (const std::string& topic : inputs[subtopology]) {
+        for (const int32_t number : numbers) {
+          partitions.push_back({topic, number});
+        }
+      }
+    }
+  }
+  return partitions;
+}
+
+// Without a committed offset, the lag is the whole partition.
+ToolResult<> print_streams_lag(AdminClient& client, const StreamsDescription& group, bool verbose) {
+  const std::vector<TopicPartition> partitions = partitions_of_active_tasks(group);
+  auto starts = TRY(list_offsets(client, partitions, earliest_offset));
+  const auto ends = TRY(list_offsets(client, partitions, latest_offset));
+  auto committed = TRY(committed_offsets(client, group.group_id));
+  const auto cell = [](int64_t number) { return number < 0 ? "-" : std::to_string(number); };
+  Rows rows;
+  for (const auto& [partition, end] : ends) {
+    const ErrorCode error = end.error != ErrorCode::None ? end.error : starts[partition].error;
+    if (error == ErrorCode::UnknownTopicOrPartition) {
+      continue;  // an input may have fewer partitions than its subtopology has tasks
+    }
+    if (error != ErrorCode::None) {
+      return std::unexpected(server_error(static_cast<int16_t>(error)));
+    }
+    const auto [offset, leader_epoch] = committed[partition];
+    const int64_t lag = end.offset - (offset < 0 ? starts[partition].offset : offset);
+    rows.push_back({group.group_id, partition.topic, cell(partition.partition), cell(offset),
+                    cell(leader_epoch), cell(end.offset), std::to_string(lag)});
+  }
+  print_columns({{"GROUP"},
+                 {"TOPIC"},
+                 {"PARTITION", 10},
+                 {"CURRENT-OFFSET", 15, true},
+                 {"LEADER-EPOCH", 15, true},
+                 {"LOG-END-OFFSET", 15, true},
+                 {"OFFSET-LAG"}},
+                rows, verbose);
+  return {};
+}
+
+}  // namespace
+
+ToolResult<StreamsDescription> describe_streams_group(AdminClient& client,
+                                                      const std::string& group) {
+  const StreamsGroupDescribeRequest request{{group}, false};
+  const auto error_of = [](const StreamsGroupDescribeResponse& answer) {
+    return answer.groups.empty() ? static_cast<int16_t>(ErrorCode::GroupIdNotFound)
+                                 : answer.groups.front().error_code;
+  };
+  auto response =
+      TRY(ask_coordinator<StreamsGroupDescribeResponse>(client, group, request, error_of));
+  if (const int16_t error = error_of(response); error != 0) {
+    return std::unexpected(server_error(
+        error, response.groups.empty() ? std::nullopt : response.groups.front().error_message));
+  }
+  StreamsDescription& found = response.groups.front();
+  if (!found.topology || !found.topology->subtopologies) {
+    return tool_failure("java.lang.IllegalStateException", "Topology information is missing");
+  }
+  return std::move(found);
+}
+
+ToolResult<> print_streams_group(AdminClient& client, const StreamsDescription& group,
+                                 const Options& options) {
+  const bool verbose = options.has("verbose");
+  if (options.has("state")) {
+    return print_streams_state(client, group, verbose);
+  }
+  if (group.members.empty()) {
+    return {};  // Apache Kafka's tool prints nothing either
+  }
+  if (options.has("members")) {
+    print_streams_members(group, verbose);
+    return {};
+  }
+  return print_streams_lag(client, group, verbose);
+}
+
+}  // namespace kafka
