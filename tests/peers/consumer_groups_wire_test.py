@@ -47,6 +47,7 @@ def requests_that_make_no_sense(scene):
     whole = {"rebalance_ms": 1000, "topics": [scene.topic], "owned": {}}
     scene.ask("no group", group="", **whole)
     scene.ask("no member", member="", **whole)
+    scene.ask("a blank member", member=" ", **whole)
     scene.ask("an empty instance", instance="", **whole)
     scene.ask("an empty rack", rack="", **whole)
     scene.ask("no rebalance timeout", topics=[scene.topic], owned={})
@@ -73,6 +74,7 @@ def two_members_share(scene):
     scene.note("first gives up", first.beat())
     scene.note("second gets", second.beat())
     scene.note("nothing new", second.beat())
+    scene.note("the same topic twice", second.beat(topics=[scene.topic] * 2))
     scene.ask("an old epoch", 1, "a", owned={uuid.UUID(int=5): [0]})
     scene.ask("an epoch to come", 9, "a")
     scene.ask("a stranger", 2, "c")

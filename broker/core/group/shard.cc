@@ -250,7 +250,7 @@ void GroupShard::stored(const GroupPurpose& purpose, ErrorCode error, TimeMs now
     }
   }
   finish_parked(purpose, error, out);
-  if (Entry* classic = purpose.downgrades ? entry(purpose.decided_for) : nullptr;
+  if (Entry* classic = purpose.rebalances ? entry(purpose.decided_for) : nullptr;
       classic != nullptr && classic->group.classic() != nullptr) {
     GroupEffects effects;
     classic->group.classic()->rebalance(GroupCause::What::Downgraded, now_ms, effects);

@@ -69,7 +69,8 @@ struct GroupPurpose {
   uint64_t parked_id = 0;                  // in GroupLedger::parked
   ClientKey from = {};                     // who makes the group, if that is new
   std::string decided_for = {};            // a group whose other requests wait for this decision
-  bool downgrades = false;                 // it becomes a classic group, whose members join again
+  bool downgrades = false;                 // it becomes a classic group
+  bool rebalances = false;                 // whose members join again
   std::optional<StreamsMemory> streams_memory = {};
 };
 

@@ -1,8 +1,11 @@
 // Requests of the classic protocol to consumer groups: what the shard does around
 // consumer/classic_members.h. The functions return false for groups that are not of that kind.
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "broker/core/group/consumer/classic_members.h"
+#include "broker/core/group/consumer/migration.h"
 #include "broker/core/group/shard.h"
 
 namespace kafka {
@@ -13,6 +16,25 @@ SyncGroupResponse failed_sync(ErrorCode error) {
   SyncGroupResponse response;
   response.error_code = static_cast<int16_t>(error);
   return response;
+}
+
+// The last member of the consumer protocol may be a static one that comes back as a classic member. It
+// keeps its partitions, so a stable group turns classic without a rebalance.
+void downgrade_if_last(const ConsumerGroup& group, const ConsumerMember* replaced,
+                       const GroupSurroundings& around, GroupShard::Decision& decision) {
+  const auto stays_classic = [&](const auto& entry) {
+    return &entry.second == replaced || entry.second.is_classic();
+  };
+  if (replaced == nullptr || replaced->is_classic() || !around.settings.may_downgrade ||
+      !std::ranges::all_of(group.members(), stays_classic)) {
+    return;
+  }
+  ConsumerGroup joined = group;
+  joined.replay(decision.records, around.now_ms);
+  std::ranges::move(downgrade(joined, {}, around.image, around.now_ms.wall),
+                    std::back_inserter(decision.records));
+  decision.purpose.downgrades = true;
+  decision.purpose.rebalances = joined.state_name() != "Stable";
 }
 
 }  // namespace
@@ -68,6 +90,7 @@ bool GroupShard::join_consumer_group(const JoinGroupRequest& request, const Join
   group->deadlines().heard_from(named.member_id, request.session_timeout_ms, now_ms);
   group->deadlines().expect_action(named.member_id, request.rebalance_timeout_ms, true, now_ms);
   Decision decision{.records = std::move(decided->records)};
+  downgrade_if_last(*group, group->static_member(request.group_instance_id), around, decision);
   decision.reply = GroupReply{joiner.reply_to, std::move(decided->response)};
   decide_for(id, std::move(decision), out);
   return true;

@@ -102,7 +102,7 @@ void GroupShard::remove_from(const ConsumerGroup& group, const std::vector<std::
   Decision decision{.reply = std::move(reply)};
   if (!members.empty() && can_downgrade(group, members, around.settings)) {
     decision.records = downgrade(group, members, around.image, now_ms.wall);
-    decision.purpose.downgrades = true;
+    decision.purpose.downgrades = decision.purpose.rebalances = true;
   } else if (!members.empty()) {
     decision.records = remove_members(group, members, around);
   }

@@ -33,6 +33,7 @@ void ConsumerGroup::apply(const MemberRecord& record, TimeMs now_ms) {
   if (member.metadata.instance_id) {
     static_members_[*member.metadata.instance_id] = member.id;
   }
+  watch_revocation(member, now_ms);
 }
 
 void ConsumerGroup::apply(const TargetEpochRecord& record, TimeMs /*now_ms*/) {
@@ -68,14 +69,19 @@ void ConsumerGroup::apply(const CurrentAssignmentRecord& record, TimeMs now_ms) 
   member.set_assignment(*record.value);
   bytes_ += member.bytes();
   take_ownership(member);
+  watch_revocation(member, now_ms);
+}
 
+// In a compacted log, the member's partitions may come before the record with its rebalance timeout.
+void ConsumerGroup::watch_revocation(const ConsumerMember& member, TimeMs now_ms) {
+  const int32_t timeout_ms = member.metadata.rebalance_timeout_ms;
   if (member.is_classic()) {
     return;  // its own requests set its deadlines
   }
-  if (member.state == MemberState::UnrevokedPartitions) {
-    deadlines_.expect_revocation(id, member.epoch, member.metadata.rebalance_timeout_ms, now_ms);
+  if (member.state == MemberState::UnrevokedPartitions && timeout_ms != -1) {
+    deadlines_.expect_revocation(member.id, member.epoch, timeout_ms, now_ms);
   } else {
-    deadlines_.action_done(id);
+    deadlines_.action_done(member.id);
   }
 }
 

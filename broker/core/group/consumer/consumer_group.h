@@ -109,6 +109,7 @@ class ConsumerGroup {
   using Owners = std::map<Uuid, std::map<int32_t, std::string>>;
 
   ConsumerMember& member_or_new(const std::string& member_id, TimeMs now_ms);
+  void watch_revocation(const ConsumerMember& member, TimeMs now_ms);
   void forget_member(const std::string& member_id);
   void take_ownership(const ConsumerMember& member);
   void drop_ownership(const ConsumerMember& member);
@@ -119,7 +120,7 @@ class ConsumerGroup {
   int32_t epoch_ = 1;
   int64_t metadata_hash_ = 0;
   bool has_partition_metadata_ = false;  // a record of the time before Kafka 4.1, to be removed
-  int32_t assignment_epoch_ = 0;
+  int32_t assignment_epoch_ = 1;
   int64_t assignment_timestamp_ = 0;
   Members members_;
   std::map<std::string, std::string> static_members_;  // instance id -> member id

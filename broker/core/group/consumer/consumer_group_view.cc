@@ -72,7 +72,9 @@ std::string preferred_assignor(const std::vector<const ConsumerMember*>& members
                                const ConsumerGroupSettings& settings) {
   std::map<std::string, int> votes;
   for (const ConsumerMember* member : members) {
-    if (const auto& wanted = member->metadata.server_assignor) {
+    // The coordinator that accepted the member may have had other assignors.
+    const auto& wanted = member->metadata.server_assignor;
+    if (wanted && std::ranges::count(settings.assignors, *wanted) > 0) {
       votes[*wanted] += 1;
     }
   }

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/base/text.h"
 #include "broker/core/group/limits.h"
 
 namespace kafka {
@@ -171,16 +172,16 @@ Result<> check_heartbeat(const ConsumerGroupHeartbeatRequest& request, int16_t v
                          const ConsumerGroupSettings& settings) {
   const bool names_member =
       version >= 1 || request.member_epoch > 0 || request.member_epoch == leaving_epoch;
-  if (names_member && request.member_id.empty()) {
+  if (names_member && trim(request.member_id).empty()) {
     return invalid("MemberId can't be empty.");
   }
-  if (request.group_id.empty()) {
+  if (trim(request.group_id).empty()) {
     return invalid("GroupId can't be empty.");
   }
-  if (request.instance_id && request.instance_id->empty()) {
+  if (request.instance_id && trim(*request.instance_id).empty()) {
     return invalid("InstanceId can't be empty.");
   }
-  if (request.rack_id && request.rack_id->empty()) {
+  if (request.rack_id && trim(*request.rack_id).empty()) {
     return invalid("RackId can't be empty.");
   }
   if (request.member_epoch == joining_epoch) {

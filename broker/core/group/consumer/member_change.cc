@@ -93,7 +93,9 @@ std::vector<const ConsumerMember*> MemberChange::everybody() const {
 // ---- 1. subscriptions
 
 Result<> MemberChange::update(MemberMetadata metadata) {
-  std::ranges::sort(metadata.subscribed_topic_names);
+  std::vector<std::string>& names = metadata.subscribed_topic_names;
+  std::ranges::sort(names);
+  names.erase(std::unique(names.begin(), names.end()), names.end());
   const std::string pattern_before = member_.pattern();
   const bool names_changed =
       metadata.subscribed_topic_names != member_.metadata.subscribed_topic_names;

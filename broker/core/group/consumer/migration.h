@@ -3,7 +3,8 @@
 //
 //   up     the first member of the consumer protocol joins a classic group of consumers. The others
 //          keep their partitions, and go on with classic requests (classic_members.h)
-//   down   the last member of the consumer protocol goes, and classic members are left
+//   down   the last member of the consumer protocol goes, and classic members are left; or it is a
+//          static member, and comes back with the classic protocol
 //
 // group.consumer.migration.policy allows either way, both or none.
 #pragma once

@@ -166,6 +166,25 @@ TEST(GroupLoader, SkipsTheRecordsOfOtherKindsOfGroups) {
   EXPECT_EQ(loaded.committed("t", 0), 5);
 }
 
+TEST(GroupLoader, AMemberKeepsItsRebalanceTimeoutInACompactedLog) {
+  ConsumerMember member("m");
+  member.state = MemberState::UnrevokedPartitions;
+  member.metadata.rebalance_timeout_ms = 30'000;
+  WrittenLog log;
+  log.add(member.assignment_record("g"));
+  log.add(member.metadata_record("g"));
+  EXPECT_EQ(Loaded(log).shard.next_deadline_ms(), 31'000);
+}
+
+TEST(GroupLoader, AnAssignorOfAnotherBrokerIsReplacedByTheDefault) {
+  ConsumerMember member("m");
+  member.metadata.server_assignor = "custom";
+  WrittenLog log;
+  log.add(member.metadata_record("g"));
+  EXPECT_EQ(Loaded(log).shard.find("g")->consumer()->describe(MetadataImage()).assignor_name,
+            "uniform");
+}
+
 TEST(GroupLoader, ReadsPastWhatItCannotRead) {
   WrittenLog log;
   log.add(Bytes{0, 1, 0, 9, 'x'}, std::nullopt);        // a string longer than the key
