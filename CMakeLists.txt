@@ -122,9 +122,18 @@ target_compile_options(kafka_cold PRIVATE -O1)
 compile_together(kafka_cold broker/config broker/config/tables)
 target_link_libraries(kafka_cold PUBLIC kafka_protocol fmt::fmt PRIVATE OpenSSL::Crypto)
 
+# The same for the groups whose members send a heartbeat every few seconds.
+set(GROUP_KINDS broker/core/group/consumer broker/core/group/share broker/core/group/streams)
+room_sources(GROUP_KIND_SOURCES ${GROUP_KINDS})
+add_library(kafka_group_kinds OBJECT ${GROUP_KIND_SOURCES})
+target_compile_options(kafka_group_kinds PRIVATE -O1)
+compile_together(kafka_group_kinds ${GROUP_KINDS})
+target_link_libraries(kafka_group_kinds PUBLIC kafka_protocol fmt::fmt PRIVATE PkgConfig::RE2)
+
 room_sources(CORE_SOURCES broker/base broker/core)
-list(REMOVE_ITEM CORE_SOURCES ${COLD_SOURCES})
-add_library(kafka_core STATIC ${CORE_SOURCES} $<TARGET_OBJECTS:kafka_cold>)
+list(REMOVE_ITEM CORE_SOURCES ${COLD_SOURCES} ${GROUP_KIND_SOURCES})
+add_library(kafka_core STATIC ${CORE_SOURCES} $<TARGET_OBJECTS:kafka_cold>
+            $<TARGET_OBJECTS:kafka_group_kinds>)
 compile_together(kafka_core broker/base broker/core broker/core/coordinator broker/core/group
                  broker/core/replica)
 target_link_libraries(kafka_core PUBLIC kafka_protocol fmt::fmt PRIVATE OpenSSL::Crypto PkgConfig::RE2)

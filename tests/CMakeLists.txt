@@ -53,6 +53,7 @@ room_tests(unit_core kafka_core unit/core)
 room_tests(unit_evidence kafka_evidence unit/evidence)
 target_sources(unit_evidence PRIVATE unit/core/group/transcript_fixture.cc
                unit/core/group/streams_transcript_fixture.cc
+               unit/core/group/share_transcript_fixture.cc
                unit/core/group/consumer_transcript_fixture.cc)
 room_tests(unit_node kafka_node unit/node)
 room_tests(unit_tools kafka_tools unit/tools)

@@ -17,6 +17,8 @@ inline constexpr std::string_view registration_logger =
     "kafka.server.ControllerRegistrationManager";
 inline constexpr std::string_view group_logger =
     "org.apache.kafka.coordinator.group.GroupCoordinatorService";
+inline constexpr std::string_view share_coordinator_logger =
+    "org.apache.kafka.coordinator.share.ShareCoordinatorService";
 inline constexpr std::string_view partition_logger = "kafka.cluster.Partition";
 inline constexpr std::string_view raft_logger = "org.apache.kafka.raft.KafkaRaftClient";
 inline constexpr std::string_view publisher_logger = "kafka.server.BrokerMetadataPublisher";

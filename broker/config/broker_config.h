@@ -190,11 +190,22 @@ class BrokerConfig {
   int32_t add_partitions_to_txn_retry_backoff_ms = 0;
   int32_t add_partitions_to_txn_retry_backoff_max_ms = 0;
 
-  // --- share state topic
+  // --- share groups
   int32_t share_coordinator_state_topic_num_partitions = 0;
   int32_t share_coordinator_state_topic_replication_factor = 0;
   int32_t share_coordinator_state_topic_min_isr = 0;
   int32_t share_coordinator_state_topic_segment_bytes = 0;
+  int32_t share_coordinator_state_topic_prune_interval_ms = 0;
+  int32_t share_coordinator_snapshot_update_records_per_snapshot = 0;
+  int32_t share_coordinator_write_timeout_ms = 0;
+  int32_t group_share_session_timeout_ms = 0;
+  int32_t group_share_heartbeat_interval_ms = 0;
+  int32_t group_share_assignment_interval_ms = 0;
+  int32_t group_share_max_size = 0;
+  int32_t group_share_max_share_sessions = 0;
+  int32_t group_share_delivery_count_limit = 0;
+  int32_t group_share_partition_max_record_locks = 0;
+  int32_t group_share_record_lock_duration_ms = 0;
 
   // --- ours
   std::string kraftlab_faults;         // evidence/faults.h; only with an evidence path

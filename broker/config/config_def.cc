@@ -140,8 +140,8 @@ bool is_replica_list(std::string_view text) {
   });
 }
 
-// Takes "<number><unit>" off the front; a number of seconds may have a fraction.
-bool take_amount(std::string_view* text, char unit) {
+// Takes "<number><unit>" off the front and adds it; a number of seconds may have a fraction.
+bool take_amount(std::string_view* text, char unit, double unit_ms, double* sum_ms) {
   size_t digits = text->find_first_not_of("0123456789");
   if (unit == 'S' && digits != std::string_view::npos && digits > 0 && (*text)[digits] == '.') {
     digits = text->find_first_not_of("0123456789", digits + 1);
@@ -149,17 +149,18 @@ bool take_amount(std::string_view* text, char unit) {
   if (digits == 0 || digits == std::string_view::npos || (*text)[digits] != unit) {
     return false;
   }
+  *sum_ms += unit_ms * std::strtod(std::string(text->substr(0, digits)).c_str(), nullptr);
   text->remove_prefix(digits + 1);
   return true;
 }
 
 // PnDTnHnMn.nS with at least one part, none negative.
-bool is_duration(std::string_view text) {
+bool read_duration(std::string_view text, double* sum_ms) {
   if (!text.starts_with('P')) {
     return false;
   }
   text.remove_prefix(1);
-  bool any = take_amount(&text, 'D');
+  bool any = take_amount(&text, 'D', 86'400'000, sum_ms);
   if (text.empty()) {
     return any;
   }
@@ -167,16 +168,14 @@ bool is_duration(std::string_view text) {
     return false;
   }
   text.remove_prefix(1);
-  any = take_amount(&text, 'H');
-  any = take_amount(&text, 'M') || any;
-  any = take_amount(&text, 'S') || any;
+  any = take_amount(&text, 'H', 3'600'000, sum_ms);
+  any = take_amount(&text, 'M', 60'000, sum_ms) || any;
+  any = take_amount(&text, 'S', 1'000, sum_ms) || any;
   return any && text.empty();
 }
 
 bool is_offset_reset_policy(std::string_view text) {
-  constexpr std::string_view prefix = "by_duration:";
-  return text == "latest" || text == "earliest" ||
-         (text.starts_with(prefix) && is_duration(text.substr(prefix.size())));
+  return text == "latest" || text == "earliest" || reset_duration_ms(text).has_value();
 }
 
 Objection check_rule(const ConfigDef& def, std::string_view value, std::string_view trimmed) {
@@ -314,6 +313,15 @@ double to_double(std::string_view value) {
   std::optional<double> number = parse_double(trim(value));
   CHECK(number, "'{}' was not checked to be a number", value);
   return *number;
+}
+
+std::optional<int64_t> reset_duration_ms(std::string_view policy) {
+  constexpr std::string_view prefix = "by_duration:";
+  double sum_ms = 0;
+  if (!policy.starts_with(prefix) || !read_duration(policy.substr(prefix.size()), &sum_ms)) {
+    return std::nullopt;
+  }
+  return static_cast<int64_t>(std::min(sum_ms, 1e18));
 }
 
 }  // namespace kafka

@@ -146,4 +146,7 @@ bool to_bool(std::string_view value);
 int64_t to_int(std::string_view value);
 double to_double(std::string_view value);
 
+// "by_duration:PT1H" is 3,600,000; nullopt for any other offset reset policy.
+std::optional<int64_t> reset_duration_ms(std::string_view policy);
+
 }  // namespace kafka

@@ -3,8 +3,8 @@
 // Kafka answers COORDINATOR_NOT_AVAILABLE then, and the client asks again; here the answer waits until
 // the topic exists. If the creation fails, the reason is logged.
 //
-// Key types: 0 a group; 1 a transactional id; 2 a share group: INVALID_REQUEST, as from a broker without
-// share groups.
+// Key types: 0 a group; 1 a transactional id; 2 a share partition, as "group:topic id:partition", in
+// __share_group_state.
 //
 //   v1  key types, an error message    v3  flexible    v4  many keys at once (KIP-699)
 //   v5  TRANSACTION_ABORTABLE (KIP-890)    v6  share groups (KIP-932)
@@ -14,9 +14,10 @@
 
 #include "broker/base/types.h"
 #include "broker/core/controller/image.h"
-#include "broker/core/coordinator/partition_of_key.h"
+#include "broker/core/share/state.h"
 #include "broker/core/txn/records.h"
 #include "broker/handlers/auto_create.h"
+#include "broker/node/ask_broker.h"
 #include "broker/node/node.h"
 #include "broker/node/turns.h"
 
@@ -25,12 +26,10 @@ namespace kafka {
 namespace {
 
 // The topic whose leaders coordinate keys of this type; empty: nobody does.
-std::string topic_of(int8_t key_type) {
-  constexpr int8_t group_key = 0;
-  constexpr int8_t transaction_key = 1;
-  return std::string(key_type == group_key         ? offsets_topic
-                     : key_type == transaction_key ? transactions_topic
-                                                   : std::string_view());
+std::string topic_of(int8_t key_type, int16_t version) {
+  constexpr std::string_view topics[] = {offsets_topic, transactions_topic, share_state_topic};
+  const int known_types = version >= 6 ? 3 : 2;
+  return std::string(key_type >= 0 && key_type < known_types ? topics[key_type] : "");
 }
 
 using Coordinator = FindCoordinatorResponse::Coordinator;
@@ -46,15 +45,11 @@ Coordinator no_coordinator(std::string key, ErrorCode error) {
 
 Coordinator coordinator_of(Node& node, const std::string& listener, const std::string& of_topic,
                            std::string key) {
-  const TopicImage* topic = node.image().topic(of_topic);
-  const PartitionImage* partition =
-      topic == nullptr
-          ? nullptr
-          : topic->partition(partition_of_key(key, static_cast<int32_t>(topic->partitions.size())));
-  const BrokerImage* broker =
-      partition == nullptr ? nullptr : node.image().broker(partition->leader);
-  const Endpoint* endpoint =
-      broker == nullptr || broker->fenced ? nullptr : broker->endpoint(listener);
+  if (of_topic == share_state_topic && !ShareKey::parse(key)) {
+    return no_coordinator(std::move(key), ErrorCode::InvalidRequest);
+  }
+  const BrokerImage* broker = coordinating_broker(node.image(), of_topic, key);
+  const Endpoint* endpoint = broker == nullptr ? nullptr : broker->endpoint(listener);
   if (endpoint == nullptr) {
     return no_coordinator(std::move(key), ErrorCode::CoordinatorNotAvailable);
   }
@@ -106,7 +101,7 @@ void handle_find_coordinator(Node& node, Request& request) {
   if (request.version() < 4) {
     message->coordinator_keys = {std::move(message->coordinator_key)};
   }
-  const std::string topic = topic_of(message->key_type);
+  const std::string topic = topic_of(message->key_type, request.version());
   if (topic.empty()) {
     std::vector<Coordinator> answers;
     for (std::string& key : message->coordinator_keys) {

@@ -1,6 +1,9 @@
 // DeleteGroups: groups without members go, with all their offsets. NON_EMPTY_GROUP,
 // GROUP_ID_NOT_FOUND stand at each. The answer leaves when all tombstones are stored.
 //
+// A share group first loses its state at the share coordinators. If that fails, the group stays, and
+// COORDINATOR_LOAD_IN_PROGRESS makes the client try again.
+//
 //   v2  flexible
 #include "protocol/api/42_delete_groups.h"
 
@@ -12,12 +15,28 @@
 #include "broker/core/group/coordinator.h"
 #include "broker/core/group/limits.h"
 #include "broker/handlers/topic_portions.h"
+#include "broker/node/answers.h"
+#include "broker/node/ask_broker.h"
 #include "broker/node/node.h"
 #include "broker/node/turns.h"
 
 namespace kafka {
 
 namespace {
+
+using ShareDeletions = Answers<Result<DeleteShareGroupOffsetsResponse>>;
+
+void delete_share_state(Node& node, const std::string& group_id, ShareDeletions& deletions) {
+  const auto stateful = node.groups().share_partitions(group_id).value_or(StatefulPartitions());
+  DeleteShareGroupOffsetsRequest request{group_id};
+  for (const TopicImage* topic : stateful.topics(node.image())) {
+    request.topics.push_back({topic->name});
+  }
+  if (!request.topics.empty()) {
+    ask_self<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>(node, request,
+                                                                              deletions.expect());
+  }
+}
 
 // From a long list the coordinator gets only groups that it can delete.
 Task delete_groups(Node& node, ReplyTo to, DeleteGroupsRequest request) {
@@ -41,6 +60,14 @@ Task delete_groups(Node& node, ReplyTo to, DeleteGroupsRequest request) {
       } else {
         refused.results.push_back({std::move(group), static_cast<int16_t>(error)});
       }
+    }
+  }
+  ShareDeletions deletions;
+  for (const std::string& group : groups) {
+    co_await node.turns().pause();
+    delete_share_state(node, group, deletions);
+    if (deletions.missing() > 0) {
+      co_await deletions.all(node.turns());
     }
   }
   node.run(node.groups().delete_groups(groups, std::move(refused), to, node.now_ms()));

@@ -75,11 +75,23 @@ void handle_controller_registration(Node& node, Request& request);
 void handle_assign_replicas_to_dirs(Node& node, Request& request);
 void handle_list_config_resources(Node& node, Request& request);
 void handle_describe_topic_partitions(Node& node, Request& request);
+void handle_share_group_heartbeat(Node& node, Request& request);
+void handle_share_group_describe(Node& node, Request& request);
+void handle_share_fetch(Node& node, Request& request);
+void handle_share_acknowledge(Node& node, Request& request);
 void handle_add_raft_voter(Node& node, Request& request);
 void handle_remove_raft_voter(Node& node, Request& request);
 void handle_update_raft_voter(Node& node, Request& request);
+void handle_initialize_share_group_state(Node& node, Request& request);
+void handle_read_share_group_state(Node& node, Request& request);
+void handle_write_share_group_state(Node& node, Request& request);
+void handle_delete_share_group_state(Node& node, Request& request);
+void handle_read_share_group_state_summary(Node& node, Request& request);
 void handle_streams_group_heartbeat(Node& node, Request& request);
 void handle_streams_group_describe(Node& node, Request& request);
+void handle_describe_share_group_offsets(Node& node, Request& request);
+void handle_alter_share_group_offsets(Node& node, Request& request);
+void handle_delete_share_group_offsets(Node& node, Request& request);
 
 namespace {
 
@@ -168,11 +180,23 @@ constexpr std::array rows{
     RegistryRow{ApiKey::AssignReplicasToDirs, handle_assign_replicas_to_dirs, controller},
     RegistryRow{ApiKey::ListConfigResources, handle_list_config_resources, broker},
     RegistryRow{ApiKey::DescribeTopicPartitions, handle_describe_topic_partitions, broker},
+    RegistryRow{ApiKey::ShareGroupHeartbeat, handle_share_group_heartbeat, broker},
+    RegistryRow{ApiKey::ShareGroupDescribe, handle_share_group_describe, broker},
+    RegistryRow{ApiKey::ShareFetch, handle_share_fetch, broker},
+    RegistryRow{ApiKey::ShareAcknowledge, handle_share_acknowledge, broker},
     RegistryRow{ApiKey::AddRaftVoter, handle_add_raft_voter, both, by_controller},
     RegistryRow{ApiKey::RemoveRaftVoter, handle_remove_raft_voter, both, by_controller},
     RegistryRow{ApiKey::UpdateRaftVoter, handle_update_raft_voter, controller},
+    RegistryRow{ApiKey::InitializeShareGroupState, handle_initialize_share_group_state, broker},
+    RegistryRow{ApiKey::ReadShareGroupState, handle_read_share_group_state, broker},
+    RegistryRow{ApiKey::WriteShareGroupState, handle_write_share_group_state, broker},
+    RegistryRow{ApiKey::DeleteShareGroupState, handle_delete_share_group_state, broker},
+    RegistryRow{ApiKey::ReadShareGroupStateSummary, handle_read_share_group_state_summary, broker},
     RegistryRow{ApiKey::StreamsGroupHeartbeat, handle_streams_group_heartbeat, broker},
     RegistryRow{ApiKey::StreamsGroupDescribe, handle_streams_group_describe, broker},
+    RegistryRow{ApiKey::DescribeShareGroupOffsets, handle_describe_share_group_offsets, broker},
+    RegistryRow{ApiKey::AlterShareGroupOffsets, handle_alter_share_group_offsets, broker},
+    RegistryRow{ApiKey::DeleteShareGroupOffsets, handle_delete_share_group_offsets, broker},
 };
 
 constexpr bool by_key(const RegistryRow& a, const RegistryRow& b) {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/core/group/coordinator.h"
+#include "broker/core/share/state_shard.h"
 #include "broker/core/txn/coordinator.h"
 #include "broker/handlers/auto_create.h"
 #include "broker/io/log_format.h"
@@ -274,5 +275,6 @@ void CoordinatorDriver<Shard>::arm() {
 // Every coordinator of this broker.
 template class CoordinatorDriver<GroupShard>;
 template class CoordinatorDriver<TransactionShard>;
+template class CoordinatorDriver<ShareStateShard>;
 
 }  // namespace kafka

@@ -16,6 +16,7 @@
 #include "broker/core/purgatory.h"
 #include "broker/core/quota/quotas.h"
 #include "broker/core/replica/fetch_sessions.h"
+#include "broker/core/share/limits.h"
 #include "broker/core/txn/limits.h"
 #include "broker/evidence/format.h"
 #include "broker/evidence/live.h"
@@ -111,6 +112,29 @@ constexpr Limit table[] = {
      "COORDINATOR_LOAD_IN_PROGRESS for the others: clients ask again.", "no limit"},
     {"offsets in one commit", offsets_per_commit_max, number, "", "UNKNOWN_SERVER_ERROR",
      "limited by max.message.bytes alone"},
+
+    // --- share groups
+    {"a share group's id", share_group_id_bytes_max, size, "", "INVALID_REQUEST", "32,767 bytes"},
+    {"topics of a member of a share group", share_topics_per_member_max, number, "",
+     "INVALID_REQUEST", "no limit"},
+    {"share sessions", 0, number, "group.share.max.share.sessions",
+     "A session of the client that has the most ends, or SHARE_SESSION_LIMIT_REACHED.",
+     "SHARE_SESSION_LIMIT_REACHED"},
+    {"partitions of one share session", share_session_partitions_max, number, "",
+     "SHARE_SESSION_LIMIT_REACHED, INVALID_REQUEST", "no limit"},
+    {"partitions of all share sessions", share_sessions_partitions_max, number, "",
+     "A session of the client that has the most ends, or SHARE_SESSION_LIMIT_REACHED.", "no limit"},
+    {"records in flight in one share partition, however large its batches",
+     share_records_in_flight_max, number, "", "The member acquires a part of the batch.",
+     "no limit"},
+    {"what one ShareFetch reads after its first batch", share_fetch_bytes_max, size, "",
+     "The next fetch gets the rest.", "fetch.max.bytes"},
+    {"the delivery state at a share coordinator", share_state_bytes_max, size, "",
+     "COORDINATOR_NOT_AVAILABLE; for new share partitions from half of it on.", "no limit"},
+    {"ranges of offsets in the state of one share partition", share_state_batches_max, number, "",
+     "COORDINATOR_NOT_AVAILABLE", "no limit"},
+    {"uncommitted changes in one partition of __share_group_state", share_writes_under_way_max,
+     number, "", "COORDINATOR_LOAD_IN_PROGRESS", "no limit"},
 
     // --- transactions
     {"transactional ids and the partitions of their transactions", transactions_bytes_max, size, "",

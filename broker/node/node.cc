@@ -64,6 +64,15 @@ TransactionCoordinator& Node::transactions() {
 void Node::run(TransactionOutput output) {
   parts_->transaction_driver->run(std::move(output));
 }
+ShareCoordinator& Node::share_coordinator() {
+  return *parts_->share_coordinator;
+}
+void Node::run(ShareStateOutput output) {
+  parts_->share_driver->run(std::move(output));
+}
+SharePartitions& Node::share_partitions() {
+  return *parts_->share_partitions;
+}
 Departures& Node::departures() {
   return parts_->departures;
 }

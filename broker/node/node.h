@@ -54,11 +54,14 @@ class Purgatory;
 class Quotas;
 class Random;
 class ReplicaTable;
+class ShareCoordinator;
+class SharePartitions;
 class Storage;
 class Task;
 class TransactionCoordinator;
 class Turns;
 struct GroupOutput;
+struct ShareStateOutput;
 struct TransactionOutput;
 struct NodeParts;
 
@@ -103,9 +106,12 @@ class Node {
   DirectoryMoves& directory_moves();
   GroupCoordinator& groups();
   TransactionCoordinator& transactions();
+  ShareCoordinator& share_coordinator();
+  SharePartitions& share_partitions();
   // Carries out what a coordinator returned: appends, answers, timers.
   void run(GroupOutput output);
   void run(TransactionOutput output);
+  void run(ShareStateOutput output);
   // Tells the coordinators that a marker was appended: records of their own partitions may have been
   // in the transaction that it ends.
   void tell_marker(Partition& partition, int64_t marker_offset, int64_t producer_id,

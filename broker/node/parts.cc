@@ -7,6 +7,7 @@
 
 #include "broker/io/log_format.h"
 #include "broker/node/node.h"
+#include "broker/node/share_state_calls.h"
 
 namespace kafka {
 
@@ -124,6 +125,11 @@ void NodeParts::finish_event() {
   } while (replicas.any_moved() || server.finish_event());
   if (events && !stopping) {
     events->on_quorum(metadata.kraft().raft().leader_id(), metadata.kraft().raft().epoch());
+  }
+  if (groups) {
+    for (auto& change : groups->take_share_changes()) {
+      change_share_state(*node, std::move(change));
+    }
   }
   note_controller_started();
   fetchers->finish_event();

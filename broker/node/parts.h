@@ -33,6 +33,7 @@
 #include "broker/core/replica/departures.h"
 #include "broker/core/replica/fetch_sessions.h"
 #include "broker/core/replica/replica_table.h"
+#include "broker/core/share/state_shard.h"
 #include "broker/core/shares.h"
 #include "broker/core/txn/coordinator.h"
 #include "broker/evidence/events.h"
@@ -57,6 +58,7 @@
 #include "broker/node/metadata_driver.h"
 #include "broker/node/producer_ids.h"
 #include "broker/node/replica_fetcher.h"
+#include "broker/node/share_partitions.h"
 #include "broker/node/slow_events.h"
 #include "broker/node/storage.h"
 #include "broker/node/transaction_markers.h"
@@ -148,6 +150,9 @@ struct NodeParts : public RequestSink {
   std::unique_ptr<TransactionCoordinator> transactions;
   std::unique_ptr<CoordinatorDriver<TransactionShard>> transaction_driver;
   std::unique_ptr<TransactionMarkers> transaction_markers;
+  std::unique_ptr<ShareCoordinator> share_coordinator;
+  std::unique_ptr<CoordinatorDriver<ShareStateShard>> share_driver;
+  std::unique_ptr<SharePartitions> share_partitions;
   std::vector<PartitionListener*> partition_listeners;
   SlowEvents slow_events;
   Turns turns;

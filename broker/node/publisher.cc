@@ -242,8 +242,9 @@ void NodeParts::reload_configs(const MetadataDelta& delta) {
       apply_limits();
       set_replication_quotas();
       if (groups) {
-        groups->set_assignment_interval(config.group_consumer_assignment_interval_ms);
-        groups->set_streams_assignment_interval(config.group_streams_assignment_interval_ms);
+        groups->set_assignment_intervals(config.group_consumer_assignment_interval_ms,
+                                         config.group_streams_assignment_interval_ms,
+                                         config.group_share_assignment_interval_ms);
       }
     } else {
       log_error(publisher_logger, "The dynamic configuration is not applied: {}",

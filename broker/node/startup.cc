@@ -22,8 +22,10 @@
 #include "broker/core/group/limits.h"
 #include "broker/io/host_name.h"
 #include "broker/io/log_format.h"
+#include "broker/node/coordinator_settings.h"
 #include "broker/node/node.h"
 #include "broker/node/parts.h"
+#include "broker/node/share_state_calls.h"
 
 namespace kafka {
 
@@ -44,81 +46,6 @@ Result<> check_supported(const BrokerConfig& config) {
 
 bool is_set(const BrokerConfig& config, std::string_view name) {
   return config.layers().find(name).value != nullptr;
-}
-
-// `name`: session.timeout.ms
-GroupConfigBounds group_bounds(const BrokerConfig& config, std::string_view kind,
-                               std::string_view name) {
-  const auto bound = [&](std::string_view which) {
-    const auto text = config.text(fmt::format("group.{}.{}.{}", kind, which, name));
-    CHECK(text.has_value(), "group.{}.{}.{} has no value", kind, which, name);
-    return static_cast<int32_t>(to_int(*text));
-  };
-  return {bound("min"), bound("max")};
-}
-
-ConsumerGroupSettings consumer_group_settings(const BrokerConfig& config) {
-  ConsumerGroupSettings settings;
-  settings.session_timeout_ms = config.group_consumer_session_timeout_ms;
-  settings.heartbeat_interval_ms = config.group_consumer_heartbeat_interval_ms;
-  settings.assignment_interval_ms = config.group_consumer_assignment_interval_ms;
-  settings.session_timeout_bounds = group_bounds(config, "consumer", "session.timeout.ms");
-  settings.heartbeat_interval_bounds = group_bounds(config, "consumer", "heartbeat.interval.ms");
-  settings.assignment_interval_bounds = group_bounds(config, "consumer", "assignment.interval.ms");
-  settings.max_size =
-      std::min(config.group_consumer_max_size, static_cast<int32_t>(members_per_group_max));
-  settings.assignors = config.group_consumer_assignors;
-  const auto policy_is = [&](std::string_view word) {
-    return std::ranges::equal(config.group_consumer_migration_policy, word, {},
-                              [](unsigned char c) { return std::tolower(c); });
-  };
-  settings.may_upgrade = policy_is("upgrade") || policy_is("bidirectional");
-  settings.may_downgrade = policy_is("downgrade") || policy_is("bidirectional");
-  return settings;
-}
-
-StreamsGroupSettings streams_group_settings(const BrokerConfig& config) {
-  StreamsGroupSettings settings;
-  settings.session_timeout_ms = config.group_streams_session_timeout_ms;
-  settings.heartbeat_interval_ms = config.group_streams_heartbeat_interval_ms;
-  settings.assignment_interval_ms = config.group_streams_assignment_interval_ms;
-  settings.initial_rebalance_delay_ms = config.group_streams_initial_rebalance_delay_ms;
-  settings.standby_replicas = config.group_streams_num_standby_replicas;
-  settings.session_timeout_bounds = group_bounds(config, "streams", "session.timeout.ms");
-  settings.heartbeat_interval_bounds = group_bounds(config, "streams", "heartbeat.interval.ms");
-  settings.assignment_interval_bounds = group_bounds(config, "streams", "assignment.interval.ms");
-  settings.standby_replicas_bounds = {0, config.group_streams_max_standby_replicas};
-  settings.max_size =
-      std::min(config.group_streams_max_size, static_cast<int32_t>(members_per_group_max));
-  return settings;
-}
-
-GroupSettings group_settings(const BrokerConfig& config, const Node& node) {
-  GroupSettings settings;
-  settings.initial_rebalance_delay_ms = config.group_initial_rebalance_delay_ms;
-  settings.min_session_timeout_ms = config.group_min_session_timeout_ms;
-  settings.max_session_timeout_ms = config.group_max_session_timeout_ms;
-  settings.max_size = config.group_max_size;
-  settings.offset_metadata_max_bytes = config.offset_metadata_max_bytes;
-  settings.offsets_retention_ms = config.offsets_retention_minutes * 60'000;
-  settings.offsets_retention_check_interval_ms = config.offsets_retention_check_interval_ms;
-  settings.streams = streams_group_settings(config);
-  settings.consumer = consumer_group_settings(config);
-  settings.image = [&node]() -> const MetadataImage& { return node.image(); };
-  return settings;
-}
-
-TransactionSettings transaction_settings(const BrokerConfig& config, const Node& node) {
-  TransactionSettings settings;
-  settings.max_timeout_ms = config.transaction_max_timeout_ms;
-  settings.two_phase_commit = config.transaction_two_phase_commit_enable;
-  settings.timeout_check_interval_ms =
-      config.transaction_abort_timed_out_transaction_cleanup_interval_ms;
-  settings.expiration_ms = config.transactional_id_expiration_ms;
-  settings.expiry_check_interval_ms =
-      config.transaction_remove_expired_transaction_cleanup_interval_ms;
-  settings.version = [&node] { return node.image().feature_level("transaction.version"); };
-  return settings;
 }
 
 }  // namespace
@@ -281,7 +208,15 @@ void NodeParts::start_coordinators() {
   transaction_driver = std::make_unique<CoordinatorDriver<TransactionShard>>(
       *transactions, *node, replicas, timers, now_ms);
   transaction_markers = std::make_unique<TransactionMarkers>(*node, *transactions, timers, now_ms);
-  partition_listeners = {group_driver.get(), transaction_driver.get()};
+  share_coordinator = std::make_unique<ShareCoordinator>(share_state_context(config, *node));
+  share_driver = std::make_unique<CoordinatorDriver<ShareStateShard>>(*share_coordinator, *node,
+                                                                      replicas, timers, now_ms);
+  share_partitions = std::make_unique<SharePartitions>(*node, delivery_settings(config),
+                                                       config.group_share_max_share_sessions);
+  every(config.share_coordinator_state_topic_prune_interval_ms,
+        [this] { prune_share_state(*node); });
+  partition_listeners = {group_driver.get(), transaction_driver.get(), share_driver.get(),
+                         share_partitions.get()};
 }
 
 // The image says which logs this broker has.

@@ -9,11 +9,9 @@
 
 #include "broker/config/broker_config.h"
 #include "broker/core/controller/image.h"
-#include "broker/core/coordinator/partition_of_key.h"
 #include "broker/core/txn/records.h"
 #include "broker/io/log_format.h"
-#include "broker/io/peers.h"
-#include "broker/node/ask_here.h"
+#include "broker/node/ask_broker.h"
 #include "broker/node/node.h"
 #include "protocol/api/24_add_partitions_to_txn.h"
 
@@ -30,26 +28,12 @@ struct Inquiry {
   TransactionQuestion question;
   std::function<void(std::vector<ErrorCode>)> done;
   int64_t ask_until_ms;
-  Caller self = {};      // who asks, if this broker is the coordinator
   int64_t pause_ms = 1;  // before it is asked again
 };
 using InquiryPtr = std::shared_ptr<Inquiry>;
 
 void end_all(const Inquiry& inquiry, ErrorCode error) {
   inquiry.done(std::vector<ErrorCode>(inquiry.question.partitions.size(), error));
-}
-
-// null: nobody coordinates this id at the moment.
-const BrokerImage* coordinator_of(const Node& node, const std::string& transactional_id) {
-  const TopicImage* topic = node.image().topic(transactions_topic);
-  if (topic == nullptr) {
-    return nullptr;
-  }
-  const PartitionImage* partition = topic->partition(
-      partition_of_key(transactional_id, static_cast<int32_t>(topic->partitions.size())));
-  const BrokerImage* broker =
-      partition == nullptr ? nullptr : node.image().broker(partition->leader);
-  return broker == nullptr || broker->fenced ? nullptr : broker;
 }
 
 AddPartitionsToTxnRequest request_of(const TransactionQuestion& question) {
@@ -92,6 +76,9 @@ std::vector<ErrorCode> errors_of(const TransactionQuestion& question,
 void ask(const InquiryPtr& inquiry);
 
 void on_answer(const InquiryPtr& inquiry, const Answer& answer) {
+  if (!answer && answer.error().code == ErrorCode::BrokerNotAvailable) {
+    return end_all(*inquiry, ErrorCode::CoordinatorNotAvailable);
+  }
   if (!answer) {
     log_warn(verification_logger, "The coordinator of transactional id {} did not answer: {}",
              inquiry->question.transactional_id, answer.error().message);
@@ -116,22 +103,11 @@ void on_answer(const InquiryPtr& inquiry, const Answer& answer) {
 
 void ask(const InquiryPtr& inquiry) {
   Node& node = inquiry->node;
-  const std::string& listener = node.config().inter_broker_listener_name;
-  const BrokerImage* coordinator = coordinator_of(node, inquiry->question.transactional_id);
-  const Endpoint* endpoint = coordinator == nullptr ? nullptr : coordinator->endpoint(listener);
-  if (endpoint == nullptr) {
-    return end_all(*inquiry, ErrorCode::CoordinatorNotAvailable);
-  }
-  const auto done = [inquiry](const Answer& answer) { on_answer(inquiry, answer); };
-  const AddPartitionsToTxnRequest request = request_of(inquiry->question);
-  if (coordinator->id == node.broker_id()) {
-    inquiry->self.listener = listener;
-    return ask_here<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>(node, inquiry->self,
-                                                                           request, done);
-  }
-  node.peers().send<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>(
-      {endpoint->host, endpoint->port, "transactions"}, request, node.config().request_timeout_ms,
-      done);
+  ask_broker<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>(
+      node,
+      coordinating_broker(node.image(), transactions_topic, inquiry->question.transactional_id),
+      "transactions", request_of(inquiry->question), node.config().request_timeout_ms,
+      [inquiry](const Answer& answer) { on_answer(inquiry, answer); });
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
 # Fuzzers for everything that reads bytes from outside; built with clang by tests/fuzz/run.
-# The protocol is compiled once more here, with coverage and sanitizers, and lightly optimized:
-# the optimizer takes minutes over instrumented code.
+# The protocol is compiled once more here, with coverage and sanitizers, and lightly optimized.
+# The codecs of all messages are not optimized at all: over them, the optimizer takes minutes.
 if(NOT CMAKE_CXX_COMPILER_ID MATCHES Clang)
   message(FATAL_ERROR "KRAFTLAB_FUZZ needs clang 19 or later (its libFuzzer, and std::expected)")
 endif()
@@ -14,6 +14,8 @@ list(FILTER sources EXCLUDE REGEX "/inspect\\.cc$")  # only prints what the code
 add_library(fuzz_protocol STATIC EXCLUDE_FROM_ALL ${sources})
 target_compile_options(fuzz_protocol PRIVATE -fsanitize=fuzzer-no-link)
 target_compile_options(fuzz_protocol PUBLIC ${SANITIZE} -Wno-undefined-var-template)
+list(FILTER sources INCLUDE REGEX "/codecs/|/cluster_records")
+set_source_files_properties(${sources} PROPERTIES COMPILE_OPTIONS -O0)
 target_compile_definitions(fuzz_protocol PUBLIC KRAFTLAB_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 target_link_options(fuzz_protocol PUBLIC ${SANITIZE})
 target_link_libraries(fuzz_protocol PUBLIC ZLIB::ZLIB PkgConfig::CODECS ${SNAPPY_LIBRARY})

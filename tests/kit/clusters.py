@@ -49,6 +49,7 @@ class Cluster:
                 "process.roles": part.roles,
                 "node.id": str(node_id),
                 "offsets.topic.replication.factor": replicas,
+                "share.coordinator.state.topic.replication.factor": replicas,
                 "default.replication.factor": replicas,
                 **addresses(part.roles, ports[node_id]),
                 **(properties or {}),

@@ -10,48 +10,19 @@ import os
 import pathlib
 import re
 import subprocess
-import zipfile
 
 import pytest
 
-EVER = 32767
-JARS = ["clients", "metadata", "group-coordinator", "transaction-coordinator", "share-coordinator"]
-NOT_MESSAGES = {
-    "RequestHeader", "ResponseHeader",  # protocol/frame.h reads and writes them by hand
-    "ControlRecordTypeSchema",  # two numbers, see protocol/control_records.h
-}
+from kit.schemas import EVER, official_schemas, versions
+
 PRIMITIVES = {"bool", "int8", "int16", "int32", "int64", "uint16", "uint32", "float64", "string",
               "uuid", "bytes", "records"}
-
-
-def official_schemas(libs):
-    found = {}
-    for jar in JARS:
-        path = next(pathlib.Path(libs).glob(f"kafka-{jar}-4.3.0.jar"))
-        with zipfile.ZipFile(path) as archive:
-            for name in archive.namelist():
-                if re.fullmatch(r"common/(message|metadata)/\w+\.json", name):
-                    text = archive.read(name).decode()
-                    schema = json.loads(re.sub(r"(?m)^\s*//.*$", "", text))
-                    if "fields" in schema and schema["name"] not in NOT_MESSAGES:
-                        found[schema["name"]] = schema
-    return found
 
 
 def our_schemas(build):
     dump = subprocess.run([pathlib.Path(build) / "protocol-schema-dump"], check=True,
                           capture_output=True, text=True).stdout
     return {schema["name"]: schema for schema in map(json.loads, dump.splitlines())}
-
-
-def versions(text):
-    """"2+" -> (2, EVER), "1-3" -> (1, 3), "none" -> None."""
-    if text in (None, "none"):
-        return None
-    if text.endswith("+"):
-        return int(text[:-1]), EVER
-    low, _, high = text.partition("-")
-    return int(low), int(high or low)
 
 
 def within(inner, outer):

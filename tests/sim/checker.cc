@@ -8,6 +8,7 @@
 
 #include "broker/config/broker_config.h"
 #include "broker/core/replica/replica_table.h"
+#include "broker/core/share/state.h"
 #include "protocol/record_batch.h"
 
 namespace kafka::sim {
@@ -121,8 +122,8 @@ void Checker::check_log(SimMachine& machine, Partition& partition, Seen& seen) {
              fmt::format("it had the batch at {}, and {} is committed", gone.base, truth.end));
     }
   }
-  int64_t at =
-      seen.batches.empty() ? partition.log().log_start_offset() : seen.batches.back().last + 1;
+  int64_t at = std::max(partition.log().log_start_offset(),
+                        seen.batches.empty() ? 0 : seen.batches.back().last + 1);
   while (at < end) {
     const auto bytes = partition.log().read_bytes(at, read_bytes_max, end);
     if (!bytes || bytes->empty()) {
@@ -210,6 +211,9 @@ void Checker::commit(SimMachine& machine, Partition& partition, Truth& truth) {
       truth.batches.push_back(id_of(batch));
       truth.end = batch.next_offset();
       ++committed_batches_;
+      if (name.topic == share_state_topic) {
+        on_share_state(batch);
+      }
       if (partition.log().config().compact) {
         note_records(batch, truth);
       }
@@ -227,6 +231,9 @@ void Checker::compare(SimMachine& machine, Partition& partition, const Truth& tr
   to = std::min(to, truth.end);
   if (partition.log().config().compact) {
     return compare_compacted(machine, partition, truth, from, to);
+  }
+  if (partition.topic().name == share_state_topic) {  // its coordinator deletes old records
+    from = std::max(from, partition.log().log_start_offset());
   }
   auto known = std::ranges::lower_bound(truth.batches, from, {}, &BatchId::last);
   int64_t at = known == truth.batches.end() ? to : known->base;

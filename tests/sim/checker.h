@@ -19,6 +19,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -48,6 +49,8 @@ class Checker {
 
   void after_event(SimMachine& machine);
 
+  std::function<void(const BatchView&)> on_share_state;  // each committed batch of its topic
+
   // A client was told so.
   void on_acknowledged(const PartitionId& partition, int64_t offset) const;
   void on_read(const PartitionId& partition, int64_t offset) const;
@@ -59,6 +62,9 @@ class Checker {
 
   // Of the newest epoch in which somebody led it; -1: nobody did.
   int32_t last_leader_of(const TopicIdPartition& partition) const;
+  int32_t last_epoch_of(const TopicIdPartition& led) const {
+    return truths_.at(led).leaders.rbegin()->first;
+  }
   const TransactionChecker& transactions() const { return transactions_; }
   int64_t committed_batches() const { return committed_batches_; }
 

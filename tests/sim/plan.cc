@@ -55,6 +55,15 @@ ClusterPlan draw_cluster(Random& draw, const std::string& shape, bool power_loss
   p["group.consumer.session.timeout.ms"] = std::to_string(consumer_session_timeout_ms);
   p["group.consumer.min.session.timeout.ms"] = p["group.consumer.session.timeout.ms"];
   p["group.consumer.assignment.interval.ms"] = "300";
+  p["group.share.record.lock.duration.ms"] = std::to_string(share_lock_duration_ms);
+  p["group.share.min.record.lock.duration.ms"] = p["group.share.record.lock.duration.ms"];
+  p["group.share.delivery.count.limit"] = std::to_string(share_delivery_limit);
+  p["share.coordinator.state.topic.num.partitions"] = "1";
+  p["share.coordinator.state.topic.replication.factor"] = std::to_string(copies);
+  p["share.coordinator.state.topic.min.isr"] = p["min.insync.replicas"];
+  p["share.coordinator.state.topic.prune.interval.ms"] = "7000";
+  p["share.coordinator.snapshot.update.records.per.snapshot"] = "10";
+  p["share.coordinator.write.timeout.ms"] = "1000";
   p["replica.lag.time.max.ms"] = std::to_string(between(1'500, 8'000));
   p["broker.session.timeout.ms"] = std::to_string(between(3'000, 9'000));
   p["broker.heartbeat.interval.ms"] = std::to_string(between(300, 2'000));

@@ -13,6 +13,8 @@ namespace kafka::sim {
 
 // Of consumer groups (KIP-848), whose members cannot choose it.
 inline constexpr int32_t consumer_session_timeout_ms = 6'000;
+inline constexpr int64_t share_lock_duration_ms = 2'000;
+inline constexpr int16_t share_delivery_limit = 5;
 
 struct ClusterPlan {
   ClusterSettings settings;

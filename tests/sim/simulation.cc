@@ -19,6 +19,7 @@
 #include "tests/sim/history.h"
 #include "tests/sim/plan.h"
 #include "tests/sim/producer.h"
+#include "tests/sim/share_group.h"
 #include "tests/sim/transactions.h"
 
 namespace kafka::sim {
@@ -102,6 +103,7 @@ class Simulation {
   std::vector<std::unique_ptr<SimGroupMember>> members_;
   std::unique_ptr<SimTransactions> transactions_;
   std::unique_ptr<SimConsumerGroup> consumer_group_;
+  std::unique_ptr<SimShareGroup> share_group_;
   std::unique_ptr<FaultInjector> injector_;
   std::vector<Fault> faults_;
   std::string shape_;
@@ -150,9 +152,11 @@ void Simulation::make_clients() {
   transactions_ = std::make_unique<SimTransactions>(
       SimTransactions::Place{world_, wire_, brokers, [this] { return next_machine(); }}, ledger,
       draw_, has(FaultKind::Replay));
-  consumer_group_ = std::make_unique<SimConsumerGroup>(
-      SimConsumerGroup::Place{world_, wire_, brokers, [this] { return next_machine(); }}, "orders",
-      3, draw_, has(FaultKind::Replay));
+  const SimConsumerGroup::Place place{world_, wire_, brokers, [this] { return next_machine(); }};
+  consumer_group_ =
+      std::make_unique<SimConsumerGroup>(place, "orders", 3, draw_, has(FaultKind::Replay));
+  share_group_ =
+      std::make_unique<SimShareGroup>(place, "orders", checker_, draw_, has(FaultKind::Replay));
 }
 
 void Simulation::make_faults() {
@@ -242,6 +246,7 @@ void Simulation::begin_traffic() {
   }
   transactions_->start();
   consumer_group_->start();
+  share_group_->start();
   const int64_t pause_ms_max = draw_.below(4) == 0 ? 400 : 3'000;
   world_.at(world_.now_us() + 2'000'000, nobody,
             [this, pause_ms_max] { admin_->meddle(pause_ms_max); });
@@ -256,6 +261,7 @@ void Simulation::heal() {
   }
   transactions_->heal();
   consumer_group_->stay();
+  share_group_->stay();
 }
 
 // No new records; what is under way must arrive.
@@ -333,6 +339,10 @@ void Simulation::finish() {
     }
     return transactions_->everything_is_read(why);
   });
+  await("the share group finishes every record after the faults", run_us_,
+        [this](std::string& why) {
+          return share_group_->has_finished(last_readers_[0]->ends(), why);
+        });
   transactions_->history().check_complete();
   for (const auto& reader : last_readers_) {
     for (const auto& [partition, end] : reader->ends()) {

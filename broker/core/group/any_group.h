@@ -3,6 +3,7 @@
 //   Group           classic groups, and groups that only have committed offsets
 //   ConsumerGroup   the consumer protocol (KIP-848)
 //   StreamsGroup    Kafka Streams applications (KIP-1071)
+//   ShareGroup      queues: members share partitions, and acknowledge single records (KIP-932)
 //
 // Each kind is a state machine of its own, and knows nothing of the others. They share the offset store.
 // A new kind is a HeartbeatGroup in GroupKinds, with its own GroupShard::remove_from().
@@ -17,15 +18,17 @@
 
 #include "broker/core/group/consumer/consumer_group.h"
 #include "broker/core/group/group.h"
+#include "broker/core/group/share/share_group.h"
 #include "broker/core/group/streams/streams_group.h"
 
 namespace kafka {
 
-using GroupKinds = std::variant<Group, ConsumerGroup, StreamsGroup>;
+using GroupKinds = std::variant<Group, ConsumerGroup, StreamsGroup, ShareGroup>;
 
 template <class Kind, class Record>
-concept Applies =
-    requires(Kind group, Record record, TimeMs now_ms) { group.apply(record, now_ms); };
+concept Applies = requires(Kind group, Record record, TimeMs now_ms) {
+  group.apply(record, now_ms);
+};
 
 // A kind whose members only send heartbeats, and whose state changes only by apply(record). It has:
 //
@@ -39,7 +42,9 @@ template <class Kind>
 concept HeartbeatGroup = Applies<Kind, typename Kind::EpochRecord>;
 
 template <class Kind>
-concept CommitsByEpoch = HeartbeatGroup<Kind> && requires { &Kind::may_fetch_offsets; };
+concept CommitsByEpoch = HeartbeatGroup<Kind> && requires {
+  &Kind::may_fetch_offsets;
+};
 
 // KindOf<Record>::type: the HeartbeatGroup that applies a record; void if none does.
 template <class Record, class Kinds = GroupKinds>

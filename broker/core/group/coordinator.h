@@ -78,12 +78,26 @@ class GroupCoordinator : public CoordinatorRuntime<GroupShard> {
   // Null: there is none, or another broker coordinates it.
   const AnyGroup* find(const std::string& group_id) const;
 
-  // group.consumer.assignment.interval.ms may change while the broker runs.
-  void set_assignment_interval(int32_t interval_ms) {
-    settings_.consumer.assignment_interval_ms = interval_ms;
-  }
-  void set_streams_assignment_interval(int32_t interval_ms) {
-    settings_.streams.assignment_interval_ms = interval_ms;
+  // ---- share groups (coordinator_share_groups.cc)
+  GroupOutput share_heartbeat(const ShareGroupHeartbeatRequest& request, const GroupClient& client,
+                              const ReplyTo& reply_to, TimeMs now_ms);
+  GroupOutput alter_share_offsets(const AlterShareGroupOffsetsRequest& request,
+                                  const GroupClient& client, const ReplyTo& reply_to,
+                                  TimeMs now_ms);
+  GroupOutput delete_share_offsets(const DeleteShareGroupOffsetsRequest& request,
+                                   const ReplyTo& reply_to, TimeMs now_ms);
+  // None, if there is no share group of this name.
+  Result<StatefulPartitions> share_partitions(const std::string& group_id) const;
+  // The node sends these to the share coordinators, and reports each with share_change_over().
+  auto take_share_changes() { return std::exchange(ledger_.share_changes, {}); }
+  GroupOutput share_change_over(ShareStateChange& change, TimeMs now_ms);
+
+  // ---- changes around the groups
+  // group.*.assignment.interval.ms may change while the broker runs.
+  void set_assignment_intervals(int32_t consumer_ms, int32_t streams_ms, int32_t share_ms) {
+    settings_.consumer.assignment_interval_ms = consumer_ms;
+    settings_.streams.assignment_interval_ms = streams_ms;
+    settings_.share.assignment_interval_ms = share_ms;
   }
   // Partitions changed: consumer groups look at their topics again. If topics came or went, they also
   // look for those that match their patterns.

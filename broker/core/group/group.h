@@ -40,6 +40,7 @@
 #include "broker/core/group/consumer/settings.h"
 #include "broker/core/group/members.h"
 #include "broker/core/group/output.h"
+#include "broker/core/group/share/settings.h"
 #include "broker/core/group/streams/settings.h"
 #include "protocol/api/12_heartbeat.h"
 #include "protocol/api/15_describe_groups.h"
@@ -63,6 +64,7 @@ struct GroupSettings {
   int64_t offsets_retention_check_interval_ms = 600'000;
   StreamsGroupSettings streams = {};
   ConsumerGroupSettings consumer = {};
+  ShareGroupSettings share = {};
   std::function<const MetadataImage&()> image = no_metadata;  // the topics that there are
 
   static const MetadataImage& no_metadata();

@@ -48,6 +48,10 @@ inline constexpr size_t status_bytes_max = 2'000;  // longer explanations are cu
 // Assignors one member may offer.
 inline constexpr size_t protocols_per_member_max = 64;
 
+// Share groups. A leader keeps the group's id once for each partition.
+inline constexpr size_t share_topics_per_member_max = 10'000;
+inline constexpr size_t share_group_id_bytes_max = 1'024;
+
 // Groups and members are named in records with 16-bit lengths; a member id is a client id and 37
 // characters more.
 inline constexpr size_t name_bytes_max = INT16_MAX - 64;

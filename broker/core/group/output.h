@@ -20,14 +20,19 @@
 #include "protocol/api/42_delete_groups.h"
 #include "protocol/api/47_offset_delete.h"
 #include "protocol/api/68_consumer_group_heartbeat.h"
+#include "protocol/api/76_share_group_heartbeat.h"
 #include "protocol/api/88_streams_group_heartbeat.h"
+#include "protocol/api/91_alter_share_group_offsets.h"
+#include "protocol/api/92_delete_share_group_offsets.h"
 
 namespace kafka {
 
 using GroupResponse =
     std::variant<JoinGroupResponse, SyncGroupResponse, LeaveGroupResponse, OffsetCommitResponse,
                  TxnOffsetCommitResponse, OffsetDeleteResponse, DeleteGroupsResponse,
-                 ConsumerGroupHeartbeatResponse, StreamsGroupHeartbeatResponse>;
+                 ConsumerGroupHeartbeatResponse, StreamsGroupHeartbeatResponse,
+                 ShareGroupHeartbeatResponse, AlterShareGroupOffsetsResponse,
+                 DeleteShareGroupOffsetsResponse>;
 
 using GroupReply = CoordinatorReply<GroupResponse>;
 using GroupAppend = CoordinatorAppend<GroupRecord>;

@@ -9,6 +9,9 @@
 //   (KIP-848)        6   the target assignment's epoch    7   a member's target assignment
 //                    8   what a member owns now      16   the topics that a pattern stands for
 //                    4   the topics' partitions: groups from before Kafka 4.1, until they change
+//   share groups    11   the group's epoch           10   a member          15   partitions with state
+//   (KIP-932)       12   the target assignment's epoch   13   a member's target assignment
+//                   14   the partitions that a member has now
 //   streams groups  17   the group's epoch           19   a member          23   the topology
 //   (KIP-1071)      20   the target assignment's epoch   21   a member's target tasks
 //                   22   the tasks that a member has now
@@ -24,24 +27,12 @@
 #include <string>
 #include <variant>
 
-#include "broker/core/coordinator/result.h"
+#include "broker/core/coordinator/keyed_record.h"
 #include "protocol/offset_records.h"
 #include "protocol/result.h"
 #include "protocol/wire.h"
 
 namespace kafka {
-
-// A key with its value. Without a value, it removes the key.
-template <class KeyType, class ValueType>
-struct KeyedRecord {
-  using Key = KeyType;
-  using Value = ValueType;
-
-  Key key;
-  std::optional<Value> value;
-
-  friend bool operator==(const KeyedRecord&, const KeyedRecord&) = default;
-};
 
 using OffsetRecord = KeyedRecord<OffsetCommitKey, OffsetCommitValue>;
 using MetadataOfGroup = KeyedRecord<GroupMetadataKey, GroupMetadataValue>;
@@ -70,11 +61,24 @@ using TargetTasksRecord =
 using CurrentTasksRecord =
     KeyedRecord<StreamsGroupCurrentMemberAssignmentKey, StreamsGroupCurrentMemberAssignmentValue>;
 
+using ShareEpochRecord = KeyedRecord<ShareGroupMetadataKey, ShareGroupMetadataValue>;
+using ShareMemberRecord = KeyedRecord<ShareGroupMemberMetadataKey, ShareGroupMemberMetadataValue>;
+using ShareTargetEpochRecord =
+    KeyedRecord<ShareGroupTargetAssignmentMetadataKey, ShareGroupTargetAssignmentMetadataValue>;
+using ShareTargetRecord =
+    KeyedRecord<ShareGroupTargetAssignmentMemberKey, ShareGroupTargetAssignmentMemberValue>;
+using ShareAssignmentRecord =
+    KeyedRecord<ShareGroupCurrentMemberAssignmentKey, ShareGroupCurrentMemberAssignmentValue>;
+using SharePartitionsRecord =
+    KeyedRecord<ShareGroupStatePartitionMetadataKey, ShareGroupStatePartitionMetadataValue>;
+
 using GroupRecord =
     std::variant<OffsetRecord, MetadataOfGroup, GroupEpochRecord, PartitionMetadataRecord,
                  MemberRecord, TargetEpochRecord, TargetAssignmentRecord, CurrentAssignmentRecord,
                  PatternRecord, StreamsEpochRecord, TopologyRecord, StreamsMemberRecord,
-                 StreamsTargetEpochRecord, TargetTasksRecord, CurrentTasksRecord>;
+                 StreamsTargetEpochRecord, TargetTasksRecord, CurrentTasksRecord, ShareEpochRecord,
+                 ShareMemberRecord, ShareTargetEpochRecord, ShareTargetRecord,
+                 ShareAssignmentRecord, SharePartitionsRecord>;
 
 KeyAndValue encode_group_record(const GroupRecord& record);
 

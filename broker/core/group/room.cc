@@ -54,7 +54,8 @@ void GroupShard::list_dispensable(const std::optional<ClientKey>& client,
     const bool of_client = client && entry.made_by == *client;
     const bool without_members =
         group.classic() != nullptr ? group.classic()->is(GroupState::Empty) : group.is_empty();
-    const bool empty = without_members && entry.offset_bytes == 0;
+    const bool empty =
+        without_members && entry.offset_bytes == 0 && topics_with_share_state(id).empty();
     const bool left_behind = empty && is_connected && !is_connected(entry.made_by.connection_id);
     if (of_client || left_behind) {
       const int32_t alive = without_members ? 2 : with_members;

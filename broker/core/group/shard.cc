@@ -37,6 +37,9 @@ void GroupShard::apply_to(const Keyed& record, TimeMs now_ms, const ClientKey& f
   }
   Entry& known = entry_of_kind<Kind>(id, now_ms, from);
   Kind& group = *known.group.as<Kind>();
+  if (std::is_same_v<Keyed, SharePartitionsRecord> && !record.value && active()) {
+    drop_share_state(id);
+  }
   group.apply(record, now_ms);
   if (IsEpochRecord<Keyed> && !record.value) {
     return forget_group(id, now_ms);
@@ -258,6 +261,12 @@ void GroupShard::stored(const GroupPurpose& purpose, ErrorCode error, TimeMs now
   }
   if (purpose.streams_memory && error == ErrorCode::None) {
     group_as<StreamsGroup>(purpose.decided_for)->remember(*purpose.streams_memory);
+  }
+  if (purpose.share_change && error == ErrorCode::None) {
+    send_share_change(purpose.share_change);
+    if (purpose.share_change->blocks_group) {
+      return;  // until share_change_over()
+    }
   }
   Entry* undecided = error == ErrorCode::None ? nullptr : entry(purpose.decided_for);
   if (undecided != nullptr) {  // what it found out about the topics is lost

@@ -6,7 +6,7 @@
 // shard.cc          applying, storing, timers      shard_members.cc   classic groups' members
 // shard_offsets.cc  commit, fetch, delete, expire  shard_consumers.cc consumer groups' members
 // shard_admin.cc    describe, list, delete groups   shard_heartbeats.cc all kinds but the classic one
-// shard_streams.cc  streams groups' members
+// shard_streams.cc  streams groups' members         shard_share_groups.cc share groups
 //
 // Note: notes/groups.md
 #pragma once
@@ -57,6 +57,7 @@ struct GroupLedger {
   uint64_t topics_version = 1;  // grows when topics or their partitions change
   uint64_t topic_names_version = 1;  // when topics came or went for the last time
   std::map<uint64_t, ParkedGroupReply> parked;
+  std::vector<std::shared_ptr<ShareStateChange>> share_changes;  // for the node to send
 
   bool has_room_for(size_t more_bytes) const;
 };
@@ -72,6 +73,7 @@ struct GroupPurpose {
   bool downgrades = false;                 // it becomes a classic group
   bool rebalances = false;                 // whose members join again
   std::optional<StreamsMemory> streams_memory = {};
+  std::shared_ptr<ShareStateChange> share_change = {};  // to send once it is stored
 };
 
 // A request to a HeartbeatGroup that has to wait for the decision before it.
@@ -132,6 +134,15 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
   // ---- members of consumer groups (shard_consumers.cc)
   void consumer_heartbeat(const ConsumerGroupHeartbeatRequest& request, const Joiner& joiner,
                           TimeMs now_ms, GroupOutput& out);
+
+  // ---- share groups (shard_share_groups.cc)
+  void share_heartbeat(const ShareGroupHeartbeatRequest& request, const Joiner& joiner,
+                       TimeMs now_ms, GroupOutput& out);
+  void alter_share_offsets(const AlterShareGroupOffsetsRequest& request, const Joiner& asker,
+                           TimeMs now_ms, GroupOutput& out);
+  void delete_share_offsets(const DeleteShareGroupOffsetsRequest& request, const Joiner& asker,
+                            TimeMs now_ms, GroupOutput& out);
+  void share_change_over(const ShareStateChange& change, TimeMs now_ms, GroupOutput& out);
 
   // ---- offsets (shard_offsets.cc)
   // Topics of `request` are known to exist; `response` already holds those that do not.
@@ -251,6 +262,15 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
                    std::optional<GroupReply> reply, TimeMs now_ms, GroupOutput& out);
   void remove_from(const ConsumerGroup& group, const std::vector<std::string>& members,
                    std::optional<GroupReply> reply, TimeMs now_ms, GroupOutput& out);
+  void remove_from(const ShareGroup& group, const std::vector<std::string>& members,
+                   std::optional<GroupReply> reply, TimeMs now_ms, GroupOutput& out);
+  // shard_share_groups.cc
+  Result<const ShareGroup*> idle_share_group(const std::string& group_id) const;
+  void change_share_state(const ShareGroup& group, ShareStateChange wanted, const Joiner& asker,
+                          GroupResponse response, GroupOutput& out);
+  void send_share_change(std::shared_ptr<ShareStateChange> change);
+  std::vector<const TopicImage*> topics_with_share_state(std::string_view group_id) const;
+  void drop_share_state(const std::string& group_id);
   // Members of consumer groups that speak the classic protocol. True: the request was one of theirs.
   bool join_consumer_group(const JoinGroupRequest& request, const Joiner& joiner, TimeMs now_ms,
                            GroupOutput& out);

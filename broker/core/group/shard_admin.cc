@@ -94,8 +94,10 @@ std::map<std::string, ErrorCode> GroupShard::delete_groups(
   Decision decision;
   decision.purpose.parked_id = parked_id;
   for (const std::string& id : group_ids) {
-    const ErrorCode error =  // a member may be about to join
-        is_deciding(id) ? ErrorCode::CoordinatorLoadInProgress : may_delete(id);
+    // A member may be about to join, or a share group's state is not deleted yet.
+    const bool is_busy = is_deciding(id) || (may_delete(id) == ErrorCode::None &&
+                                             !topics_with_share_state(id).empty());
+    const ErrorCode error = is_busy ? ErrorCode::CoordinatorLoadInProgress : may_delete(id);
     if (error != ErrorCode::None) {
       errors.emplace(id, error);
       continue;

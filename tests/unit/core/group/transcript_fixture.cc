@@ -187,6 +187,9 @@ void GroupTranscript::run_request(const Command& command) {
       {"stream", &GroupTranscript::stream},
       {"refuse-topic", &GroupTranscript::refuse_topic},
       {"group-config", &GroupTranscript::set_group_config},
+      {"share", &GroupTranscript::share},
+      {"share-offsets", &GroupTranscript::share_offsets},
+      {"share-state", &GroupTranscript::share_state},
       {"consume", &GroupTranscript::consume},
       {"beat", &GroupTranscript::beat},
       {"quit", &GroupTranscript::quit},
@@ -524,6 +527,9 @@ std::string GroupTranscript::letter_of(const std::string& member_id) const {
 
 void GroupTranscript::show(const GroupReply& reply) {
   const std::string who = asked_.at(reply.to.sequence);
+  if (show_share_response(who, reply.response)) {
+    return;
+  }
   if (const auto* heartbeat = std::get_if<StreamsGroupHeartbeatResponse>(&reply.response)) {
     return show(who, *heartbeat);
   }

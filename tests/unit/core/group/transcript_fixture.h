@@ -19,7 +19,7 @@
 //   causes [g]    why a classic group rebalanced the last time
 //   topic-deleted t
 //
-// Members of streams groups: streams_transcript_fixture.cc.
+// Members of streams groups: streams_transcript_fixture.cc. Share groups: share_transcript_fixture.cc.
 //
 // Members of consumer groups (consumer_transcript_fixture.cc) send only heartbeats. They do as they are
 // told: each heartbeat confirms what the last answer said.
@@ -111,6 +111,17 @@ class GroupTranscript {
   std::string text_of(const StreamsTargetEpochRecord& record) const;
   std::string text_of(const TargetTasksRecord& record) const;
   std::string text_of(const CurrentTasksRecord& record) const;
+
+  void share(const Command& command);
+  void share_offsets(const Command& command);
+  void share_state(const Command& command);
+  bool show_share_response(const std::string& who, const GroupResponse& response);
+  std::string text_of(const ShareEpochRecord& record) const;
+  std::string text_of(const ShareMemberRecord& record) const;
+  std::string text_of(const ShareTargetEpochRecord& record) const;
+  std::string text_of(const ShareTargetRecord& record) const;
+  std::string text_of(const ShareAssignmentRecord& record) const;
+  std::string text_of(const SharePartitionsRecord& record) const;
 
   void consume(const Command& command);
   void beat(const Command& command);

@@ -1,0 +1,324 @@
+#include "broker/core/share/state_shard.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/core/share/limits.h"
+
+namespace kafka {
+
+namespace {
+
+using Ruling = ShareStateShard::Ruling;
+
+constexpr size_t state_append_bytes = 256u << 10;  // a batch of snapshots ends after so many
+
+ShareKey key_of(const ShareStateRecord& record) {
+  return std::visit(
+      [](const auto& one) {
+        return ShareKey{one.key.group_id, {one.key.topic_id, one.key.partition}};
+      },
+      record);
+}
+
+bool is_about(const ShareStateRecord& record, const ShareKey& key) {
+  return std::visit(
+      [&](const auto& one) {
+        return TopicIdPartition{one.key.topic_id, one.key.partition} == key.partition &&
+               one.key.group_id == key.group_id;
+      },
+      record);
+}
+
+ShareSnapshotRecord snapshot_of(const ShareKey& key, std::optional<ShareState> state) {
+  return {{key.group_id, key.partition.topic_id, key.partition.partition}, std::move(state)};
+}
+
+size_t bytes_of(const std::string& group_id, const ShareState& state) {
+  constexpr size_t entry_bytes = 200;
+  return entry_bytes + group_id.size() + state.state_batches.size() * sizeof(StateBatch);
+}
+
+bool is_fenced(int32_t epoch, int32_t current) {
+  return epoch != no_epoch && epoch < current;
+}
+
+}  // namespace
+
+// ---- the rules
+
+Result<> ShareStateShard::check_key(const ShareKey& key) const {
+  if (key.partition.partition < 0) {
+    return fail(ErrorCode::InvalidRequest, "The partition id cannot be a negative number.");
+  }
+  if (!context_.exists(key.partition)) {
+    return fail(ErrorCode::UnknownTopicOrPartition);
+  }
+  if (under_way().size() >= share_writes_under_way_max) {
+    return fail(ErrorCode::CoordinatorLoadInProgress);
+  }
+  return {};
+}
+
+Result<Ruling> ShareStateShard::decide(const ShareKey& key,
+                                       const InitializeShareState::Question& question,
+                                       TimeMs now_ms) const {
+  TRY(check_key(key));
+  const std::optional<Entry> known = latest(key);
+  if (!known && context_.bytes > share_state_bytes_max / 2) {
+    return fail(ErrorCode::CoordinatorNotAvailable, "The share coordinator has no room.");
+  }
+  if (known && is_fenced(question.state_epoch, known->state.state_epoch)) {
+    return fail(ErrorCode::FencedStateEpoch);
+  }
+  ShareState state{.state_epoch = question.state_epoch,
+                   .leader_epoch = no_epoch,
+                   .start_offset = question.start_offset,
+                   .delivery_complete_count = question.start_offset == no_offset ? -1 : 0};
+  // A first attempt that arrives after its retry must not erase what the group has done since.
+  if (known && question.state_epoch == known->state.state_epoch &&
+      question.start_offset == no_offset) {
+    state = known->state;
+  }
+  state.snapshot_epoch = known ? known->state.snapshot_epoch + 1 : 0;
+  state.create_timestamp = state.write_timestamp = now_ms.wall;
+  return Ruling{InitializeShareState::response_of(key), {snapshot_of(key, std::move(state))}};
+}
+
+Result<Ruling> ShareStateShard::decide(const ShareKey& key,
+                                       const ReadShareState::Question& question,
+                                       TimeMs now_ms) const {
+  const std::optional<Entry> known = latest(key);
+  if (!known && key.partition.partition >= 0) {
+    return fail(ErrorCode::InvalidRequest,
+                "Read operation on uninitialized share partition not allowed.");
+  }
+  TRY(check_key(key));
+  const ShareState& state = known->state;
+  if (question.leader_epoch < state.leader_epoch) {
+    return fail(ErrorCode::FencedLeaderEpoch);
+  }
+  ReadShareState::Answer answer{.state_epoch = state.state_epoch,
+                                .start_offset = state.start_offset};
+  append_batches(answer.state_batches, state.state_batches);
+  Ruling ruling{ReadShareState::response_of(key, std::move(answer))};
+  // The record fences earlier leaders, and the answer waits until everything in it is committed.
+  if (question.leader_epoch > state.leader_epoch || is_changing(key)) {
+    const ShareUpdateValue update{.leader_epoch = question.leader_epoch,
+                                  .start_offset = state.start_offset,
+                                  .delivery_complete_count = state.delivery_complete_count};
+    ruling.records.push_back(record_of(key, *known, update, now_ms));
+  }
+  return ruling;
+}
+
+Result<Ruling> ShareStateShard::decide(const ShareKey& key,
+                                       const WriteShareState::Question& question,
+                                       TimeMs now_ms) const {
+  const std::optional<Entry> known = latest(key);
+  if (!known && key.partition.partition >= 0) {
+    return fail(ErrorCode::InvalidRequest,
+                "Write operation on uninitialized share partition not allowed.");
+  }
+  TRY(check_key(key));
+  const ShareState& state = known->state;
+  if (is_fenced(question.leader_epoch, state.leader_epoch)) {
+    return fail(ErrorCode::FencedLeaderEpoch);
+  }
+  if (is_fenced(question.state_epoch, state.state_epoch)) {
+    return fail(ErrorCode::FencedStateEpoch);
+  }
+  if (std::max(question.state_batches.size(), state.state_batches.size()) >
+          share_state_batches_max ||
+      context_.bytes > share_state_bytes_max) {
+    return fail(ErrorCode::CoordinatorNotAvailable, "The share coordinator has no room.");
+  }
+  // A late write must not lower the start offset: the ranges below it are forgotten.
+  const bool is_late = question.start_offset < state.start_offset;
+  ShareUpdateValue update{.leader_epoch = state.leader_epoch,
+                          .start_offset = is_late ? state.start_offset : question.start_offset,
+                          .delivery_complete_count = is_late ? state.delivery_complete_count
+                                                             : question.delivery_complete_count};
+  append_batches(update.state_batches, question.state_batches);
+  return Ruling{WriteShareState::response_of(key),
+                {record_of(key, *known, std::move(update), now_ms)}};
+}
+
+Result<Ruling> ShareStateShard::decide(const ShareKey& key, const DeleteShareState::Question&,
+                                       TimeMs /*now_ms*/) const {
+  TRY(check_key(key));
+  Ruling ruling{DeleteShareState::response_of(key)};
+  if (entries_.contains(key) || is_changing(key)) {
+    ruling.records.emplace_back(snapshot_of(key, std::nullopt));
+  }
+  return ruling;
+}
+
+Result<Ruling> ShareStateShard::decide(const ShareKey& key, const SummarizeShareState::Question&,
+                                       TimeMs /*now_ms*/) const {
+  TRY(check_key(key));
+  SummarizeShareState::Answer answer{.start_offset = no_offset};
+  if (const auto known = entries_.find(key); known != entries_.end()) {
+    const ShareState& state = known->second.state;
+    answer = {.state_epoch = state.state_epoch,
+              .leader_epoch = state.leader_epoch,
+              .start_offset = state.start_offset,
+              .delivery_complete_count = state.delivery_complete_count};
+  }
+  return Ruling{SummarizeShareState::response_of(key, answer)};
+}
+
+ShareStateRecord ShareStateShard::record_of(const ShareKey& key, Entry entry,
+                                            ShareUpdateValue update, TimeMs now_ms) const {
+  if (entry.updates < context_.updates_per_snapshot) {
+    update.snapshot_epoch = entry.state.snapshot_epoch;
+    return ShareUpdateRecord{{key.group_id, key.partition.topic_id, key.partition.partition},
+                             std::move(update)};
+  }
+  apply_update(entry.state, update);
+  entry.state.snapshot_epoch += 1;
+  entry.state.create_timestamp = entry.state.write_timestamp = now_ms.wall;
+  return snapshot_of(key, std::move(entry.state));
+}
+
+// ---- records
+
+// A pruned log may begin with updates whose snapshot is deleted. A newer snapshot follows them.
+void ShareStateShard::replay(const Record& record, std::optional<Entry>& entry) {
+  if (const auto* snapshot = std::get_if<ShareSnapshotRecord>(&record)) {
+    entry = snapshot->value ? std::optional(Entry{*snapshot->value}) : std::nullopt;
+  } else if (const auto& update = std::get<ShareUpdateRecord>(record).value; update && entry) {
+    apply_update(entry->state, *update);
+    entry->updates += 1;
+  }
+}
+
+void ShareStateShard::apply(const Record& record, TimeMs /*now_ms*/, const Purpose& purpose) {
+  ShareKey key = key_of(record);
+  std::optional<Entry> entry;
+  if (auto known = entries_.extract(key)) {
+    entry = std::move(known.mapped());
+    context_.bytes -= bytes_of(key.group_id, entry->state);
+  }
+  replay(record, entry);
+  if (entry) {
+    context_.bytes += bytes_of(key.group_id, entry->state);
+    entries_.emplace(std::move(key), std::move(*entry));
+  }
+  changed_since_snapshots_ = changed_since_snapshots_ || purpose == Purpose::Change;
+}
+
+std::optional<ShareStateShard::Entry> ShareStateShard::latest(const ShareKey& key) const {
+  const auto known = entries_.find(key);
+  auto entry = known == entries_.end() ? std::nullopt : std::optional(known->second);
+  for (const auto& [token, decision] : under_way()) {
+    for (const Record& record : decision.records) {
+      if (is_about(record, key)) {
+        replay(record, entry);
+      }
+    }
+  }
+  return entry;
+}
+
+bool ShareStateShard::is_changing(const ShareKey& key) const {
+  return std::ranges::any_of(under_way(), [&](const auto& decision) {
+    return std::ranges::any_of(decision.second.records,
+                               [&](const Record& record) { return is_about(record, key); });
+  });
+}
+
+KeyAndValue ShareStateShard::encode(const Record& record) {
+  return std::visit([](const auto& keyed) { return encode_keyed(keyed, 0); }, record);
+}
+
+Result<std::optional<ShareStateRecord>> ShareStateShard::decode(
+    std::span<const uint8_t> key, std::optional<std::span<const uint8_t>> value) {
+  const auto type = TRY(decode_record_type(key));
+  return decode_keyed<Record>(type, key, value);
+}
+
+void ShareStateShard::set_error(Response& response, ErrorCode error, std::string_view message) {
+  std::visit(
+      [&](auto& one) {
+        auto& answer = one.results.front().partitions.front();
+        answer = {.partition = answer.partition,
+                  .error_code = static_cast<int16_t>(error),
+                  .error_message = std::string(message.empty() ? describe(error) : message)};
+      },
+      response);
+}
+
+void ShareStateShard::abandon(ErrorCode /*error*/, Output& /*out*/) {
+  for (const auto& [key, entry] : entries_) {
+    context_.bytes -= bytes_of(key.group_id, entry.state);
+  }
+}
+
+// ---- keeping the log short
+
+void ShareStateShard::topics_deleted(const std::vector<DeletedTopicId>& /*topics*/, Output& out) {
+  std::vector<Record> tombstones;
+  for (const auto& [key, entry] : entries_) {
+    if (!context_.exists(key.partition)) {
+      tombstones.emplace_back(snapshot_of(key, std::nullopt));
+    }
+  }
+  append_in_batches(std::move(tombstones), Purpose::Change, out);
+}
+
+void ShareStateShard::snapshot_all(int64_t log_end_offset, TimeMs now_ms, Output& out) {
+  if (snapshots_pending_ > 0 || !std::exchange(changed_since_snapshots_, false)) {
+    return;
+  }
+  std::map<ShareKey, std::optional<Entry>> all(entries_.begin(), entries_.end());
+  for (const auto& [token, decision] : under_way()) {
+    for (const Record& record : decision.records) {
+      replay(record, all[key_of(record)]);
+    }
+  }
+  std::vector<Record> snapshots;
+  for (auto& [key, entry] : all) {
+    std::optional<ShareState> state;
+    if (entry && context_.exists(key.partition)) {
+      state = std::move(entry->state);
+      state->snapshot_epoch += 1;
+      state->write_timestamp = now_ms.wall;
+    }
+    snapshots.emplace_back(snapshot_of(key, std::move(state)));
+  }
+  snapshots_from_ = log_end_offset;
+  snapshots_pending_ = append_in_batches(std::move(snapshots), Purpose::Pruning, out);
+}
+
+// Returns the number of appends.
+size_t ShareStateShard::append_in_batches(std::vector<Record> records, Purpose purpose,
+                                          Output& out) {
+  const size_t appends_before = out.appends.size();
+  std::vector<Record> part;
+  size_t bytes = 0;
+  for (Record& record : records) {
+    const auto& snapshot = std::get<ShareSnapshotRecord>(record);
+    bytes += bytes_of(snapshot.key.group_id, snapshot.value.value_or(ShareState()));
+    part.push_back(std::move(record));
+    if (bytes >= state_append_bytes || &record == &records.back()) {
+      append({.records = std::exchange(part, {}), .purpose = purpose}, out);
+      bytes = 0;
+    }
+  }
+  return out.appends.size() - appends_before;
+}
+
+void ShareStateShard::stored(const Purpose& purpose, ErrorCode error, TimeMs /*now_ms*/,
+                             Output& /*out*/) {
+  if (purpose != Purpose::Pruning) {
+    return;
+  }
+  snapshots_pending_ -= 1;
+  if (error != ErrorCode::None) {
+    snapshots_from_ = 0;
+    changed_since_snapshots_ = true;
+  }
+}
+
+}  // namespace kafka

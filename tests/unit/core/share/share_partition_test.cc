@@ -1,0 +1,89 @@
+// What tests/peers/share_groups_wire_test.py cannot arrange: writes that fail, and huge batches.
+#include "broker/core/share/share_partition.h"
+
+#include <gtest/gtest.h>
+
+#include "broker/core/share/limits.h"
+#include "broker/core/share/sessions.h"
+
+namespace kafka::test {
+namespace {
+
+using Acquired = std::vector<ShareFetchResponse::AcquiredRecords>;
+using Ranges = std::vector<StateBatch>;
+
+class SharedPartition : public testing::Test {
+ protected:
+  Acquired take(std::string_view member, int64_t first, int64_t end) {
+    Acquisition fetch{member, 0, 500};
+    share_.acquire(first, end, fetch, {});
+    share_.finish(fetch);
+    return fetch.acquired;
+  }
+  bool tell(std::string_view member, int64_t first, int64_t last, AcknowledgeType type) {
+    const std::vector<Acknowledgement> ranges{{first, last, {static_cast<int8_t>(type)}}};
+    return share_.acknowledge(member, ranges, 0, {}).has_value();
+  }
+
+  SharePartition share_{0, {}};
+};
+
+TEST_F(SharedPartition, TheStartOffsetPassesOnlyWhatIsStored) {
+  take("a", 0, 10);
+  ASSERT_TRUE(tell("a", 0, 3, AcknowledgeType::Accept));
+  const auto first = share_.next_write();
+  ASSERT_TRUE(tell("a", 4, 5, AcknowledgeType::Accept));
+  EXPECT_EQ(share_.start_offset(), 0);
+  share_.stored(first.changes);
+  EXPECT_EQ(share_.start_offset(), 4);
+  EXPECT_EQ(share_.next_write().batches, (Ranges{{4, 5, 2, 1}}));
+}
+
+TEST_F(SharedPartition, AReleaseIsWrittenAlthoughTheRecordIsAcquiredAgain) {
+  take("a", 0, 2);
+  ASSERT_TRUE(tell("a", 0, 1, AcknowledgeType::Release));
+  EXPECT_EQ(take("b", 0, 2), (Acquired{{0, 1, 2}}));
+  EXPECT_EQ(share_.next_write().batches, (Ranges{{0, 1, 0, 1}}));
+}
+
+TEST_F(SharedPartition, ANewLeaderDeliversWhatLiesBetweenTheStoredRanges) {
+  share_ = SharePartition(2, Ranges{{0, 3, 2, 1}, {6, 6, 0, 1}, {7, 7, 4, 5}});
+  EXPECT_EQ(share_.start_offset(), 4);
+  EXPECT_EQ(take("a", 0, 10), (Acquired{{4, 5, 1}, {6, 6, 2}, {8, 9, 1}}));
+}
+
+TEST_F(SharedPartition, ARecordThatIsDeletedWhileLockedCanStillBeAcknowledged) {
+  take("a", 0, 1);
+  share_.archive(0, 1'000'000);
+  EXPECT_TRUE(tell("a", 0, 0, AcknowledgeType::Accept));
+  share_.stored(share_.next_write().changes);
+  EXPECT_EQ(share_.next_available(0, {}), 1'000'000);
+}
+
+TEST_F(SharedPartition, AHugeBatchIsAcquiredInParts) {
+  EXPECT_EQ(take("a", 0, 1'000'000), (Acquired{{0, share_records_in_flight_max - 1, 1}}));
+  EXPECT_EQ(share_.next_available(0, {}), std::nullopt);
+}
+
+TEST(ShareSessions, AConnectionWithManySessionsGivesWay) {
+  ShareSessions sessions(3);
+  for (const char* member : {"a", "b", "c"}) {
+    ASSERT_TRUE(sessions.open({"flood", member}, {"host", 1}));
+  }
+  EXPECT_FALSE(sessions.open({"flood", "d"}, {"host", 1}));
+  EXPECT_TRUE(sessions.open({"honest", "e"}, {"host", 2}));
+  EXPECT_EQ(sessions.take_closed().size(), 1u);
+}
+
+TEST(ShareSessions, TheOldConnectionOfAMemberDoesNotCloseItsNewSession) {
+  ShareSessions sessions(3);
+  ASSERT_TRUE(sessions.open({"g", "a"}, {"host", 1}));
+  ASSERT_TRUE(sessions.open({"g", "a"}, {"host", 2}));
+  sessions.close_connection(1);
+  EXPECT_TRUE(sessions.take_closed().empty());
+  sessions.close_connection(2);
+  EXPECT_FALSE(sessions.has_group("g"));
+}
+
+}  // namespace
+}  // namespace kafka::test
