@@ -24,8 +24,8 @@
 #include "broker/core/purgatory.h"
 #include "broker/core/replica/departures.h"
 #include "broker/handlers/authorization.h"
-#include "broker/handlers/auto_create.h"
 #include "broker/handlers/partition_lookup.h"
+#include "broker/node/auto_create.h"
 #include "broker/node/node.h"
 #include "broker/node/turns.h"
 

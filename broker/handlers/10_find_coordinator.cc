@@ -16,8 +16,8 @@
 #include "broker/core/controller/image.h"
 #include "broker/core/share/state.h"
 #include "broker/core/txn/records.h"
-#include "broker/handlers/auto_create.h"
 #include "broker/node/ask_broker.h"
+#include "broker/node/auto_create.h"
 #include "broker/node/node.h"
 #include "broker/node/turns.h"
 

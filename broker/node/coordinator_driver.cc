@@ -6,8 +6,8 @@
 #include "broker/core/group/coordinator.h"
 #include "broker/core/share/state_shard.h"
 #include "broker/core/txn/coordinator.h"
-#include "broker/handlers/auto_create.h"
 #include "broker/io/log_format.h"
+#include "broker/node/auto_create.h"
 #include "broker/node/node.h"
 #include "protocol/record_batch.h"
 

@@ -20,13 +20,13 @@
 #include "broker/core/txn/limits.h"
 #include "broker/evidence/format.h"
 #include "broker/evidence/live.h"
-#include "broker/handlers/auto_create.h"
 #include "broker/handlers/fetch_job.h"
 #include "broker/io/connection.h"
 #include "broker/io/request.h"
 #include "broker/io/request_memory.h"
 #include "broker/io/server.h"
 #include "broker/io/unsent_answers.h"
+#include "broker/node/auto_create.h"
 
 namespace kafka {
 

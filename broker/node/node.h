@@ -151,7 +151,7 @@ class Node {
   void call_here(Caller& from, std::span<uint8_t> frame, LocalDone done);
 
   // Topics that were requested from the controller for clients, with the callbacks that wait for
-  // each (handlers/auto_create.h).
+  // each (node/auto_create.h).
   std::map<std::string, std::vector<std::function<void(Result<>)>>>& topics_on_demand();
 
   // The time by both clocks; it does not change during an event.

@@ -6,9 +6,9 @@
 #include "broker/core/group/coordinator.h"
 #include "broker/core/replica/replica_table.h"
 #include "broker/core/share/state_shard.h"
-#include "broker/handlers/auto_create.h"
 #include "broker/io/log_format.h"
 #include "broker/node/ask_broker.h"
+#include "broker/node/auto_create.h"
 
 namespace kafka {
 

@@ -1,4 +1,4 @@
-#include "broker/handlers/auto_create.h"
+#include "broker/node/auto_create.h"
 
 #include "broker/base/types.h"
 #include "broker/core/group/coordinator.h"
