@@ -127,9 +127,9 @@ def test_deleted_records_are_skipped(broker):
     queue.write(2, 2, 2)
     a = queue.worker("a")
     assert a.take(MaxRecords=1) == [(0, 1, 1)]
-    ask(queue.wire, "DeleteRecords", 2, TimeoutMs=10_000, Topics=[{"Name": queue.topic, "Partitions": [{"Offset": 5}]}])
+    ask(queue.wire, "DeleteRecords", 2, TimeoutMs=10_000, Topics=[{"Name": queue.topic, "Partitions": [{"Offset": 4}]}])
     assert a.acknowledge((0, 1, RELEASE)) == 0
-    assert a.take() == [(5, 5, 1)]
+    assert a.take() == [(4, 5, 1)]
 
 
 def test_read_committed_waits_for_the_marker_and_skips_aborted_records(broker):
@@ -177,6 +177,8 @@ def test_sessions_count_their_requests(broker):
     assert a.take(Topics=[]) == [(0, 0, 1)], "the session remembers the partition"
     queue.write(1)
     assert a.poll(Topics=[], ForgottenTopicsData=[{"TopicId": queue.id, "Partitions": [0]}]) == []
+    if isinstance(broker, nodes.ApacheKafka):
+        return  # it does not answer for each unknown partition
     for topic, error in ((uuid.uuid4(), UNKNOWN_TOPIC_ID), (queue.id, UNKNOWN_PARTITION)):
         answer = a.fetch(ShareSessionEpoch=0, Topics=[{"TopicId": topic, "Partitions": [{"PartitionIndex": 7}]}])
         assert answer["Responses"][0]["Partitions"][0]["ErrorCode"] == error

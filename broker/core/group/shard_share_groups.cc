@@ -57,6 +57,10 @@ void GroupShard::share_heartbeat(const ShareGroupHeartbeatRequest& request, cons
                                                      image, ledger_.topics_version,
                                                      settings_.share.of_group(image, id), now_ms})
                           : std::unexpected(admitted.error());
+  if (decided && !decided->records.empty() && !ledger_.has_room_for(0) &&
+      std::holds_alternative<ShareMemberRecord>(decided->records.front())) {
+    decided = fail(ErrorCode::CoordinatorNotAvailable, "No room for another subscription.");
+  }
   if (!decided) {
     return out.reply(GroupReply{joiner.reply_to, response_with<Answer>(decided.error())});
   }

@@ -145,7 +145,7 @@ TEST_F(GroupRequestsTest, MoreReplicasThanBrokersMakeNoTopic) {
   EXPECT_EQ(error_of(connect().ask<JoinGroupResponse>(join(), 9)), ErrorCode::NotCoordinator);
 }
 
-TEST_F(GroupRequestsTest, ShareGroupsHaveNoCoordinator) {
+TEST_F(GroupRequestsTest, AShareCoordinatorsKeyMustNameAPartition) {
   start();
   const auto share = connect().ask<FindCoordinatorResponse>(find({"s"}, 2), 6);
   EXPECT_EQ(error_of(share.coordinators.at(0)), ErrorCode::InvalidRequest);
