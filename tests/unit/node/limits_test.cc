@@ -35,11 +35,12 @@
 #include "tests/unit/core/group/streams_model.h"
 #include "tests/unit/node/group_fixture.h"
 #include "tests/unit/node/node_fixture.h"
+#include "tests/unit/node/share_limits_fixture.h"
 
 namespace kafka {
 namespace {
 
-class LimitsTest : public NodeTest {
+class LimitsTest : public ShareLimits {
  protected:
   static const Limit& limit(std::string_view name) {
     const auto found = std::ranges::find(limits(), name, &Limit::name);
@@ -643,6 +644,17 @@ TEST_F(LimitsTest, EachIsReachedAndDoesWhatTheTableSays) {
       {"metadata of one committed offset", &T::offset_metadata},
       {"groups that one request deletes", &T::deleted_groups},
       {"offsets in one commit", &T::offsets_of_one_commit},
+      {"a share group's id", &T::share_group_id},
+      {"topics of a member of a share group", &T::share_topics},
+      {"share sessions", &T::share_sessions},
+      {"partitions of one share session", &T::partitions_of_a_share_session},
+      {"partitions of all share sessions", &T::partitions_of_share_sessions},
+      {"records in flight in one share partition, however large its batches",
+       &T::records_in_flight},
+      {"what one ShareFetch reads after its first batch", &T::share_fetch_bytes},
+      {"the delivery state at a share coordinator", &T::share_state_bytes},
+      {"ranges of offsets in the state of one share partition", &T::share_state_ranges},
+      {"uncommitted changes in one partition of __share_group_state", &T::share_writes},
       {"transactional ids and the partitions of their transactions", &T::transactional_ids},
       {"a topic's name", &T::topic_names},
       {"topics that are made because a client named them", &T::topics_on_demand},
