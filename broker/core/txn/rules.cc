@@ -103,11 +103,12 @@ TransactionRuling rule_end_without_bump(const Transaction& transaction,
 //                    the same epoch        the epoch before (a retry)
 //   Ongoing          decided               fenced
 //   Empty            abort: decided        fenced
-//   Prepare...       fenced                CONCURRENT_TRANSACTIONS
+//   Prepare...       as for a retry        CONCURRENT_TRANSACTIONS
 //   Complete...      abort: decided        the same outcome: None, and who goes on
 //
 // Whatever is not in the table is INVALID_TXN_STATE. An abort of nothing is valid: the client cannot
-// know whether its first partition was added before an error.
+// know whether its first partition was added before an error. It may arrive while the markers of the
+// last transaction are being written; Apache Kafka fences the producer then.
 TransactionRuling rule_end_with_bump(const Transaction& transaction,
                                      const TransactionMoment& moment, const EndRequest& request) {
   const ProducerIdentity& producer = request.producer;
@@ -119,7 +120,7 @@ TransactionRuling rule_end_with_bump(const Transaction& transaction,
   }
   const bool retry = after_overflow || transaction.producer_epoch == producer.epoch + 1;
   const bool may_retry = transaction.is_decided() || transaction.is_complete();
-  const bool is_current = producer.epoch == transaction.producer_epoch && !transaction.is_decided();
+  const bool is_current = producer.epoch == transaction.producer_epoch;
   if (!is_current && !(retry && may_retry)) {
     return answer(ErrorCode::ProducerFenced);
   }
