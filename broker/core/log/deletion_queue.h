@@ -17,7 +17,8 @@ namespace kafka {
 class DeletionQueue {
  public:
   void add(std::string path, bool is_directory, int64_t due_ms);
-  // Removes what is due. After a failure it tries the rest, then returns the first failure.
+  // Removes what is due, but only a few hundred files: the others stay due. After a failure it tries
+  // the rest, then returns the first failure.
   Result<> run(Files& files, int64_t now_ms);
   std::optional<int64_t> next_due_ms() const;
   size_t size() const { return entries_.size(); }

@@ -412,5 +412,17 @@ TEST_F(CutTest, EveryFailingOperationIsReportedAndLosesNothing) {
   }
 }
 
+TEST(DeletionQueue, ManyDirectoriesAreRemovedInSeveralRuns) {
+  SimFiles files;
+  DeletionQueue deletions;
+  for (int i = 0; i < 1'000; ++i) {
+    deletions.add("/gone-" + std::to_string(i), true, 5);
+  }
+  value_of(deletions.run(files, 5));
+  EXPECT_GT(deletions.size(), 900u);
+  EXPECT_LT(deletions.size(), 1'000u);
+  EXPECT_EQ(deletions.next_due_ms(), 5);
+}
+
 }  // namespace
 }  // namespace kafka
