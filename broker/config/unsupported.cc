@@ -29,6 +29,8 @@ constexpr Unsupported unsupported_settings[] = {
      "references such as ${file:...} would not be resolved; write the values themselves"},
     {"create.topic.policy.class.name", "", java_class},
     {"delegation.token.secret.key", "", "delegation tokens are not supported yet"},
+    {"group.consumer.assignors", "uniform, range",
+     "this broker has the assignors uniform and range, and cannot load Java classes"},
     {"group.share.assignors", "simple, org.apache.kafka.coordinator.group.assignor.SimpleAssignor",
      java_class},
     {"group.share.persister.class.name",
@@ -50,7 +52,10 @@ bool is_harmless(const Unsupported& row, std::string_view value) {
     return true;
   }
   std::vector<std::string> harmless = split_list(row.harmless);
-  return std::ranges::find(harmless, value) != harmless.end();
+  const std::vector<std::string> items = split_list(value);
+  return !items.empty() && std::ranges::all_of(items, [&](const std::string& item) {
+    return std::ranges::count(harmless, item) > 0;
+  });
 }
 
 }  // namespace
