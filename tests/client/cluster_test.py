@@ -10,6 +10,7 @@ import confluent_kafka
 import pytest
 
 from kit import nodes
+from kit.traffic import metadata
 from kit.consoles import Requests
 
 
@@ -74,8 +75,11 @@ class Stream:
         made = cluster.tool("kafka-topics.sh", "--create", "--topic", topic, "--partitions", 3)
         assert made.returncode == 0, made.stdout + made.stderr
         self.cluster, self.topic, self.sent, self.failures = cluster, topic, [], []
+        self.connect(cluster.bootstrap)
+
+    def connect(self, bootstrap):
         self.producer = confluent_kafka.Producer({
-            "bootstrap.servers": cluster.bootstrap, "acks": "all", "enable.idempotence": True, "linger.ms": 0,
+            "bootstrap.servers": bootstrap, "acks": "all", "enable.idempotence": True, "linger.ms": 0,
             "reconnect.backoff.ms": 20, "reconnect.backoff.max.ms": 100, "retry.backoff.ms": 20,
             # A leader that is cut off still takes records, and cannot commit them.
             "request.timeout.ms": 2000, "socket.timeout.ms": 3000, "topic.metadata.refresh.interval.ms": 500})
@@ -140,6 +144,10 @@ def test_a_controller_that_is_cut_off_is_replaced(whole):
     assert f"{first}" in whole.lab("status")
     others = [i for i in range(1, 4) if i != first]
     whole.until(lambda: whole.controller() in others, "another controller")
+    # The node that is cut off still says that it leads, and librdkafka may ask only this node for metadata.
+    reachable = f"127.0.0.1:{whole.port + others[0] - 1}"
+    whole.until(lambda: first not in metadata(reachable).brokers, "the node is fenced")
+    stream.connect(reachable)
     stream.send(100)
     whole.lab("heal")
     whole.until(lambda: whole.in_sync("cut", 3), "three replicas in sync")

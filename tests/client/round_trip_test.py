@@ -3,7 +3,6 @@ the client, with nothing lost and nothing doubled. The same tests run on Apache 
 be had (`either`), so that a wrong expectation shows."""
 
 import collections
-import pathlib
 import shutil
 
 import confluent_kafka
@@ -15,7 +14,6 @@ from kit import nodes
 
 CODECS = ["none", "gzip", "snappy", "lz4", "zstd"]
 COUNT = 500
-JAVA = pathlib.Path(__file__).parent / "java"
 
 
 def create(bootstrap, topic, partitions=1):
@@ -115,17 +113,19 @@ class Java:
     """Apache Kafka's own client."""
 
     protocol = "classic"
+    classes = None  # compiled once
 
     def __init__(self, node):
         if nodes.libs() is None:
             pytest.skip("Apache Kafka's jars are not here (KRAFTLAB_KAFKA_LIBS)")
         self.node = node
+        if Java.classes is None:
+            nodes.compile_java("client/java/RoundTrip.java", node.folder)
+            Java.classes = node.folder
 
     def program(self, *arguments, **options):
-        return nodes.run(["java", "-XX:TieredStopAtLevel=1",
-                          "-Dorg.slf4j.simpleLogger.defaultLogLevel=error", "-cp",
-                          f"{nodes.libs()}/*", JAVA / "RoundTrip.java", self.node.bootstrap,
-                          *arguments], check=True, **options)
+        return nodes.run(nodes.java("RoundTrip", self.node.bootstrap, *arguments, classes=Java.classes),
+                         check=True, **options)
 
     def produce(self, topic, items, codec="none"):
         self.program("produce", topic, codec, stdin="".join(f"{item}\n" for item in items))

@@ -51,8 +51,8 @@ class Member:
             if message is None:
                 continue
             if not message.error():
-                self.got.append(message.value().decode())
                 self.consumer.commit(message, asynchronous=False)
+                self.got.append(message.value().decode())  # a test that has seen it may kill the broker
             elif message.error().code() == confluent_kafka.KafkaError._FATAL:
                 self.fatal = message.error().str()
 
