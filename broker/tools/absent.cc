@@ -40,7 +40,6 @@ constexpr auto not_built = std::to_array<Absent>({
     {"connect-standalone", "Kafka Connect"},
     {"kafka-acls", "access control lists"},
     {"kafka-client-metrics", "client metrics subscriptions"},
-    {"kafka-console-share-consumer", "share groups"},
     {"kafka-delegation-tokens", "delegation tokens"},
     {"kafka-e2e-latency", "performance tests of clients"},
     {"kafka-jmx", "JMX"},
@@ -48,8 +47,7 @@ constexpr auto not_built = std::to_array<Absent>({
     {"kafka-mirror-maker", "MirrorMaker"},
     {"kafka-replica-verification", "the comparison of replicas"},
     {"kafka-run-class", "Java classes"},
-    {"kafka-share-consumer-perf-test", "share groups"},
-    {"kafka-share-groups", "share groups"},
+    {"kafka-share-consumer-perf-test", "performance tests of share groups"},
     {"kafka-verifiable-share-consumer", "system tests of clients"},
     {"trogdor", "fault injection of Kafka's own system tests"},
 });

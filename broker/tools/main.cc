@@ -39,7 +39,7 @@ int list_tools() {
   fmt::print(stderr, "usage: kafka-tools TOOL [options]; each tool takes --help\n");
   for (std::span<const Tool> tools : {first_tools(), more_tools()}) {
     for (const Tool& tool : tools) {
-      fmt::print(stderr, "  {:<28}{}\n", tool.name, tool.purpose);
+      fmt::print(stderr, "  {:<33}{}\n", tool.name, tool.purpose);
     }
   }
   return 1;

@@ -26,6 +26,8 @@ std::span<const Tool> more_tools();  // none in kafka-first-tools
 int run_topics(const Words& words);
 int run_console_producer(const Words& words);
 int run_console_consumer(const Words& words);
+int run_console_share_consumer(const Words& words);
+int run_share_groups(const Words& words);
 int run_storage(const Words& words);
 int run_metadata_quorum(const Words& words);
 int run_server_stop(const Words& words);

@@ -38,9 +38,9 @@ class Case(NamedTuple):
     stdin: str
 
 
-def read_cases():
+def read_cases(file=CASES):
     sequences = {}
-    for text in CASES.read_text().splitlines():
+    for text in file.read_text().splitlines():
         if text.strip() == "#":
             continue
         if text.startswith("== "):
@@ -205,9 +205,12 @@ def ends(java_tools, standalone_nodes, tmp_path_factory):
 @pytest.mark.parametrize("sequence", SEQUENCES)
 @pytest.mark.parametrize("tools, broker", [("ours", "kafka"), ("java", "kraftlab"), ("ours", "kraftlab")])
 def test_same_output(sequence, tools, broker, ends):
-    expected, actual = ends(sequence)["java", "kafka"], ends(sequence)[tools, broker]
+    check_ends(SEQUENCES[sequence], ends(sequence)["java", "kafka"], ends(sequence)[tools, broker], broker)
+
+
+def check_ends(cases, expected, actual, broker):
     differences = []
-    for case, want, got in zip(SEQUENCES[sequence], expected, actual, strict=True):
+    for case, want, got in zip(cases, expected, actual, strict=True):
         if "k" in case.marks and broker != "kafka":
             continue
         if "w" in case.marks and broker != "kafka":
@@ -406,7 +409,7 @@ def run_course(tree, port, controller):
     ("zookeeper-server-start.sh config/zookeeper.properties", "kafka-server-start.sh config/server.properties"),
     ("zookeeper-server-stop.sh", "kafka-server-stop.sh"),
     ("zookeeper-shell.sh localhost:2181 ls /brokers/ids", "kafka-dump-log.sh"),
-    ("kafka-share-groups.sh --list", "not part of this distribution"),
+    ("kafka-jmx.sh --help", "not part of this distribution"),
     ("kafka-acls.sh --list", "not part of this distribution"),
 ])
 def test_absent_tools_say_what_to_do(script, instead):

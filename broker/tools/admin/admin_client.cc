@@ -132,6 +132,9 @@ ToolResult<> AdminClient::call(int32_t node, ApiKey key,
 }
 
 ToolError AdminClient::give_up(ApiKey key, const Error& last) const {
+  if (api_timeout_ms_ == 0) {
+    return {exception_of(ErrorCode::RequestTimedOut), last.message, ErrorCode::RequestTimedOut};
+  }
   return {exception_of(ErrorCode::RequestTimedOut),
           fmt::format("Timed out after {} ms waiting for an answer to {}: {}", api_timeout_ms_,
                       name(key), last.message),

@@ -64,7 +64,8 @@ class AdminClient {
                                                     EndpointKind endpoint = EndpointKind::Broker);
 
   // Sends the request, waits for its answer. An error code inside of the answer is the caller's.
-  // `highest_version` holds back where a later version says things in another way.
+  // `highest_version` holds back where a later version says things in another way. Records in the
+  // answer are valid until the next request.
   template <Message Response, Message Request>
   [[nodiscard]] ToolResult<Response> ask(int32_t node, const Request& request,
                                          int16_t highest_version = Request::max_version);
@@ -94,6 +95,11 @@ class AdminClient {
   [[nodiscard]] int32_t request_timeout_ms() const { return request_timeout_ms_; }
   [[nodiscard]] int64_t api_timeout_ms() const { return api_timeout_ms_; }
   void limit_api_time(int64_t ms) { api_timeout_ms_ = ms; }
+  // Each request gets one try, without a warning.
+  void leave_retries_to_caller() {
+    api_timeout_ms_ = 0;
+    warned_ = true;
+  }
 
  private:
   struct Link {
@@ -133,6 +139,7 @@ class AdminClient {
   int64_t api_timeout_ms_ = 60'000;
   int32_t next_correlation_id_ = 0;
   bool warned_ = false;
+  Bytes last_frame_;
 
   std::vector<ClusterNode> nodes_;
   int32_t controller_id_ = -1;
@@ -167,6 +174,7 @@ Result<Response> AdminClient::ask_on(Link& link, const Request& request, int16_t
   if (!answer) {
     return std::unexpected(std::move(answer.error()));
   }
+  last_frame_ = std::move(answer->frame);
   return decode<Response>(answer->body, answer->version);
 }
 

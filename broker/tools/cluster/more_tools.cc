@@ -9,6 +9,8 @@ std::span<const Tool> more_tools() {
       {"kafka-topics", run_topics, "create, list, describe, alter and delete topics"},
       {"kafka-metadata-quorum", run_metadata_quorum, "describe the metadata quorum"},
       {"kafka-cluster", run_cluster, "the cluster's id and its nodes"},
+      {"kafka-console-share-consumer", run_console_share_consumer, "read a topic in a share group"},
+      {"kafka-share-groups", run_share_groups, "list, describe, delete and move share groups"},
       {"kafka-consumer-groups", run_consumer_groups, "list, describe, delete and move groups"},
       {"kafka-groups", run_groups, "list groups of all kinds"},
       {"kafka-get-offsets", run_get_offsets, "offsets of partitions by time"},

@@ -47,7 +47,8 @@ std::string random_group() {
 
 // --group, group.id as a property and in a file must name one group.
 std::optional<std::string> group_complaint(const Options& options, const ClientProperties& given,
-                                           const ClientProperties& from_file) {
+                                           const ClientProperties& from_file,
+                                           const char* old_file) {
   std::set<std::string> groups;
   if (const auto group = options.text("group")) {
     groups.insert(*group);
@@ -62,8 +63,8 @@ std::optional<std::string> group_complaint(const Options& options, const ClientP
   }
   return fmt::format(
       "The group ids provided in different places (directly using '--group', via "
-      "'--consumer-property', or via '--consumer.config') do not match. Detected group ids: '{}'",
-      fmt::join(groups, "', '"));
+      "'--consumer-property', or via '--{}') do not match. Detected group ids: '{}'",
+      old_file, fmt::join(groups, "', '"));
 }
 
 void choose_reset(const Options& options, ConsumerPlan& plan) {
@@ -161,28 +162,36 @@ void print_consumer_warnings(const Options& options) {
       {"consumer.config", "command-config"},
   });
   for (const auto& [old, modern] : replaced) {
-    if (options.has(old)) {
-      fmt::print(
-          "Option --{} is deprecated and will be removed in a future version. Use --{} instead.\n",
-          old, modern);
-    }
+    warn_if_deprecated(options, old, modern);
   }
 }
 
-ToolResult<ConsumerPlan> plan_consumer(const Options& options) {
+void warn_if_deprecated(const Options& options, std::string_view old, std::string_view modern) {
+  if (options.has(old)) {
+    fmt::print(
+        "Option --{} is deprecated and will be removed in a future version. Use --{} instead.\n",
+        old, modern);
+  }
+}
+
+ToolResult<ConsumerPlan> given_consumer_plan(const Options& options, const char* old_file) {
   ConsumerPlan plan;
   ClientProperties from_file;
-  for (const char* file : {"command-config", "consumer.config"}) {
+  for (const char* file : {"command-config", old_file}) {
     TRY(add_file(from_file, options.text(file)));
   }
   ClientProperties given = parse_key_values(options.all("command-property"));
   given.merge(parse_key_values(options.all("consumer-property")));
-  plan.complaint = group_complaint(options, given, from_file);
+  plan.complaint = group_complaint(options, given, from_file, old_file);
   plan.properties = given;
   plan.properties.insert(from_file.begin(), from_file.end());
-  choose_reset(options, plan);
-
   plan.properties["bootstrap.servers"] = options.text_or("bootstrap-server", "");
+  return plan;
+}
+
+ToolResult<ConsumerPlan> plan_consumer(const Options& options) {
+  auto plan = TRY(given_consumer_plan(options, "consumer.config"));
+  choose_reset(options, plan);
   plan.properties.try_emplace("client.id", "console-consumer");
   if (options.has("isolation-level") || !plan.properties.contains("isolation.level")) {
     plan.properties["isolation.level"] = options.text_or("isolation-level", "read_uncommitted");

@@ -17,6 +17,7 @@ namespace kafka {
 
 // Sentences about options that are on their way out; Kafka prints them on stdout.
 void print_consumer_warnings(const Options& options);
+void warn_if_deprecated(const Options& options, std::string_view old, std::string_view modern);
 
 struct ConsumerPlan {
   ClientProperties properties;  // under Java's names
@@ -28,6 +29,10 @@ struct ConsumerPlan {
   // --from-beginning beside another auto.offset.reset: a sentence without the table.
   std::optional<std::string> conflict;
 };
+// Only the properties that were given. `old_file` is the tool's earlier name for --command-config.
+[[nodiscard]] ToolResult<ConsumerPlan> given_consumer_plan(const Options& options,
+                                                           const char* old_file);
+// With the defaults of kafka-console-consumer.sh.
 [[nodiscard]] ToolResult<ConsumerPlan> plan_consumer(const Options& options);
 [[nodiscard]] ToolResult<ClientProperties> formatter_properties(const Options& options);
 

@@ -55,7 +55,8 @@ class DefaultFormatter {
       columns.push_back(fmt::format("Offset:{}", record.offset));
     }
     if (print_delivery_) {
-      columns.emplace_back("Delivery:NOT_PRESENT");  // share groups count deliveries
+      columns.push_back(record.delivery_count ? fmt::format("Delivery:{}", *record.delivery_count)
+                                              : "Delivery:NOT_PRESENT");
     }
     if (print_epoch_) {
       columns.emplace_back("Epoch:NOT_PRESENT");  // Kafka's tool drops it on the way, too

@@ -32,6 +32,7 @@ struct ConsumedRecord {
   FieldView key;
   FieldView value;
   std::vector<std::pair<std::string_view, FieldView>> headers;
+  std::optional<int16_t> delivery_count = {};  // only share groups count deliveries
 };
 
 // Appends the text of a record. A deserializer that does not like the bytes is an error.

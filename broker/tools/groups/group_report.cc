@@ -26,7 +26,8 @@ std::string or_dash(std::string_view text) {
   return text.empty() ? "-" : std::string(text);
 }
 
-// "orders:0,1;payments:2", or "-".
+}  // namespace
+
 std::string assignment_text(const std::vector<TopicPartition>& partitions) {
   std::map<std::string, std::vector<int32_t>> topics;
   for (const TopicPartition& partition : partitions) {
@@ -38,8 +39,6 @@ std::string assignment_text(const std::vector<TopicPartition>& partitions) {
   }
   return parts.empty() ? "-" : fmt::format("{}", fmt::join(parts, ";"));
 }
-
-}  // namespace
 
 std::string list_table(const std::vector<GroupListing>& groups, bool with_state, bool with_type) {
   constexpr size_t group_margin = 10;

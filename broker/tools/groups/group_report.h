@@ -10,6 +10,9 @@
 
 namespace kafka {
 
+// "orders:0,1;payments:2", or "-".
+[[nodiscard]] std::string assignment_text(const std::vector<TopicPartition>& partitions);
+
 // --list --state --type: the columns asked for, groups one a line.
 [[nodiscard]] std::string list_table(const std::vector<GroupListing>& groups, bool with_state,
                                      bool with_type);

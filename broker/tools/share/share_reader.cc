@@ -1,0 +1,256 @@
+#include "broker/tools/share/share_reader.h"
+
+#include <fmt/core.h>
+#include <fmt/ranges.h>
+#include <poll.h>
+
+#include <algorithm>
+#include <random>
+
+#include "broker/tools/admin/ask_coordinator.h"
+#include "broker/tools/common/console.h"
+#include "broker/tools/common/text.h"
+#include "broker/tools/console/client_config.h"
+#include "broker/tools/console/stop_signal.h"
+#include "protocol/api/03_metadata.h"
+
+namespace kafka {
+
+namespace {
+
+constexpr int32_t leaving_epoch = -1;
+constexpr int retry_pause_ms = 50;
+
+// A share group has these as configurations of the group, or not at all.
+ToolResult<> refuse_consumer_properties(const ClientProperties& properties) {
+  std::vector<std::string_view> names = {"auto.offset.reset",
+                                         "enable.auto.commit",
+                                         "group.instance.id",
+                                         "isolation.level",
+                                         "partition.assignment.strategy",
+                                         "interceptor.classes",
+                                         "session.timeout.ms",
+                                         "heartbeat.interval.ms",
+                                         "group.protocol",
+                                         "group.remote.assignor"};
+  std::erase_if(names, [&](std::string_view name) { return !properties.contains(name); });
+  if (names.empty()) {
+    return {};
+  }
+  return tool_failure(config_exception, fmt::format("{} cannot be set when using a share group.",
+                                                    fmt::join(names, ", ")));
+}
+
+std::unexpected<ToolError> invalid_value(std::string_view name, std::string_view value,
+                                         std::string_view wanted) {
+  return tool_failure(
+      config_exception,
+      fmt::format("Invalid value {} for configuration {}: Value must be {}", value, name, wanted));
+}
+
+ToolResult<int32_t> number_property(const ClientProperties& properties, std::string_view name,
+                                    int32_t otherwise, int32_t least) {
+  const std::string text = text_of(properties, name, std::to_string(otherwise));
+  if (const auto number = parse_number(trim(text), least, INT32_MAX)) {
+    return static_cast<int32_t>(*number);
+  }
+  return invalid_value(name, text, fmt::format("at least {}", least));
+}
+
+std::string random_member_id() {
+  std::random_device random;
+  std::uniform_int_distribution<uint64_t> bits;
+  return Uuid{bits(random), bits(random)}.to_string();
+}
+
+ToolResult<ShareFetchRequest> fetch_request_of(const ClientProperties& properties) {
+  constexpr int32_t wait_ms_max = 200;  // heartbeats and signals wait for a fetch
+  const int32_t wait_ms = TRY(number_property(properties, "fetch.max.wait.ms", wait_ms_max, 0));
+  const std::string mode = lower_case(text_of(properties, "share.acquire.mode", "batch_optimized"));
+  if (mode != "batch_optimized" && mode != "record_limit") {
+    return invalid_value("share.acquire.mode", mode, "batch_optimized or record_limit");
+  }
+  ShareFetchRequest request;
+  request.group_id = text_of(properties, "group.id", "");
+  request.member_id = random_member_id();
+  request.max_wait_ms = std::min(wait_ms, wait_ms_max);
+  request.min_bytes = TRY(number_property(properties, "fetch.min.bytes", 1, 0));
+  request.max_bytes = TRY(number_property(properties, "fetch.max.bytes", 50 << 20, 0));
+  request.max_records = TRY(number_property(properties, "max.poll.records", 500, 1));
+  request.batch_size = request.max_records;
+  request.share_acquire_mode = mode == "record_limit" ? 1 : 0;
+  return request;
+}
+
+bool is_worth_a_retry(ErrorCode code) {
+  return is_retriable(code) || code == ErrorCode::UnknownMemberId ||
+         code == ErrorCode::FencedMemberEpoch;
+}
+
+void pause_unless_stopped() {
+  pollfd stop{.fd = stop_descriptor(), .events = POLLIN, .revents = 0};
+  ::poll(&stop, 1, retry_pause_ms);
+}
+
+bool is_assigned(const ShareGroupHeartbeatResponse::Assignment& assignment, const Uuid& topic,
+                 int32_t partition) {
+  return std::ranges::any_of(assignment.topic_partitions, [&](const auto& assigned) {
+    return assigned.topic_id == topic && std::ranges::count(assigned.partitions, partition) > 0;
+  });
+}
+
+}  // namespace
+
+ToolResult<ShareReader> ShareReader::make(std::string topic, const ClientProperties& properties) {
+  TRY(refuse_consumer_properties(properties));
+  auto client = TRY(AdminClient::make(text_of(properties, "bootstrap.servers", ""), properties));
+  client.leave_retries_to_caller();
+  ShareReader reader(std::move(client));
+  reader.topic_ = std::move(topic);
+  reader.may_create_topic_ =
+      lower_case(text_of(properties, "allow.auto.create.topics", "true")) == "true";
+  reader.fetch_ = TRY(fetch_request_of(properties));
+  return reader;
+}
+
+ToolResult<> ShareReader::poll(const RecordTaker& take) {
+  const auto done = step(take);
+  if (done || !done.error().code || !is_worth_a_retry(*done.error().code)) {
+    return done;
+  }
+  if (!is_moving(std::to_underlying(*done.error().code))) {
+    warn("Retrying", done.error());
+  }
+  knows_leaders_ = false;
+  pause_unless_stopped();
+  return {};
+}
+
+ToolResult<> ShareReader::step(const RecordTaker& take) {
+  if (steady_clock_ms() >= next_heartbeat_ms_) {
+    TRY(keep_membership());
+  }
+  if (!knows_leaders_) {
+    TRY(find_partitions());
+  }
+  if (sessions_.empty()) {
+    pause_unless_stopped();
+    return {};
+  }
+  return sessions_[turn_++ % sessions_.size()].fetch(client_, take);
+}
+
+ToolResult<ShareGroupHeartbeatResponse> ShareReader::send_heartbeat() {
+  ShareGroupHeartbeatRequest request{*fetch_.group_id, *fetch_.member_id, member_epoch_, {}, {}};
+  if (member_epoch_ == 0) {
+    request.subscribed_topic_names = std::vector{topic_};
+  }
+  std::optional<int32_t> node = std::exchange(coordinator_, std::nullopt);  // until it has answered
+  if (!node) {
+    const ClusterNode found = TRY(client_.coordinator(request.group_id));
+    node = found.id;
+  }
+  auto response = TRY(client_.ask<ShareGroupHeartbeatResponse>(*node, request));
+  if (response.error_code != 0) {
+    return std::unexpected(server_error(response.error_code, response.error_message));
+  }
+  coordinator_ = node;
+  return response;
+}
+
+ToolResult<> ShareReader::keep_membership() {
+  auto response = send_heartbeat();
+  if (!response) {
+    member_epoch_ = 0;  // a lost answer may have had an assignment, and joining again returns it
+    return std::unexpected(response.error());
+  }
+  member_epoch_ = response->member_epoch;
+  if (response->assignment) {
+    assignment_ = std::move(*response->assignment);
+    knows_leaders_ = false;
+  }
+  // A new group has no partitions until their state is initialized, which takes milliseconds.
+  int64_t pause_ms = response->heartbeat_interval_ms;
+  if (assignment_.topic_partitions.empty()) {
+    unassigned_pause_ms_ = std::min(pause_ms, unassigned_pause_ms_ + retry_pause_ms);
+    pause_ms = unassigned_pause_ms_;
+  }
+  next_heartbeat_ms_ = steady_clock_ms() + pause_ms;
+  return {};
+}
+
+ToolResult<> ShareReader::find_partitions() {
+  MetadataRequest request;
+  request.topics->push_back({{}, topic_});
+  request.allow_auto_topic_creation = may_create_topic_;
+  const auto response = TRY(client_.ask<MetadataResponse>(any_node, request));
+  std::vector<LedPartitions> wanted;
+  size_t found = 0;
+  for (auto topic : response.topics) {
+    if (topic.error_code != 0) {
+      return std::unexpected(server_error(topic.error_code));
+    }
+    std::ranges::sort(topic.partitions, {}, [](const auto& partition) {
+      return std::pair(partition.leader_id, partition.partition_index);
+    });
+    for (const auto& partition : topic.partitions) {
+      if (partition.leader_id < 0 ||
+          !is_assigned(assignment_, topic.topic_id, partition.partition_index)) {
+        continue;
+      }
+      if (wanted.empty() || wanted.back().leader != partition.leader_id) {
+        wanted.push_back({partition.leader_id, topic_, topic.topic_id, {}});
+      }
+      wanted.back().partitions.push_back(partition.partition_index);
+      ++found;
+    }
+  }
+  const auto& assigned = assignment_.topic_partitions;
+  knows_leaders_ = assigned.empty() || found == assigned.front().partitions.size();
+  open_sessions(wanted);
+  return {};
+}
+
+// Between two polls no record is acquired, so closing a session releases none.
+void ShareReader::open_sessions(const std::vector<LedPartitions>& wanted) {
+  if (std::ranges::equal(sessions_, wanted, {}, &ShareSession::led)) {
+    return;
+  }
+  for (ShareSession& session : std::exchange(sessions_, {})) {
+    if (const auto closed = session.close(client_); !closed) {
+      warn("Could not close a share session", closed.error());
+    }
+  }
+  for (const LedPartitions& led : wanted) {
+    ShareFetchRequest request = fetch_;
+    request.max_wait_ms /= static_cast<int32_t>(wanted.size());  // the leaders take turns
+    sessions_.emplace_back(led, std::move(request));
+  }
+}
+
+void ShareReader::acknowledge() {
+  for (ShareSession& session : sessions_) {
+    if (const auto done = session.acknowledge(client_); !done) {
+      warn("Could not acknowledge records, so the broker may deliver them again", done.error());
+    }
+  }
+}
+
+void ShareReader::leave() {
+  open_sessions({});
+  if (std::exchange(member_epoch_, leaving_epoch) == 0) {
+    return;
+  }
+  if (const auto left = send_heartbeat(); !left) {
+    warn("Could not leave the group", left.error());
+  }
+}
+
+void ShareReader::warn(std::string_view action, const ToolError& error) {
+  const std::string text = fmt::format("{}: {}", action, error.message);
+  if (std::exchange(last_warning_, text) != text) {
+    log_line(LogLevel::Warn, text, "org.apache.kafka.clients.consumer.KafkaShareConsumer");
+  }
+}
+
+}  // namespace kafka
