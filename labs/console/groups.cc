@@ -6,15 +6,14 @@
 #include <chrono>
 #include <map>
 
+#include "labs/console/group_members.h"
 #include "labs/console/records.h"
 #include "labs/console/topics.h"
 #include "protocol/api/08_offset_commit.h"
 #include "protocol/api/09_offset_fetch.h"
 #include "protocol/api/10_find_coordinator.h"
-#include "protocol/api/15_describe_groups.h"
-#include "protocol/api/16_list_groups.h"
-#include "protocol/api/69_consumer_group_describe.h"
-#include "protocol/consumer_protocol.h"
+#include "protocol/api/90_describe_share_group_offsets.h"
+#include "protocol/api/91_alter_share_group_offsets.h"
 
 namespace kraftlab::console {
 namespace {
@@ -24,7 +23,6 @@ constexpr int16_t offset_fetch_by_name = 9;
 constexpr int16_t offset_commit_by_name = 9;
 constexpr int16_t find_one_coordinator = 3;
 
-using ListedGroup = kafka::ListGroupsResponse::ListedGroup;
 using Committed = std::map<std::string, Offsets>;  // by group
 
 asio::awaitable<BrokerAddress> coordinator_of(KafkaClient& client, const std::string& group) {
@@ -79,90 +77,34 @@ int64_t lag_of(const Offsets& committed, const Offsets& ends) {
   return lag;
 }
 
-using Partitions = std::vector<std::pair<std::string, int32_t>>;
-
-// Who a partition belongs to, and what the console says about a group's members.
-struct Members {
-  json described = json::array();
-  std::map<std::pair<std::string, int32_t>, std::string> owners;
-  json generation = nullptr;  // unknown: a classic group does not tell it
-  std::string protocol;
-
-  void add(json member, const std::string& id, const Partitions& partitions) {
-    member["id"] = id;
-    member["partitions"] = partitions;
-    for (const auto& partition : partitions) {
-      owners[partition] = id;
-    }
-    described.push_back(std::move(member));
-  }
+// A share group commits nothing. It has start offsets, and the broker computes its lag: records
+// after the start offset may be done already.
+struct ShareProgress {
+  Offsets starts;
+  Offsets lags;
+  int64_t lag = 0;
 };
 
-json json_of(const std::optional<std::string>& text) {
-  return text ? json(*text) : json();
-}
-
-asio::awaitable<Members> classic_members(KafkaClient& client, BrokerAddress coordinator,
-                                         const std::string& id) {
-  kafka::DescribeGroupsRequest request;
-  request.groups.push_back(id);
-  const auto reply = co_await client.ask<kafka::DescribeGroupsResponse>(coordinator, request);
+asio::awaitable<ShareProgress> share_progress_at(KafkaClient& client, BrokerAddress coordinator,
+                                                 const std::string& id) {
+  kafka::DescribeShareGroupOffsetsRequest request;
+  request.groups.push_back({id, std::nullopt});
+  const auto reply =
+      co_await client.ask<kafka::DescribeShareGroupOffsetsResponse>(coordinator, request);
   const auto& group = reply.message.groups.at(0);
   check(group.error_code, "group " + id, group.error_message);
-  Members members;
-  members.protocol = group.protocol_data;
-  for (const auto& member : group.members) {
-    Partitions partitions;
-    if (const auto assigned = kafka::decode_assignment(member.member_assignment)) {
-      for (const auto& topic : assigned->assigned_partitions) {
-        for (const int32_t partition : topic.partitions) {
-          partitions.emplace_back(topic.topic, partition);
-        }
+  ShareProgress progress;
+  for (const auto& topic : group.topics) {
+    for (const auto& one : topic.partitions) {
+      const std::pair partition(topic.topic_name, one.partition_index);
+      progress.starts[partition] = one.error_code == 0 ? one.start_offset : -1;
+      if (one.error_code == 0 && one.lag >= 0) {
+        progress.lags[partition] = one.lag;
+        progress.lag += one.lag;
       }
     }
-    json described = {{"client_id", member.client_id},
-                      {"host", member.client_host},
-                      {"instance_id", json_of(member.group_instance_id)}};
-    members.add(std::move(described), member.member_id, partitions);
   }
-  co_return members;
-}
-
-Partitions partitions_in(const kafka::ConsumerGroupDescribeResponse::Assignment& assignment) {
-  Partitions partitions;
-  for (const auto& topic : assignment.topic_partitions) {
-    for (const int32_t partition : topic.partitions) {
-      partitions.emplace_back(topic.topic_name, partition);
-    }
-  }
-  return partitions;
-}
-
-asio::awaitable<Members> consumer_members(KafkaClient& client, BrokerAddress coordinator,
-                                          const std::string& id) {
-  kafka::ConsumerGroupDescribeRequest request;
-  request.group_ids.push_back(id);
-  const auto reply =
-      co_await client.ask<kafka::ConsumerGroupDescribeResponse>(coordinator, request);
-  const auto& group = reply.message.groups.at(0);
-  check(group.error_code, "group " + id, group.error_message);
-  Members members;
-  members.protocol = group.assignor_name;
-  members.generation = group.group_epoch;
-  for (const auto& member : group.members) {
-    const Partitions partitions = partitions_in(member.assignment);
-    Partitions awaited = partitions_in(member.target_assignment);  // others still have these
-    std::erase_if(awaited, [&](const auto& partition) {
-      return std::ranges::count(partitions, partition) > 0;
-    });
-    json described = {{"client_id", member.client_id},
-                      {"host", member.client_host},
-                      {"instance_id", json_of(member.instance_id)},
-                      {"epoch", member.member_epoch},
-                      {"awaited", awaited}};
-    members.add(std::move(described), member.member_id, partitions);
-  }
-  co_return members;
+  co_return progress;
 }
 
 std::vector<std::string> topics_in(const Offsets& offsets) {
@@ -186,7 +128,7 @@ asio::awaitable<json> lag_ms_of(KafkaClient& client, const kafka::MetadataRespon
 }
 
 asio::awaitable<json> describe_offsets(KafkaClient& client, Offsets committed,
-                                       const Members& members) {
+                                       const Offsets& known_lags, const Members& members) {
   constexpr int aged_max = 100;  // partitions whose age is looked up: one request each
   for (const auto& [partition, owner] : members.owners) {
     committed.try_emplace(partition, -1);
@@ -208,7 +150,9 @@ asio::awaitable<json> describe_offsets(KafkaClient& client, Offsets committed,
     each["lag"] = nullptr;
     each["lag_ms"] = nullptr;
     if (offset >= 0 && end != ends.end()) {
-      const int64_t lag = std::max<int64_t>(0, end->second - offset);
+      const int64_t lag = known_lags.contains(partition)
+                              ? known_lags.at(partition)
+                              : std::max<int64_t>(0, end->second - offset);
       each["lag"] = lag;
       each["lag_ms"] = lag == 0 ? json(0) : json();
       if (lag > 0 && ++aged <= aged_max) {
@@ -219,6 +163,18 @@ asio::awaitable<json> describe_offsets(KafkaClient& client, Offsets committed,
     described.push_back(std::move(each));
   }
   co_return described;
+}
+
+asio::awaitable<void> set_start_offset(KafkaClient& client, BrokerAddress coordinator,
+                                       const std::string& id, const json& wanted) {
+  kafka::AlterShareGroupOffsetsRequest request{.group_id = id};
+  auto& topic = request.topics.emplace_back();
+  topic.topic_name = wanted["topic"];
+  topic.partitions.push_back({wanted["partition"].get<int32_t>(), wanted["offset"].get<int64_t>()});
+  const auto reply =
+      co_await client.ask<kafka::AlterShareGroupOffsetsResponse>(coordinator, request);
+  check(reply.message.error_code, "group " + id, reply.message.error_message);
+  check(reply.message.responses.at(0).partitions.at(0).error_code, "offset of group " + id);
 }
 
 }  // namespace
@@ -239,31 +195,14 @@ asio::awaitable<json> list_groups(KafkaClient& client) {
           {"protocol", group.group_type.empty() ? group.protocol_type : group.group_type},
           {"members", nullptr},
           {"lag", offsets == committed.end() ? 0 : lag_of(offsets->second, ends)}};
-    }
-    kafka::DescribeGroupsRequest request;
-    for (const ListedGroup& group : groups) {
-      if (group.group_type.empty() || group.group_type == "classic") {
-        request.groups.push_back(group.group_id);
+      if (group.group_type == "share") {
+        const ShareProgress progress = co_await share_progress_at(client, address, group.group_id);
+        described[group.group_id]["lag"] = progress.lag;
       }
     }
-    if (!request.groups.empty()) {
-      const auto reply = co_await client.ask<kafka::DescribeGroupsResponse>(address, request);
-      for (const auto& group : reply.message.groups) {
-        described[group.group_id]["members"] = group.members.size();
-      }
-    }
-    kafka::ConsumerGroupDescribeRequest consumers;
-    for (const ListedGroup& group : groups) {
-      if (group.group_type == "consumer") {
-        consumers.group_ids.push_back(group.group_id);
-      }
-    }
-    if (!consumers.group_ids.empty()) {
-      const auto reply =
-          co_await client.ask<kafka::ConsumerGroupDescribeResponse>(address, consumers);
-      for (const auto& group : reply.message.groups) {
-        described[group.group_id]["members"] = group.members.size();
-      }
+    const MembersOfGroups all = co_await members_at(client, address, groups);
+    for (const auto& [id, members] : all) {
+      described[id]["members"] = members.error == 0 ? json(members.described.size()) : json();
     }
   }
   json answer = {{"groups", json::array()}};
@@ -280,22 +219,25 @@ asio::awaitable<json> describe_group(KafkaClient& client, const std::string& id)
   if (groups.empty()) {
     throw Refusal(404, fmt::format("there is no group {}", id));
   }
-  const std::string type = groups[0].group_type;
-  Members members;
-  if (type == "consumer") {
-    members = co_await consumer_members(client, coordinator, id);
-  } else if (type.empty() || type == "classic") {
-    members = co_await classic_members(client, coordinator, id);
+  MembersOfGroups all = co_await members_at(client, coordinator, groups);
+  const Members& members = all[id];
+  check(members.error, "group " + id);
+  ShareProgress progress;
+  if (groups[0].group_type == "share") {
+    progress = co_await share_progress_at(client, coordinator, id);
+  } else {
+    Committed committed = co_await committed_at(client, coordinator, groups);
+    progress.starts = std::move(committed[id]);
   }
-  Committed committed = co_await committed_at(client, coordinator, groups);
   json answer = {{"id", id},
                  {"state", groups[0].group_state},
-                 {"type", type.empty() ? "classic" : type},
+                 {"type", type_of(groups[0])},
                  {"generation", members.generation},
                  {"protocol", members.protocol},
                  {"leader", nullptr},
                  {"members", members.described}};
-  answer["offsets"] = co_await describe_offsets(client, std::move(committed[id]), members);
+  answer["offsets"] =
+      co_await describe_offsets(client, std::move(progress.starts), progress.lags, members);
   co_return answer;
 }
 
@@ -306,13 +248,19 @@ asio::awaitable<json> reset_offset(KafkaClient& client, const std::string& id, j
   if (!is_whole) {
     throw Refusal(400, "to set an offset takes a topic, a partition and an offset");
   }
+  const BrokerAddress coordinator = co_await coordinator_of(client, id);
+  const auto groups = co_await groups_at(client, coordinator);
+  const auto listed = std::ranges::find(groups, id, &ListedGroup::group_id);
+  if (listed != groups.end() && listed->group_type == "share") {
+    co_await set_start_offset(client, coordinator, id, wanted);
+    co_return json::object();
+  }
   kafka::OffsetCommitRequest request{.group_id = id};
   auto& topic = request.topics.emplace_back();
   topic.name = wanted["topic"];
   auto& partition = topic.partitions.emplace_back();
   partition.partition_index = wanted["partition"];
   partition.committed_offset = wanted["offset"];
-  const BrokerAddress coordinator = co_await coordinator_of(client, id);
   const auto reply =
       co_await client.ask<kafka::OffsetCommitResponse>(coordinator, request, offset_commit_by_name);
   check(reply.message.topics.at(0).partitions.at(0).error_code, "offset of group " + id);

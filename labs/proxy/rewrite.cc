@@ -8,6 +8,8 @@
 #include "protocol/api/10_find_coordinator.h"
 #include "protocol/api/18_api_versions.h"
 #include "protocol/api/60_describe_cluster.h"
+#include "protocol/api/78_share_fetch.h"
+#include "protocol/api/79_share_acknowledge.h"
 #include "protocol/frame.h"
 
 namespace kraftlab {
@@ -92,6 +94,7 @@ Result<std::optional<Bytes>> rewrite_answer(ApiKey key, int16_t version,
   if (!told) {
     return std::nullopt;
   }
+  const auto new_leaders = [&](auto& answer) { return readdress(answer.node_endpoints, told); };
   switch (key) {
     case ApiKey::Metadata:
       return changed<kafka::MetadataResponse>(
@@ -105,11 +108,13 @@ Result<std::optional<Bytes>> rewrite_answer(ApiKey key, int16_t version,
         return readdress(answer.coordinators, told) || is_one;
       });
     case ApiKey::Produce:
-      return changed<kafka::ProduceResponse>(
-          version, frame, [&](auto& answer) { return readdress(answer.node_endpoints, told); });
+      return changed<kafka::ProduceResponse>(version, frame, new_leaders);
     case ApiKey::Fetch:
-      return changed<kafka::FetchResponse>(
-          version, frame, [&](auto& answer) { return readdress(answer.node_endpoints, told); });
+      return changed<kafka::FetchResponse>(version, frame, new_leaders);
+    case ApiKey::ShareFetch:
+      return changed<kafka::ShareFetchResponse>(version, frame, new_leaders);
+    case ApiKey::ShareAcknowledge:
+      return changed<kafka::ShareAcknowledgeResponse>(version, frame, new_leaders);
     default:
       return std::nullopt;
   }

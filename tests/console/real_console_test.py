@@ -122,6 +122,26 @@ def press_until_focused(page, target):
     raise AssertionError(f"Tab does not reach {target}")
 
 
+def test_share_group_shows_deliveries_and_its_start_offset(broker, console, page):
+    def tool(name, options):
+        nodes.tool(name, "--bootstrap-server", broker.bootstrap, "--group", "crew", "--topic", "jobs", *options.split(),
+                   check=True)
+
+    write(broker, "jobs", None, "wash")
+    tool("kafka-share-groups.sh", "--reset-offsets --to-earliest --execute")
+    live(page, console)
+    tool("kafka-console-share-consumer.sh", "--max-messages 1 --release")
+    expect(page.locator(".row", has_text="Release jobs[0]")).to_contain_text("offset 0")
+    tool("kafka-console-share-consumer.sh", "--max-messages 1")
+    expect(page.get_by_text("delivery 2 of offset 0")).to_be_visible()
+    page.goto(f"{console.address}/groups")
+    page.get_by_role("link", name="crew").click()
+    expect(page.get_by_role("heading", name="Start offsets")).to_contain_text("the group has read everything")
+    page.get_by_label("New offset of jobs 0").fill("0")
+    page.get_by_role("button", name="Set").click()
+    expect(page.get_by_role("heading", name="Start offsets")).to_contain_text("1 record behind")
+
+
 def test_pages_of_other_origins_are_refused(console, page):
     page.route("http://elsewhere.test/", lambda route: route.fulfill(
         body="<title>elsewhere</title>", content_type="text/html"))

@@ -7,6 +7,8 @@
 #include "protocol/api/03_metadata.h"
 #include "protocol/api/10_find_coordinator.h"
 #include "protocol/api/18_api_versions.h"
+#include "protocol/api/78_share_fetch.h"
+#include "protocol/api/79_share_acknowledge.h"
 #include "protocol/frame.h"
 
 namespace kraftlab {
@@ -49,6 +51,17 @@ TEST(Rewrite, EveryBrokerOfMetadataIsTheProxy) {
     }
     EXPECT_EQ(after.brokers[1].node_id, 2);
   }
+}
+
+TEST(Rewrite, TheNewLeaderOfASharePartitionIsTheProxy) {
+  const auto check = []<class Response>(Response moved) {
+    moved.node_endpoints = {{.node_id = 2, .host = "other", .port = 9093}};
+    const auto changed = rewrite_answer(Response::key, 2, answer(moved, 2), to_proxy);
+    ASSERT_TRUE(changed && *changed);
+    EXPECT_EQ(read<Response>(**changed, 2).node_endpoints.at(0).port, proxy_address.port);
+  };
+  check(kafka::ShareFetchResponse{});
+  check(kafka::ShareAcknowledgeResponse{});
 }
 
 TEST(Rewrite, EachBrokerMayHaveAProxyOfItsOwn) {

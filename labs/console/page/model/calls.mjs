@@ -12,6 +12,7 @@ import { count, isInternal, offsets } from './text.mjs';
 // Clients ask again, and it works: the coordinator loads, the last transaction is still being ended,
 // the first JoinGroup has no member id yet.
 const passing = new Set([14, 15, 51, 79]);
+const not_coordinator = 16;
 const rebalance_in_progress = 27;
 
 const failed = (code) => ({ tone: 'error', quiet: false, answer: errorName(code) });
@@ -171,6 +172,48 @@ function describeHeartbeat({ request, response }) {
   return { object: request.group_id, ...(code ? failed(code) : {}) };
 }
 
+// A member of a share group or a streams group joins and leaves with a heartbeat.
+function describeMembership(exchange) {
+  const { group_id: object, member_epoch: epoch } = exchange.request;
+  const code = exchange.response?.error_code;
+  if (passing.has(code) || code === not_coordinator) return { object, answer: errorName(code) };
+  return { ...(epoch <= 0 && { verb: epoch < 0 ? 'Leave' : 'Join', quiet: false, key: '' }),
+           ...describeHeartbeat(exchange) };
+}
+
+const outcomes = ['Skip', 'Accept', 'Release', 'Reject', 'Renew'];
+const partitionsOf = (topics = []) => topics.flatMap((topic) => topic.partitions.map((part) =>
+  ({ ...part, topic: topic.name ?? topic.topic_id, partition: part.partition_index })));
+const rangeOf = ({ first_offset: from, last_offset: last }) => ({ from, count: last - from + 1 });
+const offsetsOf = (range) => offsets(range.from, range.from + range.count);
+
+// A batch has one type for all of its offsets, or one for each.
+const acknowledgedIn = (part) => part.acknowledgement_batches.flatMap((batch) =>
+  batch.acknowledge_types.map((type, index, types) => ({ verb: outcomes[type],
+    ...(types.length > 1 ? { from: batch.first_offset + index, count: 1 } : rangeOf(batch)) })));
+
+// A ShareFetch can acknowledge, too. Only first deliveries and accepted records fold.
+function describeShare({ api, request, response }) {
+  const asked = partitionsOf(request.topics);
+  const told = partitionsOf(response?.responses);
+  const said = asked.flatMap(acknowledgedIn);
+  const got = told.flatMap((part) => part.acquired_records ?? [])
+    .map((range) => ({ ...rangeOf(range), delivery: range.delivery_count }));
+  const code = [response, ...told].map((each) => each?.error_code || each?.acknowledge_error_code)
+    .find(Boolean);
+  if (said.length + got.length === 0) return { object: request.group_id, ...(code && failed(code)) };
+  const verb = got.length === 0 && said.every((each) => each.verb === said[0].verb) ? said[0].verb : api;
+  const object = placesOf(got.length > 0 ? told : asked);
+  const folds = said.every((each) => each.verb === 'Accept') && got.every((each) => each.delivery === 1);
+  const acquired = got.map((each) =>
+    `${each.delivery > 1 ? `delivery ${each.delivery} of` : 'acquired'} offset ${offsetsOf(each)}`);
+  return { verb, object, quiet: false, isShared: true, key: folds ? `${verb} ${object}` : '',
+           count: sum(got.length > 0 ? got : said),
+           facts: said.map((each) => `${verb === api ? each.verb : 'offset'} ${offsetsOf(each)}`),
+           answer: response ? acquired.join(', ') || 'acknowledged' : 'no answer',
+           ...(code && failed(code)) };
+}
+
 function describeVote({ request, response }) {
   const asked = request.topics?.[0]?.partitions?.[0];
   const told = response?.topics?.[0]?.partitions?.[0];
@@ -241,6 +284,10 @@ const describers = {
     ...(response?.error_code ? failed(response.error_code) : {}) }),
   Heartbeat: describeHeartbeat,
   ConsumerGroupHeartbeat: describeHeartbeat,
+  ShareGroupHeartbeat: describeMembership,
+  StreamsGroupHeartbeat: describeMembership,
+  ShareFetch: describeShare,
+  ShareAcknowledge: describeShare,
   Vote: describeVote,
   DescribeQuorum: describeQuorum,
   AddPartitionsToTxn: describeAddedPartitions,

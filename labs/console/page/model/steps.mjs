@@ -3,6 +3,7 @@ import { callOf, SentBatches } from './calls.mjs';
 import { Marks } from './marks.mjs';
 import { span } from './text.mjs';
 
+const waitsForData = ({ api }) => api === 'Fetch' || api === 'ShareFetch';
 const waits_us = 100_000;  // others did not wait for such an answer: it is a row of its own
 
 // The answer of a call that took long, where it came.
@@ -31,7 +32,7 @@ export class Steps {
     const mark = this.marks.of(moment);
     if (entry.kept) return;  // from before what is shown: model/live.mjs
     // A Fetch waits for data: it is told when they come.
-    const speaks = entry.api === 'Fetch' && entry.response ? kind === 'answer' : kind === 'request';
+    const speaks = waitsForData(entry) && entry.response ? kind === 'answer' : kind === 'request';
     if (speaks) this.call(entry);
     if (kind === 'answer' && this.late.has(entry)) this.all.push(this.late.get(entry));
     if (mark) this.all.push(mark);
@@ -45,7 +46,7 @@ export class Steps {
       step.tone = 'lost';
       step.answer += ', never arrived';
     }
-    if (entry.api === 'Fetch') step.time = step.end;
+    if (waitsForData(entry)) step.time = step.end;
     step.rules = this.ruled.get(entry.frame) ?? [];
     if (step.rules.length > 0) step.quiet = false;
     if (!step.quiet && step.api === 'Produce' && step.end - step.time > waits_us) {

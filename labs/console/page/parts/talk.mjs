@@ -110,6 +110,7 @@ function factsOf({ steps }, total) {
     return [count(total, 'record'), ...first.facts.slice(1).map((fact) =>
       fact.replace(/^seq (\d+)$/, (_, seq) => `seq ${offsets(+seq, +seq + total)}`))];
   }
+  if (first.isShared) return [];
   if (first.api === 'OffsetCommit') return [`offset ${first.till}–${last.till}`];
   return first.facts;
 }
@@ -118,7 +119,7 @@ function answerOf({ steps }, total) {
   const [first] = steps;
   if (steps.length === 1) return first.answer;
   if (first.api === 'Produce') return `stored at ${offsets(first.from, steps.at(-1).till)}`;
-  return first.api === 'Fetch' ? count(total, 'record') : first.answer;
+  return first.api === 'Fetch' || first.isShared ? count(total, 'record') : first.answer;
 }
 
 function callRow(line, style) {

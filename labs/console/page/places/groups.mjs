@@ -14,12 +14,13 @@ const lag_width = 120;  // px, of the largest lag
 
 // Kafka's states, for somebody who reads them the first time.
 const states = {
-  Stable: 'every partition has its member',
-  Empty: 'no members, the committed offsets remain',
+  Stable: 'every partition has a member',
+  Empty: 'no members, the offsets remain',
   PreparingRebalance: 'waiting for the members to join again',
   CompletingRebalance: 'waiting for the new assignment',
   Assigning: 'computing the new assignment',
   Reconciling: 'members are handing partitions over',
+  NotReady: 'waiting for the topics of its topology',
   Dead: 'the group no longer exists',
 };
 
@@ -27,6 +28,8 @@ const protocols = {
   classic: 'The members assign the partitions. A rebalance stops all of them until everybody has joined.',
   cooperative: 'The members assign the partitions. They keep those that do not move.',
   consumer: 'The coordinator assigns the partitions. A rebalance stops only those that move.',
+  share: 'Members share partitions and acknowledge single records. All records before the start offset are done.',
+  streams: 'The coordinator assigns the tasks of a Kafka Streams application. These are the partitions that they read.',
 };
 
 const known = (value, write = number) => (value === null || value === undefined ? '–' : write(value));
@@ -65,7 +68,7 @@ export default class GroupsPlace {
   all() {
     const { groups } = this.answer;
     return h('main', { class: 'list-place' },
-      h('h1', null, 'Consumer groups', h('small', null, `${groups.length}`)),
+      h('h1', null, 'Groups', h('small', null, `${groups.length}`)),
       groups.length === 0
         ? h('p', { class: 'soft' }, 'No groups yet. A consumer with a ', h('code', null, 'group.id'),
             ' creates one.')
@@ -77,7 +80,7 @@ export default class GroupsPlace {
 
   one() {
     const { state, type, generation, protocol, offsets } = this.answer;
-    if (this.app.console.live && !this.history) {
+    if (this.app.console.live && !this.history && ['classic', 'consumer'].includes(type)) {
       this.history = new GroupHistory(this.app, this.id, (id, name) => this.actorOf(id, name));
     }
     const history = this.history?.view();
@@ -92,7 +95,7 @@ export default class GroupsPlace {
       members.length > 0 && [h('h2', null, 'Members', h('small', null, `${members.length}`)),
                              this.memberTable(members)],
       history,
-      h('h2', null, 'Committed offsets',
+      h('h2', null, type === 'share' ? 'Start offsets' : 'Committed offsets',
         h('small', null, lag > 0 ? `${count(lag, 'record')} behind` : 'the group has read everything')),
       this.offsetTable(offsets, members),
       !this.app.console.read_only && members.length > 0 &&
@@ -101,7 +104,7 @@ export default class GroupsPlace {
 
   memberTable(members) {
     const { type, generation } = this.answer;
-    const hasEpochs = type === 'consumer';
+    const hasEpochs = type !== 'classic';
     const titles = ['Client', ...(hasEpochs ? ['Epoch'] : []), 'Partitions', 'Host', 'Member id'];
     return h('table', { class: 'plain-table' }, head(titles),
       h('tbody', null, members.map((member) => h('tr', { key: member.id },
@@ -118,13 +121,16 @@ export default class GroupsPlace {
 
   offsetTable(offsets, members) {
     const most = Math.max(...offsets.map((each) => each.lag ?? 0), 1);
+    const readers = readersOf(members);
     const canReset = !this.app.console.read_only && members.length === 0;
-    const names = ['Partition', 'Committed', 'Log end', 'Lag', '', 'Oldest unread record'];
+    const position = this.answer.type === 'share' ? 'Start' : 'Committed';
+    const names = ['Partition', position, 'Log end', 'Lag', '', 'Oldest unread record'];
     return h('table', { class: 'plain-table' }, head(canReset ? [...names, 'New offset'] : names),
       h('tbody', null, offsets.map((each) => {
-        const owner = members.find((member) => member.id === each.member)?.actor;
+        const owners = readers.get(`${each.topic},${each.partition}`) ?? [];
+        const owner = owners.length === 1 && owners[0];
         return h('tr', { key: `${each.topic}-${each.partition}` },
-          h('td', null, members.length > 0 && [owner ? who(owner) : '–', ' '],
+          h('td', null, members.length > 0 && [owners.length > 0 ? owners.map((one) => who(one)) : '–', ' '],
             h('a', { href: path('t', each.topic, each.partition) }, `${each.topic}[${each.partition}]`)),
           h('td', { class: 'n' }, committed(each)),
           h('td', { class: 'n' }, known(each.end)),
@@ -153,6 +159,15 @@ export default class GroupsPlace {
   }
 }
 
+// By "topic,partition". Only in a share group does a partition have several.
+function readersOf(members) {
+  const readers = new Map();
+  for (const { partitions, actor } of members) {
+    for (const place of partitions.map(String)) readers.set(place, [...(readers.get(place) ?? []), actor]);
+  }
+  return readers;
+}
+
 // A link to the record that the group reads next; at the end there is none yet, so to the last one.
 function committed({ topic, partition, committed: offset, end }) {
   if (offset === null || offset < 0) return '–';
@@ -168,7 +183,7 @@ const epoch = (member, generation) => (member.epoch === generation || member.epo
   : h('span', { title: `The group is at epoch ${generation}` }, `${member.epoch} → ${generation}`));
 
 const head = (titles) => h('thead', null, h('tr', null, titles.map((title) =>
-  h('th', { scope: 'col', class: /^(Epoch|Committed|Log end|Lag)$/.test(title) ? 'n' : '' }, title))));
+  h('th', { scope: 'col', class: /^(Epoch|Committed|Start|Log end|Lag)$/.test(title) ? 'n' : '' }, title))));
 
 function assignment(partitions) {
   const topics = new Map();
