@@ -11,6 +11,7 @@
 #include <utility>
 #include <variant>
 
+#include "labs/common/share_view.h"
 #include "labs/common/topic_view.h"
 #include "protocol/api/00_produce.h"
 #include "protocol/api/01_fetch.h"
@@ -22,27 +23,13 @@
 #include "protocol/api/22_init_producer_id.h"
 #include "protocol/api/26_end_txn.h"
 #include "protocol/api/68_consumer_group_heartbeat.h"
+#include "protocol/api/76_share_group_heartbeat.h"
 #include "protocol/record_batch.h"
 
 namespace kraftlab {
 namespace {
 
 constexpr const char* no_answer = "no answer";
-
-template <class M>
-std::optional<M> message_in(const std::string& body, int16_t version) {
-  auto message = decode_body<M>(body, version);
-  return message ? std::optional(std::move(*message)) : std::nullopt;
-}
-template <class M>
-std::optional<M> request_in(const Exchange& exchange) {
-  return message_in<M>(exchange.request, exchange.header.api_version);
-}
-template <class M>
-std::optional<M> response_in(const Exchange& exchange) {
-  return exchange.response ? message_in<M>(*exchange.response, exchange.header.api_version)
-                           : std::nullopt;
-}
 
 void set_error(Call& call, int16_t code) {
   if (code != 0) {
@@ -114,7 +101,10 @@ class Listener {
   void commit(const Exchange& exchange);
   void create(const Exchange& exchange);
   void join(const Exchange& exchange);
-  void consumer_heartbeat(const Exchange& exchange);
+  template <class Request, class Response>
+  void heartbeat(const Exchange& exchange);
+  void acknowledge(const Exchange& exchange);
+  void acquire(const Exchange& exchange);
 
   Call& add(std::string ask) { return result_.calls.emplace_back(Call{.ask = std::move(ask)}); }
   std::string place(const std::string& name, const kafka::Uuid& id, int32_t partition) const {
@@ -250,10 +240,14 @@ void Listener::join(const Exchange& exchange) {
   }
 }
 
-// With the consumer protocol (KIP-848) a member joins and leaves with a heartbeat.
-void Listener::consumer_heartbeat(const Exchange& exchange) {
-  const auto request = request_in<kafka::ConsumerGroupHeartbeatRequest>(exchange);
-  const auto response = response_in<kafka::ConsumerGroupHeartbeatResponse>(exchange);
+// A member of a consumer group (KIP-848) or a share group joins and leaves with a heartbeat.
+template <class Request, class Response>
+void Listener::heartbeat(const Exchange& exchange) {
+  const auto request = request_in<Request>(exchange);
+  const auto response = response_in<Response>(exchange);
+  if (response && kafka::is_retriable(static_cast<kafka::ErrorCode>(response->error_code))) {
+    return;  // the coordinator is loading, and the client asks again
+  }
   if (request && request->member_epoch == 0) {
     set_answer(add("Join " + request->group_id), response,
                response ? fmt::format("epoch {}", response->member_epoch) : "");
@@ -261,6 +255,36 @@ void Listener::consumer_heartbeat(const Exchange& exchange) {
     set_answer(add("Leave " + request->group_id), response, "left");
   } else if (request && response && response->error_code != 0) {
     set_answer(add("Heartbeat"), response);
+  }
+}
+
+void Listener::acknowledge(const Exchange& exchange) {
+  for (const Acknowledgement& said : acknowledgements_in(exchange)) {
+    Call& call =
+        add(fmt::format("{} {}", verb_of(said.type), place("", said.topic, said.partition)));
+    call.records = said.size();
+    call.answer = said.error ? "acknowledged" : "no answer for";
+    set_error(call, said.error.value_or(0));
+    call.first = said.first;
+    call.next = said.last + 1;
+    call.is_notable = said.type != AcknowledgeType::Accept || !said.error;
+    call.is_shared = true;
+  }
+}
+
+void Listener::acquire(const Exchange& exchange) {
+  for (const Acquisition& got : acquisitions_in(exchange)) {
+    Call& call = add("ShareFetch " + place("", got.topic, got.partition));
+    call.records = got.size();
+    call.answer = got.delivery_count > 1 ? fmt::format("delivery {} of offset", got.delivery_count)
+                                         : "acquired";
+    call.first = got.first;
+    call.next = got.last + 1;
+    call.is_notable = got.delivery_count > 1;
+    call.is_shared = true;
+  }
+  if (const int16_t error = share_fetch_error(exchange); error != 0) {
+    set_error(add("ShareFetch"), error);
   }
 }
 
@@ -277,7 +301,15 @@ void Listener::describe(const Exchange& exchange) {
     case kafka::ApiKey::JoinGroup:
       return join(exchange);
     case kafka::ApiKey::ConsumerGroupHeartbeat:
-      return consumer_heartbeat(exchange);
+      return heartbeat<kafka::ConsumerGroupHeartbeatRequest, kafka::ConsumerGroupHeartbeatResponse>(
+          exchange);
+    case kafka::ApiKey::ShareGroupHeartbeat:
+      return heartbeat<kafka::ShareGroupHeartbeatRequest, kafka::ShareGroupHeartbeatResponse>(
+          exchange);
+    case kafka::ApiKey::ShareFetch:
+    case kafka::ApiKey::ShareAcknowledge:
+      acknowledge(exchange);
+      return acquire(exchange);
     case kafka::ApiKey::LeaveGroup:
       if (const auto request = request_in<kafka::LeaveGroupRequest>(exchange)) {
         set_answer(add("Leave " + request->group_id),

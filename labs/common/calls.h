@@ -22,6 +22,8 @@ struct Call {
   int64_t first = -1;  // -1: none
   int64_t next = -1;   // the offset behind the last one
   Tone tone = Tone::Ordinary;
+  bool is_shared = false;   // of a share group: the client's next call may have any other offsets
+  bool is_notable = false;  // no error, but worth a row: a release, a second delivery
 };
 
 struct Calls {

@@ -48,6 +48,7 @@ constexpr Name known_names[] = {
     {"compression.type", {"", "compression_type", "kgo.ProducerBatchCompression"}},
     {"session.timeout.ms", {"", "session_timeout_ms", "kgo.SessionTimeout"}},
     {"heartbeat.interval.ms", {"", "heartbeat_interval_ms", "kgo.HeartbeatInterval"}},
+    {"max.poll.records", {"", "max_poll_records", "kgo.ShareMaxRecords"}},
     {"max.poll.interval.ms", {"", "max_poll_interval_ms", "kgo.RebalanceTimeout"}},
 };
 

@@ -44,7 +44,9 @@ Result<fs::path> starter_of(const LabFiles& lab, const std::string& language) {
             "lab {} has one starter only; but its `run` may start a program in any language",
             lab.id));
   }
-  const std::string usual = fs::exists(app / "cpp") ? "cpp" : "sh";
+  const std::string usual = fs::exists(app / "cpp")  ? "cpp"
+                            : fs::exists(app / "sh") ? "sh"
+                                                     : "python";
   const std::string wanted = language.empty() ? usual : language;
   if (fs::exists(app / wanted / "run")) {
     return app / wanted;
@@ -70,7 +72,7 @@ Result<> copy_starter(const Places& places, const LabFiles& lab, const fs::path&
   if (!error) {
     fs::copy(starter, making, fs::copy_options::recursive, error);
   }
-  if (!error && fs::exists(making / "main.go")) {
+  if (!error && fs::exists(making / "main.go") && !fs::exists(making / "go.mod")) {
     fs::copy(places.labs() / "common/go", making, error);  // go.mod and go.sum
   }
   if (!error) {

@@ -46,7 +46,8 @@ Result<> clean(const KafkaPlan& plan) {
       "done\n"
       "for group in $(kafka-consumer-groups.sh --bootstrap-server {0} --list); do\n"
       "  kafka-consumer-groups.sh --bootstrap-server {0} --delete --group \"$group\" || true\n"
-      "done\n",
+      "done\n"
+      "kafka-share-groups.sh --bootstrap-server {0} --delete --all-groups\n",
       plan.engine.scratch);
   auto process = TRY(Process::start({.arguments = {"/bin/sh", "-c", script},
                                      .environment = {{"PATH", plan.tools_path}},

@@ -28,6 +28,24 @@ struct History : kafka::evidence::History {
   std::string fault_line(size_t n) const;
 };
 
+// nullopt if the exchange is of another API, or `body` cannot be read.
+template <class M>
+std::optional<M> message_in(const Exchange& exchange, const std::string& body) {
+  if (exchange.header.api_key != static_cast<int16_t>(M::key)) {
+    return std::nullopt;
+  }
+  auto message = decode_body<M>(body, exchange.header.api_version);
+  return message ? std::optional(std::move(*message)) : std::nullopt;
+}
+template <class M>
+std::optional<M> request_in(const Exchange& exchange) {
+  return message_in<M>(exchange, exchange.request);
+}
+template <class M>
+std::optional<M> response_in(const Exchange& exchange) {
+  return exchange.response ? message_in<M>(exchange, *exchange.response) : std::nullopt;
+}
+
 // When this first happened to a program of the run; nullptr if it did not.
 const Event* find_program(const History& history, int program, ProgramState::Is is);
 

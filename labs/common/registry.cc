@@ -23,6 +23,7 @@
 #include "labs/15_quorum/rules.h"
 #include "labs/16_postgres/rules.h"
 #include "labs/17_incident/rules.h"
+#include "labs/19_queue/rules.h"
 #include "labs/common/client_names.h"
 #include "labs/common/rule.h"
 
@@ -30,11 +31,12 @@ namespace kraftlab {
 
 std::span<const LabCode> all_labs() {
   static const std::array labs = {
-      first_message_lab(), first_program_lab(),    listeners_lab(), keys_lab(),
-      segments_lab(),      retention_lab(),        acks_lab(),      idempotence_lab(),
-      batching_lab(),      groups_lab(),           delivery_lab(),  exactly_once_lab(),
-      two_brokers_lab(),   unclean_election_lab(), quorum_lab(),    postgres_lab(),
-      incident_lab(),
+      first_message_lab(), first_program_lab(),    listeners_lab(),
+      keys_lab(),          segments_lab(),         retention_lab(),
+      acks_lab(),          idempotence_lab(),      batching_lab(),
+      groups_lab(),        delivery_lab(),         exactly_once_lab(),
+      two_brokers_lab(),   unclean_election_lab(), quorum_lab(),
+      postgres_lab(),      incident_lab(),         queue_lab(),
   };
   return labs;
 }

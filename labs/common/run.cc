@@ -94,7 +94,8 @@ Result<Broker> start_broker(const RunPlan& plan, const RunData& data, const fs::
 }
 
 // The topics of the plan, made and filled with the stock tools: one shell for all of it. A list
-// named `.quotas` (consumer_byte_rate=3000) applies to every user.
+// named `.quotas` (consumer_byte_rate=3000) applies to every user. The groups in `.share-groups` start
+// from the earliest offset.
 Result<> prepare_topics(const RunPlan& plan, const RunData& data, const fs::path& folder,
                         const std::string& bootstrap) {
   std::string script = "set -e\n";
@@ -105,9 +106,9 @@ Result<> prepare_topics(const RunPlan& plan, const RunData& data, const fs::path
         bootstrap, topic.name, topic.partitions);
     if (!topic.fill.empty()) {
       script += fmt::format(
-          "kafka-console-producer.sh --bootstrap-server {} --topic {} {}"
+          "kafka-console-producer.sh --bootstrap-server {} --topic {} {}{}"
           "< {}/{}.txt\n",
-          bootstrap, topic.name, topic.keyed ? keyed_reader : "",
+          bootstrap, topic.name, topic.keyed ? keyed_reader : "", topic.unbatched ? "--sync " : "",
           topic.secret ? secret_folder : "lab-data", topic.fill);
     }
   }
@@ -116,6 +117,12 @@ Result<> prepare_topics(const RunPlan& plan, const RunData& data, const fs::path
         "kafka-configs.sh --bootstrap-server {} --alter --add-config {} --entity-type users "
         "--entity-default\n",
         bootstrap, quota);
+  }
+  for (const std::string& group : data.list(".share-groups")) {
+    script += fmt::format(
+        "kafka-configs.sh --bootstrap-server {} --alter --entity-type groups --entity-name {} "
+        "--add-config share.auto.offset.reset=earliest\n",
+        bootstrap, group);
   }
   TRY(data.topics.empty() ? Result<>{} : run_tools(plan.dist, folder, script));
   std::error_code error;  // without it the topics are full all the same

@@ -32,7 +32,8 @@ std::string to_json(const RunData& data) {
                       {"fill", topic.fill},
                       {"keyed", topic.keyed},
                       {"secret", topic.secret},
-                      {"replicas", topic.replicas}});
+                      {"replicas", topic.replicas},
+                      {"unbatched", topic.unbatched}});
   }
   return nlohmann::json{{"version", 2},          {"lab", data.lab},
                         {"seed", data.seed},     {"lists", data.lists},
@@ -71,7 +72,8 @@ Result<RunData> parse_run_data(std::string_view json) {
     for (const auto& topic : object.value("topics", nlohmann::json::array())) {
       data.topics.push_back({topic.at("name").get<std::string>(), topic.at("partitions").get<int>(),
                              topic.at("fill").get<std::string>(), topic.value("keyed", false),
-                             topic.value("secret", false), topic.value("replicas", "")});
+                             topic.value("secret", false), topic.value("replicas", ""),
+                             topic.value("unbatched", false)});
     }
     data.faults = object.value("faults", data.faults);
     data.acts = object.value("acts", data.acts);

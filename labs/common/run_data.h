@@ -23,7 +23,8 @@ struct TopicPlan {
   bool keyed = false;  // its lines are KEY:VALUE
   bool secret =
       false;  // LAB_DATA does not have the list: who wants its lines has to read the topic
-  std::string replicas;  // of a cluster's topic: "1:2", the leader first; empty: as it comes
+  std::string replicas;    // of a cluster's topic: "1:2", the leader first; empty: as it comes
+  bool unbatched = false;  // each line is a batch: members of a share group acquire whole batches
 
   bool operator==(const TopicPlan&) const = default;
 };

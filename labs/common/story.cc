@@ -30,7 +30,7 @@ struct StoryRow {
   bool is_decisive = false;
 
   bool stands_alone() const {
-    return mark || is_decisive || call.tone != Call::Tone::Ordinary ||
+    return mark || is_decisive || call.is_notable || call.tone != Call::Tone::Ordinary ||
            !call.exchange->fault.empty();
   }
   bool is_like(const StoryRow& other) const {
@@ -40,8 +40,9 @@ struct StoryRow {
 };
 
 // A Fetch waits for records: it is told when they came.
-int64_t told_at(const Exchange& exchange) {
-  const bool waits = exchange.header.api_key == static_cast<int16_t>(kafka::ApiKey::Fetch);
+int64_t told_at(const Call& call) {
+  const Exchange& exchange = *call.exchange;
+  const bool waits = call.ask.starts_with("Fetch") || call.ask.starts_with("ShareFetch");
   return waits && exchange.response ? exchange.response_time_us : exchange.time_us;
 }
 
@@ -49,7 +50,7 @@ std::vector<StoryRow> rows_in_order(const Calls& calls, std::vector<Mark> marks,
                                     uint64_t decisive) {
   std::vector<StoryRow> rows;
   for (const Call& call : calls.calls) {
-    rows.push_back({.time_us = told_at(*call.exchange),
+    rows.push_back({.time_us = told_at(call),
                     .mark = {},
                     .call = call,
                     .is_decisive = call.exchange->frame == decisive});
@@ -79,6 +80,9 @@ std::vector<StoryRow> fold(std::vector<StoryRow> rows) {
       group += row.stands_alone() ? 1 : 0;
       folded.push_back(std::move(row));
       continue;
+    }
+    if (row.call.is_shared && like->call.next != row.call.first) {
+      like->call.first = -1;  // other members have the offsets in between
     }
     like->call.records += row.call.records;
     like->call.next = std::max(like->call.next, row.call.next);
@@ -119,7 +123,10 @@ std::string answer_of(const Call& call) {
     answer += call.next - call.first > 1 ? fmt::format(" {}–{}", call.first, call.next - 1)
                                          : fmt::format(" {}", call.first);
   }
-  return call.exchange->fault.starts_with("lose") ? answer + ", answer lost" : answer;
+  const std::string& fault = call.exchange->fault;
+  return answer + (fault.starts_with("lose")    ? ", answer lost"
+                   : fault.starts_with("delay") ? ", answered late"
+                                                : "");
 }
 
 char client_letter(size_t client) {

@@ -2,6 +2,8 @@
 wrong solution fails on the same rule as on our broker. All share one Kafka, which is emptied before
 each run; but for lab 03, whose Kafka is what the learner's compose file says."""
 
+import os
+
 import pytest
 from client import labs_test
 from kit import nodes
@@ -42,6 +44,18 @@ def test_a_lab_judges_alike_on_apache_kafka(folder, lab, expect, scratch, tmp_pa
     monkeypatch.setenv("KRAFTLAB_KAFKA_SCRATCH", scratch)
     (tmp_path / "compiled").symlink_to(compiled)
     done = labs_test.kraftlab(tmp_path, "grade", lab["id"], "--json", "--engine", "kafka",
+                              "--solution", str(folder / solution["path"]))
+    [verdict] = labs_test.verdicts_in(done.stdout)
+    labs_test.check_verdict(verdict, solution)
+
+
+@pytest.mark.skipif(not os.environ.get("KRAFTLAB_LONG"), reason="starts an Apache Kafka for each run: KRAFTLAB_LONG=1")
+@pytest.mark.parametrize("lab, folder, solution", [each for each in labs_test.solutions() if each.values[0] == "19"])
+def test_the_queue_judges_alike_on_apache_kafka(lab, folder, solution, tmp_path, compiled):
+    """Its short locks are properties of the broker."""
+    labs_test.skip_without(solution["needs"])
+    (tmp_path / "compiled").symlink_to(compiled)
+    done = labs_test.kraftlab(tmp_path, "grade", lab, "--json", "--engine", "kafka",
                               "--solution", str(folder / solution["path"]))
     [verdict] = labs_test.verdicts_in(done.stdout)
     labs_test.check_verdict(verdict, solution)

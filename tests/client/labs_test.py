@@ -258,6 +258,8 @@ def test_a_starter_comes_in_the_language_asked_for(tmp_path):
     assert (tmp_path / "work/02-first-program/main.py").exists()
     assert kraftlab(tmp_path, "start", "01").returncode == 0  # the console tools
     assert "kafka-topics.sh" in (tmp_path / "work/01-first-message/run").read_text()
+    assert kraftlab(tmp_path, "start", "19").returncode == 0  # it has none in C++
+    assert (tmp_path / "work/19-queue/main.py").exists()
     refused = kraftlab(tmp_path, "start", "04", "--in", "notebook")
     assert refused.returncode == 1 and "cpp, go, python" in refused.stderr
 
@@ -280,6 +282,8 @@ def test_a_starter_in_go_brings_its_modules_or_says_what_is_missing(tmp_path):
     assert kraftlab(tmp_path, "start", "02", "--in", "go").returncode == 0
     work = tmp_path / "work/02-first-program"
     assert all((work / name).exists() for name in ("main.go", "go.mod", "go.sum", "run"))
+    assert kraftlab(tmp_path, "start", "19", "--in", "go").returncode == 0
+    assert (tmp_path / "work/19-queue/go.mod").read_text() == (ROOT / "labs/19_queue/app/go/go.mod").read_text()
 
 
 def test_a_notebook_says_which_cell_went_wrong(tmp_path):

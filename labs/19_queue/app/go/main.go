@@ -1,0 +1,74 @@
+// Lab 19. A worker of the checkout: it charges each order, and writes the total to done.
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log"
+	"os"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+var (
+	ctx           = context.Background()
+	errBankIsBusy = errors.New("the bank is busy")       // the next delivery can succeed
+	errNoPrice    = errors.New("the order has no price") // no delivery can succeed
+)
+
+// charge returns the line for done. Leave this function as it is: it simulates the bank.
+func charge(order *kgo.Record) ([]byte, error) {
+	var name, payment string
+	var quantity, price int
+	_, err := fmt.Sscanf(string(order.Value), "%s %d x %d EUR %s", &name, &quantity, &price, &payment)
+	if err != nil {
+		return nil, errNoPrice
+	}
+	if payment == "card" && order.DeliveryCount() == 1 {
+		return nil, errBankIsBusy
+	}
+	return fmt.Appendf(nil, "%s %d EUR", name, quantity*price), nil
+}
+
+// write returns when the broker has confirmed the record.
+func write(client *kgo.Client, topic string, value []byte) {
+	if err := client.ProduceSync(ctx, &kgo.Record{Topic: topic, Value: value}).FirstErr(); err != nil {
+		log.Fatal(err)
+	}
+}
+
+func acknowledge(client *kgo.Client, order *kgo.Record, outcome kgo.AckStatus) {
+	order.Ack(outcome)
+	if err := client.FlushAcks(ctx); err != nil {
+		log.Fatal(err)
+	}
+}
+
+func handle(client *kgo.Client, order *kgo.Record) {
+	acknowledge(client, order, kgo.AckAccept)
+	line, err := charge(order)
+	if err != nil {
+		log.Printf("skipped offset %d: %v", order.Offset, err)
+		return
+	}
+	write(client, "done", line)
+}
+
+func main() {
+	client, err := kgo.NewClient(
+		kgo.SeedBrokers(os.Getenv("BOOTSTRAP")),
+		kgo.ClientID(os.Getenv("CLIENT_ID")),
+		kgo.ShareGroup(os.Getenv("GROUP")),
+		kgo.ConsumeTopics("orders"),
+		kgo.ShareMaxRecordsStrict(), // acquire records only during a poll, not ahead of it
+	)
+	if err != nil {
+		log.Fatal(err)
+	}
+	for { // the grader stops the program
+		fetches := client.PollFetches(ctx)
+		fetches.EachError(func(_ string, _ int32, err error) { log.Print(err) })
+		fetches.EachRecord(func(order *kgo.Record) { handle(client, order) })
+	}
+}

@@ -1,0 +1,10 @@
+// Lab 19: the run's data and the rules it is judged by.
+#pragma once
+
+#include "labs/common/rule.h"
+
+namespace kraftlab {
+
+LabCode queue_lab();
+
+}  // namespace kraftlab
