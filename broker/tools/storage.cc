@@ -43,7 +43,7 @@ CommandParser storage_parser() {
                             .doc = "The node's server.properties."};
   return CommandParser(
       "kafka-storage", "Prepares the directories of a node for its first start.", {},
-      {{"info", "Says what stands in the directories.", {config}},
+      {{"info", "Prints what the directories contain.", {config}},
        {"format",
         "Prepares the directories.",
         {config,

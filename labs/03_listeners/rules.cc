@@ -130,7 +130,7 @@ Finding broker_starts(const History& history) {
            std::string_view(who).starts_with("compose")
                ? "docker compose config says what Docker Compose makes of the file. The grader "
                  "reads the service `broker` of it, its `environment:` and `ports:`"
-               : "every name in KAFKA_ADVERTISED_LISTENERS has to stand in KAFKA_LISTENERS and in "
+               : "every name in KAFKA_ADVERTISED_LISTENERS must also be in KAFKA_LISTENERS and in "
                  "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP",
            {}},
           true);
@@ -247,7 +247,7 @@ Finding outside_is_told_well(const History& history) {
 }
 
 Finding orders_are_stored(const History& history) {
-  const std::string expected = "all orders of both programs stand in the topic orders";
+  const std::string expected = "all orders of both programs are in the topic orders";
   const auto stored = stored_records(history, orders_topic);
   for (const std::string place : place_names) {
     auto own = sent_from(history, place);
@@ -262,12 +262,12 @@ Finding orders_are_stored(const History& history) {
                        missing_from(stored, missing).empty() ? " (another program sent them)" : "",
                        shown(missing[0]),
                        told ? fmt::format("; it was told {}", told->address) : ""),
-           "does a listener stand behind the port that is handed out? And does the program send "
+           "does the broker listen on the advertised port? And does the program send "
            "all of $LAB_DATA/$PLACE.txt and flush?",
            {}});
     }
   }
-  return pass_with(expected, fmt::format("all {} stand there", stored.size()));
+  return pass_with(expected, fmt::format("the topic has all {}", stored.size()));
 }
 
 constexpr Rule lab_rules[] = {

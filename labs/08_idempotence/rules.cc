@@ -33,7 +33,7 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
-// The second place of the first value that stands twice, with its first; nothing if none does.
+// The second place of the first value that is stored twice, with its first; nothing if none does.
 struct Repeat {
   StoredRecord first;
   StoredRecord second;

@@ -20,7 +20,7 @@ constexpr int64_t gap_ms = 8;
 constexpr size_t requests_max = 50;
 constexpr int64_t age_max_ms = 1500;
 constexpr int64_t patience_ms = 600;  // a start so slow is made good for later
-constexpr int64_t clock_ms = 20;      // the program's clock is ours
+constexpr int64_t clock_ms = 20;      // program and grader have one clock
 
 RunData make_data(uint64_t seed) {
   WordMaker make(seed);

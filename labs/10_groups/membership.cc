@@ -19,7 +19,7 @@ namespace {
 
 using kafka::ErrorCode;
 
-// Who said goodbye, and when: a request that still waits is answered UNKNOWN_MEMBER_ID then.
+// Who left the group, and when: a request that still waits is answered UNKNOWN_MEMBER_ID then.
 std::map<std::string, int64_t> goodbyes_of(const History& history) {
   std::map<std::string, int64_t> goodbyes;
   for_each<kafka::LeaveGroupRequest, kafka::LeaveGroupResponse>(

@@ -42,7 +42,7 @@ struct GradeOptions {
   bool json = false;
   std::string solution;             // another folder than the learner's
   bool sandbox = false;             // the learner's program is not trusted
-  std::string engine = "kraftlab";  // or "kafka": Apache Kafka, through our proxy
+  std::string engine = "kraftlab";  // or "kafka": Apache Kafka, through a proxy
 };
 
 int list_labs(const Places& places, bool json);

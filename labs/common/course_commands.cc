@@ -161,7 +161,7 @@ int start_lab(const Places& places, const std::string& wanted, const std::string
   if (fs::exists(folder)) {
     fmt::print("{}\n",
                translation_of(places)(fmt::format(
-                   "{} is there already; nothing in it was touched. (./lab reset {} begins anew.)",
+                   "{} already exists; nothing in it was touched. (./lab reset {} starts over.)",
                    short_path(places, folder), lab->id)));
     print_first_steps(places, *lab);
     return 0;
@@ -197,7 +197,7 @@ int reset_lab(const Places& places, const std::string& wanted, const std::string
   const Translation words = translation_of(places);
   if (!yes) {
     fmt::print("{} [y/N] ",
-               words(fmt::format("Begin {} anew? What you have moves to {}",
+               words(fmt::format("Start {} over? Your files move to {}",
                                  short_path(places, folder), short_path(places, kept))));
     std::fflush(stdout);
     std::string answer;
@@ -278,7 +278,7 @@ int show_solution(const Places& places, const std::string& wanted) {
       fmt::print("-- {}\n{}\n", file.filename().string(), read_file(file));
     }
   }
-  fmt::print("The mistakes that this lab knows stand beside them: {}/author/wrong_*\n",
+  fmt::print("The mistakes that this lab knows are beside them: {}/author/wrong_*\n",
              short_path(places, lab->folder));
   return 0;
 }

@@ -83,7 +83,7 @@ class CommandLine {
     })->add_flag("--json", json_, "as JSON");
     take_language(add_for_lab("start", "put a lab's starter into work/ and say its goal",
                               [this] { return start_lab(places_, what_, language_); }));
-    CLI::App* reset = add_for_lab("reset", "begin a lab anew; what you have is kept aside",
+    CLI::App* reset = add_for_lab("reset", "start a lab over; your files are kept aside",
                                   [this] { return reset_lab(places_, what_, language_, yes_); });
     take_language(reset);
     reset->add_flag("--yes,-y", yes_, "do not ask");
@@ -160,7 +160,7 @@ class CommandLine {
           ->check(refuse_seed);
       command->add_option("--solution", options_.solution,
                           "a folder with another `run` than yours, or a patch in author/");
-      command->add_option("--engine", options_.engine, "kafka: on Apache Kafka, through our proxy")
+      command->add_option("--engine", options_.engine, "kafka: on Apache Kafka, through a proxy")
           ->check(CLI::IsMember({"kraftlab", "kafka"}));
     }
     grade->add_option("--runs", options_.runs, "how many runs")->check(CLI::Range(1, 1000));

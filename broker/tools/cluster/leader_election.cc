@@ -178,7 +178,7 @@ ToolResult<> elect_leaders(const Options& options) {
 }  // namespace
 
 int run_leader_election(const Words& words) {
-  OptionParser parser("Has the leaders of partitions elected anew.");
+  OptionParser parser("Asks the controller to elect the leaders of partitions.");
   parser.value("bootstrap-server", "host:port,...", "Brokers to ask first. Required.")
       .value("command-config", "file", "Properties for the connection.")
       .value("admin.config", "file", "Deprecated: --command-config.")

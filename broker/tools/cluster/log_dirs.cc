@@ -1,4 +1,4 @@
-// kafka-log-dirs.sh --describe: what stands in the log directories of the brokers, as JSON.
+// kafka-log-dirs.sh --describe: what the log directories contain of the brokers, as JSON.
 #include <fmt/core.h>
 #include <fmt/ranges.h>
 

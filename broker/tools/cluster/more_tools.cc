@@ -15,7 +15,7 @@ std::span<const Tool> more_tools() {
       {"kafka-groups", run_groups, "list groups of all kinds"},
       {"kafka-get-offsets", run_get_offsets, "offsets of partitions by time"},
       {"kafka-configs", run_configs, "settings of topics, brokers and groups"},
-      {"kafka-log-dirs", run_log_dirs, "what stands in the log directories"},
+      {"kafka-log-dirs", run_log_dirs, "what the log directories contain"},
       {"kafka-delete-records", run_delete_records, "drop records below an offset"},
       {"kafka-broker-api-versions", run_broker_api_versions, "requests that brokers take"},
       {"kafka-dump-log", run_dump_log, "print the files of a log directory"},

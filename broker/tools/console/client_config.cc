@@ -105,7 +105,7 @@ std::optional<ToolError> check_java_value(std::string_view key, const std::strin
     return one_of("read_committed, read_uncommitted");
   }
   if (key == "group.protocol" && lower_case(value) != "classic") {
-    return bad_value(key, value, "only \"classic\" is there");
+    return bad_value(key, value, "only \"classic\" is supported");
   }
   if (key == "ssl.truststore.location" && !value.ends_with(".pem")) {
     return bad_value(key, value, "only PEM files can be read here; set ssl.truststore.type=PEM");

@@ -73,7 +73,7 @@ OptionParser topic_option_parser() {
       .repeated("config", "name=value", "A setting of the new topic, such as retention.ms=1000.")
       .repeated("delete-config", "name", "No longer does anything.")
       .flag("if-exists", "Do nothing, rather than fail, when the topic is not there.")
-      .flag("if-not-exists", "Do nothing, rather than fail, when the topic is there.")
+      .flag("if-not-exists", "Do nothing, rather than fail, when the topic exists.")
       .flag("exclude-internal", "Leave out the topics that Kafka keeps for itself.")
       .flag("under-replicated-partitions", "Only partitions with replicas that lag behind.")
       .flag("under-min-isr-partitions", "Only partitions below min.insync.replicas.")

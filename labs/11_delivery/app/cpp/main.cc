@@ -50,7 +50,7 @@ class Worker {
 
   ~Worker() { consumer_->close(); }
 
-  // The next message; ours to handle.
+  // The next message; the caller owns it.
   std::unique_ptr<RdKafka::Message> next() {
     while (true) {
       std::unique_ptr<RdKafka::Message> message(consumer_->consume(1000));
@@ -103,7 +103,7 @@ int main() {
   const int64_t count = std::stoll(environment("COUNT"));
   const bool at_least_once = environment("MODE") == "at-least-once";
   Worker worker;
-  // After a restart the group may stand at the end already: then there is nothing to wait for.
+  // After a restart the group may be at the end already: then there is nothing to wait for.
   int64_t next = worker.position();
   while (next < count) {
     auto message = worker.next();
