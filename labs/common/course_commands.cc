@@ -197,8 +197,8 @@ int reset_lab(const Places& places, const std::string& wanted, const std::string
   const Translation words = translation_of(places);
   if (!yes) {
     fmt::print("{} [y/N] ",
-               words(fmt::format("Start {} over? Your files move to {}",
-                                 short_path(places, folder), short_path(places, kept))));
+               words(fmt::format("Start {} over? Your files move to {}", short_path(places, folder),
+                                 short_path(places, kept))));
     std::fflush(stdout);
     std::string answer;
     if (!std::getline(std::cin, answer) || (answer != "y" && answer != "Y")) {
