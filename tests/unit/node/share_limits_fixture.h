@@ -13,7 +13,7 @@
 namespace kafka {
 
 class ShareLimits : public NodeTest {
- protected:
+ public:
   void share_group_id() {
     ShareGroupHeartbeatRequest request{std::string(share_group_id_bytes_max, 'g'), "m", 1};
     EXPECT_TRUE(check_heartbeat(request));
