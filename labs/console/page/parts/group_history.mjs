@@ -48,6 +48,9 @@ export class GroupHistory {
     ];
   }
 
+  // No request tells a classic group's generation: only the recording has it.
+  get generation() { return this.run?.entries.findLast((entry) => entry.event === 'group')?.generation; }
+
   get news() { return this.run.steps.filter((step) => step.icon === 'group'); }
 
   readerOf({ id, who }) { return this.actorOf(id, this.run.cast.nameOf(who) ?? id); }

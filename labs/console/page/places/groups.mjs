@@ -88,7 +88,9 @@ export default class GroupsPlace {
       ({ ...member, actor: this.actorOf(member.id, member.client_id) }));
     const lag = offsets.reduce((sum, each) => sum + Math.max(each.lag ?? 0, 0), 0);
     const facts = [`${state}: ${states[state] ?? ''}`, `${type} protocol`, protocol,
-                   generation !== null && `epoch ${generation}`].filter(Boolean);
+                   generation !== null && `epoch ${generation}`,
+                   type === 'classic' && this.history?.generation > 0 &&
+                     `generation ${this.history.generation}`].filter(Boolean);
     return h('main', { class: 'list-place' },
       h('h1', null, this.id, h('small', null, facts.join(' · '))),
       h('p', { class: 'soft' }, protocols[/cooperative/.test(protocol) ? 'cooperative' : type]),
