@@ -9,6 +9,7 @@ from confluent_kafka import Producer
 from playwright.sync_api import expect
 
 from kit import nodes
+from kit.members import Member, wait_for
 from real_console import RealConsole, lab_command
 
 MARKUP = "<script>document.title='broken'</script>"
@@ -120,6 +121,15 @@ def press_until_focused(page, target):
         if target.evaluate("(element) => element === document.activeElement"):
             return
     raise AssertionError(f"Tab does not reach {target}")
+
+
+def test_classic_group_shows_its_generation(broker, console, page):
+    write(broker, "letters", None, "a")
+    member = Member(broker, "readers", "letters", "reader")
+    wait_for(lambda: member.got, "the member reads")
+    page.goto(f"{console.address}/groups/readers")
+    expect(page.locator("h1")).to_contain_text("generation 1")
+    member.close()
 
 
 def test_share_group_shows_deliveries_and_its_start_offset(broker, console, page):

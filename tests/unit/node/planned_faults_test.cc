@@ -309,7 +309,7 @@ TEST_F(PlannedFaultsTest, TheEvidenceSaysWhoAskedAndWhenTheAnswerLeft) {
   const std::span<const evidence::Exchange> asked = std::span(history->exchanges).last(3);
   EXPECT_EQ(asked[0].process.id, getpid());
   EXPECT_EQ(asked[0].process.group, getpgid(0));
-  EXPECT_GE(asked[0].sent_time_us, asked[0].response_time_us + 20'000);
+  EXPECT_GE(asked[0].sent_time_us, asked[0].response_time_us + 19'000);  // timers count whole ms
   EXPECT_EQ(asked[1].sent_time_us, asked[1].response_time_us);
   EXPECT_TRUE(asked[2].response);
   EXPECT_EQ(asked[2].sent_time_us, 0);

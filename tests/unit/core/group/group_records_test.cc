@@ -155,14 +155,14 @@ TEST(GroupLoader, LaterRecordsReplaceEarlierOnes) {
   EXPECT_EQ(loaded.counts.records, 4);
 }
 
-TEST(GroupLoader, SkipsTheRecordsOfOtherKindsOfGroups) {
+TEST(GroupLoader, SkipsRecordsOfUnknownTypes) {
   WrittenLog log;
-  for (const uint8_t type : {9, 10, 11, 12, 13, 14, 15, 18, 99}) {
+  for (const uint8_t type : {9, 18, 99}) {
     log.add(Bytes{0, type, 0, 1, 'c'}, Bytes{0, 0, 0});
   }
   log.add(offset("g", "t", 0, 5));
   const Loaded loaded(log);
-  EXPECT_EQ(loaded.counts.skipped, 9);
+  EXPECT_EQ(loaded.counts.skipped, 3);
   EXPECT_EQ(loaded.committed("t", 0), 5);
 }
 
