@@ -33,8 +33,24 @@ std::map<std::string, Place> places_of(const RunData& run) {
   return places;
 }
 
-// When the broker first sent the record at a place to a packer.
-using Received = std::map<std::pair<std::string, Place>, int64_t>;
+// When the broker sent the record at a place, and to which packer.
+using Receipts = std::multimap<int64_t, std::string>;
+using Received = std::map<Place, Receipts>;
+
+// A packer drops what it has fetched ahead when it loses the partition. So its time begins again if it
+// gets the parcel back from another packer.
+std::optional<int64_t> in_hands_since(const Receipts& receipts, const std::string& packer,
+                                      int64_t until_us) {
+  std::optional<int64_t> since_us;
+  bool was_last = false;
+  for (const auto& [time_us, receiver] : receipts) {
+    if (time_us <= until_us && receiver == packer && !was_last) {
+      since_us = time_us;
+    }
+    was_last = receiver == packer;
+  }
+  return since_us;
+}
 
 Received received_by(const History& history) {
   const auto ids = topic_ids(history, parcels_topic);
@@ -49,9 +65,8 @@ Received received_by(const History& history) {
           for (const auto& part : topic.partitions) {
             (void)kafka::for_each_batch(part.records.bytes, [&](const kafka::BatchView& batch) {
               for (int64_t at = batch.base_offset(); at <= batch.last_offset(); ++at) {
-                received.try_emplace(
-                    {exchange.header.client_id.value_or(""), {part.partition_index, at}},
-                    exchange.response_time_us);
+                received[{part.partition_index, at}].emplace(
+                    exchange.response_time_us, exchange.header.client_id.value_or(""));
               }
             });
           }
@@ -74,7 +89,7 @@ int64_t takes_ms(const std::string& parcel) {
 
 std::optional<Hasty> first_hasty(const History& history) {
   const auto places = places_of(history.run);
-  const Received received = received_by(history);
+  Received received = received_by(history);
   for (const SentRecord& record : sent_records(history, packed_topic)) {
     const std::string parcel = record.value.value_or("");
     const auto place = places.find(parcel);
@@ -82,12 +97,12 @@ std::optional<Hasty> first_hasty(const History& history) {
       continue;
     }
     const std::string packer = history.exchanges.at(record.frame - 1).header.client_id.value_or("");
-    const auto got = received.find({packer, place->second});
-    if (got == received.end() || got->second > record.arrived_us) {
+    const auto since_us = in_hands_since(received[place->second], packer, record.arrived_us);
+    if (!since_us) {
       return Hasty{record.frame, packer, parcel, std::nullopt};
     }
     // Five percent less is accepted: the system may adjust its clock in between.
-    const int64_t after_us = record.arrived_us - got->second;
+    const int64_t after_us = record.arrived_us - *since_us;
     if (after_us < takes_ms(parcel) * 950) {
       return Hasty{record.frame, packer, parcel, after_us / 1000};
     }

@@ -37,7 +37,7 @@ def started(wire, group, graph, **options):
     """A thread with all tasks. Another group has the internal topics created, so that epochs do not depend on time."""
     scout = RawThread(wire, "scout-" + group, "scout")
     scout.join(graph)
-    wait_until(lambda: scout.beat().tasks, "the internal topics exist")
+    wait_until(lambda: scout.beat().error == 0 and scout.tasks[0], "the internal topics exist")
     scout.beat(epoch=-1)
     thread = RawThread(wire, group, "a", **options)
     return thread, thread.join(graph)
