@@ -299,7 +299,7 @@ void SimConsumerMember::send_commits(const std::string& member_id,
   std::map<int32_t, uint64_t> commits;
   for (const auto& term : terms) {
     of_topic.partitions.push_back({term.partition, term.offset, -1, ""});
-    commits[term.partition] = history_.begin_commit(term);
+    commits[term.partition] = history_.begin_commit(term, epoch_);
   }
   ask<OffsetCommitRequest, OffsetCommitResponse>(
       coordinator_, request, [this, commits](const Result<OffsetCommitResponse>& answer) {

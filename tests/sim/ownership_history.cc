@@ -47,9 +47,11 @@ void OwnershipHistory::gone(const std::string& member) {
   members_[member].partitions.clear();
 }
 
-uint64_t OwnershipHistory::begin_commit(const CommitTerms& terms) {
+uint64_t OwnershipHistory::begin_commit(const CommitTerms& terms, int32_t member_epoch) {
   const uint64_t commit = offsets_.begin_commit(terms.since, terms.partition, terms.offset);
-  commits_.emplace(commit, Commit{terms, newest_epochs_[terms.partition]});
+  commits_.emplace(
+      commit,
+      Commit{terms, terms.epoch == member_epoch ? terms.epoch : newest_epochs_[terms.partition]});
   return commit;
 }
 

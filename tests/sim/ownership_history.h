@@ -5,7 +5,8 @@
 //                                    heard from it within the session timeout
 //   member epochs only grow          whichever broker coordinates the group
 //   lost partitions take no commits  none with the epoch in which the member had the partition, once
-//                                    somebody else has been given it
+//                                    somebody else has been given it. Unless that is still the member's
+//                                    epoch: then any commit counts, as in Apache Kafka
 //   committed offsets stay           as in group_history.h
 #pragma once
 
@@ -44,7 +45,7 @@ class OwnershipHistory {
     int32_t partition = 0;
     int64_t offset = 0;
   };
-  uint64_t begin_commit(const CommitTerms& terms);
+  uint64_t begin_commit(const CommitTerms& terms, int32_t member_epoch);
   void committed(uint64_t commit);
   void refused(uint64_t commit);
 
