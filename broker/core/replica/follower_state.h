@@ -20,6 +20,9 @@ struct FollowerState {
   int64_t log_end_offset = no_offset;  // -1: it has not fetched since we lead
   int64_t log_start_offset = no_offset;
   int64_t broker_epoch = never_fetched;
+  // The incarnation that the pending ISR proposal is about. A retry must not name a later one: that
+  // may have lost the records.
+  int64_t proposed_broker_epoch = never_fetched;
   int64_t last_caught_up_ms = 0;
   int64_t last_fetch_ms = 0;
   int64_t leader_end_at_last_fetch = no_offset;

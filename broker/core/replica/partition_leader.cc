@@ -194,6 +194,9 @@ bool Partition::propose_isr(bool shrink, int64_t now_ms) {
   if (wanted.size() == isr_.committed().size()) {
     return false;
   }
+  for (FollowerState& follower : followers_) {
+    follower.proposed_broker_epoch = follower.broker_epoch;
+  }
   isr_.propose(std::move(wanted));
   return true;
 }
@@ -207,10 +210,11 @@ AlterPartitionRequest::PartitionData Partition::proposal() const {
   for (const int32_t id : *isr_.proposed()) {
     const FollowerState* state = follower(id);
     // A member that has not fetched yet: should it have died, the controller knows better anyway.
-    const bool unknown = state == nullptr || state->broker_epoch == FollowerState::never_fetched;
+    const bool unknown =
+        state == nullptr || state->proposed_broker_epoch == FollowerState::never_fetched;
     data.new_isr_with_epochs.push_back({id, id == context_.local_id ? context_.local_epoch
                                             : unknown               ? -1
-                                                                    : state->broker_epoch});
+                                                      : state->proposed_broker_epoch});
   }
   return data;
 }

@@ -150,6 +150,17 @@ TEST_F(IsrTest, AReplicaDoesNotJoinOnTheStrengthOfItsFormerLife) {
   EXPECT_EQ(at(1).proposal().new_isr_with_epochs.at(1).broker_epoch, 200);
 }
 
+TEST_F(IsrTest, ARetriedProposalNamesTheIncarnationThatHadCaughtUp) {
+  elect(1, 0, {1});
+  fetch(2);
+  ASSERT_TRUE(at(1).propose_isr(false, now_ms_));
+  set_live({{1, {100, false}}, {2, {200, false}}, {3, {100, false}}});
+  table(2).context().local_epoch = 200;
+  fetch(2);
+  ASSERT_EQ(at(1).follower(2)->broker_epoch, 200);
+  EXPECT_EQ(at(1).proposal().new_isr_with_epochs.at(1).broker_epoch, 100);
+}
+
 // Any client may write a replica id and an epoch. If it were believed, acks=all would acknowledge
 // records that only the leader has.
 TEST_F(IsrTest, WhoNamesALifeThatTheMetadataDoesNotHaveCommitsNothing) {
