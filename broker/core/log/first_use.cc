@@ -26,11 +26,12 @@ Result<> Log::replay(int64_t offset, const std::function<void(const BatchView&)>
   return {};
 }
 
-// False when there is no checkpoint, or none that can be read as one.
+// False when there is no checkpoint, or none that can be read as one. A power loss may leave an
+// empty file, which does not mean that the log has no epochs.
 Result<bool> Log::load_epochs() {
   const auto text = TRY(read_file(files_, directory_ + "/" + std::string(epoch_checkpoint_name)));
   auto parsed = Epochs::parse(text.value_or(""));
-  if (!text.has_value() || !parsed) {
+  if (!text.has_value() || text->empty() || !parsed) {
     return false;
   }
   epochs_ = std::make_unique<Epochs>(std::move(*parsed));

@@ -410,6 +410,17 @@ TEST_F(RecoveryTest, EpochsAreLearnedFromTheBatches) {
   EXPECT_EQ(value_of(log_->last_epoch()), 9);
 }
 
+TEST_F(RecoveryTest, AnEmptyEpochCheckpointHidesNoEpochBelowTheRecoveryPoint) {
+  create();
+  append_some(3, 1);
+  append_some(3, 4);
+  const OffsetAndEpoch end = value_of(log_->end_of_epoch(2));
+  close_and_reopen();
+  files_.cut(std::string(directory) + "/leader-epoch-checkpoint", 0);
+  reopen(true);
+  EXPECT_EQ(value_of(log_->end_of_epoch(2)), end);
+}
+
 TEST_F(RecoveryTest, AnotherTopicsDirectoryIsRefused) {
   options_.topic_id = Uuid{1, 2};
   create();
