@@ -261,8 +261,8 @@ constexpr std::string_view name(ApiKey key) {
 }
 
 // Header versions. A request header is 1, or 2 in flexible versions (tags). A response header is 0,
-// or 1 in flexible versions; except that ApiVersions answers with 0 for ever, because its client
-// does not know yet what the broker speaks.
+// or 1 in flexible versions. ApiVersions always answers with 0, because its client does not know
+// the broker's versions yet.
 constexpr int16_t request_header_version(const ApiInfo& api, int version) {
   return api.flexible_in(version) ? 2 : 1;
 }

@@ -177,7 +177,7 @@ enum class ControlRecordType : int16_t {
 [[nodiscard]] Bytes encode_end_txn_marker(const EndTxnMarker& marker);
 [[nodiscard]] Result<EndTxnMarker> decode_end_txn_marker(std::span<const uint8_t> value);
 
-// The value of types 2 to 6. A version that is newer than ours is an error.
+// The value of types 2 to 6. A version newer than this broker knows is an error.
 template <Message M>
 [[nodiscard]] Result<Bytes> encode_control_value(const M& value) {
   return encode(value, value.version);

@@ -42,7 +42,7 @@
 
 namespace kafka {
 
-namespace batch {  // where each field stands
+namespace batch {  // the position of each field
 inline constexpr size_t base_offset = 0;
 inline constexpr size_t length = 8;
 inline constexpr size_t partition_leader_epoch = 12;
@@ -224,7 +224,7 @@ struct ValidBatch {
       -1;  // of the records; the header's own may be wrong and is then to be set
 };
 
-// A record because of which its batch was refused (Produce v8+ tells the client).
+// A record that caused its batch to be refused (Produce v8+ tells the client).
 struct RecordError {
   int32_t index = 0;
   std::string message;
@@ -288,7 +288,7 @@ class BatchBuilder {
   int32_t count() const { return count_; }
   size_t size() const { return batch::header_bytes + records_.size(); }  // before compression
 
-  void append_to(Bytes& output);  // and start anew with the same fields
+  void append_to(Bytes& output);  // then starts a new batch with the same fields
   Bytes build();                  // the same, as bytes of their own
 
  private:
@@ -311,7 +311,7 @@ inline std::string_view text_of(BytesView bytes) {
 // ---- Templates ----
 
 namespace detail {
-// Calls fn; true when it wants to go on.
+// Calls fn; true if it wants to continue.
 template <class F, class Argument>
 bool visit(F& fn, const Argument& argument) {
   if constexpr (std::is_void_v<std::invoke_result_t<F&, const Argument&>>) {

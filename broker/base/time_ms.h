@@ -17,7 +17,7 @@ struct TimeMs {
   int64_t steady = 0;
   int64_t wall = 0;
 
-  // A reference, so that whoever keeps a `const int64_t&` to the node's time follows it.
+  // Returns a reference, so that a `const int64_t&` to the node's time stays up to date.
   constexpr operator const int64_t&() const { return steady; }  // NOLINT: implicit on purpose
 };
 

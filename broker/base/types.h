@@ -1,7 +1,7 @@
-// The names that every room of the core shares: partitions and positions in them.
+// The types that all parts of the core share: partitions and positions in them.
 //
-// Plain integers are named for what they are: int64_t offset, int32_t leader_epoch,
-// int32_t broker_id. What belongs together is one of the structs below; all of them compare, order
+// Plain integers are named for what they are: int64_t offset, int32_t leader_epoch, int32_t
+// broker_id. Values that belong together form one of the structs below; all of them compare, order
 // and hash by value.
 #pragma once
 
@@ -51,8 +51,8 @@ struct TopicIdPartition {
   friend auto operator<=>(const TopicIdPartition&, const TopicIdPartition&) = default;
 };
 
-// A position in a replicated log and the epoch of the leader whose history it lies on. The pair is
-// what replicas compare: offsets alone cannot tell two diverged histories apart.
+// A position in a replicated log, with the leader epoch of its record. Replicas compare the pair,
+// because offsets alone cannot tell two diverged histories apart.
 struct OffsetAndEpoch {
   int64_t offset = no_offset;
   int32_t epoch = no_epoch;

@@ -1,5 +1,5 @@
-// Notes on keys that are not in the tables: what took the place of those of earlier releases, and
-// what an unknown key may be a misspelling of.
+// Advice on configuration keys that are not in the tables: what replaced a key of an earlier
+// release, and which key a misspelled one resembles.
 #pragma once
 
 #include <optional>

@@ -47,16 +47,16 @@ class TopicConfig {
   bool unclean_leader_election_enable = false;
 };
 
-// The text a topic without an own value goes by: of the broker configuration it is a synonym of, or
-// its default. Null for the few that have no default. CHECKs that the name is known.
+// The value for a topic that does not set this configuration: the broker's synonym, or the default.
+// Null for the few that have no default. CHECKs that the name is known.
 std::optional<std::string> topic_config_fallback(std::string_view name, const BrokerConfig& broker);
 
 // `overrides` are the topic's own values: Config records of the topic, or of a CreateTopics request
 // that was checked.
 TopicConfig resolve_topic_config(const ConfigMap& overrides, const BrokerConfig& broker);
 
-// Checks the overrides of a new or altered topic: names, values and what must hold between them.
-// The error is INVALID_CONFIG with Kafka's kind of sentence.
+// Checks the overrides of a new or altered topic: names, values and their combinations. The error
+// is INVALID_CONFIG, worded like Apache Kafka's.
 Result<> check_topic_configs(const ConfigMap& overrides, const BrokerConfig& broker);
 
 // The part of it that a Log reads.

@@ -62,7 +62,7 @@ class LostClients {
   static constexpr int64_t settled_ms = 500;  // a new program asks sooner after connecting
   static constexpr int64_t patience_ms = 15'000;
   static constexpr int retries_min = 6;
-  static constexpr size_t clients_max = 512;  // the one that was quiet longest is forgotten
+  static constexpr size_t clients_max = 512;  // the longest idle client is forgotten
 
   // Whether a request proves only that the client reached this listener.
   static bool is_greeting(ApiKey key);

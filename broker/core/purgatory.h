@@ -42,7 +42,7 @@ struct ParkedRequest {
   ReplyTo reply_to;
   int64_t deadline_ms = 0;
   std::vector<TopicIdPartition> waits_for;
-  bool try_soon = false;  // they may have moved since whoever parks it looked at them
+  bool try_soon = false;  // they may have moved since the caller read them
   // The memory that it holds, if it may be answered early to free memory: a Fetch may.
   size_t bytes = 0;
   // Answers and returns true, or returns false to keep waiting.
@@ -91,7 +91,7 @@ class Purgatory {
     Name name;
     uint32_t place;  // in waits_for
   };
-  // Who waits for a partition, and who of them is looked at next for being gone.
+  // The requests that wait for a partition, and which one is checked next for removal.
   struct Watchers {
     std::vector<Watcher> list;
     size_t next_look = 0;
@@ -117,7 +117,7 @@ class Purgatory {
   // Removed requests stay here until their partition moves or a check finds them.
   std::unordered_map<TopicIdPartition, Watchers> watchers_;
   std::set<Deadline> deadlines_;
-  // What is to do: deadlines up to this time, watchers of partitions that moved, requests to try.
+  // Pending work: deadlines up to this time, watchers of partitions that moved, requests to try.
   int64_t expired_ms_ = INT64_MIN;
   std::deque<std::vector<Watcher>> moved_;
   size_t looked_at_ = 0;  // of moved_.front()

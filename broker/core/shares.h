@@ -8,7 +8,7 @@
 //   10.0.0.5   #7: 900   #9: 2      new request from           who gives way
 //   10.0.0.6   #8: 50               10.0.0.7, 10.0.0.6 #8      10.0.0.5 #7
 //                                   10.0.0.5 #9                10.0.0.5 #7
-//                                   10.0.0.5 #7                nobody: it is refused
+//                                   10.0.0.5 #7                none: it is refused
 //
 // Pure. The owner knows what the resource is, and how to take it away.
 #pragma once

@@ -60,11 +60,11 @@ constexpr size_t produced_at_once_max = 8;
 struct Uncommitted {
   TopicIdPartition partition;
   int64_t end_offset;
-  size_t topic_index;  // where its answer stands
+  size_t topic_index;  // the place of its answer
   size_t partition_index;
 };
 
-// A request and how far it has come.
+// A request and its progress.
 struct Production {
   const ProduceRequest* message;
   Result<ProducedTransaction> transaction = ProducedTransaction();  // or why all is refused
@@ -143,7 +143,7 @@ void fill_error(Node& node, const Request& request, const PartitionProduce& data
   set_error(answer, error.code);
   if (partition == nullptr) {
     if (error.code == ErrorCode::NotEnoughReplicas || error.code == ErrorCode::InvalidTxnState) {
-      answer.error_message = error.message;  // a transaction's coordinator is why
+      answer.error_message = error.message;  // from the transaction coordinator
     }
     return;
   }
@@ -313,8 +313,8 @@ bool settle(Node& node, Production& production, const Uncommitted& wait, bool ex
   return expired || !committed || *committed;
 }
 
-// What is written counts, whether it was accepted or not. Without an answer the client is not told,
-// but its next request waits all the same.
+// The quota counts all bytes sent, accepted or not. With acks=0 the client gets no throttle time,
+// but its next request still waits.
 void charge_producer(Node& node, const ReplyTo& to, Production& production) {
   const Caller* client = node.quotas().has(QuotaType::Produce) ? node.connection(to) : nullptr;
   if (client != nullptr) {
@@ -374,7 +374,7 @@ Task produce_in_turns(Node& node, Request request, ProduceRequest message, Produ
           std::move(wake));
     };
     co_await node.turns().until(begin);
-    partition = next_partition(node, request, production);  // it may have gone meanwhile
+    partition = next_partition(node, request, production);  // may be deleted by now
     if (!partition) {
       work->prepared = std::unexpected(partition.error());
     }

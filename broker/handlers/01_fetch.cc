@@ -70,7 +70,7 @@ namespace {
 
 constexpr int16_t sessions_since = 7;
 constexpr int16_t replica_state_since = 15;
-// Apache Kafka's broker fills it from v16 on; the field is there since v12.
+// Apache Kafka's broker fills it from v16 on; the field exists since v12.
 constexpr int16_t current_leader_in_fetch_since = 16;
 
 FetchResponse response_to(const FetchJob& job) {
@@ -111,7 +111,7 @@ void add_items(Node& node, FetchJob& job, const Request* request, FetchResponse&
   }
 }
 
-// What goes to followers of throttled replicas counts against leader.replication.throttled.rate.
+// Bytes sent to followers of throttled replicas count against leader.replication.throttled.rate.
 void charge_quota(Node& node, const FetchJob& job) {
   for (const FetchItem& item : job.context.items) {
     const TopicReplicas* topic = node.replicas().find_topic(item.key.topic_id);
@@ -137,7 +137,7 @@ Task answer_long_list(Node& node, FetchJob job, std::optional<Request> request) 
   node.reply(job.reply_to, response);
 }
 
-// How long a consumer above a quota waits. What it is not sent does not count.
+// How long a consumer above a quota waits. Records that are withheld do not count.
 int32_t charge_consumer(Node& node, const FetchJob& job) {
   const int32_t for_time_ms = node.charge_time(job.reply_to);
   const Caller* client =
@@ -158,7 +158,7 @@ int32_t charge_consumer(Node& node, const FetchJob& job) {
   return wait_ms;
 }
 
-// A session that begins with an answer without partitions would be news to nobody.
+// An answer without partitions tells the client nothing, so it must not begin a session.
 void end_new_session(Node& node, FetchJob& job) {
   if (!job.context.incremental && job.context.session_id != 0) {
     FetchRequest ending;
@@ -188,7 +188,7 @@ void answer(Node& node, FetchJob& job, const Request* request) {
   node.reply(job.reply_to, response);
 }
 
-// What one partition has for a request that waits; true if that alone is a reason to answer.
+// Checks one partition of a waiting request; true if that alone is a reason to answer.
 bool look_again(Node& node, FetchJob& job, FetchItem& item, int64_t& waiting_bytes) {
   waiting_bytes -= static_cast<int64_t>(item.data.records.size());
   ReadState state{job.max_bytes};

@@ -1,18 +1,18 @@
 // Metadata: brokers, controller and topics, as seen through the listener the client came in on.
 //
-// Topics are asked for by name or by id, or all of them (null; in v0 the empty list). A name that
-// does not exist is created where client and broker both allow it; the answer is
-// UNKNOWN_TOPIC_OR_PARTITION nonetheless, and the client asks again when the topic is there.
-// Replicas stand in order of preference. The controller is a live broker: clients cannot reach
-// controllers, and whoever they ask passes their request on.
+// A client asks for topics by name, by id, or for all of them (null; in v0 the empty list). The
+// broker creates a missing topic if client and broker both allow it. It still answers
+// UNKNOWN_TOPIC_OR_PARTITION, and the client asks again until the topic exists. Replicas are listed
+// in order of preference. The answer names a live broker as the controller: clients cannot reach
+// controllers, and any broker forwards their requests.
 //
 //   v1   controller id, rack, is_internal; null is all topics and empty is none
 //   v2   cluster id    v3  throttle time    v4  allow_auto_topic_creation (KIP-204)
-//   v5   offline replicas (KIP-112)         v6  LISTENER_NOT_FOUND for a leader without the
-//   listener v7   leader epochs (KIP-320)            v8  authorized operations (KIP-430) v9
-//   flexible      v10 topic ids in the answer (KIP-516) v11  the cluster's authorized operations
-//   moved to DescribeCluster (KIP-700) v12  topics may be asked for by id      v13 a top-level
-//   error (KIP-1102)
+//   v5   offline replicas (KIP-112)         v6  LISTENER_NOT_FOUND if the leader lacks the listener
+//   v7   leader epochs (KIP-320)            v8  authorized operations (KIP-430)
+//   v9   flexible                           v10 topic ids in the answer (KIP-516)
+//   v11  the cluster's authorized operations moved to DescribeCluster (KIP-700)
+//   v12  topics may be asked for by id      v13 a top-level error (KIP-1102)
 #include "broker/handlers/03_metadata.h"
 
 #include <algorithm>
@@ -66,7 +66,7 @@ bool MetadataAnswer::add_next(const MetadataImage& image) {
   if (refused_) {
     return false;
   }
-  // As soon as one topic has an id, names beside it do not count, as in Kafka.
+  // If any topic has an id, the names in the request are ignored, as in Apache Kafka.
   return all_ ? add_next_of_all(image) : by_id_ ? add_next_id(image) : add_next_name(image);
 }
 
@@ -177,7 +177,7 @@ void MetadataAnswer::add_operations(MetadataResponseTopic& topic) const {
 
 namespace {
 
-// Whether a leader it names seems to be gone: another one will be known in a moment.
+// Whether the answer names a leader that seems to be dead: its successor will be known soon.
 bool may_be_stale(Node& node, const MetadataResponse& response) {
   return std::ranges::any_of(response.topics, [&](const MetadataResponseTopic& topic) {
     return std::ranges::any_of(topic.partitions, [&](const auto& partition) {
@@ -186,7 +186,7 @@ bool may_be_stale(Node& node, const MetadataResponse& response) {
   });
 }
 
-// Whether it would be wrong if another broker had died a moment ago.
+// Whether the answer would be wrong if another broker had just died.
 bool names_others(Node& node, const MetadataResponse& response) {
   return std::ranges::any_of(response.topics, [&](const MetadataResponseTopic& topic) {
     return std::ranges::any_of(topic.partitions, [&](const auto& partition) {
@@ -195,8 +195,8 @@ bool names_others(Node& node, const MetadataResponse& response) {
   });
 }
 
-// A request whose answer may have to wait: for news while it may be stale, and before that for
-// `settle_ms`, in which this node notices what the client may have noticed first.
+// A request whose answer may have to wait. It first waits `settle_ms`, so that this node can notice
+// a failure that the client noticed first. Then it waits for news while it may be stale.
 struct MetadataJob {
   ReplyTo to;
   std::string listener;

@@ -16,8 +16,8 @@
 
 namespace kafka {
 
-// Topics come one at a time, so that others can have their turn between them. The image may change
-// meanwhile: each topic is then as it was in its moment.
+// Topics are added one at a time, so that other requests can run in between. The image may change
+// meanwhile: each topic is described as it was when it was added.
 class MetadataAnswer {
  public:
   // `listener` is the one the client came in on: it is told the addresses of that listener. The
@@ -26,7 +26,7 @@ class MetadataAnswer {
 
   // False when there is nothing left to add.
   bool add_next(const MetadataImage& image);
-  // Brokers and cluster, as they are at the end. Fenced brokers are not told, but for those that were
+  // Adds brokers and cluster, as they are at the end. Fenced brokers are omitted, unless they were
   // fenced a moment ago (core/replica/departures.h).
   MetadataResponse finish(const MetadataImage& image,
                           const std::function<bool(int32_t)>& still_listed) &&;
@@ -43,8 +43,8 @@ class MetadataAnswer {
   ViewRules rules_;
   bool refused_ = false;  // the request contradicts itself
   bool all_ = false;
-  std::optional<std::string> last_;  // of all topics: the one that was added
-  // Of those asked for, each once: ids in their order, or names in the request's.
+  std::optional<std::string> last_;  // when listing all topics: the last one added
+  // The requested topics, each once: ids sorted, or names in the request's order.
   std::set<Uuid> ids_;
   bool by_id_ = false;
   size_t next_ = 0;
@@ -52,7 +52,7 @@ class MetadataAnswer {
   MetadataResponse response_;
 };
 
-// Topics of an answer that do not exist and could; the first `max` of them.
+// The first `max` topics of an answer that do not exist and could be created.
 std::vector<std::string> missing_topics(const MetadataResponse& response, size_t max);
 
 }  // namespace kafka

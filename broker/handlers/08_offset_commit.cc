@@ -1,12 +1,12 @@
-// OffsetCommit: a group writes down how far it has read. The answer leaves when the offsets are in
+// OffsetCommit: a group stores how far it has read. The broker answers once the offsets are in
 // __consumer_offsets.
 //
-// Topics and partitions that do not exist are refused one by one (UNKNOWN_TOPIC_OR_PARTITION); the
-// rest goes to the group, which accepts a commit from a member of its generation, or, while it is
-// empty, from anyone who names no member and generation -1 (an admin, a self-assigned consumer).
+// Topics and partitions that do not exist are refused one by one (UNKNOWN_TOPIC_OR_PARTITION). The
+// group accepts the rest from a member of its generation. An empty group also accepts a commit
+// without a member id and with generation -1 (an admin client, a self-assigned consumer).
 //
 //   v2-4  retention_time_ms: how long this commit is to be kept    v5  gone again (KIP-211)
-//   v6  committed_leader_epoch (KIP-320)     v7  group.instance.id (KIP-345)    v8  flexible
+//   v9  GROUP_ID_NOT_FOUND instead of ILLEGAL_GENERATION for an unknown group
 //   v9  GROUP_ID_NOT_FOUND for a group nobody knows, where ILLEGAL_GENERATION was
 //   v10  topic ids instead of names (KIP-848): UNKNOWN_TOPIC_ID
 #include "broker/handlers/08_offset_commit.h"

@@ -1,7 +1,7 @@
-// OffsetFetch: how far groups have read. A partition without a committed offset answers -1, and so
-// does a group that nobody knows; neither is an error.
+// OffsetFetch: how far groups have read. The answer is -1 for a partition without a committed
+// offset, and for an unknown group; neither is an error.
 //
-//   v1  from the coordinator; it has no place for a group's error, which stands at each partition
+//   v1  from the coordinator; a group's error has no field, so each partition repeats it
 //   v2  null topics: all the group has; an error of the group    v5  leader epochs (KIP-320)
 //   v6  flexible    v7  require_stable: UNSTABLE_OFFSET_COMMIT while a commit is on its way
 //   v8  many groups at once (KIP-709)    v9  member id and epoch, for consumer groups (KIP-848)
@@ -101,7 +101,7 @@ OffsetFetchResponse::OffsetFetchResponseTopic in_old_form(OffsetFetchResponseTop
   return old;
 }
 
-// An error of the whole group, where v0 and v1 have a place for it: at each partition.
+// v0 and v1 have no field for an error of the whole group, so each partition repeats it.
 void tell_each_partition(const GroupAsked& group, GroupAnswer& answer) {
   for (const auto& asked : *group.topics) {
     OffsetFetchResponseTopics& topic = answer.topics.emplace_back();
@@ -112,7 +112,7 @@ void tell_each_partition(const GroupAsked& group, GroupAnswer& answer) {
   }
 }
 
-// What a group asks for, in parts that each take little time. A topic of many partitions is cut.
+// Splits a group's request into parts that each take little time, also within a large topic.
 std::vector<GroupAsked> parts_of(GroupAsked group) {
   constexpr size_t partitions_max = 500;
   std::vector<GroupAsked> parts;
@@ -141,7 +141,7 @@ std::vector<GroupAsked> parts_of(GroupAsked group) {
   return parts;
 }
 
-// The next part's answer behind those before it.
+// Appends the answer of the next part.
 void join_answers(GroupAnswer& answer, GroupAnswer more) {
   answer.error_code = more.error_code;
   for (OffsetFetchResponseTopics& topic : more.topics) {

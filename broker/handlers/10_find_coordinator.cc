@@ -25,7 +25,7 @@ namespace kafka {
 
 namespace {
 
-// The topic whose leaders coordinate keys of this type; empty: nobody does.
+// The topic whose leaders coordinate keys of this type; empty: the type has no coordinator.
 std::string topic_of(int8_t key_type, int16_t version) {
   constexpr std::string_view topics[] = {offsets_topic, transactions_topic, share_state_topic};
   const int known_types = version >= 6 ? 3 : 2;

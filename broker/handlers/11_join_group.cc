@@ -1,6 +1,6 @@
 // JoinGroup: a member wants to be part of the group's next generation. The request is parked until
 // the rebalance ends; its answer names the generation, the leader and the assignor that was
-// elected, and gives the leader everybody's subscription (notes/groups.md).
+// elected, and gives the leader every member's subscription (notes/groups.md).
 //
 //   v1  rebalance_timeout_ms (KIP-62)    v4  MEMBER_ID_REQUIRED: ask for an id first (KIP-394)
 //   v5  group.instance.id, FENCED_INSTANCE_ID (KIP-345)    v6  flexible

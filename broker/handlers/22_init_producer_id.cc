@@ -6,7 +6,7 @@
 // of them left a transaction open, that is aborted first; the client is told CONCURRENT_TRANSACTIONS
 // and asks again.
 //
-//   v3  producer_id and epoch, to go on after an error (KIP-360)
+//   v3  producer_id and epoch, to continue after an error (KIP-360)
 //   v4  PRODUCER_FENCED    v5  TRANSACTION_ABORTABLE (KIP-890)
 #include "protocol/api/22_init_producer_id.h"
 
@@ -38,8 +38,8 @@ void init_transactional(Node& node, const ReplyTo& to, InitProducerIdRequest ini
 
 void init_idempotent(Node& node, const ReplyTo& to) {
   node.allocate_producer_id([&node, to](const Result<int64_t>& id) {
-    // Whatever keeps the controller from giving ids passes. Stock clients retry only this error; after
-    // any other one their producer stops.
+    // Any failure to get ids from the controller is temporary. Stock clients retry only this error;
+    // after any other one their producer stops.
     InitProducerIdResponse response = no_producer(ErrorCode::CoordinatorLoadInProgress);
     if (id) {
       response.error_code = static_cast<int16_t>(ErrorCode::None);

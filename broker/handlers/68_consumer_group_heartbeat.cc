@@ -1,9 +1,9 @@
-// ConsumerGroupHeartbeat: all that a member of a consumer group says (KIP-848). It joins with epoch 0,
-// leaves with -1 (a static member that will be back: -2), and sends its epoch in between. Fields that are
-// null did not change since its last heartbeat. The answer names the partitions that it may read now, if
-// they changed (notes/groups.md).
+// ConsumerGroupHeartbeat: the one request that keeps a member in a consumer group (KIP-848). The
+// member joins with epoch 0, leaves with -1 (a static member that will return: -2), and sends its
+// epoch in between. Null fields did not change since its last heartbeat. The answer names the
+// partitions that it may read now, if they changed (notes/groups.md).
 //
-// FENCED_MEMBER_EPOCH and UNKNOWN_MEMBER_ID mean: give up everything and join anew. Without
+// FENCED_MEMBER_EPOCH and UNKNOWN_MEMBER_ID mean: give up all partitions and rejoin. Without
 // group.version=1 or "consumer" in group.coordinator.rebalance.protocols: UNSUPPORTED_VERSION.
 //
 //   v1  subscription by regular expression: INVALID_REGULAR_EXPRESSION; members make their own ids

@@ -96,7 +96,7 @@ class EntriesByName {
 //   result_of(entry)                        its result without the error
 //   decide(controller, request, version)    records and a reply, in the order of the entries
 //   finish(node, to, request, decision)     optional: commits and answers
-// What exceeds `quota` is refused, one entry after the other.
+// Entries that exceed `quota` are refused one by one.
 // With a `refusal` nothing is decided, and each entry gets that error.
 template <class Api>
 Task decide_entries(Node& node, ReplyTo to, typename Api::Request request,
@@ -106,7 +106,7 @@ Task decide_entries(Node& node, ReplyTo to, typename Api::Request request,
   typename Api::Response response;
   auto& refused = response.*Api::answered;
   if (refusal || asked.size() > portion_max) {
-    refused.reserve(asked.size());  // to move a long list to a larger place takes long
+    refused.reserve(asked.size());  // reallocating a long list is slow
   }
   if (!refusal && asked.size() > portion_max) {
     EntriesByName<Api> entries;
@@ -213,7 +213,7 @@ class PartitionAnswers {
 };
 
 // `Api` has the types Request, Response and Topic (of the request), and:
-//   asked(request)                    its list of topics; null: all that there are
+//   asked(request)                    its list of topics; null: all topics
 //   answered                          the member of the response that lists topics
 //   name(topic)
 //   decide(controller, request)       records and a reply, in the order of the partitions

@@ -133,7 +133,7 @@ class Connection : public ReadyHandler, public RequestHolder {
   ConnectionOwner& owner_;
   Caller info_;
   EvidenceRecorder* recorder_;  // null when nothing is recorded
-  uint64_t recorded_ = 0;       // responses that it was given
+  uint64_t recorded_ = 0;       // responses passed to the recorder
   bool some_wait_ = false;      // of them, since the last send()
   FrameReader reader_;
   Outbox outbox_;
@@ -141,8 +141,8 @@ class Connection : public ReadyHandler, public RequestHolder {
   std::unique_ptr<Stream> stream_;
   int64_t last_active_ms_ = 0;
   int64_t frame_began_ms_ = INT64_MAX;
-  int64_t progress_ms_ = 0;   // of the frame that is on its way,
-  size_t progress_at_ = 0;    // when so much of it was here
+  int64_t progress_ms_ = 0;   // when the incomplete frame last grew,
+  size_t progress_at_ = 0;    // and its size then
   size_t granted_bytes_ = 0;  // by request_memory()
   size_t wanted_bytes_ = 0;   // of it, by the last frame that asked
   size_t last_frame_bytes_ = 0;
@@ -151,10 +151,10 @@ class Connection : public ReadyHandler, public RequestHolder {
   bool awaiting_input_ = false;
   bool in_turn_ = false;  // inside on_readable or flush: replies are sent at its end
   bool answered_later_ = false;
-  bool blocked_ = false;         // the client does not take its responses
-  bool held_ = false;            // a request is worked on that takes long
+  bool blocked_ = false;         // the client does not read its responses
+  bool held_ = false;            // a long request is in progress
   bool waits_for_turn_ = false;  // until go_on()
-  int64_t muted_until_ms_ = 0;   // 0: it is not
+  int64_t muted_until_ms_ = 0;   // 0: not muted
   int turn_left_ = 0;            // requests that may still be handled in this event
   bool held_back_ = false;       // frames may be left in the reader since a pause
   bool closed_ = false;

@@ -51,9 +51,9 @@ std::unique_ptr<Host> real_host() {
   return std::make_unique<RealHost>();
 }
 
-// The steady clock is CLOCK_MONOTONIC, which stands still while the machine is suspended. So do the
-// clients and brokers on the same machine: after a laptop was closed for an hour, nobody's session
-// has expired. With CLOCK_BOOTTIME all of them would have.
+// The steady clock is CLOCK_MONOTONIC, which stops while the machine is suspended. So do the
+// clients and brokers on the same machine: after a laptop was closed for an hour, no session has
+// expired. With CLOCK_BOOTTIME all of them would have.
 TimeMs read_clocks() {
   using std::chrono::duration_cast, std::chrono::milliseconds;
   const auto up = std::chrono::steady_clock::now().time_since_epoch();

@@ -3,10 +3,10 @@
 //
 //   a broker's heartbeat connection closes, and it had not asked for a controlled shutdown
 //   this controller becomes active: which of the brokers are still alive?
-//        -> the active controller connects to the broker's listener; if nobody listens, the
+//        -> the active controller connects to the broker's listener; if that is refused, the
 //           controller fences the broker at once
 //   this node's fetch connection to the metadata leader closes
-//        -> the node connects to the leader's controller listener; if nobody listens, the
+//        -> the node connects to the leader's controller listener; if that is refused, the
 //           election begins at once
 //
 // If the listener accepts the connection, now and again a moment later, nothing is
@@ -45,10 +45,10 @@ class BrokerFailures {
   // This controller became active.
   void on_active();
 
-  // Whether the broker's last connection closed and it was not heard of since: a registration
-  // under its id is then not a second process beside it, but the next one. So is one with the same
-  // listeners when this controller has not heard of the broker at all: only one process can have
-  // them, and it binds them before it registers.
+  // Whether the broker's last connection closed and it has been silent since. A registration under
+  // its id then comes from a restart, not from a second process. The same holds for a registration
+  // with the same listeners if this controller has never heard from the broker: only one process
+  // can bind them, and it does so before it registers.
   bool is_lost(const BrokerImage& broker) const;
   bool is_unheard(int32_t broker_id) const { return !contacts_.contains(broker_id); }
 
@@ -62,7 +62,7 @@ class BrokerFailures {
   void on_peer_disconnect(const PeerAddress& address);
   void probe(int32_t broker_id, int64_t broker_epoch);
   bool is_suspect(int32_t broker_id, int64_t broker_epoch) const;
-  // `dead` is called if one of several attempts finds nobody, while `suspect` holds.
+  // Calls `dead` if one of several attempts to connect is refused while `suspect` holds.
   void probe(const HostPort& at, size_t attempt, std::function<bool()> suspect,
              std::function<void()> dead);
   void fence(int32_t broker_id, int64_t broker_epoch);

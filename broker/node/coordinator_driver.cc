@@ -180,9 +180,10 @@ void CoordinatorDriver<Shard>::unload(int32_t partition) {
   }
 }
 
-// The coordinator answers only after it has read the whole partition, and all of that is committed. The
-// next leader may not have what the last one appended in the end. So nobody may be told of it yet, and no
-// transaction ended by it. (Apache Kafka's transaction coordinator sends the markers at once.)
+// The coordinator answers only after it has read the whole partition, and all of that is committed.
+// The next leader may lack the last records of this log. So no client may learn of them yet, and no
+// transaction may end because of them. (Apache Kafka's transaction coordinator sends the markers at
+// once.)
 template <class Shard>
 void CoordinatorDriver<Shard>::load(Partition& partition) {
   Output output;
@@ -219,7 +220,7 @@ void CoordinatorDriver<Shard>::load_some(int32_t index, int32_t leader_epoch) {
   }
   found->second.is_read = partition->high_watermark() < found->second.offset;
   if (found->second.is_read) {
-    return;  // on_moved() goes on
+    return;  // on_moved() continues
   }
   if (const auto unreadable = found->second.loader->counts().unreadable; unreadable > 0) {
     log_warn(Shard::logger, "{} records of {} cannot be read and were left out", unreadable,

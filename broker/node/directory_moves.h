@@ -28,12 +28,12 @@ namespace kafka {
 class DirectoryMoves {
  public:
   static constexpr int32_t portion_bytes = 256 << 10;
-  static constexpr int64_t unsynced_bytes_max = 64 << 20;  // a copy is synced after so much
+  static constexpr int64_t unsynced_bytes_max = 64 << 20;  // a copy is synced after these bytes
   static constexpr int64_t retry_ms = 1'000;               // after an error
   static constexpr int64_t throttled_ms = 100;
 
   struct Controller {
-    // Tells it where the replica is, or is about to be (FutureReplica::announced).
+    // Tells the controller where the replica is, or is about to be (FutureReplica::announced).
     std::function<void(const Partition&)> announce;
     // Whether the metadata has the replica where its future log is.
     std::function<bool(const Partition&)> knows;
@@ -49,14 +49,14 @@ class DirectoryMoves {
         now_ms_(now_ms),
         controller_(std::move(controller)) {}
 
-  // From now on the replica moves to that directory, and nowhere else. Its present one ends a move.
+  // Moves the replica to this directory instead of any other. Its current directory cancels a move.
   Result<> move(Partition& partition, Storage::Directory& to);
-  // Goes on with the moves that an earlier process had begun.
+  // Resumes the moves that an earlier process began.
   void resume();
 
-  // The metadata says something new of the partition.
+  // The partition's metadata changed.
   void on_assigned(const Partition& partition);
-  // A directory went offline: what moved to it or from it stays where it is.
+  // A directory went offline: cancels the moves to it and from it.
   void on_failed_directory();
   void forget(const TopicIdPartition& partition) { moves_.erase(partition); }
 
@@ -67,7 +67,7 @@ class DirectoryMoves {
   struct Move {
     uint64_t number = 0;  // an answer of the disk thread may be for an earlier move
     bool is_ready = false;
-    bool failing = false;  // said once
+    bool failing = false;  // logged once
   };
   struct Copied;
 
@@ -96,7 +96,7 @@ class DirectoryMoves {
   std::unordered_map<TopicIdPartition, Move> moves_;
   std::deque<TopicIdPartition> ready_;  // have something to do; the first one is copied
   uint64_t last_number_ = 0;
-  bool busy_ = false;  // the disk thread works for us
+  bool busy_ = false;  // the disk thread is running a job of a move
   bool stopped_ = false;
 };
 

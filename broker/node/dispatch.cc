@@ -22,7 +22,7 @@ namespace kafka {
 
 namespace {
 
-// What is offered, cut to what is described: Produce is offered from v0 on and served from v3 on.
+// The offered versions that are also described: Produce is offered from v0, but served from v3.
 VersionRange served_versions(const ApiInfo& api, bool on_controller_listener, bool unstable) {
   const VersionRange offered = offered_versions(api, on_controller_listener, unstable);
   return {std::max(offered.min, api.described.min), std::min(offered.max, api.described.max)};

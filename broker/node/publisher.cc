@@ -44,7 +44,7 @@ void set_topic_config(TopicReplicas& replicas, const MetadataImage& image,
   }
 }
 
-// Whether the cluster counts on what the replica has.
+// Whether the cluster relies on this replica's records.
 bool counts_as_in_sync(const PartitionImage& partition, int32_t id) {
   return std::ranges::any_of(
       std::array{&partition.isr, &partition.eligible_leader_replicas, &partition.last_known_elr},
@@ -129,7 +129,7 @@ void NodeParts::remove_replica(const TopicImage& topic, int32_t index) {
   arm_deletions();
 }
 
-// Whoever has to do with a replica hears that it is gone.
+// Tells every part that uses a replica that it was removed.
 void NodeParts::close_replica(const std::string& topic, const TopicIdPartition& partition) {
   fetchers->forget(partition);
   directories->forget(partition);
@@ -144,7 +144,7 @@ void NodeParts::close_replica(const std::string& topic, const TopicIdPartition& 
   purgatory.moved({partition.topic_id, ~partition.partition});
 }
 
-// Who may be in an ISR, and in which of its lives.
+// The brokers that may be in an ISR, with their broker epochs.
 void NodeParts::note_brokers() {
   ReplicaContext& context = replicas.context();
   context.live.clear();
@@ -207,7 +207,7 @@ void NodeParts::publish_some() {
     change.of_deleted_topic ? remove_log(change) : apply_change(change.partition);
   } while (!is_published() && host->work_clock_us() < end_us);
   if (is_published()) {
-    metadata.touch();  // who waits for it can be answered
+    metadata.touch();  // waiting requests can be answered
   } else {
     go_on_soon();
   }
@@ -219,7 +219,7 @@ void NodeParts::apply_change(const TopicIdPartition& partition) {
     return;  // deleted meanwhile
   }
   if (const Result<> applied = apply_partition(*topic, partition.partition); !applied) {
-    // Clients get KAFKA_STORAGE_ERROR or no leader; the others go on.
+    // Clients get KAFKA_STORAGE_ERROR or no leader; the other partitions continue.
     log_error(publisher_logger, "{}-{} cannot be opened: {}", topic->name, partition.partition,
               applied.error().message);
   }
@@ -313,7 +313,7 @@ void NodeParts::remove_log(const Unpublished& removed) {
   }
 }
 
-// Logs of deleted topics would be taken for strays at the next start.
+// Otherwise the next start would mistake logs of deleted topics for stray logs.
 void NodeParts::remove_unpublished_logs() {
   for (const Unpublished& change : std::exchange(unpublished_, {})) {
     if (change.of_deleted_topic) {

@@ -31,7 +31,7 @@ namespace kafka {
 
 namespace {
 
-// What is configured and not built yet: said once, at the start, and not found out later.
+// Reports at the start which configured features are not implemented, so that none is a surprise.
 Result<> check_supported(const BrokerConfig& config) {
   for (const Listener& listener : config.listeners) {
     if (listener.protocol != SecurityProtocol::Plaintext) {
@@ -78,8 +78,8 @@ Result<> NodeParts::bind_listeners() {
     address.host = listener.host;
     address.port = listener.port;
     address.backlog = config.socket_listen_backlog_size;
-    // A buffer of a fixed size is one that the kernel no longer fits to the connection. Nobody is
-    // served by that unless they ask for it; Apache Kafka sets its defaults, too.
+    // The kernel does not tune a socket buffer of a fixed size. So the broker fixes the size only
+    // if it is configured; Apache Kafka also applies its defaults.
     if (is_set(config, "socket.send.buffer.bytes")) {
       address.send_buffer_bytes = config.socket_send_buffer_bytes;
     }
@@ -259,7 +259,7 @@ void NodeParts::register_alone_again() {
   metadata.touch();
 }
 
-// --- as one of many
+// --- in a cluster
 
 void NodeParts::join_cluster() {
   if (config.is_controller) {
@@ -335,7 +335,7 @@ void NodeParts::say_started() const {
   }
 }
 
-// --- what happens from time to time
+// --- periodic work
 
 void NodeParts::start_upkeep() {
   if (!config.is_broker) {
@@ -351,10 +351,9 @@ void NodeParts::start_upkeep() {
   arm_deletions();
 }
 
-// Both write only what changed: an idle broker finds nothing to do and touches no file. Flushing a
-// minute after the writes finds most pages on disk already, where the system has put them by then;
-// flushing at once would make the broker pay for all of them. What a crash leaves unflushed is read
-// again at the next start.
+// Both write only what changed, so an idle broker touches no file. A minute after a write, the
+// kernel has already put most pages on disk. An immediate flush would have to write all of them.
+// After a crash, the next start checks the unflushed records again.
 void NodeParts::schedule_checkpoints() {
   every(config.replica_high_watermark_checkpoint_interval_ms, [this] {
     if (const Result<> written = storage.write_high_watermarks(); !written) {

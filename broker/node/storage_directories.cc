@@ -34,7 +34,7 @@ bool is_in_directory(const std::string& path, const std::string& directory) {
 
 }  // namespace
 
-// --- which there are
+// --- the configured directories
 
 std::vector<Uuid> Storage::directory_ids() const {
   std::vector<Uuid> ids;
@@ -62,16 +62,16 @@ bool Storage::all_offline() const {
 
 int64_t Storage::previous_broker_epoch() const {
   const int64_t epoch = directories_.front().clean_shutdown_epoch;
-  // One that was offline meanwhile has the epoch of an earlier stop.
+  // A directory that was offline meanwhile has the epoch of an earlier stop.
   const bool clean = std::ranges::all_of(directories_, [&](const Directory& directory) {
     return directory.clean_shutdown && directory.clean_shutdown_epoch == epoch;
   });
   return clean ? epoch : -1;
 }
 
-// The incarnation id of the registration. Between a clean stop and the opening of the logs nothing
-// happens to them, but a process may register and end, perhaps before it gets the answer. If the
-// next process had another id, the controller would take that for a crash, and the broker would no
+// The incarnation id of the registration. The logs do not change between a clean stop and their
+// next opening. But a process may register and end in that time, perhaps before it gets the answer.
+// If the next process had another id, the controller would assume a crash, and the broker would no
 // longer be eligible to lead (KIP-966). Apache Kafka's brokers draw a new id at each start.
 std::optional<Uuid> Storage::clean_stop_id() const {
   const int64_t epoch = previous_broker_epoch();
@@ -118,7 +118,7 @@ Result<> Storage::open_metadata_directory(const BrokerConfig& config) {
   return {};
 }
 
-// What has failed so far is offline, unless a broker had nothing left.
+// Directories that have failed so far go offline, unless that leaves a broker with none.
 Result<> Storage::leave_out_unusable(const BrokerConfig& config) {
   const auto failed = [](const Directory& directory) { return directory.news.failure.has_value(); };
   if (config.is_broker && std::ranges::all_of(directories_, failed)) {
@@ -138,9 +138,9 @@ Result<> Storage::leave_out_unusable(const BrokerConfig& config) {
   return {};
 }
 
-// The log of a partition may be where nobody can look now. What the metadata does not place is new,
-// unless the broker has just started. A directory that log.dirs does not name (any more) had the
-// log if the replica was in sync: an empty one in its place would pass for the whole.
+// A partition's log may be in an offline directory. A replica without a directory in the metadata
+// is new, unless the broker has just started. If the replica was in sync and log.dirs no longer
+// names its directory, the log was there: a new, empty log would be mistaken for the complete one.
 bool Storage::may_be_elsewhere(const Uuid& directory_id, bool in_sync) const {
   if (is_reserved_directory(directory_id)) {
     return !all_open_ && std::ranges::any_of(directories_, &Directory::offline);
@@ -171,7 +171,7 @@ Result<int64_t> Storage::record_bytes(const Copy& copy) {
   return bytes;
 }
 
-// Without a topic id it may be anybody's; then it counts if there is something in it.
+// A log without a topic id may belong to any topic; it counts only if it is not empty.
 Result<bool> Storage::holds_records_of(const Copy& copy, const Uuid& topic_id) {
   const auto id = TRY(read_partition_metadata(files_, path_of(copy)));
   if (id.has_value()) {
@@ -199,7 +199,7 @@ Result<> Storage::settle_copies(const MetadataImage& image) {
     const Result<bool> first_counts = holds_records_of({copy.partition, first}, topic->id);
     const Result<bool> copy_counts = holds_records_of(copy, topic->id);
     if (directories_[first].news.failure || directories_[copy.directory].news.failure) {
-      // Nobody can look at both: the partition is offline, as the directory that failed.
+      // The two logs cannot be compared: the partition is offline, like the directory that failed.
       copy.directory = first = directories_[first].news.failure ? first : copy.directory;
       continue;
     }
@@ -275,9 +275,9 @@ bool Storage::notice_lost_directories(TimeMs now_ms) {
       directory.news.failure = changed.error();
     }
   });
-  if (any_changed) {  // the checkpoints see to it that it is every few seconds
+  if (any_changed) {  // checkpoints make this true every few seconds
     replicas_.for_each([](Partition& partition) {
-      (void)partition.log().check_tail();  // what is wrong is news of its directory
+      (void)partition.log().check_tail();  // it reports a failure to its directory
     });
   }
   bool any_lost = false;

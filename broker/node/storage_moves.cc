@@ -25,7 +25,7 @@ namespace kafka {
 
 namespace {
 
-constexpr size_t preferred_directories_max = 1'000;  // of partitions that may never be made
+constexpr size_t preferred_directories_max = 1'000;  // for partitions that do not exist yet
 
 }  // namespace
 
@@ -71,11 +71,11 @@ Result<> Storage::begin_move(Partition& partition, Directory& to, TimeMs now_ms)
   options.cleaned_to = partition.log().cleaned_to();
   Result<std::unique_ptr<Log>> log = Log::open(files_, std::move(options));
   if (!log) {
-    (void)remove_tree(files_, path);  // else the next start would go on with it
+    (void)remove_tree(files_, path);  // else the next start would resume the move
     return std::unexpected(log.error());
   }
   ++partitions_in(to);
-  to.news.recovery_point_fell = true;  // its checkpoints may speak of an earlier log there
+  to.news.recovery_point_fell = true;  // its checkpoints may describe an earlier log there
   partition.begin_move(std::make_unique<FutureReplica>(std::move(*log)));
   return {};
 }
@@ -102,7 +102,7 @@ Result<> Storage::finish_move(Partition& partition, TimeMs now_ms) {
     original.break_down(renamed.error());
     return renamed;
   }
-  // The directories may be on two disks: the old name has to be gone before the new one is there.
+  // The directories may be on two disks: the old name must be removed before the new one exists.
   if (const Result<> synced = files_.sync_directory(from->files->path()); !synced) {
     original.break_down(synced.error());
   }
@@ -124,8 +124,8 @@ Result<> Storage::finish_move(Partition& partition, TimeMs now_ms) {
 
 // --- at the start
 
-// The process ended between the two names. The metadata says that the replica is here, which it did
-// not before the copy had everything.
+// The process ended between the two renames. The metadata places the replica here, which happens
+// only after the copy is complete.
 Result<> Storage::finish_interrupted_move(const TopicReplicas& topic, const TopicPartition& name,
                                           const Uuid& directory_id) {
   const auto has_everything = [&](const FutureLog& future) {
@@ -151,7 +151,7 @@ Result<> Storage::finish_interrupted_move(const TopicReplicas& topic, const Topi
   return {};
 }
 
-// The copy goes on from where it was. The two are compared before anything is appended: a power
+// Copying resumes where it stopped. The two are compared before anything is appended: a power
 // loss may have left more in the copy than in the original.
 void Storage::resume_move(Partition& partition, TimeMs now_ms) {
   const Directory* current = directory_of(partition);

@@ -46,7 +46,7 @@ class Turns {
     std::function<void(std::function<void()>)> post;   // runs it as an event of its own
     std::function<void(uint64_t connection_id)> hold;  // its next frames wait
     std::function<void(uint64_t connection_id)> release;
-    // Before each turn but the first: drops the connection if the client has left.
+    // Before each turn except the first: drops the connection if the client has left.
     std::function<void(const ReplyTo& request)> look_after;
   };
   explicit Turns(World world) : world_(std::move(world)) {}
@@ -87,7 +87,7 @@ class Turns {
     std::string client;
     Task task;
   };
-  struct Client {  // an address, and its requests that want to go on
+  struct Client {  // an address, and its requests that are ready to continue
     std::string address;
     std::deque<uint64_t> works;
   };
@@ -97,7 +97,7 @@ class Turns {
     int64_t end_us = 0;
     Running* outer = nullptr;  // work that began this one
     Begin wait = {};           // set by the work: why it stopped
-    bool dropped = false;      // its connection went meanwhile
+    bool dropped = false;      // its connection closed meanwhile
   };
 
   Running run(uint64_t id, uint64_t connection_id, Task& task, int64_t end_us);
@@ -112,10 +112,10 @@ class Turns {
   World world_;
   std::unordered_map<uint64_t, Work> works_;
   std::unordered_multimap<uint64_t, uint64_t> by_connection_;
-  std::deque<Client> clients_;  // whose turn is next in front
+  std::deque<Client> clients_;  // the next to run is in front
   Running* running_ = nullptr;
   uint64_t last_id_ = 0;
-  int64_t starts_us_left_ = event_us_max;  // for work that begins, until the next event of ours
+  int64_t starts_us_left_ = event_us_max;  // for new work, until Turns runs its next event
   bool posted_ = false;
 };
 

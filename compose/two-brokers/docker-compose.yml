@@ -1,5 +1,5 @@
-# Two brokers, a controller of its own beside them, and Kafdrop. Either broker may die: the other goes
-# on, because the quorum that decides who leads is on neither of them.
+# Two brokers, a separate controller, and Kafdrop. If either broker dies, the other continues,
+# because the controller that elects leaders runs on neither of them.
 #
 #   docker compose up -d
 #   docker kill kafka2;  docker start kafka2
@@ -20,8 +20,8 @@ x-broker: &broker
   KAFKA_INTER_BROKER_LISTENER_NAME: PLAINTEXT
   KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
   KAFKA_CONTROLLER_QUORUM_VOTERS: 3@controller:9093
-  # Every topic has both brokers; one of them is enough to take a record. To refuse records that
-  # only one broker has: min.insync.replicas=2, and acks=all in the producer.
+  # Every topic has a replica on both brokers; one replica is enough to accept a record. To require
+  # both, set min.insync.replicas=2, and acks=all in the producer.
   KAFKA_DEFAULT_REPLICATION_FACTOR: 2
   KAFKA_MIN_INSYNC_REPLICAS: 1
   KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 2

@@ -7,8 +7,8 @@
 // restart does not prolong the new session. After a change of controllers every broker counts as
 // just heard from, so that no broker is fenced because of the election.
 //
-// A broker in the process of the active controller needs no heartbeat: it lives as long as the
-// controller, and reads committed metadata at once.
+// A broker in the process of the active controller needs no heartbeat: it runs as long as the
+// controller does, and reads committed metadata at once.
 //
 // Times are in milliseconds; offsets are offsets of the metadata log.
 #pragma once

@@ -151,7 +151,7 @@ class Controller {
                                             int64_t next_offset, int64_t now_ms) const;
   // The broker has read its registration and opened its logs: it may lead.
   Result<RecordBatches> decide_unfence_broker(int32_t broker_id, int64_t broker_epoch) const;
-  // Controlled shutdown: leaderships move away; once every broker has read that, fence this one.
+  // Controlled shutdown: moves leaderships away; the broker is fenced once all brokers know that.
   Result<RecordBatches> decide_begin_shutdown(int32_t broker_id, int64_t broker_epoch) const;
   // Fences at once: the broker is known to be dead.
   Result<RecordBatches> decide_fence_broker(int32_t broker_id, int64_t broker_epoch) const;

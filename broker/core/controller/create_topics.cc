@@ -33,8 +33,8 @@ CreatableTopicResult failed(const std::string& name, const Error& error) {
   return result;
 }
 
-// Existing topics whose names have '.' or '_', which metrics cannot tell apart. Made when the first
-// new name wants it: a walk over all topics for each of thousands would take seconds.
+// Existing topics whose names have '.' or '_', which metrics cannot tell apart. Built once, when a
+// new name first needs it: scanning all topics for each of thousands of names takes seconds.
 class CollidingNames {
  public:
   explicit CollidingNames(const MetadataImage& image) : image_(image) {}
@@ -83,7 +83,7 @@ Result<> check_name(const std::string& name, const MetadataImage& image,
   return {};
 }
 
-// The topic's own configuration, by name; the last of equal names counts.
+// The topic's own configuration, by name; if a name is repeated, the last value wins.
 Result<ConfigMap> configs_of(const CreatableTopic& topic, const BrokerConfig& broker) {
   ConfigMap configs;
   for (const auto& config : topic.configs) {
@@ -163,7 +163,7 @@ Result<std::vector<std::vector<int32_t>>> assignments_of(const CreatableTopic& t
   return assignments;
 }
 
-// One topic's records at the end of `records`, and its result.
+// Appends one topic's records to `records`, and returns its result.
 Result<CreatableTopicResult> create_topic(const CreatableTopic& topic, const BrokerConfig& config,
                                           const MetadataImage& image, CollidingNames& colliding,
                                           const Uuid& id, Placement& placement,
@@ -203,7 +203,7 @@ Result<CreatableTopicResult> create_topic(const CreatableTopic& topic, const Bro
   return result;
 }
 
-// Names that stand more than once are refused altogether.
+// If a name appears more than once, all of its entries are refused.
 std::set<std::string> duplicate_names(const CreateTopicsRequest& request) {
   std::set<std::string> seen, duplicates;
   for (const CreatableTopic& topic : request.topics) {

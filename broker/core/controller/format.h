@@ -51,7 +51,7 @@ Result<std::vector<MetadataRecord>> format_features(const FormatOptions& options
                                                     VoterSource voters);
 
 struct FormatReport {
-  std::vector<std::string> lines;      // what there is to say, for standard output
+  std::vector<std::string> lines;      // the report, for standard output
   std::vector<std::string> formatted;  // directories written now; empty: all were formatted before
 };
 

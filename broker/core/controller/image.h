@@ -64,7 +64,7 @@ struct PartitionImage {
   std::vector<int32_t> adding_replicas;
   std::vector<int32_t> removing_replicas;
   std::vector<int32_t> eligible_leader_replicas;  // KIP-966: out of the ISR, but with all its data
-  std::vector<int32_t> last_known_elr;            // the last leader, when nobody is left
+  std::vector<int32_t> last_known_elr;            // the last leader, if no replica is left
   std::vector<Uuid> directories;                  // KIP-858: one per replica, same order
   int32_t leader = no_leader;
   int32_t leader_epoch = 0;

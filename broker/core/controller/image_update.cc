@@ -33,7 +33,7 @@ std::vector<SupportedFeature> features_of(const Records& records) {
   return features;
 }
 
-// Takes over a list of a PartitionChange; null means that it did not change.
+// Copies a list from a PartitionChange; null means that the list did not change.
 template <class T>
 void take(std::vector<T>& list, const std::optional<std::vector<T>>& change) {
   if (change) {
@@ -41,8 +41,8 @@ void take(std::vector<T>& list, const std::optional<std::vector<T>>& change) {
   }
 }
 
-// The directories after a change of replicas that did not name any: those that stay keep theirs,
-// new ones are not assigned yet (zero).
+// The directories after a change of replicas that named none. Remaining replicas keep their
+// directories; new replicas are unassigned (zero).
 std::vector<Uuid> carry_directories(const PartitionImage& partition,
                                     const std::vector<int32_t>& new_replicas) {
   std::vector<Uuid> directories;
@@ -82,7 +82,7 @@ struct ImageUpdate {
     return {};
   }
 
-  // The registration that a record speaks of; null (and an error) when it is another one.
+  // The registration that a record refers to; null (and an error) if it is not the current one.
   Result<BrokerImage*> registration(int32_t id, int64_t epoch) {
     BrokerImage* broker = find_in(image.brokers_, id);
     if (broker == nullptr) {
@@ -248,8 +248,8 @@ struct ImageUpdate {
     return {};
   }
 
-  // The replicas that could lead without loss are those of the old min.insync.replicas; after a
-  // change of it nobody can tell, so the lists go. The partition's epoch stays.
+  // The eligible leader replicas were chosen under the old min.insync.replicas. After it changes,
+  // they may no longer be safe, so the lists are cleared. The partition epoch does not change.
   void clear_elr(TopicImage& topic_image) {
     for (size_t i = 0; i < topic_image.partitions.size(); ++i) {
       PartitionImage& partition = topic_image.partitions[i];

@@ -96,7 +96,7 @@ class Kraft {
   Result<> on_request(uint64_t id, int16_t version, RaftRequest request, TimeMs now_ms);
   Result<> on_response(uint64_t send_id, RaftResponse response, TimeMs now_ms);
   Result<> on_failed(uint64_t send_id, ErrorCode error, TimeMs now_ms);
-  // The node's connection closed and nobody listens there: its process is dead.
+  // The connection to that node closed and its port refuses connections: its process is dead.
   Result<> on_leader_gone(int32_t node_id, TimeMs now_ms);
   // Handles raft's timeouts, NoOp records, snapshots and log retention.
   // Call it at next_deadline_ms(), and read that again after every event.
@@ -115,7 +115,7 @@ class Kraft {
   // -- The broker of this process, while this node is the active controller and the only voter.
   // Other brokers send requests for this. Each call blocks on fsync.
   Result<> unfence_broker(TimeMs now_ms);
-  Result<> register_broker_again(TimeMs now_ms);  // after somebody unregistered it
+  Result<> register_broker_again(TimeMs now_ms);  // after it was unregistered
   Result<> begin_shutdown(TimeMs now_ms);
   Result<> finish_shutdown(TimeMs now_ms);  // fences the broker, resigns, closes the log
 

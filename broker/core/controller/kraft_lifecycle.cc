@@ -21,15 +21,15 @@ Result<> Kraft::start(TimeMs now_ms) {
   if (!log_->snapshots().empty()) {
     TRY(step(raft_event::Compacted{log_->start(), log_->snapshots().back()}, now_ms));
   }
-  // What the last process wrote may not be on disk yet, and will be acknowledged.
+  // The previous process's last writes may not be on disk yet, and this one will acknowledge them.
   TRY(raft_->is_only_voter() ? Result<>{} : log_->flush());
   TRY(step(raft_event::Start{}, now_ms));
   return raft_->is_leader() ? start_alone(now_ms) : Result<>{};
 }
 
-// Everything up to the broker's registration is appended, then flushed once: with one voter there
-// is nobody whose opinion could come in between. Apache Kafka waits for each step to be committed;
-// the log it leaves looks the same.
+// Appends everything up to the broker's registration, then flushes once: a single voter needs no
+// other vote in between. Apache Kafka waits for each step to be committed; the resulting log is the
+// same.
 Result<> Kraft::start_alone(TimeMs now_ms) {
   TRY(activate(now_ms));
   if (config_.is_broker) {
@@ -43,7 +43,8 @@ Result<> Kraft::activate(TimeMs now_ms) {
   output_.became_active = true;
   controller_.reset(image_);
   if (loader_->in_transaction()) {
-    // The controller that began it died before its end: its records never took effect.
+    // The controller that began this transaction died before it ended: its records never took
+    // effect.
     AbortTransactionRecord abort;
     abort.reason = "The controller changed before the transaction was complete.";
     TRY(commit({std::move(abort)}, now_ms));

@@ -41,7 +41,7 @@ namespace kafka {
 // Ids that mean no particular directory (KIP-858); real ids are random.
 inline constexpr Uuid migrating_directory{0, 0};   // from before directories had ids
 inline constexpr Uuid unassigned_directory{0, 1};  // the broker chooses, and says so later
-inline constexpr Uuid lost_directory{0, 2};        // offline, and nobody knows which one it was
+inline constexpr Uuid lost_directory{0, 2};        // offline; its real id is unknown
 constexpr bool is_reserved_directory(const Uuid& id) {
   return id.high == 0 && id.low < 100;
 }

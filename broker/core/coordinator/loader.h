@@ -1,8 +1,8 @@
 // CoordinatorLoader: applies the records of a partition to an empty shard, after this broker became
 // the leader. It takes the record batches in log order, in as many parts as the caller likes.
 //
-// The shard is told of records in transactions, and of the markers that end these. So it knows the
-// open transactions when the loading is over.
+// The loader also passes transactional records and their markers to the shard. So the shard knows
+// the open transactions when loading ends.
 //
 // A record that cannot be decoded is counted and left out, so that one bad record does not block all
 // other keys. Errors: CORRUPT_MESSAGE for a batch that cannot be read.

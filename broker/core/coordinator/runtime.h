@@ -53,10 +53,10 @@ class CoordinatorRuntime {
   CoordinatorRuntime& operator=(const CoordinatorRuntime&) = delete;
 
   // ---- which partitions this broker leads
-  // How many the internal topic has: it decides which key is in which partition.
+  // The internal topic's partition count, which decides the partition of each key.
   void set_partition_count(int32_t partitions) { partition_count_ = partitions; }
   int32_t partition_count() const { return partition_count_; }
-  // Unloads what an earlier leader epoch had. Give the shard to a CoordinatorLoader.
+  // Unloads the shard of an earlier leader epoch. Give the new shard to a CoordinatorLoader.
   Shard& begin_loading(int32_t partition, int32_t leader_epoch, Output& out);
   void finish_loading(int32_t partition, int64_t now_ms);
   void unload(int32_t partition, Output& out);
@@ -68,8 +68,8 @@ class CoordinatorRuntime {
   // The shard that answers for a key. NOT_COORDINATOR: this broker does not lead its partition.
   // COORDINATOR_LOAD_IN_PROGRESS: the partition is being read.
   Result<Shard*> shard_for(std::string_view key) const;
-  // Appends the Decision that `rule(shard)` returns. Without a shard, `refusal` is sent, and its
-  // response says the error.
+  // Appends the Decision that `rule(shard)` returns. Without a shard, it sends `refusal` with the
+  // error in its response.
   template <class Rule>
   static Output decide(const Result<Shard*>& shard, Reply refusal, Rule&& rule);
 
@@ -80,7 +80,7 @@ class CoordinatorRuntime {
   void transaction_ended(int32_t partition, int64_t producer_id, bool committed, TimeMs now_ms);
   void topics_deleted(const std::vector<DeletedTopicId>& topics, Output& out);
   void advance(TimeMs now_ms, Output& out);
-  // advance() is to be called then; INT64_MAX: never.
+  // When to call advance(); INT64_MAX: never.
   int64_t next_deadline_ms() const;
 
  protected:

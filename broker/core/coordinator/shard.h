@@ -51,10 +51,10 @@ class CoordinatorShard {
   int32_t leader_epoch() const { return leader_epoch_; }
   bool active() const { return active_; }  // its partition has been read
 
-  // The records go to the log, and the reply waits for them. Without records it leaves at once.
+  // Appends the records, and replies once they are committed. Without records it replies at once.
   void append(Decision decision, Output& out);
 
-  // A record is in the log for good. While loading, `purpose` is empty.
+  // A record is committed. While loading, `purpose` is empty.
   virtual void apply(const Record& record, TimeMs now_ms, const Purpose& purpose) = 0;
 
   // ---- hooks

@@ -5,21 +5,21 @@
 //   Empty               | the first JoinGroup                         | PreparingRebalance
 //                       | the group is deleted                        | Dead
 //   PreparingRebalance  | all members rejoined, or the time is up     | CompletingRebalance
-//                       | nobody came                                 | Empty
+//                       | no member rejoined                          | Empty
 //   CompletingRebalance | the leader's assignment is stored           | Stable
 //                       | a join, leave, death or missing SyncGroup   | PreparingRebalance
 //   Stable              | a join, leave or death                      | PreparingRebalance
 //   Dead                | the deletion could not be stored            | Empty
 //
-// PreparingRebalance collects JoinGroups (parked). When all members are back it elects a protocol
-// and a leader, starts the next generation and answers all of them: the leader gets everybody's
-// subscription and computes the assignment. CompletingRebalance parks SyncGroups until the leader
-// sends the assignment and it is stored; then everyone gets its part and the group is Stable until
-// somebody comes, leaves or stops heartbeating.
+// PreparingRebalance collects JoinGroups (parked). When all members have rejoined, the group elects
+// a protocol and a leader, starts the next generation and answers all of them. The leader gets
+// every member's subscription and computes the assignment. CompletingRebalance parks SyncGroups
+// until the leader's assignment is stored. Then each member gets its part. The group is Stable
+// until a member joins, leaves or stops sending heartbeats.
 //
-// Pure: time and new member ids come in; replies and values to store go out through GroupEffects.
-// What is stored takes effect in stored(), after the record is durable, never before. Deadlines
-// are plain fields; wake_at_ms() is never later than the earliest of them.
+// Pure: time and new member ids come in; replies and values to store go out through GroupEffects. A
+// stored value takes effect in stored(), after its record is durable, never before. Deadlines are
+// plain fields; wake_at_ms() is never later than the earliest of them.
 //
 // group.cc        states, generations, deadlines     group_join.cc   JoinGroup
 // group_sync.cc   SyncGroup, Heartbeat, stored()     group_leave.cc  LeaveGroup
@@ -65,19 +65,19 @@ struct GroupSettings {
   StreamsGroupSettings streams = {};
   ConsumerGroupSettings consumer = {};
   ShareGroupSettings share = {};
-  std::function<const MetadataImage&()> image = no_metadata;  // the topics that there are
+  std::function<const MetadataImage&()> image = no_metadata;  // the topics that exist
 
   static const MetadataImage& no_metadata();
 };
 
-// Why a group rebalanced, for those who watch it.
+// Why a group rebalanced, for observers.
 struct GroupCause {
   enum class What : uint8_t {
     Joined,
     Rejoined,  // it has another subscription, is the leader, or is a static member that restarted
     Left,
     Expired,     // no heartbeat within its session timeout, or it did not rejoin in time
-    Asked,       // by nobody in the group
+    Asked,       // requested from outside the group
     Downgraded,  // it was a consumer group (KIP-848), and has only classic members left
   };
   What what = What::Joined;
@@ -85,14 +85,14 @@ struct GroupCause {
 };
 std::string_view name(GroupCause::What what);  // "joined"
 
-// Who sends a JoinGroup, beyond what stands in it.
+// What the broker knows about the sender of a JoinGroup, besides the request's fields.
 struct Joiner {
   ReplyTo reply_to;
   std::string client_id;
   std::string client_host;
   std::string new_member_id;  // for a member that has none yet
-  // From v4 on a new dynamic member is first given its id and must come back with it (KIP-394), so
-  // that a client that gives up leaves no ghost behind.
+  // From v4 on a new dynamic member first gets its id and must rejoin with it (KIP-394). So a
+  // client that gives up leaves no unused member in the group.
   bool must_know_its_id() const { return reply_to.api_version >= 4; }
   // From v9 on a static leader that rejoins a stable group learns that it need not assign.
   bool may_skip_assignment() const { return reply_to.api_version >= 9; }
@@ -109,7 +109,7 @@ struct GroupStore {
   Reason reason = Reason::Created;
   GroupMetadataValue value = {};
 
-  // StaticRejoined only: the member before, to bring back when storing fails.
+  // StaticRejoined only: the previous member, which is restored if storing fails.
   std::optional<Member> before = {};
   std::string new_member_id = {};
   std::string leader_before = {};
@@ -129,11 +129,11 @@ class Group {
   static constexpr std::string_view type_name = "classic";
 
   Group(std::string id, const GroupSettings& settings, TimeMs now_ms);
-  // As its record says; members must heartbeat within their session timeout from now on.
+  // Restores the group from its record; each member's session timeout starts now.
   static Group restored(std::string id, const GroupMetadataValue& value,
                         const GroupSettings& settings, TimeMs now_ms);
 
-  // Requests. What is answered at once is returned; the rest goes through effects.
+  // Requests. An immediate answer is returned; later answers go through effects.
   void join(const JoinGroupRequest& request, const Joiner& joiner, TimeMs now_ms,
             GroupEffects& effects);
   void sync(const SyncGroupRequest& request, const ReplyTo& reply_to, int64_t now_ms,
@@ -147,20 +147,20 @@ class Group {
                                       const std::optional<std::string>& instance_id,
                                       int32_t generation) const;
 
-  // A store was appended and is durable, or could not be.
+  // A stored value is now durable, or its append failed.
   void stored(const GroupStore& store, ErrorCode error, TimeMs now_ms, GroupEffects& effects);
 
-  // A stable group begins anew, as when a member had come or gone.
+  // Starts a rebalance of a stable group, as if a member had joined or left.
   void rebalance(GroupCause::What why, TimeMs now_ms, GroupEffects& effects);
 
   // Handles every deadline that is due.
   void expire(TimeMs now_ms, GroupEffects& effects);
   int64_t wake_at_ms() const { return wake_at_ms_; }
 
-  // A group that is being deleted is Dead until its tombstone is stored; if that fails it revives.
+  // A group that is being deleted is Dead until its tombstone is stored; a failure restores it.
   void begin_deletion(TimeMs now_ms);
   void revive(TimeMs now_ms);
-  // Everybody is out, and whoever waits is told so. The group is Empty then.
+  // Removes all members and answers their parked requests. The group is then Empty.
   void dissolve(TimeMs now_ms, GroupEffects& effects);
   // This broker is no longer its coordinator: every parked request is told so.
   void abandon(ErrorCode error, GroupEffects& effects);
@@ -170,7 +170,7 @@ class Group {
   GroupState state() const { return state_; }
   bool is(GroupState state) const { return state_ == state; }
   bool is_dead() const { return is(GroupState::Dead); }
-  // Without members, and without anyone who is about to become one.
+  // The group has no members and no pending members.
   bool is_empty() const { return is(GroupState::Empty) && pending_.empty(); }
   std::string_view state_name() const { return name(state_); }
   int32_t generation() const { return generation_; }
@@ -180,9 +180,9 @@ class Group {
   const MemberTable& members() const { return members_; }
   size_t pending_members() const { return pending_.size(); }
   int64_t state_since_ms() const { return state_since_ms_; }
-  // Memory that clients decide: members, their metadata, assignments and names.
+  // The memory that clients control: members, their metadata, assignments and names.
   size_t bytes() const { return members_.bytes() + pending_bytes_; }
-  // Of the current generation, or of the one that is to come; at most causes_max.
+  // Why the current or the next generation began; at most causes_max entries.
   const std::vector<GroupCause>& causes() const { return causes_; }
   GroupMetadataValue to_value() const;
   DescribeGroupsResponse::DescribedGroup describe() const;
@@ -211,7 +211,7 @@ class Group {
   void initial_delay_over(TimeMs now_ms, GroupEffects& effects);
   void sync_time_over(TimeMs now_ms, GroupEffects& effects);
   void member_time_over(const std::string& member_id, TimeMs now_ms, GroupEffects& effects);
-  // Whatever it has parked is answered: no request is ever forgotten.
+  // Answers the member's parked requests, so that no request stays unanswered.
   void remove_member(const std::string& member_id, GroupEffects& effects);
   void add_pending(const std::string& member_id, int64_t now_ms, int32_t timeout_ms);
   void erase_pending(const std::string& member_id);

@@ -42,8 +42,8 @@ void Group::join(const JoinGroupRequest& request, const Joiner& joiner, TimeMs n
   }
 }
 
-// During a rebalance those who are already waiting count, so that the last to come back are the
-// ones that find the group full; otherwise the members count.
+// During a rebalance only members that have already rejoined count, so the last to rejoin find the
+// group full. Otherwise all members count.
 bool Group::has_room_for(const std::string& member_id) const {
   const size_t room = std::min<size_t>(static_cast<size_t>(std::max(settings_->max_size, 0)),
                                        members_per_group_max);
@@ -97,13 +97,13 @@ void Group::join_known(const JoinGroupRequest& request, const Joiner& joiner, Ti
   rejoin(*members_.find(member_id), request, joiner, now_ms, effects);
 }
 
-// A member that comes again. Outside of a rebalance it starts one only when something about it
-// changed, or when it leads: the leader rejoins when topics changed.
+// A known member rejoins. It starts a rebalance only if its metadata changed, or if it is the
+// leader: the leader rejoins when topics change.
 void Group::rejoin(Member& member, const JoinGroupRequest& request, const Joiner& joiner,
                    TimeMs now_ms, GroupEffects& effects) {
   const bool unchanged = member.protocols == request.protocols;
   const bool leads = leader_ == member.id;
-  if (is(GroupState::CompletingRebalance) && unchanged) {  // it missed our first answer
+  if (is(GroupState::CompletingRebalance) && unchanged) {  // it missed the first answer
     return effects.reply(joiner.reply_to, joined(member.id));
   }
   if (is(GroupState::Stable) && unchanged && !leads) {
@@ -149,7 +149,7 @@ void Group::add_member(const JoinGroupRequest& request, const Joiner& joiner,
 
 void Group::update_member(Member& member, const JoinGroupRequest& request, const Joiner& joiner,
                           GroupEffects& effects) {
-  // Its own earlier JoinGroup may still wait on another connection: it is answered, not forgotten.
+  // Its earlier JoinGroup may still wait on another connection, and must get an answer.
   if (const auto earlier = members_.take_join(member)) {
     effects.reply(*earlier, join_error(member.id, ErrorCode::RebalanceInProgress));
   }
@@ -159,8 +159,9 @@ void Group::update_member(Member& member, const JoinGroupRequest& request, const
   members_.park_join(member, joiner.reply_to);
 }
 
-// A static member restarted: it has its group.instance.id and no member id. It takes the place of
-// its former life, which is fenced; when the assignor stays the same nobody else notices (KIP-345).
+// A static member restarted: it has its group.instance.id and no member id. It replaces its
+// previous incarnation, which is fenced. If the assignor stays the same, there is no rebalance
+// (KIP-345).
 void Group::replace_static(const std::string& old_id, const JoinGroupRequest& request,
                            const Joiner& joiner, TimeMs now_ms, GroupEffects& effects) {
   Member& former = *members_.find(old_id);
@@ -224,7 +225,7 @@ std::vector<JoinGroupResponse::JoinGroupResponseMember> Group::subscriptions() c
 // Answers whatever requests of a member are parked.
 void Group::refuse_parked(Member& member, ErrorCode error, GroupEffects& effects) {
   if (const auto reply_to = members_.take_join(member)) {
-    // UNKNOWN_MEMBER_ID makes the client join anew, so it must forget its id.
+    // UNKNOWN_MEMBER_ID makes the client rejoin as a new member, so it must forget its id.
     const bool keeps_id = error != ErrorCode::UnknownMemberId;
     effects.reply(*reply_to, join_error(keeps_id ? member.id : "", error));
   }

@@ -84,7 +84,7 @@ void Group::sync_received(const std::string& member_id) {
   }
 }
 
-// The leader's word, to be stored before anyone hears it. Members it forgot get an empty part.
+// Stores the leader's assignment before any member gets it. Omitted members get an empty one.
 void Group::store_assignment(const SyncGroupRequest& request, GroupEffects& effects) {
   GroupStore store{.reason = GroupStore::Reason::Assigned, .value = to_value()};
   for (auto& member : store.value.members) {
@@ -170,14 +170,14 @@ void Group::stored(const GroupStore& store, ErrorCode error, TimeMs now_ms, Grou
   switch (store.reason) {
     case GroupStore::Reason::Created:
     case GroupStore::Reason::Emptied:
-      return;  // lost, it costs nothing: a restart would bring back members that soon expire
+      return;  // harmless: a restart would only restore members that soon expire
     case GroupStore::Reason::StaticRejoined:
       return static_rejoin_stored(store, error, now_ms, effects);
     case GroupStore::Reason::Assigned:
       break;
   }
   if (!is(GroupState::CompletingRebalance) || store.value.generation != generation_) {
-    return;  // somebody joined meanwhile; the next generation has begun
+    return;  // a member joined meanwhile; the next generation has begun
   }
   if (error != ErrorCode::None) {
     for (auto& [id, member] : members_.all()) {
@@ -204,7 +204,7 @@ void Group::static_rejoin_stored(const GroupStore& store, ErrorCode error, TimeM
   const auto reply_to = members_.take_join(*member);
   JoinGroupResponse response = joined(member->id);
   if (error != ErrorCode::None) {
-    // Its former life comes back, so that memory and log agree.
+    // Restores the previous member, so that memory and log agree.
     response = join_error("", error);
     response.generation_id = generation_;
     response.protocol_type = protocol_type_;

@@ -116,8 +116,8 @@ ErrorCode Group::may_delete() const {
   }
 }
 
-// Of a group in use, offsets of topics that nobody subscribes to may go; only for consumers do we
-// know which those are.
+// In an active group, offsets of topics without a subscriber may be deleted. The coordinator can
+// read subscriptions only in groups of consumers.
 ErrorCode Group::may_delete_offsets() const {
   if (is(GroupState::Dead)) {
     return ErrorCode::GroupIdNotFound;
@@ -134,7 +134,7 @@ std::optional<int64_t> Group::offset_age_starts_ms(int64_t commit_timestamp_ms) 
     return state_since_ms_ >= 0 ? state_since_ms_ : commit_timestamp_ms;
   }
   if (is(GroupState::Stable) && uses_consumer_protocol() && subscribed_topics_) {
-    return commit_timestamp_ms;  // of topics that nobody subscribes to any more
+    return commit_timestamp_ms;  // for topics that no member subscribes to any more
   }
   return std::nullopt;
 }

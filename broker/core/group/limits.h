@@ -1,8 +1,8 @@
-// Bounds of the group coordinator: what one broker keeps, whatever clients send.
+// Limits of the group coordinator: the most that one broker keeps, whatever clients send.
 //
-// Apache Kafka sets almost none of these (group.max.size is 2^31-1 by default); they are far above
-// what a working cluster reaches, and a flood of groups, members or metadata ends in an error code
-// instead of in memory. group.max.size, where it is lower, comes first.
+// Apache Kafka sets almost none of these (group.max.size defaults to 2^31-1). They are far above
+// what a working cluster reaches. A flood of groups, members or metadata gets an error code instead
+// of using up memory. A lower group.max.size takes precedence.
 #pragma once
 
 #include <cstddef>
@@ -18,21 +18,21 @@ inline constexpr size_t groups_per_eviction_max = 1'000;
 // Groups that one request deletes. Clients send the others again.
 inline constexpr size_t groups_per_deletion_max = 10'000;
 
-// What each of these costs beside its names and metadata, as measured.
+// The measured memory cost of each of these, without its names and metadata.
 inline constexpr size_t group_bytes = 1'300;
 inline constexpr size_t member_bytes = 900;
 inline constexpr size_t pending_member_bytes = 120;
 inline constexpr size_t offset_bytes = 200;
 
-// Members of one group, and those that were given an id and have not come back with it yet.
+// Members of one group, including pending ones that have an id and have not rejoined with it yet.
 inline constexpr size_t members_per_group_max = 10'000;
 inline constexpr size_t pending_members_per_group_max = 10'000;
 
 // Requests to a consumer group that wait until the decision before them is stored.
 inline constexpr size_t postponed_per_group_max = 10'000;
 
-// Regular expressions that the members of one group subscribe to. Whenever topics come or go, each of
-// them is compared with the names of all topics.
+// Regular expressions that the members of one group subscribe to. Whenever a topic is created or
+// deleted, each of them is matched against all topic names.
 inline constexpr size_t patterns_per_group_max = 50;
 
 // Streams groups. A topology is one record, and the assignor places all of its tasks in one event.

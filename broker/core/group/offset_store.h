@@ -23,7 +23,7 @@ class OffsetStore {
   using Topics = std::map<std::string, Partitions, std::less<>>;
   using Groups = std::map<std::string, Topics, std::less<>>;
 
-  // Both return by how many bytes more, or less, the group's offsets then hold.
+  // Both return the change in the memory of the group's offsets, in bytes.
   int64_t put(const OffsetCommitKey& key, CommittedOffset value);
   int64_t remove(const OffsetCommitKey& key);
 
@@ -40,8 +40,8 @@ class OffsetStore {
   size_t size_ = 0;
 };
 
-// May an offset that was stored with one topic id answer a question about another? Only if one of
-// the two is unknown (zero): otherwise the topic was deleted and made again in between.
+// Whether an offset that was stored with one topic id is valid for another. Different ids match
+// only if one is unknown (zero): otherwise the topic was deleted and created again.
 inline bool topic_ids_agree(const Uuid& stored, const Uuid& asked) {
   return stored.is_zero() || asked.is_zero() || stored == asked;
 }

@@ -1,5 +1,5 @@
-// PendingOffsets: what open transactions commit to groups. An offset counts from its transaction's
-// commit marker on, unless a newer one was committed in the meantime:
+// PendingOffsets: the offsets that open transactions commit to groups. An offset takes effect at
+// its transaction's commit marker, unless a newer one was committed in the meantime:
 //
 //    offset of partition t-0 in the log                      what the group has read
 //      10: 5, in a transaction of producer 7                 nothing yet, and t-0 is unstable
@@ -22,7 +22,7 @@ namespace kafka {
 
 class PendingOffsets {
  public:
-  // put() and remove() return by how many bytes more, or less, the key's group then holds.
+  // put() and remove() return the change in the memory of the key's group, in bytes.
   int64_t put(int64_t producer_id, const OffsetCommitKey& key, CommittedOffset value);
   // The offset was deleted, for open transactions, too.
   int64_t remove(const OffsetCommitKey& key);

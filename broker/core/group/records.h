@@ -7,7 +7,7 @@
 //   classic groups   2   a generation with its members' assignments
 //   consumer groups  3   the group's epoch            5   a member and what it subscribes to
 //   (KIP-848)        6   the target assignment's epoch    7   a member's target assignment
-//                    8   what a member owns now      16   the topics that a pattern stands for
+//                    8   what a member owns now      16   the topics that match a pattern
 //                    4   the topics' partitions: groups from before Kafka 4.1, until they change
 //   share groups    11   the group's epoch           10   a member          15   partitions with state
 //   (KIP-932)       12   the target assignment's epoch   13   a member's target assignment
@@ -82,7 +82,7 @@ using GroupRecord =
 
 KeyAndValue encode_group_record(const GroupRecord& record);
 
-// nullopt: a record of another kind of group. CORRUPT_MESSAGE: bytes that are none.
+// nullopt: a record of another kind of group. CORRUPT_MESSAGE: the bytes are not a valid record.
 Result<std::optional<GroupRecord>> decode_group_record(
     std::span<const uint8_t> key, std::optional<std::span<const uint8_t>> value);
 

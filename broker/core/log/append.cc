@@ -47,7 +47,7 @@ Result<AppendInfo> Log::append_as_leader(std::span<uint8_t> batches, int32_t lea
           info.duplicate = true;
           info.first_offset = (*known)->first_offset;
           info.last_offset = (*known)->last_offset;
-          info.log_append_time_ms = (*known)->timestamp;  // whatever kind of time it is, as Kafka's
+          info.log_append_time_ms = (*known)->timestamp;  // for both timestamp types, as in Kafka
           return false;
         }
         appending_.push_back({.base_offset = next_offset,
@@ -69,7 +69,7 @@ Result<AppendInfo> Log::append_as_leader(std::span<uint8_t> batches, int32_t lea
   return append_checked(batches, info, now_ms);
 }
 
-// The set is accepted: gives it its place in the log.
+// The batches passed their checks: assigns their offsets.
 Result<AppendInfo> Log::append_checked(std::span<uint8_t> batches, AppendInfo info, TimeMs now_ms) {
   const bool stamp = stamps_time();
   int64_t max_timestamp = no_timestamp;
@@ -132,7 +132,7 @@ Result<AppendInfo> Log::append_as_follower(std::span<const uint8_t> batches, int
     TRY(assign_epoch(batch.leader_epoch, batch.base_offset));
   }
   TRY(write_batches(batches));
-  used_offsets_end_ = 0;  // what the leader has at these offsets is what counts
+  used_offsets_end_ = 0;  // the leader's records at these offsets are the valid ones
   return info;
 }
 
@@ -169,7 +169,7 @@ Result<> Log::write_batches(std::span<const uint8_t> batches) {
   return due ? flush() : Result<>{};
 }
 
-// An epoch's first batch writes the checkpoint; after a crash it is made anew from the batches.
+// An epoch's first batch writes the checkpoint; after a crash it is rebuilt from the batches.
 Result<> Log::assign_epoch(int32_t epoch, int64_t offset) {
   if (epoch >= 0) {
     auto known = TRY(epochs());
@@ -205,8 +205,8 @@ Result<> Log::make_room(int64_t bytes, int64_t max_timestamp, int64_t last_offse
       age_ms <= config_->segment_ms) {
     return {};
   }
-  // Of a compacted topic the leader may send later offsets. Between segments nothing is missing
-  // unless it is lost (lost_records.cc), so the gap comes into the new one.
+  // In a compacted topic the leader may skip offsets. A gap between segments would look like lost
+  // records (lost_records.cc), so the gap goes inside the new segment.
   const bool gap_fits = last_offset - log_end_offset_ <= INT32_MAX;
   return roll_at(gap_fits ? log_end_offset_ : appending_.front().base_offset, now_ms);
 }

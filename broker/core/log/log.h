@@ -72,12 +72,12 @@ struct LogNews {
 };
 
 struct LogOptions {
-  std::string directory;  // its parent must be there; without a final slash
+  std::string directory;  // its parent must exist; without a final slash
   std::shared_ptr<const LogConfig> config;
   // If set: written to partition.metadata if that file is missing, else compared with it
   // (INCONSISTENT_TOPIC_ID). If not set: partition.metadata is not touched.
   std::optional<Uuid> topic_id;
-  bool create = false;           // a new partition: its directory is made, nothing is looked up
+  bool create = false;           // a new partition: creates its directory, reads nothing
   int64_t log_start_offset = 0;  // from log-start-offset-checkpoint
   int64_t recovery_point = 0;    // from recovery-point-offset-checkpoint
   int64_t high_watermark = 0;    // from replication-offset-checkpoint
@@ -155,7 +155,7 @@ class Log {
   int64_t cut_bytes() const { return cut_bytes_; }              // of a torn tail, removed by open
   uint32_t truncations() const { return truncations_; }         // since open
 
-  // -- What open did not find any more (lost_records.cc) -----------------------------------------
+  // -- Records that open found missing (lost_records.cc) -----------------------------------------
 
   // Ranges of missing offsets between existing records. Readers skip them.
   const std::vector<OffsetRange>& gaps() const { return gaps_; }
@@ -209,7 +209,7 @@ class Log {
   Result<std::vector<AbortedTransaction>> aborted_in(const LogRead& read, int64_t offset,
                                                      int64_t max_offset);
   // Before a transactional batch is appended: the id for AppendTerms, once the coordinator has
-  // confirmed the partition. 0: the transaction is open here, and nobody has to be asked.
+  // confirmed the partition. 0: the transaction is already open here, and needs no verification.
   Result<uint64_t> begin_verification(int64_t producer_id,
                                       const Verifications::Verification& first);
 
@@ -248,7 +248,7 @@ class Log {
 
   // Below this offset the log is compacted.
   int64_t cleaned_to() const { return cleaned_to_; }
-  // The cleaning that is under way; null: none. Whatever removes or renames segments ends it.
+  // The cleaning in progress; null: none. Removing or renaming segments cancels it.
   Cleaning* cleaning() const { return cleaning_.get(); }
   void stop_cleaning();
 
@@ -302,7 +302,7 @@ class Log {
                             const std::function<void(const BatchView&)>& visit);
   Result<int64_t> recover_segment(size_t index, int64_t from, int64_t synced_to,
                                   const std::function<void(const BatchView&)>& visit);
-  int64_t base_after(size_t segment) const;  // INT64_MAX behind the active one
+  int64_t base_after(size_t segment) const;  // INT64_MAX after the active one
 
   // lost_records.cc
   Result<> check_end_of(size_t segment);
@@ -368,7 +368,7 @@ class Log {
   LogNews* news_;
   std::vector<std::unique_ptr<Segment>> segments_;  // by base offset; the last one is active
   std::vector<int64_t> snapshots_;                  // offsets of .snapshot files, sorted
-  std::vector<BatchSummary> appending_;             // of the set at hand; kept for its memory
+  std::vector<BatchSummary> appending_;             // of the current append; reuses its memory
   std::unique_ptr<Epochs> epochs_;                  // loaded at first use, like the next two
   std::unique_ptr<ProducerStates> producers_;
   std::unique_ptr<PositionCache> positions_;
@@ -379,8 +379,8 @@ class Log {
   int64_t log_end_offset_ = 0;
   int64_t recovery_point_ = 0;
   int64_t high_watermark_ = 0;    // as far as the partition told: which markers may still be lost
-  int64_t used_offsets_end_ = 0;  // of records that were here before open
-  bool was_closed_ = false;       // and its files are others now: a batch that is torn was whole
+  int64_t used_offsets_end_ = 0;  // of records that existed before open
+  bool was_closed_ = false;       // but its files changed since: a torn batch was once whole
   int64_t refetch_from_ = INT64_MAX;
   std::vector<OffsetRange> gaps_;
   int64_t last_flush_ms_ = 0;  // of those that say when (FlushJob)

@@ -1,5 +1,5 @@
-// Log: records that are missing because somebody cut, exchanged or deleted files,
-// or because a disk reported a write that it had not done.
+// Log: records that are missing because files were truncated, replaced or deleted, or because a
+// disk reported a write that it had not done.
 //
 //   offset    0 ........ 41 | (42 .. 97) | 98 ....... 110 | (111 .. 119) | 120
 //             segment 0       its file is  segment 98       the file was   the next append:
@@ -8,11 +8,10 @@
 // A leader without other replicas continues after the lost records. If another replica leads,
 // it still has them: the follower fetches from the first missing offset (refetch_from).
 //
-// What proves that an offset was used: the recovery point and the high watermark, both in
-// checkpoints; the names of later segments; after a clean stop, the header of a batch that was
-// cut in two. After a crash nobody has read such a batch: the broker was still writing it.
-// (Apache Kafka relies on the files alone: it gives the lost offsets to other records, and
-// logs no gap.)
+// These prove that an offset was used: the recovery point and the high watermark, both in
+// checkpoints; the names of later segments; after a clean stop, the header of a batch that was cut
+// in two. After a crash no client has read such a batch: the broker was still writing it. (Apache
+// Kafka relies on the files alone: it gives the lost offsets to other records, and logs no gap.)
 #include "broker/core/log/epochs.h"
 #include "broker/core/log/leftovers.h"
 #include "broker/core/log/log.h"
@@ -21,9 +20,9 @@
 
 namespace kafka {
 
-// ---- Looking for it ----
+// ---- Finding lost records ----
 
-// Of a segment that was synced: it has to begin at its name and to reach up to the next one.
+// A synced segment must begin at the offset in its name, and end where the next segment begins.
 Result<> Log::check_end_of(size_t index) {
   Segment& segment = *segments_[index];
   const int64_t next_base = base_after(index);
@@ -38,14 +37,14 @@ Result<> Log::check_end_of(size_t index) {
     end = log_end_offset_;
   }
   segment.forget_files();
-  if (!unreadable) {  // what a bad sector holds is missed by who reads it
+  if (!unreadable) {  // a bad sector is noticed when it is read
     note_gap(*end, base_after(index), cut_bytes > 0);
   }
   return {};
 }
 
-// Behind what the cleaner left of a segment offsets are missing that nobody lost. A batch that was cut
-// or a first segment that is not there is `certain` to be lost.
+// After a compacted segment, offsets may be missing although no record was lost. A cut batch or a
+// missing first segment is `certain` to be a loss.
 void Log::note_gap(int64_t first, int64_t end, bool certain) {
   if (first < end && (certain || end > cleaner_checkpoint(files_, directory_))) {
     gaps_.push_back({first, end});
@@ -54,7 +53,7 @@ void Log::note_gap(int64_t first, int64_t end, bool certain) {
 }
 
 // Retention and DeleteRecords move the first epoch's start along with the log start. The cleaner
-// leaves the first segment its name.
+// never renames the first segment.
 void Log::note_missing_start(const LogOptions& options) {
   if (!epochs_->empty()) {
     note_gap(std::max(epochs_->entries().front().start_offset, options.log_start_offset),
@@ -76,7 +75,7 @@ std::optional<int64_t> Log::refetch_from() const {
   return refetch_from_ < log_end_offset_ ? std::optional(refetch_from_) : std::nullopt;
 }
 
-// ---- Going on without it ----
+// ---- Continuing without them ----
 
 Result<> Log::skip_lost_offsets(int32_t leader_epoch, int64_t now_ms) {
   const int64_t end = used_offsets_end_;
@@ -87,7 +86,7 @@ Result<> Log::skip_lost_offsets(int32_t leader_epoch, int64_t now_ms) {
                         .partition_leader_epoch = leader_epoch});
   nothing.extend_to(end - 1);
   TRY(append_as_follower(nothing.build(), now_ms));
-  return flush();  // the recovery point on disk has to hold again
+  return flush();  // makes the recovery point on disk valid again
 }
 
 }  // namespace kafka

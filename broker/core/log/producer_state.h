@@ -56,7 +56,7 @@ struct ProducerInfo {  // a row of DescribeProducers
   int64_t current_transaction_start_offset = no_offset;
 };
 
-// What the leader knows about an append, and the batch does not say.
+// What the leader knows about an append, besides the batch itself.
 struct AppendTerms {
   int8_t transaction_version = 0;  // of the transaction that a marker ends
   // A coordinator writes in its client's name (offsets that a transaction commits), without sequences.
@@ -112,7 +112,7 @@ class ProducerStates {
 
   std::vector<ProducerInfo> list() const;
 
-  // What a new start has to find in the log to know the producer again: compaction leaves it there.
+  // What a restart must find in the log to recognize the producer: compaction keeps it.
   struct LastBatch {
     int64_t producer_id = no_producer_id;
     int64_t last_offset = no_offset;  // none: the marker with this epoch tells the epoch

@@ -18,7 +18,7 @@ size_t Log::segment_of(int64_t offset) const {
   return above == segments_.begin() ? 0 : static_cast<size_t>(above - segments_.begin()) - 1;
 }
 
-// Where the first batch that ends at or above `offset` starts; nullopt: behind this segment.
+// Where the first batch that ends at or above `offset` starts; nullopt: after this segment.
 Result<std::optional<int64_t>> Log::position_of(size_t segment, int64_t offset) {
   Segment& place = *segments_[segment];
   if (place.size() > 0 && offset <= place.base_offset()) {
@@ -44,7 +44,7 @@ Result<LogRead> Log::read(int64_t offset, int32_t max_bytes, int64_t max_offset,
   if (offset >= max_offset) {
     return LogRead{};
   }
-  // Compaction may leave a segment that ends below the next one's base: go on there.
+  // Compaction may leave a segment that ends below the next one's base: continue in the next.
   for (size_t i = segment_of(offset); i < segments_.size(); ++i) {
     const auto position = TRY(position_of(i, offset));
     if (position.has_value()) {

@@ -102,8 +102,7 @@ Result<> Log::find_files(const LogOptions& options) {
   return {};
 }
 
-// A cleaned segment was put in place: the other segments whose survivors it holds have offsets
-// within it.
+// A cleaned segment was put in place. It replaces the other segments whose offsets it covers.
 Result<> Log::drop_what_was_cleaned_into(int64_t base_offset) {
   const size_t index = segment_of(base_offset);
   if (segments_.empty() || segments_[index]->base_offset() != base_offset) {
@@ -119,8 +118,8 @@ Result<> Log::drop_what_was_cleaned_into(int64_t base_offset) {
 
 // ---- After a clean stop ----
 
-// What a clean stop left ends at the recovery point: one look at the last headers tells.
-// Another file in its place ends elsewhere, and is read like what a crash left.
+// After a clean stop the log ends at the recovery point, and the last batch headers confirm that.
+// If the file was replaced, it ends elsewhere, and is recovered as after a crash.
 Result<bool> Log::trust(const LogOptions& options) {
   Segment& active = *segments_.back();
   const auto next = active.next_offset();
@@ -137,7 +136,7 @@ Result<bool> Log::trust(const LogOptions& options) {
 Result<> Log::recover(const LogOptions& options, int64_t changed_from) {
   const auto known = TRY(load_epochs());
   int64_t from = std::min(options.recovery_point, changed_from);
-  if (!known) {  // they have to be learned from all batches there are
+  if (!known) {  // they must be rebuilt from all batches
     epochs_ = std::make_unique<Epochs>();
     from = 0;
   }
@@ -149,7 +148,7 @@ Result<> Log::recover(const LogOptions& options, int64_t changed_from) {
   bool has_markers = false;
   const auto learn = [&](const BatchView& batch) {
     has_markers = has_markers || (batch.is_control() && batch.is_transactional());
-    if (!epochs_cut) {  // what the file says of the part that was not synced is not believed
+    if (!epochs_cut) {  // the file is not trusted for the part that was not synced
       epochs_->truncate_from_end(batch.base_offset());
       epochs_cut = true;
     }
@@ -163,10 +162,10 @@ Result<> Log::recover(const LogOptions& options, int64_t changed_from) {
   return epochs_->entries() == before.entries() ? Result<>{} : write_epochs();
 }
 
-// Behind the recovery point offsets may be missing between two segments only where a cleaner has
-// been. Elsewhere the end of the first one is lost, and where it broke off between two batches
-// nothing else tells: what follows has no history any more. Below the recovery point everything was
-// there once, and what is left of it stays.
+// After the recovery point, only compaction may leave a gap between two segments. Any other gap
+// means that the first segment lost its end. If it broke off between two batches, the gap is the
+// only sign, and the later segments no longer continue the log. Below the recovery point the log
+// was once complete, so whatever remains of it is kept.
 Result<> Log::recover_segments(int64_t from, int64_t synced_to,
                                const std::function<void(const BatchView&)>& visit) {
   for (size_t i = 0; i < segments_.size(); ++i) {
@@ -192,7 +191,7 @@ Result<> Log::recover_segments(int64_t from, int64_t synced_to,
   return {};
 }
 
-// Returns how many bytes had to be cut; the log ends behind what is left.
+// Returns how many bytes had to be cut; the log ends after the remaining batches.
 Result<int64_t> Log::recover_segment(size_t index, int64_t from, int64_t synced_to,
                                      const std::function<void(const BatchView&)>& visit) {
   const int64_t next_base = base_after(index);
@@ -204,7 +203,7 @@ Result<int64_t> Log::recover_segment(size_t index, int64_t from, int64_t synced_
   recovered_bytes_ += recovery.scanned_bytes;
   cut_bytes_ += recovery.cut_bytes;
   log_end_offset_ = recovery.next_offset;
-  if (was_closed_) {  // else the process died while it wrote that batch, and nobody has read it
+  if (was_closed_) {  // else the process died while writing that batch, and no client read it
     used_offsets_end_ = std::max(used_offsets_end_, recovery.torn_end);
   }
   if (recovery.rest) {

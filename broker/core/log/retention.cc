@@ -5,8 +5,8 @@
 //   size    without the segment, the log still has retention.bytes
 //   start   the segment ends at or below the log start offset (DeleteRecords)
 //
-// There is no compaction yet: with only cleanup.policy=compact, the log keeps every segment that is
-// not below its log start.
+// With only cleanup.policy=compact, retention keeps every segment that is not below the log start.
+// Compaction is in cleaning.h.
 #include <algorithm>
 
 #include "broker/core/log/log.h"
@@ -29,8 +29,8 @@ Result<int64_t> age_of(Files& files, Segment& segment, int64_t wall_ms) {
 
 }  // namespace
 
-// Does the oldest of the segments that are left deserve to go? `excess` is what the log has beyond
-// retention.bytes by now.
+// Whether the oldest remaining segment must be deleted. `excess` is how far the log still exceeds
+// retention.bytes.
 Result<RemovalReason> Log::why_expired(size_t index, int64_t excess_bytes, int64_t wall_ms) {
   Segment& segment = *segments_[index];
   if (index + 1 < segments_.size() && segments_[index + 1]->base_offset() <= log_start_offset_) {

@@ -62,7 +62,7 @@ Result<File*> Segment::file() {
 Result<> Segment::append(std::span<const uint8_t> bytes, std::span<const BatchSummary> batches,
                          int32_t index_interval_bytes, bool& broken) {
   Loaded& state = loaded();
-  // Whatever can fail comes before the write, or can be taken back.
+  // Every step that can fail comes before the write, or can be undone.
   TRY(load_tail());
   if (state.offsets.wants_to_be_written()) {
     TRY(write_indexes());
@@ -80,7 +80,7 @@ Result<> Segment::append(std::span<const uint8_t> bytes, std::span<const BatchSu
   for (BatchSummary batch : batches) {
     batch.position += start;
     if (auto indexed = index_batch(batch, index_interval_bytes); !indexed) {
-      broken = true;  // the batches are written, but what is known of them is not whole
+      broken = true;  // the batches are written, but their bookkeeping is incomplete
       return indexed;
     }
   }

@@ -46,8 +46,8 @@ struct BatchSummary {
 
 class Segment {
  public:
-  // `directory` must outlive the segment. `ending` comes behind the names of its files: .cleaned as
-  // long as compaction writes it.
+  // `directory` must outlive the segment. `ending` is appended to the names of its files: .cleaned
+  // while compaction writes it.
   Segment(Files& files, const std::string& directory, int64_t base_offset, int64_t size,
           int64_t created_ms, std::string_view ending = {});
   ~Segment();
@@ -98,18 +98,18 @@ class Segment {
   // After an unclean stop: checks the batches after `from`, cuts the file at the first damage,
   // and indexes the rest. Calls visit(header) for each checked batch.
   struct Suspect {
-    int64_t from = 0;  // an index entry below it is believed, if its batch is there
+    int64_t from = 0;  // an index entry below it is trusted, if its batch exists
     // Everything below was fsynced: a wrong checksum there is bit rot,
     // and no reason to cut the batches that follow.
     int64_t synced_to = 0;
-    int64_t end_max = INT64_MAX;  // the next segment has what lies behind it
+    int64_t end_max = INT64_MAX;  // the next segment has the offsets after it
   };
   struct Recovery {
     int64_t next_offset = 0;
     int64_t scanned_bytes = 0;
     int64_t cut_bytes = 0;
     int64_t torn_end = 0;  // one past the last offset of a batch that was not whole; 0: unknown
-    std::unique_ptr<Segment> rest;  // what was whole behind damage: a segment of its own now
+    std::unique_ptr<Segment> rest;  // the intact batches after the damage, as a new segment
   };
   Result<Recovery> recover(const Suspect& suspect, int32_t index_interval_bytes,
                            const std::function<void(const BatchView&)>& visit);

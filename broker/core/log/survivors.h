@@ -12,9 +12,9 @@
 //
 // Besides, the header of a batch stays without its records if
 //   - it is the last batch of a producer: a new leader learns the producer's sequence from it
-//   - it is the first one of a leader epoch: a replica that fetches what is left has to learn the same
-//     epochs. Otherwise it takes one that was compacted away for a history that diverged, and as
-//     leader makes the others cut what is committed. (Apache Kafka loses these epochs.)
+//   - it is the first one of a leader epoch: a replica that fetches the compacted log must learn
+//     the same epochs. Otherwise it mistakes a removed epoch for a diverged history, and as leader
+//     makes the others truncate committed records. (Apache Kafka loses these epochs.)
 //   - it is the last one of a segment: offsets that are missing between two segments look like lost
 //     records (lost_records.cc). Apache Kafka keeps only the very last one.
 //
@@ -67,7 +67,7 @@ class Survivors {
             const std::vector<ProducerStates::LastBatch>& producers,
             std::vector<AbortedTransaction> aborted);
 
-  // Appends to `output` what stays of the batch.
+  // Appends the surviving part of the batch to `output`.
   Result<> add(const BatchView& batch, bool ends_segment, Bytes& output);
 
   PassedTransactions& transactions() { return transactions_; }
@@ -83,7 +83,7 @@ class Survivors {
   std::unordered_map<int64_t, ProducerStates::LastBatch> producers_;
   PassedTransactions transactions_;
   RecordReader reader_;
-  std::vector<RecordView> kept_;  // of the batch at hand
+  std::vector<RecordView> kept_;  // of the current batch
   int32_t last_epoch_ = no_epoch;
   BatchReducer reducer_;
 };

@@ -1,4 +1,4 @@
-// The time index of a segment: how far up a timestamp can be ruled out.
+// The time index of a segment: at which offset to start looking for a timestamp.
 //
 //    00000000000000000042.timeindex                                                 12 bytes each
 //    | int64 largest timestamp so far | int32 last offset of the batch that brought it - 42 |

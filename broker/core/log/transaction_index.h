@@ -12,8 +12,8 @@
 // the records of these producers from the first offset up to the marker. The last stable offset
 // ends a search: no later entry begins below it.
 //
-// Each entry is written with its marker. The file exists once there is an entry. After an unclean stop
-// the entries of what has to be checked are made anew from the batches (recovery.cc).
+// Each entry is written with its marker. The file exists once there is an entry. After an unclean
+// stop, recovery rebuilds the entries for the batches that it checks (recovery.cc).
 #pragma once
 
 #include <cstdint>
@@ -67,10 +67,10 @@ class TransactionIndex : public IndexFile<AbortedTransaction> {
 
   // Removes the transactions whose markers are at or above `offset`.
   Result<> truncate_to_offset(int64_t offset);
-  // The same after an unclean stop. Of what was not synced a power loss may have left some sectors and
-  // zeros between them: nothing behind the first entry that is out of order is believed.
+  // The same after an unclean stop. A power loss may leave zeros between the unsynced sectors. So
+  // everything from the first entry that is out of order is dropped.
   Result<> recover_below(int64_t offset);
-  // Like truncate_to_offset(), and `next` gets them: its segment begins at `offset`.
+  // Like truncate_to_offset(), but moves the entries to `next`, whose segment begins at `offset`.
   Result<> move_from(int64_t offset, TransactionIndex& next);
 
  private:

@@ -33,7 +33,7 @@ Result<> Log::note_aborted(const AbortedTransaction& aborted) {
   const auto added = index.add(aborted);
   directory_unsynced_ = directory_unsynced_ || index.count() == 1;
   if (!added) {
-    break_down(added.error());  // the marker is written, and readers would not hear of it
+    break_down(added.error());  // the marker is written, but readers would miss the abort
   }
   return added;
 }
@@ -60,8 +60,8 @@ Result<std::vector<AbortedTransaction>> Log::aborted_in(const LogRead& read, int
   return aborted_transactions(offset, std::min({behind, max_offset, base_after(segment)}));
 }
 
-// After an unclean stop: what the indexes say from `from` on may be of batches that are gone, and
-// lack others.
+// After an unclean stop, index entries at or above `from` may describe lost batches, and other
+// entries may be missing.
 Result<> Log::rebuild_transaction_indexes(int64_t from, bool markers_follow) {
   for (size_t i = segment_of(from); i < segments_.size(); ++i) {
     TRY(segments_[i]->aborted_transactions().recover_below(from));

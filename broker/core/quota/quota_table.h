@@ -1,7 +1,7 @@
-// QuotaTable: which quota holds for a client. One table for each kind of quota.
+// QuotaTable: which quota applies to a client. One table for each kind of quota.
 //
-// Quotas are set for users, client ids, or pairs of them, by name or as a default. The first of these
-// that exists holds, as in Apache Kafka:
+// Quotas are set for users, client ids, or pairs of them, by name or as a default. The first of
+// these that exists applies, as in Apache Kafka:
 //
 //      user        client-id     who shares the limit
 //   1  alice       etl           alice's clients named etl

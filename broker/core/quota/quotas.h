@@ -1,4 +1,4 @@
-// Quotas: what clients use, against what they may use.
+// Quotas: measures what clients use, and compares it with their limits.
 //
 //   quota                      counts                                    above it
 //   producer_byte_rate         bytes of Produce requests per second      the client waits
@@ -12,7 +12,7 @@
 // connection until the time is over (KIP-219; node/client_throttle.h). Each broker enforces the limit by
 // itself: a client that writes to three brokers may write three times as much.
 //
-// Nothing is measured for a kind of quota that nobody has set. Pure: the caller passes the time.
+// A kind of quota that is not set is not measured. Pure: the caller passes the time.
 // Note: notes/quotas.md
 #pragma once
 

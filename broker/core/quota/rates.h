@@ -33,7 +33,7 @@ class SampledRate {
   // A negative amount takes back what was not used after all.
   void record(double amount, int64_t now_ms, const QuotaWindow& window);
 
-  // How long to use nothing until the rate is back at `limit` per second; 0: it is not above it.
+  // How long the client must pause until its rate is back at `limit` per second; 0: no pause.
   int32_t wait_ms(double limit, int64_t now_ms, const QuotaWindow& window);
 
  private:

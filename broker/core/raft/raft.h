@@ -31,8 +31,8 @@
 //
 // Invariants:
 //   - The epoch never goes back, and a node votes at most once per epoch. Both are on disk before
-//     anything that depends on them leaves this node (RaftOutput::save comes first). Who leads is
-//     saved later: a node that forgot the leader asks again, and has broken no promise.
+//     anything that depends on them leaves this node (RaftOutput::save comes first). The leader's
+//     id is saved later: a node that forgot the leader asks again, and has broken no promise.
 //   - A controller's Fetch names an offset as its log end only when everything before that offset
 //     is on disk, because the leader takes the Fetch as an acknowledgement. (Brokers do not count
 //     towards a majority, so they do not wait for the disk.)
@@ -302,8 +302,8 @@ class Raft {
   Random& random_;
   LogHistory log_;
   SnapshotId newest_snapshot_;
-  RaftOutput out_;      // of the step at hand
-  int64_t now_ms_ = 0;  // of the step at hand
+  RaftOutput out_;      // of the current step
+  int64_t now_ms_ = 0;  // of the current step
   int64_t next_deadline_ms_ = INT64_MAX;
   std::optional<QuorumState> saved_;  // what is on disk
   bool started_ = false;
@@ -313,7 +313,7 @@ class Raft {
   QuorumRole role_ = QuorumRole::Unattached;
   int32_t epoch_ = 0;
   RaftAddress leader_;
-  ReplicaKey voted_;  // in epoch_; id -1: nobody
+  ReplicaKey voted_;  // in epoch_; id -1: no vote
   int64_t durable_end_ = 0;
   int64_t high_watermark_ = -1;
   std::map<uint64_t, InFlight> in_flight_;

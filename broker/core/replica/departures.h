@@ -7,7 +7,7 @@
 // moment, because their connections to the dead broker close, too.
 //
 //   a connection from or to an unfenced broker closes  -> suspect, for hold_ms at most
-//   it speaks again, is fenced, or registers anew      -> suspect no more: news
+//   it speaks again, is fenced, or registers again     -> no longer a suspect: news
 //
 // If Metadata would name a suspect as a leader, the answer waits for news
 // (handlers/03_metadata.cc). Requests that a process sent before its death may still be in socket

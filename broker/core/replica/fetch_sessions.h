@@ -101,7 +101,7 @@ class FetchSessions {
   FetchContext begin(const FetchRequest& request, int16_t version, int64_t now_ms,
                      const FetchReader& reader = {});
 
-  // More partitions of a request that begins anew. begin() got the first ones.
+  // More partitions of a request that begins a new session. begin() got the first ones.
   void extend(FetchContext& context, const FetchRequest& request, int64_t now_ms);
 
   // Remembers what the items say. Removes unchanged items from an incremental answer.
@@ -152,7 +152,7 @@ class FetchSessions {
   void update(Session& session, const FetchRequest& request);
   void forget(Session& session, const FetchRequest& request);
 
-  // Who wants to keep so much; `id` of a session that grows.
+  // The client that requests this memory; `id` is set for a session that grows.
   struct Newcomer {
     const FetchReader& reader;
     size_t partitions = 0;
@@ -171,7 +171,7 @@ class FetchSessions {
   size_t slots_;
   IsConnected is_connected_;
   std::unordered_map<int32_t, Session> sessions_;
-  std::list<int32_t> by_use_;  // the one used longest ago in front
+  std::list<int32_t> by_use_;  // least recently used first
   Shares shares_;              // bytes
 };
 

@@ -21,8 +21,8 @@
 //   - A replica may join the ISR when it has every committed record and every record from before
 //     the current leader epoch (KIP-320). The fetch must come from the broker's registered
 //     incarnation (KIP-903).
-//   - Readers of committed data stop at the last stable offset: where the oldest transaction began that
-//     is open, or whose end may still be lost (log/unstable_transactions.h).
+//   - Readers of committed data stop at the last stable offset: the start of the oldest transaction
+//     that is open, or whose marker may still be lost (log/unstable_transactions.h).
 //
 // partition.cc  roles, reading     partition_leader.cc    followers, high watermark, ISR
 //                                  partition_follower.cc  appends, truncation
@@ -52,7 +52,7 @@ namespace kafka {
 
 class Partition;
 
-inline constexpr int16_t acks_all = -1;  // every replica in sync has to have the records
+inline constexpr int16_t acks_all = -1;  // every in-sync replica must have the records
 
 // What all partitions of a topic share.
 struct TopicReplicas {
@@ -60,9 +60,9 @@ struct TopicReplicas {
   Uuid id;
   std::shared_ptr<const TopicConfig> config;
   std::shared_ptr<const LogConfig> log_config;
-  ThrottledReplicas leader_throttled;  // of our replicas
+  ThrottledReplicas leader_throttled;  // of this broker's replicas
   ThrottledReplicas follower_throttled;
-  std::vector<std::unique_ptr<Partition>> partitions;  // by index; null where we have no replica
+  std::vector<std::unique_ptr<Partition>> partitions;  // by index; null without a local replica
 };
 
 // A partition as the metadata log describes it.
@@ -206,7 +206,7 @@ class Partition {
   // For the observer, after one of these: where the log ended before, and where the leader's ends.
   void tell_truncated(int64_t before, const OffsetAndEpoch& leader_end) const;
 
-  // -- Who waits ---------------------------------------------------------------------------------
+  // -- Waiting requests --------------------------------------------------------------------------
 
   // Adds the partition to the list of those that moved; `readers`: consumers see the change, too.
   void note_moved(bool readers = true);
@@ -232,7 +232,7 @@ class Partition {
   std::unique_ptr<FutureReplica> future_;
   std::vector<int32_t> replicas_;
   Isr isr_;
-  std::vector<FollowerState> followers_;  // only while we lead
+  std::vector<FollowerState> followers_;  // only while this broker leads
   int64_t high_watermark_;
   int64_t epoch_start_offset_ = no_offset;
   int32_t leader_ = -1;

@@ -11,10 +11,10 @@
 namespace kafka {
 namespace {
 
-// The high watermark follows what the ISR's members say, and any client may write a replica id. So
-// for a member only the life that the metadata has counts: who names a newer one may have guessed,
-// or the metadata is still on its way here and says with it that this broker left the ISR. Apache
-// Kafka believes every life but an older one.
+// The high watermark follows the fetches of the ISR's members, and any client may send a replica
+// id. So a member's fetch counts only with the broker epoch that the metadata has. A newer epoch
+// may be a guess. Or the metadata with that epoch is still on its way, and also removes the broker
+// from the ISR. Apache Kafka accepts every broker epoch except an older one.
 bool is_believed(const FollowerFetch& from, const Isr& isr, const ReplicaContext& context) {
   const auto live = context.live.find(from.id);
   return from.broker_epoch == -1 || live == context.live.end() ||
@@ -25,7 +25,7 @@ bool is_believed(const FollowerFetch& from, const Isr& isr, const ReplicaContext
 
 // ---- Appending ----
 
-// A topic with fewer replicas than min.insync.replicas is content with all of them.
+// If a topic has fewer replicas than min.insync.replicas, all of its replicas are enough.
 bool Partition::has_enough_replicas() const {
   const auto wanted = static_cast<size_t>(topic_.config->min_insync_replicas);
   return isr_.committed().size() >= std::min(wanted, replicas_.size());
@@ -96,7 +96,7 @@ Result<PartitionData> Partition::read_as_follower(const PartitionFetch& fetch,
   TRY(check_leader(fetch.current_leader_epoch));
   const auto state = std::ranges::find(followers_, from.id, &FollowerState::id);
   if (state == followers_.end()) {
-    // It may know of a reassignment that we have not heard of yet.
+    // The follower may know of a reassignment that this broker has not read yet.
     return fail(fetch.current_leader_epoch == no_epoch ? ErrorCode::NotLeaderOrFollower
                                                        : ErrorCode::UnknownLeaderEpoch,
                 fmt::format("broker {} has no replica of {}", from.id, to_string(name())));
@@ -161,7 +161,7 @@ void Partition::advance_high_watermark(int64_t now_ms) {
 
 // ---- The ISR ----
 
-// KIP-903: a fetch of an earlier life of the broker says nothing about what it has now.
+// KIP-903: a fetch from an earlier incarnation of the broker says nothing about its current log.
 bool Partition::may_join_isr(const FollowerState& follower) const {
   const auto live = context_.live.find(follower.id);
   return live != context_.live.end() && !live->second.shutting_down &&
@@ -209,7 +209,7 @@ AlterPartitionRequest::PartitionData Partition::proposal() const {
   data.partition_epoch = partition_epoch_;
   for (const int32_t id : *isr_.proposed()) {
     const FollowerState* state = follower(id);
-    // A member that has not fetched yet: should it have died, the controller knows better anyway.
+    // This member has not fetched yet. If it has died, the controller knows that anyway.
     const bool unknown =
         state == nullptr || state->proposed_broker_epoch == FollowerState::never_fetched;
     data.new_isr_with_epochs.push_back({id, id == context_.local_id ? context_.local_epoch
@@ -219,8 +219,8 @@ AlterPartitionRequest::PartitionData Partition::proposal() const {
   return data;
 }
 
-// Which answers prove that the proposal was not taken and never will be: only these allow to go
-// back to the smaller set. After the others the controller may have changed more than we know.
+// Only these answers prove that the controller rejected the proposal for good, so that the leader
+// may return to the smaller set. After other answers the controller may have changed the ISR.
 IsrOutcome Partition::on_isr_answer(const AlterPartitionResponse::PartitionData& answer,
                                     int64_t now_ms) {
   if (!is_leader() || !isr_.proposed()) {

@@ -1,5 +1,5 @@
-// SharePartition: which records of a partition a share group has finished, and who works on the others
-// (KIP-932). The partition's leader keeps one for each group.
+// SharePartition: which records of a partition a share group has finished, and which members hold
+// the others (KIP-932). The partition's leader keeps one for each group.
 //
 //                 fetch: delivery count + 1                accept
 //   Available  ----------------------------->  Acquired  ---------->  Acknowledged
@@ -14,8 +14,8 @@
 // Rules:
 //   - One member at a time holds a record, and only that member can acknowledge it.
 //   - The start offset passes a record when it is finished and the share coordinator has stored that.
-//   - No new record is delivered while share.partition.max.record.locks records are in flight. So one
-//     record that nobody finishes stops the partition until its lock expires.
+//   - No new record is delivered while share.partition.max.record.locks records are in flight. So
+//     one unfinished record stops the partition until its lock expires.
 //   - Records that failed often are delivered in smaller portions, and alone the last time. So a record
 //     that crashes its consumer does not use up the deliveries of its neighbors.
 //

@@ -3,9 +3,9 @@
 //
 //   add()  -->  next(): one request per leader  -->  answered() or failed()  -->  take_complete()
 //                 ^                                        |
-//                 `--- after retry_ms, to whoever leads ---'
+//                 `--- after retry_ms, to the leader ------'
 //
-// A leader has one request at a time: what is decided meanwhile goes into the next one.
+// A leader gets one request at a time: markers that are decided meanwhile go into the next one.
 //
 // Pure; node/transaction_markers.h sends. Note: notes/transactions.md
 #pragma once
@@ -26,14 +26,15 @@ namespace kafka {
 class MarkerQueue {
  public:
   static constexpr int64_t retry_ms = 50;
-  // What leader_of() says of a partition that was deleted: it needs no marker.
+  // What leader_of() returns for a deleted partition, which needs no marker.
   static constexpr int32_t no_partition = -2;
 
   struct World {
-    std::function<int32_t(const std::string& topic, int32_t partition)> leader_of;  // -1: nobody
-    // The broker's epoch: it has another one after each start. -1: it is fenced.
+    std::function<int32_t(const std::string& topic, int32_t partition)> leader_of;  // -1: none
+    // The broker epoch, which changes with each restart. -1: the broker is fenced.
     std::function<int64_t(int32_t leader)> life_of;
-    // Whether this broker still coordinates it. Otherwise somebody else writes its markers.
+    // Whether this broker still coordinates the id. Otherwise the new coordinator writes its
+    // markers.
     std::function<bool(const DecidedTransaction& decided)> is_pending;
   };
   explicit MarkerQueue(World world) : world_(std::move(world)) {}
@@ -50,9 +51,9 @@ class MarkerQueue {
   std::vector<std::string> answered(int32_t leader, const WriteTxnMarkersResponse& response,
                                     int64_t now_ms);
   void failed(int32_t leader, int64_t now_ms);
-  // The metadata changed. Returns leaders that will not answer: they were asked in an earlier life.
-  // After a power failure nothing else tells, and a new request would wait for the old one's time to
-  // be over. Whoever sends gives these requests up, and reports them with failed().
+  // The metadata changed. Returns leaders that will not answer, because they restarted after the
+  // request. After a power failure there is no other sign, and a new request would wait for the old
+  // one to time out. The caller abandons these requests, and reports them with failed().
   std::vector<int32_t> leaders_moved(int64_t now_ms);
 
   // Transactions whose partitions all have their markers; each once.
@@ -73,7 +74,7 @@ class MarkerQueue {
   struct Leader {
     std::vector<Marker> queued = {};
     std::vector<Marker> sent = {};  // their answer is on its way
-    int64_t life = -1;              // when they were sent
+    int64_t life = -1;              // the broker epoch when they were sent
   };
   struct Later {
     int64_t at_ms = 0;

@@ -3,8 +3,8 @@
 //   busy: an earlier step of this transactional id is on its way into the log. Most requests get
 //   CONCURRENT_TRANSACTIONS then, and clients ask again.
 //
-// A producer is whoever InitProducerId answered last. Others with the same transactional id have an
-// older epoch, and are told PRODUCER_FENCED from their next request on.
+// The current producer is the one that InitProducerId answered last. Others with the same
+// transactional id have an older epoch, and get PRODUCER_FENCED from their next request on.
 #pragma once
 
 #include <cstdint>
@@ -18,10 +18,10 @@ namespace kafka {
 struct TransactionRuling {
   ErrorCode error = ErrorCode::None;     // the answer
   std::optional<Transaction> next = {};  // is stored before the answer leaves
-  ProducerIdentity producer = {};        // who goes on, where the answer says it
+  ProducerIdentity producer = {};        // id and epoch, if the answer has them
 };
 
-// What holds for every request at this moment.
+// The context that all requests share at this moment.
 struct TransactionMoment {
   bool busy = false;
   int16_t version = transaction_version::epoch_bumps;  // the cluster's finalized level
@@ -30,8 +30,8 @@ struct TransactionMoment {
 
 struct ProducerRequest {
   int32_t timeout_ms = 0;
-  std::optional<ProducerIdentity> expected = {};  // goes on after an error (KIP-360)
-  int64_t new_id = no_producer_id;                // for who needs one; none: the client asks again
+  std::optional<ProducerIdentity> expected = {};  // to continue after an error (KIP-360)
+  int64_t new_id = no_producer_id;                // if one is needed; none: the client retries
 };
 
 // An open transaction is aborted first: CONCURRENT_TRANSACTIONS, and the client asks again.
@@ -45,8 +45,8 @@ TransactionRuling rule_add_partitions(const Transaction& transaction,
                                       const TransactionPartitions& partitions,
                                       int16_t client_version);
 
-// Whether this producer may write to partitions of its transaction at all. Which of them belong to it
-// is the caller's to see. Not stored, so it may be asked while the transaction is busy.
+// Whether this producer may write to partitions of its transaction at all. The caller checks which
+// partitions belong to it. Stores nothing, so it also works while the transaction is busy.
 ErrorCode rule_verify(const Transaction& transaction, const ProducerIdentity& producer);
 
 struct EndRequest {
@@ -59,7 +59,7 @@ struct EndRequest {
 TransactionRuling rule_end(const Transaction& transaction, const TransactionMoment& moment,
                            const EndRequest& request);
 
-// The time of an open transaction is over.
+// An open transaction timed out.
 TransactionRuling rule_timeout(const Transaction& transaction, const TransactionMoment& moment);
 
 }  // namespace kafka

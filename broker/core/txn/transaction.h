@@ -9,11 +9,11 @@
 //       |                 timeout or a new producer: PrepareEpochFence                       |
 //       `------------------------------- InitProducerId -------------------------------------'
 //
-// From a Complete state the next AddPartitionsToTxn leads to Ongoing again. An id that nobody used for
-// transactional.id.expiration.ms is Dead until its record is removed.
+// From a Complete state the next AddPartitionsToTxn leads to Ongoing again. An id that was unused
+// for transactional.id.expiration.ms is Dead until its record is removed.
 //
-// Once PrepareCommit or PrepareAbort is stored, nothing changes the outcome any more: the transaction
-// is decided, and whoever coordinates it goes on until every partition has its marker.
+// Once PrepareCommit or PrepareAbort is stored, nothing changes the outcome any more. The
+// coordinator, or its successor, continues until every partition has its marker.
 //
 // Each function returns the transaction after its step, and never changes the one it is called on.
 // What a client may ask for in which state: rules.h. Note: notes/transactions.md
@@ -45,8 +45,8 @@ enum class TransactionState : int8_t {
 std::string_view name(TransactionState state);
 std::optional<TransactionState> transaction_state(std::string_view name);
 
-// The timeout of a transaction that takes part in a two-phase commit (KIP-939). Somebody else decides
-// how it ends, and that may take any time.
+// The timeout of a transaction that takes part in a two-phase commit (KIP-939). An external
+// coordinator decides how it ends, and that may take any time.
 inline constexpr int32_t never_times_out_ms = INT32_MAX;
 
 // Levels of the feature transaction.version. From `epoch_bumps` on (KIP-890) every end of a transaction

@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::string_view client_logger = "org.apache.kafka.clients.NetworkClient";
 
-// Java's name, librdkafka's. An empty one: has no meaning here.
+// Java's name and librdkafka's. An empty second name: the setting has no meaning here.
 constexpr auto renamed_keys = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"buffer.memory", "queue.buffering.max.kbytes"},
     {"delivery.timeout.ms", "message.timeout.ms"},
@@ -85,7 +85,7 @@ ToolError bad_value(std::string_view key, std::string_view value, std::string_vi
           fmt::format("Invalid value {} for configuration {}: {}", value, key, why), std::nullopt};
 }
 
-// What librdkafka would take and Java would not.
+// Values that librdkafka accepts and Java rejects.
 std::optional<ToolError> check_java_value(std::string_view key, const std::string& value) {
   const auto one_of = [&](std::string_view allowed) -> std::optional<ToolError> {
     for (const std::string& word : split(allowed, ',')) {
@@ -198,7 +198,7 @@ void on_error(rd_kafka_t* client, int code, const char* reason, void*) {
   }
 }
 
-// What concerns connections comes through on_error; the rest only when it is serious.
+// Connection problems arrive through on_error; other lines are shown only if they are serious.
 void on_log(const rd_kafka_t*, int level, const char* facility, const char* text) {
   constexpr int serious = 3;
   const std::string_view topic(facility);

@@ -1,10 +1,10 @@
-// Assignors of consumer groups (KIP-848): who shall read which partition. The coordinator runs them;
-// in classic groups one of the members does.
+// Assignors of consumer groups (KIP-848) decide which member reads which partition. The coordinator
+// runs them; in classic groups one of the members does.
 //
-//   uniform   the default. Everybody gets as many partitions as the others, to within one, and keeps
-//             what it has as long as that allows it.
-//   range     partitions 0 to n of every topic go to the same member, so that topics with equal keys
-//             can be joined. It does not look at what a member has.
+//   uniform   the default. The members' partition counts differ by at most one. A member keeps
+//             its partitions as far as this balance allows.
+//   range     partitions 0 to n of every topic go to the same member, so that topics with equal
+//             keys can be joined. It ignores the current assignment.
 //
 // Both are pure: the same members, topics and earlier assignment give the same result. Members are
 // taken in the order of their ids; Apache Kafka takes them in the order of a hash map, so it may
@@ -34,13 +34,13 @@ struct AssignorMember {
 
 struct AssignorInput {
   std::vector<AssignorMember> members;      // by id
-  std::map<Uuid, int32_t> partition_count;  // of every topic that somebody subscribes to
+  std::map<Uuid, int32_t> partition_count;  // of every subscribed topic
 
-  // Does everybody subscribe to the same topics?
+  // Whether all members subscribe to the same topics.
   bool homogeneous() const;
 };
 
-// What each member of the input shall own, in the same order.
+// The target assignment of each member of the input, in the same order.
 using TargetAssignments = std::vector<PartitionSet>;
 
 TargetAssignments assign_uniformly(const AssignorInput& input);

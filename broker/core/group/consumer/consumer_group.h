@@ -1,17 +1,17 @@
 // ConsumerGroup: a group of the consumer protocol (KIP-848). The coordinator decides who reads what;
 // members only send heartbeats, and partitions move one by one.
 //
-//   group epoch        grows when a member comes, goes or changes its subscription, or when topics do
+//   group epoch        grows when a member joins, leaves or resubscribes, or when topics change
 //   assignment epoch   the group epoch that the target assignment was made for
 //   member epoch       the assignment epoch that the member has reached
 //
 //   Empty         no members
 //   Assigning     the group epoch is ahead of the assignment epoch: a new target is due
 //   Reconciling   some member has not reached its target yet
-//   Stable        everybody has
+//   Stable        every member has reached its target
 //
-// apply() alone changes what is replicated, record by record, whether the group lives or is read from
-// the log. What a request leads to is decided by MemberChange (member_change.h).
+// Only apply() changes the replicated state, record by record, both while serving and while loading
+// from the log. MemberChange (member_change.h) decides what a request changes.
 //
 // Note: notes/groups.md
 #pragma once
@@ -52,10 +52,10 @@ class ConsumerGroup {
   void apply(const CurrentAssignmentRecord& record, TimeMs now_ms);
   void apply(const PatternRecord& record, TimeMs now_ms);
 
-  // Those of this group; it leaves out the others.
+  // Applies the records of this group, and skips the others.
   void replay(const std::vector<GroupRecord>& records, TimeMs now_ms);
 
-  // ---- what the log does not know
+  // ---- state that is not in the log
   MemberDeadlines& deadlines() { return deadlines_; }
   const MemberDeadlines& deadlines() const { return deadlines_; }
   int64_t wake_at_ms() const { return deadlines_.earliest_ms(); }
@@ -85,15 +85,15 @@ class ConsumerGroup {
   Description describe(const MetadataImage& image) const;
   std::vector<GroupRecord> tombstones() const;
 
-  // Offsets. A commit is checked for each partition: it may carry an older epoch of the member, if
-  // the partition was the member's then.
+  // Offsets. A commit is checked for each partition: it may carry an older member epoch if the
+  // member owned the partition in that epoch.
   ErrorCode may_fetch_offsets(const std::optional<std::string>& member_id, int32_t epoch) const;
   ErrorCode may_commit(std::string_view member_id, int32_t epoch, int16_t api_version,
                        bool in_transaction) const;
   ErrorCode may_commit(std::string_view member_id, int32_t epoch, std::string_view topic_name,
                        const Uuid& topic, int32_t partition) const;
 
-  // ---- what all kinds of groups are asked (core/group/shard.h)
+  // ---- the interface of all kinds of groups (core/group/shard.h)
   bool is_dead() const { return deleting_; }
   bool is_empty() const { return members_.empty() && !deleting_; }
   void begin_deletion(TimeMs) { deleting_ = true; }

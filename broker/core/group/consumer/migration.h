@@ -1,12 +1,12 @@
-// A group with members turns from the classic protocol to the consumer protocol (KIP-848) and back,
-// while they read.
+// Converts a group from the classic protocol to the consumer protocol (KIP-848) and back, while its
+// members keep reading.
 //
 //   up     the first member of the consumer protocol joins a classic group of consumers. The others
-//          keep their partitions, and go on with classic requests (classic_members.h)
-//   down   the last member of the consumer protocol goes, and classic members are left; or it is a
-//          static member, and comes back with the classic protocol
+//          keep their partitions, and continue with classic requests (classic_members.h)
+//   down   the last member of the consumer protocol leaves, and classic members remain; or it is a
+//          static member, and rejoins with the classic protocol
 //
-// group.consumer.migration.policy allows either way, both or none.
+// group.consumer.migration.policy allows one direction, both or neither.
 #pragma once
 
 #include <string>
@@ -18,15 +18,15 @@
 
 namespace kafka {
 
-// The records that make a consumer group of a classic one, its tombstone among them.
-// GROUP_ID_NOT_FOUND, with the reason: it has to stay as it is.
+// The records that convert a classic group to a consumer group, including the classic tombstone.
+// GROUP_ID_NOT_FOUND, with the reason, if the group cannot be converted.
 Result<std::vector<GroupRecord>> upgrade(const Group& group, const ConsumerGroupSettings& settings,
                                          const MetadataImage& image);
 
-// Would only classic members be left without these?
+// Whether only classic members would remain without these members.
 bool can_downgrade(const ConsumerGroup& group, const std::vector<std::string>& leaving,
                    const ConsumerGroupSettings& settings);
-// The records that make a classic group of those who are left.
+// The records that convert the remaining members to a classic group.
 std::vector<GroupRecord> downgrade(const ConsumerGroup& group,
                                    const std::vector<std::string>& leaving,
                                    const MetadataImage& image, int64_t wall_ms);

@@ -1,11 +1,11 @@
-// How a member of a consumer group (KIP-848) comes from what it owns to its target assignment.
+// How a member of a consumer group (KIP-848) moves from its current assignment to its target.
 //
-//   1. It gives up what it shall no longer own. Until it says that it did, nobody else gets that.
-//   2. It is told of the partitions that are free, and reaches the target's epoch.
-//   3. Partitions that still belong to others follow as these give them up.
+//   1. It revokes the partitions that are not in its target. They stay its own until it confirms.
+//   2. It receives the partitions that are free, and reaches the target's epoch.
+//   3. It receives the other partitions as their owners revoke them.
 //
-// So a partition never has two owners, and members that keep what they have do not stop for a moment:
-// a classic group stops as a whole.
+// So a partition never has two owners, and members keep reading the partitions that do not move. A
+// classic group stops as a whole.
 #pragma once
 
 #include <functional>
@@ -23,12 +23,12 @@ struct Reconciliation {
   const PartitionSet& target;
   const std::set<Uuid>& subscribed;  // nothing else may be assigned, whatever the target says
   bool subscription_changed = false;
-  // What the member says that it owns; null: it did not say.
+  // The partitions that the member reports as owned; null: it did not say.
   const PartitionSet* owned = nullptr;
   std::function<bool(const Uuid&, int32_t)> is_free;  // belongs to no member
 };
 
-// The member after its next step; unchanged if it has to wait. FENCED_MEMBER_EPOCH: it must join anew.
+// The member after its next step; unchanged if it has to wait. FENCED_MEMBER_EPOCH: it must rejoin.
 Result<ConsumerMember> reconcile(const ConsumerMember& member, const Reconciliation& how);
 
 }  // namespace kafka

@@ -1,12 +1,13 @@
 // ShareGroup: the members of a share group (KIP-932), and from which partitions each of them fetches.
 //
 // Several members may have the same partition, because its leader locks single records for them
-// (core/share/share_partition.h). So nobody has to give a partition up before another member gets it:
-// each member takes its new target assignment with its next heartbeat. The group is Empty or Stable.
+// (core/share/share_partition.h). So no member has to revoke a partition before another gets it:
+// each member takes its new target assignment with its next heartbeat. The group is Empty or
+// Stable.
 //
 // A share group commits no offsets, and it stays until an administrator deletes it.
 //
-// apply() alone changes what is replicated. share_heartbeat.h decides what a heartbeat leads to.
+// Only apply() changes the replicated state. share_heartbeat.h decides what a heartbeat changes.
 // Thread: the core thread. Note: notes/share_groups.md
 #pragma once
 
@@ -54,7 +55,7 @@ class ShareGroup {
   void apply(const ShareAssignmentRecord& record, TimeMs now_ms);
   void apply(const SharePartitionsRecord& record, TimeMs now_ms);
 
-  // ---- what the log does not know
+  // ---- state that is not in the log
   MemberDeadlines& deadlines() { return deadlines_; }
   const MemberDeadlines& deadlines() const { return deadlines_; }
   int64_t wake_at_ms() const { return deadlines_.earliest_ms(); }
@@ -81,7 +82,7 @@ class ShareGroup {
   Description describe(const MetadataImage& image) const;
   void add_tombstones_of(const std::string& member_id, std::vector<GroupRecord>& records) const;
 
-  // ---- what all kinds of groups are asked (core/group/any_group.h)
+  // ---- the interface of all kinds of groups (core/group/any_group.h)
   std::string_view state_name() const;
   std::vector<GroupRecord> tombstones() const;
   bool is_dead() const { return deleting_; }

@@ -1,5 +1,5 @@
-// StreamsMember: one stream thread of an application, as its records have it, and how it gets from the
-// tasks it has to its target.
+// StreamsMember: one stream thread of an application, as its records describe it, and how it moves
+// from its current tasks to its target.
 //
 //   1. It closes the tasks that are not in its target. They stay its own until it confirms that.
 //   2. It reaches the target's epoch, and gets the tasks that are free.
@@ -50,7 +50,7 @@ struct TaskReconciliation {
   std::function<bool(const StreamsTask&)> is_free;
 };
 
-// The member after its next step; unchanged if it has to wait. FENCED_MEMBER_EPOCH: it must join anew.
+// The member after its next step; unchanged if it has to wait. FENCED_MEMBER_EPOCH: it must rejoin.
 Result<StreamsMember> reconcile_tasks(const StreamsMember& member, const TaskReconciliation& how);
 
 }  // namespace kafka

@@ -107,7 +107,7 @@ class Planner {
     const TopicImage* existing = image_.topic(topic);
     return existing != nullptr ? static_cast<int32_t>(existing->partitions.size()) : planned(topic);
   }
-  // The first obstacle counts.
+  // Only the first problem is reported.
   void block(StreamsStatus::Code code, const std::string& detail) {
     if (!plan_.obstacle) {
       plan_.obstacle = {code, detail.substr(0, status_bytes_max)};

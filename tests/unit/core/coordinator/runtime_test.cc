@@ -47,7 +47,7 @@ class UniqueNames : public testing::Test {
     load(3);
     coordinator.finish_loading(0, 0);
   }
-  // Another leader epoch begins: the partition is read anew.
+  // A new leader epoch begins: the partition is loaded again.
   Output load(int32_t leader_epoch) {
     Output out;
     coordinator.begin_loading(0, leader_epoch, out);

@@ -240,7 +240,7 @@ TEST_F(CutTest, ALogThatCannotBeCutBackIsClosedForWriting) {
   EXPECT_EQ(append_error(padded()), ErrorCode::KafkaStorageError);
   EXPECT_TRUE(log_->broken());
   EXPECT_EQ(append_error(padded()), ErrorCode::KafkaStorageError);
-  EXPECT_EQ(offsets(), std::vector<int64_t>{0});  // what is there is still served
+  EXPECT_EQ(offsets(), std::vector<int64_t>{0});  // existing records are still served
   kill_and_reopen();
   EXPECT_EQ(append(padded()).first_offset, 1);
 }
@@ -261,7 +261,7 @@ TEST_F(CutTest, ATruncationThatStopsHalfWayBreaksTheLogAndSaysWhy) {
   EXPECT_EQ(offsets(), (std::vector<int64_t>{0, 1}));
 }
 
-// What comes behind the cut is not synced, and the checkpoint on disk says that it is.
+// Records appended after the truncation are not synced, but the checkpoint on disk says they are.
 TEST_F(CutTest, ATruncationBelowTheRecoveryPointIsNews) {
   LogNews news;
   options_.news = &news;
@@ -287,7 +287,7 @@ TEST_F(CutTest, ALogThatEndsBelowItsRecoveryPointIsNews) {
   EXPECT_EQ(log_->recovery_point(), 5);
 }
 
-// The log that is made anew is not synced up to where the checkpoint says that the old one was.
+// The new log is not synced up to the recovery point that the checkpoint has for the old log.
 TEST_F(CutTest, ALogWhoseDirectoryIsGoneBeginsWithAnotherRecoveryPoint) {
   LogNews news;
   options_.news = &news;
@@ -318,8 +318,8 @@ TEST_F(CutTest, AFullDiskDoesNotBreakATruncation) {
   EXPECT_EQ(value_of(log_->end_of_epoch(2)), (OffsetAndEpoch{1, 1}));
 }
 
-// The epoch of the append that failed is known in memory: the next append must not believe that the
-// file knows it, too.
+// The epoch of the failed append is known in memory: the next append must not assume that the file
+// has it, too.
 TEST_F(CutTest, AnEpochThatCouldNotBeWrittenIsWrittenLater) {
   create();
   append(padded(), 1);

@@ -1,4 +1,4 @@
-// Idempotent producers: what is taken, what is recognised, what is refused; and the snapshot file.
+// Idempotent producers: which batches are appended, deduplicated or refused; and the snapshot file.
 #include "broker/core/log/producer_state.h"
 
 #include <cstdlib>
@@ -81,7 +81,7 @@ TEST_F(ProducerStateTest, DuplicatesAreRecognisedAcrossACleanStop) {
   EXPECT_TRUE(produce(0, 2).duplicate);
 }
 
-// What is read again was true before the snapshot: an epoch that is over does not come back.
+// The batches that are read again are older than the snapshot: they must not restore an old epoch.
 TEST_F(ProducerStateTest, AnEarlierEpochIsNotRecalledAcrossACleanStop) {
   create();
   for (int32_t i = 0; i < 3; ++i) {

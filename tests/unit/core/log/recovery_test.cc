@@ -26,7 +26,7 @@ class RecoveryTest : public LogTest {
   }
 };
 
-// The heart of it: whatever byte a write was torn at, the log is the whole batches before it.
+// The main rule: wherever a write was torn, the log keeps exactly the whole batches before that.
 TEST_F(RecoveryTest, ATornTailIsCutAtTheLastWholeBatchForEveryByte) {
   create();
   append_some(6);
@@ -49,7 +49,7 @@ TEST_F(RecoveryTest, ATornTailIsCutAtTheLastWholeBatchForEveryByte) {
     const Bytes left = files_.contents(file(0, ".log"));
     ASSERT_TRUE(std::ranges::equal(left, std::span(whole).first(ends[kept])))
         << "cut at byte " << cut;
-    // It goes on as if nothing had happened: the producer's next sequence fits.
+    // The log continues normally: the producer's next sequence fits.
     append_some(1);
     ASSERT_EQ(read_all().size(), files_.contents(file(0, ".log")).size());
   }
@@ -66,7 +66,7 @@ TEST_F(RecoveryTest, GarbageBehindTheLastBatchIsCutForEveryByteFlipped) {
     last_base = batch.base_offset();
   }));
   for (size_t at = last_start; at < whole.size(); ++at) {
-    // Base offset and leader epoch stand outside of the checksum.
+    // The checksum does not cover base offset and leader epoch.
     const size_t field = at - last_start;
     if (field < batch::length || (field >= batch::partition_leader_epoch && field < batch::magic)) {
       continue;
@@ -113,7 +113,7 @@ TEST_F(RecoveryTest, WhatFollowsALostEndGoesWithIt) {
   EXPECT_EQ(offsets().size(), static_cast<size_t>(log_->log_end_offset()));
 }
 
-// Where a cleaner has been, offsets are missing and nothing is lost.
+// Compaction leaves gaps in the offsets, although no record is lost.
 TEST_F(RecoveryTest, AGapThatACleanerLeftIsKept) {
   config_->segment_bytes = 500;
   create();
@@ -182,7 +182,7 @@ TEST_F(RecoveryTest, ACleanStopIsOpenedByItsLastHeaders) {
   EXPECT_EQ(offsets().size(), static_cast<size_t>(log_->log_end_offset()));
 }
 
-// flush.messages: nobody has to ask for the fsync, neither of a leader nor of a follower.
+// flush.messages: the append itself does the fsync, on a leader and on a follower.
 TEST_F(RecoveryTest, WhatFlushMessagesSyncedSurvivesAPowerLoss) {
   config_->flush_messages = 3;
   create();
@@ -325,7 +325,7 @@ TEST_F(RecoveryTest, AnIndexThatDoesNotFitItsFileIsMadeAnew) {
   value_of(log_->close(now));
   const Bytes index = files_.contents(file(0, ".index"));
   Bytes wrong = index;
-  wrong[wrong.size() - 4] = 0x7f;  // far behind the end
+  wrong[wrong.size() - 4] = 0x7f;  // far beyond the end
   files_.put(file(0, ".index"), wrong);
   reopen(true);
   EXPECT_GT(value_of(log_->read(700, 100, INT64_MAX, true)).records.position, 0);
@@ -437,7 +437,7 @@ TEST_F(RecoveryTest, ATopicIdIsWrittenWhereItIsMissing) {
   EXPECT_EQ(value_of(read_partition_metadata(files_, directory)), (Uuid{1, 2}));
 }
 
-// Whatever stands in the files beside the batches: they can be wrong, missing or of another life.
+// The files beside the batches may be wrong, missing, or left over from an earlier log.
 TEST_F(RecoveryTest, DamagedSideFilesCostTimeAndNotRecords) {
   for (uint64_t seed = 1; seed <= 300; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
@@ -512,7 +512,7 @@ TEST_F(RecoveryTest, APowerLossTakesNothingBelowTheRecoveryPoint) {
       }
       const Bytes written = read_all();
       if (log_->recovery_point() == 0) {
-        value_of(log_->flush());  // the directory itself has to be there
+        value_of(log_->flush());  // the directory itself must exist
         durable = written;
       }
       files_.power_loss(random);

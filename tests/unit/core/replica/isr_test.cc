@@ -1,4 +1,4 @@
-// The in-sync replicas: who joins, who falls out, and what is committed while nobody knows yet.
+// The in-sync replicas: which join, which are removed, and what is committed during a change.
 #include "tests/unit/core/replica/replication_fixture.h"
 
 namespace kafka {
@@ -45,8 +45,8 @@ TEST_F(IsrTest, AFollowerJoinsWhenItHasEverythingCommitted) {
   EXPECT_EQ(at(1).isr().committed(), (std::vector<int32_t>{1, 2}));
 }
 
-// Case 6 (KIP-320): up to the high watermark is not enough. Between it and the start of the epoch
-// may stand what an earlier leader told producers to be committed.
+// Case 6 (KIP-320): reaching the high watermark is not enough. An earlier leader may have
+// acknowledged records between it and the start of the epoch.
 TEST_F(IsrTest, AFollowerJoinsOnlyFromTheStartOfTheLeadersEpochOn) {
   elect(1, 0, {1, 2, 3});
   produce(1, {"a", "b", "c"});
@@ -112,8 +112,8 @@ TEST_F(IsrTest, WhoDoesNotReachTheEndWithinTheLagTimeFallsOut) {
   }
 }
 
-// A follower of a busy partition is always a little behind: it counts what the end was when it
-// asked last.
+// A follower of a busy partition is always a little behind. It is in sync if it reaches the log end
+// as of its previous fetch.
 TEST_F(IsrTest, WhoKeepsPaceStaysIn) {
   elect(1, 0, {1, 2, 3});
   for (int i = 0; i < 8; ++i) {
@@ -134,7 +134,8 @@ TEST_F(IsrTest, AFollowerAtTheEndNeverFallsOutHoweverQuietThePartition) {
   EXPECT_FALSE(at(1).propose_isr(true, now_ms_));
 }
 
-// Case 8 (KIP-903): the fetch of a life that is over proves nothing about the disk of the next.
+// Case 8 (KIP-903): a fetch from an earlier incarnation proves nothing about the current one's
+// disk.
 TEST_F(IsrTest, AReplicaDoesNotJoinOnTheStrengthOfItsFormerLife) {
   elect(1, 0, {1});
   fetch(2);
@@ -161,8 +162,8 @@ TEST_F(IsrTest, ARetriedProposalNamesTheIncarnationThatHadCaughtUp) {
   EXPECT_EQ(at(1).proposal().new_isr_with_epochs.at(1).broker_epoch, 100);
 }
 
-// Any client may write a replica id and an epoch. If it were believed, acks=all would acknowledge
-// records that only the leader has.
+// Any client may send a replica id and an epoch. If the leader trusted them, acks=all would
+// acknowledge records that only the leader has.
 TEST_F(IsrTest, WhoNamesALifeThatTheMetadataDoesNotHaveCommitsNothing) {
   elect(1, 0, {1, 2});
   produce(1, {"a", "b"});
@@ -267,7 +268,7 @@ TEST_F(IsrTest, WhoLostTheLeadershipProposesNothing) {
   EXPECT_FALSE(changes.next(now_ms_));
 }
 
-// Case 2: what is acknowledged with acks=all is on min.insync.replicas, and what is committed is.
+// Case 2: records that are committed, or acknowledged with acks=all, are on min.insync.replicas.
 TEST_F(IsrTest, BelowMinInsyncReplicasNothingIsCommitted) {
   auto config = std::make_shared<TopicConfig>();
   config->min_insync_replicas = 2;

@@ -40,7 +40,7 @@ class PartitionTest : public testing::Test {
     EXPECT_TRUE(fetch_as(2, 3));
     EXPECT_TRUE(fetch_as(3, 5));
   }
-  // Broker `id` asks for what comes at `offset`, so it has everything below.
+  // Broker `id` fetches from `offset`, so it has everything below.
   Result<PartitionData> fetch_as(int32_t id, int64_t offset, int64_t at_ms = now,
                                  int64_t broker_epoch = -1, int64_t log_start = 0) {
     PartitionFetch fetch;
@@ -120,7 +120,7 @@ TEST_F(PartitionTest, TheHighWatermarkIsTheSmallestEndOfTheInSyncReplicas) {
   ASSERT_TRUE(fetch_as(3, 2));
   EXPECT_EQ(partition_->high_watermark(), 2);
   EXPECT_FALSE(*partition_->is_committed(3));
-  lead(0, {us, 2});  // 3 fell out
+  lead(0, {us, 2});  // 3 left the ISR
   EXPECT_EQ(partition_->high_watermark(), 4);
 }
 
@@ -131,7 +131,7 @@ TEST_F(PartitionTest, WhatFollowersHadHoldsInTheNextEpochOfTheSameLeader) {
   EXPECT_EQ(partition_->high_watermark(), 5);
 }
 
-// Another broker may have led in between, and broker 3 have cut to what that one had.
+// Another broker may have led in between, and broker 3 may have truncated to that leader's log.
 TEST_F(PartitionTest, WhatFollowersHadMayBeGoneWhereAnEpochWasSkipped) {
   lead_five_records();
   lead(3, {us, 2, 3});
@@ -217,7 +217,7 @@ TEST_F(PartitionTest, AFollowerWhoseFilesChangedFetchesAnew) {
   EXPECT_EQ(restarted.log().log_end_offset(), 0);
 }
 
-// Of an emptied file there is nothing to cut, and nothing may be cut later.
+// An emptied file has nothing to truncate, and nothing may be truncated later.
 TEST_F(PartitionTest, WhatWasFetchedAnewStays) {
   lead_five_records();
   files_.cut("/data/t-0/00000000000000000000.log", 0);

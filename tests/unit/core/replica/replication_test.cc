@@ -1,6 +1,6 @@
-// Two and three replicas: what is committed, and where histories part after a change of leader.
-// The traces are those that KIP-101 and KIP-279 were written for: replicas that cut their logs to
-// their own high watermark lose or mix up records there.
+// Two and three replicas: what is committed, and where histories diverge after a change of leader.
+// The traces are those of KIP-101 and KIP-279: replicas that truncate to their own high watermark
+// lose or mix up records in them.
 #include "tests/unit/core/replica/replication_fixture.h"
 
 namespace kafka {
@@ -30,7 +30,7 @@ TEST_F(TwoReplicas, TheHighWatermarkIsLearnedOneFetchLater) {
 }
 
 // KIP-101, scenario 1. A follower that restarts and cuts to its high watermark drops b; the leader
-// dies before it fetched b again; b was acknowledged, and nobody has it.
+// dies before it fetched b again; b was acknowledged, and no replica has it.
 TEST_F(TwoReplicas, Kip101AFollowerThatRestartsKeepsWhatItsLeaderHas) {
   elect(1, 0, {1, 2});
   produce(1, {"a"});
@@ -226,7 +226,7 @@ TEST_F(TwoReplicas, AFailedFetchIsRepeatedWithANewSession) {
   EXPECT_EQ(std::get<FetchRequest>(*again).session_epoch, 0);
 }
 
-// Case 2 of a leader change: what a consumer saw stays, whoever leads next.
+// Case 2 of a leader change: records that a consumer saw stay, whichever replica leads next.
 TEST_F(ThreeReplicas, WhatIsCommittedSurvivesEveryOrderOfFailovers) {
   elect(1, 0, {1, 2, 3});
   produce(1, {"a", "b"});
