@@ -67,8 +67,8 @@ Finding topic_was_created(const History& history) {
   finding.outcome = Outcome::Fail;
   finding.saw = "no CreateTopics request names cities";
   finding.advice =
-      "kafka-topics.sh --create; a topic that appears by itself has whatever partitions the "
-      "broker's defaults give it";
+      "use kafka-topics.sh --create. An automatically created topic gets the broker's default "
+      "number of partitions";
   bool is_made = false;  // by the learner, with other sizes
   for_each<CreateTopicsRequest, CreateTopicsResponse>(
       history, [&](const Exchange& exchange, const CreateTopicsRequest& request,
@@ -103,8 +103,8 @@ Finding topic_was_created(const History& history) {
             finding.advice = "one partition, one replica: --partitions 1 --replication-factor 1";
           } else if (is_there) {
             finding.advice =
-                "the topic was there before you created it: a producer or consumer that names an "
-                "unknown topic makes the broker create it. Create it first";
+                "the topic already existed. The broker creates a topic when a producer or consumer "
+                "first uses it. Create it first";
           }
         }
       });

@@ -113,7 +113,7 @@ std::string compose_remarks(const History& history) {
 }
 
 Finding broker_starts(const History& history) {
-  const std::string expected = "the broker starts with what compose.yml says";
+  const std::string expected = "the broker starts with the settings in compose.yml";
   for (const char* who : {"compose refused: ", "broker refused: "}) {
     if (const std::string why = deed_beginning(history, who); !why.empty()) {
       // The run has an address of its own: whoever has the port listens on all addresses.
@@ -128,8 +128,8 @@ Finding broker_starts(const History& history) {
           {expected,
            told(why),
            std::string_view(who).starts_with("compose")
-               ? "docker compose config says what Docker Compose makes of the file. The grader "
-                 "reads the service `broker` of it, its `environment:` and `ports:`"
+               ? "docker compose config shows how Docker Compose reads the file. The grader uses "
+                 "`environment:` and `ports:` of the service `broker`"
                : "every name in KAFKA_ADVERTISED_LISTENERS must also be in KAFKA_LISTENERS and in "
                  "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP",
            {}},
@@ -151,9 +151,10 @@ Finding bootstrap_is_reached(const History& history) {
       return fail_with(
           {expected,
            fmt::format("{} looks up {}", place, nameless),
-           place == "outside" ? "names of services are names inside the container network only. "
-                                "From the host you get in through a published port of localhost"
-                              : "inside, the broker's name is that of its service: broker",
+           place == "outside"
+               ? "a service's name exists only inside the container network. From your machine, "
+                 "connect to a published port on localhost"
+               : "inside the container network, use the name of the broker's service: broker",
            {}},
           true);
     }
@@ -161,46 +162,47 @@ Finding bootstrap_is_reached(const History& history) {
       const bool own = place == "inside" && dialled[0].starts_with("localhost:");
       return fail_with(
           {expected,
-           fmt::format("{} dials {}, and no request of it came to the broker (client.id {}){}",
-                       place, dialled[0], shown(place), compose_remarks(history)),
-           own ? "localhost in a container is that container itself, and no broker listens there: "
-                 "dial the broker by the name of its service"
+           fmt::format(
+               "{} connects to {}, but the broker received no request from it (client.id {}){}",
+               place, dialled[0], shown(place), compose_remarks(history)),
+           own ? "in a container, localhost is the container itself, and no broker listens there. "
+                 "Use the name of the broker's service"
                : "is a listener bound to that port, is the port published (ports:), and is "
                  "client.id set to $CLIENT_ID?",
            {}},
           own);
     }
     return fail_with({expected,
-                      fmt::format("the program {} dialled nobody", place),
-                      "run is started twice, with PLACE=inside and PLACE=outside; each has its "
-                      "bootstrap.servers in a file of its own",
+                      fmt::format("the program {} did not connect to any address", place),
+                      "the grader starts run twice, with PLACE=inside and PLACE=outside. Each "
+                      "place has its own file with bootstrap.servers",
                       {}});
   }
-  return pass_with(expected, "both did");
+  return pass_with(expected, "both programs reached it");
 }
 
 Finding told_address_is_dialled(const History& history) {
   const std::string expected =
-      "orders go to the address that Metadata hands out, not to the bootstrap address";
+      "orders go to the advertised address from Metadata, not to the bootstrap address";
   for (const std::string place : place_names) {
     const auto told = told_to(history, place);
     const auto sent = sent_from(history, place);
     if (!sent.empty() && (!told || !has_dialled(history, place, told->address))) {
       return fail_with(
           {expected,
-           told ? fmt::format(
-                      "frame {}: {} is told {}; frame {}: it sends orders, and has dialled only {}",
-                      told->frame, place, told->address, sent.front().frame,
-                      fmt::join(dialled_by(history, place), ", "))
+           told ? fmt::format("frame {}: {} gets the address {}; frame {}: it sends orders, but "
+                              "has connected only to {}",
+                              told->frame, place, told->address, sent.front().frame,
+                              fmt::join(dialled_by(history, place), ", "))
                 : fmt::format("frame {}: {} sends orders and never asked for Metadata",
                               sent.front().frame, place),
-           "with one broker the bootstrap address is by chance the leader's. A client has to ask "
-           "who leads, and to dial that: fix what is handed out instead",
+           "the bootstrap address reaches the leader only because there is one broker. A client "
+           "must connect to the address from Metadata. Fix the advertised address instead",
            {}},
           true);
     }
   }
-  return pass_with(expected, "both dialled what they were told");
+  return pass_with(expected, "both programs connected to the advertised address");
 }
 
 // What is handed out to a program must have a meaning where it is. For good it has failed when the
@@ -209,10 +211,10 @@ Finding told_well(const History& history, const std::string& place,
                   const std::set<std::string>& hosts, const std::string& advice) {
   const auto told = told_to(history, place);
   const std::string expected =
-      fmt::format("the address handed out to the program {} is one it can dial", place);
+      fmt::format("the program {} gets an advertised address that it can reach", place);
   if (!told) {
     return fail_with({expected,
-                      fmt::format("no Metadata was answered to {}", place),
+                      fmt::format("the broker sent no Metadata response to {}", place),
                       "does the program ask the broker for anything?",
                       {}});
   }
@@ -222,28 +224,28 @@ Finding told_well(const History& history, const std::string& place,
                        !sent_from(history, place).empty();
     return fail_with(
         {expected,
-         fmt::format("frame {}: listener {} hands out {}{}", told->frame, told->listener,
+         fmt::format("frame {}: listener {} advertises {}{}", told->frame, told->listener,
                      told->address,
                      looked.empty() ? "" : fmt::format("; {} looks up {}", place, looked)),
          advice,
          {}},
         acted);
   }
-  return pass_with(expected, fmt::format("frame {}: listener {} hands out {}", told->frame,
+  return pass_with(expected, fmt::format("frame {}: listener {} advertises {}", told->frame,
                                          told->listener, told->address));
 }
 
 Finding inside_is_told_well(const History& history) {
-  return told_well(history, "inside", {"broker"},
-                   "localhost inside is the program's own container. The listener that the inside "
-                   "uses needs broker:PORT in KAFKA_ADVERTISED_LISTENERS; who comes from outside "
-                   "needs another listener, with an address of its own");
+  return told_well(
+      history, "inside", {"broker"},
+      "inside, localhost is the program's own container. Advertise broker:PORT for this listener "
+      "in KAFKA_ADVERTISED_LISTENERS. Clients outside need a second listener with its own address");
 }
 
 Finding outside_is_told_well(const History& history) {
   return told_well(history, "outside", {"localhost", "127.0.0.1"},
-                   "the name broker means nothing outside. The published port has to lead to a "
-                   "listener of its own, whose advertised address is localhost and that port");
+                   "the name broker does not exist outside. Give the published port its own "
+                   "listener, and advertise localhost with that port");
 }
 
 Finding orders_are_stored(const History& history) {
@@ -261,7 +263,7 @@ Finding orders_are_stored(const History& history) {
                        history.run.list(place).size(), place,
                        missing_from(stored, missing).empty() ? " (another program sent them)" : "",
                        shown(missing[0]),
-                       told ? fmt::format("; it was told {}", told->address) : ""),
+                       told ? fmt::format("; it got the address {}", told->address) : ""),
            "does the broker listen on the advertised port? And does the program send "
            "all of $LAB_DATA/$PLACE.txt and flush?",
            {}});
@@ -273,34 +275,36 @@ Finding orders_are_stored(const History& history) {
 constexpr Rule lab_rules[] = {
     {"03.1", "the broker starts with the compose file",
      "Each KAFKA_* variable is a property: KAFKA_ADVERTISED_LISTENERS is\n"
-     "advertised.listeners. The broker refuses a file in which they contradict each\n"
-     "other, and says which.\n"
+     "advertised.listeners. If the properties contradict each other, the broker does\n"
+     "not start, and its error names them.\n"
      "Read on: broker/config/listeners.cc",
      broker_starts},
     {"03.2", "both programs reach the broker",
-     "A name means what it means where it is used. `broker` is known inside the\n"
-     "container network, `localhost` is everywhere, and everywhere somebody else: in a\n"
-     "container it is the container.\n"
+     "A host name depends on where the program runs. `broker` exists only inside the\n"
+     "container network. `localhost` is always the program's own machine: in a\n"
+     "container, it is that container.\n"
      "Read on: notes/listeners.md",
      bootstrap_is_reached},
-    {"03.3", "the address that is handed out is dialled",
-     "The bootstrap address is only for the first question. The answer to Metadata\n"
-     "names each broker's host and port, and clients dial those for everything else.\n"
+    {"03.3", "the programs connect to the advertised address",
+     "A client uses the bootstrap address only to ask for Metadata. The response has\n"
+     "each broker's host and port. The client uses these for everything else.\n"
      "Read on: broker/handlers/03_metadata.cc",
      told_address_is_dialled},
-    {"03.4", "inside gets an address that means the broker inside",
-     "A broker hands out the advertised address of the listener on which it was asked.\n"
-     "So who asks inside has to come in on a listener whose advertised address is good\n"
-     "inside.\n"
+    {"03.4", "the program inside gets an address that works inside",
+     "A broker answers with the advertised address of the listener that the client\n"
+     "connected to. So the program inside needs a listener whose advertised address\n"
+     "works in the container network.\n"
      "Read on: notes/listeners.md",
      inside_is_told_well},
-    {"03.5", "outside gets an address that means the broker outside",
-     "The inner name handed out outside is the most frequent mistake of all: the first\n"
-     "connection works, and the second ends at a name that nobody can resolve.\n"
+    {"03.5", "the program outside gets an address that works outside",
+     "The most common mistake is to advertise a container's name to clients outside.\n"
+     "Their first connection works. The second fails, because they cannot resolve\n"
+     "that name.\n"
      "Read on: notes/listeners.md",
      outside_is_told_well},
-    {"03.6", "the orders of both arrive",
-     "Only who reached the leader at the address handed out has anything stored.\n"
+    {"03.6", "the orders of both programs are stored",
+     "A producer sends its records to the leader's advertised address. If it cannot\n"
+     "reach that address, the broker stores nothing.\n"
      "Read on: notes/listeners.md",
      orders_are_stored},
 };
