@@ -1,9 +1,9 @@
-# Whose a port is, for a message that can be acted on. Sourced by ./lab.
+# Finds out which program uses a port, so that an error can name it. Sourced by ./lab.
 
 port_taken() { (exec 3<>"/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
 
-# who_listens PORT: " by ...", or nothing when nobody can tell. Docker is asked first: what listens
-# then is its proxy, which belongs to root, and what is to be stopped is a container.
+# who_listens PORT: " by ...", or nothing if the owner is unknown. Asks Docker first: the listening
+# process is then root's docker-proxy, but the user has to stop the container.
 who_listens() {
   container_on "$1" || process_on "$1" || docker_proxy_on "$1" || user_on "$1"
 }
@@ -16,9 +16,9 @@ container_on() {
   [[ -n $found ]] || return 1
   local name=${found%% *} folder=${found#* }
   if [[ -n $folder ]]; then
-    echo " by the container $name of Docker (to stop it: cd $folder && docker compose down)"
+    echo " by the Docker container $name (to stop it: cd $folder && docker compose down)"
   else
-    echo " by the container $name of Docker (to stop it: docker stop $name)"
+    echo " by the Docker container $name (to stop it: docker stop $name)"
   fi
 }
 
@@ -28,7 +28,7 @@ sockets_on() {
     '$4 == "0A" && substr($2, length($2) - 4) == port {print $8, $10}' /proc/net/tcp /proc/net/tcp6 2>/dev/null
 }
 
-# Only root sees whose sockets the processes of others are.
+# Only root can see the sockets of other users' processes.
 process_on() {
   local user inode descriptor pid
   while read -r user inode; do
@@ -42,12 +42,12 @@ process_on() {
   return 1
 }
 
-# Everybody may read what a process was started with.
+# Every user can read a process's command line.
 docker_proxy_on() {
   local file
   for file in /proc/[0-9]*/cmdline; do
     if tr '\0' ' ' 2>/dev/null <"$file" | grep -q -- "docker-proxy .*-host-port $1 "; then
-      echo " by a container of Docker (sudo docker ps names it)"
+      echo " by a Docker container (sudo docker ps names it)"
       return
     fi
   done

@@ -35,9 +35,9 @@ def test_a_program_is_named(listener, tmp_path):
 
 def test_a_container_is_named_with_the_command_that_stops_it(listener, tmp_path):
     composed = who_listens(listener, tmp_path, "echo kafka1 /home/ada/kraftlab/compose/two-brokers")
-    assert composed == (" by the container kafka1 of Docker (to stop it: cd /home/ada/kraftlab/compose/two-brokers "
+    assert composed == (" by the Docker container kafka1 (to stop it: cd /home/ada/kraftlab/compose/two-brokers "
                         "&& docker compose down)\n")
-    assert who_listens(listener, tmp_path, "echo 'web '").endswith("web of Docker (to stop it: docker stop web)\n")
+    assert who_listens(listener, tmp_path, "echo 'web '").endswith("Docker container web (to stop it: docker stop web)\n")
 
 
 @two_users
@@ -50,4 +50,4 @@ def test_dockers_proxy_is_known_to_who_may_not_ask_docker(listener, tmp_path):
     """Its command line is all that others see of it."""
     arguments = ["docker-proxy", "-c", "import sys; sys.stdin.read()", "-proto", "tcp", "-host-port", str(listener), "-"]
     with subprocess.Popen(arguments, executable=sys.executable, stdin=subprocess.PIPE):
-        assert who_listens(listener, tmp_path, prefix=NOBODY) == " by a container of Docker (sudo docker ps names it)\n"
+        assert who_listens(listener, tmp_path, prefix=NOBODY) == " by a Docker container (sudo docker ps names it)\n"
