@@ -54,12 +54,11 @@ class Verifications {
     return found == pending_.end() ? nullptr : &found->second;
   }
 
-  // A transactional batch was appended. The marker of an earlier transaction may come after the question
-  // for the next one, also for the second time: its epoch is not above the next one's.
+  // A transactional batch or a marker was appended. If it belongs to an earlier transaction, the
+  // question about the next one stays open.
   void on_append(const BatchView& batch) {
     const auto found = pending_.find(batch.producer_id());
-    if (found != pending_.end() && !(found->second.new_epochs && batch.is_control() &&
-                                     batch.producer_epoch() <= found->second.epoch)) {
+    if (found != pending_.end() && !is_earlier(batch, found->second)) {
       pending_.erase(found);
     }
   }
@@ -71,6 +70,13 @@ class Verifications {
   }
 
  private:
+  // With new epochs, a transaction's marker has the epoch of the next transaction. Without them, a
+  // marker's epoch does not tell which transaction it ends.
+  static bool is_earlier(const BatchView& batch, const Verification& pending) {
+    return batch.is_control() ? pending.new_epochs && batch.producer_epoch() <= pending.epoch
+                              : batch.producer_epoch() < pending.epoch;
+  }
+
   std::map<int64_t, Verification> pending_;  // by producer id
   uint64_t last_id_ = 0;
 };

@@ -493,6 +493,13 @@ TEST_F(VerificationTest, AnEarlierMarkerThatComesTwiceLeavesTheQuestionOpen) {
   EXPECT_EQ(write_verified(id, 0, 2), ErrorCode::None);
 }
 
+TEST_F(VerificationTest, ALateBatchOfAFencedProducerLeavesItsSuccessorsQuestionOpen) {
+  const uint64_t fenced = begin(0, 1, true);
+  const uint64_t successor = begin(0, 4, true);
+  EXPECT_EQ(write_verified(fenced, 0, 1), ErrorCode::None);
+  EXPECT_EQ(write_verified(successor, 0, 4), ErrorCode::None);
+}
+
 TEST_F(VerificationTest, TheBatchWithTheLowestSequenceComesFirst) {
   const uint64_t id = begin(5);
   EXPECT_EQ(begin(3), id);
