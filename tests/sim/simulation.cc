@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <memory>
 
 #include "broker/base/check.h"
@@ -216,11 +217,13 @@ void Simulation::run() {
   cluster_->observer = [this](SimMachine& machine) { checker_.after_event(machine); };
   make_clients();
   watch_consumer_group();
-  transactions_->history().on_read = history_.on_read;
-  transactions_->history().coordinates = [this](const std::string& group, int32_t broker) {
-    return coordinates(group, broker);
+  TransactionHistory& transactions = transactions_->history();
+  transactions.on_read = history_.on_read;
+  transactions.coordinates = std::bind_front(&Simulation::coordinates, this);
+  transactions.leads = [this](const auto& partition, int32_t broker) {
+    return checker_.last_leader_of({partition.first, partition.second}) == broker;
   };
-  transactions_->history().on_ended = [this](const ProducerIdentity& next, bool committed) {
+  transactions.on_ended = [this](const ProducerIdentity& next, bool committed) {
     checker_.transactions().on_ended(next, committed);
   };
   make_faults();

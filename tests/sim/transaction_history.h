@@ -38,6 +38,7 @@ class TransactionHistory {
   std::function<void(const PartitionId&, int64_t offset)> on_read;
   std::function<void(const ProducerIdentity& next, bool committed)> on_ended;
   std::function<bool(const std::string& group, int32_t broker)> coordinates;
+  std::function<bool(const PartitionId&, int32_t broker)> leads;
 
   // `input`: what it takes first of its input; -1: it has none.
   size_t begin(std::string transactional_id, int64_t input = -1);

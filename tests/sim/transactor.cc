@@ -193,15 +193,21 @@ void SimTransactor::write(size_t index) {
   data.topic_id = topic(settings_.topic)->id;
   data.partition_data.push_back({batch.partition, Records::of(builder.build())});
   request.topic_data.push_back(std::move(data));
+  if (world_.keeps_whole_trace()) {
+    world_.trace(fmt::format("{} sends sequence {} of {}-{} to broker {}", name_, batch.sequence,
+                             settings_.topic, batch.partition, view->leader));
+  }
   ask<ProduceRequest, ProduceResponse>(
-      view->leader, request, [this, index, run = run_](const Result<ProduceResponse>& answer) {
+      view->leader, request,
+      [this, index, broker = view->leader, run = run_](const Result<ProduceResponse>& answer) {
         if (run == run_) {
-          on_written(index, answer);
+          on_written(index, broker, answer);
         }
       });
 }
 
-void SimTransactor::on_written(size_t index, const Result<ProduceResponse>& answer) {
+void SimTransactor::on_written(size_t index, int32_t broker,
+                               const Result<ProduceResponse>& answer) {
   const ErrorCode error =
       answer ? static_cast<ErrorCode>(answer->responses.at(0).partition_responses.at(0).error_code)
              : answer.error().code;
@@ -220,6 +226,12 @@ void SimTransactor::on_written(size_t index, const Result<ProduceResponse>& answ
     case ErrorCode::InvalidProducerIdMapping:
       history_.set_outcome(transaction_, TransactionHistory::Outcome::Aborted);
       return begin_anew();
+    case ErrorCode::OutOfOrderSequenceNumber:
+      // A deposed leader lacks the batches that its successor took. Clients abort then.
+      if (history_.leads({topic(settings_.topic)->id, batches_[index].partition}, broker)) {
+        unexpected_error("Produce", error);
+      }
+      [[fallthrough]];
     case ErrorCode::TransactionAbortable:
       commits_ = false;
       return end();

@@ -77,7 +77,7 @@ class SimTransactor final : public SimClient {
 
   void begin();
   void write(size_t batch);
-  void on_written(size_t batch, const Result<ProduceResponse>& answer);
+  void on_written(size_t batch, int32_t broker, const Result<ProduceResponse>& answer);
   void end();
   void on_ended(ErrorCode error, const ProducerIdentity& next);
   void go_silent();
