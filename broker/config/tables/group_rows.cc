@@ -130,7 +130,9 @@ constexpr ConfigDef group_rows_table[] = {
      "org.apache.kafka.server.share.persister.DefaultStatePersister", any_value(), ReadOnly,
      "The class that Apache Kafka stores the state of share groups with. For tests.", internal_row},
     {"group.share.initialize.retry.interval.ms", Int, "30000", at_least(1), ReadOnly,
-     "The pause before the state of a share partition is initialized once more.", internal_row},
+     "How long Apache Kafka waits before it initializes the state of a share partition again. This "
+     "broker retries with the group's next heartbeat.",
+     internal_row},
     {"group.streams.session.timeout.ms", Int, "45000", at_least(1), ReadOnly,
      "A member of a streams group that is silent for this long is removed."},
     {"group.streams.min.session.timeout.ms", Int, "45000", at_least(1), ReadOnly,
@@ -178,7 +180,8 @@ constexpr ConfigDef group_rows_table[] = {
     {"share.coordinator.snapshot.update.records.per.snapshot", Int, "500", between(0, 500),
      ReadOnly, "After how many changes the state of a share partition is written down whole."},
     {"share.coordinator.cold.partition.snapshot.interval.ms", Int, "300000", at_least(1), ReadOnly,
-     "How often the state of a share partition that does not change is written down whole.",
+     "How often Apache Kafka writes a snapshot of a share partition that does not change. This "
+     "broker writes all snapshots when it prunes __share_group_state.",
      internal_row},
     {"share.coordinator.write.timeout.ms", Int, "5000", at_least(1), ReadOnly,
      "How long a write of share state waits for the replicas of __share_group_state."},
