@@ -1,6 +1,6 @@
-// DiskThread: a thread for work that would block the core thread. A host has two: one for disk work
-// (fsync, later also compaction), and one for long computations (compressing and decompressing
-// large batches). Results come back to the loop as events.
+// DiskThread: a thread for work that would block the core thread. A host has three: one for fsync,
+// one for long computations that a client waits for (compressing and decompressing large batches),
+// and one for compaction, which no client waits for. Results come back to the loop as events.
 //
 // Jobs run in order. A job touches only what it was given.
 #pragma once
@@ -33,7 +33,11 @@ class DiskThread {
 // A real thread; it starts with the first job.
 class PosixDiskThread final : public DiskThread {
  public:
-  explicit PosixDiskThread(EventLoop& loop) : loop_(loop) {}
+  // Low: other threads get the processor first, but this one never starves.
+  enum class Priority { Normal, Low };
+
+  explicit PosixDiskThread(EventLoop& loop, Priority priority = Priority::Normal)
+      : loop_(loop), priority_(priority) {}
   ~PosixDiskThread() override;  // as drain()
 
   void run(std::function<void()> job, std::function<void()> done) override;
@@ -47,6 +51,7 @@ class PosixDiskThread final : public DiskThread {
   void work();
 
   EventLoop& loop_;
+  Priority priority_;
   std::mutex mutex_;
   std::condition_variable arrived_;
   std::deque<Job> jobs_;

@@ -19,7 +19,7 @@ size_t descriptors_for_files() {
 
 class RealHost final : public Host {
  public:
-  RealHost() : files_(descriptors_for_files()), disk_(loop_), worker_(loop_) {
+  RealHost() : files_(descriptors_for_files()) {
     std::signal(SIGPIPE, SIG_IGN);  // a client that left is an error of the call, also for sendfile
   }
 
@@ -28,6 +28,7 @@ class RealHost final : public Host {
   DiskThread& disk() override { return disk_; }
   TimeMs now_ms() override { return read_clocks(); }
   DiskThread& worker() override { return worker_; }
+  DiskThread& background() override { return background_; }
   int64_t work_clock_us() override {
     const auto since_start = std::chrono::steady_clock::now().time_since_epoch();
     return std::chrono::duration_cast<std::chrono::microseconds>(since_start).count();
@@ -41,8 +42,9 @@ class RealHost final : public Host {
  private:
   PosixFiles files_;
   AsioLoop loop_;
-  PosixDiskThread disk_;
-  PosixDiskThread worker_;
+  PosixDiskThread disk_{loop_};
+  PosixDiskThread worker_{loop_};
+  PosixDiskThread background_{loop_, PosixDiskThread::Priority::Low};
 };
 
 }  // namespace

@@ -27,6 +27,7 @@ class Host {
   virtual Files& files() = 0;
   virtual DiskThread& disk() = 0;
   virtual DiskThread& worker() = 0;  // for what keeps a processor busy: no fsync waits behind it
+  virtual DiskThread& background() = 0;  // the same at low priority, if no client waits for it
   virtual TimeMs now_ms() = 0;
   // Measures how long work takes: steady microseconds from any starting point.
   virtual int64_t work_clock_us() = 0;

@@ -126,7 +126,7 @@ Result<bool> LogCleaner::run_next(Partition& partition) {
   if (work == nullptr) {
     return false;
   }
-  DiskThread& thread = work->is_sync() ? threads_.disk : threads_.worker;
+  DiskThread& thread = work->is_sync() ? threads_.disk : threads_.background;
   thread.run([this, work] { work->run(files_); }, [this, work] { on_done(*work); });
   return true;
 }

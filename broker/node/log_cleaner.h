@@ -2,7 +2,7 @@
 //
 //   look for the dirtiest log ---- none ----> look again after log.cleaner.backoff.ms
 //        |
-//   next piece of work -> worker or disk thread -> take its result -> ... -> write the checkpoint
+//   next piece of work -> another thread -> take its result -> ... -> write the checkpoint
 //        ^-------- wait, if log.cleaner.io.max.bytes.per.second is used up
 //
 // A piece takes a few milliseconds, so clients and other work come in between. Whatever removes or
@@ -36,8 +36,8 @@ struct DirtyPart;
 class LogCleaner {
  public:
   struct Threads {
-    DiskThread& worker;  // reads and sorts out records
-    DiskThread& disk;    // fsync
+    DiskThread& background;  // reads and sorts out records
+    DiskThread& disk;        // fsync
   };
 
   // `on_replaced` is called when files of a log have to be removed after a while.

@@ -70,7 +70,7 @@ void NodeParts::attach(Node& owner) {
           .knows =
               [this](const Partition& replica) { return directories->controller_knows(replica); }});
   log_cleaner = std::make_unique<LogCleaner>(config, files, random, storage, replicas,
-                                             LogCleaner::Threads{host->worker(), disk}, timers,
+                                             LogCleaner::Threads{host->background(), disk}, timers,
                                              now_ms, [this] { arm_deletions(); });
   lifecycle = std::make_unique<BrokerLifecycle>(owner, timers, now_ms);
   controller_registration = std::make_unique<ControllerRegistration>(owner, timers, now_ms);

@@ -103,6 +103,7 @@ void NodeParts::shut_down() {
   peers.stop();
   disk.drain();
   host->worker().drain();
+  host->background().drain();
   if (logs_open) {
     remove_unpublished_logs();
     close_broker();

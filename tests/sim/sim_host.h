@@ -118,6 +118,7 @@ class SimHost final : public Host {
   Files& files() override { return files_; }
   DiskThread& disk() override { return disk_; }
   DiskThread& worker() override { return worker_; }
+  DiskThread& background() override { return worker_; }
   TimeMs now_ms() override {
     const TimeMs now_ms = clocks_.at(loop_.world().now_ms());
     files_.set_now_ms(now_ms.wall);

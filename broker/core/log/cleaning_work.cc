@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace kafka {
 
 void CleaningWork::run(Files& files) {
@@ -18,7 +20,8 @@ Result<> CleaningWork::sync_all() {
 }
 
 Result<> CleaningWork::read(Files& files) {
-  Bytes bytes(static_cast<size_t>(records.length));
+  Bytes& bytes = scan->buffer;
+  bytes.resize(std::max(bytes.size(), static_cast<size_t>(records.length)));
   const auto read = TRY(files.read_slice(records, bytes));
   Result<> failure;
   const auto walked = for_each_batch(std::span(bytes).first(read), [&](const BatchView& batch) {

@@ -26,6 +26,7 @@ struct CleaningWork {
     KeyMap keys;
     KeyScan key_scan;
     std::optional<Survivors> survivors;  // once all keys are known
+    Bytes buffer;                        // for the records of each piece in turn
   };
 
   bool is_sync() const { return !syncs.empty(); }

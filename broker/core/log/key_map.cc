@@ -3,12 +3,14 @@
 #include <algorithm>
 #include <bit>
 #include <cstring>
+#include <utility>
 
 namespace kafka {
 
 namespace {
 
 constexpr int64_t slots_min = 16;
+constexpr size_t key_map_growth = 4;
 constexpr double load_factor_min = 0.1;
 constexpr double load_factor_max = 0.95;  // a search ends at an empty slot
 
@@ -71,24 +73,38 @@ KeyHash hash_of_key(std::span<const uint8_t> key, const HashSeed& seed) {
 KeyMap::KeyMap(int64_t keys, int64_t bytes_max, double load_factor, const HashSeed& seed)
     : seed_(seed) {
   load_factor = std::clamp(load_factor, load_factor_min, load_factor_max);
-  const int64_t slots_max = std::max(slots_min, bytes_max / static_cast<int64_t>(slot_bytes));
+  const int64_t allowed = std::max(slots_min, bytes_max / static_cast<int64_t>(slot_bytes));
   const double wanted = static_cast<double>(keys) / load_factor + 1;
-  slot_count_ = static_cast<size_t>(
-      std::clamp(wanted, static_cast<double>(slots_min), static_cast<double>(slots_max)));
-  keys_max_ = static_cast<size_t>(static_cast<double>(slot_count_) * load_factor);
+  slots_max_ = static_cast<size_t>(
+      std::clamp(wanted, static_cast<double>(slots_min), static_cast<double>(allowed)));
+  keys_max_ = static_cast<size_t>(static_cast<double>(slots_max_) * load_factor);
 }
 
 size_t KeyMap::slot_of(const KeyHash& hash) const {
-  size_t slot = hash[0] % slot_count_;
+  size_t slot = hash[0] % slots_.size();
   while (slots_[slot].offset_plus_one != 0 && slots_[slot].hash != hash) {
-    slot = slot + 1 == slot_count_ ? 0 : slot + 1;
+    slot = slot + 1 == slots_.size() ? 0 : slot + 1;
   }
   return slot;
 }
 
+// The sizes are slots_max_, a quarter of it, a sixteenth, and so on. So the last step needs only a
+// quarter more memory than the limit, and only for a moment.
+void KeyMap::grow() {
+  size_t count = slots_max_;
+  while (count / key_map_growth > std::max<size_t>(slots_.size(), slots_min)) {
+    count /= key_map_growth;
+  }
+  for (const Slot& slot : std::exchange(slots_, std::vector<Slot>(count))) {
+    if (slot.offset_plus_one != 0) {
+      slots_[slot_of(slot.hash)] = slot;
+    }
+  }
+}
+
 bool KeyMap::put(std::span<const uint8_t> key, int64_t offset) {
-  if (!slots_) {
-    slots_ = std::make_unique<Slot[]>(slot_count_);
+  if (slots_.size() < slots_max_ && size_ >= slots_.size() / 2) {
+    grow();
   }
   const KeyHash hash = hash_of_key(key, seed_);
   Slot& slot = slots_[slot_of(hash)];
@@ -104,7 +120,7 @@ bool KeyMap::put(std::span<const uint8_t> key, int64_t offset) {
 }
 
 std::optional<int64_t> KeyMap::find(std::span<const uint8_t> key) const {
-  if (!slots_) {
+  if (slots_.empty()) {
     return std::nullopt;
   }
   const Slot& slot = slots_[slot_of(hash_of_key(key, seed_))];

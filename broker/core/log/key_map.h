@@ -3,7 +3,8 @@
 //    slot   | 16 bytes hash of the key | int64 offset + 1, 0: empty |      24 bytes, no matter how
 //                                                                          long the key is
 //
-// The map has a fixed size, so a log may have more keys than fit into it. Then the cleaner maps as
+// The map starts small and grows with its keys: a small map stays in the processor's cache. Its size
+// has a limit, so a log may have more keys than fit into it. Then the cleaner maps as
 // many records as it can, compacts up to there, and continues from that offset in the next round.
 //
 // The hash is SipHash-2-4 with 128 bits and a secret seed. Two keys with the same hash would cost a
@@ -12,9 +13,9 @@
 
 #include <array>
 #include <cstdint>
-#include <memory>
 #include <optional>
 #include <span>
+#include <vector>
 
 namespace kafka {
 
@@ -37,6 +38,7 @@ class KeyMap {
 
   size_t size() const { return size_; }
   size_t keys_max() const { return keys_max_; }
+  size_t bytes() const { return slots_.size() * slot_bytes; }
 
  private:
   struct Slot {
@@ -45,12 +47,13 @@ class KeyMap {
   };
   // The slot of this hash, or the empty one where it belongs.
   size_t slot_of(const KeyHash& hash) const;
+  void grow();
 
   HashSeed seed_;
-  size_t slot_count_ = 0;
+  size_t slots_max_ = 0;
   size_t keys_max_ = 0;
   size_t size_ = 0;
-  std::unique_ptr<Slot[]> slots_;  // made by the first put(), on the thread that does the work
+  std::vector<Slot> slots_;  // made by the first put(), on the thread that does the work
 };
 
 }  // namespace kafka

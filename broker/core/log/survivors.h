@@ -18,7 +18,7 @@
 //   - it is the last one of a segment: offsets that are missing between two segments look like lost
 //     records (lost_records.cc). Apache Kafka keeps only the very last one.
 //
-// Pure functions of batches: they run on a worker thread.
+// Pure functions of batches: they run on the background thread.
 #pragma once
 
 #include <cstdint>

@@ -27,6 +27,19 @@ TEST(KeyMapTest, KeysOfEveryLengthHaveHashesOfTheirOwn) {
   EXPECT_FALSE(map.find(bytes_of("b")).has_value());
 }
 
+TEST(KeyMapTest, ItsMemoryFollowsTheKeysAndNotTheRecords) {
+  constexpr int64_t records = 100'000;
+  constexpr int64_t keys = 1'000;
+  KeyMap map(records, 128 << 20, 0.9, {3, 4});
+  for (int64_t offset = 0; offset < records; ++offset) {
+    ASSERT_TRUE(map.put(bytes_of(std::to_string(offset % keys)), offset));
+  }
+  EXPECT_LE(map.bytes(), 8 * keys * KeyMap::slot_bytes);
+  for (int64_t key = 0; key < keys; ++key) {
+    ASSERT_EQ(map.find(bytes_of(std::to_string(key))), records - keys + key);
+  }
+}
+
 TEST(KeyMapTest, AFullMapTakesOnlyKeysThatItHas) {
   KeyMap map(1'000'000, 100 * static_cast<int64_t>(KeyMap::slot_bytes), 0.9, {5, 6});
   EXPECT_EQ(map.keys_max(), 90u);
