@@ -58,6 +58,24 @@ class Groups : public HandMadeHistory {
     response.member_epoch = epoch == 0 ? 1 : epoch;
     add(client, request, response, 1);
   }
+
+  std::string first_parcel() const {
+    const std::string& line = history_.run.list("parcels").front();
+    return line.substr(line.find(':') + 1);
+  }
+
+  void fetch_first_parcel(const std::string& client) {
+    const std::string& line = history_.run.list("parcels").front();
+    kafka::FetchResponse response;
+    auto& topic = response.responses.emplace_back();
+    topic.topic = "parcels";
+    auto& part = topic.partitions.emplace_back();
+    part.partition_index = partition_of(line.substr(0, line.find(':')), 4);
+    kafka::BatchBuilder builder;
+    builder.add(1000, std::nullopt, kafka::bytes_of(first_parcel()));
+    part.records = kafka::Records::of(builder.build());
+    add(client, kafka::FetchRequest{}, response, 11);
+  }
 };
 
 TEST_F(Groups, MembersOfTheConsumerProtocolAreMembers) {
@@ -137,26 +155,26 @@ TEST_F(Groups, ACommitThatWasRefusedIsNamedUntilAnotherIsDone) {
 }
 
 TEST_F(Groups, AParcelTakesItsTimeBetweenFetchAndProduce) {
-  const std::string& line = history_.run.list("parcels").front();
-  const std::string parcel = line.substr(line.find(':') + 1);
-  produce("packer-1", "packed", {parcel});
+  produce("packer-1", "packed", {first_parcel()});
   EXPECT_NE(found_by("10.7").saw.find("had not sent it"), std::string::npos);
   history_.exchanges.clear();
 
-  kafka::FetchRequest request;
-  kafka::FetchResponse response;
-  auto& topic = response.responses.emplace_back();
-  topic.topic = "parcels";
-  auto& part = topic.partitions.emplace_back();
-  part.partition_index = partition_of(line.substr(0, line.find(':')), 4);
-  kafka::BatchBuilder builder;
-  builder.add(1000, std::nullopt, kafka::bytes_of(parcel));
-  part.records = kafka::Records::of(builder.build());
-  add("packer-1", request, response, 11);
-  produce("packer-1", "packed", {parcel});
+  fetch_first_parcel("packer-1");
+  produce("packer-1", "packed", {first_parcel()});
   const Finding hasty = found_by("10.7");
   EXPECT_EQ(hasty.outcome, Outcome::Fail);
   EXPECT_NE(hasty.saw.find("0 ms after it got it"), std::string::npos) << hasty.saw;
+  history_.exchanges.back().time_us += 5'000'000;
+  EXPECT_EQ(found_by("10.7").outcome, Outcome::Pass);
+}
+
+TEST_F(Groups, AParcelsTimeStartsAgainWhenItComesBackFromAnotherPacker) {
+  fetch_first_parcel("packer-1");
+  fetch_first_parcel("packer-2");
+  now_us_ += 5'000'000;
+  fetch_first_parcel("packer-1");
+  produce("packer-1", "packed", {first_parcel()});
+  EXPECT_EQ(found_by("10.7").outcome, Outcome::Fail);
   history_.exchanges.back().time_us += 5'000'000;
   EXPECT_EQ(found_by("10.7").outcome, Outcome::Pass);
 }
