@@ -16,12 +16,14 @@
 
 namespace kafka {
 
-// The topic in which groups keep their offsets.
+// The topics in which the coordinators keep groups and offsets, transactions, and delivery state.
 inline constexpr std::string_view offsets_topic = "__consumer_offsets";
+inline constexpr std::string_view transactions_topic = "__transaction_state";
+inline constexpr std::string_view share_state_topic = "__share_group_state";
 
 // Topics that only the broker itself writes to.
 constexpr bool is_internal_topic(std::string_view topic) {
-  return topic == offsets_topic || topic == "__transaction_state" || topic == "__share_group_state";
+  return topic == offsets_topic || topic == transactions_topic || topic == share_state_topic;
 }
 
 inline constexpr int64_t no_offset = -1;

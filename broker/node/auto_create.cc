@@ -77,7 +77,7 @@ CreatableTopic auto_created_topic(const std::string& name, const BrokerConfig& c
     set(topic, "compression.type", "producer");
     set(topic, "cleanup.policy", "compact");
     set(topic, "segment.bytes", std::to_string(config.offsets_topic_segment_bytes));
-  } else if (name == "__transaction_state") {
+  } else if (name == transactions_topic) {
     topic.num_partitions = config.transaction_state_log_num_partitions;
     topic.replication_factor =
         static_cast<int16_t>(config.transaction_state_log_replication_factor);
@@ -86,7 +86,7 @@ CreatableTopic auto_created_topic(const std::string& name, const BrokerConfig& c
     set(topic, "min.insync.replicas", std::to_string(config.transaction_state_log_min_isr));
     set(topic, "segment.bytes", std::to_string(config.transaction_state_log_segment_bytes));
     set(topic, "unclean.leader.election.enable", "false");
-  } else if (name == "__share_group_state") {
+  } else if (name == share_state_topic) {
     topic.num_partitions = config.share_coordinator_state_topic_num_partitions;
     topic.replication_factor =
         static_cast<int16_t>(config.share_coordinator_state_topic_replication_factor);

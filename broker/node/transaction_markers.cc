@@ -1,12 +1,13 @@
 #include "broker/node/transaction_markers.h"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "broker/config/broker_config.h"
 #include "broker/core/controller/image.h"
 #include "broker/io/log_format.h"
-#include "broker/node/ask_here.h"
+#include "broker/node/ask_broker.h"
 #include "broker/node/node.h"
 
 namespace kafka {
@@ -30,9 +31,7 @@ TransactionMarkers::TransactionMarkers(Node& node, TransactionCoordinator& coord
                     return coordinator_.is_pending(decided);
                   }}),
       timers_(timers),
-      now_ms_(now_ms) {
-  self_.listener = node.config().inter_broker_listener_name;
-}
+      now_ms_(now_ms) {}
 
 int32_t TransactionMarkers::leader_of(const std::string& topic, int32_t partition) const {
   const PartitionImage* image = node_.image().partition(topic, partition);
@@ -80,12 +79,9 @@ void TransactionMarkers::finish_event() {
 }
 
 void TransactionMarkers::send(const MarkerQueue::Outgoing& outgoing) {
+  const auto done = std::bind_front(&TransactionMarkers::on_answer, this, outgoing.leader);
   if (outgoing.leader == node_.broker_id()) {
-    return ask_here<WriteTxnMarkersRequest, WriteTxnMarkersResponse>(
-        node_, self_, outgoing.request,
-        [this, leader = outgoing.leader](const Result<WriteTxnMarkersResponse>& answer) {
-          on_answer(leader, answer);
-        });
+    return ask_self<WriteTxnMarkersRequest, WriteTxnMarkersResponse>(node_, outgoing.request, done);
   }
   const auto address = address_of(outgoing.leader);
   if (!address) {
@@ -93,10 +89,7 @@ void TransactionMarkers::send(const MarkerQueue::Outgoing& outgoing) {
   }
   asked_.insert_or_assign(outgoing.leader, *address);
   node_.peers().send<WriteTxnMarkersRequest, WriteTxnMarkersResponse>(
-      *address, outgoing.request, node_.config().request_timeout_ms,
-      [this, leader = outgoing.leader](const Result<WriteTxnMarkersResponse>& answer) {
-        on_answer(leader, answer);
-      });
+      *address, outgoing.request, node_.config().request_timeout_ms, done);
 }
 
 void TransactionMarkers::on_answer(int32_t leader, const Result<WriteTxnMarkersResponse>& answer) {

@@ -17,7 +17,6 @@
 #include "broker/core/txn/coordinator.h"
 #include "broker/core/txn/marker_queue.h"
 #include "broker/io/peers.h"
-#include "broker/io/request.h"
 #include "broker/io/timers.h"
 
 namespace kafka {
@@ -48,7 +47,6 @@ class TransactionMarkers {
   MarkerQueue queue_;
   Timers& timers_;
   const TimeMs& now_ms_;
-  Caller self_;                           // who sends the markers for this broker's own partitions
   std::map<int32_t, PeerAddress> asked_;  // where each leader's last request went
   std::set<int32_t> failing_;             // each is logged once
   int64_t timer_ms_ = INT64_MAX;

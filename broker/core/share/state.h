@@ -20,8 +20,6 @@
 
 namespace kafka {
 
-inline constexpr std::string_view share_state_topic = "__share_group_state";
-
 // A share partition: one group's view of one partition.
 struct ShareKey {
   std::string group_id;

@@ -12,13 +12,12 @@
 #include <string>
 #include <string_view>
 
+#include "broker/base/types.h"
 #include "broker/core/coordinator/result.h"
 #include "broker/core/txn/transaction.h"
 #include "protocol/result.h"
 
 namespace kafka {
-
-inline constexpr std::string_view transactions_topic = "__transaction_state";
 
 struct TransactionRecord {
   std::string transactional_id;
