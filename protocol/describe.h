@@ -92,6 +92,12 @@ constexpr FieldSpec field_spec(Options... options) {
   return spec;
 }
 
+// Whether some version lacks a field with these options, and must not drop its value silently.
+template <class... Options>
+inline constexpr bool may_be_lost =
+    ((std::is_same_v<Options, since> || std::is_same_v<Options, until>) || ...) &&
+    !(std::is_same_v<Options, Ignorable> || ...);
+
 // Is `value` what a tagged field holds when it is not on the wire? The default, when there is
 // one, comes before the options.
 template <class F, class... Rest>
@@ -181,6 +187,7 @@ consteval size_t count_members() {
 
 struct FieldCounter {
   size_t count = 0;
+  bool any_tagged = false;
   template <class... Rest>
   constexpr void operator()(const char*, const auto&, Rest...) {
     ++count;
@@ -188,19 +195,29 @@ struct FieldCounter {
   template <class... Rest>
   constexpr void tagged(int, const char*, const auto&, Rest...) {
     ++count;
+    any_tagged = true;
   }
 };
+
+template <Struct T>
+consteval FieldCounter count_fields() {
+  FieldCounter counter;
+  T::wire(Phantom<T>::value, counter);
+  return counter;
+}
 
 }  // namespace detail
 
 // How many fields wire() describes, and how many members the struct has.
 template <Struct T>
 consteval size_t described_fields() {
-  detail::FieldCounter counter;
-  T::wire(Phantom<T>::value, counter);
-  return counter.count;
+  return detail::count_fields<T>().count;
 }
 template <Struct T>
 inline constexpr bool is_described = described_fields<T>() == detail::count_members<T>();
+
+// Most structs have no tagged field. The code for tags is compiled only for those that do.
+template <Struct T>
+inline constexpr bool has_tagged_fields = detail::count_fields<T>().any_tagged;
 
 }  // namespace kafka

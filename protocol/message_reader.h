@@ -230,6 +230,11 @@ void read_tags(Reader& in, Layout layout, S& value) {
   }
 }
 
+// Stands in for every struct without tagged fields: all tags are unknown to it.
+struct Untagged {
+  static constexpr void wire(auto&, auto&) {}
+};
+
 template <class S>
 void read_struct(Reader& in, Layout layout, S& value) {
   static_assert(is_described<S>, "wire() must describe every member of the struct");
@@ -238,8 +243,11 @@ void read_struct(Reader& in, Layout layout, S& value) {
   if (layout.flexible) {
     if (in.remaining() != 0 && in.rest().front() == 0) [[likely]] {
       in.take(1);
-    } else {
+    } else if constexpr (has_tagged_fields<S>) {
       read_tags(in, layout, value);
+    } else {
+      Untagged nothing;
+      read_tags(in, layout, nothing);
     }
   }
 }

@@ -133,8 +133,10 @@ struct FieldWriter {
     const FieldSpec spec = field_spec(options...);
     if (spec.exists_in(layout.version)) {
       write_value(out, layout, field, spec.nullable_in(layout.version));
-    } else if (!spec.ignorable && !holds_default<S>(field, index)) [[unlikely]] {
-      out.fail("a field is set that does not exist in this version");
+    } else if constexpr (may_be_lost<Options...>) {
+      if (!holds_default<S>(field, index)) [[unlikely]] {
+        out.fail("a field is set that does not exist in this version");
+      }
     }
     ++index;
   }
@@ -200,8 +202,13 @@ void write_struct(Writer& out, Layout layout, const S& value) {
   static_assert(is_described<S>, "wire() must describe every member of the struct");
   FieldWriter<S> writer{out, layout};
   S::wire(value, writer);
-  if (layout.flexible) {
+  if (!layout.flexible) {
+    return;
+  }
+  if constexpr (has_tagged_fields<S>) {
     write_tags(out, layout, value, writer.tags);
+  } else {
+    out.int8(0);
   }
 }
 
