@@ -171,7 +171,7 @@ Result<> check_header(const BatchView& batch, const BatchRules& rules) {
                     std::to_string(rules.max_message_bytes) + " that the topic allows");
   }
   if (!batch.crc_matches()) {
-    return fail(ErrorCode::CorruptMessage, "the checksum of the batch does not hold");
+    return fail(ErrorCode::CorruptMessage, "the checksum of the batch does not match");
   }
   if (batch.last_offset_delta() < 0 || batch.count() <= 0 ||
       int64_t{batch.last_offset_delta()} + 1 != batch.count()) {
@@ -220,8 +220,9 @@ bool in_bounds(int64_t timestamp, const BatchRules& rules) {
 std::string out_of_bounds(int64_t timestamp, int64_t now_ms) {
   const std::string_view unit = mistaken_unit(timestamp, now_ms);
   return "the timestamp " + std::to_string(timestamp) + " is out of bounds" +
-         (unit.empty() ? ""
-                       : ": it looks like " + std::string(unit) + ", and milliseconds are due");
+         (unit.empty()
+              ? ""
+              : ": it looks like " + std::string(unit) + ", but Kafka expects milliseconds");
 }
 
 }  // namespace

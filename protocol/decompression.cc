@@ -127,7 +127,7 @@ Result<std::span<const uint8_t>> Decompressor::next() {
       break;
   }
   if (piece && piece->size() > room_) {
-    piece = corrupt(name(codec_), "the batch unfolds to more than is allowed");
+    piece = corrupt(name(codec_), "the batch decompresses to more than is allowed");
   }
   if (!piece) {
     input_ = {};

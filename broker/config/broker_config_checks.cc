@@ -26,8 +26,8 @@ Result<> check_quorum_is_named(const BrokerConfig& config) {
   if (config.controller_quorum_voters.empty() &&
       config.controller_quorum_bootstrap_servers.empty()) {
     return invalid_config(
-        "Neither controller.quorum.bootstrap.servers nor controller.quorum.voters says where the "
-        "controllers are. Set controller.quorum.bootstrap.servers, as in localhost:9093");
+        "Neither controller.quorum.bootstrap.servers nor controller.quorum.voters is set. Set "
+        "controller.quorum.bootstrap.servers, as in localhost:9093");
   }
   return {};
 }
@@ -115,10 +115,11 @@ Result<> check_advertised(const BrokerConfig& config) {
   bool has_inter_broker = false;
   for (const Listener& listener : config.advertised_listeners) {
     if (listener.host == "0.0.0.0") {
-      return invalid_config(fmt::format(
-          "advertised.listeners cannot use the nonroutable meta-address 0.0.0.0: clients are told "
-          "to dial it. Set advertised.listeners={}://<a name or address clients can reach>:{}",
-          listener.name, listener.port));
+      return invalid_config(
+          fmt::format("advertised.listeners cannot use the nonroutable meta-address 0.0.0.0: "
+                      "clients are told to connect to it. Set advertised.listeners={}://<a name or "
+                      "address clients can reach>:{}",
+                      listener.name, listener.port));
     }
     any_for_clients = any_for_clients || !config.is_controller_listener(listener.name);
     has_inter_broker = has_inter_broker || (listener.name == config.inter_broker_listener_name &&
@@ -157,7 +158,7 @@ Result<> check_connections(const BrokerConfig& config) {
   if (config.max_connections_per_ip == 0 && config.max_connections_per_ip_overrides.empty()) {
     return invalid_config(
         "max.connections.per.ip can be set to zero only if max.connections.per.ip.overrides is "
-        "set: nobody could connect");
+        "set: no client could connect");
   }
   int64_t delay = number(config, "connection.failed.authentication.delay.ms");
   if (config.connections_max_idle_ms > 0 && delay >= config.connections_max_idle_ms) {

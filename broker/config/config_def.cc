@@ -218,9 +218,9 @@ Objection check_rule(const ConfigDef& def, std::string_view value, std::string_v
 
 Objection check_quotes(const ConfigDef& def, std::string_view value) {
   const std::optional<std::string_view> inner = without_quotes(value);
-  return inner ? fmt::format("The quotes are a part of the value here. Leave them out: {}={}",
-                             def.name, *inner)
-               : Objection();
+  return inner
+             ? fmt::format("The quotes are part of the value. Remove them: {}={}", def.name, *inner)
+             : Objection();
 }
 
 std::string_view type_words(ConfigType type) {

@@ -153,10 +153,9 @@ Result<std::vector<QuorumVoter>> parse_voters(std::string_view value) {
                       entry));
     }
     if (std::ranges::find(voters, *id, &QuorumVoter::id) != voters.end()) {
-      return invalid_config(
-          fmt::format("Invalid value {} for configuration controller.quorum.voters: "
-                      "the id {} stands there twice",
-                      value, *id));
+      return invalid_config(fmt::format(
+          "Invalid value {} for configuration controller.quorum.voters: the id {} appears twice",
+          value, *id));
     }
     voters.push_back({*id, address->host, address->port});
   }

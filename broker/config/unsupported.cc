@@ -23,7 +23,7 @@ constexpr std::string_view java_class =
 constexpr Unsupported unsupported_settings[] = {
     {"alter.config.policy.class.name", "", java_class},
     {"authorizer.class.name", "",
-     "access control is not supported yet, and without it everybody may do everything"},
+     "access control is not supported yet, and without it every client may do everything"},
     {"client.quota.callback.class", "", java_class},
     {"config.providers", "",
      "references such as ${file:...} would not be resolved; write the values themselves"},

@@ -138,13 +138,13 @@ Result<Fault> parse_occasion(std::string_view text, Words& words, Fault fault) {
   }
   const auto nth = words.number();
   if (!nth) {
-    return refuse_fault(text, "a number from 1 on is missing");
+    return refuse_fault(text, "a positive number is missing");
   }
   fault.nth = *nth;
   if (words.take("times")) {
     fault.times = words.number().value_or(0);
     if (fault.times == 0) {
-      return refuse_fault(text, "`times` takes a number from 1 on");
+      return refuse_fault(text, "`times` takes a positive number");
     }
   }
   if (!words.take_ms("after", fault.after_ms) || fault.after_ms < 0) {
@@ -164,11 +164,11 @@ Result<Fault> parse_occasion(std::string_view text, Words& words, Fault fault) {
   if (fault.action == FaultAction::Mark) {
     fault.deed = words.take("then") ? words.rest() : std::string_view{};
     if (fault.deed.empty()) {
-      return refuse_fault(text, "mark needs `then` and what is to be done");
+      return refuse_fault(text, "mark needs `then` and an action");
     }
   }
   if (!words.done()) {
-    return refuse_fault(text, "there is more than one fault says");
+    return refuse_fault(text, "unexpected text after the fault");
   }
   if (fault.action == FaultAction::Delay && fault.after_ms == 0) {
     return refuse_fault(text, "delay needs `after N ms`");
@@ -391,7 +391,7 @@ Result<Bytes> error_answer(const RequestFrame& request, ErrorCode error) {
     return frame_of(request.header, answer);
   }
   return fail(ErrorCode::InvalidRequest,
-              fmt::format("no error can be made up for API {}", request.header.api_key));
+              fmt::format("no error can be injected for API {}", request.header.api_key));
 }
 
 }  // namespace kafka

@@ -74,7 +74,7 @@ Result<> ImpairedFiles::State::strike(std::atomic<int64_t>& to_fail, std::string
     return {};
   }
   return fail(ErrorCode::KafkaStorageError,
-              fmt::format("{} {}: Input/output error (a planned fault)", operation, path));
+              fmt::format("{} {}: Input/output error (an injected fault)", operation, path));
 }
 
 Result<std::shared_ptr<File>> ImpairedFiles::open(const std::string& path, OpenMode mode) {

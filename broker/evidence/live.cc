@@ -49,7 +49,7 @@ Result<LiveFiles> LiveFiles::open(const std::string& folder, int node) {
   fs::create_directories(folder, error);
   if (error) {
     return fail(ErrorCode::KafkaStorageError,
-                fmt::format("{}: cannot be made: {}", folder, error.message()));
+                fmt::format("{}: cannot be created: {}", folder, error.message()));
   }
   const std::vector<PartName> parts = parts_of(folder, node);
   const int start = parts.empty() ? 1 : parts.back().start + 1;

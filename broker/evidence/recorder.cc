@@ -78,7 +78,7 @@ Result<> EvidenceRecorder::go_on() {
     const auto found = evidence::extent_of({static_cast<const char*>(mapped), size});
     munmap(mapped, size);
     if (!found) {
-      return fail(found.error().code, found.error().message + "; name a file of its own");
+      return fail(found.error().code, found.error().message + "; use a separate file");
     }
     extent = *found;
   }

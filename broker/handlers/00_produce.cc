@@ -100,7 +100,7 @@ Result<Partition*> partition_to_write(Node& node, const Request& request,
   if (found && is_internal_topic((*found)->topic().name) &&
       request.header.client_id != std::string(admin_client_id)) {
     return fail(ErrorCode::InvalidTopicException,
-                fmt::format("{} is written by the broker alone", (*found)->topic().name));
+                fmt::format("only the broker may write to {}", (*found)->topic().name));
   }
   return found;
 }
@@ -229,7 +229,7 @@ Result<Partition*> next_partition(Node& node, const Request& request,
                                   const Production& production) {
   const int16_t acks = production.message->acks;
   if (acks < -1 || acks > 1) {
-    return fail(ErrorCode::InvalidRequiredAcks, fmt::format("acks is {}; -1, 0 and 1 exist", acks));
+    return fail(ErrorCode::InvalidRequiredAcks, fmt::format("acks is {}, not -1, 0 or 1", acks));
   }
   TRY(terms_of_next(production));
   const auto& topic = production.message->topic_data[production.topic_index];

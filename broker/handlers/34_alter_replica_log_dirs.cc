@@ -69,7 +69,7 @@ Result<> alter_directory(Node& node, const TopicPartition& name, const std::stri
   node.storage().prefer_directory(name, *directory);
   return fail(
       known == nullptr ? ErrorCode::UnknownTopicOrPartition : ErrorCode::ReplicaNotAvailable,
-      "this broker has no replica of it. Should it get one, it will be there");
+      "this broker has no replica of it. If it gets one, it will create it in that directory");
 }
 
 Task alter_replica_log_dirs(Node& node, ReplyTo to, AlterReplicaLogDirsRequest message) {

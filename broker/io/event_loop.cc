@@ -180,7 +180,7 @@ static bool outlives_terminal() {
 }
 
 void AsioLoop::on_signals(std::initializer_list<int> signals, std::function<void(int)> function) {
-  CHECK(!implementation_->on_signal_, "signals are taken already");
+  CHECK(!implementation_->on_signal_, "signal handlers are already installed");
   implementation_->on_signal_ = std::move(function);
   implementation_->take_signals(signals);
   implementation_->await_signal();

@@ -365,7 +365,7 @@ Result<std::optional<FileStatus>> PosixFiles::status(const std::string& path) {
 }
 
 Result<> PosixFiles::make_directory(const std::string& path) {
-  return ::mkdir(path.c_str(), 0755) == 0 ? Result<>{} : failed("make directory", path, errno);
+  return ::mkdir(path.c_str(), 0755) == 0 ? Result<>{} : failed("create directory", path, errno);
 }
 
 Result<> PosixFiles::rename(const std::string& from, const std::string& to) {

@@ -29,19 +29,21 @@ Error cannot_listen(const ListenAddress& address, int error) {
   const std::string where = shown(address);
   switch (error) {
     case EADDRINUSE:
-      return {ErrorCode::InvalidConfig,
-              fmt::format("Cannot listen on {}: another program has port {}. Stop it (`ss -ltnp "
-                          "'sport = :{}'` names it), or give `listeners` another port.",
-                          where, address.port, address.port)};
+      return {
+          ErrorCode::InvalidConfig,
+          fmt::format("Cannot listen on {}: port {} is already in use. Stop the program that uses "
+                      "it (`ss -ltnp 'sport = :{}'` shows it), or give `listeners` another port.",
+                      where, address.port, address.port)};
     case EADDRNOTAVAIL:
       return {ErrorCode::InvalidConfig,
-              fmt::format("Cannot listen on {}: {} is no address of this machine. Put one of `ip "
-                          "addr` into `listeners`, or leave the host out to listen on all of them.",
-                          where, address.host)};
+              fmt::format(
+                  "Cannot listen on {}: {} is not an address of this machine. Put an address from "
+                  "`ip addr` into `listeners`, or leave the host out to listen on all of them.",
+                  where, address.host)};
     case EACCES:
       return {ErrorCode::InvalidConfig,
               fmt::format("Cannot listen on {}: ports below 1024 need privileges. Give `listeners` "
-                          "a port from 1024 on.",
+                          "a port of 1024 or higher.",
                           where)};
     default:
       return {ErrorCode::InvalidConfig, fmt::format("Cannot listen on {}: {}. Check `listeners`.",

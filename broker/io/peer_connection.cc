@@ -296,7 +296,7 @@ void PeerConnection::on_readable() {
 
 void PeerConnection::on_frame(std::span<const uint8_t> frame) {
   if (in_flight_.empty()) {
-    lose(fmt::format("{} answered what nobody asked", shown()));
+    lose(fmt::format("{} sent a response without a request", shown()));
     return;
   }
   PeerCall call = std::move(in_flight_.front());
@@ -309,7 +309,7 @@ void PeerConnection::on_frame(std::span<const uint8_t> frame) {
   } else {
     fail_later(std::move(call),
                {ErrorCode::CorruptMessage,
-                fmt::format("an answer of {} is not one to the question asked", shown())});
+                fmt::format("a response from {} does not match the request", shown())});
   }
   if (!readable && watch_ != nullptr) {
     lose(fmt::format("an answer of {} to {} v{} cannot be read", shown(), api_info(call.key).name,

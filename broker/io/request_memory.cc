@@ -90,7 +90,7 @@ bool RequestMemory::make_room(const Holding& newcomer, size_t bytes, int64_t now
     const Holding giver = holdings_.at(id);
     if (receiving) {
       giver.holder->close_for_memory(
-          fmt::format("a request of {} bytes stopped half way for {} ms, and other requests need "
+          fmt::format("a request of {} bytes stopped halfway for {} ms, and other requests need "
                       "its memory (queued.max.request.bytes)",
                       giver.bytes, now_ms - since_ms));
     } else {

@@ -23,7 +23,7 @@ Result<> outcome_of(const std::string& name, const Result<CreateTopicsResponse>&
     return std::unexpected(answer.error());
   }
   if (answer->topics.empty()) {
-    return fail(ErrorCode::UnknownServerError, "the controller did not say what became of it");
+    return fail(ErrorCode::UnknownServerError, "the controller returned no result for the topic");
   }
   const auto& result = answer->topics.front();
   const ErrorCode error{result.error_code};
@@ -31,7 +31,7 @@ Result<> outcome_of(const std::string& name, const Result<CreateTopicsResponse>&
     return fail(error, result.error_message.value_or(""));
   }
   if (error == ErrorCode::None) {
-    log_info(logger, "CreatableTopic {} was created on demand", name);
+    log_info(logger, "Topic {} was created on demand", name);
   }
   return {};
 }
@@ -53,7 +53,7 @@ void create_on_demand(Node& node, const CreatableTopic& topic, std::function<voi
       [&node, name](const Result<CreateTopicsResponse>& answer) {
         const Result<> outcome = outcome_of(name, answer);
         if (!outcome) {
-          log_warn(logger, "CreatableTopic {} cannot be created on demand: {} {}", name,
+          log_warn(logger, "Topic {} cannot be created on demand: {} {}", name,
                    kafka::name(outcome.error().code), outcome.error().message);
         }
         const auto asked = node.topics_on_demand().extract(name);

@@ -101,7 +101,7 @@ void BrokerFailures::fence(int32_t broker_id, int64_t broker_epoch) {
     return;  // fenced already, or registered anew
   }
   log_info(heartbeat_logger,
-           "Fencing broker {}: its connection closed and nobody listens there any more.",
+           "Fencing broker {}: its connection closed and nothing listens on its address any more.",
            broker_id);
   for (std::vector<MetadataRecord>& batch : *batches) {
     node_.commit(std::move(batch), [broker_id](const Result<>& committed) {

@@ -223,7 +223,7 @@ void CoordinatorDriver<Shard>::load_some(int32_t index, int32_t leader_epoch) {
     return;  // on_moved() continues
   }
   if (const auto unreadable = found->second.loader->counts().unreadable; unreadable > 0) {
-    log_warn(Shard::logger, "{} records of {} cannot be read and were left out", unreadable,
+    log_warn(Shard::logger, "{} records of {} cannot be read and were skipped", unreadable,
              to_string(partition->name()));
   }
   loading_.erase(found);

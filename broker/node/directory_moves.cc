@@ -50,7 +50,7 @@ void DirectoryMoves::resume() {
       return;
     }
     begin(partition);
-    log_info(log_manager_logger, "{} goes on to {}, {} records are missing there",
+    log_info(log_manager_logger, "{} continues its move to {}, {} records are left to copy",
              to_string(partition.name()), future->log().directory(), future->lag(partition.log()));
   });
 }
@@ -123,7 +123,7 @@ void DirectoryMoves::note_outcome(const Partition& partition, const Result<>& ou
     return;
   }
   if (!said) {
-    log_warn(log_manager_logger, "{} cannot be copied to another directory, it is tried again: {}",
+    log_warn(log_manager_logger, "{} cannot be copied to another directory, retrying: {}",
              to_string(partition.name()), outcome.error().message);
   }
   wait(partition.key(), retry_ms);

@@ -25,7 +25,7 @@ void NodeParts::look_after_directories() {
     if (holds_metadata || storage.all_offline()) {
       halt(log_manager_logger,
            fmt::format("Shutdown broker because {} failed. Start it again when the directory is "
-                       "back and its disk is well: what was written is checked then",
+                       "back and its disk is healthy: the broker then recovers its logs",
                        holds_metadata ? "the directory of the metadata log" : "all log dirs have"));
     }
   }
@@ -59,7 +59,7 @@ void NodeParts::tell_offline_directories() {
   }
   commit_batches(*node, std::move(decision->batches), [](const Result<>& committed) {
     if (!committed) {
-      log_error(log_manager_logger, "The failed directories could not be written down: {}",
+      log_error(log_manager_logger, "The failed directories could not be recorded: {}",
                 committed.error().message);
     }
   });

@@ -50,7 +50,7 @@ constexpr Limit table[] = {
     {"one request", 0, size, "socket.request.max.bytes", "The connection is closed.", "the same"},
     {"large requests that arrive or are handled", RequestMemory::default_max_bytes, size,
      "queued.max.request.bytes",
-     "Further ones wait. A request that stopped half way loses its connection.",
+     "Further ones wait. A request that stopped halfway loses its connection.",
      "no limit by default; with one, all connections wait"},
     {"one request after decoding", Request::decoded_bytes_max, size, "",
      "The connection is closed.", "no limit"},
@@ -60,11 +60,11 @@ constexpr Limit table[] = {
      "Connections share it; each may always have 5.", "1 for each connection"},
 
     // --- answers
-    {"answers that a client has not read", Connection::unsent_bytes_max, size, "",
-     "Its next request is handled when it has read them.", "1 answer"},
-    {"answers that all clients have not read", UnsentAnswers::max_bytes, size, "",
+    {"responses that a client has not read", Connection::unsent_bytes_max, size, "",
+     "The broker handles its next request after the client has read them.", "1 response"},
+    {"responses that all clients have not read", UnsentAnswers::max_bytes, size, "",
      "The connection that has read nothing for the longest time is closed.",
-     "1 answer for each connection"},
+     "1 response for each connection"},
 
     // --- fetches
     {"fetches that wait for records", Purgatory::bytes_max, size, "",
@@ -78,20 +78,20 @@ constexpr Limit table[] = {
      "no limit"},
     {"partitions that one fetch adds to its session, changes and removes",
      FetchSessions::changes_max, number, "",
-     "FETCH_SESSION_ID_NOT_FOUND: the client begins a new session with all its partitions.",
+     "FETCH_SESSION_ID_NOT_FOUND: the client starts a new session with all its partitions.",
      "no limit"},
 
     // --- groups
     {"groups, members and committed offsets", groups_bytes_max, size, "",
-     "Empty groups that were left behind go first, then groups of the client that made the most. "
+     "Abandoned empty groups are removed first, then groups of the client that created the most. "
      "That client gets COORDINATOR_NOT_AVAILABLE.",
      "no limit"},
     {"members of one group", members_per_group_max, number, "group.max.size",
      "GROUP_MAX_SIZE_REACHED", "no limit by default"},
     {"member ids of one group that were given out and not used", pending_members_per_group_max,
      number, "", "GROUP_MAX_SIZE_REACHED", "no limit"},
-    {"requests to one consumer group that wait for the decision before them",
-     postponed_per_group_max, number, "", "COORDINATOR_LOAD_IN_PROGRESS", "no limit"},
+    {"requests to one consumer group that wait for an earlier request", postponed_per_group_max,
+     number, "", "COORDINATOR_LOAD_IN_PROGRESS", "no limit"},
     {"regular expressions that one consumer group subscribes to", patterns_per_group_max, number,
      "", "GROUP_MAX_SIZE_REACHED", "no limit"},
     {"the topology of a streams group", topology_bytes_max, size, "", "STREAMS_INVALID_TOPOLOGY",
@@ -109,7 +109,7 @@ constexpr Limit table[] = {
     {"metadata of one committed offset", 0, size, "offset.metadata.max.bytes",
      "OFFSET_METADATA_TOO_LARGE", "the same"},
     {"groups that one request deletes", groups_per_deletion_max, number, "",
-     "COORDINATOR_LOAD_IN_PROGRESS for the others: clients ask again.", "no limit"},
+     "COORDINATOR_LOAD_IN_PROGRESS for the others: clients retry.", "no limit"},
     {"offsets in one commit", offsets_per_commit_max, number, "", "UNKNOWN_SERVER_ERROR",
      "limited by max.message.bytes alone"},
 
@@ -127,10 +127,10 @@ constexpr Limit table[] = {
     {"records in flight in one share partition, however large its batches",
      share_records_in_flight_max, number, "", "The member acquires a part of the batch.",
      "no limit"},
-    {"what one ShareFetch reads after its first batch", share_fetch_bytes_max, size, "",
+    {"bytes that one ShareFetch reads after its first batch", share_fetch_bytes_max, size, "",
      "The next fetch gets the rest.", "fetch.max.bytes"},
     {"the delivery state at a share coordinator", share_state_bytes_max, size, "",
-     "COORDINATOR_NOT_AVAILABLE; for new share partitions from half of it on.", "no limit"},
+     "COORDINATOR_NOT_AVAILABLE. New share partitions get it at half the limit.", "no limit"},
     {"ranges of offsets in the state of one share partition", share_state_batches_max, number, "",
      "COORDINATOR_NOT_AVAILABLE", "no limit"},
     {"uncommitted changes in one partition of __share_group_state", share_writes_under_way_max,
@@ -138,13 +138,13 @@ constexpr Limit table[] = {
 
     // --- transactions
     {"transactional ids and the partitions of their transactions", transactions_bytes_max, size, "",
-     "Ids without a transaction are forgotten, those unused for longest first. A new id gets "
+     "Ids without a transaction expire, least recently used first. A new id gets "
      "COORDINATOR_NOT_AVAILABLE until there is room.",
      "no limit"},
 
     // --- topics and logs
-    {"topics that are made because a client named them", topics_on_demand_max, number, "",
-     "Further ones are made when the client asks again.", "makes all at once"},
+    {"topics being auto-created at one time", topics_on_demand_max, number, "",
+     "The broker creates the others when the client retries.", "creates all at once"},
     {"a topic's name", topic_name_bytes_max, size, "", "INVALID_TOPIC_EXCEPTION", "the same"},
     {"changes by one administrative request", max_records_per_batch, number, "", "POLICY_VIOLATION",
      "the same"},
@@ -155,11 +155,12 @@ constexpr Limit table[] = {
 
     // --- what the broker notes about its clients
     {"clients that are measured for one kind of quota", Quotas::clients_max, number, "",
-     "The one that was quiet for the longest time begins anew.", "those of the last hour"},
+     "The broker resets the measurement of the client that was idle longest.",
+     "those of the last hour"},
     {"clients watched for an unreachable address", LostClients::clients_max, number, "",
-     "The one that was quiet for the longest time is forgotten.", "does not watch"},
+     "The broker stops watching the client that was idle longest.", "does not watch"},
     {"the evidence of one run of a lab", evidence::file_bytes_max, size, "",
-     "Recording ends, and the grader is told so.", "does not record"},
+     "Recording stops, and the grader is notified.", "does not record"},
     {"the live recording of one broker, for the console", evidence::live_bytes_max, size, "",
      "The oldest requests are deleted.", "does not record"},
 };

@@ -176,7 +176,7 @@ void LogCleaner::finish(Partition& partition) {
 void LogCleaner::give_up(Partition& partition, const Error& why) {
   const bool may_pass = why.code == ErrorCode::KafkaStorageError;
   log_warn(log_cleaner_logger, "{} was not compacted{}: {}", to_string(partition.name()),
-           may_pass ? ", which is tried again" : " and will not be until the broker restarts",
+           may_pass ? ", and the cleaner will retry" : " and will not be until the broker restarts",
            why.message);
   partition.log().stop_cleaning();
   if (!may_pass) {

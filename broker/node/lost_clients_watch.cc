@@ -118,15 +118,14 @@ void LostClientsWatch::report(const ClientQuestion& question, const LostClient& 
     return;
   }
   const std::string address = to_string(HostPort{advertised->host, advertised->port});
-  log_warn(
-      lost_clients_logger,
-      "The client \"{}\" at {} asked listener {} where to go, was told {}, and asked the same "
-      "{} times more in {} s instead of coming there: it seems that it cannot reach {}. Change "
-      "{}://{} in advertised.listeners to an address that can be reached from there; if other "
-      "clients need this one, give that client's network a listener of its own (listeners, "
-      "advertised.listeners, listener.security.protocol.map).",
-      question.client.client_id, question.client.peer_host, question.client.listener, address,
-      client.retries, client.for_ms / 1000, address, advertised->name, address);
+  log_warn(lost_clients_logger,
+           "The client \"{}\" at {} asked listener {} for metadata, was told {}, and asked {} more "
+           "times in {} s without connecting to that address: it probably cannot reach {}. Change "
+           "{}://{} in advertised.listeners to an address that the client can reach; if other "
+           "clients need this one, give that client's network a listener of its own (listeners, "
+           "advertised.listeners, listener.security.protocol.map).",
+           question.client.client_id, question.client.peer_host, question.client.listener, address,
+           client.retries, client.for_ms / 1000, address, advertised->name, address);
 }
 
 }  // namespace kafka

@@ -36,8 +36,8 @@ Result<> check_supported(const BrokerConfig& config) {
   for (const Listener& listener : config.listeners) {
     if (listener.protocol != SecurityProtocol::Plaintext) {
       return fail(ErrorCode::InvalidConfig,
-                  fmt::format("Listener {} asks for {}, and only PLAINTEXT is there yet. Map it to "
-                              "PLAINTEXT in listener.security.protocol.map.",
+                  fmt::format("Listener {} asks for {}, and only PLAINTEXT is supported so far. "
+                              "Map it to PLAINTEXT in listener.security.protocol.map.",
                               listener.name, name(listener.protocol)));
     }
   }
@@ -96,9 +96,9 @@ Result<> NodeParts::bind_listeners() {
 Result<> NodeParts::open_recorder() {
   const bool is_graded = !config.kraftlab_evidence_path.empty();
   if (!is_graded && !config.kraftlab_faults.empty()) {
-    return fail(
-        ErrorCode::InvalidConfig,
-        "kraftlab.faults needs kraftlab.evidence.path, where each fault says that it fired");
+    return fail(ErrorCode::InvalidConfig,
+                "kraftlab.faults needs kraftlab.evidence.path, where the broker records each fault "
+                "that fires");
   }
   if (!is_graded && config.kraftlab_live_path.empty()) {
     return {};

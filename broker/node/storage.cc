@@ -253,8 +253,7 @@ void Storage::lower_checkpoints(bool removals_go_on) {
       directory.news.recovery_point_fell = false;
     }
   } else if (!failed_before) {
-    log_error(log_manager_logger,
-              "Cannot write the checkpoints after a truncation, they are tried again: {}",
+    log_error(log_manager_logger, "Cannot write the checkpoints after a truncation, retrying: {}",
               written.error().message);
   }
 }

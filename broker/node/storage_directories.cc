@@ -218,10 +218,11 @@ Result<> Storage::settle_copies(const MetadataImage& image) {
     log_error(log_manager_logger, "{}", twice[i]);
   }
   if (!twice.empty()) {
-    return fail(ErrorCode::InvalidConfig,
-                fmt::format("{} One of the two is a copy, or was made while the other was missing. "
-                            "Move that one out of the log directories and start the broker again",
-                            twice.front()));
+    return fail(
+        ErrorCode::InvalidConfig,
+        fmt::format("{} One of the two is a copy, or was created while the other was missing. Move "
+                    "it out of the log directories and start the broker again",
+                    twice.front()));
   }
   for (const Copy& copy : std::exchange(copies_, {})) {
     if (directories_[copy.directory].news.failure) {

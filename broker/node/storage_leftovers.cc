@@ -70,7 +70,7 @@ void Storage::remove_log(Log& log, TimeMs now_ms) {
   }
   const std::string& path = log.directory();
   if (const auto there = files_.status(path); there && !there->has_value()) {
-    log_warn(log_manager_logger, "{} was removed by somebody else already", path);
+    log_warn(log_manager_logger, "{} was already removed by another process", path);
     return;
   }
   const Uuid unique{random_.next(), random_.next()};

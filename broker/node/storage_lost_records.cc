@@ -84,13 +84,12 @@ Result<> Storage::note_segment_sizes(const Directory& directory, const std::vect
 // `used_end`: records had offsets up to here, for sure.
 void Storage::report_lost_records(const Log& log, const TopicPartition& name, int64_t used_end) {
   for (const OffsetRange& gap : log.gaps()) {
-    log_warn(
-        log_manager_logger,
-        "{}: offsets {} to {} are missing. Segment files in {} were deleted or damaged, not by "
-        "the broker. Another replica's records take their place, if there is one. Otherwise "
-        "consumers go on at offset {}. To get the records back from a copy, stop the broker, put "
-        "the files back and start it again",
-        to_string(name), gap.first, gap.end - 1, log.directory(), gap.end);
+    log_warn(log_manager_logger,
+             "{}: offsets {} to {} are missing. Segment files in {} were deleted or damaged, not "
+             "by the broker. Another replica's records take their place, if there is one. "
+             "Otherwise consumers continue at offset {}. To get the records back from a copy, stop "
+             "the broker, put the files back and start it again",
+             to_string(name), gap.first, gap.end - 1, log.directory(), gap.end);
   }
   if (used_end > log.log_end_offset()) {
     log_warn(log_manager_logger,

@@ -110,7 +110,7 @@ void TransactionMarkers::on_answer(int32_t leader, const Result<WriteTxnMarkersR
   failing_.erase(leader);
   for (const std::string& id : queue_.answered(leader, *answer, now_ms_)) {
     log_warn(markers_logger,
-             "Another broker coordinates transactional id {} by now: it writes the markers", id);
+             "Another broker now coordinates transactional id {}: it writes the markers", id);
   }
 }
 

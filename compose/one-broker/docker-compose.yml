@@ -7,7 +7,7 @@
 services:
   broker:
     image: kraftlab:latest
-    pull_policy: never  # it is built here and stands in no registry
+    pull_policy: never  # the image is built locally and is not in a registry
     build:
       context: ../..
       dockerfile: compose/Dockerfile

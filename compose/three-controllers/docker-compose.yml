@@ -7,7 +7,7 @@
 # localhost:9093, localhost:9094. Controllers listen on 9093 inside. Console: http://localhost:8088. Kafdrop: http://localhost:9000
 x-node: &node
   image: kraftlab:latest
-  pull_policy: never  # it is built here and stands in no registry
+  pull_policy: never  # the image is built locally and is not in a registry
   build:
     context: ../..
     dockerfile: compose/Dockerfile

@@ -117,7 +117,7 @@ Finding broker_starts(const History& history) {
   for (const char* who : {"compose refused: ", "broker refused: "}) {
     if (const std::string why = deed_beginning(history, who); !why.empty()) {
       // The run has an address of its own: whoever has the port listens on all addresses.
-      if (why.find("another program has port") != std::string::npos) {
+      if (why.find("is already in use") != std::string::npos) {
         Finding finding;
         finding.outcome = Outcome::Inconclusive;
         finding.expected = expected;

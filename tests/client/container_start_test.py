@@ -40,5 +40,5 @@ def test_a_compose_file_of_zookeepers_times_is_told_all_at_once_in_its_own_words
 def test_quotes_that_belong_to_a_variable_are_named(start):
     message = start(KAFKA_NODE_ID='"1"', KAFKA_PROCESS_ROLES="broker,controller", KAFKA_CONTROLLER_LISTENER_NAMES="CONTROLLER",
                     KAFKA_CONTROLLER_QUORUM_VOTERS="1@localhost:9093", KAFKA_LISTENERS="PLAINTEXT://:9092,CONTROLLER://:9093")
-    assert "The quotes are a part of the value here. Leave them out: node.id=1" in message
+    assert "The quotes are part of the value. Remove them: node.id=1" in message
     assert "KAFKA_NODE_ID" in message

@@ -71,7 +71,7 @@ def test_a_write_that_fails_is_an_error_that_a_client_repeats(tmp_path):
         producer = confluent_kafka.Producer({"bootstrap.servers": node.bootstrap, "acks": "all",
                                              "enable.idempotence": True})
         assert [send(producer, b"one"), send(producer, b"two")] == [0, 1]
-        assert node.log_text().count("(a planned fault)") >= 1
+        assert node.log_text().count("(an injected fault)") >= 1
         assert read_all(node.bootstrap) == [b"one", b"two"]
         assert node.stop() == 0
 

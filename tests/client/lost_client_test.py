@@ -12,7 +12,7 @@ from kit.clusters import wait_until
 from kit.nodes import Kraftlab, dist, free_ports, java, libs
 from kit.traffic import QUIET, create_topic
 
-SIGN = "it seems that it cannot reach"
+SIGN = "it probably cannot reach"
 
 
 def node_that_advertises(folder, host, port=None):

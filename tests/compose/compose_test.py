@@ -288,7 +288,7 @@ def test_two_brokers_of_which_either_dies(engine, cluster):
     stream.send(200)
     assert sorted(receive(bootstrap, "orders", len(stream.sent))) == sorted(stream.sent)
     for name in ("kafka1", "kafka2"):  # health checks and clients that came all arrived
-        assert "it seems that it cannot reach" not in engine.docker("logs", name).stdout
+        assert "it probably cannot reach" not in engine.docker("logs", name).stdout
 
 
 def test_three_controllers_of_which_one_dies(engine, cluster):

@@ -240,7 +240,7 @@ Result<std::optional<FileStatus>> SimFiles::status(const std::string& path) {
 
 Result<> SimFiles::make_directory(const std::string& path) {
   if (nodes_.contains(path)) {
-    return SimFiles::error("make directory", path, "File exists");
+    return SimFiles::error("create directory", path, "File exists");
   }
   TRY(attempt(FileOperation::Create, path));
   change_names({{}, path, std::make_shared<Node>(Node{.is_directory = true})});

@@ -8,16 +8,16 @@ using enum ConfigScope;
 
 constexpr ConfigDef quorum_rows_table[] = {
     {"controller.quorum.voters", List, "", any_value(), ReadOnly,
-     "The voters of a fixed metadata quorum, as id@host:port separated by commas. Leave it unset "
-     "for a quorum whose members can change."},
+     "The voters of a static metadata quorum, as id@host:port separated by commas. Leave it unset "
+     "for a dynamic quorum."},
     {"controller.quorum.bootstrap.servers", List, "", any_value(), ReadOnly,
-     "Addresses, as host:port, where the leader of a changeable quorum can be asked for."},
+     "The controllers, as host:port, that a node contacts to find the leader of a dynamic quorum."},
     {"controller.quorum.election.timeout.ms", Int, "1000", at_least(0), ReadOnly,
-     "How long a voter that stands for election waits for votes, and a follower for a sign of a "
-     "leader, before the next election. The real wait is random, up to twice as long."},
+     "How long a candidate waits for votes, and a follower for a leader, before the next election. "
+     "The actual wait is random, up to twice as long."},
     {"controller.quorum.election.backoff.max.ms", Int, "1000", at_least(0), ReadOnly,
-     "The longest pause between elections that nobody wins. It grows with every try and is random, "
-     "so that candidates do not collide for ever."},
+     "The maximum backoff after an election without a winner. The backoff grows with each attempt "
+     "and is random, so that candidates do not keep colliding."},
     {"controller.quorum.fetch.timeout.ms", Int, "2000", at_least(0), ReadOnly,
      "A follower that could not fetch from the leader for this long starts an election. A leader "
      "that a majority has not fetched from for about as long resigns."},
@@ -32,7 +32,7 @@ constexpr ConfigDef quorum_rows_table[] = {
     {"controller.quorum.fetch.snapshot.max.bytes", Int, "1048576", at_least(1), ReadOnly,
      "How much of a metadata snapshot one request asks for."},
     {"controller.quorum.auto.join.enable", Boolean, "false", any_value(), ReadOnly,
-     "Whether a new controller asks by itself to become a voter of a changeable quorum."},
+     "Whether a new controller automatically joins a dynamic quorum as a voter."},
     {"controller.quota.window.num", Int, "11", at_least(1), ReadOnly,
      "How many samples the quota on changes of topics is computed from."},
     {"controller.quota.window.size.seconds", Int, "1", at_least(1), ReadOnly,
@@ -44,17 +44,17 @@ constexpr ConfigDef quorum_rows_table[] = {
     {"controller.performance.always.log.threshold.ms", Long, "2000", at_least(0), ReadOnly,
      "A controller event that takes longer than this is reported by itself.", internal_row},
     {"metadata.log.dir", String, no_value, any_value(), ReadOnly,
-     "The directory of the metadata log. Unset, it is the first of log.dirs."},
+     "The directory of the metadata log. Defaults to the first entry of log.dirs."},
     {"metadata.log.segment.bytes", Int, "1073741824", at_least(8388608), ReadOnly,
-     "The size at which a new file of the metadata log begins."},
+     "The size at which the metadata log rolls a new segment."},
     {"metadata.log.segment.ms", Long, "604800000", any_value(), ReadOnly,
-     "The age at which a new file of the metadata log begins."},
+     "The age at which the metadata log rolls a new segment."},
     {"metadata.log.max.record.bytes.between.snapshots", Long, "20971520", at_least(1), ReadOnly,
      "A snapshot of the metadata is written when this many bytes of records came after the last "
      "one."},
     {"metadata.log.max.snapshot.interval.ms", Long, "3600000", at_least(0), ReadOnly,
-     "A snapshot of the metadata is written after this long if anything changed. 0 writes none on "
-     "account of time."},
+     "A snapshot of the metadata is written after this long if anything changed. 0 disables "
+     "time-based snapshots."},
     {"metadata.max.retention.bytes", Long, "104857600", any_value(), ReadOnly,
      "The size of metadata log and snapshots together above which old ones are deleted. One "
      "snapshot always stays."},
@@ -65,10 +65,10 @@ constexpr ConfigDef quorum_rows_table[] = {
      "An idle controller writes an empty record this often, so that the end of the log moves and a "
      "dead leader is noticed. 0 writes none."},
     {"broker.heartbeat.interval.ms", Int, "2000", any_value(), ReadOnly,
-     "How often a broker tells the active controller that it lives."},
+     "How often a broker sends a heartbeat to the active controller."},
     {"broker.session.timeout.ms", Int, "9000", any_value(), ReadOnly,
-     "A broker that the controller has not heard of for this long is fenced: its partitions get "
-     "other leaders."},
+     "The controller fences a broker that sends no heartbeat for this long, and elects other "
+     "leaders for its partitions."},
     {"initial.broker.registration.timeout.ms", Int, "60000", any_value(), ReadOnly,
      "How long a starting broker tries to register with the controllers before it gives up and "
      "exits."},

@@ -22,8 +22,7 @@ constexpr ConfigDef quota_rows_table[] = {
     {"client.quota.callback.class", Class, no_value, any_value(), ReadOnly,
      "A Java class that computes client quotas. This broker cannot load Java classes."},
     {"metric.reporters", List, "org.apache.kafka.common.metrics.JmxReporter", list_of(),
-     ClusterWide,
-     "Java classes that Apache Kafka hands its metrics to. This broker has no use for them."},
+     ClusterWide, "Java classes that Apache Kafka hands its metrics to. This broker ignores them."},
     {"metrics.num.samples", Int, "2", at_least(1), ReadOnly,
      "How many samples a metric is computed from."},
     {"metrics.sample.window.ms", Long, "30000", at_least(1), ReadOnly,
@@ -31,8 +30,8 @@ constexpr ConfigDef quota_rows_table[] = {
     {"metrics.recording.level", String, "INFO", any_value(), ReadOnly,
      "How detailed metrics are: INFO, DEBUG or TRACE."},
     {"kafka.metrics.reporters", List, "", list_of(), ReadOnly,
-     "Java classes that Apache Kafka hands the older kind of its metrics to. This broker has no "
-     "use for them."},
+     "Java classes that Apache Kafka hands the older kind of its metrics to. This broker ignores "
+     "them."},
     {"kafka.metrics.polling.interval.secs", Int, "10", at_least(1), ReadOnly,
      "How often the reporters of kafka.metrics.reporters look at the metrics."},
     // Only ever set while running, by tools that move partitions.

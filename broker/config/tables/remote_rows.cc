@@ -25,7 +25,7 @@ constexpr ConfigDef remote_rows_table[] = {
     {"remote.log.metadata.manager.listener.name", String, no_value, not_empty(), ReadOnly,
      "The listener of this broker that the tracker of remote segments connects to."},
     {"remote.log.metadata.custom.metadata.max.bytes", Int, "128", at_least(0), ReadOnly,
-     "The most that a remote store may keep about a segment on its own behalf."},
+     "The maximum size of the custom metadata that a remote store may keep for a segment."},
     {"remote.log.index.file.cache.total.size.bytes", Long, "1073741824", at_least(1), ClusterWide,
      "The disk space for indexes fetched from remote storage."},
     {"remote.log.index.file.cache.ttl.ms", Long, "900000", at_least(-1), ReadOnly,
@@ -67,8 +67,8 @@ constexpr ConfigDef remote_rows_table[] = {
     {"remote.list.offsets.request.timeout.ms", Long, "30000", at_least(1), ClusterWide,
      "How long a ListOffsets request may wait for remote storage."},
     {"follower.fetch.last.tiered.offset.enable", Boolean, "false", any_value(), ClusterWide,
-     "Whether an empty follower begins behind what is in remote storage instead of copying all of "
-     "it."},
+     "Whether an empty follower starts after the records in remote storage instead of copying "
+     "them."},
 };
 
 std::span<const ConfigDef> remote_rows() {

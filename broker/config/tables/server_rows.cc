@@ -8,35 +8,35 @@ using enum ConfigScope;
 
 constexpr ConfigDef server_rows_table[] = {
     {"process.roles", List, no_value, filled_list_of("broker, controller"), ReadOnly,
-     "What this process is: broker serves clients, controller takes part in the metadata quorum, "
-     "and broker,controller does both in one process."},
+     "The roles of this process: broker serves clients, controller takes part in the metadata "
+     "quorum, and broker,controller does both in one process."},
     {"node.id", Int, no_value, at_least(0), ReadOnly,
      "The number of this node, unique in the cluster. It names the node in the metadata and must "
      "match meta.properties in every log directory."},
     {"broker.id", Int, "-1", any_value(), ReadOnly,
      "The older name of node.id. When both are set they must agree."},
     {"broker.rack", String, no_value, any_value(), ReadOnly,
-     "The rack, or availability zone, this broker stands in. Replicas of a partition are spread "
-     "over racks when every broker has one."},
+     "The rack, or availability zone, this broker is in. Replicas of a partition are spread over "
+     "racks when every broker has one."},
     {"listeners", List, "PLAINTEXT://:9092", filled_list_of(), PerBroker,
      "The sockets to listen on, as NAME://host:port. An empty host means every address; a name "
      "that is not a security protocol needs an entry in listener.security.protocol.map."},
     {"advertised.listeners", List, no_value, filled_list_of(), ReadOnly,
-     "The addresses that clients and other brokers are told to dial, one per listener. They must "
-     "be reachable from where the clients stand; unset, they are those of listeners."},
+     "The addresses that clients and other brokers connect to, one per listener. Clients must be "
+     "able to reach them. Defaults to the value of listeners."},
     {"listener.security.protocol.map", String,
      "SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT", any_value(),
      PerBroker,
      "Which security protocol each listener name speaks, as NAME:PROTOCOL pairs. Controller "
      "listeners that are missing here speak PLAINTEXT as long as no other protocol is in use."},
     {"controller.listener.names", List, no_value, filled_list_of(), ReadOnly,
-     "The names of the listeners that controllers serve. A broker dials controllers with the "
+     "The names of the listeners that controllers serve. A broker connects to controllers with the "
      "security protocol of the first one."},
     {"inter.broker.listener.name", String, no_value, any_value(), ReadOnly,
-     "The listener that brokers use to talk to each other. Unset, it is the listener named like "
+     "The listener that brokers use to talk to each other. Defaults to the listener named after "
      "security.inter.broker.protocol."},
     {"early.start.listeners", List, no_value, list_of(), ReadOnly,
-     "Listeners that may accept connections before authorization is ready. Unset, these are the "
+     "Listeners that may accept connections before authorization is ready. Defaults to the "
      "controller listeners."},
     {"socket.send.buffer.bytes", Int, "102400", any_value(), ReadOnly,
      "The size of the kernel's send buffer of a client connection. -1 leaves it to the operating "
@@ -62,8 +62,8 @@ constexpr ConfigDef server_rows_table[] = {
      "After this long a client that authenticated by SASL must do so again or lose its connection. "
      "0 never asks again."},
     {"connection.failed.authentication.delay.ms", Int, "100", at_least(0), ReadOnly,
-     "How long the closing of a connection is put off after failed authentication, which slows "
-     "down guessing."},
+     "How long the broker waits before it closes a connection after failed authentication, which "
+     "slows down guessing."},
     {"max.connections", Int, "2147483647", at_least(0), ClusterWide,
      "How many connections this broker accepts at a time. Further ones wait, except on the "
      "listener between brokers."},
@@ -72,13 +72,13 @@ constexpr ConfigDef server_rows_table[] = {
     {"max.connections.per.ip.overrides", String, "", any_value(), ClusterWide,
      "Exceptions to max.connections.per.ip, as address:count pairs separated by commas."},
     {"max.connection.creation.rate", Int, "2147483647", at_least(0), ClusterWide,
-     "How many new connections per second this broker accepts. What exceeds it waits."},
+     "How many new connections per second this broker accepts. Further connections wait."},
     {"queued.max.requests", Int, "500", at_least(1), ReadOnly,
      "How many requests may wait to be handled before no more are read from the sockets."},
     {"queued.max.request.bytes", Long, "-1", any_value(), ReadOnly,
      "How many bytes large requests of all clients may hold together while they arrive. Further "
-     "ones wait, and a request that stopped half way loses its connection. -1 is 112 MiB here; "
-     "Apache Kafka sets no limit then."},
+     "ones wait, and a request that stopped halfway loses its connection. -1 means 112 MiB in this "
+     "broker, and no limit in Apache Kafka."},
     {"num.network.threads", Int, "3", at_least(1), ClusterWide,
      "How many threads Apache Kafka reads and writes sockets with, per listener. This broker does "
      "that work on its one core thread."},
@@ -86,7 +86,7 @@ constexpr ConfigDef server_rows_table[] = {
      "How many threads Apache Kafka handles requests with. This broker handles them on its one "
      "core thread."},
     {"background.threads", Int, "10", at_least(1), ClusterWide,
-     "How many threads Apache Kafka runs its periodic chores with. This broker runs them from one "
+     "How many threads Apache Kafka runs its periodic tasks with. This broker runs them from one "
      "timer heap."},
     {"request.timeout.ms", Int, "30000", any_value(), ReadOnly,
      "How long this node waits for the answer to a request of its own before it sends it again or "
@@ -108,9 +108,9 @@ constexpr ConfigDef server_rows_table[] = {
      "Whether a topic that a client asks for, and that does not exist, is created with the default "
      "number of partitions."},
     {"num.partitions", Int, "1", at_least(1), ReadOnly,
-     "How many partitions a topic gets when whoever creates it does not say."},
+     "The default number of partitions of a new topic."},
     {"default.replication.factor", Int, "1", any_value(), ReadOnly,
-     "How many replicas a partition gets when whoever creates the topic does not say."},
+     "The default replication factor of a new topic."},
     {"create.topic.policy.class.name", Class, no_value, any_value(), ReadOnly,
      "A Java class that may refuse the creation of topics. This broker cannot load Java classes."},
     {"alter.config.policy.class.name", Class, no_value, any_value(), ReadOnly,
@@ -119,19 +119,19 @@ constexpr ConfigDef server_rows_table[] = {
     {"max.request.partition.size.limit", Int, "2000", at_least(1), ReadOnly,
      "The most partitions that one answer describes; the client asks for the rest with a cursor."},
     {"telemetry.max.bytes", Int, "1048576", at_least(1), ReadOnly,
-     "The largest package of metrics that a client may push, as it travels."},
+     "The largest metrics payload that a client may push, measured after compression."},
     // Ours, not Apache Kafka's.
     {"kraftlab.evidence.path", String, no_value, any_value(), ReadOnly,
-     "A file that every request and response is recorded in, for the grading of labs. Unset, "
+     "A file that every request and response is recorded in, for the grading of labs. If not set, "
      "nothing is recorded.",
      internal_row},
     {"kraftlab.faults", String, no_value, any_value(), ReadOnly,
-     "Faults that this broker is to show to its clients in the run of a lab, as evidence/faults.h "
-     "describes them. They need kraftlab.evidence.path, where each says that it fired.",
+     "Faults that this broker injects during a lab run, as described in evidence/faults.h. "
+     "Requires kraftlab.evidence.path, where the broker records each fault that fires.",
      internal_row},
     {"kraftlab.live.path", String, no_value, any_value(), ReadOnly,
-     "A folder in which the broker keeps its latest requests and responses for the console: 64 MiB, "
-     "and the oldest are deleted. Unset, nothing is kept.",
+     "A folder in which the broker keeps its latest requests and responses for the console: 64 "
+     "MiB, and the oldest are deleted. If not set, nothing is kept.",
      internal_row},
 };
 

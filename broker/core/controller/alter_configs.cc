@@ -142,7 +142,7 @@ Result<ConfigMap> altered(const ConfigAlteration& alteration, const MetadataImag
   for (const ConfigOp& op : alteration.ops) {
     if (!seen.insert(op.name).second) {
       return fail(ErrorCode::InvalidRequest,
-                  fmt::format("{} stands twice in the request.", op.name));
+                  fmt::format("{} appears twice in the request.", op.name));
     }
     TRY(apply_op(resource, op, configs));
   }

@@ -87,7 +87,7 @@ Decision<DeleteTopicsResponse> Controller::decide_delete_topics(const DeleteTopi
       if (!found) {
         outcome = std::unexpected(found.error());
       } else if (!removed.insert((*found)->id).second) {
-        outcome = fail(ErrorCode::InvalidRequest, "The topic stands twice, by name and by id.");
+        outcome = fail(ErrorCode::InvalidRequest, "The topic appears twice, by name and by id.");
       } else {
         result.name = (*found)->name;
         result.topic_id = (*found)->id;

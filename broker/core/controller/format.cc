@@ -119,8 +119,8 @@ Result<> check_formatted(const LogDir& directory, const BrokerConfig& config,
   }
   if (properties.node_id != config.node_id) {
     return invalid_config(
-        fmt::format("{}/{} is of node {}, but node.id is {}. A data directory stays "
-                    "with its node: correct node.id, or empty the directory.",
+        fmt::format("{}/{} belongs to node {}, but node.id is {}. A data directory stays with its "
+                    "node: correct node.id, or empty the directory.",
                     directory.path, meta_properties_file, properties.node_id, config.node_id));
   }
   return {};

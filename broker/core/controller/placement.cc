@@ -46,8 +46,9 @@ Placement::Placement(const MetadataImage& image, Random& random) : random_(rando
 
 Result<> Placement::check(int32_t replication_factor) const {
   if (usable_count_ == 0) {
-    return fail(ErrorCode::InvalidReplicationFactor,
-                "No broker can lead a new partition: all of them are fenced, or take nothing new.");
+    return fail(
+        ErrorCode::InvalidReplicationFactor,
+        "No broker can lead a new partition: all of them are fenced, or accept no new replicas.");
   }
   if (static_cast<size_t>(replication_factor) > total_count_) {
     return fail(ErrorCode::InvalidReplicationFactor,

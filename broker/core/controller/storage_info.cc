@@ -51,7 +51,7 @@ Result<> look_at(Files& files, const std::string& directory, Findings& findings)
   } else if (findings.first->cluster_id != properties->cluster_id ||
              findings.first->node_id != properties->node_id) {
     findings.problems.push_back(
-        fmt::format("{} is of node {} in cluster {}, others are of node {} in cluster {}",
+        fmt::format("{} belongs to node {} in cluster {}, others belong to node {} in cluster {}",
                     directory, properties->node_id, properties->cluster_id, findings.first->node_id,
                     findings.first->cluster_id));
   }
@@ -135,13 +135,13 @@ Result<> check_ownership(const std::string& directory, const MetaProperties& pro
                          const std::map<std::string, MetaProperties>& others) {
   if (properties.node_id != config.node_id) {
     return fail(ErrorCode::InvalidConfig,
-                fmt::format("{} is of node {}, but node.id is {}", properties_path(directory),
+                fmt::format("{} belongs to node {}, but node.id is {}", properties_path(directory),
                             properties.node_id, config.node_id));
   }
   for (const auto& [other, its] : others) {
     if (its.cluster_id != properties.cluster_id) {
       return fail(ErrorCode::InconsistentClusterId,
-                  fmt::format("{} is of cluster {}, {} of cluster {}", directory,
+                  fmt::format("{} belongs to cluster {}, but {} belongs to cluster {}", directory,
                               properties.cluster_id, other, its.cluster_id));
     }
     if (its.directory_id == properties.directory_id) {

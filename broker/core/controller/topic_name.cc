@@ -31,7 +31,7 @@ Result<> check_topic_name(std::string_view name) {
   }
   if (!std::ranges::all_of(name, is_allowed)) {
     return invalid(fmt::format(
-        "'{}' has other characters than ASCII letters, digits, '.', '_' and '-'", name));
+        "'{}' has characters other than ASCII letters, digits, '.', '_' and '-'", name));
   }
   return {};
 }

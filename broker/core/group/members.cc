@@ -33,10 +33,10 @@ const std::string* MemberTable::id_of_instance(std::string_view instance_id) con
 }
 
 Member& MemberTable::add(Member member) {
-  CHECK(!members_.contains(member.id), "member {} is already there", member.id);
+  CHECK(!members_.contains(member.id), "member {} already exists", member.id);
   if (member.instance_id) {
     const bool fresh = instances_.emplace(*member.instance_id, member.id).second;
-    CHECK(fresh, "instance {} is already there", *member.instance_id);
+    CHECK(fresh, "instance {} already exists", *member.instance_id);
   }
   member.joined_as = next_order_++;
   count_in(member);

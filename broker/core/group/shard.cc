@@ -190,7 +190,7 @@ GroupShard::Entry& GroupShard::add_group(AnyGroup group, const ClientKey& made_b
   std::string id = group.id();
   auto [at, fresh] =
       groups_.emplace(std::move(id), Entry{.group = std::move(group), .made_by = made_by});
-  CHECK(fresh, "group {} is already there", at->first);
+  CHECK(fresh, "group {} already exists", at->first);
   ledger_.groups += 1;
   GroupOutput none;
   settle(at->second, {}, std::nullopt, none);

@@ -19,7 +19,7 @@ Result<> Log::fit_for_appending() const {
   if (broken_) {
     return fail(
         ErrorCode::KafkaStorageError,
-        fmt::format("{} failed to be written before and is closed for writing", directory_));
+        fmt::format("{} is closed for writing because an earlier write failed", directory_));
   }
   return {};
 }
@@ -121,8 +121,8 @@ Result<AppendInfo> Log::append_as_follower(std::span<const uint8_t> batches, int
   }
   if (!in_order) {
     return fail(ErrorCode::OffsetOutOfRange,
-                fmt::format("{}: a batch at offset {} does not go on from log end {}", directory_,
-                            appending_.back().base_offset, log_end_offset_));
+                fmt::format("{}: a batch at offset {} does not continue from log end {}",
+                            directory_, appending_.back().base_offset, log_end_offset_));
   }
   info.first_offset = appending_.front().base_offset;
   info.last_offset = appending_.back().last_offset;

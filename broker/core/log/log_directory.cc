@@ -134,7 +134,7 @@ Result<MetaProperties> parse_meta_properties(std::string_view text) {
   }
   const auto node_id = parse_number<int32_t>(values["node.id"]);
   if (!node_id || *node_id < 0) {
-    return wrong("node.id", "is not a number from 0 on");
+    return wrong("node.id", "is not a non-negative number");
   }
   properties.node_id = *node_id;
   if (const auto id = values.find("directory.id"); id != values.end()) {
@@ -226,7 +226,7 @@ Result<bool> LogDirectory::check_in_place() {
   }
   if (status->identity != identity_) {
     return fail(ErrorCode::KafkaStorageError,
-                fmt::format("{} is another directory than the one that the broker opened", path_));
+                fmt::format("{} is not the directory that the broker opened", path_));
   }
   const auto properties = TRY(files_.status(file(meta_properties_name)));
   if (!properties.has_value()) {

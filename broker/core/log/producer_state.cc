@@ -31,7 +31,7 @@ Result<> check_epoch(const BatchView& batch, int16_t known) {
   return batch.producer_epoch() >= known
              ? Result<>{}
              : fail(ErrorCode::InvalidProducerEpoch,
-                    fmt::format("producer {} has epoch {} by now, the batch is of epoch {}",
+                    fmt::format("producer {} now has epoch {}, but the batch has epoch {}",
                                 batch.producer_id(), known, batch.producer_epoch()));
 }
 
@@ -121,7 +121,7 @@ Result<> ProducerStates::Producer::check_marker(const BatchView& batch,
   if (marker && marker->coordinator_epoch < coordinator_epoch) {
     return fail(
         ErrorCode::TransactionCoordinatorFenced,
-        fmt::format("the coordinator of producer {} has epoch {} by now, the marker is of {}",
+        fmt::format("the coordinator of producer {} now has epoch {}, but the marker has epoch {}",
                     batch.producer_id(), coordinator_epoch, marker->coordinator_epoch));
   }
   return {};
@@ -170,9 +170,8 @@ Result<std::optional<ProducerStates::AppendedBatch>> ProducerStates::check(
 Result<bool> ProducerStates::has_open_transaction(int64_t producer_id, int16_t epoch) const {
   const Producer* producer = find(producer_id);
   if (producer != nullptr && epoch < producer->epoch) {
-    return fail(ErrorCode::InvalidProducerEpoch,
-                fmt::format("producer {} has epoch {} by now, not {}", producer_id, producer->epoch,
-                            epoch));
+    return fail(ErrorCode::InvalidProducerEpoch, fmt::format("producer {} now has epoch {}, not {}",
+                                                             producer_id, producer->epoch, epoch));
   }
   return producer != nullptr && producer->epoch == epoch &&
          producer->transaction_start_offset != no_offset;

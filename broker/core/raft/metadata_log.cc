@@ -68,7 +68,7 @@ Result<> MetadataLog::join_log_and_snapshot() {
   if (snapshot_end < start_offset()) {
     return fail(ErrorCode::KafkaStorageError,
                 fmt::format("{}: the log starts at offset {}, but the newest snapshot ends at {}: "
-                            "what lies between them is missing",
+                            "the records between them are missing",
                             directory_, start_offset(), snapshot_end));
   }
   // The log start itself is not on disk: it is where the oldest snapshot ends.

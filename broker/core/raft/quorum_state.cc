@@ -20,7 +20,7 @@ Result<int32_t> number_at(const json& object, const char* key) {
   const bool is_number = found != object.end() && found->is_number_integer();
   const int64_t value = is_number ? found->get<int64_t>() : INT64_MAX;
   if (value < INT32_MIN || value > INT32_MAX) {
-    return corrupt(fmt::format("{} is missing, or is no number of 32 bits", key));
+    return corrupt(fmt::format("{} is missing, or is not a 32-bit number", key));
   }
   return static_cast<int32_t>(value);
 }
@@ -43,7 +43,7 @@ Result<Uuid> voted_directory(const json& file) {
   const auto id = found != file.end() && found->is_string()
                       ? Uuid::parse(found->get_ref<const std::string&>())
                       : std::nullopt;
-  return id ? Result<Uuid>(*id) : corrupt("votedDirectoryId is missing, or is no uuid");
+  return id ? Result<Uuid>(*id) : corrupt("votedDirectoryId is missing, or is not a UUID");
 }
 
 }  // namespace

@@ -57,8 +57,8 @@ void Raft::write_voters_of_epoch() {
   }
   VoterSet current = voters();
   if (moved) {
-    say(fmt::format("The voter record of this node is renewed: it is at {}:{} now", leader_.host,
-                    leader_.port));
+    say(fmt::format("Updated the voter record of this node: its endpoint is now {}:{}",
+                    leader_.host, leader_.port));
     current[config_.node_id] = own_voter();
   }
   KRaftVersionRecord version;

@@ -31,7 +31,7 @@ Result<Voter> parse_initial_controller(std::string_view entry, std::string_view 
     return bad_entry(entry, "there is no @ after the id");
   }
   if (!parse_int(entry.substr(0, at), voter.id) || voter.id < 0) {
-    return bad_entry(entry, "the id is not a number from 0 on");
+    return bad_entry(entry, "the id is not a non-negative number");
   }
   const std::string_view address = entry.substr(at + 1);
   const size_t directory_colon = address.rfind(':');
@@ -92,7 +92,7 @@ Result<VoterSet> parse_initial_controllers(std::string_view text, std::string_vi
     auto voter = TRY(parse_initial_controller(entry, listener));
     const int32_t id = voter.id;
     if (!set.emplace(id, std::move(voter)).second) {
-      return bad_entry(entry, "its id stands twice in the list");
+      return bad_entry(entry, "its id appears twice in the list");
     }
   }
   if (set.empty()) {

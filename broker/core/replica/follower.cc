@@ -200,7 +200,7 @@ void Follower::take(Partition& partition, State& state, const FetchResponse::Par
   if (const Result<> appended = partition.append_from_leader(data.records.bytes, now_ms);
       !appended) {
     if (appended.error().code == ErrorCode::CorruptMessage) {
-      note(true, fmt::format("{}: {}; it is fetched again", to_string(partition.name()),
+      note(true, fmt::format("{}: {}; the follower retries the fetch", to_string(partition.name()),
                              appended.error().message));
       back_off(state, now_ms);
     } else {
@@ -280,7 +280,8 @@ void Follower::on_lookup(Partition& partition, State& state,
     done = found.offset >= partition.log().log_start_offset() ? partition.truncate_to(found.offset)
                                                               : partition.restart_at(found.offset);
   } else if (found.offset > end) {
-    note(true, fmt::format("The leader's log of {} starts at {}, beyond our end {}: begun anew",
+    note(true, fmt::format("The leader's log of {} starts at {}, beyond this replica's log end "
+                           "offset {}: truncated the whole log",
                            to_string(partition.name()), found.offset, end));
     done = partition.restart_at(found.offset);
   } else {

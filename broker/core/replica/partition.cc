@@ -74,10 +74,10 @@ Result<> Partition::check_epoch(int32_t current_leader_epoch) const {
   }
   return current_leader_epoch < leader_epoch_
              ? fail(ErrorCode::FencedLeaderEpoch,
-                    fmt::format("leader epoch {} is over, it is {} now", current_leader_epoch,
-                                leader_epoch_))
+                    fmt::format("leader epoch {} is stale, the current epoch is {}",
+                                current_leader_epoch, leader_epoch_))
              : fail(ErrorCode::UnknownLeaderEpoch,
-                    fmt::format("leader epoch {} is not known here yet, it is {}",
+                    fmt::format("leader epoch {} is newer than this broker's epoch {}",
                                 current_leader_epoch, leader_epoch_));
 }
 

@@ -105,7 +105,8 @@ Result<PartitionData> Partition::read_as_follower(const PartitionFetch& fetch,
   if (from.broker_epoch != -1 && live != context_.live.end() &&
       live->second.epoch > from.broker_epoch) {
     return fail(ErrorCode::NotLeaderOrFollower,
-                fmt::format("broker {} fetches with epoch {} of an earlier life, it is {} now",
+                fmt::format("broker {} fetches with epoch {} of an earlier incarnation, but its "
+                            "broker epoch is now {}",
                             from.id, from.broker_epoch, live->second.epoch));
   }
   const bool in_range =

@@ -139,7 +139,7 @@ Result<> Connection::send_all(std::span<const uint8_t> bytes, int64_t deadline_m
       bytes = bytes.subspan(static_cast<size_t>(n));
     } else if (errno == EAGAIN || errno == EWOULDBLOCK) {
       if (!wait_for(fd_, POLLOUT, deadline_ms)) {
-        return broken("takes no more bytes");
+        return broken("accepts no more bytes");
       }
     } else if (errno != EINTR) {
       return broken(reason(errno));

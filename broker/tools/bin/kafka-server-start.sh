@@ -1,7 +1,7 @@
 #!/bin/sh
 # Starts a broker or controller in the foreground:
 #   kafka-server-start.sh [-daemon] server.properties [--override property=value]*
-# -daemon starts it in the background; what it says goes to logs/kafkaServer.out (or $LOG_DIR).
+# -daemon starts it in the background; its output goes to logs/kafkaServer.out (or $LOG_DIR).
 self=$0
 case $self in */*) ;; *) [ -e "$self" ] || self=$(command -v -- "$self") ;; esac
 while [ -L "$self" ]; do
@@ -24,12 +24,12 @@ if [ $# -eq 0 ]; then
   exit 1
 fi
 
-# config/server.properties means the tree's own when the folder one stands in has none.
+# config/server.properties means the tree's own when the current directory has none.
 case $1 in
   -*) ;;
   *) if [ ! -e "$1" ] && [ -e "$base/$1" ]; then
        file=$base/$1
-       echo "$1 is not here; using $file" >&2
+       echo "$1 does not exist; using $file" >&2
        shift
        set -- "$file" "$@"
      fi ;;

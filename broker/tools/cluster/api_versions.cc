@@ -74,7 +74,7 @@ ToolResult<> list_versions(AdminClient& client) {
 }  // namespace
 
 int run_broker_api_versions(const Words& words) {
-  OptionParser parser("Prints the requests and versions that each broker takes.");
+  OptionParser parser("Prints the requests and versions that each broker supports.");
   parser.value("bootstrap-server", "host:port,...", "Brokers to ask first. Required.")
       .value("command-config", "file", "Properties for the connection.")
       .help_and_version();

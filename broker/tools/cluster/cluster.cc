@@ -36,10 +36,10 @@ CommandParser cluster_parser() {
   with_fenced.push_back({.name = "--include-fenced-brokers",
                          .short_name = {},
                          .takes_value = false,
-                         .doc = "Brokers too that the controller has fenced off."});
-  return CommandParser("kafka-cluster", "Looks at a cluster as a whole.", {},
+                         .doc = "Include fenced brokers."});
+  return CommandParser("kafka-cluster", "Describes and manages a cluster.", {},
                        {{"cluster-id", "Prints the id of the cluster.", connection},
-                        {"unregister", "Forgets a broker that will not come back.", with_id},
+                        {"unregister", "Unregisters a broker that will not come back.", with_id},
                         {"list-endpoints", "Lists the nodes and their addresses.", with_fenced}},
                        {"bootstrap"});
 }

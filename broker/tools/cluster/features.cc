@@ -40,9 +40,9 @@ CommandParser features_parser() {
       features_option("--release-version", "The levels that a release of Kafka has, as in 4.3.");
   const auto metadata = features_option("--metadata", "Deprecated: metadata.version alone.");
   const auto dry_run =
-      features_option("--dry-run", "Only say what would be done.", /*takes_value=*/false);
+      features_option("--dry-run", "Only print what would be done.", /*takes_value=*/false);
   const auto unsafe =
-      features_option("--unsafe", "Even if metadata is lost by it.", /*takes_value=*/false);
+      features_option("--unsafe", "Downgrade even if metadata is lost.", /*takes_value=*/false);
   auto brokers = features_option("--bootstrap-server", "host:port,... of brokers.");
   auto controllers = features_option("--bootstrap-controller", "host:port,... of controllers.");
   brokers.group = controllers.group = "bootstrap";
@@ -53,8 +53,10 @@ CommandParser features_parser() {
        {"upgrade", "Raises levels.", {release, levels, metadata, dry_run}},
        {"downgrade", "Lowers levels.", {release, levels, metadata, unsafe, dry_run}},
        {"disable", "Lowers levels to 0.", {names, unsafe, dry_run}},
-       {"version-mapping", "The levels that a release of Kafka has.", {release}},
-       {"feature-dependencies", "What a level needs of other features.", {needed_levels}}});
+       {"version-mapping", "Prints the feature levels of a Kafka release.", {release}},
+       {"feature-dependencies",
+        "Prints the other features that a feature level requires.",
+        {needed_levels}}});
 }
 
 std::unexpected<ToolError> features_failure(std::string sentence) {

@@ -27,12 +27,12 @@ OptionParser parser_of_get_offsets() {
       .value("topic", "name", "Topics, as a list of regular expressions; all if left out.")
       .value("partitions", "number,...", "Partitions of --topic; all if left out.")
       .value("topic-partitions", "topic:partitions,...",
-             "What to show: a regular expression, and behind a colon a partition or a range, the "
+             "What to show: a regular expression, and after a colon a partition or a range, the "
              "upper end excluded: orders:0,payments:1-3,audit:-2,log:5-")
       .value("time", "time",
              "latest (-1, the default), earliest (-2), max-timestamp (-3), earliest-local (-4), "
              "latest-tiered (-5), earliest-pending-upload (-6), or milliseconds since 1970.")
-      .flag("exclude-internal-topics", "Leave out the topics that Kafka keeps for itself.")
+      .flag("exclude-internal-topics", "Exclude internal topics.")
       .help_and_version();
   return parser;
 }

@@ -183,9 +183,10 @@ int run_leader_election(const Words& words) {
       .value("command-config", "file", "Properties for the connection.")
       .value("admin.config", "file", "Deprecated: --command-config.")
       .value("election-type", "PREFERRED or UNCLEAN",
-             "The preferred replica; or, where no replica in sync is left, any live one. Required.")
-      .flag("all-topic-partitions", "Of all partitions that need it.")
-      .value("topic", "topic", "Of one partition of this topic; with --partition.")
+             "preferred: the preferred replica. unclean: any live replica, if no in-sync replica "
+             "is left. Required.")
+      .flag("all-topic-partitions", "Elect leaders for all partitions that need an election.")
+      .value("topic", "topic", "The topic of the partition; with --partition.")
       .number("partition", "number", "The partition; with --topic.")
       .value("path-to-json-file", "file",
              "{\"partitions\": [{\"topic\": \"orders\", \"partition\": 0}]}")

@@ -17,12 +17,12 @@ std::span<const Tool> more_tools() {
       {"kafka-configs", run_configs, "settings of topics, brokers and groups"},
       {"kafka-log-dirs", run_log_dirs, "what the log directories contain"},
       {"kafka-delete-records", run_delete_records, "drop records below an offset"},
-      {"kafka-broker-api-versions", run_broker_api_versions, "requests that brokers take"},
+      {"kafka-broker-api-versions", run_broker_api_versions, "API versions that brokers support"},
       {"kafka-dump-log", run_dump_log, "print the files of a log directory"},
       {"kafka-leader-election", run_leader_election, "have leaders elected"},
       {"kafka-reassign-partitions", run_reassign_partitions, "move partitions between brokers"},
       {"kafka-features", run_features, "levels of the cluster's features"},
-      {"kafka-transactions", run_transactions, "transactions, and those that hang"},
+      {"kafka-transactions", run_transactions, "list and abort transactions, find hanging ones"},
       {"kafka-producer-perf-test", run_producer_perf_test, "how fast records are produced"},
       {"kafka-consumer-perf-test", run_consumer_perf_test, "how fast records are consumed"},
       {"kafka-verifiable-producer", run_verifiable_producer, "produce and report in JSON"},
@@ -30,7 +30,7 @@ std::span<const Tool> more_tools() {
       {"kafka-streams-groups", run_streams_groups,
        "list, describe, reset and delete streams groups"},
       {"kafka-streams-application-reset", run_streams_application_reset,
-       "have a Kafka Streams application start over"},
+       "reset a Kafka Streams application"},
   });
   return tools;
 }

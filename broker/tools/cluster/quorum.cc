@@ -24,7 +24,7 @@ CommandParser quorum_parser() {
   const ArgumentSpec dry_run{.name = "--dry-run",
                              .short_name = {},
                              .takes_value = false,
-                             .doc = "Only say what would be done."};
+                             .doc = "Only print what would be done."};
   return CommandParser(
       "kafka-metadata-quorum", "Describes the quorum that keeps the cluster's metadata.",
       {{.name = "--bootstrap-server",
@@ -45,16 +45,16 @@ CommandParser quorum_parser() {
          {.name = "--replication",
           .short_name = {},
           .takes_value = false,
-          .doc = "How far each replica of the metadata log is."},
+          .doc = "The offset and lag of each replica of the metadata log."},
          {.name = "--human-readable",
           .short_name = {},
           .takes_value = false,
           .doc = "Times as \"12 ms ago\"; with --replication."}}},
        {"add-controller",
-        "Makes the controller whose configuration --command-config names a voter.",
+        "Adds a controller to the voters. --command-config names its configuration file.",
         {dry_run}},
        {"remove-controller",
-        "Takes a controller out of the voters.",
+        "Removes a controller from the voters.",
         {{.name = "--controller-id",
           .short_name = "-i",
           .required = true,

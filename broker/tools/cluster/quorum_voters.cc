@@ -65,7 +65,7 @@ ToolResult<Uuid> directory_id_in(const std::string& directory) {
   const std::string path = directory + "/meta.properties";
   const auto meta = std::filesystem::exists(path)
                         ? read_client_properties(path)
-                        : ToolResult<ClientProperties>(voters_failure("it is not there"));
+                        : ToolResult<ClientProperties>(voters_failure("the file does not exist"));
   if (!meta) {
     return voters_failure("Unable to read meta.properties from " + directory);
   }
@@ -193,8 +193,8 @@ ToolResult<> remove_controller(AdminClient& client, const std::string& id,
   const auto directory = Uuid::parse(directory_id);
   if (!directory) {
     return voters_failure(
-        fmt::format("Failed to parse --controller-directory-id: \"{}\" is no directory "
-                    "id, 22 characters of base64",
+        fmt::format("Failed to parse --controller-directory-id: \"{}\" is not a directory id (22 "
+                    "characters of base64)",
                     directory_id));
   }
   if (!dry_run) {

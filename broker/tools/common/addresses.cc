@@ -71,8 +71,8 @@ ToolResult<ClientProperties> read_client_properties(const std::string& path) {
     const bool is_secret = property.key.ends_with("password") || property.key.ends_with("config");
     if (!is_secret && without_quotes(property.value)) {
       log_line(LogLevel::Warn,
-               fmt::format("{}: the quotes are a part of the value of {}. Leave them out: {}={}",
-                           path, property.key, property.key, *without_quotes(property.value)),
+               fmt::format("{}: the quotes are part of the value of {}. Remove them: {}={}", path,
+                           property.key, property.key, *without_quotes(property.value)),
                "org.apache.kafka.common.config.AbstractConfig");
     }
     properties[property.key] = std::move(property.value);

@@ -71,12 +71,13 @@ OptionParser config_option_parser() {
           "entity-type", "type",
           "topics, brokers, broker-loggers, groups, client-metrics; clients, users and ips for "
           "their quotas.")
-      .repeated("entity-name", "name", "The name of the thing: a topic, a broker's id, ...")
-      .flag("entity-default", "The default of all things of that type.")
+      .repeated("entity-name", "name",
+                "The name of the entity, such as a topic name or a broker id.")
+      .flag("entity-default", "The default for all entities of that type.")
       .value("add-config", "k=v,k=[v,v]", "Settings to add or change.")
       .value("add-config-file", "file", "A properties file of settings to add or change.")
-      .value("delete-config", "k,k", "Settings to take back to their default.")
-      .flag("all", "With --describe: settings at their default too.")
+      .value("delete-config", "k,k", "Settings to reset to their default.")
+      .flag("all", "With --describe: include settings that have their default value.")
       .value("topic", "name", "A topic.")
       .value("broker", "id", "A broker.")
       .flag("broker-defaults", "The default of all brokers.")

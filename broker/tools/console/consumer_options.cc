@@ -88,12 +88,13 @@ OptionParser consumer_option_parser() {
   parser.value("topic", "name", "The topic. This or --include is required.")
       .value("include", "regular expression", "Topics whose names match.")
       .value("bootstrap-server", "host:port,...", "Brokers to ask first. Required.")
-      .number("partition", "number", "Only this partition, from its end unless --offset says.")
-      .value("offset", "offset", "Where to begin in --partition: a number, earliest or latest.")
-      .flag("from-beginning", "Begin at the oldest record, if the group has no offsets yet.")
-      .number("max-messages", "count", "End after so many records.")
-      .number("timeout-ms", "ms", "End when no record came for so long.", ValueType::Int64)
-      .value("group", "id", "The group to read in; a new one is made up if left out.")
+      .number("partition", "number",
+              "Read only this partition, from its end unless --offset is given.")
+      .value("offset", "offset", "Where to start in --partition: a number, earliest or latest.")
+      .flag("from-beginning", "Start from the oldest record, if the group has no offsets yet.")
+      .number("max-messages", "count", "Exit after this many records.")
+      .number("timeout-ms", "ms", "Exit if no record arrives for this long.", ValueType::Int64)
+      .value("group", "id", "The consumer group. Defaults to a new group with a generated id.")
       .value("isolation-level", "level", "read_uncommitted (default) or read_committed.")
       .value("formatter", "class",
              "DefaultMessageFormatter, LoggingMessageFormatter, "
@@ -112,7 +113,7 @@ OptionParser consumer_option_parser() {
       .value("consumer.config", "file", "Deprecated: --command-config.")
       .value("key-deserializer", "class", "Short-, Integer-, Long- or StringDeserializer.")
       .value("value-deserializer", "class", "Short-, Integer-, Long- or StringDeserializer.")
-      .flag("skip-message-on-error", "Go on after a record that cannot be printed.")
+      .flag("skip-message-on-error", "Skip a record that cannot be printed.")
       .flag("enable-systest-events", "Print when the consumer has shut down.")
       .help_and_version();
   return parser;

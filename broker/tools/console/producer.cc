@@ -105,7 +105,7 @@ class ConsoleProducer {
       if (stop_signal() != 0 && !std::exchange(warned_of_wait_, true)) {
         log_line(LogLevel::Warn,
                  fmt::format("{} records are not acknowledged yet. Waiting for them; Ctrl-C again "
-                             "ends without them.",
+                             "exits without waiting.",
                              rd_kafka_outq_len(client_.get())),
                  error_logger);
       }

@@ -68,7 +68,8 @@ OptionParser producer_option_parser() {
       .repeated("property", "key=value", "Deprecated: --reader-property.")
       .value("line-reader", "class", "Only Kafka's own LineMessageReader.")
       .flag("sync", "Wait for the answer to each record before the next one is sent.")
-      .optional_value("compression-codec", "codec", "none, gzip, snappy, lz4 or zstd; gzip alone.")
+      .optional_value("compression-codec", "codec",
+                      "none, gzip, snappy, lz4 or zstd; gzip if no value is given.")
       .number("batch-size", "bytes", "The property batch.size (16384).")
       .number("max-partition-memory-bytes", "bytes", "Deprecated: --batch-size.")
       .number("message-send-max-retries", "count", "The property retries (3).")
@@ -78,7 +79,7 @@ OptionParser producer_option_parser() {
       .number("request-timeout-ms", "ms", "The property request.timeout.ms (1500).")
       .number("metadata-expiry-ms", "ms", "The property metadata.max.age.ms (300000).",
               ValueType::Int64)
-      .number("max-block-ms", "ms", "How long to wait for a broker to know the topic (60000).",
+      .number("max-block-ms", "ms", "How long to wait for the topic's metadata (60000).",
               ValueType::Int64)
       .number("max-memory-bytes", "bytes", "The property buffer.memory (33554432).",
               ValueType::Int64)

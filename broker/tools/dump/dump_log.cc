@@ -25,10 +25,10 @@ OptionParser parser_of_dump_log() {
       .flag("cluster-metadata-decoder", "The records are those of __cluster_metadata.")
       .flag("offsets-decoder", "The records are those of __consumer_offsets.")
       .flag("transaction-log-decoder", "The records are those of __transaction_state.")
-      .flag("index-sanity-check", "Only check that index files are whole.")
+      .flag("index-sanity-check", "Only check that index files are intact.")
       .flag("verify-index-only", "Only compare indexes with the log, without printing them.")
-      .number("max-message-size", "bytes", "Accepted, and not needed.")
-      .number("max-bytes", "bytes", "Look at so many bytes of each log only.", ValueType::Int64)
+      .number("max-message-size", "bytes", "Accepted, but ignored.")
+      .number("max-bytes", "bytes", "Read at most this many bytes of each log.", ValueType::Int64)
       .help_and_version();
   return parser;
 }

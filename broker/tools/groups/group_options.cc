@@ -81,13 +81,14 @@ OptionParser& add_reset_options(OptionParser& parser) {
       .flag("execute", "With --reset-offsets: do it.")
       .flag("export", "With --reset-offsets: print comma separated values.")
       .flag("to-earliest", "To the oldest record.")
-      .flag("to-latest", "Behind the newest record.")
-      .flag("to-current", "To where the group is.")
+      .flag("to-latest", "To the end of the log.")
+      .flag("to-current", "To the current committed offset.")
       .number("to-offset", "offset", "To this offset.", ValueType::Int64)
-      .number("shift-by", "count", "So many records on, or back.", ValueType::Int64)
+      .number("shift-by", "count", "Shift by this many records, forward or (if negative) back.",
+              ValueType::Int64)
       .value("to-datetime", "time",
              "To the first record at or after a time: YYYY-MM-DDThh:mm:ss.sss, UTC.")
-      .value("by-duration", "duration", "To that long ago: PnDTnHnMnS.")
+      .value("by-duration", "duration", "To this long before now: PnDTnHnMnS.")
       .value("from-file", "file", "To the offsets in a file that --export wrote.");
 }
 
@@ -160,12 +161,12 @@ OptionParser group_option_parser() {
             "Choose new offsets for a group without members: one of --to-earliest, --to-latest, "
             "--to-offset, --shift-by, --to-datetime, --by-duration, --to-current, --from-file.")
       .flag("delete-offsets", "Delete offsets of topics that the group does not read.")
-      .value("validate-regex", "expression", "Say whether the expression is a valid one.")
+      .value("validate-regex", "expression", "Check whether the regular expression is valid.")
       .repeated("group", "id", "The group; may be repeated.")
       .flag("all-groups", "All groups.")
       .repeated("topic", "topic[:partition,...]", "The topic or partitions; may be repeated.")
       .flag("all-topics", "All topics of which the group has offsets.")
-      .flag("offsets", "With --describe: offsets and lag, as without it.")
+      .flag("offsets", "With --describe: offsets and lag, which is the default.")
       .flag("members", "With --describe: the members.")
       .flag("verbose", "With --describe: more columns.")
       .optional_value("state", "states",
@@ -238,7 +239,7 @@ OptionParser streams_option_parser() {
       .repeated("delete-internal-topic", "topic", "With --reset-offsets: delete this topic, too.")
       .flag("delete-all-internal-topics",
             "With --delete or --reset-offsets: delete the repartition and changelog topics, too.")
-      .flag("offsets", "With --describe: the lag, as without it.")
+      .flag("offsets", "With --describe: the lag, which is the default.")
       .flag("members", "With --describe: the members and their tasks.")
       .flag("verbose", "With --describe: more columns.")
       .optional_value("state", "states",

@@ -221,7 +221,7 @@ ToolResult<> run(AdminClient& client, const Options& options) {
 int run_command(const OptionParser& parser, const Options& options) {
   if (options.has("reset-offsets") && !options.has("execute") && !options.has("dry-run")) {
     fmt::print(stderr,
-               "WARN: Nothing is changed without --execute. Kafka 5.0 will want either "
+               "WARN: Nothing is changed without --execute. Kafka 5.0 will require either "
                "--dry-run or --execute.\n");
   }
   auto client = open_client(options);

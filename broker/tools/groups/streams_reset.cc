@@ -36,24 +36,25 @@ const std::vector<std::string> positions = {
 
 OptionParser streams_reset_parser() {
   OptionParser parser(
-      "Has a Kafka Streams application start over. Stop the application first, try --dry-run, and "
-      "call KafkaStreams.cleanUp() before you start it again.");
+      "Resets a Kafka Streams application. Stop the application first, try --dry-run, and call "
+      "KafkaStreams.cleanUp() before you start it again.");
   parser.value("application-id", "id", "The application's application.id. Required.")
       .value("bootstrap-server", "host:port,...", "Brokers to ask first (localhost:9092).")
       .value("input-topics", "name,...", "Topics that the application reads.")
       .value("intermediate-topics", "name,...", "Deprecated: topics that it writes and reads.")
       .value("internal-topics", "name,...", "Delete only these of its internal topics.")
-      .number("to-offset", "offset", "Begin at this offset.", ValueType::Int64)
-      .value("to-datetime", "time", "Begin at this time: YYYY-MM-DDThh:mm:ss.sss")
-      .value("by-duration", "duration", "Begin so long ago: PnDTnHnMnS")
-      .flag("to-earliest", "Begin at the oldest records, as without an option.")
-      .flag("to-latest", "Begin at the end.")
-      .value("from-file", "file", "Begin where this file says: topic,partition,offset")
-      .number("shift-by", "count", "Go forward, or back with a number below 0.", ValueType::Int64)
+      .number("to-offset", "offset", "Reset to this offset.", ValueType::Int64)
+      .value("to-datetime", "time", "Reset to this time: YYYY-MM-DDThh:mm:ss.sss")
+      .value("by-duration", "duration", "Reset to this long before now: PnDTnHnMnS")
+      .flag("to-earliest", "Reset to the earliest offsets (the default).")
+      .flag("to-latest", "Reset to the latest offsets.")
+      .value("from-file", "file", "Reset to the offsets in this file: topic,partition,offset")
+      .number("shift-by", "count", "Shift by this many records, forward or (if negative) back.",
+              ValueType::Int64)
       .value("command-config", "file", "Properties for the connection.")
       .value("config-file", "file", "Deprecated: --command-config.")
       .flag("force", "Remove members that are still in the group.")
-      .flag("dry-run", "Only say what would be done.")
+      .flag("dry-run", "Only print what would be done.")
       .help_and_version();
   return parser;
 }

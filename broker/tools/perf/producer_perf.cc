@@ -33,14 +33,15 @@ CommandParser producer_perf_parser() {
     spec.group = "payload";
     return spec;
   };
-  ArgumentSpec metrics = value_option("--print-metrics", "Not here: metrics of the Java client.");
+  ArgumentSpec metrics =
+      value_option("--print-metrics", "Not supported: metrics of the Java client.");
   metrics.takes_value = false;
   return CommandParser(
       "kafka-producer-perf-test", "Measures how fast records are produced.",
       {value_option("--topic", "Produce to this topic.", true),
        value_option("--num-records", "How many records.", true),
-       value_option("--throughput", "At most so many records a second; -1: no limit.", true),
-       payload("--record-size", "Random records of so many bytes."),
+       value_option("--throughput", "At most this many records a second; -1: no limit.", true),
+       payload("--record-size", "Random records of this many bytes."),
        payload("--payload-file", "Records from the lines of this file, chosen at random."),
        payload("--payload-monotonic", "Records that count from 0.", false),
        value_option("--payload-delimiter", "What separates records in --payload-file (\\n)."),
@@ -50,7 +51,7 @@ CommandParser producer_perf_parser() {
        perf_properties("--producer-props", "Deprecated: --command-property."),
        value_option("--producer.config", "Deprecated: --command-config."),
        value_option("--transactional-id", "Produce in transactions, with this id."),
-       value_option("--transaction-duration-ms", "Commit after so many milliseconds (3000)."),
+       value_option("--transaction-duration-ms", "Commit after this many milliseconds (3000)."),
        value_option("--warmup-records", "Leave the first records out of a second summary."),
        value_option("--reporting-interval", "Milliseconds between two lines (5000)."), metrics},
       {}, {"payload"}, 1);

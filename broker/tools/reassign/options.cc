@@ -44,22 +44,24 @@ OptionParser reassign_parser() {
   parser.value("bootstrap-server", "host:port,...", "Brokers to ask first.")
       .value("bootstrap-controller", "host:port,...", "Controllers to ask instead.")
       .value("command-config", "file", "Properties for the connection.")
-      .flag("generate", "Propose where replicas could be. Nothing is changed.")
-      .flag("execute", "Begin the move that --reassignment-json-file describes.")
-      .flag("verify", "Say how far it is; when it is done, take its throttles away.")
+      .flag("generate", "Propose a replica assignment. Nothing is changed.")
+      .flag("execute", "Start the reassignment that --reassignment-json-file describes.")
+      .flag("verify",
+            "Print the status of the reassignment; when it is complete, remove its throttles.")
       .flag("cancel", "End it.")
-      .flag("list", "All moves that are under way.")
+      .flag("list", "List the reassignments in progress.")
       .value("topics-to-move-json-file", "file",
              "{\"version\": 1, \"topics\": [{\"topic\": \"a\"}]}")
-      .value("broker-list", "id,...", "The brokers that are to have them.")
+      .value("broker-list", "id,...", "The brokers to assign the replicas to.")
       .flag("disable-rack-aware", "Propose without regard to racks.")
       .value("reassignment-json-file", "file",
              "{\"version\": 1, \"partitions\": [{\"topic\": \"a\", \"partition\": 0, \"replicas\": "
              "[1, 2]}]}")
-      .flag("additional", "Although others are under way; or to change their throttle.")
-      .number("throttle", "bytes/s", "At most so much between brokers.", ValueType::Int64)
+      .flag("additional",
+            "Execute while other reassignments are in progress, or change their throttle.")
+      .number("throttle", "bytes/s", "The throttle for moves between brokers.", ValueType::Int64)
       .number("replica-alter-log-dirs-throttle", "bytes/s",
-              "At most so much between directories of a broker.", ValueType::Int64)
+              "The throttle for moves between log directories of a broker.", ValueType::Int64)
       .number("timeout", "ms", "How long to wait for moves between directories to begin.",
               ValueType::Int64)
       .flag("preserve-throttles", "Leave the throttles as they are.")

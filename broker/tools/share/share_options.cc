@@ -58,7 +58,7 @@ OptionParser share_groups_parser() {
       .flag("all-groups", "All share groups.")
       .repeated("topic", "topic[:partition,...]", "The topic or partitions; may be repeated.")
       .flag("all-topics", "With --reset-offsets: all topics of the group.")
-      .flag("offsets", "With --describe: start offsets and lag, as without it.")
+      .flag("offsets", "With --describe: start offsets and lag, which is the default.")
       .flag("members", "With --describe: the members.")
       .flag("verbose", "With --describe: more columns.")
       .optional_value("state", "states",

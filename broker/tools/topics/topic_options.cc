@@ -64,17 +64,17 @@ OptionParser topic_option_parser() {
       .value("topic", "name", "The topic. A list of regular expressions, except with --create.")
       .value("topic-id", "id", "The topic to describe, by its id.")
       .number("partitions", "count",
-              "Partitions of a new topic (the broker's num.partitions if left out), or how many "
-              "an altered one shall have. More partitions change where keys go.")
+              "Partitions of a new topic (the broker's num.partitions if left out), or the new "
+              "total with --alter. More partitions change where keys go.")
       .number("replication-factor", "count",
-              "Copies of each partition (the broker's default.replication.factor if left out).")
+              "Replicas of each partition (the broker's default.replication.factor if left out).")
       .value("replica-assignment", "id:id,id:id,...",
              "Brokers of each partition, partitions separated by commas.")
       .repeated("config", "name=value", "A setting of the new topic, such as retention.ms=1000.")
       .repeated("delete-config", "name", "No longer does anything.")
-      .flag("if-exists", "Do nothing, rather than fail, when the topic is not there.")
+      .flag("if-exists", "Do nothing, rather than fail, when the topic does not exist.")
       .flag("if-not-exists", "Do nothing, rather than fail, when the topic exists.")
-      .flag("exclude-internal", "Leave out the topics that Kafka keeps for itself.")
+      .flag("exclude-internal", "Exclude internal topics.")
       .flag("under-replicated-partitions", "Only partitions with replicas that lag behind.")
       .flag("under-min-isr-partitions", "Only partitions below min.insync.replicas.")
       .flag("at-min-isr-partitions", "Only partitions exactly at min.insync.replicas.")

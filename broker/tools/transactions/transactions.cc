@@ -25,13 +25,13 @@ CommandParser transactions_parser() {
   const ArgumentSpec topic = value_option("--topic", "The topic's name.", true);
   const ArgumentSpec partition = value_option("--partition", "The partition's number.", true);
   return CommandParser(
-      "kafka-transactions.sh", "Shows transactions, and ends those that hang.",
+      "kafka-transactions.sh", "Describes transactions, and aborts hanging ones.",
       {value_option("--bootstrap-server", "host:port,... of brokers.", true),
        value_option("--command-config", "Properties for the connection.")},
       {{"list",
         "Lists transactions.",
         {value_option("--duration-filter",
-                      "Only transactions that have run for more milliseconds."),
+                      "Only transactions that have run longer than this many milliseconds."),
          value_option("--transactional-id-pattern",
                       "Only ids that match this regular expression.")}},
        {"describe",
@@ -50,10 +50,10 @@ CommandParser transactions_parser() {
          value_option("--producer-epoch", "The producer's epoch, for older brokers."),
          value_option("--coordinator-epoch", "The coordinator's epoch, for older brokers.")}},
        {"find-hanging",
-        "Finds transactions that nobody will end.",
+        "Finds hanging transactions.",
         {value_option("--broker-id", "Search the replicas of this broker."),
          value_option("--max-transaction-timeout",
-                      "Only transactions older than so many minutes (15)."),
+                      "Only transactions older than this many minutes (15)."),
          value_option("--topic", "Search this topic."),
          value_option("--partition", "Search this partition.")}},
        {"forceTerminateTransaction",

@@ -210,7 +210,8 @@ TEST_F(NodeTest, ATakenPortIsOneSentenceWithTheWayOut) {
 TEST_F(NodeTest, AnAddressOfAnotherMachineIsOneSentenceWithTheWayOut) {
   const std::string error =
       start_error({{"listeners", "PLAINTEXT://203.0.113.1:9092,CONTROLLER://127.0.0.1:0"}});
-  EXPECT_NE(error.find("203.0.113.1 is no address of this machine"), std::string::npos) << error;
+  EXPECT_NE(error.find("203.0.113.1 is not an address of this machine"), std::string::npos)
+      << error;
 }
 
 TEST_F(NodeTest, AnUnformattedDirectoryNamesTheCommand) {

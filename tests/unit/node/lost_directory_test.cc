@@ -252,7 +252,7 @@ TEST_F(LostDirectoryTest, ADirectoryOfAnotherNodeOrClusterAndACopyAreRefused) {
     return own.substr(0, begin) + value + own.substr(own.find('\n', begin));
   };
   for (const auto& [text, complaint] :
-       {std::pair(with("node.id", "7"), std::string("is of node 7, but node.id is 1")),
+       {std::pair(with("node.id", "7"), std::string("belongs to node 7, but node.id is 1")),
         std::pair(with("cluster.id", "another"), std::string("of cluster another")),
         std::pair(text_of(first_), std::string("have the same directory.id"))}) {
     put_text(second_ + "/meta.properties", text);

@@ -130,7 +130,8 @@ TEST_F(PlannedFaultsTest, AnUnansweredProduceLosesItsConnectionAllTheSame) {
 
 TEST_F(PlannedFaultsTest, FaultsWithoutAnEvidenceFileAreRefused) {
   EXPECT_EQ(start_error({{"kraftlab.faults", "lose Produce at request 1"}}),
-            "kraftlab.faults needs kraftlab.evidence.path, where each fault says that it fired");
+            "kraftlab.faults needs kraftlab.evidence.path, where the broker records each fault "
+            "that fires");
 }
 
 TEST_F(PlannedFaultsTest, ATornEvidenceFileIsGoneOnWithBehindItsLastWholeEntry) {

@@ -126,11 +126,11 @@ TEST(Names, AWrongValueNamesItsVariable) {
 TEST(Quotes, AroundAWholeValueAreTheMistake) {
   for (const char* quoted : {"\"/data\"", "'/data'", " \"/data\" ", "\u201c/data\u201d"}) {
     const std::string why = why_refused({{"log.dirs", quoted}});
-    EXPECT_NE(why.find("The quotes are a part of the value here. Leave them out: log.dirs=/data"),
+    EXPECT_NE(why.find("The quotes are part of the value. Remove them: log.dirs=/data"),
               std::string::npos)
         << why;
   }
-  EXPECT_NE(why_refused({{"num.partitions", "\"3\""}}).find("Leave them out: num.partitions=3"),
+  EXPECT_NE(why_refused({{"num.partitions", "\"3\""}}).find("Remove them: num.partitions=3"),
             std::string::npos);
 }
 

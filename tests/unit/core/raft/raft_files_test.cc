@@ -93,8 +93,8 @@ TEST(Voters, WhatIsWrongIsNamed) {
   const std::pair<std::string, std::string> cases[] = {
       {"", "empty"},
       {"1", "no @"},
-      {"x@h:1:" + id, "the id is not a number"},
-      {"-1@h:1:" + id, "the id is not a number"},
+      {"x@h:1:" + id, "the id is not a non-negative number"},
+      {"-1@h:1:" + id, "the id is not a non-negative number"},
       {"1@h:9093", "no directory id"},
       {"1@h:x:" + id, "the port"},
       {"1@h:70000:" + id, "the port"},
