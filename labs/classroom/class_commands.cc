@@ -120,7 +120,7 @@ int verify_class(const Places& places, const fs::path& folder, const ClassOption
   if (std::ranges::any_of(rows, [](const HandedIn& row) {
         return row.verdict == "NOT RUN" && row.again.empty();
       })) {
-    fmt::print("NOT RUN: a program without evidence. --secret-seed N runs it in a sandbox.\n");
+    fmt::print("NOT RUN: the program has no evidence. --secret-seed N runs it in a sandbox.\n");
   }
   if (const auto written = write_tables(rows, options); !written) {
     return refuse(written.error().message);

@@ -159,8 +159,8 @@ HandedIn judge_evidence(const fs::path& file) {
   }
   if (!has_data_of_its_seed(history->run)) {
     return refused(std::move(row), "FORGED",
-                   fmt::format("its data do not belong to seed {}: they were edited, or another "
-                               "version of the lab created them",
+                   fmt::format("its data does not match seed {}: it was edited, or another version "
+                               "of the lab created it",
                                row.seed));
   }
   const Verdict verdict = judge(*history, "");

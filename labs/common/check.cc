@@ -101,13 +101,13 @@ std::string fate_of(const std::vector<SentRecord>& sent, const std::string& valu
     return "no Produce request carried it";
   }
   if (last->acks == 0) {
-    return fmt::format("frame {} carried it with acks = 0: whether it is stored, nobody is told",
+    return fmt::format("frame {} carried it with acks = 0: the client gets no confirmation",
                        last->frame);
   }
   if (last->error < 0) {
     return fmt::format("frame {} carried it and got no answer", last->frame);
   }
-  return fmt::format("frame {} carried it and was answered {}; it was not sent again", last->frame,
+  return fmt::format("frame {} carried it and got {}; the client did not retry", last->frame,
                      kafka::name(static_cast<kafka::ErrorCode>(last->error)));
 }
 

@@ -64,7 +64,7 @@ std::vector<std::string> missing_from(const std::vector<StoredRecord>& stored,
 // The last time that the value was sent, stored or not; nullptr if it never was.
 const SentRecord* last_sent(const std::vector<SentRecord>& sent, const std::string& value);
 
-// What became of a value that is not stored: "frame 12 carried it and was answered X".
+// What became of a value that is not stored: "frame 12 carried it and got X".
 std::string fate_of(const std::vector<SentRecord>& sent, const std::string& value);
 
 // "2 of 9 are missing; the first is ...", and its fate. At least one is missing.

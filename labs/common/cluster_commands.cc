@@ -63,7 +63,7 @@ std::string settings_of(const Places& places, int nodes) {
              "transaction.state.log.replication.factor={0}\ntransaction.state.log.min.isr={1}\n"
              "share.coordinator.state.topic.replication.factor={0}\n"
              "share.coordinator.state.topic.min.isr=1\n"
-             "# Written by ./lab cluster; your own settings go to {2}\n",
+             "# Written by ./lab cluster; put your own settings in {2}\n",
              copies, in_sync, short_path(places, folder_of(places) / "extra.properties")) +
          read_file(folder_of(places) / "extra.properties");
 }
@@ -83,20 +83,20 @@ std::string refuse_start(const Places& places, const std::string& size, const st
   }
   if (const auto there = Cluster::find(places.dist, folder_of(places))) {
     if (there->is_running()) {
-      return "a cluster is up already\n     see ./lab cluster status; end it: ./lab cluster stop";
+      return "a cluster is already up\n     see ./lab cluster status; stop it: ./lab cluster stop";
     }
     if (std::to_string(there->size()) != size) {
       return fmt::format(
-          "there are data of a cluster of {0}\n     throw them away: ./lab cluster reset; or start "
-          "that: ./lab cluster {0}",
+          "data from a {0}-node cluster already exists\n     delete it: ./lab cluster reset; or "
+          "start it: ./lab cluster {0}",
           there->size());
     }
   }
   const auto base = static_cast<uint16_t>(number(port));
   if (const auto taken = Cluster::taken_port(base, static_cast<size_t>(number(size)))) {
     return fmt::format(
-        "port {} on 127.0.0.1 is taken{}\n     stop it, or take other ports: ./lab cluster {} "
-        "--port 19092",
+        "port {} on 127.0.0.1 is already in use{}\n     stop it, or use other ports: ./lab cluster "
+        "{} --port 19092",
         *taken, owner_of(places, *taken), size);
   }
   return {};
@@ -224,7 +224,7 @@ Result<std::string> quorum_status(const Places& places, const Cluster& cluster) 
     QuorumAnswer answer = read_quorum_answer(cluster.folder_of(node) / "quorum");
     newest = answer.epoch > newest.epoch ? std::move(answer) : newest;
   }
-  return newest.epoch < 0 ? "no controller leads\n" : newest.text;
+  return newest.epoch < 0 ? "no active controller\n" : newest.text;
 }
 
 int show_cluster(const Places& places, Cluster& cluster) {
@@ -260,17 +260,17 @@ int show_log(const Cluster& cluster, const std::string& node, bool follow) {
   const std::string path = log.string();
   follow ? execlp("tail", "tail", "-n", "50", "-f", path.c_str(), nullptr)
          : execlp("tail", "tail", "-n", "200", path.c_str(), nullptr);
-  return refuse("there is no program `tail` here; the log is " + path);
+  return refuse("`tail` is not installed; the log is in " + path);
 }
 
 // kill, pause, cut, heal, restart.
 int do_to_nodes(Cluster& cluster, const std::vector<std::string>& words) {
   const std::string order = fmt::format("{}", fmt::join(words, " "));
   if (const auto done = cluster.obey(order); !done) {
-    return refuse(done.error().message + "\n     the words: ./lab cluster --help");
+    return refuse(done.error().message + "\n     for the commands, see ./lab cluster --help");
   }
   if (const auto noted = add_live_deed(cluster.live_folder(), order); !noted) {
-    fmt::print(stderr, "lab: the console will not show that: {}\n", noted.error().message);
+    fmt::print(stderr, "lab: the console will not show this command: {}\n", noted.error().message);
   }
   if (words[0] == "restart") {
     const int node = std::atoi(words[1].c_str());
@@ -310,14 +310,14 @@ int run_cluster(const Places& places, const std::vector<std::string>& words,
   }
   if (action == "stop") {
     stop_cluster(*cluster);
-    fmt::print("Stopped. The data stay in {}; ./lab cluster {} goes on from there.\n",
+    fmt::print("Stopped. Its data stays in {}; ./lab cluster {} starts it again.\n",
                short_path(places, folder), cluster->size());
     return 0;
   }
   if (action == "reset") {
     stop_cluster(*cluster);
     fs::remove_all(folder);
-    fmt::print("The cluster and its data are gone.\n");
+    fmt::print("The cluster and its data are deleted.\n");
     return 0;
   }
   return do_to_nodes(*cluster, words);

@@ -50,7 +50,7 @@ Result<> Cluster::obey(const std::string& order) {
   const std::vector<std::string> words{std::istream_iterator<std::string>(text), {}};
   const auto word = std::ranges::find(known, words.empty() ? "" : words[0], &Word::name);
   if (word == known.end()) {
-    return refuse_order(fmt::format("a cluster does not know '{}'", order));
+    return refuse_order(fmt::format("unknown cluster command '{}'", order));
   }
   const size_t count = words.size() - 1;
   if (count < word->nodes_min || count > word->nodes_max) {

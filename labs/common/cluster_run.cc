@@ -65,7 +65,7 @@ Result<std::vector<Setting>> cluster_settings(const fs::path& file) {
     }
     if (std::ranges::find(allowed_settings, setting.name) == allowed_settings.end()) {
       return kafka::fail(kafka::ErrorCode::InvalidConfig,
-                         fmt::format("cluster.properties, line {}: {} is not for you to set here",
+                         fmt::format("cluster.properties, line {}: you cannot set {} in this lab",
                                      setting.line, setting.name));
     }
     const auto good = kafka::check_value(*kafka::find_broker_config(setting.name), setting.value);

@@ -42,7 +42,7 @@ void print_present(const Cluster& cluster, const MarkReader& reader) {
     fmt::print("and {} more partitions\n", lines.size() - leaders_max);
   }
   fmt::print(
-      "\nChanges appear below. Try ./lab cluster kill 1 in another terminal. Ctrl-C ends.\n");
+      "\nChanges appear below. Try ./lab cluster kill 1 in another terminal. Ctrl-C quits.\n");
 }
 
 void print_mark(const Mark& mark) {

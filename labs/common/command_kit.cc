@@ -152,7 +152,7 @@ Result<fs::path> find_evidence(const Places& places, const std::string& run) {
   }
   if (newest.empty()) {
     return kafka::fail(kafka::ErrorCode::InvalidRequest,
-                       fmt::format("there is no run '{}'; they are the folders of {}", run,
+                       fmt::format("there is no run '{}'; each run is a folder in {}", run,
                                    places.runs().string()));
   }
   return newest;

@@ -49,7 +49,7 @@ Result<Entries> entries_of(const YAML::Node& map, int depth) {
     if (name == "<<") {
       merged.push_back(entry.second);
     } else if (!entries.emplace(name, entry.second).second) {
-      return refuse_at(entry.first.Mark(), name + " is here for the second time");
+      return refuse_at(entry.first.Mark(), name + " appears twice");
     }
   }
   for (const YAML::Node& source : merged) {
@@ -63,11 +63,10 @@ Result<Entries> entries_of(const YAML::Node& map, int depth) {
 Result<> refuse_references(const Entries& entries, std::initializer_list<const char*> names) {
   for (const char* name : names) {
     if (const auto found = entries.find(name); found != entries.end()) {
-      return refuse_at(
-          found->second.Mark(),
-          fmt::format("the grader does not follow `{}`. `docker compose config` prints "
-                      "the file with everything in place: use that",
-                      name));
+      return refuse_at(found->second.Mark(),
+                       fmt::format("the grader does not support `{}`. Use the output of `docker "
+                                   "compose config`, which resolves it",
+                                   name));
     }
   }
   return {};
@@ -159,14 +158,13 @@ class ServiceReader {
 
   Result<> read_ports(const YAML::Node& list) {
     if (!list.IsSequence()) {
-      return refuse_at(list.Mark(),
-                       "expected a list: - \"PORT OF THE HOST:PORT OF THE CONTAINER\"");
+      return refuse_at(list.Mark(), "expected a list: - \"HOST_PORT:CONTAINER_PORT\"");
     }
     for (const YAML::Node& item : list) {
       const PortParts parts = TRY(item.IsMap() ? long_port(item) : short_port(item));
       const auto ports = published_ports(parts);
       if (!ports) {
-        return refuse_at(item.Mark(), "expected \"PORT OF THE HOST:PORT OF THE CONTAINER\"");
+        return refuse_at(item.Mark(), "expected \"HOST_PORT:CONTAINER_PORT\"");
       }
       for (const PublishedPort& port : *ports) {
         add_port(item.Mark(), port);
@@ -204,7 +202,7 @@ class ServiceReader {
       service_.ports.push_back(port);
       return;
     }
-    remark(mark, fmt::format("Docker chooses the port of the host that leads to {0}; to choose it "
+    remark(mark, fmt::format("Docker chooses the host port for container port {0}; to choose it "
                              "yourself, write \"{0}:{0}\"",
                              port.container));
   }
@@ -217,10 +215,9 @@ class ServiceReader {
 Result<YAML::Node> document_of(std::string_view text) {
   const std::vector<YAML::Node> documents = YAML::LoadAll(std::string(text));
   if (documents.size() > 1) {
-    return refuse_at(
-        documents[1].Mark(),
-        "a second document begins (---). docker-compose 1 refuses that, and the grader "
-        "reads one: put everything below one `services:`");
+    return refuse_at(documents[1].Mark(),
+                     "a second document begins (---). docker-compose 1 rejects that, and the "
+                     "grader reads only one: put everything under one `services:`");
   }
   return documents.empty() ? YAML::Node(YAML::NodeType::Map) : documents[0];
 }
@@ -253,7 +250,7 @@ Result<ComposeService> read_compose(std::string_view text, std::string_view serv
     if (const auto tab = tab_before_text(text, problem.mark.line)) {
       YAML::Mark place = problem.mark;
       place.column = *tab;
-      return refuse_at(place, "YAML is indented with blanks, and here is a tab");
+      return refuse_at(place, "this line has a tab; indent YAML with spaces");
     }
     return refuse_at(problem.mark, "this is not YAML: " + problem.msg);
   }

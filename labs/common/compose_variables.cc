@@ -75,7 +75,7 @@ class Template {
     const std::string text = TRY(read(true));
     if (!take('}') || std::string_view("-?+").find(mark) == std::string_view::npos) {
       return refuse_template(
-          fmt::format("${{{} has to go on with }}, or with :- :? or :+, a text and }}", name));
+          fmt::format("${{{} must be followed by }}, or by :-text}}, :?text}} or :+text}}", name));
     }
     const auto found = variables_.find(name);
     const bool is_set = found != variables_.end() && !(empty_is_unset && found->second.empty());

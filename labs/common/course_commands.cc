@@ -31,8 +31,8 @@ Result<fs::path> starter_of(const LabFiles& lab, const std::string& language) {
   const fs::path app = lab.folder / "app";
   if (language == "go" && !on_path("go")) {
     return kafka::fail(kafka::ErrorCode::InvalidRequest,
-                       "there is no Go toolchain here, and a starter in Go needs one: apt-get "
-                       "install golang (1.18 or later), or take another language");
+                       "the Go starter needs Go, which is not installed: apt-get install golang "
+                       "(1.18 or later), or choose another language");
   }
   if (fs::exists(app / "run")) {
     if (language.empty() || language == "cpp") {
@@ -41,7 +41,7 @@ Result<fs::path> starter_of(const LabFiles& lab, const std::string& language) {
     return kafka::fail(
         kafka::ErrorCode::InvalidRequest,
         fmt::format(
-            "lab {} has one starter only; but its `run` may start a program in any language",
+            "lab {} has only one starter, but its `run` may start a program in any language",
             lab.id));
   }
   const std::string usual = fs::exists(app / "cpp")  ? "cpp"
@@ -86,7 +86,7 @@ Result<> copy_starter(const Places& places, const LabFiles& lab, const fs::path&
     std::error_code ignored;
     fs::remove_all(making, ignored);
     return kafka::fail(kafka::ErrorCode::KafkaStorageError,
-                       fmt::format("cannot make {}: {}", folder.string(), error.message()));
+                       fmt::format("cannot create {}: {}", folder.string(), error.message()));
   }
   return {};
 }
@@ -208,7 +208,8 @@ int reset_lab(const Places& places, const std::string& wanted, const std::string
   std::error_code error;
   fs::create_directories(kept.parent_path(), error);
   if (error) {
-    return refuse(fmt::format("cannot make {}: {}", kept.parent_path().string(), error.message()));
+    return refuse(
+        fmt::format("cannot create {}: {}", kept.parent_path().string(), error.message()));
   }
   fs::rename(folder, kept, error);
   if (error) {  // another disk
@@ -221,7 +222,7 @@ int reset_lab(const Places& places, const std::string& wanted, const std::string
   if (error) {
     return refuse(fmt::format("cannot move {}: {}", folder.string(), error.message()));
   }
-  fmt::print("{}\n", words(fmt::format("What you had is in {}.", short_path(places, kept))));
+  fmt::print("{}\n", words(fmt::format("Your old files are in {}.", short_path(places, kept))));
   return start_lab(places, wanted, language);
 }
 
@@ -257,8 +258,8 @@ int show_solution(const Places& places, const std::string& wanted) {
   }
   if (!progress_of(places).passed(lab->id)) {
     return refuse(fmt::format(
-        "the solutions of lab {} open when you have passed it; ./lab hint {} helps until then",
-        lab->id, lab->id));
+        "the solutions of lab {} unlock when you pass it; until then, try ./lab hint {}", lab->id,
+        lab->id));
   }
   if (lab->solutions.empty()) {
     return refuse(fmt::format("this copy of the labs has no solutions for lab {}; ask your teacher",
@@ -278,7 +279,7 @@ int show_solution(const Places& places, const std::string& wanted) {
       fmt::print("-- {}\n{}\n", file.filename().string(), read_file(file));
     }
   }
-  fmt::print("The mistakes that this lab knows are beside them: {}/author/wrong_*\n",
+  fmt::print("Solutions with common mistakes: {}/author/wrong_*\n",
              short_path(places, lab->folder));
   return 0;
 }

@@ -90,7 +90,7 @@ Result<const passwd*> database_user() {
 Result<fs::path> make_folder() {
   std::string name = (fs::temp_directory_path() / "kraftlab-postgres-XXXXXX").string();
   if (mkdtemp(name.data()) == nullptr) {
-    return trouble(fmt::format("cannot make a folder for PostgreSQL in {}",
+    return trouble(fmt::format("cannot create a folder for PostgreSQL in {}",
                                fs::temp_directory_path().string()));
   }
   if (geteuid() == 0) {
@@ -143,7 +143,7 @@ Result<std::unique_ptr<Database>> Database::start(const std::vector<std::string>
   auto folder = TRY(make_folder());
   int ends[2] = {-1, -1};
   if (pipe2(ends, O_CLOEXEC) != 0 || fcntl(ends[0], F_SETFD, 0) != 0) {
-    return trouble("cannot make a pipe for PostgreSQL");
+    return trouble("cannot create a pipe for PostgreSQL");
   }
   const fs::path log = run_folder / "postgres.log";
   auto process = start_keeper(folder, log, ends[0]);

@@ -19,7 +19,7 @@ enum class Weight { Must, Nice };
 class Examination {
  public:
   void check(Weight weight, bool fine, const std::string& what, const std::string& remedy) {
-    const char* mark = fine ? "ok" : weight == Weight::Must ? "MISSING" : "not here";
+    const char* mark = fine ? "ok" : weight == Weight::Must ? "MISSING" : "optional";
     fmt::print("{:<9}{}{}\n", mark, what, fine ? "" : "\n         → " + remedy);
     failed_ = failed_ || (!fine && weight == Weight::Must);
   }
@@ -53,15 +53,15 @@ int examine_machine(const Places& places) {
                       "./lab build");
   }
   for (const fs::path& folder : {places.state, places.work()}) {
-    examination.check(Must, writable(folder), short_path(places, folder) + " can be written",
-                      "make the checkout yours: chown -R $(id -un) " + folder.string());
+    examination.check(Must, writable(folder), short_path(places, folder) + " is writable",
+                      "take ownership of it: chown -R $(id -un) " + folder.string());
   }
   std::error_code error;
   const fs::space_info space = fs::space(places.root, error);
-  examination.check(Must, !error && space.available >= free_bytes_min, "500 MB of free disk",
-                    "free some space; old runs in .lab/runs may go");
+  examination.check(Must, !error && space.available >= free_bytes_min, "500 MB of free disk space",
+                    "free some space; you can delete old runs in .lab/runs");
   examination.check(Must, load_catalog(places.labs()).has_value(), "the labs can be read",
-                    "git status: is a lab.toml half edited?");
+                    "check git status for a broken lab.toml");
   examination.check(Nice, on_path("g++"), "g++, for solutions in C++", "apt-get install g++");
   examination.check(Nice, fs::exists("/usr/include/librdkafka/rdkafkacpp.h"),
                     "librdkafka's headers, for solutions in C++", "apt-get install librdkafka-dev");
@@ -69,9 +69,9 @@ int examine_machine(const Places& places) {
                     "confluent-kafka, for solutions in Python",
                     "python3 -m venv .lab/venv && .lab/venv/bin/pip install confluent-kafka");
   examination.check(Nice, on_path("go"), "go, for solutions in Go", "apt-get install golang");
-  examination.check(Nice, on_path("kcat"), "kcat, to look around", "apt-get install kcat");
-  fmt::print("\n{}\n", examination.failed() ? "Mend what is MISSING, then run ./lab doctor again."
-                                            : "Everything that must be here is here.");
+  examination.check(Nice, on_path("kcat"), "kcat, to inspect topics", "apt-get install kcat");
+  fmt::print("\n{}\n", examination.failed() ? "Fix what is MISSING, then run ./lab doctor again."
+                                            : "This machine has everything that the labs require.");
   return examination.failed() ? 1 : 0;
 }
 

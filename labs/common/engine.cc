@@ -80,8 +80,8 @@ Result<KafkaEngine> find_kafka(const fs::path& state) {
   if (!fs::is_directory(engine.libs)) {
     return kafka::fail(
         kafka::ErrorCode::InvalidConfig,
-        fmt::format("Apache Kafka's jars are not in {}: ./lab test --all fetches them, or "
-                    "KRAFTLAB_KAFKA_LIBS names a folder with them (the `libs` of a Kafka)",
+        fmt::format("Apache Kafka's jars are not in {}: ./lab test --all fetches them; or set "
+                    "KRAFTLAB_KAFKA_LIBS to the `libs` folder of a Kafka installation",
                     engine.libs.string()));
   }
   if (java().empty()) {

@@ -185,7 +185,7 @@ int show_evidence(const Places& places, const std::string& run, const EvidenceOp
   in_order(*history, [&](const auto& one) { reader.show(one); });
   reader.show_folded();
   fmt::print("{}",
-             options.all ? "" : "(--all shows long messages whole, and routine one by one)\n");
+             options.all ? "" : "(--all shows long messages in full, and every routine request)\n");
   for (size_t i = 0; history->end && i < history->end->starts.size(); ++i) {
     const Start& start = history->end->starts[i];
     fmt::print("the program ended with status {} after {} ms{}{}\n", start.exit_code,
@@ -227,8 +227,8 @@ int verify_run(const Places& places, const std::string& file, const GradeOptions
                   options.json);
   }
   if (!has_data_of_its_seed(history->run)) {
-    return refuse(fmt::format("the data in the file are not what lab {} makes of seed {}: it was "
-                              "edited, or another version of the lab made it",
+    return refuse(fmt::format("the file's data does not match lab {} with seed {}: it was edited, "
+                              "or another version of the lab created it",
                               history->run.lab, history->run.seed),
                   options.json);
   }

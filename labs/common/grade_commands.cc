@@ -49,7 +49,7 @@ void keep_verdict(const Places& places, const Verdict& verdict) {
   const auto kept =
       write_run_file(places.runs() / verdict.run_id / "verdict.json", to_json(verdict));
   if (!kept) {
-    fmt::print(stderr, "lab: the console will not know this verdict: {}\n", kept.error().message);
+    fmt::print(stderr, "lab: the console will not show this verdict: {}\n", kept.error().message);
   }
 }
 
@@ -84,8 +84,7 @@ Judged run_and_judge(const Places& places, const LabCode& code, const RunPlan& p
     verdict.trouble = history.error().message;
     verdict.run_id = *id;
   } else if (!is_of(*history, code, plan)) {
-    verdict.trouble =
-        "the evidence is of another run: something overwrote it while this one went on";
+    verdict.trouble = "the evidence is from another run: something overwrote it during this run";
     verdict.run_id = *id;
   } else {
     verdict = judge(*history, *id);
@@ -135,7 +134,7 @@ Result<Graded> plan_of(const Places& places, const std::string& wanted,
   }
   if (!fs::exists(plan.solution / "run")) {
     return kafka::fail(kafka::ErrorCode::InvalidRequest,
-                       fmt::format("{}/run is not there; begin with ./lab start {}",
+                       fmt::format("{}/run does not exist; begin with ./lab start {}",
                                    short_path(places, plan.solution), lab.id));
   }
   TRY(is_startable(plan.solution / "run"));
@@ -149,7 +148,7 @@ uint64_t seed_of_run(const GradeOptions& options, int run) {
 
 VerdictLine next_after(const Places& places, const Graded& graded) {
   return {"next", fmt::format("./lab solution {}: {}   ·   ./lab list", graded.lab.id,
-                              translation_of(places)("how others did it"))};
+                              translation_of(places)("reference solutions"))};
 }
 
 using Files = std::map<fs::path, std::string>;
@@ -250,7 +249,7 @@ int watch_lab(const Places& places, const std::string& wanted, const GradeOption
       continue;
     }
     fmt::print("\n{}\n", translation_of(places)(fmt::format(
-                             "Watching {}: save a file and it is graded again; Ctrl-C ends.",
+                             "Watching {}: save a file to grade it again; Ctrl-C quits.",
                              short_path(places, graded->plan.solution))));
     std::fflush(stdout);
     (*watch)->wait_ms(-1);
@@ -278,7 +277,8 @@ int explain_rule(const Places& places, const std::string& wanted) {
                               code->rules.front().id, code->rules.back().id));
   }
   if (code == nullptr) {
-    return refuse(fmt::format("there is no rule '{}'; a verdict names them, like 01.2", wanted));
+    return refuse(
+        fmt::format("there is no rule '{}'; use the number from a verdict, like 01.2", wanted));
   }
   for (const Rule& each : code->rules) {
     print(each);

@@ -67,19 +67,19 @@ std::string History::fault_line(size_t n) const {
   const std::string what = plan.substr(0, plan.find(' '));
   const std::string frame = fmt::format("frame {} ({})", exchange->frame, api);
   if (what == "lose") {
-    return fmt::format("the answer to {} was lost after the broker had done it (fired)", frame);
+    return fmt::format("the answer to {} was lost after the broker handled it (fired)", frame);
   }
   if (what == "error") {
     const size_t begin = plan.find(' ') + 1;
-    return fmt::format("{} was not done and answered with {} (fired)", frame,
+    return fmt::format("{} was rejected with {} (fired)", frame,
                        plan.substr(begin, plan.find(' ', begin) - begin));
   }
   if (what == "mute") {
-    return fmt::format("the program was killed when {} was done and not yet answered (fired)",
+    return fmt::format("the program was killed after {} was handled, before the answer (fired)",
                        frame);
   }
   if (what == "stall") {
-    return fmt::format("the program was killed when {} was sent and not yet done (fired)", frame);
+    return fmt::format("the program was killed before the broker handled {} (fired)", frame);
   }
   if (const size_t then = plan.find(" then "); what == "mark" && then != std::string::npos) {
     return fmt::format("{} came: {} (fired)", frame, plan.substr(then + 6));
@@ -112,7 +112,7 @@ Result<History> read_history(std::string_view evidence_file) {
   }
   if (!described) {
     return kafka::fail(kafka::ErrorCode::InvalidRequest,
-                       "the evidence does not say which run it is of");
+                       "the evidence does not say which run it is from");
   }
   return history;
 }
@@ -131,7 +131,7 @@ std::string describe(const Exchange& exchange) {
   const int64_t waited_us = exchange.sent_time_us - exchange.response_time_us;
   if (exchange.response && waited_us != 0) {
     line += exchange.sent_time_us == 0
-                ? "      left    never: the connection ended before\n"
+                ? "      left    never: the connection closed first\n"
                 : fmt::format("      left    {} ms later\n", waited_us / 1000);
   }
   line += exchange.response

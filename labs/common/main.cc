@@ -28,7 +28,7 @@ std::string refuse_seed(const std::string& word) {
   const bool is_number = !word.empty() && word.size() <= digits_max &&
                          word.find_first_not_of("0123456789") == std::string::npos;
   return is_number ? ""
-                   : fmt::format("a seed is a number from 0 on, of at most {} digits, not '{}'",
+                   : fmt::format("a seed is a non-negative number of at most {} digits, not '{}'",
                                  digits_max, word);
 }
 
@@ -36,7 +36,7 @@ std::string refuse_seed(const std::string& word) {
 std::string refuse_language(const std::string& word) {
   return word.empty() || language_of(word) == word.substr(0, word.find_first_of("_.@-"))
              ? ""
-             : fmt::format("a language is named by its two letters, like en or ru, not '{}'", word);
+             : fmt::format("a language is a two-letter code, like en or ru, not '{}'", word);
 }
 
 // What the command line said.
@@ -45,7 +45,7 @@ class CommandLine {
   CommandLine() {
     app.require_subcommand(1);
     app.fallthrough();  // --lang may stand behind the command
-    app.add_option("--lang", places_.language, "the language of texts: en, ru (else LC_ALL, LANG)")
+    app.add_option("--lang", places_.language, "language: en, ru (default: from LC_ALL, LANG)")
         ->check(refuse_language);
     add_course_commands();
     add_teacher_commands();
@@ -78,29 +78,29 @@ class CommandLine {
   }
 
   void add_course_commands() {
-    add("list", "the labs, and how far you are", [this] {
+    add("list", "list the labs and your progress", [this] {
       return list_labs(places_, json_);
     })->add_flag("--json", json_, "as JSON");
-    take_language(add_for_lab("start", "put a lab's starter into work/ and say its goal",
+    take_language(add_for_lab("start", "copy a lab's starter to work/ and show its goal",
                               [this] { return start_lab(places_, what_, language_); }));
     CLI::App* reset = add_for_lab("reset", "start a lab over; your files are kept aside",
                                   [this] { return reset_lab(places_, what_, language_, yes_); });
     take_language(reset);
     reset->add_flag("--yes,-y", yes_, "do not ask");
-    add_for_lab("hint", "the next hint; they cost nothing",
+    add_for_lab("hint", "show the next hint; there is no penalty",
                 [this] { return show_hint(places_, what_); });
-    add_for_lab("solution", "how others did it; opens when you have passed",
+    add_for_lab("solution", "reference solutions, once you have passed",
                 [this] { return show_solution(places_, what_); });
-    add("progress", "what you have passed", [this] { return show_progress(places_); });
+    add("progress", "show which labs you have passed", [this] { return show_progress(places_); });
     CLI::App* cluster = add("cluster", "several nodes on this machine: ./lab cluster --help",
                             [this] { return run_cluster(places_, words_, cluster_); });
     cluster->add_option("words", words_, "what to do")->required();
-    cluster->add_option("--port", cluster_.port, "of node 1")->expected(0, 1);
-    cluster->add_flag("-f,--follow", cluster_.follow, "and what the log says from now on");
+    cluster->add_option("--port", cluster_.port, "the port of node 1")->expected(0, 1);
+    cluster->add_flag("-f,--follow", cluster_.follow, "logs: follow the log");
     cluster->add_flag("--json", cluster_.json, "status: as JSON, without the quorum");
-    cluster->add_flag("--yes,-y", yes_, "./lab installs what is missing without asking");
+    cluster->add_flag("--yes,-y", yes_, "install what is missing without asking");
     add_modernize();
-    add("doctor", "is everything here that the labs need",
+    add("doctor", "check that this machine can run the labs",
         [this] { return examine_machine(places_); });
   }
 
@@ -119,7 +119,7 @@ class CommandLine {
   }
 
   void add_teacher_commands() {
-    CLI::App* progress = add("export", "your progress, for a teacher", [this] {
+    CLI::App* progress = add("export", "export your progress for a teacher", [this] {
       return folder_.empty() ? export_progress(places_, format_) : collect_work(places_, folder_);
     });
     progress->add_option("--format", format_, "json or csv")->check(CLI::IsMember({"json", "csv"}));
@@ -130,24 +130,24 @@ class CommandLine {
 
   void add_verify() {
     CLI::App* verify =
-        add("verify", "for a teacher: judge handed-in evidence again, of one learner or a class",
-            [this] {
-              class_.seed = options_.seed;
-              return std::filesystem::is_directory(what_) ? verify_class(places_, what_, class_)
-                                                          : verify_run(places_, what_, options_);
-            });
+        add("verify", "for a teacher: judge a learner's or a class's evidence again", [this] {
+          class_.seed = options_.seed;
+          return std::filesystem::is_directory(what_) ? verify_class(places_, what_, class_)
+                                                      : verify_run(places_, what_, options_);
+        });
     verify
         ->add_option("file", what_,
                      "an evidence file, a run's id, or a folder with an entry for each learner")
         ->required();
-    verify->add_option("--secret-seed", options_.seed, "and run the handed-in program on this seed")
+    verify
+        ->add_option("--secret-seed", options_.seed, "also run the handed-in program on this seed")
         ->check(refuse_seed);
-    verify->add_option("--solution", options_.solution, "of one file: the folder with `run`");
-    verify->add_flag("--json", options_.json, "of one file: verdicts as JSON");
-    verify->add_option("--html", class_.html, "of a folder: write the table as a page");
-    verify->add_option("--csv", class_.csv, "of a folder: write the table for a spreadsheet");
+    verify->add_option("--solution", options_.solution, "for one file: the folder with `run`");
+    verify->add_flag("--json", options_.json, "for one file: verdicts as JSON");
+    verify->add_option("--html", class_.html, "for a folder: write the table as HTML");
+    verify->add_option("--csv", class_.csv, "for a folder: write the table as CSV");
     verify->add_option("--lab", class_.lab,
-                       "of a folder: the lab of programs whose folder does not name it");
+                       "for a folder: the lab to assume if a program's folder names none");
   }
 
   void add_run_commands() {
@@ -159,7 +159,7 @@ class CommandLine {
       command->add_option("--seed", options_.seed, "repeat a run's data and faults")
           ->check(refuse_seed);
       command->add_option("--solution", options_.solution,
-                          "a folder with another `run` than yours, or a patch in author/");
+                          "a folder with a different `run`, or a patch in author/");
       command->add_option("--engine", options_.engine, "kafka: on Apache Kafka, through a proxy")
           ->check(CLI::IsMember({"kraftlab", "kafka"}));
     }
@@ -170,14 +170,15 @@ class CommandLine {
   }
 
   void add_evidence_commands() {
-    add("explain", "what a rule checks, and why", [this] { return explain_rule(places_, what_); })
+    add("explain", "explain what a rule checks, and why",
+        [this] { return explain_rule(places_, what_); })
         ->add_option("rule", what_, "a rule like 01.2, or a lab")
         ->required();
-    CLI::App* evidence = add("evidence", "what the broker recorded in a run", [this] {
+    CLI::App* evidence = add("evidence", "show what the broker recorded in a run", [this] {
       return document_ ? print_document(places_, what_)
                        : show_evidence(places_, what_, {.json = json_, .all = all_});
     });
-    evidence->add_flag("--all", all_, "routine requests, too");
+    evidence->add_flag("--all", all_, "also show routine requests");
     evidence->add_flag("--document", document_, "the whole run as the JSON that the console draws");
     CLI::App* replay = add("replay", "judge a recorded run again",
                            [this] { return replay_run(places_, what_, json_); });

@@ -107,7 +107,7 @@ class StateReader {
     if (cut.to > cut.from) {
       return Mark{
           .time_us = event.time_us,
-          .text = fmt::format("Node {} begins {} anew at {}", event.node,
+          .text = fmt::format("Node {} restarts its log of {} at {}", event.node,
                               shown_place(cut.partition), cut.to),
           .more = fmt::format("the leader's log starts there; this one ended at {}", cut.from),
           .is_bad = true};

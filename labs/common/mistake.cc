@@ -32,7 +32,7 @@ std::optional<std::string> reference_of(const fs::path& patch) {
 
 std::unexpected<kafka::Error> spoilt(const fs::path& patch, std::string_view why) {
   return kafka::fail(kafka::ErrorCode::InvalidRequest,
-                     fmt::format("{} is no mistake to try: {}", patch.string(), why));
+                     fmt::format("cannot apply the patch {}: {}", patch.string(), why));
 }
 
 }  // namespace

@@ -1,11 +1,11 @@
-"""Runs the code cells of a notebook in one namespace, like a module. An error says its cell."""
+"""Runs the code cells of a notebook in one namespace, like a module. An error names its cell."""
 import json
 import sys
 import traceback
 
 
 def plain_source(source, number):
-    """The cell as Python. Without IPython a line that begins with % or ! is left out, aloud."""
+    """The cell as Python. Without IPython, lines that begin with % or ! are skipped."""
     try:
         from IPython.core.inputtransformer2 import TransformerManager
         return TransformerManager().transform_cell(source)
@@ -13,7 +13,7 @@ def plain_source(source, number):
         kept = []
         for line in source.splitlines():
             if line.lstrip().startswith(("%", "!")):
-                print(f"cell {number}: left out, for want of IPython: {line}", file=sys.stderr)
+                print(f"cell {number}: skipped, needs IPython: {line}", file=sys.stderr)
                 line = ""
             kept.append(line)
         return "\n".join(kept) + "\n"

@@ -80,8 +80,7 @@ void note_cut_request(const History& history, Verdict& verdict) {
       verdict.outcome = Outcome::Inconclusive;
       verdict.yours_to_mend = true;
       verdict.trouble = fmt::format(
-          "frame {} is a request of {} KB, of which only the beginning is kept: send less in one "
-          "request",
+          "frame {} is a request of {} KB, too large to record in full: send smaller requests",
           exchange.frame, exchange.request.size() / 1024);
     }
   }
@@ -97,15 +96,14 @@ std::string odd_end(const History& history) {
     }
     const int signal = start.exit_code > 128 ? start.exit_code - 128 : 0;
     if (start.timed_out) {
-      return fmt::format("it still ran at the time limit, after {} s, and was stopped",
-                         start.duration_ms / 1000);
+      return fmt::format("it was stopped at the time limit, after {} s", start.duration_ms / 1000);
     }
     if (start.killed || start.exit_code == 0 ||
         (stopped_by_us && (signal == SIGTERM || signal == SIGKILL))) {
       continue;
     }
     if (signal > 0 && sigabbrev_np(signal) != nullptr) {
-      return fmt::format("it was ended by signal {} (SIG{}) after {} ms", signal,
+      return fmt::format("it was killed by signal {} (SIG{}) after {} ms", signal,
                          sigabbrev_np(signal), start.duration_ms);
     }
     return fmt::format("it ended with status {} after {} ms: what did it print?", start.exit_code,
@@ -144,13 +142,13 @@ Verdict judge(const History& history, std::string run_id) {
                   .program = {}};
   const LabCode* lab = find_lab(history.run.lab);
   if (lab == nullptr) {
-    verdict.trouble =
-        fmt::format("the evidence is of lab {}, which this version does not have", history.run.lab);
+    verdict.trouble = fmt::format("the evidence is from lab {}, which this version does not have",
+                                  history.run.lab);
   } else if (!history.end) {
     verdict.trouble = "the evidence has no end: the run was cut short";
   } else if (history.full) {
     verdict.trouble =
-        "the run produced more evidence than is kept; nothing can be said of the rest";
+        "the run produced more evidence than the grader keeps, so it cannot be judged";
   } else {
     verdict.outcome = Outcome::Pass;
     for (const Rule& rule : lab->rules) {

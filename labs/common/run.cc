@@ -168,7 +168,7 @@ Result<fs::path> prepare(const RunPlan& plan, const LabCode& lab, const RunData&
   fs::create_directories(folder / "lab-data", error);
   if (error) {
     return kafka::fail(kafka::ErrorCode::KafkaStorageError,
-                       fmt::format("cannot make {}: {}", folder.string(), error.message()));
+                       fmt::format("cannot create {}: {}", folder.string(), error.message()));
   }
   TRY(write_lists(folder / "lab-data", data, false));
   auto written = std::ranges::any_of(data.topics, &TopicPlan::secret)
@@ -207,7 +207,7 @@ Result<std::string> claim_run_id(const fs::path& runs, const std::string& id) {
   if (error) {
     return kafka::fail(
         kafka::ErrorCode::KafkaStorageError,
-        fmt::format("cannot make {}: {}", (runs / candidate).string(), error.message()));
+        fmt::format("cannot create {}: {}", (runs / candidate).string(), error.message()));
   }
   return candidate;
 }

@@ -28,10 +28,10 @@ std::string beginning(const std::filesystem::path& file) {
 
 Result<> is_startable(const std::filesystem::path& run) {
   if (std::filesystem::is_directory(run)) {
-    return cannot_start(run, "is a folder, where a program belongs");
+    return cannot_start(run, "is a folder, not a program");
   }
   if (access(run.c_str(), X_OK) != 0) {
-    return cannot_start(run, "is not there or not executable (chmod +x run)");
+    return cannot_start(run, "is missing or not executable (chmod +x run)");
   }
   const std::string text = beginning(run);
   if (text.starts_with("\x7f"
@@ -39,16 +39,16 @@ Result<> is_startable(const std::filesystem::path& run) {
     return {};
   }
   if (!text.starts_with("#!")) {
-    return cannot_start(run, "has no first line that says which program reads it: #!/bin/sh");
+    return cannot_start(run, "must name its interpreter in the first line: #!/bin/sh");
   }
   const std::string line = text.substr(0, text.find('\n'));
   if (line.ends_with('\r')) {
-    return cannot_start(run, "has the line ends of Windows: sed -i 's/\\r$//' run");
+    return cannot_start(run, "has Windows line endings: sed -i 's/\\r$//' run");
   }
   const size_t begin = std::min(line.find_first_not_of(" \t", 2), line.size());
   const std::string reader = line.substr(begin, line.find_first_of(" \t", begin) - begin);
   if (access(reader.c_str(), X_OK) != 0) {
-    return cannot_start(run, fmt::format("begins with {}, and there is no such program here", line));
+    return cannot_start(run, fmt::format("begins with {}, but that program does not exist", line));
   }
   return {};
 }

@@ -178,7 +178,7 @@ std::string tell_run(const History& history, const Verdict& verdict) {
   const std::vector<StoryRow> rows =
       fold(rows_in_order(calls, marks_of(history), frames.empty() ? 0 : frames.front()));
   if (rows.empty()) {
-    return "  The program asked the broker for nothing.\n";
+    return "  The program sent no requests to the broker.\n";
   }
   std::string story;
   for (size_t i = 0; i < calls.clients.size(); ++i) {

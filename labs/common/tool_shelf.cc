@@ -18,13 +18,8 @@ constexpr const char* called_file = ".called";
 
 std::string refusal(const fs::path& shelf, const std::string& tool) {
   return fmt::format(
-      "#!/bin/sh\n"
-      "echo {0} >>'{1}'\n"
-      "echo '{0}: this lab hides the tool from your program, because the program is to do its "
-      "work.' "
-      ">&2\n"
-      "echo 'In your own shell the tool works.' >&2\n"
-      "exit 1\n",
+      "#!/bin/sh\necho {0} >>'{1}'\necho '{0}: this lab hides the tool, because your program must "
+      "do that work itself.' >&2\necho 'In your own shell the tool works.' >&2\nexit 1\n",
       tool, (shelf / called_file).string());
 }
 

@@ -183,8 +183,8 @@ std::string render(const Verdict& verdict, const Style& style,
   add_line(out, style, word(style, "next"),
            word(style, verdict.yours_to_mend
                            ? "change that, or the grader cannot see what your program does"
-                           : "this is the grader's trouble and says nothing about your solution; "
-                             "run the same command again"));
+                           : "this is a problem in the grader, not in your solution; run the same "
+                             "command again"));
   add_more(out, style, more);
   return out;
 }

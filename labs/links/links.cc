@@ -215,7 +215,7 @@ std::string Relay::obey(const std::string& order) {
   } else if (words[0] == "heal" && numbers.size() <= 1) {
     numbers.empty() ? cuts_.heal() : cuts_.heal(numbers[0]);
   } else if (words[0] != "list" || !numbers.empty()) {
-    return fmt::format("'{}' is not an order", order);
+    return fmt::format("'{}' is not a command", order);
   }
   update_all();
   return "ok " + cuts_.to_string();

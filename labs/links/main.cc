@@ -14,11 +14,11 @@ int main(int argc, char** argv) {
   std::string control;
   std::vector<std::string> ports;
   std::string order;
-  app.add_option("--control", control, "the Unix socket for orders")->required();
+  app.add_option("--control", control, "the Unix socket for commands")->required();
   app.add_option("--link", ports,
-                 "NODE:LISTEN:TARGET, a port to relay and whose it is; repeatable");
+                 "NODE:LISTEN:TARGET, a node and a port to relay for it; repeatable");
   app.add_option("--order", order,
-                 "send an order instead: 'cut 1 2', 'heal', 'list', 'node 1 PID'");
+                 "send a command instead: 'cut 1 2', 'heal', 'list', 'node 1 PID'");
   CLI11_PARSE(app, argc, argv);
   if (!order.empty()) {
     return kraftlab::send_order(control, order);

@@ -62,7 +62,7 @@ class TreeReader {
 
   YamlNode read(const YAML::Node& node, std::string key, int line, int depth = 0) {
     if (depth > nesting_max) {
-      throw YAML::Exception(node.Mark(), "this holds itself");
+      throw YAML::Exception(node.Mark(), "this node contains itself");
     }
     YamlNode made{.key = std::move(key), .text = {}, .line = line};
     take_comments(made);

@@ -33,11 +33,10 @@ kafka::Result<> plan_faults(kafka::EvidenceRecorder& recorder, const std::string
   auto plan = TRY(kafka::FaultPlan::parse(faults));
   for (const kafka::Fault& fault : plan.faults()) {
     if (fault.needs_broker()) {
-      return kafka::fail(
-          kafka::ErrorCode::InvalidConfig,
-          fmt::format("\"{}\" is a fault of kraftlab's own broker: this proxy stands "
-                      "before Apache Kafka and reaches nothing but its connections",
-                      fault.text));
+      return kafka::fail(kafka::ErrorCode::InvalidConfig,
+                         fmt::format("\"{}\" is a fault that needs kraftlab's broker: in front of "
+                                     "Apache Kafka, this proxy can only affect connections",
+                                     fault.text));
     }
   }
   recorder.set_faults(std::move(plan), nullptr);
@@ -72,7 +71,7 @@ kafka::Result<> run_before_cluster(const Options& options) {
   TRY(tap.start(options.broker, [&](const kafka::Result<>& result) {
     started = result;
     if (result) {
-      fmt::print("Connect your application to {}:{} in place of {}:{}. Ctrl-C ends the tap.\n",
+      fmt::print("Connect your application to {}:{} instead of {}:{}. Ctrl-C stops the tap.\n",
                  options.own.host, tap.port(), options.broker.host, options.broker.port);
       std::fflush(stdout);
     } else {
@@ -86,12 +85,12 @@ kafka::Result<> run_before_cluster(const Options& options) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  CLI::App app{"A recording proxy before Apache Kafka"};
+  CLI::App app{"A recording proxy in front of Apache Kafka"};
   Options options;
-  app.add_option("--broker-host", options.broker.host, "where the broker is");
-  app.add_option("--broker-port", options.broker.port, "and its port")->required();
+  app.add_option("--broker-host", options.broker.host, "the broker's host");
+  app.add_option("--broker-port", options.broker.port, "the broker's port")->required();
   app.add_option("--host", options.own.host, "where to listen: an IPv4 address of this machine");
-  app.add_option("--port", options.own.port, "and its port; 0: a free one");
+  app.add_option("--port", options.own.port, "the port to listen on; 0 picks a free one");
   app.add_option("--listener", options.own.listener, "what the listener is called in the evidence");
   app.add_flag("--addresses-stay", options.addresses_stay,
                "leave the brokers' addresses in the answers as they are");
@@ -99,7 +98,7 @@ int main(int argc, char** argv) {
   app.add_option("--faults", options.faults, "planned faults (broker/evidence/faults.h)")
       ->needs(evidence);
   app.add_option("--live", options.live,
-                 "stand before all brokers of the cluster, and keep live recordings in this folder")
+                 "proxy all brokers of the cluster, and keep live recordings in this folder")
       ->excludes(evidence);
   CLI11_PARSE(app, argc, argv);
   if (options.evidence.empty() && options.live.empty()) {

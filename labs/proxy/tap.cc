@@ -41,7 +41,7 @@ kafka::Result<> Tap::start(const Advertised& bootstrap, Ready ready) {
       frame));
   asking_->send(frame.bytes().subspan(kafka::frame_size_bytes));
   loop_.call_later(answer_max_ms, [fail_with] {
-    fail_with("no answer: does it take plain connections? A tap cannot read TLS");
+    fail_with("no answer: does it accept plaintext connections? A tap cannot read TLS");
   });
   return {};
 }

@@ -117,12 +117,12 @@ std::string complaint_about_files(const std::vector<fs::path>& folders) {
       const uintmax_t size = is_file ? at->file_size(gone) : 0;
       bytes += gone ? 0 : size;
       if (++files > sandbox_limits.home_files) {
-        return fmt::format("it made more than {} files", sandbox_limits.home_files);
+        return fmt::format("it created more than {} files", sandbox_limits.home_files);
       }
     }
   }
   return bytes > sandbox_limits.home_bytes
-             ? fmt::format("its files have more than {} MB", sandbox_limits.home_bytes >> 20)
+             ? fmt::format("its files use more than {} MB", sandbox_limits.home_bytes >> 20)
              : "";
 }
 

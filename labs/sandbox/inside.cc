@@ -69,7 +69,7 @@ int become_enclosed(std::vector<std::string> words) {
   for (std::string address; std::getline(addresses, address, ',');) {
     listeners.push_back(listen_at(address));
     if (listeners.back() < 0) {
-      return give_up("cannot listen in place of the broker at " + address);
+      return give_up("cannot listen on the broker's address " + address);
     }
   }
   if (!send_sockets(sockets_fd, listeners)) {

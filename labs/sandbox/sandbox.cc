@@ -196,9 +196,8 @@ Result<> sandbox_works() {
                : kafka::fail(
                      kafka::ErrorCode::InvalidRequest,
                      fmt::format("a learner's program only runs in a sandbox, and bwrap cannot "
-                                 "make one on this machine: {}Allow user namespaces, or run "
-                                 "this command as root; the program still runs as a user "
-                                 "without rights",
+                                 "create one on this machine: {}Allow user namespaces, or run this "
+                                 "command as root; the program still runs as an unprivileged user",
                                  said));
 }
 
@@ -208,7 +207,7 @@ Result<ScratchHome> ScratchHome::make(const fs::path& solution, const fs::path& 
   fs::create_directories(home, error);
   if (error) {
     return kafka::fail(kafka::ErrorCode::KafkaStorageError,
-                       fmt::format("cannot make {}: {}", home.string(), error.message()));
+                       fmt::format("cannot create {}: {}", home.string(), error.message()));
   }
   ScratchHome made(fs::canonical(home));
   std::string list;

@@ -36,7 +36,7 @@ def test_a_starter_is_there_whole_or_not_at_all(tmp_path):
     for _ in range(2):
         refused = subprocess.run([BUILD / "kraftlab", "start", "01"], env=environment, text=True,
                                  capture_output=True)
-        assert refused.returncode == 1 and "cannot make" in refused.stderr
+        assert refused.returncode == 1 and "cannot create" in refused.stderr
     assert list((tmp_path / "work").iterdir()) == []
 
 

@@ -145,9 +145,9 @@ def test_readings_that_came_otherwise_but_in_time(send, tmp_path):
 # A program that cannot be started, or that does not end as it should
 
 @pytest.mark.parametrize("run, said", [
-    ("#!/bin/sh\r\necho hi\r\n", "the line ends of Windows"),
+    ("#!/bin/sh\r\necho hi\r\n", "Windows line endings"),
     ("echo hi\n", "#!/bin/sh"),
-    ("#!/usr/bin/no-such-shell -e\n", "there is no such program here"),
+    ("#!/usr/bin/no-such-shell -e\n", "that program does not exist"),
 ])
 def test_what_cannot_be_started_is_refused_with_the_reason(run, said, tmp_path):
     (tmp_path / "run").write_bytes(run.encode())
@@ -292,8 +292,8 @@ END
 """)
     (tmp_path / "run").chmod(0o755)
     done = labs_test.kraftlab(tmp_path, "grade", "08", "--solution", str(tmp_path))
-    assert done.returncode == 2 and "send less in one request" in done.stdout, done
-    assert "change that" in done.stdout and "grader's trouble" not in done.stdout
+    assert done.returncode == 2 and "send smaller requests" in done.stdout, done
+    assert "change that" in done.stdout and "problem in the grader" not in done.stdout
 
 
 def test_a_port_that_somebody_else_has_is_no_fault_of_the_compose_file(tmp_path):

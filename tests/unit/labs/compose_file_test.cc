@@ -143,7 +143,7 @@ TEST(ComposeFile, SaysWhichPortsMayNotMeanWhatTheyLookLike) {
   EXPECT_EQ(service.remarks[0],
             "line 4, column 9: without quotes, 22:22 is the number 1342 in YAML 1.1, which "
             "docker-compose 1 reads: write \"22:22\"");
-  EXPECT_TRUE(service.remarks[1].starts_with("line 6, column 9: Docker chooses the port"));
+  EXPECT_TRUE(service.remarks[1].starts_with("line 6, column 9: Docker chooses the host port"));
 }
 
 TEST(ComposeFile, PutsInVariables) {

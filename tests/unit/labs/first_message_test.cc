@@ -164,7 +164,7 @@ TEST_F(FirstMessage, ARefusedProduceIsNotWritten) {
   create_topic();
   produce(cities(), static_cast<int16_t>(kafka::ErrorCode::NotLeaderOrFollower));
   fetch(0, {});
-  expect_fail("01.2", "was answered NOT_LEADER_OR_FOLLOWER");
+  expect_fail("01.2", "and got NOT_LEADER_OR_FOLLOWER");
 }
 
 TEST_F(FirstMessage, ATwiceWrittenCityFailsRule2) {
@@ -258,7 +258,7 @@ TEST_F(FirstMessage, AFaultThatDidNotFireMakesTheRunInconclusive) {
   history_.exchanges[1].fault = history_.run.faults[0];
   EXPECT_EQ(judge(history_, "test").outcome, Outcome::Pass);
   EXPECT_EQ(history_.fault_line(0),
-            "the answer to frame 2 (Produce) was lost after the broker had done it (fired)");
+            "the answer to frame 2 (Produce) was lost after the broker handled it (fired)");
 }
 
 TEST_F(FirstMessage, TheStoryFoldsLikeCallsAndMarksFaults) {
