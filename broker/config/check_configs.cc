@@ -4,8 +4,8 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <regex>
 
+#include "broker/base/pattern.h"
 #include "broker/config/broker_config_checks.h"
 #include "broker/config/config_table.h"
 
@@ -74,12 +74,8 @@ bool is_client_pattern(std::string_view pattern) {
           std::end(client_attributes)) {
     return false;
   }
-  try {
-    std::regex compiled(std::string(pattern.substr(equals + 1)));
-  } catch (const std::regex_error&) {
-    return false;
-  }
-  return true;
+  // Apache Kafka takes Java's syntax here, which also has lookahead and backreferences.
+  return Pattern::parse(pattern.substr(equals + 1)).has_value();
 }
 
 // --- brokers

@@ -88,5 +88,9 @@ TEST(ClientMetrics, IntervalsAndPatternsAreChecked) {
   EXPECT_FALSE(check_client_metrics_configs({{"match", "foo"}}));
 }
 
+TEST(ClientMetrics, ADeeplyNestedPatternIsRefusedAndDoesNotOverflowTheStack) {
+  EXPECT_FALSE(check_client_metrics_configs({{"match", "client_id=" + std::string(32'000, '(')}}));
+}
+
 }  // namespace
 }  // namespace kafka
