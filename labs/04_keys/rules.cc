@@ -109,7 +109,7 @@ Finding all_are_stored(const History& history) {
     if (missing.empty() && (!known || places.size() > 1)) {
       return fail_with(
           {expected,
-           known ? fmt::format("{} records: {} is there {} times", stored.size(), shown(text),
+           known ? fmt::format("{} records: {} occurs {} times", stored.size(), shown(text),
                                places.size())
                  : fmt::format("frame {}: {} is not an order of this run", places[0].frame,
                                shown(text)),
@@ -136,8 +136,8 @@ Finding keys_are_customers(const History& history) {
       return fail_with({expected,
                         fmt::format("frame {}: {} has the key {}; its customer is {}", record.frame,
                                     shown(*record.value), shown_key(record.key), owner->second),
-                        "the client spreads records without a key over the partitions, and then "
-                        "nothing keeps a customer's orders in order",
+                        "the client spreads records without a key over all partitions, so a "
+                        "customer's orders can get out of order",
                         {}});
     }
   }
@@ -187,7 +187,7 @@ Finding partition_is_murmur2(const History& history) {
                                 first->frame, shown_key(first->key), first->partition,
                                 partition_of(*first->key, partition_count), wrong, stored.size()),
                     "clients do not all use the same hash. Look for the setting `partitioner` of "
-                    "your client: which of its values does the same as Java?",
+                    "your client: which of its values matches Java's hash?",
                     {}});
 }
 
@@ -205,7 +205,7 @@ Finding customers_keep_their_order(const History& history) {
     if (found[customer] != texts) {
       const auto [here, there] = std::ranges::mismatch(found[customer], texts);
       return fail_with({expected,
-                        fmt::format("orders of {}: {} is where {} belongs", customer,
+                        fmt::format("orders of {}: {} is in place of {}", customer,
                                     here == found[customer].end() ? "nothing" : shown(*here),
                                     there == texts.end() ? "nothing" : shown(*there)),
                         "send in the order of the file, from one producer",
@@ -255,7 +255,7 @@ Finding receipts_name_places(const History& history) {
            fmt::format(
                "frame {}: the receipt {} came before the broker had answered the order (frame {})",
                receipt->second[0].frame, place, order.frame),
-           "nobody knows the offset of a record before the broker has answered. Wait for the "
+           "the client learns a record's offset only from the broker's answer. Wait for the "
            "delivery report, and take the offset from it",
            {}});
     }
@@ -297,8 +297,8 @@ constexpr Rule lab_rules[] = {
     {"04.4", "equal keys go to the same partition, whoever sends them",
      "The client chooses the partition, not the broker, and clients use different\n"
      "hashes. Java uses murmur2. If two services write the same keys with different\n"
-     "hashes, one customer is in two partitions. This rule calculates murmur2 of each\n"
-     "key and compares.\n"
+     "hashes, one customer's orders end up in two partitions. This rule checks the\n"
+     "partition of each key against its murmur2 hash.\n"
      "Read on: labs/common/murmur2.h",
      partition_is_murmur2},
     {"04.5", "a customer's orders keep their order",

@@ -51,14 +51,14 @@ struct Receipt {
   std::string place;
 };
 
-// Writes down where each order stands.
+// Notes the partition and offset of each order.
 class Reports : public RdKafka::DeliveryReportCb {
  public:
   std::vector<Receipt> receipts;
 
   void dr_cb(RdKafka::Message& message) override {
     if (message.err() == RdKafka::ERR_NO_ERROR) {
-      // TODO: what names a record of a topic with three partitions?
+      // TODO: what identifies a record in a topic with three partitions?
       receipts.push_back({message.key() != nullptr ? *message.key() : "", "?"});
     }
   }

@@ -34,7 +34,7 @@ func main() {
 		// TODO: the key; and which partition does a producer in Java choose for it?
 		record := &kgo.Record{Topic: "orders", Value: []byte(order)}
 		check(client.ProduceSync(ctx, record).FirstErr())
-		// TODO: what names a record of a topic with three partitions? `record` knows its place now.
+		// TODO: what identifies a record in a topic with three partitions? Look at `record`.
 		receipts = append(receipts,
 			&kgo.Record{Topic: "receipts", Key: []byte(customer), Value: []byte("?")})
 	}

@@ -10,7 +10,7 @@ receipts = []
 
 def report(error, message):
     if error is None:
-        # TODO: what names a record of a topic with three partitions?
+        # TODO: what identifies a record in a topic with three partitions?
         receipts.append((message.key(), "?"))
 
 
