@@ -143,8 +143,8 @@ Finding values_are_records(const History& history) {
       return fail_with({expected,
                         fmt::format("frame {}: {} is not the value of a record", record.frame,
                                     shown(record.value.value_or(""))),
-                        "a segment is not text. It is a row of batches: a header of 61 bytes, then "
-                        "the records, which may be compressed",
+                        "a segment is a series of batches, not text. A batch is a 61-byte header, "
+                        "then the records, maybe compressed",
                         {}});
     }
   }
@@ -222,9 +222,9 @@ Finding nothing_is_missing(const History& history) {
 
 constexpr Rule lab_rules[] = {
     {"05.1", "the program decodes records",
-     "A segment is a row of record batches: the bytes that a producer sent, and that a\n"
-     "consumer will fetch. `strings` shows parts of them, because values are often\n"
-     "text. It does not know where a value ends, and it cannot read compressed\n"
+     "A segment is a series of record batches: the bytes that a producer sent, and\n"
+     "that a consumer will fetch. `strings` shows parts of them, because values are\n"
+     "often text. It does not know where a value ends, and it cannot read compressed\n"
      "batches. kafka-dump-log.sh can, so this lab hides it from your program. In your\n"
      "own shell it works.\n"
      "Read on: protocol/record_batch.h, notes/log_on_disk.md",

@@ -22,7 +22,7 @@ std::string environment(const char* name) {
   return value != nullptr ? value : "";
 }
 
-// A number in the network's byte order.
+// A big-endian number.
 template <class T>
 T number(const std::string& bytes, size_t at) {
   T value = 0;
@@ -57,7 +57,7 @@ int main() {
   for (const auto& file : files) {
     std::ifstream in(file, std::ios::binary);
     const std::string bytes((std::istreambuf_iterator<char>(in)), std::istreambuf_iterator<char>());
-    // TODO: a segment is a row of batches. Where does the first one end?
+    // TODO: a segment is a series of batches. Where does the first one end?
     //   number<int64_t>(bytes, 0)    its first offset
     //   number<int32_t>(bytes, 8)    its length, from byte 12 on
     send(number<int64_t>(bytes, 0), bytes);

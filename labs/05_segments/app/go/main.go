@@ -35,7 +35,7 @@ func main() {
 	for _, file := range files {
 		data, err := os.ReadFile(file)
 		check(err)
-		// TODO: a segment is a row of batches. Where does the first one end?
+		// TODO: a segment is a series of batches. Where does the first one end?
 		//   binary.BigEndian.Uint32(data[8:])    its length, from byte 12 on
 		//   binary.Varint(data[at:])             a zigzag varint, and how many bytes it has
 		send(int64(binary.BigEndian.Uint64(data)), data)
