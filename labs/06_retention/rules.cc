@@ -213,8 +213,8 @@ Finding addresses_are_compacted(const History& history) {
   if (log.log_start_offset > 0) {
     return fail_with(
         {expected,
-         fmt::format("the records before offset {} are deleted, with the only address of customers "
-                     "who have not moved since",
+         fmt::format("the records before offset {} are deleted, so customers who have not moved "
+                     "since then have no address",
                      log.log_start_offset),
          "cleanup.policy=delete removes records by their age. Set cleanup.policy=compact",
          {}});
@@ -222,7 +222,7 @@ Finding addresses_are_compacted(const History& history) {
   if (log.compacted_to == 0) {
     return fail_with(
         {expected,
-         fmt::format("all {} records are still there", log.log_end_offset),
+         fmt::format("all {} records still exist", log.log_end_offset),
          "set cleanup.policy=compact. The active segment is never compacted: set segment.ms, too",
          {}});
   }
@@ -338,22 +338,22 @@ Finding book_is_right(const History& history) {
 
 constexpr Rule lab_rules[] = {
     {"06.1", "visits are deleted after a week",
-     "A partition is a row of segment files, and retention deletes whole files. It\n"
+     "A partition is a series of segment files, and retention deletes whole files. It\n"
      "looks at the newest record of each. With the default segment.ms, a segment may\n"
-     "collect records for seven days, and the oldest of them then live for two weeks.\n"
+     "collect records for seven days, so its oldest records stay for two weeks.\n"
      "Read on: notes/retention.md, broker/core/log/retention.cc",
      old_visits_are_deleted},
     {"06.2", "addresses is compacted",
-     "cleanup.policy=delete forgets by age, whatever the record says.\n"
+     "cleanup.policy=delete deletes records by age, whatever they contain.\n"
      "cleanup.policy=compact keeps the last record of each key for as long as the\n"
      "topic exists. It never touches the active segment.\n"
      "Read on: notes/compaction.md",
      addresses_are_compacted},
     {"06.3", "null deletes a key, an empty value does not",
      "A record with a null value is a tombstone: the key is deleted. Compaction first\n"
-     "removes the older records of the key, and after delete.retention.ms the\n"
-     "tombstone itself. An empty value has 0 bytes, and is the key's last value like\n"
-     "any other.\n"
+     "removes the older records of the key. After delete.retention.ms, it removes the\n"
+     "tombstone, too. An empty value has 0 bytes, and is the key's last value like any\n"
+     "other.\n"
      "Read on: notes/compaction.md",
      null_deletes},
     {"06.4", "the forecast is right",
