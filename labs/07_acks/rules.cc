@@ -56,14 +56,14 @@ Finding acks_are_all(const History& history) {
       return fail_with({expected,
                         fmt::format("frame {}: acks = {}", record.frame, record.acks),
                         record.acks == 0
-                            ? "with acks=0 the broker never answers, so nobody can know what is "
+                            ? "with acks=0 the broker never answers, so you cannot know what is "
                               "stored. Set acks=all"
                             : "with acks=1 the leader answers before its followers have the "
                               "record. If it dies then, the record is lost. Set acks=all",
                         {}});
     }
   }
-  return pass_with(expected, sent.empty() ? "no Produce request names orders, none with other acks"
+  return pass_with(expected, sent.empty() ? "no Produce request for orders, so no wrong acks"
                                           : "every request has acks = -1");
 }
 
@@ -78,7 +78,7 @@ Finding ledger_is_true(const History& history) {
           {expected,
            fmt::format("frame {}: {} is in the ledger, at offset {}; {}", entry.frame, shown(order),
                        entry.offset, fate_of(sent, order)),
-           "write an order to the ledger only when its delivery report has come without an error",
+           "write an order to the ledger only after its delivery report arrives without an error",
            history.fault_line(0)});
     }
   }
@@ -121,9 +121,10 @@ Finding ledger_is_complete(const History& history) {
 
 constexpr Rule lab_rules[] = {
     {"07.1", "orders are sent with acks=all",
-     "acks says when the leader answers: with 0 never, with 1 when it has appended the\n"
-     "record, with all (-1) when every in-sync replica has it. Only with acks=all does\n"
-     "an acknowledged record survive the death of the leader.\n"
+     "acks says when the leader answers. With 0, it never answers. With 1, it answers\n"
+     "when it has appended the record. With all (-1), it waits until every in-sync\n"
+     "replica has the record. Only acks=all keeps an acknowledged record safe if the\n"
+     "leader dies.\n"
      "Read on: broker/handlers/00_produce.cc",
      acks_are_all},
     {"07.2", "every order is sent",

@@ -35,7 +35,7 @@ void send(RdKafka::Producer& producer, const std::string& topic, std::string lin
                    line.size(), nullptr, 0, 0, nullptr, nullptr);
 }
 
-// TODO: librdkafka calls a DeliveryReportCb for each message when its fate is known:
+// TODO: librdkafka calls a DeliveryReportCb for each message when the result is known:
 //   class Reports : public RdKafka::DeliveryReportCb {
 //     void dr_cb(RdKafka::Message& message) override { ... message.err(), message.payload() ... }
 //   };
@@ -47,7 +47,7 @@ int main() {
   std::string why;
   auto conf = configuration();
   set(*conf, "batch.num.messages", "10");
-  set(*conf, "acks", "1");  // TODO: who has to have a record before it counts as stored?
+  set(*conf, "acks", "1");  // TODO: which replicas must have the record?
   std::unique_ptr<RdKafka::Producer> orders(RdKafka::Producer::create(conf.get(), why));
   std::vector<std::string> sent;
   std::ifstream lines(environment("LAB_DATA") + "/orders.txt");

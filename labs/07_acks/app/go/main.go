@@ -11,7 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// When a batch is refused, franz-go fails all that waits behind it, unsent: so nothing waits.
+// If the broker refuses a batch, franz-go also fails all records queued after it.
+	// So this program sends one batch at a time.
 const batchSize = 10
 
 func check(err error) {
@@ -33,14 +34,14 @@ func main() {
 	defer file.Close()
 
 	orders := newClient(
-		kgo.RequiredAcks(kgo.LeaderAck()), // TODO: who has to have a record before it is stored?
+		kgo.RequiredAcks(kgo.LeaderAck()), // TODO: which replicas must have the record?
 		kgo.DisableIdempotentWrite(),
-		kgo.ManualFlushing()) // a batch is what stands between two flushes
+		kgo.ManualFlushing()) // each flush sends one batch
 	defer orders.Close()
 	var sent [][]byte
 	for lines := bufio.NewScanner(file); lines.Scan(); {
 		order := []byte(lines.Text())
-		// TODO: the last argument is called with (record, error) when the record's fate is known.
+		// TODO: the last argument is called with (record, error) when the result is known.
 		orders.Produce(ctx, &kgo.Record{Topic: "orders", Value: order}, nil)
 		sent = append(sent, order)
 		if len(sent)%batchSize == 0 {

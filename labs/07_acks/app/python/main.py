@@ -9,13 +9,13 @@ BOOTSTRAP = os.environ["BOOTSTRAP"]
 orders = Producer({
     "bootstrap.servers": BOOTSTRAP,
     "batch.num.messages": 10,
-    "acks": "1",  # TODO: who has to have a record before it counts as stored?
+    "acks": "1",  # TODO: which replicas must have the record?
 })
 sent = []
 with open(os.environ["LAB_DATA"] + "/orders.txt", encoding="utf-8") as lines:
     for line in lines:
         order = line.rstrip("\n")
-        # TODO: on_delivery=FUNCTION is called with (error, message) when its fate is known.
+        # TODO: on_delivery=FUNCTION is called with (error, message) when the result is known.
         orders.produce("orders", order)
         sent.append(order)
 orders.flush()
