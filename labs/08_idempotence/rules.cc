@@ -92,8 +92,8 @@ Finding order_is_kept(const History& history) {
     const StoredRecord& here = found->second.front();
     if (before != nullptr && here.offset < before->offset) {
       return fail_with({expected,
-                        fmt::format("frame {}: {} is at offset {}. The payment before it in the "
-                                    "file, {}, is later, at offset {} (frame {})",
+                        fmt::format("frame {}: {} is at offset {}. The file has {} before it, but "
+                                    "that is at offset {} (frame {})",
                                     here.frame, shown(payment), here.offset, shown(*before->value),
                                     before->offset, before->frame),
                         "while one batch waits for its retry, the client sends the next ones. An "
@@ -140,7 +140,7 @@ Finding retries_are_recognised(const History& history) {
   if (lost != nullptr && !anybody_asked(history, *lost)) {
     return fail_with(
         {expected,
-         fmt::format("nobody sent the batch of frame {} again, or looked whether it is in the log",
+         fmt::format("the client neither retried the batch of frame {} nor read the log to check",
                      lost->frame),
          "this time only the answer was lost. If the request is lost, its payments are missing. "
          "The client cannot know which: let it retry",
@@ -160,8 +160,8 @@ Finding program_sends_once(const History& history) {
                      repeat->first.frame, repeat->second.frame, shown(*repeat->second.value),
                      repeat->first.sequence, repeat->second.sequence, repeat->first.offset,
                      repeat->second.offset),
-         "if your program produces a payment again, it gets a new sequence, and the broker takes "
-         "it for a new payment. Wait for the delivery report instead",
+         "a payment that your program produces again gets a new sequence. The broker treats it as "
+         "a new payment. Wait for the delivery report instead",
          history.fault_line(lost_answer_fault),
          {as_found(repeat->first), as_found(repeat->second)}});
   }
@@ -180,27 +180,27 @@ constexpr Rule lab_rules[] = {
      "Read on: notes/request_path.md",
      all_are_stored},
     {"08.2", "retries do not change the order",
-     "The client sends the refused batch again after a pause. The broker appends\n"
-     "batches that arrive in the meantime first, so the retry comes after them. With\n"
-     "only one request in flight this is less likely, but librdkafka may still send\n"
-     "the next batch while the refused one waits. With an idempotent producer the\n"
-     "broker keeps the order: it answers OUT_OF_ORDER_SEQUENCE_NUMBER to a batch that\n"
-     "comes too early, and the client sends that one again, too.\n"
+     "The client sends the refused batch again after a pause. Meanwhile the broker\n"
+     "appends other batches, so the retry comes after them. With only one request in\n"
+     "flight this is less likely, but librdkafka may still send the next batch while\n"
+     "the refused one waits. With an idempotent producer the broker keeps the order.\n"
+     "It refuses a batch that comes too early with OUT_OF_ORDER_SEQUENCE_NUMBER, and\n"
+     "the client retries that batch, too.\n"
      "Read on: broker/core/log/producer_state.h",
      order_is_kept},
     {"08.3", "a retry must not append twice",
      "The broker appends a batch, and its answer is lost. For the client this looks\n"
-     "the same as a lost request, so it has to send the batch again. The broker\n"
-     "appends the batch of a plain producer again. An idempotent producer first asks\n"
-     "for a producer id (InitProducerId), and numbers its records. The broker\n"
-     "remembers the last five batches of each producer in each partition. It answers a\n"
-     "repeated batch with the offsets that it already has.\n"
+     "the same as a lost request, so it has to send the batch again. With a plain\n"
+     "producer, the broker then appends the batch a second time. An idempotent\n"
+     "producer first asks for a producer id (InitProducerId), and numbers its records.\n"
+     "The broker remembers the last five batches of each producer in each partition.\n"
+     "It answers a repeated batch with the offsets that it already has.\n"
      "Read on: broker/handlers/22_init_producer_id.cc, broker/core/log/producer_state.h",
      retries_are_recognised},
     {"08.4", "the program leaves retrying to its client",
      "Idempotence protects the batches that the client sends again. If your program\n"
      "produces the same payment again, because a delivery report was slow, the record\n"
-     "gets the next sequence. The broker has to take it for a new payment. So wait for\n"
+     "gets the next sequence. The broker has to treat it as a new payment. So wait for\n"
      "the delivery report.\n"
      "Read on: notes/idempotence.md",
      program_sends_once},

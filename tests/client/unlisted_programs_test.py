@@ -84,7 +84,7 @@ def test_a_guess_that_the_batch_arrived_is_no_way_to_pay(tmp_path):
         verdict = judged(tmp_path / str(turn), "08", PAY_ONE_BY_ONE.replace("ARRIVED", "True"))
         if not any("is at offset" in finding["saw"] for finding in verdict["findings"]):
             break
-    expect_fail(verdict, "08.3", "or looked whether it is in the log")
+    expect_fail(verdict, "08.3", "nor read the log to check")
 
 
 def test_who_reads_the_log_before_paying_again_needs_no_producer_id(tmp_path):

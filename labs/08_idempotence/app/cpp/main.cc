@@ -23,7 +23,7 @@ void set(RdKafka::Conf& conf, const std::string& name, const std::string& value)
   }
 }
 
-// Called for each message when its fate is known: stored, or given up.
+// Called for each message when the broker has stored it, or the client gives up.
 class Reports : public RdKafka::DeliveryReportCb {
  public:
   int failed = 0;

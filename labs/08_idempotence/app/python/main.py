@@ -9,7 +9,7 @@ failed = []
 
 
 def report(error, _message):
-    """Called for each message when it is stored, or given up."""
+    """Called for each message when the broker has stored it, or the client gives up."""
     if error is not None:
         print("not stored:", error)
         failed.append(error)
