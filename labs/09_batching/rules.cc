@@ -117,7 +117,7 @@ Finding readings_keep_their_pace(const History& history) {
            fmt::format("frame {}: the timestamp of {} is {} ms later than its arrival",
                        record.frame, shown(record.value.value_or("")),
                        record.timestamp - record.arrived_us / 1000),
-           "do not set timestamps yourself: the client sets the time at which the reading came",
+           "do not set timestamps yourself: the client uses the time of your produce call",
            {}});
     }
   }
@@ -202,17 +202,18 @@ Finding nothing_is_late(const History& history) {
   }
   return fail_with({expected,
                     saw,
-                    "a smaller linger.ms makes younger records, and more requests. Which value "
-                    "keeps both limits?",
+                    "a smaller linger.ms means less delay, but more requests. Which value meets "
+                    "both limits?",
                     {}});
 }
 
 constexpr Rule lab_rules[] = {
     {"09.1", "each record is one reading",
-     "Compression works on text that repeats itself. A hundred similar messages do,\n"
-     "one does not. So Kafka's clients compress the records of a batch as one piece,\n"
-     "and the broker stores and sends it like that. A program that compresses each\n"
-     "value saves little, and every reader has to decompress it.\n"
+     "Compression works on text that repeats itself. A hundred similar messages\n"
+     "compress well; a single message does not. So Kafka's clients compress the\n"
+     "records of a batch as one piece, and the broker stores and sends it like that. A\n"
+     "program that compresses each value saves little, and every reader has to\n"
+     "decompress it.\n"
      "Read on: protocol/record_batch.h",
      values_are_readings},
     {"09.2", "no reading is dropped",

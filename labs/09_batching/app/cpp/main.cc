@@ -30,7 +30,7 @@ int main() {
   std::string why;
   std::unique_ptr<RdKafka::Conf> conf(RdKafka::Conf::create(RdKafka::Conf::CONF_GLOBAL));
   set(*conf, "bootstrap.servers", environment("BOOTSTRAP"));
-  // TODO: how long may a reading wait for company, and who compresses?
+  // TODO: how long may a reading wait for others, and who compresses?
   std::unique_ptr<RdKafka::Producer> producer(RdKafka::Producer::create(conf.get(), why));
 
   const auto gap = std::chrono::milliseconds(std::stoi(environment("GAP_MS")));
