@@ -102,8 +102,8 @@ Finding members_join(const History& history) {
     return fail_with(
         {expected,
          fmt::format("frame {}: a client called {}", *frame, shown(client_of(history, *frame))),
-         "set client.id to $CLIENT_ID, in the consumer and in the producer, so that the grader "
-         "knows who is who",
+         "set client.id to $CLIENT_ID, in the consumer and in the producer, so the grader "
+         "recognizes the packer",
          {}},
         true);
   }
@@ -205,7 +205,7 @@ Finding nobody_is_evicted(const History& history) {
     return fail_with({expected,
                       fmt::format("frame {}: {} {}; its JoinGroup said session.timeout.ms = {}",
                                   first.frame, first.client, first.how, session),
-                      "the coordinator got no heartbeat for that long. The client sends one every "
+                      "the coordinator got no heartbeat in that time. The client sends one every "
                       "heartbeat.interval.ms. Set it to a third of session.timeout.ms or less",
                       {}},
                      true);
@@ -214,9 +214,9 @@ Finding nobody_is_evicted(const History& history) {
       {expected,
        fmt::format("frame {}: {} {}; its {} said {} ms", first.frame, first.client, first.how,
                    request, patience),
-       "if your program does not poll for max.poll.interval.ms, its client leaves the group, and "
-       "another packer packs the same parcel again. Set it to more than the longest parcel takes. "
-       "Or pack in another thread, pause the partitions, and continue polling",
+       "if your program does not poll for max.poll.interval.ms, its client leaves the group. "
+       "Another packer then repeats the parcel. Set it above the time of the slowest parcel. Or "
+       "pack in another thread, pause the partitions, and continue polling",
        {}},
       true);
 }
@@ -272,8 +272,7 @@ Finding all_are_packed(const History& history) {
 
 Finding work_is_committed(const History& history) {
   const std::string expected =
-      "packed parcels are committed: in the end up to the end of each partition, and few parcels "
-      "are packed twice";
+      "the group commits up to the end of each partition, and packs few parcels twice";
   std::map<int32_t, CommitSeen> last;
   std::map<int32_t, CommitSeen> refused;  // since the last that was done
   for (const CommitSeen& commit : commits_of(history, parcels_topic)) {
@@ -300,8 +299,8 @@ Finding work_is_committed(const History& history) {
     const bool at_end = found != last.end() && found->second.offset == parcels_each;
     if (const auto no = refused.find(partition); !at_end && no != refused.end()) {
       return fail_with({expected,
-                        fmt::format("frame {}: the commit of offset {} in partition {} was "
-                                    "answered {}, and there was no other",
+                        fmt::format("frame {}: the commit of offset {} in partition {} failed with "
+                                    "{}, and none followed",
                                     no->second.frame, no->second.offset, partition,
                                     kafka::name(static_cast<ErrorCode>(no->second.error))),
                         "the broker refuses commits while the group rebalances. Wait for the "
@@ -324,7 +323,7 @@ Finding work_is_committed(const History& history) {
 
 Finding packing_takes_its_time(const History& history) {
   const std::string expected =
-      "a packer gets a parcel, takes the time that it says, and sends it to packed";
+      "a packer gets a parcel, waits for its packing time, and sends it to packed";
   const auto hasty = first_hasty(history);
   if (!hasty) {
     return pass_with(expected, "every parcel took its time");
@@ -335,8 +334,8 @@ Finding packing_takes_its_time(const History& history) {
       {expected,
        hasty->after_ms ? fmt::format("{}, {} ms after it got it", seen, *hasty->after_ms)
                        : fmt::format("{}, but the broker had not sent it that parcel", seen),
-       hasty->after_ms ? "packing is the work of this lab. Wait (sleep) for the time that the "
-                         "parcel says, then send it to packed"
+       hasty->after_ms ? "packing is the work of this lab. Sleep for the time in the parcel's "
+                         "value, then send it to packed"
                        : "take the parcels from the topic, not from a file",
        {}},
       true);
@@ -360,7 +359,7 @@ constexpr Rule lab_rules[] = {
      "member has nothing to do, and every rebalance has to wait for it.\n"
      "Read on: notes/groups.md",
      nobody_is_idle},
-    {"10.4", "the long parcel removes nobody from the group",
+    {"10.4", "no member leaves because of the slow parcel",
      "A thread of the client sends heartbeats, which only say that the process is\n"
      "alive. If the program does not call poll() for max.poll.interval.ms, the client\n"
      "leaves the group. Another member gets the partition, reads the same slow record,\n"
@@ -378,11 +377,11 @@ constexpr Rule lab_rules[] = {
      "Without commits, it starts at the beginning.\n"
      "Read on: broker/handlers/08_offset_commit.cc",
      work_is_committed},
-    {"10.7", "packing takes the time that the parcel says",
+    {"10.7", "packing takes the parcel's full time",
      "The lab is about a group whose members are busy. If packing takes no time, no\n"
      "member is ever slow. The broker knows when it sent a parcel to a packer, and\n"
-     "when the packer sent it to `packed`. Between the two is at least the time that\n"
-     "the parcel says.\n"
+     "when the packer sent it to `packed`. The difference must be at least the time in\n"
+     "the parcel's value.\n"
      "Read on: notes/consumer_group.md",
      packing_takes_its_time},
 };
