@@ -77,7 +77,7 @@ Finding positions_are_committed(const History& history) {
     const auto commits = commits_of(history, source);
     if (!commits.empty() && fetches_of(history, source, 0).empty()) {
       return fail_with(
-          {"the workers read invoices and adverts (Fetch), and commit how far",
+          {"the workers read invoices and adverts (Fetch), and commit offsets",
            fmt::format("frame {}: OffsetCommit {} of {}, but no Fetch asked for that topic",
                        commits.front().frame, commits.front().offset, source),
            "subscribe to $SOURCE and poll",
@@ -175,7 +175,7 @@ Finding effect_comes_before_commit(const History& history) {
 }
 
 Finding no_advert_is_sent_twice(const History& history) {
-  const std::string expected = "no advert is twice in sent-adverts, although the worker died";
+  const std::string expected = "no advert is in sent-adverts twice, although the worker died";
   const auto sunk = by_value(stored_records(history, "sent-adverts"));
   for (const std::string& advert : history.run.list("adverts")) {
     const auto places = sunk.find(advert);
@@ -213,7 +213,7 @@ int64_t position_at_death(const History& history, size_t fault) {
 }
 
 Finding few_invoices_are_repeated(const History& history) {
-  const std::string expected = fmt::format("a death repeats at most {} invoices", at_risk_max);
+  const std::string expected = fmt::format("a crash repeats at most {} invoices", at_risk_max);
   std::string first;
   int64_t repeated = 0;
   for (const auto& [invoice, places] : by_value(stored_records(history, "sent-invoices"))) {
@@ -224,10 +224,9 @@ Finding few_invoices_are_repeated(const History& history) {
     }
   }
   if (repeated > at_risk_max) {
-    return fail_with(
-        {expected, fmt::format("{} invoices are repeated; {}", repeated, first),
-         "everything after the last commit is done again. Commit at least every 5 records",
-         history.fault_line(invoice_not_committed)});
+    return fail_with({expected, fmt::format("{} invoices are repeated; {}", repeated, first),
+                      "a restart repeats all uncommitted work. Commit at least every 5 records",
+                      history.fault_line(invoice_not_committed)});
   }
   return pass_with(expected, repeated == 0 ? "no invoice is repeated"
                                            : first +
@@ -237,7 +236,7 @@ Finding few_invoices_are_repeated(const History& history) {
 
 Finding few_adverts_are_lost(const History& history) {
   const std::string expected =
-      fmt::format("a death loses at most {} adverts, and nothing else is lost", at_risk_max);
+      fmt::format("a crash loses at most {} adverts, and nothing else is lost", at_risk_max);
   const auto& adverts = history.run.list("adverts");
   const auto sunk = by_value(stored_records(history, "sent-adverts"));
   const int64_t deaths[] = {position_at_death(history, advert_committed),
@@ -260,8 +259,8 @@ Finding few_adverts_are_lost(const History& history) {
            fmt::format(
                "{}. When the worker died, the group had committed {}; {} of {} adverts arrived",
                name, std::max(deaths[0], deaths[1]), sunk.size(), adverts.size()),
-           "what is committed and not yet sent is lost in a death. Commit for at most 5 records at "
-           "a time. And flush before the program ends",
+           "a crash loses adverts that are committed but unsent. Commit for at most 5 records at a "
+           "time. And flush before the program ends",
            history.fault_line(advert_committed)});
     }
   }
@@ -285,14 +284,14 @@ constexpr Rule lab_rules[] = {
      commits_name_the_next},
     {"11.3", "at least once: no invoice is lost",
      "The grader kills the worker right after the broker has carried out a commit.\n"
-     "Nobody reads the records before that offset again. If the effect was to come\n"
-     "after the commit, it never comes.\n"
+     "Nobody reads the records before that offset again. If your worker commits first,\n"
+     "the effect never happens.\n"
      "Read on: notes/delivery.md",
      no_invoice_is_lost},
     {"11.4", "at least once: the effect comes before the commit",
      "A worker can die at any commit, not only at the two where the grader killed it.\n"
-     "So the order has to be right every time. This rule compares when the broker\n"
-     "answered the effect's Produce request with when the commit arrived.\n"
+     "So the order has to be right every time. This rule checks that the broker\n"
+     "answered the effect's Produce request before the commit arrived.\n"
      "Read on: notes/delivery.md",
      effect_comes_before_commit},
     {"11.5", "at most once: no advert is sent twice",
@@ -301,15 +300,15 @@ constexpr Rule lab_rules[] = {
      "the record again. If the effect came before the commit, it comes twice.\n"
      "Read on: notes/delivery.md",
      no_advert_is_sent_twice},
-    {"11.6", "at least once: a death repeats few invoices",
-     "Everything that was done after the last commit is done again. With one commit\n"
-     "for the whole topic, that is everything. A commit for each record is safe and\n"
-     "slow. A commit for a few records is the usual choice.\n"
+    {"11.6", "at least once: a crash repeats few invoices",
+     "After a restart, the worker repeats everything since the last commit. With one\n"
+     "commit for the whole topic, that is everything. A commit for each record is safe\n"
+     "and slow. A commit for a few records is the usual choice.\n"
      "Read on: notes/delivery.md",
      few_invoices_are_repeated},
-    {"11.7", "at most once: a death loses few adverts",
-     "Everything that was committed and not yet done is lost. With one commit for the\n"
-     "whole topic, that is everything.\n"
+    {"11.7", "at most once: a crash loses few adverts",
+     "A crash loses every record that the worker has committed but not yet handled.\n"
+     "With one commit for the whole topic, that is everything.\n"
      "Read on: notes/delivery.md",
      few_adverts_are_lost},
 };

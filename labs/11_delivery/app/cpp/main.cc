@@ -41,7 +41,7 @@ class Worker {
 
     auto consumer = configuration();
     set(*consumer, "group.id", "workers-" + environment("SOURCE"));
-    set(*consumer, "group.instance.id", "worker-1");  // so that a restart takes its place at once
+    set(*consumer, "group.instance.id", "worker-1");  // a restart gets its partition at once
     set(*consumer, "auto.offset.reset", "earliest");
     set(*consumer, "enable.auto.commit", "false");
     consumer_.reset(RdKafka::KafkaConsumer::create(consumer.get(), why));
@@ -70,7 +70,7 @@ class Worker {
 
   // Returns when the broker has answered.
   void commit(RdKafka::Message& message) {
-    consumer_->commitSync(&message);  // the offset behind it
+    consumer_->commitSync(&message);  // commits the message's offset plus one
   }
 
   // The group's committed position; 0 if it has none.
@@ -83,7 +83,7 @@ class Worker {
   }
 
  private:
-  // Asks who leads SINK; else the first effect waits for librdkafka's timer of one second.
+  // Looks up the leader of SINK now. Otherwise the first effect waits a second for librdkafka.
   void know_sink() {
     std::string why;
     std::unique_ptr<RdKafka::Topic> sink(

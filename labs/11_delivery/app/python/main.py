@@ -35,7 +35,7 @@ while following < count:
     message = consumer.poll(1)
     if message is None or message.error():
         continue
-    # TODO: MODE says what must not happen: a lost effect, or a repeated one. at_least_once knows the mode.
+    # TODO: MODE says what must not happen: a lost effect, or a repeated one. See at_least_once.
     commit(message)
     act(message)
     following = message.offset() + 1
