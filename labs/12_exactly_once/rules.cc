@@ -165,9 +165,9 @@ Finding ids_are_stable(const History& history) {
   if (times.size() > std::size(stages)) {
     return fail_with(
         {expected, fmt::format("InitProducerId with {} ids: {}", times.size(), id_list(starts)),
-         "the broker finds the dead program's transaction by its transactional id. With a new id "
-         "that transaction stays open until it times out, and blocks all readers behind it: derive "
-         "the id from $WORKER alone",
+         "the broker finds the dead program's transaction by its transactional id. With a new id, "
+         "that transaction stays open and blocks readers until it times out. Derive the id from "
+         "$WORKER alone",
          history.fault_line(crash_fault)},
         true);
   }
@@ -198,8 +198,8 @@ Finding only_committed_is_read(const History& history) {
                          ? ""
                          : fmt::format("; the transaction of {} was aborted",
                                        shown(aborted->record.value.value_or("")))),
-         "read_uncommitted also returns records of open and aborted transactions, and then a mail "
-         "goes out for an invoice that does not exist. Set isolation.level to read_committed",
+         "read_uncommitted also returns records of open and aborted transactions. So you send a "
+         "mail for an invoice that does not exist. Set isolation.level to read_committed",
          history.fault_line(crash_fault)},
         // The first fault shows what it costs.
         aborted != records.end());
@@ -223,8 +223,7 @@ std::optional<ProducerStart> started_again(const History& history, const Event& 
 }
 
 Finding fenced_worker_stops(const History& history) {
-  const std::string expected =
-      "a worker that another one has replaced stops at the fatal error (PRODUCER_FENCED)";
+  const std::string expected = "a replaced worker stops at the fatal error (PRODUCER_FENCED)";
   const Event* resumed = find_program(history, suspended_program, ProgramState::Is::Resumed);
   if (resumed == nullptr && has_taken_over(history)) {
     return fail_with({expected, "the replaced worker was not resumed yet", "grade again", {}});
@@ -239,8 +238,8 @@ Finding fenced_worker_stops(const History& history) {
     return fail_with({expected,
                       fmt::format("frame {}: the replaced worker started a new producer with {}",
                                   again->frame, shown(again->transactional_id)),
-                      "the new producer fences the worker that does the work now, and the two can "
-                      "go on like that forever. After a fatal error, end the program",
+                      "the new producer fences the current worker, and the two can fence each "
+                      "other forever. After a fatal error, end the program",
                       fault},
                      true);
   }
@@ -276,8 +275,8 @@ Finding outputs_are_exactly_once(const History& history) {
         return fail_with({expected,
                           fmt::format("frames {} and {}: {} was committed twice", found->second[0],
                                       found->second[1], shown(output)),
-                          "the transaction has to commit the offset of the next record: that of "
-                          "the last input plus one",
+                          "the transaction must commit the offset to read next: the last input's "
+                          "offset plus one",
                           history.fault_line(crash_fault)},
                          true);
       }
@@ -298,13 +297,12 @@ constexpr Rule lab_rules[] = {
     {"12.2", "offsets are committed in the same transaction",
      "The consumer's position is a record, too, in __consumer_offsets. TxnOffsetCommit\n"
      "(API key 28) writes it as a part of the producer's transaction. A plain\n"
-     "OffsetCommit (API key 8) takes effect by itself, whatever becomes of the\n"
-     "transaction.\n"
+     "OffsetCommit (API key 8) takes effect by itself, even if the transaction aborts.\n"
      "Read on: broker/handlers/28_txn_offset_commit.cc",
      offsets_are_transactional},
     {"12.3", "a worker keeps its transactional id",
-     "InitProducerId (API key 22) with a known transactional id does two things: it\n"
-     "aborts the transaction that is still open under this id, and it raises the\n"
+     "InitProducerId (API key 22) with a known transactional id does two things. It\n"
+     "aborts the transaction that is still open under this id. And it raises the\n"
      "producer epoch, so that the old producer is fenced. A new id does neither. The\n"
      "old transaction then holds back the last stable offset until\n"
      "transaction.timeout.ms has passed.\n"
@@ -312,16 +310,16 @@ constexpr Rule lab_rules[] = {
      ids_are_stable},
     {"12.4", "only committed records are read",
      "Records of an open or aborted transaction are in the log like all others. The\n"
-     "Fetch request says whether the consumer wants them: isolation_level 0 returns\n"
-     "everything up to the high watermark, 1 ends at the last stable offset and names\n"
-     "the aborted transactions.\n"
+     "Fetch request says whether the consumer wants them. isolation_level 0 returns\n"
+     "everything up to the high watermark. Level 1 stops at the last stable offset,\n"
+     "and lists the aborted transactions.\n"
      "Read on: broker/handlers/01_fetch.cc",
      only_committed_is_read},
     {"12.5", "a replaced worker stops",
      "A suspended process does not know that it was replaced. When it continues, the\n"
      "broker rejects its old producer epoch, and the client reports a fatal error. If\n"
-     "the program hides that error, it does nothing useful, or it replaces the worker\n"
-     "that replaced it.\n"
+     "the program hides that error, it does nothing useful, or it fences its own\n"
+     "successor.\n"
      "Read on: labs/12_exactly_once/README.md",
      fenced_worker_stops},
     {"12.6", "each order has one invoice and one mail",
