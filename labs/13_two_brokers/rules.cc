@@ -250,8 +250,8 @@ Finding nothing_acknowledged_dies(const History& history) {
                        "records before offset {} (frame {})",
                        record.frame, shown(record.value.value_or("")), record.offset,
                        copied ? copied->offset : 0, copied ? copied->frame : 0),
-           "acks=all waits for the in-sync replicas, and at that time this was the leader alone. "
-           "Set min.insync.replicas: with fewer in-sync replicas, the leader refuses records",
+           "acks=all waits for the in-sync replicas, and only the leader was in sync then. Set "
+           "min.insync.replicas: with fewer in-sync replicas, the leader refuses records",
            death_line(history)},
           true);
     }
@@ -317,7 +317,7 @@ Finding prediction_is_right(const History& history) {
         {expected,
          answer.empty() ? frame + "answers.txt has no answer"
                         : fmt::format("{}answers.txt says {}", frame, shown(answer)),
-         "both replicas must be in sync. While one is away, the leader refuses payments, so none "
+         "both replicas must be in sync. While one is down, the leader refuses payments, so none "
          "can be lost. To accept payments then, you need a third broker",
          death_line(history)},
         true);
@@ -339,15 +339,14 @@ constexpr Rule lab_rules[] = {
      all_is_asked_for},
     {"13.3", "acknowledged payments survive the death of the leader",
      "The grader cuts the network between the brokers. After replica.lag.time.max.ms,\n"
-     "the leader has the follower removed from the ISR, and is alone in it. This rule\n"
-     "compares the offset of each acknowledged payment with the last Fetch request of\n"
-     "the follower before the leader died.\n"
+     "the follower is removed from the ISR, and only the leader remains. This rule\n"
+     "checks that the follower had fetched each acknowledged payment before the leader\n"
+     "died.\n"
      "Read on: notes/isr.md, broker/core/replica/partition.h",
      nothing_acknowledged_dies},
     {"13.4", "in the end, all payments are acknowledged",
-     "The leader refuses payments only for a time. When the network and the dead\n"
-     "broker are back, the ISR is complete again, and a producer that retries gets\n"
-     "everything stored.\n"
+     "The leader refuses payments only temporarily. When the network and the dead\n"
+     "broker are back, the ISR is complete again. Then the producer's retries succeed.\n"
      "Read on: notes/producer.md",
      all_arrive_at_last},
     {"13.5", "prediction: writing with one broker dead",

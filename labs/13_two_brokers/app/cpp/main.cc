@@ -1,4 +1,4 @@
-// Lab 13. Sends every line of $LAB_DATA/$STEP.txt to the topic `payments`. Two brokers are to keep
+// Lab 13. Sends every line of $LAB_DATA/$STEP.txt to the topic `payments`. Both brokers must keep
 // it, so that one of them may die.
 #include <librdkafka/rdkafkacpp.h>
 

@@ -1,4 +1,4 @@
-// Lab 13. Sends every line of $LAB_DATA/$STEP.txt to the topic `payments`. Two brokers are to keep it, so that
+// Lab 13. Sends every line of $LAB_DATA/$STEP.txt to the topic `payments`. Both brokers must keep it, so that
 // one of them may die.
 package main
 
@@ -24,7 +24,7 @@ func main() {
 		kgo.SeedBrokers(strings.Split(os.Getenv("BOOTSTRAP"), ",")...), // both brokers
 		kgo.ClientID(os.Getenv("CLIENT_ID")),
 		kgo.RequiredAcks(kgo.LeaderAck()),
-		kgo.DisableIdempotentWrite(), // franz-go allows it only with acks from all
+		kgo.DisableIdempotentWrite(), // franz-go needs acks=all for idempotence
 		kgo.AllowAutoTopicCreation(),
 		kgo.UnknownTopicRetries(-1))
 	check(err)

@@ -1,4 +1,4 @@
-"""Lab 13. Sends every line of $LAB_DATA/$STEP.txt to the topic `payments`. Two brokers are to keep it, so that
+"""Lab 13. Sends every line of $LAB_DATA/$STEP.txt to the topic `payments`. Both brokers must keep it, so that
 one of them may die."""
 import os
 import sys
