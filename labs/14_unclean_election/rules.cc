@@ -151,7 +151,7 @@ std::string death_line(const History& history) {
   return cut == nullptr || kill == nullptr
              ? ""
              : fmt::format(
-                   "broker 2 was cut off after frame {}, so that noon came to broker 1 alone; "
+                   "broker 2 was cut off after frame {}, so only broker 1 has noon's records; "
                    "broker 1 was killed after frame {}",
                    cut->after_frame, kill->after_frame);
 }
@@ -204,8 +204,8 @@ Finding ledger_is_not_unclean(const History& history) {
   if (set != nullptr && policy.value.empty()) {
     return fail_with({expected,
                       fmt::format("cluster.properties sets {}", set->text.substr(8)),
-                      "this setting counts for all topics without one of their own, so for ledger, "
-                      "too. Set it for clicks only, with kafka-configs.sh or an admin client",
+                      "this is the default for every topic, so it applies to ledger, too. Set it "
+                      "for clicks only, with kafka-configs.sh or an admin client",
                       {}},
                      find_deed(history, "cut ") != nullptr);
   }
@@ -228,8 +228,8 @@ Finding clicks_go_on(const History& history) {
       return fail_with(
           {expected,
            fmt::format("frame {}: the leader of clicks-0 is {} (none)", told.frame, told.leader),
-           "broker 2 has a replica, but it is not in sync, so it may not lead. Clicks may be lost: "
-           "allow an unclean election for this topic",
+           "broker 2 has a replica, but it is not in sync, so it cannot lead. This topic may lose "
+           "records: allow an unclean election for it",
            death_line(history)},
           true);
     }
@@ -240,7 +240,7 @@ Finding clicks_go_on(const History& history) {
   return fail_with({expected,
                     kill == nullptr ? "the run did not get that far: first write morning and noon "
                                       "to ledger and clicks, and copy the clicks to seen"
-                                    : "no client heard of a leader of clicks after that",
+                                    : "after that, no client found a leader of clicks",
                     "the table in the README says what to do in each STEP", death_line(history)});
 }
 
@@ -341,8 +341,8 @@ Finding ledger_is_whole(const History& history) {
       return fail_with({expected,
                         fmt::format("{} of {} are missing; the first is {}", missing.size(), list,
                                     shown(missing[0])),
-                        "the ledger has no leader until broker 1 is back. The producer of the "
-                        "evening has to wait for it",
+                        "the ledger has no leader until broker 1 is back. The evening's producer "
+                        "has to wait for it",
                         death_line(history)});
     }
   }
@@ -382,7 +382,7 @@ Finding loss_is_understood(const History& history) {
                                         history.run.list("clicks-noon").size());
   const std::string expected = fmt::format("the right answer to {}", question_name);
   const std::string shown_by = fmt::format(
-      "broker 1 had acknowledged {} clicks, and its high watermark was there, too. Broker 2 had "
+      "broker 1 had acknowledged {} clicks, all of them below its high watermark. Broker 2 had "
       "fetched {} of them, and continued from there{}",
       all, kept, truncation_line(history));
   const auto answers = answers_of(history);
@@ -393,7 +393,7 @@ Finding loss_is_understood(const History& history) {
          fmt::format(
              "{}. answers.txt says {}", shown_by,
              found == answers.end() || found->second.empty() ? "nothing" : shown(found->second)),
-         "when a leader dies, only those records survive that another replica has fetched",
+         "when a leader dies, a record survives only if another replica has fetched it",
          death_line(history)},
         true);
   }
@@ -420,7 +420,7 @@ constexpr Rule lab_rules[] = {
      "Read on: broker/handlers/01_fetch.cc",
      reader_resumes},
     {"14.4", "every click of the afternoon is read, none of the morning twice",
-     "The clicks of the afternoon have the offsets that the lost clicks of noon had.\n"
+     "The afternoon's clicks reuse the offsets of the clicks that were lost at noon.\n"
      "Only a reader that continues at the end of the new log reads them all.\n"
      "Read on: notes/offset.md",
      clicks_are_seen},
