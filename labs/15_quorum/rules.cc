@@ -149,7 +149,7 @@ Finding quorum_is_asked(const History& history) {
 
 Finding leader_is_named(const History& history) {
   const std::string expected =
-      "each report names the controller that led then, and none when none did";
+      "each report names the leading controller, or none if there was none";
   for (const std::string step : step_names) {
     const auto report = report_of(history, step);
     if (!report) {
@@ -229,7 +229,7 @@ Finding majority_is_understood(const History& history) {
                                    "the other and led. With one of three, nobody led",
                                    frame),
                        "a leader needs the votes of a majority: more than half of all voters, dead "
-                       "ones included. How many is that, of two?"});
+                       "ones included. What is a majority of 2?"});
 }
 
 Finding producing_goes_on(const History& history) {
@@ -274,7 +274,7 @@ Finding deciding_stops(const History& history) {
                       {"topics_created_without_quorum", "no",
                        fmt::format("Frame {}: two controllers were dead, and the topic was {}",
                                    creation->frame, creation->done ? "created" : "not created"),
-                       "a topic is a record in the metadata log. It counts when a majority of the "
+                       "a topic is a record in the metadata log. It exists once a majority of the "
                        "controllers has it"});
 }
 
@@ -290,8 +290,8 @@ Finding isolated_leader_is_powerless(const History& history) {
            ? "No controller was isolated"
            : fmt::format("Frame {}: controller {} was cut off, and controller {} led in epoch {}",
                          next->frame, cut->text.substr(4), next->leader, next->epoch),
-       "a record counts when a majority of the controllers has fetched it. Nobody can fetch from a "
-       "leader that is cut off"});
+       "a record is committed once a majority of the controllers has fetched it. No node can fetch "
+       "from a cut-off leader"});
 }
 
 constexpr Rule lab_rules[] = {
@@ -302,14 +302,15 @@ constexpr Rule lab_rules[] = {
      "Read on: broker/handlers/55_describe_quorum.cc",
      quorum_is_asked},
     {"15.2", "the reports name the controller that led",
-     "A new leader tells the other controllers with BeginQuorumEpoch (API key 53).\n"
-     "This rule compares each report with the last such request before it.\n"
+     "A new leader announces itself to the other controllers with BeginQuorumEpoch\n"
+     "(API key 53). This rule compares each report with the last such request before\n"
+     "it.\n"
      "Read on: notes/controller.md",
      leader_is_named},
-    {"15.3", "prediction: how many deaths two voters survive",
+    {"15.3", "prediction: how many of two voters may fail",
      "A majority is more than half of all voters, dead ones included: 2 of 2, 2 of 3,\n"
-     "3 of 4, 3 of 5. So two voters survive no death, and four survive no more than\n"
-     "three do.\n"
+     "3 of 4, 3 of 5. So a quorum of two survives no failure. A quorum of four\n"
+     "survives one, like a quorum of three.\n"
      "Read on: notes/quorum.md",
      majority_is_understood},
     {"15.4", "prediction: producing without a quorum",
@@ -326,7 +327,7 @@ constexpr Rule lab_rules[] = {
     {"15.6", "prediction: what an isolated leader can do",
      "A leader that is cut off does not know it at once. But no majority fetches from\n"
      "it, so it commits nothing. The others elect a new leader in a higher epoch, and\n"
-     "refuse what the old one says.\n"
+     "reject the old leader's requests.\n"
      "Read on: broker/core/raft/raft.h",
      isolated_leader_is_powerless},
 };
