@@ -157,7 +157,7 @@ Finding shop_writes_to_one_place(const History& history) {
                      shown(record.value.value_or(""))),
          is_named ? "a crash between the two writes leaves an order without an event. Insert the "
                     "event into outbox, in the transaction of the order. The relay publishes it"
-                  : "the grader knows the programs by their client.id: set it to $ROLE",
+                  : "the grader tells the programs apart by client.id: set it to $ROLE",
          history.fault_line(appended_fault)},
         true);
   }
@@ -235,7 +235,7 @@ Finding orders_and_events_agree(const History& history) {
     return fail_with({expected,
                       event,
                       "the database refused that order. Insert order and event in one transaction: "
-                      "then either both exist or none",
+                      "then both exist, or neither",
                       {}},
                      true);
   }
@@ -276,7 +276,7 @@ Finding late_order_is_published(const History& history) {
              "{} is row 1 of outbox, was committed after the rows 2 to {}, and has no event",
              shown(late), rows.size()),
          "a row gets its number at the insert, and becomes visible at the commit. Select the rows "
-         "that are not sent, not the rows behind the last number",
+         "that are not sent, not the rows after the last number",
          {}});
   }
   return pass_with(expected, shown(late));
@@ -357,21 +357,22 @@ constexpr Rule lab_rules[] = {
      "Read on: labs/16_postgres/README.md",
      accepted_orders_are_stored},
     {"16.3", "orders and events agree",
-     "The relay marks in the outbox what it has sent. If it does so before the broker's\n"
-     "answer and then dies, nobody sends the event. If it waits for the answer and dies\n"
-     "before it marks the row, the event is sent twice. Only the second can be repaired.\n"
+     "The relay marks in the outbox what it has sent. If it does so before the\n"
+     "broker's answer and then dies, nobody sends the event. If it waits for the\n"
+     "answer and dies before it marks the row, the event is sent twice. The sink can\n"
+     "repair a duplicate, but not a loss.\n"
      "Read on: notes/acks.md",
      orders_and_events_agree},
     {"16.4", "late commits are published",
-     "A sequence gives out its numbers at the insert. Of two transactions that run at the\n"
-     "same time, the one with the higher number may commit first. A relay that asks for\n"
+     "A PostgreSQL sequence gives out its numbers at the insert. If two transactions\n"
+     "overlap, the one with the higher number may commit first. A relay that asks for\n"
      "\"id > last id\" never sees the other one.\n"
      "Read on: labs/16_postgres/README.md",
      late_order_is_published},
     {"16.5", "each order has one invoice",
      "The relay delivers each event at least once. So the sink must recognize an event\n"
-     "that it has handled. It notes the order's id in the transaction of the invoice: a\n"
-     "crash then leaves both or none.\n"
+     "that it has handled. It notes the order's id in the transaction of the invoice:\n"
+     "a crash then leaves both or neither.\n"
      "Read on: notes/delivery.md",
      orders_have_one_invoice},
 };

@@ -22,7 +22,7 @@ std::string environment(const char* name) {
 // A connection to PostgreSQL. PGHOST, PGUSER and PGDATABASE say where it is.
 class Database {
  public:
-  // The rows, or nothing and an error on the terminal. $1, $2 ... in `sql` stand for the values.
+  // Returns the rows, or prints an error. $1, $2 ... in `sql` stand for the values.
   using Rows = std::vector<std::vector<std::string>>;
   bool run(const std::string& sql, const std::vector<std::string>& values = {},
            Rows* rows = nullptr) {
