@@ -125,7 +125,7 @@ Finding quota_stays(const History& history) {
          {}},
         true);
   }
-  return pass_with(expected, "it has its first value");
+  return pass_with(expected, "it is unchanged");
 }
 
 struct ThrottledFetch {
@@ -266,9 +266,8 @@ Finding broken_records_are_kept(const History& history) {
       return fail_with({expected,
                         fmt::format("{} of {} (offset {} of partition {}) is not in rejected",
                                     shown(use.value), use.customer, use.offset, use.partition),
-                        "somebody has to repair this record, and finds it only if the service "
-                        "keeps it. Write it "
-                        "to rejected before you commit its offset",
+                        "the service must keep this record, so that somebody can repair it later. "
+                        "Write it to rejected before you commit its offset",
                         {}},
                        commit_beyond(history, use).has_value());
     }
@@ -333,16 +332,16 @@ Finding cause_is_named(const History& history) {
 
 constexpr Rule lab_rules[] = {
     {"17.1", "the quota stays",
-     "A quota limits how many bytes a client may read per second. The broker measures this over\n"
-     "some seconds. Above the limit it sends an answer without records, and throttle_time_ms\n"
-     "says how long it will not read from the connection. Without the quota, this service would\n"
-     "be faster and all others slower.\n"
+     "A quota limits how many bytes a client may read per second. The broker measures\n"
+     "this over a few seconds. Above the limit, it sends an answer without records.\n"
+     "Then it stops reading from the connection for throttle_time_ms. Without the\n"
+     "quota, this service would be faster and all others slower.\n"
      "Read on: notes/quotas.md",
      quota_stays},
     {"17.2", "the service reads each record once",
-     "Lag has two sides: how fast records arrive, and how much work each one is. In this service\n"
-     "the work grows with the length of the partition. The rule counts the records in all Fetch\n"
-     "answers.\n"
+     "Lag depends on how fast records arrive, and how much work each one takes. In\n"
+     "this service the work grows with the length of the partition. The rule counts\n"
+     "the records in all Fetch answers.\n"
      "Read on: broker/handlers/01_fetch.cc",
      records_are_read_once},
     {"17.3", "no member is idle",
@@ -351,8 +350,9 @@ constexpr Rule lab_rules[] = {
      "Read on: notes/groups.md",
      nobody_waits_for_a_partition},
     {"17.4", "no record is skipped",
-     "Setting the group's offset to the end repairs the graph of the lag, and loses the\n"
-     "records. The rule looks for the bill of each record. Its total needs all records before it.\n"
+     "Setting the group's offset to the end makes the lag look good, but skips the\n"
+     "records. The rule looks for the bill of each record. Each total depends on all\n"
+     "earlier records of that customer.\n"
      "Read on: broker/handlers/08_offset_commit.cc",
      uses_are_billed},
     {"17.5", "unreadable records are kept",

@@ -40,7 +40,7 @@ std::unique_ptr<RdKafka::KafkaConsumer> make_consumer() {
   return std::unique_ptr<RdKafka::KafkaConsumer>(RdKafka::KafkaConsumer::create(conf.get(), why));
 }
 
-// "used 7 MB" is 7; nullopt: there is no number.
+// "used 7 MB" gives 7. Returns nullopt if there is no number.
 std::optional<long> megabytes_in(const RdKafka::Message& message) {
   const std::string text(static_cast<const char*>(message.payload()), message.len());
   const char* number = text.c_str() + std::string("used ").size();

@@ -25,7 +25,7 @@ func connect(options ...kgo.Opt) *kgo.Client {
 	return client
 }
 
-// "used 7 MB" is 7; false: there is no number.
+// "used 7 MB" gives 7. The result is false if there is no number.
 func megabytesIn(record *kgo.Record) (megabytes int, ok bool) {
 	_, err := fmt.Sscanf(string(record.Value), "used %d MB", &megabytes)
 	return megabytes, err == nil

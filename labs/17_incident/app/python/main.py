@@ -12,7 +12,7 @@ consumer, history = Consumer(group), Consumer(group)
 
 
 def megabytes_in(message):
-    """"used 7 MB" is 7; None: there is no number."""
+    """"used 7 MB" gives 7. Returns None if there is no number."""
     number = re.match(r"used (\d+)", message.value().decode())
     return int(number[1]) if number else None
 
