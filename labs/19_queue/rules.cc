@@ -137,7 +137,7 @@ Finding work_comes_first(const History& history) {
         continue;
       }
       return fail_with({expected,
-                        fmt::format("frame {}: {} accepts offset {}, but done has not confirmed {}",
+                        fmt::format("frame {}: {} accepts offset {} before {} is confirmed in done",
                                     reply.exchange->frame, worker_of(*reply.exchange), order.offset,
                                     shown(order.result)),
                         "the broker never delivers an accepted order again, so a crash now loses "
@@ -202,8 +202,7 @@ Finding judge_poison(const QueuedOrder& order, const std::string& expected) {
           fmt::format("frame {}: ACCEPT for {}, as if it had succeeded", frame, shown(order.value));
     } else if (reply.type == Release && reply.delivery_count >= delivery_limit) {
       saw = fmt::format(
-          "frame {}: {} is released at delivery {}, the limit. The broker archives it and tells "
-          "nobody",
+          "frame {}: {} is released at delivery {}, the limit. The broker archives it silently",
           frame, shown(order.value), reply.delivery_count);
     }
     if (!saw.empty()) {
@@ -269,10 +268,10 @@ constexpr Rule lab_rules[] = {
      "Read on: notes/share_groups.md",
      workers_take_few},
     {"19.3", "the work comes before the ACCEPT",
-     "ACCEPT is to one record what a commit is to a partition. If you accept first,\n"
-     "a crash loses the order. If you work first, a crash repeats the order. The\n"
-     "rule compares each ACCEPT with the answer to the Produce request that carried\n"
-     "the total.\n"
+     "ACCEPT works like a commit, but for a single record. If you accept first, a\n"
+     "crash loses the order. If you work first, a crash repeats the order. The rule\n"
+     "compares each ACCEPT with the answer to the Produce request that carried the\n"
+     "total.\n"
      "Read on: notes/share_groups.md",
      work_comes_first},
     {"19.4", "an order that can succeed later is released",
