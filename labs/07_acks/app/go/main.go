@@ -12,7 +12,7 @@ import (
 )
 
 // If the broker refuses a batch, franz-go also fails all records queued after it.
-	// So this program sends one batch at a time.
+// So this program sends one batch at a time.
 const batchSize = 10
 
 func check(err error) {
