@@ -253,7 +253,7 @@ TEST_F(LostDirectoryTest, ADirectoryOfAnotherNodeOrClusterAndACopyAreRefused) {
   };
   for (const auto& [text, complaint] :
        {std::pair(with("node.id", "7"), std::string("belongs to node 7, but node.id is 1")),
-        std::pair(with("cluster.id", "another"), std::string("of cluster another")),
+        std::pair(with("cluster.id", "another"), std::string("belongs to cluster another")),
         std::pair(text_of(first_), std::string("have the same directory.id"))}) {
     put_text(second_ + "/meta.properties", text);
     const std::string error = start_error(properties_, Formatted::No);
