@@ -194,7 +194,7 @@ target_link_libraries(kafka-tools PRIVATE kafka_tools)
 
 # What the labs and the console say about messages.
 set(SHOWN_SOURCES labs/common/live_watch.cc labs/common/message_json.cc labs/common/murmur2.cc
-    labs/common/run_entries.cc)
+    labs/common/packer.cc labs/common/run_document.cc labs/common/run_entries.cc)
 add_library(kraftlab_shown STATIC ${SHOWN_SOURCES} protocol/inspect.cc)
 set_source_files_properties(protocol/inspect.cc PROPERTIES COMPILE_OPTIONS -O0)  # large, not hot
 target_link_libraries(kraftlab_shown PUBLIC kafka_evidence fmt::fmt)

@@ -62,7 +62,11 @@ struct EvidenceOptions {
 };
 int show_evidence(const Places& places, const std::string& run, const EvidenceOptions& options);
 // The run as the console's page reads it: labs/common/run_document.h.
-int print_document(const Places& places, const std::string& run);
+struct DocumentOptions {
+  bool packed = false;
+  uint64_t frame = 0;  // only this exchange
+};
+int print_document(const Places& places, const std::string& run, const DocumentOptions& options);
 int replay_run(const Places& places, const std::string& run, bool json);
 
 // Judges an evidence file again, and with a secret seed runs the solution once more on that.

@@ -158,17 +158,25 @@ Verdict judge_file(const Places& places, const History& history, const fs::path&
 
 }  // namespace
 
-int print_document(const Places& places, const std::string& run) {
+int print_document(const Places& places, const std::string& run, const DocumentOptions& options) {
   const auto file = find_evidence(places, run);
   const std::string bytes = file ? read_file(*file) : "";
   const auto entries = file ? kafka::evidence::read_all(bytes) : std::unexpected(file.error());
   if (!entries) {
     return refuse(entries.error().message, true);
   }
-  const auto history = read_history(bytes);
+  if (options.frame != 0) {
+    const std::string exchange = exchange_document(*entries, options.frame);
+    fmt::print("{}", exchange);
+    return exchange.empty() ? refuse(fmt::format("the run has no frame {}", options.frame), true)
+                            : 0;
+  }
+  const auto history = read_history(*entries);
   const auto verdict =
       history ? std::optional(judge_file(places, *history, *file, run)) : std::nullopt;
-  fmt::print("{}", run_document(*entries, verdict ? &*verdict : nullptr));
+  const std::string document = run_document(*entries, verdict ? &*verdict : nullptr,
+                                            options.packed ? EntryForm::Packed : EntryForm::Whole);
+  std::fwrite(document.data(), 1, document.size(), stdout);
   return 0;
 }
 

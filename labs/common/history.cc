@@ -46,6 +46,10 @@ std::string shown_connection(uint64_t connection) {
                      connection & 0xff'ffff'ffff);
 }
 
+bool is_description(const evidence::Entry& entry) {
+  return entry.type == evidence::Type::Run;
+}
+
 }  // namespace
 
 const Exchange* History::fault(size_t n) const {
@@ -97,22 +101,24 @@ const Event* find_program(const History& history, int program, ProgramState::Is 
 
 Result<History> read_history(std::string_view evidence_file) {
   const auto entries = TRY(evidence::read_all(evidence_file));
+  return read_history(entries);
+}
+
+Result<History> read_history(const std::vector<evidence::Entry>& entries) {
+  if (!std::ranges::any_of(entries, is_description)) {
+    return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                       "the evidence does not say which run it is of");
+  }
   auto seen = TRY(evidence::history_of(entries));
   History history{std::move(seen), {}, {}};
-  bool described = false;
   for (const evidence::Entry& entry : entries) {
     if (entry.type == evidence::Type::Run) {
       auto run = TRY(parse_run_data(entry.text));
       history.run = std::move(run);
-      described = true;
     } else if (entry.type == evidence::Type::End) {
       auto end = TRY(parse_run_end(entry.text));
       history.end = std::move(end);
     }
-  }
-  if (!described) {
-    return kafka::fail(kafka::ErrorCode::InvalidRequest,
-                       "the evidence does not say which run it is of");
   }
   return history;
 }

@@ -51,6 +51,7 @@ const Event* find_program(const History& history, int program, ProgramState::Is 
 
 // Reads an evidence file's content. Fails when it is not one, or says nothing of its run.
 Result<History> read_history(std::string_view evidence);
+Result<History> read_history(const std::vector<kafka::evidence::Entry>& entries);
 
 // One line for people: "frame 12  connection 3 (kcat)  Produce v9 -> ...".
 std::string describe(const Exchange& exchange);

@@ -174,11 +174,13 @@ class CommandLine {
         ->add_option("rule", what_, "a rule like 01.2, or a lab")
         ->required();
     CLI::App* evidence = add("evidence", "what the broker recorded in a run", [this] {
-      return document_ ? print_document(places_, what_)
+      return document_ ? print_document(places_, what_, printed_)
                        : show_evidence(places_, what_, {.json = json_, .all = all_});
     });
     evidence->add_flag("--all", all_, "routine requests, too");
     evidence->add_flag("--document", document_, "the whole run as the JSON that the console draws");
+    evidence->add_flag("--packed", printed_.packed, "with --document: in the console's short form");
+    evidence->add_option("--frame", printed_.frame, "with --document: only this request");
     CLI::App* replay = add("replay", "judge a recorded run again",
                            [this] { return replay_run(places_, what_, json_); });
     for (CLI::App* command : {evidence, replay}) {
@@ -199,6 +201,7 @@ class CommandLine {
   bool all_ = false;
   bool document_ = false;
   bool yes_ = false;
+  DocumentOptions printed_;
   GradeOptions options_;
   ClassOptions class_;
   std::string folder_;

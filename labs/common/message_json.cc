@@ -36,20 +36,6 @@ std::string preview(const std::optional<kafka::BytesView>& bytes) {
              : json_string(fmt::format("{}…", text.substr(0, preview_bytes)));
 }
 
-// [[offset delta, time delta, key, value], ...]
-void add_records(std::string& json, const kafka::BatchView& batch) {
-  kafka::RecordReader reader;
-  if (!reader.open(batch)) {
-    return;  // the broker could not read it either; or it was long, and only its beginning is kept
-  }
-  kafka::RecordView record;
-  for (int i = 0; i < records_max && reader.next(record).value_or(false); ++i) {
-    fmt::format_to(std::back_inserter(json), "{}[{},{},{},{}]", i > 0 ? "," : "",
-                   record.offset - batch.base_offset(), record.timestamp - batch.base_timestamp(),
-                   preview(record.key), preview(record.value));
-  }
-}
-
 std::string batches_json(std::span<const uint8_t> records, With with) {
   std::string json = "[";
   (void)kafka::for_each_batch(records, [&](const kafka::BatchView& batch) {
@@ -64,9 +50,7 @@ std::string batches_json(std::span<const uint8_t> records, With with) {
         batch.crc(), codec ? kafka::name(*codec) : "unknown", batch.partition_leader_epoch(),
         batch.is_transactional(), batch.is_control());
     if (with == With::Records) {
-      json += ",\"records\":[";
-      add_records(json, batch);
-      json += "]";
+      json += ",\"records\":" + records_json(batch);
     }
     json += "}";
   });
@@ -183,7 +167,32 @@ void note_names(std::map<std::string, std::string, std::less<>>& names, int16_t 
 }  // namespace
 
 std::string json_string(std::string_view text) {
+  const auto is_plain = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
+  if (std::ranges::all_of(text, is_plain)) {  // most are, and the library takes long to begin
+    return std::string(1, '"').append(text).append(1, '"');
+  }
   return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+std::string records_json(const kafka::BatchView& batch) {
+  kafka::RecordReader reader;
+  if (!reader.open(batch)) {
+    return "[]";  // the broker could not read it either; or only its beginning is kept
+  }
+  std::string json = "[";
+  kafka::RecordView record;
+  for (int i = 0; i < records_max && reader.next(record).value_or(false); ++i) {
+    json.append(i > 0 ? ",[" : "[").append(std::to_string(record.offset - batch.base_offset()));
+    json.append(",").append(std::to_string(record.timestamp - batch.base_timestamp()));
+    json.append(",").append(preview(record.key));
+    json.append(",").append(preview(record.value)).append("]");
+  }
+  return json.append("]");
+}
+
+std::string MessageJson::name_of(const kafka::Uuid& topic_id) const {
+  const auto found = topics_.find(topic_id.to_string());
+  return found != topics_.end() ? found->second : "";
 }
 
 void MessageJson::learn(const kafka::RequestHeader& header, std::span<const uint8_t> response) {

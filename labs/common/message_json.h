@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "protocol/frame.h"
+#include "protocol/record_batch.h"
 #include "protocol/uuid.h"
 
 namespace kraftlab {
@@ -16,10 +17,15 @@ namespace kraftlab {
 // A string as JSON; bytes that are not UTF-8 become U+FFFD.
 std::string json_string(std::string_view text);
 
+// The first records of a batch: [[offset delta, time delta, key, value], ...]
+std::string records_json(const kafka::BatchView& batch);
+
 class MessageJson {
  public:
   // Notes the names of the topics that the response lists with their ids.
   void learn(const kafka::RequestHeader& header, std::span<const uint8_t> response);
+  // As JSON; empty if no response has listed the topic.
+  std::string name_of(const kafka::Uuid& topic_id) const;
 
   std::string request(const kafka::RequestHeader& header, std::span<const uint8_t> body) const;
   std::string response(const kafka::RequestHeader& header, std::span<const uint8_t> body) const;

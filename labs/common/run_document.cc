@@ -1,7 +1,7 @@
 #include "labs/common/run_document.h"
 
 #include <nlohmann/json.hpp>
-#include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "labs/common/run_entries.h"
@@ -33,18 +33,18 @@ std::string text_of(const nlohmann::json& value) {
 // Each exchange with its answer, at the place of its request.
 class PrintedEntries {
  public:
-  void add(const EntryJson& entry) {
+  void add(EntryJson entry) {
     if (entry.fields.empty()) {
       return;
     }
     if (entry.is_more) {
-      objects_[place_of_.at(entry.frame)] += "," + entry.fields;
+      objects_[places_.at(entry.frame - 1)].append(",").append(entry.fields);
       return;
     }
     if (entry.frame != 0) {
-      place_of_[entry.frame] = objects_.size();
+      places_.push_back(objects_.size());
     }
-    objects_.push_back(entry.fields);
+    objects_.push_back(std::move(entry.fields));
   }
 
   void append_to(std::string& json) const {
@@ -57,15 +57,16 @@ class PrintedEntries {
 
  private:
   std::vector<std::string> objects_;  // without braces
-  std::unordered_map<uint64_t, size_t> place_of_;
+  std::vector<size_t> places_;        // of frame 1, 2, 3 ...
 };
 
 }  // namespace
 
-std::string run_document(std::span<const evidence::Entry> entries, const Verdict* verdict) {
+std::string run_document(std::span<const evidence::Entry> entries, const Verdict* verdict,
+                         EntryForm form) {
   nlohmann::json run;
   nlohmann::json end;
-  RunEntries printer;
+  RunEntries printer = form == EntryForm::Packed ? RunEntries::packed() : RunEntries();
   PrintedEntries printed;
   for (const evidence::Entry& entry : entries) {
     if (entry.type == evidence::Type::Run) {
@@ -79,7 +80,19 @@ std::string run_document(std::span<const evidence::Entry> entries, const Verdict
                      ",\n\"verdict\":" + (verdict != nullptr ? to_json(*verdict) : "null") +
                      ",\n\"entries\":[";
   printed.append_to(json);
-  return json + "]}\n";
+  json += "]}\n";
+  return json;
+}
+
+std::string exchange_document(std::span<const evidence::Entry> entries, uint64_t frame) {
+  RunEntries printer = RunEntries::packed(frame);
+  std::string json;
+  for (const evidence::Entry& entry : entries) {
+    if (const EntryJson printed = printer.next(entry); frame != 0 && printed.frame == frame) {
+      json.append(json.empty() ? "{" : ",").append(printed.fields);
+    }
+  }
+  return json.empty() ? json : json + "}\n";
 }
 
 }  // namespace kraftlab

@@ -109,16 +109,17 @@ struct EventJson {
   }
 };
 
-std::string event_json(const evidence::Entry& entry) {
-  const auto state = evidence::decode_state(entry.text);
-  return head("event", entry) + "," +
-         (state ? state_json(*state) : R"("text":)" + json_string(entry.text));
-}
-
 }  // namespace
 
 std::string state_json(const evidence::State& state) {
   return std::visit(EventJson{}, state);
+}
+
+RunEntries RunEntries::packed(uint64_t whole_frame) {
+  RunEntries entries;
+  entries.packer_.emplace();
+  entries.whole_frame_ = whole_frame;
+  return entries;
 }
 
 EntryJson RunEntries::next(const evidence::Entry& entry) {
@@ -144,7 +145,7 @@ EntryJson RunEntries::next(const evidence::Entry& entry) {
       return {fmt::format(R"({},"text":{})", head("deed", entry),
                           json_string(evidence::todays_words(entry.text)))};
     case evidence::Type::Event:
-      return {event_json(entry)};
+      return event(entry);
     case evidence::Type::Full:
       return {R"("kind":"full")"};
   }
@@ -152,6 +153,9 @@ EntryJson RunEntries::next(const evidence::Entry& entry) {
 }
 
 EntryJson RunEntries::connection(const evidence::Entry& entry) {
+  if (packer_) {
+    packer_->forget(entry.connection);
+  }
   std::string& fields = connections_[entry.connection];
   fields = fmt::format(R"("connection":"{}","listener":{},"peer":{})", entry.connection,
                        json_string(entry.text), json_string(entry.peer));
@@ -177,20 +181,29 @@ EntryJson RunEntries::request(const evidence::Entry& entry) {
     return {};  // the broker could not read it either, and closed the connection
   }
   const kafka::RequestHeader& header = frame->header;
-  open_[{entry.connection, entry.sequence}] = {++frames_, header};
+  open_[{entry.connection, entry.sequence}] = {++frames_, entry.time_us, header};
+  const auto its_sender = [&] { return sender(entry, header); };
+  std::string fields =
+      packs(frames_)
+          ? packer_->asks(entry, frames_, header, its_sender,
+                          packed_request(messages_, header, frame->body))
+          : fmt::format(
+                R"("kind":"exchange","time_us":{},"frame":{},{},"correlation_id":{},"request":{})",
+                entry.time_us, frames_, its_sender(), header.correlation_id,
+                messages_.request(header, frame->body));
+  fields += entry.type == evidence::Type::CutRequest ? R"(,"cut":true)" : "";
+  return {.fields = std::move(fields), .frame = frames_};
+}
+
+std::string RunEntries::sender(const evidence::Entry& entry,
+                               const kafka::RequestHeader& header) const {
   const auto known = connections_.find(entry.connection);
-  return {
-      .fields = fmt::format(
-          R"({},"frame":{},{},"client_id":{},"api":"{}","version":{},"correlation_id":{},{})"
-          R"("request":{})",
-          head("exchange", entry), frames_,
-          known != connections_.end() ? known->second
-                                      : fmt::format(R"("connection":"{}")", entry.connection),
-          json_string(header.client_id.value_or("")),
-          kafka::name(static_cast<kafka::ApiKey>(header.api_key)), header.api_version,
-          header.correlation_id, entry.type == evidence::Type::CutRequest ? "\"cut\":true," : "",
-          messages_.request(header, frame->body)),
-      .frame = frames_};
+  return fmt::format(
+      R"("node":{},{},"client_id":{},"api":"{}","version":{})", evidence::node_of(entry.connection),
+      known != connections_.end() ? known->second
+                                  : fmt::format(R"("connection":"{}")", entry.connection),
+      json_string(header.client_id.value_or("")),
+      kafka::name(static_cast<kafka::ApiKey>(header.api_key)), header.api_version);
 }
 
 EntryJson RunEntries::response(const evidence::Entry& entry) {
@@ -198,7 +211,7 @@ EntryJson RunEntries::response(const evidence::Entry& entry) {
   if (asked.empty()) {
     return {};
   }
-  const auto& [frame, header] = asked.mapped();
+  const auto& [frame, asked_us, header] = asked.mapped();
   const std::string whole = evidence::fill_holes(entry);
   const auto answer = kafka::decode_response_frame(
       frame_bytes(whole), static_cast<kafka::ApiKey>(header.api_key), header.api_version);
@@ -211,10 +224,22 @@ EntryJson RunEntries::response(const evidence::Entry& entry) {
   if (answered.size() > answered_max) {
     answered.erase(answered.begin());
   }
-  return {.fields = fmt::format(R"("response_time_us":{},"response":{})", entry.time_us,
-                                messages_.response(header, answer->body)),
-          .frame = frame,
-          .is_more = true};
+  std::string fields =
+      packs(frame)
+          ? Packer::gets(entry.time_us - asked_us, packed_response(messages_, header, answer->body))
+          : fmt::format(R"("response_time_us":{},"response":{})", entry.time_us,
+                        messages_.response(header, answer->body));
+  return {.fields = std::move(fields), .frame = frame, .is_more = true};
+}
+
+EntryJson RunEntries::event(const evidence::Entry& entry) {
+  const auto state = evidence::decode_state(entry.text);
+  const auto* log = state ? std::get_if<evidence::LogState>(&*state) : nullptr;
+  if (packer_ && log != nullptr && log->compacted_to == 0) {
+    return {packer_->log(entry, *log)};
+  }
+  return {head("event", entry) + "," +
+          (state ? state_json(*state) : R"("text":)" + json_string(entry.text))};
 }
 
 EntryJson RunEntries::fault(const evidence::Entry& entry) const {

@@ -20,12 +20,14 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 
 #include "broker/evidence/format.h"
 #include "broker/evidence/state.h"
 #include "labs/common/message_json.h"
+#include "labs/common/packer.h"
 
 namespace kraftlab {
 
@@ -39,12 +41,17 @@ struct EntryJson {
 
 class RunEntries {
  public:
+  RunEntries() = default;
+  // Exchanges and log ends in the form of packer.h, except for the exchange with this frame.
+  static RunEntries packed(uint64_t whole_frame = 0);
+
   EntryJson next(const kafka::evidence::Entry& entry);
 
  private:
   using Place = std::pair<uint64_t, uint64_t>;  // connection, sequence
   struct Asked {
     uint64_t frame = 0;
+    int64_t time_us = 0;
     kafka::RequestHeader header;
   };
 
@@ -52,10 +59,15 @@ class RunEntries {
   EntryJson disconnection(const kafka::evidence::Entry& entry);
   EntryJson request(const kafka::evidence::Entry& entry);
   EntryJson response(const kafka::evidence::Entry& entry);
+  EntryJson event(const kafka::evidence::Entry& entry);
   EntryJson fault(const kafka::evidence::Entry& entry) const;
   EntryJson sent(const kafka::evidence::Entry& entry) const;
+  std::string sender(const kafka::evidence::Entry& entry, const kafka::RequestHeader& header) const;
+  bool packs(uint64_t frame) const { return packer_ && frame != whole_frame_; }
 
   MessageJson messages_;
+  std::optional<Packer> packer_;
+  uint64_t whole_frame_ = 0;
   uint64_t frames_ = 0;
   std::map<uint64_t, std::string> connections_;                // open ones: their fields
   std::map<Place, Asked> open_;                                // not answered yet

@@ -97,6 +97,10 @@ bool is_download(const Request& request) {
          (request.path[6] == "key" || request.path[6] == "value");
 }
 
+int64_t frame_in(const Request& request) {
+  return number_in(request, "frame", 0, 1, INT64_MAX);
+}
+
 Refusal unknown_place(const Request& request) {
   return {404,
           fmt::format("the console has no {} /{}", request.method, fmt::join(request.path, "/"))};
@@ -135,10 +139,10 @@ asio::awaitable<Answer> Console::answer_api(Request request) {
     co_return Answer{.body = parts_.live.exists() ? parts_.live.history() : "{\"entries\":[]}"};
   }
   if (is("POST", "api/runs/read")) {
-    co_return co_await parts_.runs.document_of(std::move(request.body));
+    co_return co_await parts_.runs.document_of(std::move(request.body), frame_in(request));
   }
   if (is("GET", "api/runs/*")) {
-    co_return co_await parts_.runs.document(request.path[2]);
+    co_return co_await parts_.runs.document(request.path[2], frame_in(request));
   }
   const auto route =
       std::ranges::find_if(routes, [&](const Route& each) { return is(each.method, each.path); });

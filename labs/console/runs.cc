@@ -144,8 +144,10 @@ asio::awaitable<json> Runs::list() const {
   co_return answer;
 }
 
-asio::awaitable<Answer> Runs::print(const std::string& run) const {
-  const std::vector<std::string> words = {program_.string(), "evidence", "--document", "--", run};
+asio::awaitable<Answer> Runs::print(const std::string& run, int64_t frame) const {
+  const std::vector<std::string> words = {
+      program_.string(),     "evidence", "--document", "--packed", "--frame",
+      std::to_string(frame), "--",       run};
   ProgramEnd end = co_await run_program(words, Errors::Left);
   if (end.status != 0) {
     const json said = json::parse(end.output, nullptr, false);
@@ -155,21 +157,21 @@ asio::awaitable<Answer> Runs::print(const std::string& run) const {
   co_return Answer{.body = std::move(end.output)};
 }
 
-asio::awaitable<Answer> Runs::document(const std::string& id) const {
+asio::awaitable<Answer> Runs::document(const std::string& id, int64_t frame) const {
   require_program();
   if (id.contains('/')) {
     throw Refusal(404, fmt::format("'{}' is not the id of a run", id), "the runs are at /runs");
   }
-  co_return co_await print(id);
+  co_return co_await print(id, frame);
 }
 
-asio::awaitable<Answer> Runs::document_of(std::string evidence) const {
+asio::awaitable<Answer> Runs::document_of(std::string evidence, int64_t frame) const {
   require_program();
   static int number = 0;
   const fs::path path = state_ / "console" / fmt::format("read-{}", ++number);
   const KeptFile file(path, evidence);
   evidence = std::string();  // it may be long
-  co_return co_await print(path.string());
+  co_return co_await print(path.string(), frame);
 }
 
 std::unique_ptr<Feed> Runs::follow_latest() const {

@@ -20,15 +20,16 @@ class Runs {
       : context_(context), program_(std::move(program)), state_(std::move(state)) {}
 
   asio::awaitable<json> list() const;
-  // The run document of a run's id, or of an evidence file's bytes.
-  asio::awaitable<Answer> document(const std::string& id) const;
-  asio::awaitable<Answer> document_of(std::string evidence) const;
+  // The packed document of a run's id, or of an evidence file's bytes. With a frame other than 0:
+  // only that exchange, whole.
+  asio::awaitable<Answer> document(const std::string& id, int64_t frame) const;
+  asio::awaitable<Answer> document_of(std::string evidence, int64_t frame) const;
   // {"id"} of each run that is judged from now on.
   std::unique_ptr<Feed> follow_latest() const;
 
  private:
   void require_program() const;
-  asio::awaitable<Answer> print(const std::string& run) const;
+  asio::awaitable<Answer> print(const std::string& run, int64_t frame) const;
 
   asio::io_context& context_;
   std::filesystem::path program_;

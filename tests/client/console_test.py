@@ -205,7 +205,12 @@ def test_a_graded_run_is_listed_and_shown(tmp_path):
         assert {"id": "01", "title": "The first message", "state": "new"} in listed["labs"]
         shown = console.json("GET", f"/api/runs/{run['id']}")
         assert shown["verdict"]["outcome"] == "PASS"
-        assert "Produce" in [entry.get("api") for entry in shown["entries"]]
+        asks = [entry["asks"] for entry in shown["entries"] if "asks" in entry]
+        frame = next(frame for _, frame, sender, *_ in asks
+                     if isinstance(sender, dict) and sender["api"] == "Produce")
+        whole = console.json("GET", f"/api/runs/{run['id']}?frame={frame}")
+        assert (whole["frame"], whole["api"]) == (frame, "Produce") and "timeout_ms" in whole["request"]
+        assert "no frame" in console.json("GET", f"/api/runs/{run['id']}?frame=999999", status=404)["error"]
         evidence = (tmp_path / "runs" / run["id"] / "evidence").read_bytes()
         answer = console.ask("POST", "/api/runs/read", evidence, Content_Type="application/octet-stream")
         assert json.loads(answer.body)["entries"] == shown["entries"]

@@ -6,6 +6,7 @@ Times are the reader's, so they need a quiet machine and an optimized build. Whe
 what the browser's main thread worked, which a busy machine changes little.
 """
 
+import gzip
 import os
 import pathlib
 import statistics
@@ -31,6 +32,7 @@ TOPICS = 3000
 REQUESTS_A_SECOND = 1700  # each is three events: a request, its answer, a log that grew
 LOAD_SECONDS = 10
 FRAMES = 50_000           # of the run that is opened
+RUN = "00-long"           # its id
 MAGIC = 8                 # bytes at the head of an evidence file
 REQUESTS = {3, 10}        # their types in it: broker/evidence/format.h
 
@@ -40,6 +42,26 @@ SHOWN = """(selector) => new Promise((done) => {
     ? requestAnimationFrame(() => done(performance.now())) : requestAnimationFrame(look));
   look();
 })"""
+
+WATCH = """(text) => { window.seen = new Promise((done) => {
+  const look = () => (document.body.textContent.includes(text) ? done(Date.now()) : requestAnimationFrame(look));
+  look();
+}); }"""
+
+# Counts the entries that the page takes in, and its pictures from the first entry to the last.
+COUNT = """async () => {
+  const { Live } = await import('/model/live.mjs');
+  const { add } = Live.prototype;
+  const counted = window.counted = { events: 0 };
+  let pictures = 0;
+  const count = () => { pictures += 'first' in counted; requestAnimationFrame(count); };
+  count();
+  Live.prototype.add = function (entries) {
+    counted.first ??= performance.now();
+    Object.assign(counted, { last: performance.now(), events: counted.events + entries.length, pictures });
+    return add.call(this, entries);
+  };
+}"""
 
 
 def say(name, figure, wanted=""):
@@ -59,6 +81,32 @@ def first_paint(page, address):
         times.append(page.evaluate("""() => new Promise((done) => new PerformanceObserver((list) =>
           done(list.getEntries()[0].startTime)).observe({ type: 'paint', buffered: true }))"""))
     return statistics.median(times)
+
+
+def loaded_kb(browser, address, selector):
+    """The files that a new visitor loads until the element is there, each compressed by itself."""
+    page = browser.new_page()
+    files = []
+    page.on("response", lambda answer: "/api/" in answer.url or files.append(answer))
+    page.goto(address)
+    page.wait_for_selector(selector)
+    size = sum(len(gzip.compress(file.body())) for file in files)
+    page.close()
+    return size / 1000
+
+
+def record_is_seen(page, address, bootstrap):
+    """From the start of kcat until its record is on the page."""
+    def send(text):
+        page.evaluate(WATCH, text)
+        sent = time.time() * 1000
+        subprocess.run(["kcat", "-P", "-b", bootstrap, "-t", "letters"], text=True, input=text, check=True)
+        return page.evaluate("window.seen") - sent
+
+    page.goto(address)
+    page.get_by_text("● live").wait_for()
+    send("the topic is created")
+    return statistics.median(send(f"letter {number}") for number in range(5))
 
 
 def load(bootstrap, seconds=LOAD_SECONDS, requests=0):
@@ -95,13 +143,14 @@ def worked_ms(metrics):
 
 
 def busy_page(page, metrics, bootstrap):
-    """Pictures a second, their CPU time, and the client's p99, while the page follows a busy broker."""
-    page.evaluate("""() => { window.pictures = 0;
-      const count = () => { ++window.pictures; requestAnimationFrame(count); }; count(); }""")
+    """While the page follows a busy broker: the events that it was told of and its pictures, each a
+    second; a picture's CPU time; the client's p99."""
+    page.evaluate(COUNT)
     before = worked_ms(metrics)
     p99 = load(bootstrap, LOAD_SECONDS)
-    pictures = page.evaluate("window.pictures")
-    return pictures / LOAD_SECONDS, (worked_ms(metrics) - before) / pictures, p99
+    events, pictures, seconds = page.evaluate("""() => [counted.events, counted.pictures,
+      (counted.last - counted.first) / 1000]""")
+    return events / seconds, pictures / seconds, (worked_ms(metrics) - before) / pictures, p99
 
 
 def newest_frames(live, evidence):
@@ -128,25 +177,42 @@ def follow_busy_broker(page, metrics, console, node):
     alone = load(node.bootstrap)
     page.goto(console.address)
     page.wait_for_selector(".beat")
-    pictures, work, followed = busy_page(page, metrics, node.bootstrap)
-    say(f"pictures a second at {3 * REQUESTS_A_SECOND} events a second",
-        f"{pictures:.0f}, each {work:.0f} ms of CPU", "50")
+    events, pictures, work, followed = busy_page(page, metrics, node.bootstrap)
+    say("events a second that reach the page", f"{events:.0f}", "5000")
+    say("pictures a second meanwhile", f"{pictures:.0f}, each {work:.0f} ms of CPU", "50")
+    say("what the page says of the rest", page.locator(".about").inner_text().split("live")[-1].strip(),
+        "N events not shown")
     say("the client's p99 without a browser, and with one", f"{alone:.1f} ms, {followed:.1f} ms",
         "the same")
 
 
 def open_long_run(page, metrics, console, node, folder):
     load(node.bootstrap, requests=FRAMES)
-    evidence = folder / "evidence"
+    evidence = console.folder / "runs" / RUN / "evidence"
+    evidence.parent.mkdir(parents=True)
     frames = newest_frames(folder / "live", evidence)
+    for how, open_run in (("by its link", open_by_link), ("as a file", open_as_file)):
+        times = [open_run(page, metrics, console, evidence) for _ in range(3)]
+        opened, work = map(statistics.median, zip(*times))
+        say(f"a run of {frames} frames ({evidence.stat().st_size / 1e6:.0f} MB) is opened {how}",
+            f"{opened:.0f} ms, {work:.0f} ms of CPU", "under 1000 ms")
+    say("what the page of a run loads, compressed",
+        f"{loaded_kb(page.context.browser, f'{console.address}/run/{RUN}', '.strip'):.1f} KB", "under 60 KB")
+
+
+def open_by_link(page, metrics, console, _):
+    page.goto("about:blank")
+    page.goto(f"{console.address}/run/{RUN}", wait_until="commit")
+    return page.evaluate(SHOWN, ".strip"), worked_ms(metrics)
+
+
+def open_as_file(page, metrics, console, evidence):
     page.goto(f"{console.address}/runs")
     page.wait_for_selector("input[type=file]", state="attached")
-    begin, before = page.evaluate("performance.now()"), worked_ms(metrics)
+    page.evaluate("addEventListener('change', () => { window.chosen = performance.now(); }, true)")
+    before = worked_ms(metrics)
     page.set_input_files("input[type=file]", evidence)
-    page.wait_for_selector(".strip")
-    opened = page.evaluate(SHOWN, ".strip") - begin
-    say(f"a run of {frames} frames ({evidence.stat().st_size / 1e6:.0f} MB) is opened after",
-        f"{opened:.0f} ms, {worked_ms(metrics) - before:.0f} ms of CPU", "under 1000 ms")
+    return page.evaluate(SHOWN, ".strip") - page.evaluate("window.chosen"), worked_ms(metrics) - before
 
 
 def list_topics(page, console, node):
@@ -174,6 +240,10 @@ def main():
             metrics = page.context.new_cdp_session(page)
             metrics.send("Performance.enable", {"timeDomain": "threadTicks"})
             say("first paint", f"{first_paint(page, console.address):.0f} ms", "under 200 ms")
+            say("a record of kcat is on the page after",
+                f"{record_is_seen(page, console.address, node.bootstrap):.0f} ms", "under 200 ms")
+            say("what the home page loads, compressed",
+                f"{loaded_kb(browser, console.address, '.beat'):.1f} KB", "under 60 KB")
             follow_busy_broker(page, metrics, console, node)
             open_long_run(page, metrics, console, node, folder)
             list_topics(page, console, node)

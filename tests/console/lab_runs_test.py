@@ -4,15 +4,26 @@ solution of every lab. With KRAFTLAB_PICTURES=FOLDER there is a picture of each 
 import os
 import pathlib
 import re
+import subprocess
 import tomllib
 
 import pytest
 from playwright.sync_api import expect
 
-from real_console import RealConsole, grade
+from real_console import LABS as PROGRAM, RealConsole, environment_of, grade
 
 FOLDER = pathlib.Path(os.environ["KRAFTLAB_ROOT"]) / "labs"
 LABS = sorted(toml.parent for toml in FOLDER.glob("[0-9]*/lab.toml"))
+
+# What the model makes of a document: each step's words, and the logs at the end.
+TOLD = """async (text) => {
+  const [{ Run }, { unpack }] = await Promise.all([import('/model/run.mjs'), import('/model/unpack.mjs')]);
+  const run = new Run(unpack(JSON.parse(text)));
+  const steps = run.steps.map((step) => [step.time, step.end, step.frame, step.who, step.to, step.verb,
+    step.object, step.facts, step.answer, step.tone, step.quiet, step.text, step.retryOf?.frame]);
+  const logs = [...run.last.partitions.values()].flatMap((partition) => [...partition.logs.values()]);
+  return [...steps, ...logs].map((each) => JSON.stringify(each));
+}"""
 
 
 def solutions():
@@ -57,4 +68,26 @@ def test_run_opens_at_what_decided_it(lab, solution, expected, console, new_page
     page.keyboard.press("Home")
     page.keyboard.press("ArrowRight")
     expect(page).to_have_url(re.compile("#[ft][0-9]+$"))
+    assert page.evaluate(TOLD, document_of(console, verdict["run"], "--packed")) == \
+        page.evaluate(TOLD, document_of(console, verdict["run"]))
     assert trouble == []
+
+
+def document_of(console, run, *options):
+    return subprocess.run([PROGRAM, "evidence", run, "--document", *options], check=True, text=True,
+                          env=environment_of(console.folder), capture_output=True, timeout=60).stdout
+
+
+@pytest.mark.parametrize("is_handed_in", [False, True], ids=["graded", "handed-in"])
+def test_whole_request_is_fetched_when_its_json_is_opened(is_handed_in, console, new_page):
+    page = new_page()
+    run = grade(console.folder, "01", FOLDER / "01_first_message/author/reference_console")["run"]
+    page.goto(f"{console.address}/runs")
+    if is_handed_in:
+        page.get_by_label("Open an evidence file").set_input_files(console.folder / "runs" / run / "evidence")
+    else:
+        page.get_by_role("link", name=run).click()
+    page.locator(".beat", has_text="Produce").first.click()
+    page.get_by_text("as JSON").click()
+    expect(page.locator(".request pre")).to_contain_text('"timeout_ms"')
+    expect(page.locator(".request pre")).to_contain_text('"log_append_time_ms"')

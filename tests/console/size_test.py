@@ -1,7 +1,9 @@
-"""What a browser loads for the home page."""
+"""What a browser loads for a page."""
 
 import gzip
 import re
+
+import pytest
 
 from fake_console import PAGE
 
@@ -15,8 +17,9 @@ def modules(file, found):
     return found
 
 
-def test_home_page_is_under_sixty_kilobytes():
-    files = modules(PAGE / "places/wire.mjs", modules(PAGE / "app.mjs", set()))
+@pytest.mark.parametrize("place", ["wire", "run"])  # the largest two
+def test_page_is_under_sixty_kilobytes(place):
+    files = modules(PAGE / f"places/{place}.mjs", modules(PAGE / "app.mjs", set()))
     files |= {PAGE / "index.html", PAGE / "console.css"}
-    assert len(files) > 30
+    assert len(files) > 20
     assert sum(len(gzip.compress(file.read_bytes())) for file in files) < 60_000

@@ -10,9 +10,7 @@
 // A place is made with (app, parts of the path). It has view(), and may have title, key(name), which
 // is true if it used the key, moved(), for a new #hash, and close().
 import { get } from './api.mjs';
-import { whenSizesChange } from './sizes.mjs';
-import { styled } from './styles.mjs';
-import { draw, h } from './view.mjs';
+import { draw, h, styled, whenSizesChange } from './view.mjs';
 
 const places = {
   '': () => import('./places/wire.mjs'),

@@ -2,6 +2,10 @@
 import { beatOfFrame } from './model/beats.mjs';
 import { Run } from './model/run.mjs';
 import { Layout, room_below } from './parts/layout.mjs';
+import { statePanel } from './parts/state_panel.mjs';
+import { strip } from './parts/strip.mjs';
+import { talk } from './parts/talk.mjs';
+import { h } from './view.mjs';
 
 const margin = 60;  // px kept visible above and below the cursor's beat
 const bar_height = 34;
@@ -140,4 +144,13 @@ export class Player {
     else return false;
     return true;
   }
+}
+
+export const timeInHash = () => Number(/^#t(\d+)/.exec(location.hash)?.[1] ?? 0);
+
+// The strip, the conversation and the state, below `head`.
+export function recordingView(player, head) {
+  if (!player.beat) return h('p', { class: 'empty' }, 'No request reached the broker.');
+  return [head ?? h('i', { hidden: true }), strip(player),
+          h('main', { class: 'both' }, talk(player), statePanel(player))];
 }

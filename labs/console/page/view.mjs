@@ -93,3 +93,43 @@ function setStyle(style, before, after) {
     if (before[name] !== after[name]) style.setProperty(name, after[name]);
   }
 }
+
+// The sizes of elements that drawings depend on. `drawn: measured('strip')` watches an element,
+// sizeOf('strip') is its size at the last drawing.
+const sizes = new Map();
+const watched = new WeakMap();
+const unknown = { width: 0, height: 0 };
+let onChange = () => {};
+
+const observer = new ResizeObserver((entries) => {
+  if (entries.map(({ target }) => note(watched.get(target), target)).includes(true)) onChange();
+});
+
+function note(name, { clientWidth: width, clientHeight: height }) {
+  const before = sizeOf(name);
+  if (before.width === width && before.height === height) return false;
+  sizes.set(name, { width, height });
+  return true;
+}
+
+export const sizeOf = (name) => sizes.get(name) ?? unknown;
+export const whenSizesChange = (callback) => { onChange = callback; };
+
+export const measured = (name) => (element) => {
+  if (watched.get(element) === name) return;
+  watched.set(element, name);
+  observer.observe(element);
+  if (note(name, element)) onChange();
+};
+
+// The styles of lists and forms come with the first place that needs them.
+let styles;
+
+export function styled(module) {
+  styles ??= new Promise((done) => {
+    const link = document.createElement('link');
+    Object.assign(link, { rel: 'stylesheet', href: '/places.css', onload: done, onerror: done });
+    document.head.append(link);
+  });
+  return styles.then(() => module);
+}

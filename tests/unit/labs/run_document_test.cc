@@ -123,6 +123,40 @@ TEST(RunDocument, BytesThatAreNoTextAndQuotesStayJson) {
       "</script>\n\"records\":1,\xEF\xBF\xBD");
 }
 
+TEST(RunDocument, ThePackedFormNamesASenderOnceAndCountsTimesFromTheOneBefore) {
+  const std::vector<Entry> entries = {
+      produce_request("shop", "97 EUR"), produce_response(142),
+      entry_of(Type::Event, 35, "payments-0: log end 143, high watermark 140"),
+      produce_request("shop", "x"), produce_request("bank", "x")};
+  const auto packed =
+      nlohmann::json::parse(run_document(entries, nullptr, EntryForm::Packed))["entries"];
+  ASSERT_EQ(packed.size(), 4u);
+  EXPECT_EQ(packed[0]["asks"][2]["client_id"], "shop");
+  EXPECT_EQ(packed[0]["asks"][4].dump(),
+            R"([0,null,"payments",0,1,4000,-1,40,1000,"none",[[0,0,null,"97 EUR"]]])");
+  EXPECT_EQ(packed[0]["gets"].dump(), R"([10,["payments",0,0,142]])");
+  EXPECT_EQ(packed[1]["log"].dump(), R"([15,0,"payments",0,143,140,0])");
+  EXPECT_EQ(packed[2]["asks"][2], 0);
+  EXPECT_EQ(packed[3]["asks"][2]["client_id"], "bank");
+}
+
+TEST(RunDocument, AConnectionNumberThatIsUsedAgainIsANewSender) {
+  Entry connection = entry_of(Type::Connection, 10, "PLAINTEXT");
+  connection.peer = "127.0.0.1:6000";
+  const std::vector<Entry> entries = {produce_request("shop", "x"), connection,
+                                      produce_request("shop", "x")};
+  const auto packed = nlohmann::json::parse(run_document(entries, nullptr, EntryForm::Packed));
+  EXPECT_EQ(packed["entries"][2]["asks"][2]["peer"], "127.0.0.1:6000");
+}
+
+TEST(RunDocument, OneExchangeIsPrintedAsInTheWholeDocument) {
+  const std::vector<Entry> entries = {produce_request("shop", "a"), produce_response(0),
+                                      produce_request("shop", "b"), produce_response(1)};
+  EXPECT_EQ(nlohmann::json::parse(exchange_document(entries, 2)),
+            document_of(entries)["entries"][1]);
+  EXPECT_EQ(exchange_document(entries, 3), "");
+}
+
 TEST(RunEntries, AFollowerGetsTheAnswerAsMoreOfTheSameFrame) {
   RunEntries entries;
   EXPECT_EQ(nlohmann::json::parse(object_of(entries.next(produce_request("shop", "x"))))["frame"],

@@ -16,20 +16,30 @@ const not_coordinator = 16;
 const rebalance_in_progress = 27;
 
 const failed = (code) => ({ tone: 'error', quiet: false, answer: errorName(code) });
-const placesOf = (parts) => `${parts[0].topic}[${parts.map((part) => part.partition).join(',')}]`;
+const placesOf = (parts) => (parts.length === 1 && parts[0].place) ||
+  `${parts[0].topic}[${parts.map((part) => part.partition).join(',')}]`;
 const sum = (parts) => parts.reduce((total, part) => total + part.count, 0);
 
-// Sent batches by what is in them, to find retries and records that were written twice.
+const isSame = (a, b) => a.place === b.place && a.records.length === b.records.length &&
+  a.records.at(-1)[3] === b.records.at(-1)[3];
+
+// Sent batches by what is in them, to find retries and records that were written twice. The same batch
+// sent again has the same time and records.
 export class SentBatches {
-  constructor() { this.last = new Map(); }
+  constructor() { this.byTime = new Map(); }  // time -> first value -> { produced, step, earlier }
 
   // The try before this one, by the same client; null if it is the first.
   before(produced, who) {
-    const before = produced.signature ? this.last.get(produced.signature) : undefined;
-    return before?.step.who === who ? before : null;
+    let sent = this.byTime.get(produced.batch?.time_ms)?.get(produced.records[0]?.[3]);
+    while (sent && !isSame(sent.produced, produced)) sent = sent.earlier;
+    return sent?.step.who === who ? sent : null;
   }
   add(produced, step) {
-    if (produced.signature) this.last.set(produced.signature, { base: produced.base, step });
+    const { batch, records } = produced;
+    if (records.length === 0) return;
+    if (!this.byTime.has(batch.time_ms)) this.byTime.set(batch.time_ms, new Map());
+    const byValue = this.byTime.get(batch.time_ms);
+    byValue.set(records[0][3], { produced, step, earlier: byValue.get(records[0][3]) });
   }
 }
 
@@ -39,8 +49,8 @@ function produceAnswer(produced, before, { response, recognized }) {
   if (produced.error) return { tone: 'error', answer: errorName(produced.error) };
   if (recognized) return { tone: 'known', answer: `already stored${at}` };
   if (!response) return { tone: 'silent', answer: 'no answer' };
-  const stored = before?.base ?? null;
-  if (stored === null || produced.base === null) return { answer: `stored${at}` };
+  const stored = before?.produced.base ?? null;
+  if (stored === null || produced.base === null) return { tone: 'ok', answer: `stored${at}` };
   return stored === produced.base
     ? { tone: 'known', answer: `already stored${at}` }
     : { tone: 'twice', answer: `stored again${at}` };
@@ -55,7 +65,8 @@ function describeProduce(exchange, { sent }) {
   if (first.batch?.producer_id >= 0) facts.push(`seq ${first.batch.sequence}`);
   if (exchange.request.acks !== -1) facts.push(`acks=${exchange.request.acks}`);
   if (exchange.request.transactional_id) facts.push(`in ${exchange.request.transactional_id}`);
-  const silentByDesign = exchange.request.acks === 0 && !exchange.response;
+  const { tone, answer } = exchange.request.acks === 0 && !exchange.response
+    ? { tone: 'ok', answer: 'no answer asked for' } : produceAnswer(first, before, exchange);
   return {
     quiet: parts.every((part) => isInternal(part.topic)),
     object: placesOf(parts),
@@ -66,8 +77,8 @@ function describeProduce(exchange, { sent }) {
     from: first.base,
     till: first.base === null ? null : first.base + first.count,
     key: `Produce ${first.topic}`,
-    ...(silentByDesign ? { answer: 'no answer asked for' }
-      : produceAnswer(first, before, exchange)),
+    tone,
+    answer,
   };
 }
 
@@ -306,31 +317,22 @@ function faultOf(fault, step) {
   return {};
 }
 
+function describe(exchange, context) {
+  try {
+    return (describers[exchange.api] ?? describeOther)(exchange, context);
+  } catch {  // a version of the message that has other fields
+    return { answer: exchange.cut ? 'too long to record whole' : '' };
+  }
+}
+
 // context: { sent: SentBatches, joined: Set of actors, isNode }
 export function callOf(exchange, context) {
-  const step = {
-    type: 'call',
-    time: exchange.time_us,
-    end: exchange.sent_time_us ?? exchange.response_time_us ?? exchange.time_us,
-    frame: exchange.frame,
-    who: exchange.who,
-    to: exchange.to,
-    api: exchange.api,
-    exchange,
-    verb: exchange.api,
-    object: '',
-    facts: [],
-    answer: '',
-    tone: 'ok',
-    quiet: true,
-    key: exchange.api,
-  };
-  const described = describers[exchange.api] ?? describeOther;
-  try {
-    Object.assign(step, described(exchange, context));
-  } catch (error) {  // a version of the message that has other fields
-    step.answer = exchange.cut ? 'too long to record whole' : '';
-  }
+  const { api, frame, who, to, time_us: time } = exchange;
+  const { verb = api, object = '', facts = [], answer = '', tone = 'ok', quiet = true, key = api,
+          count, parts, got, from, till, retryOf, isShared } = describe(exchange, context);
+  const end = exchange.sent_time_us ?? exchange.response_time_us ?? time;
+  const step = { type: 'call', time, end, frame, who, to, api, exchange, verb, object, facts, answer,
+                 tone, quiet, key, count, parts, got, from, till, retryOf, isShared, rules: null };
   if (exchange.fault && !/^mark/.test(exchange.fault)) {
     Object.assign(step, { fault: exchange.fault, quiet: false }, faultOf(exchange.fault, step));
   }

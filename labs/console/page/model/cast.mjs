@@ -3,6 +3,7 @@
 // a live recording grows, because `known` is the cast of the last drawing.
 import { Programs, seatsIn } from './programs.mjs';
 import { replicaOf } from './messages.mjs';
+import { isInternal } from './text.mjs';
 
 const lanes_max = 8;  // more clients than that share the last lane
 const hues = 5;
@@ -63,8 +64,17 @@ export class Cast {
 
   addSpeakers(entries, known) {
     const names = new Set(known);
+    const latest = new Map();  // connection -> an exchange of it
     for (const entry of entries) {
       if (entry.kind !== 'exchange') continue;
+      const like = latest.get(entry.connection);
+      if (like && like.listener === entry.listener && like.client_id === entry.client_id &&
+          replicaOf(like) === replicaOf(entry)) {
+        entry.who = like.who;
+        entry.to = like.to;
+        continue;
+      }
+      latest.set(entry.connection, entry);
       entry.who = this.speakerOf(entry);
       entry.to = `n${this.nodeAt(entry)}`;
       if (entry.who.startsWith('c:')) names.add(entry.who.slice(2));
@@ -126,6 +136,40 @@ export function livesOf(actor, exchanges, deaths) {
       lives.push(life);
     }
     life.to = life.died ?? Math.max(life.to, entry.response_time_us ?? entry.time_us);
+  }
+  return lives;
+}
+
+export const controllersOf = (cast) =>
+  cast.nodes.filter((node) => /controller/.test(node.role)).length;
+
+function roleOf(node, state, controllers) {
+  const own = [...state.partitions.values()].filter((p) => !isInternal(p.topic) && p.logs.has(node));
+  const leads = controllers > 1 ? state.quorum?.leader === node
+    : own.some((partition) => partition.leader === node);
+  if (state.down.has(node)) return state.down.get(node);
+  if (state.isCut(node)) return leads ? 'cut leads' : 'cut';
+  if (leads) return 'leads';
+  if (controllers > 1) return 'follows';
+  if (own.length === 0) return 'up';
+  return own.every((partition) => partition.isr.includes(node)) ? 'follows' : 'behind';
+}
+
+// How each node of a cluster fared: [{ from, to, now }], where now is "leads", "follows", "behind",
+// "up", "cut", "cut leads", "paused" or "dead". Looks at the state once for each of the times.
+export function livesOfNodes(cast, times, timeline) {
+  const controllers = controllersOf(cast);
+  const lives = new Map(cast.nodes.map(({ node }) => [node, []]));
+  if (!cast.isCluster) return lives;
+  for (const time of times) {
+    const state = timeline.at(time);
+    for (const [node, spans] of lives) {
+      const now = roleOf(node, state, controllers);
+      const last = spans.at(-1);
+      if (last?.now === now) continue;
+      if (last) last.to = time;
+      spans.push({ from: time, to: Infinity, now });
+    }
   }
   return lives;
 }

@@ -54,7 +54,7 @@ export class Live {
 
   complete({ kind, frame, ...fields }) {
     const exchange = this.exchanges.get(frame);
-    if (exchange) Object.assign(exchange, fields);
+    if (exchange) Object.assign(exchange, fields, { parts: undefined });
   }
 
   cut() {

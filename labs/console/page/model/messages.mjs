@@ -4,21 +4,17 @@
 const nobody = { error_code: 0 };
 const topicOf = (topic) => topic.name || topic.topic || topic.topic_id || '?';
 
-export const placeOf = (topic, partition) => `${topic}[${partition}]`;
-
-// Each partition of a Produce request:
-//   { topic, partition, place, batch, count, records, signature, error, base }
-// base: the first offset that the broker answered, or null.
-export function producedIn(exchange) {
-  if (exchange[read]?.response !== exchange.response || !exchange[read]) {
-    exchange[read] = { response: exchange.response, produced: readProduced(exchange) };
-  }
-  return exchange[read].produced;
+// "orders[0]". Each is made once: it is the key of many maps.
+const places = new Map();
+export function placeOf(topic, partition) {
+  if (!places.has(topic)) places.set(topic, []);
+  return places.get(topic)[partition] ??= `${topic}[${partition}]`;
 }
 
-// Several parts of the page ask, and a live recording is read again and again. (A WeakMap with an entry
-// for each request of a long run costs more than the reading.)
-const read = Symbol('produced');
+// Each partition of a Produce request, read once:
+//   { topic, partition, place, batch, count, records, error, base }
+// base: the first offset that the broker answered, or null.
+export const producedIn = (exchange) => exchange.parts ??= readProduced(exchange);
 
 function readProduced(exchange) {
   const answers = new Map();
@@ -50,20 +46,15 @@ function producedTo(topic, data, answers) {
     batch: batches[0],
     count: batches.reduce((sum, batch) => sum + batch.count, 0),
     records,
-    signature: signatureOf(place, batches, records),
     error: answer.error_code,
     base: answer.error_code === 0 && base >= 0 ? base : null,
   };
 }
 
-// The same batch sent again has the same times and records. '' if the records are not known.
-function signatureOf(place, [batch], records) {
-  if (records.length === 0) return '';
-  return `${place}|${batch.time_ms}|${records.length}|${records[0][3]}|${records.at(-1)[3]}`;
-}
-
 // Each partition of a Fetch answer that has records or an error.
-export function fetchedIn(exchange) {
+export const fetchedIn = (exchange) => exchange.parts ??= readFetched(exchange);
+
+function readFetched(exchange) {
   const wanted = new Map();
   for (const topic of exchange.request?.topics ?? []) {
     for (const each of topic.partitions ?? []) {

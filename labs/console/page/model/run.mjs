@@ -1,11 +1,8 @@
 // Run: a recording, read. In goes the document of labs/common/run_document.h; out come the steps,
 // the beats, and the state at any moment. Pure: no browser, no clock.
-import { axisOf } from './axis.mjs';
 import { beatsOf } from './beats.mjs';
-import { Cast, livesOf } from './cast.mjs';
-import { controllersOf, livesOfNodes } from './nodes.mjs';
+import { Cast, controllersOf, livesOf, livesOfNodes } from './cast.mjs';
 import { Steps } from './steps.mjs';
-import { linkEvents } from './links.mjs';
 import { placeOf } from './messages.mjs';
 import { clock, span } from './text.mjs';
 import { Timeline } from './timeline.mjs';
@@ -43,7 +40,6 @@ export class Run {
     Object.assign(this, { run, end, verdict });
     this.entries = entries;
     this.cast = new Cast({ run, end, entries }, known);
-    linkEvents(entries);
     const programs = this.cast.programs.moments(entries);
     this.timeline = new Timeline(entries, programs, this.cast);
     this.start = entries.find((entry) => !entry.kept)?.time_us ?? end?.began_us ?? 0;
@@ -51,6 +47,8 @@ export class Run {
     const { findings, ruled } = readFindings(verdict);
     this.findings = findings;
     this.steps = new Steps({ moments: this.timeline.moments, cast: this.cast, ruled }).all;
+    this.shown = this.steps.filter((step) => !step.quiet);
+    this.hidden = this.steps.length - this.shown.length;
     this.readLives(programs.filter(({ is }) => is === 'killed'));
     this.last = this.timeline.at(Infinity).clone();
     this.extents = extentsIn(entries, this.last);
@@ -65,7 +63,6 @@ export class Run {
     return clock(time / 1000).slice(0, isExact ? undefined : 8);
   }
 
-  get hidden() { return this.steps.filter((step) => step.quiet).length; }
   stateAt(time) { return this.timeline.at(time); }
   get readers() { return this.timeline.readers; }
 
@@ -81,7 +78,7 @@ export class Run {
   readLives(deaths) {
     const spoken = new Map(this.cast.clients.map((actor) => [actor.id, []]));
     for (const entry of this.entries) spoken.get(entry.who)?.push(entry);
-    const heard = new Set(this.steps.filter((step) => !step.quiet).map((step) => step.who));
+    const heard = new Set(this.shown.map((step) => step.who));
     for (const actor of this.cast.clients) {
       actor.isHeard = heard.has(actor.id);  // others have no lane until routine requests are shown
       actor.lives = livesOf(actor, spoken.get(actor.id), deaths);
@@ -99,7 +96,7 @@ export class Run {
   }
 
   makeAxis() {
-    const shown = this.steps.filter((step) => !step.quiet);
+    const { shown } = this;
     const first = shown.find((step) => step.type === 'call' && step.who !== 'lab');
     return axisOf(shown.map((step) => step.time), this.start, this.finish, first?.time ?? Infinity);
   }
@@ -111,4 +108,40 @@ export class Run {
       step.tone === 'known' || step.icon === 'dead'));
     return worth ?? beats.at(-1);
   }
+}
+
+// The axis: where a moment is in the overview, from 0 to 1. 55 % clock and 45 % order: of twelve requests
+// in a millisecond each can be seen, and so can a pause. A pause counts for at most 22 % of the whole,
+// the time before the first request for 4 %.
+const clock_part = 0.55;
+const pause_max = 0.22;
+const start_max = 0.04;
+
+export function axisOf(times, start, end, firstRequest) {
+  const marks = Float64Array.from(times.concat(start, end)).sort()
+    .filter((time, i, all) => time !== all[i - 1]);
+  const total = end - start || 1;
+  const clocks = new Float64Array(marks.length);
+  for (let i = 1; i < marks.length; ++i) {
+    const most = marks[i] <= firstRequest ? start_max : pause_max;
+    clocks[i] = clocks[i - 1] + Math.min(marks[i] - marks[i - 1], total * most);
+  }
+  const last = marks.length - 1 || 1;
+  const places = clocks.map((clock, i) =>
+    (clock_part * clock) / (clocks.at(-1) || 1) + ((1 - clock_part) * i) / last);
+  return (time) => place(time, marks, places);
+}
+
+function place(time, marks, places) {
+  if (time <= marks[0]) return 0;
+  if (time >= marks.at(-1)) return 1;
+  let low = 0;
+  let high = marks.length - 1;
+  while (high - low > 1) {
+    const middle = (low + high) >> 1;
+    if (marks[middle] <= time) low = middle;
+    else high = middle;
+  }
+  const part = (time - marks[low]) / (marks[high] - marks[low]);
+  return places[low] + (places[high] - places[low]) * part;
 }

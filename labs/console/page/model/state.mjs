@@ -88,7 +88,7 @@ export class State {
     const node = this.cast.nodeAt(entry);
     for (const produced of producedIn(entry)) {
       if (produced.error && !after_append.has(produced.error)) continue;
-      const log = `${produced.place}@${node}`;
+      const log = placeOf(produced.place, node);
       if (!this.waiting.has(log)) this.waiting.set(log, []);
       const waiting = this.waiting.get(log);
       waiting.push({ produced, who: entry.who, frame: entry.frame,
@@ -151,7 +151,7 @@ export class State {
     }
   }
 
-  waitingFor(partition, log) { return this.waiting.get(`${partition.place}@${log.node}`) ?? []; }
+  waitingFor(partition, log) { return this.waiting.get(placeOf(partition.place, log.node)) ?? []; }
 
   // Where the next known batch begins. What is before it has another writer: a transaction's marker.
   nextSent(partition, log, end) {
@@ -165,8 +165,8 @@ export class State {
     if (at < 0) at = waiting.findIndex(({ produced }) =>
       produced.base === null && produced.count <= end - log.end);
     if (at < 0) return undefined;
-    const { produced: { count, records }, ...sender } = waiting.splice(at, 1)[0];
-    return { from: log.end, to: log.end + Math.max(count, 1), records, ...sender };
+    const [{ produced: { count, records }, who, frame, transaction }] = waiting.splice(at, 1);
+    return { from: log.end, to: log.end + Math.max(count, 1), records, who, frame, transaction };
   }
 
   // From another replica, or from before the recording.

@@ -4,6 +4,7 @@ import { Marks } from './marks.mjs';
 import { span } from './text.mjs';
 
 const waitsForData = ({ api }) => api === 'Fetch' || api === 'ShareFetch';
+const none = [];
 const waits_us = 100_000;  // others did not wait for such an answer: it is a row of its own
 
 // The answer of a call that took long, where it came.
@@ -47,7 +48,7 @@ export class Steps {
       step.answer += ', never arrived';
     }
     if (waitsForData(entry)) step.time = step.end;
-    step.rules = this.ruled.get(entry.frame) ?? [];
+    step.rules = this.ruled.get(entry.frame) ?? none;
     if (step.rules.length > 0) step.quiet = false;
     if (!step.quiet && step.api === 'Produce' && step.end - step.time > waits_us) {
       this.late.set(entry, lateAnswer(step));

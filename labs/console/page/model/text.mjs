@@ -1,6 +1,7 @@
 // How numbers, times and offsets are written, everywhere on the page.
 
-export const number = (value) => `${value}`.replace(/\B(?=(\d{3})+$)/g, ',');
+export const number = (value) =>
+  (value < 1000 ? `${value}` : `${value}`.replace(/\B(?=(\d{3})+$)/g, ','));
 export const count = (value, one, many = `${one}s`) =>
   `${number(value)} ${value === 1 ? one : many}`;
 

@@ -1,11 +1,10 @@
 // What the live recording has about a group: who read each partition, and what happened to the members.
 // Here the two protocols differ: one stops everybody, the other only the partitions that move.
 import { Follower } from '../follower.mjs';
-import { axisOf } from '../model/axis.mjs';
+import { axisOf } from '../model/run.mjs';
 import { Run } from '../model/run.mjs';
 import { clock, count, cut, span } from '../model/text.mjs';
-import { measured, sizeOf } from '../sizes.mjs';
-import { h } from '../view.mjs';
+import { h, measured, sizeOf } from '../view.mjs';
 import { hue } from './who.mjs';
 
 const apis = new Set(['JoinGroup', 'SyncGroup', 'LeaveGroup', 'ConsumerGroupHeartbeat']);

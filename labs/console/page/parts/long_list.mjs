@@ -1,6 +1,5 @@
 // A table of any length: only the rows that can be seen are in the document.
-import { h } from '../view.mjs';
-import { measured, sizeOf } from '../sizes.mjs';
+import { h, measured, sizeOf } from '../view.mjs';
 
 const row_height = 30;
 const extra = 10;  // rows above and below

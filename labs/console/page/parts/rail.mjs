@@ -202,3 +202,34 @@ class Rail {
                   'text-anchor': isRight ? 'end' : 'start' }, `high watermark ${highWatermark}`));
   }
 }
+
+// Records that a log has twice. Only a lab's data never repeat by themselves. What a transaction wrote
+// and aborted does not count.
+const read = new WeakMap();  // a log's segments -> what was found in them, and when
+
+export function withTwins(run, state, log) {
+  if (!run.verdict?.lab) return log;
+  const now = `${log.segments.length} ${state.committed.size}`;
+  if (read.get(log.segments)?.now !== now) {
+    read.set(log.segments, { segments: twinned(log.segments.slice(), state), now });
+  }
+  return { ...log, segments: read.get(log.segments).segments };
+}
+
+function twinned(segments, state) {
+  const first = new Map();  // value -> the place of its first segment
+  segments.forEach((segment, at) => {
+    if (!segment.records || state.fateOf(segment) === 'aborted') return;
+    const value = segment.records[0]?.[3];
+    const before = segments[first.get(value)];
+    if (before && before.frame !== segment.frame) {
+      const from = before.from + before.records.findIndex((record) => record[3] === value);
+      segments[at] = { ...segment, twin: { from } };
+      segments[first.get(value)] = { ...before, isTwin: true };
+    }
+    for (const record of segment.records) {
+      if (record[3] && !first.has(record[3])) first.set(record[3], at);
+    }
+  });
+  return segments;
+}

@@ -1,7 +1,7 @@
 // The request at the cursor: who sent it to whom, its facts, its records, and all of it as JSON.
 import { cut } from '../model/text.mjs';
 import { h } from '../view.mjs';
-import { withTwins } from './twins.mjs';
+import { withTwins } from './rail.mjs';
 
 const records_shown = 4;
 const facts_max = 5;
@@ -9,7 +9,7 @@ const dull = /throttle|timeout|error_message|^error_code$/;
 
 // Of several requests the one that a rule or a fault is about; in a live recording the newest records.
 function chosen(steps, isLive) {
-  const calls = steps.filter((step) => step.type === 'call');
+  const calls = steps[0].type === 'call' ? steps : [];  // a beat has calls or a mark
   const worth = calls.find((step) => step.rules?.length > 0 || step.fault) ??
     (isLive ? calls.findLast((step) => step.parts) ?? calls.at(-1) : calls[0]);
   return worth?.call ?? worth;
@@ -43,8 +43,8 @@ function records(step, state, run) {
   const [part] = step.parts ?? [];
   if (!part || part.records.length === 0) return undefined;
   const logs = [...(state.partitions.get(part.place)?.logs.values() ?? [])];
-  const segment = logs.flatMap((log) => withTwins(run, state, log).segments)
-    .find((each) => each.frame === step.frame);
+  const segment = logs.map((log) => withTwins(run, state, log).segments
+    .find((each) => each.frame === step.frame)).find(Boolean);
   const base = segment?.from ?? part.base;
   const rest = part.count - records_shown;
   return h('table', null, h('tbody', null,
@@ -69,11 +69,16 @@ function valueOf(value) {
 // A batch's records are above already.
 const withoutBatches = (name, value) => (name === 'batches' ? undefined : value);
 
+function jsonOf(exchange, player) {
+  const { request, response = null } = exchange.is_brief ? exchange.whole ?? {} : exchange;
+  if (!request) player.complete(exchange);
+  return request ? JSON.stringify({ request, response }, withoutBatches, 2) : '…';
+}
+
 export function requestPanel(player, state) {
   const step = chosen(player.beat.steps, player.run.isLive);
   if (!step || step.who === 'lab') return undefined;
   const { run } = player;
-  const { request, response } = step.exchange;
   return h('div', { class: 'request' },
     h('h2', null, step.api, h('small', null,
       `frame ${step.frame} · ${run.cast.nameOf(step.who)} → ${run.cast.nameOf(step.to)}`)),
@@ -83,6 +88,5 @@ export function requestPanel(player, state) {
     h('details', { open: player.showsJson,
                    ontoggle: (event) => player.showJson(event.currentTarget.open) },
       h('summary', null, `Version ${step.exchange.version} as JSON`),
-      player.showsJson && h('pre', null,
-        JSON.stringify({ request, response: response ?? null }, withoutBatches, 2))));
+      player.showsJson && h('pre', null, jsonOf(step.exchange, player))));
 }

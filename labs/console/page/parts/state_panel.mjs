@@ -1,10 +1,8 @@
 // The state at the cursor: each partition as a rail, the quorum, the groups, and the request itself.
 import { isInternal } from '../model/text.mjs';
-import { measured, sizeOf } from '../sizes.mjs';
-import { h } from '../view.mjs';
-import { rail } from './rail.mjs';
+import { h, measured, sizeOf } from '../view.mjs';
+import { rail, withTwins } from './rail.mjs';
 import { requestPanel } from './request_panel.mjs';
-import { withTwins } from './twins.mjs';
 import { who } from './who.mjs';
 
 const label_width = 108;
@@ -37,8 +35,10 @@ function marksOf(beat) {
 }
 
 function readMarks(beat) {
-  const known = beat.steps.filter((step) => step.tone === 'known').map((s) => s.retryOf.frame);
-  const marked = new Set([...beat.steps.map((step) => step.frame).filter(Boolean), ...known]);
+  const known = beat.steps.filter((step) => step.tone === 'known' && step.retryOf)
+    .map((step) => step.retryOf.frame);
+  const marked = new Set(known);
+  for (const { frame } of beat.steps) if (frame) marked.add(frame);
   return { marked, known: new Set(known) };
 }
 
@@ -102,9 +102,8 @@ function topicRails(player, state, marked, topic, partitions) {
 function replicaRail(shared, state, { run, beat }, { final, now, node, isLone }) {
   const log = withTwins(run, state, now.logs.get(node) ?? emptyLog(node));
   const segments = final.logs.get(node)?.segments ?? [];
-  const writers = new Set(segments.map((segment) => segment.who));
-  const hasLetters = shared.isReplica || writers.size > 1 ||
-    segments.some((segment) => segment.transaction);
+  const hasLetters = shared.isReplica ||
+    segments.some((segment) => segment.who !== segments[0].who || segment.transaction);
   const options = { ...shared, partition: now, log, hasLetters, hasRoof: hasRoof(run, final),
                     hasFoot: hasLetters || (shared.isTall && !shared.hasFlags) };
   if (options.width < 20) return undefined;

@@ -1,8 +1,7 @@
 // Strip: the whole recording in a few lines. A lane for planned faults, one for each group's
 // generations, one for each node, one for each client. A click or a drag moves the cursor.
 import { count, cut } from '../model/text.mjs';
-import { measured, sizeOf } from '../sizes.mjs';
-import { h } from '../view.mjs';
+import { h, measured, sizeOf } from '../view.mjs';
 import { hue } from './who.mjs';
 
 const left = 108;  // for the names
@@ -185,14 +184,14 @@ class Strip {
   }
 
   client(actor, y) {
-    const seen = new Set();  // a busy client: one tick for each pixel
+    const last = {};  // a busy client: one tick for each pixel
     const ticks = { fine: '', bad: '' };
     for (const step of this.run.steps) {
       if (step.who !== actor.id || step.quiet) continue;
       const x = Math.round(this.x(step.time) * 2) / 2;
       const kind = went_wrong.has(step.tone) ? 'bad' : 'fine';
-      if (seen.has(`${kind}${x}`)) continue;
-      seen.add(`${kind}${x}`);
+      if (x === last[kind]) continue;
+      last[kind] = x;
       ticks[kind] += kind === 'bad' ? cross(x, y, 3.5) : `M${x} ${y - 4}v8`;
     }
     return h('g', { class: hue(actor) },

@@ -1,9 +1,7 @@
 // Talk: the conversation. Beside each row are the lanes of who spoke, with an arrow from one to the
 // other; retries are tied to their first try, as commits in a graph.
 import { count, offsets } from '../model/text.mjs';
-import { measured, sizeOf } from '../sizes.mjs';
-import { h } from '../view.mjs';
-import { arrow } from './arrow.mjs';
+import { h, measured, sizeOf } from '../view.mjs';
 import { line_height, linesOf, padding, room_below } from './layout.mjs';
 import { hue, who } from './who.mjs';
 
@@ -128,7 +126,7 @@ function callRow(line, style) {
   const facts = factsOf(line, total);
   const answer = answerOf(line, total);
   const sign = signs[step.tone];
-  const rules = line.steps.flatMap((each) => each.rules ?? []);
+  const rules = step.rules ?? [];  // what decided a rule is never folded
   return h('div', { class: `row ${step.tone}`, style },
     h('span', { class: 'ask' },
       h('b', null, step.verb),
@@ -159,7 +157,7 @@ function drawing({ run, layout }, lanes, shown) {
       return arrow(step, run.cast.of(step.who), lanes.x.get(step.who), lanes.x.get(step.to),
                    layout.rowAt(beat, place));
     })),
-    shown.flatMap((beat) => beat.steps).map((step) =>
+    shown.map(({ steps: [step] }) =>  // a retry is a beat of its own
       step.retryOf && !step.isLate && thread(layout.rowOf(step.retryOf), layout.rowOf(step))));
 }
 
@@ -191,4 +189,42 @@ function thread(from, to) {
   const x = first_lane - 9;
   return h('path', { class: 'thread', d: `M${x} ${from + 3}h-3q-4 0 -4 4V${to - 4}q0 4 4 4h3` +
     `M${x - 3} ${to - 3.5}l4 3.5l-4 3.5` });
+}
+
+const went_wrong = new Set(['error', 'lost', 'silent', 'twice']);
+
+const dot = (x, y) => h('circle', { class: 'block', cx: x, cy: y, r: 3 });
+const cross = (x, y) => h('path', { class: 'stroke', d: `M${x - 4} ${y - 4}l8 8m0 -8l-8 8` });
+const tip = (x, y, way) =>
+  h('path', { class: 'block', d: `M${x - way * 6} ${y - 3.5}L${x} ${y}L${x - way * 6} ${y + 3.5}z` });
+const shaft = (from, to, y, dashed) =>
+  h('path', { class: dashed ? 'stroke dashed' : 'stroke', d: `M${from} ${y}H${to}` });
+
+// One request between two lanes: a dot where it began, an arrow to where it went.
+function arrow(step, actor, from, to, y) {
+  if (from === undefined || to === undefined || from === to) return undefined;
+  const way = to > from ? 1 : -1;
+  const by = hue(actor);
+  const what = went_wrong.has(step.tone) ? 'by-bad' : by;
+  if (step.isLate) {
+    return h('g', { class: what }, shaft(to, from + way * 8, y), tip(from + way * 3, y, -way));
+  }
+  if (step.tone === 'lost') return lost(from, to, y, way, by);
+  return [h('g', { class: by }, dot(from, y)),
+          h('g', { class: what }, shaft(from, to - way * 7, y), tip(to - way * 3, y, way))];
+}
+
+// The request arrived, its answer did not.
+function lost(from, to, y, way, by) {
+  if (Math.abs(to - from) < 40) {
+    return [h('g', { class: by }, dot(to, y)),
+            h('g', { class: 'by-bad' }, shaft(to, from + way * 11, y, true), cross(from + way * 7, y))];
+  }
+  const middle = (from + to) / 2;
+  return [
+    h('g', { class: by }, dot(from, y - 3), shaft(from, to - way * 7, y - 3),
+      tip(to - way * 3, y - 3, way)),
+    h('g', { class: 'by-bad' }, shaft(to - way * 3, middle + way * 5, y + 5, true),
+      cross(middle, y + 5)),
+  ];
 }

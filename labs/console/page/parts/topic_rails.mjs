@@ -1,8 +1,7 @@
 // The partitions of a topic: how far each log reaches, which part of it the table shows, where each
 // group is, and what is held back by an open transaction.
 import { number } from '../model/text.mjs';
-import { measured, sizeOf } from '../sizes.mjs';
-import { h } from '../view.mjs';
+import { h, measured, sizeOf } from '../view.mjs';
 
 const roles_width = 150;  // of the labels, when they say who leads
 const index_width = 44;

@@ -1,6 +1,5 @@
 // The verdict at the head of a run: what was expected, what the recording shows, what to look at.
-import { happened } from '../model/happened.mjs';
-import { capital, cut } from '../model/text.mjs';
+import { capital, count, cut } from '../model/text.mjs';
 import { h } from '../view.mjs';
 
 const signs = { PASS: '✓', FAIL: '✕' };
@@ -28,6 +27,28 @@ function ruleButton(finding, player) {
                        'aria-pressed': `${isChosen}`, title: finding.sentence,
                        onclick: () => player.choose(isChosen ? null : finding.rule) },
            `${signs[finding.outcome] ?? '?'} ${finding.rule}`);
+}
+
+const records = (step) => count(step.count, 'record');
+
+const sentences = {
+  twice: (step, client) => {
+    const { retryOf: first } = step;
+    const why = first?.fault && first.tone === 'lost' ? "The broker's answer was lost, so " : '';
+    return `${why}${client} sent the same ${records(step)} again. The broker stored them twice.`;
+  },
+  error: (step, client) => `The broker rejected ${records(step)} of ${client}.` +
+    (step.retried ? '' : ' They were not sent again.'),
+  lost: (step, client) => `The broker got ${records(step)} of ${client}, and the answer was lost.` +
+    (step.retried ? '' : ' They were not sent again.'),
+};
+
+// The request that decided a rule, as a sentence for a reader who does not know Kafka yet. Undefined
+// where the drawing says it better.
+function happened(run, frame) {
+  const step = run.steps.find((each) => each.frame === frame && !each.isLate);
+  return step?.api === 'Produce' && step.count > 0
+    ? sentences[step.tone]?.(step, run.cast.nameOf(step.who)) : undefined;
 }
 
 const plainly = (sentence) => sentence && h('p', { class: 'happened' }, sentence);

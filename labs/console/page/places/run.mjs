@@ -1,24 +1,26 @@
 // A graded run: /run/ID, /run/ID#f23 at a frame, #t1500 at a time in microseconds; ?all with the
 // routine requests. /run/latest stays open and moves on to each new run.
-import { get, listen, path } from '../api.mjs';
+import { get, listen, path, upload } from '../api.mjs';
 import { clock, day } from '../model/text.mjs';
-import { recordingView, timeInHash } from '../parts/recording.mjs';
+import { unpack } from '../model/unpack.mjs';
 import { verdict } from '../parts/verdict.mjs';
-import { Player } from '../player.mjs';
+import { Player, recordingView, timeInHash } from '../player.mjs';
 import { h } from '../view.mjs';
 
 const frameInHash = () => Number(/^#f(\d+)/.exec(location.hash)?.[1] ?? 0);
 const frameOf = (beat) => beat.steps.find((step) => step.frame)?.frame;
 
 export default class RunPlace {
-  // document: of a file that was dropped on the page; the server does not have it.
-  constructor(app, [id], document) {
+  // dropped: { file, document } of a file that was dropped on the page; the server does not have it.
+  constructor(app, [id], dropped) {
     this.app = app;
     this.id = id;
     this.layout = 'of-recording';
     this.player = new Player(app.redraw, (beat) => this.write(beat));
     this.player.withRoutine = new URLSearchParams(location.search).has('all');
-    if (document) this.show(document);
+    this.player.complete = (exchange) => this.complete(exchange);
+    this.file = dropped?.file;
+    if (dropped) this.show(dropped.document);
     else this.ready = app.try(() => (id === 'latest' ? this.follow() : this.load(id)));
   }
 
@@ -43,10 +45,21 @@ export default class RunPlace {
   }
 
   show(document) {
-    this.player.open(document, frameInHash());
+    this.player.open(unpack(document), frameInHash());
     const { run } = this.player;
     if (timeInHash()) this.player.show(this.player.nearest(run.start + timeInHash()));
     this.title = `${run.verdict?.lab ?? ''} ${run.verdict?.title ?? 'Recording'}`.trim();
+  }
+
+  // Asks for the whole messages of a brief exchange: once for each, and one at a time.
+  async complete(exchange) {
+    if (this.isCompleting || exchange.was_asked) return;
+    this.isCompleting = exchange.was_asked = true;
+    const query = `?frame=${exchange.frame}`;
+    exchange.whole = await this.app.try(() => (this.file
+      ? upload(`/api/runs/read${query}`, this.file) : get(path('api', 'runs', this.id) + query)));
+    this.isCompleting = false;
+    this.app.redraw();
   }
 
   // The address follows the cursor, without a step in the browser's history for each.

@@ -3,7 +3,6 @@
 import { get, listen, path, upload } from '../api.mjs';
 import { clock, day } from '../model/text.mjs';
 import { h } from '../view.mjs';
-import RunPlace from './run.mjs';
 
 const signs = { PASS: '✓', FAIL: '✕', INCONCLUSIVE: '?' };
 const progress = { passed: ['✓', 'passed'], tried: ['–', 'tried'], new: ['', 'not started'] };
@@ -36,9 +35,10 @@ export default class RunsPlace {
 
   async read(file) {
     await this.app.try(async () => {
-      const document = await upload('/api/runs/read', file);
+      const [document, { default: RunPlace }] =
+        await Promise.all([upload('/api/runs/read', file), import('./run.mjs')]);
       this.close();
-      this.app.place = new RunPlace(this.app, [file.name], document);
+      this.app.place = new RunPlace(this.app, [file.name], { file, document });
       this.app.redraw();
     });
   }

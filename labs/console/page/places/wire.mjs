@@ -4,10 +4,8 @@ import { ApiError } from '../api.mjs';
 import { Follower } from '../follower.mjs';
 import { placeOf } from '../model/messages.mjs';
 import { count } from '../model/text.mjs';
-import { Player } from '../player.mjs';
-import { h } from '../view.mjs';
-import { recordingView, timeInHash } from '../parts/recording.mjs';
-import { styled } from '../styles.mjs';
+import { Player, recordingView, timeInHash } from '../player.mjs';
+import { h, styled } from '../view.mjs';
 
 export default class WirePlace {
   constructor(app) {
