@@ -32,10 +32,12 @@ def dist():
     return pathlib.Path(os.environ["KRAFTLAB_DIST"])
 
 
-# Below those that the kernel gives to outgoing connections, and a range for each worker of a
-# parallel run, so that a port that is free now still is when its node starts.
-PORTS_OF_A_WORKER = 2000
-FIRST_PORT = 20000 + PORTS_OF_A_WORKER * (int(os.environ.get("PYTEST_XDIST_WORKER", "gw0")[2:]) % 6)
+# A range for each worker of a parallel run, so that a port that is free now still is when its node
+# starts. All are below 20000: from there on, graded runs choose the ports of their clusters at random
+# (labs/common/cluster.cc), and the kernel those of outgoing connections.
+PORTS_OF_A_WORKER = 1500
+CLUSTER_OFFSETS = (0, 101, 201, 301, 401)  # of a node's listeners and links: labs/common/cluster.h
+FIRST_PORT = 10000 + PORTS_OF_A_WORKER * (int(os.environ.get("PYTEST_XDIST_WORKER", "gw0")[2:]) % 6)
 next_port = itertools.count(os.getpid() * 7)
 
 
@@ -52,11 +54,14 @@ def free_ports(count):
 
 
 def free_block(size):
-    """For ./lab cluster: a port whose neighbors, and those of the listeners and links above, are free."""
+    """For ./lab cluster: its first port. All that it needs are free, and in this worker's range."""
     while True:
         [base] = free_ports(1)
+        block = [base + offset + i for offset in CLUSTER_OFFSETS for i in range(size)]
+        if max(block) >= FIRST_PORT + PORTS_OF_A_WORKER:
+            continue
         try:
-            for port in [base + offset + i for offset in (0, 101, 201, 301, 401) for i in range(size)]:
+            for port in block:
                 socket.create_server(("127.0.0.1", port)).close()
             return base
         except OSError:

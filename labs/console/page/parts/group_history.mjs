@@ -1,8 +1,7 @@
 // What the live recording has about a group: who read each partition, and what happened to the members.
 // Here the two protocols differ: one stops everybody, the other only the partitions that move.
 import { Follower } from '../follower.mjs';
-import { axisOf } from '../model/run.mjs';
-import { Run } from '../model/run.mjs';
+import { axisOf, Run } from '../model/run.mjs';
 import { clock, count, cut, span } from '../model/text.mjs';
 import { h, measured, sizeOf } from '../view.mjs';
 import { hue } from './who.mjs';
