@@ -156,12 +156,24 @@ Verdict judge_file(const Places& places, const History& history, const fs::path&
   return verdict;
 }
 
+// As read_all(), in a list that seldom has to grow: growing it is a large part of opening a long run.
+Result<std::vector<kafka::evidence::Entry>> entries_in(std::string_view file) {
+  constexpr size_t usual_entry_bytes = 64;
+  if (!file.starts_with(kafka::evidence::magic)) {
+    return kafka::evidence::read_all(file);  // which says what is wrong
+  }
+  std::vector<kafka::evidence::Entry> entries;
+  entries.reserve(file.size() / usual_entry_bytes);
+  TRY(kafka::evidence::read_some(file.substr(kafka::evidence::magic.size()), entries));
+  return entries;
+}
+
 }  // namespace
 
 int print_document(const Places& places, const std::string& run, const DocumentOptions& options) {
   const auto file = find_evidence(places, run);
   const std::string bytes = file ? read_file(*file) : "";
-  const auto entries = file ? kafka::evidence::read_all(bytes) : std::unexpected(file.error());
+  const auto entries = file ? entries_in(bytes) : std::unexpected(file.error());
   if (!entries) {
     return refuse(entries.error().message, true);
   }
