@@ -81,13 +81,12 @@ def document_of(console, run, *options):
 @pytest.mark.parametrize("is_handed_in", [False, True], ids=["graded", "handed-in"])
 def test_whole_request_is_fetched_when_its_json_is_opened(is_handed_in, console, new_page):
     page = new_page()
-    run = grade(console.folder, "01", FOLDER / "01_first_message/author/reference_console")["run"]
+    run = grade(console.folder, "08", FOLDER / "08_idempotence/author/wrong_plain_retry")["run"]
     page.goto(f"{console.address}/runs")
     if is_handed_in:
         page.get_by_label("Open an evidence file").set_input_files(console.folder / "runs" / run / "evidence")
     else:
         page.get_by_role("link", name=run).click()
-    page.locator(".beat", has_text="Produce").first.click()
     page.get_by_text("as JSON").click()
     expect(page.locator(".request pre")).to_contain_text('"timeout_ms"')
     expect(page.locator(".request pre")).to_contain_text('"log_append_time_ms"')

@@ -82,6 +82,26 @@ def test_routine_requests_are_hidden_until_asked_for(console):
     expect(talk).to_contain_text("ApiVersions")
 
 
+def test_lab_is_recognized_though_the_start_of_the_program_is_first_in_the_file(console):
+    made = Recording()
+    made.wait(5)
+    made.event(event="program", program=1, process=100, status=0, **{"is": "started"})
+    made.wait(-5)
+    made.entries.append({"kind": "connect", "time_us": made.now, "node": 0, "connection": "7"})
+    made.exchange("CreateTopics", {"topics": [{"name": "payments"}]}, {"topics": [{"num_partitions": 1}]})
+    page = open_run(console, made.document() | {"run": {"lab": "08"}})
+    expect(here(page)).to_contain_text("Prepared by the lab")
+
+
+def test_replicas_are_listed_under_their_partition(console):
+    made = Recording()
+    made.produce(["one"])
+    made.event(event="log", topic="payments", partition=1, log_end=1, high_watermark=1)
+    page = open_run(console, made.document() | {"run": {"nodes": ["broker", "broker"]}})
+    expect(page.get_by_role("heading", name="payments")).to_have_text(
+        ["paymentspartition 0", "paymentspartition 1"])
+
+
 def test_aborted_records_are_told_from_committed_ones(console):
     made = Recording()
     for number, committed in enumerate([True, False]):

@@ -1,10 +1,9 @@
 // Player: a recording on the page, and the cursor in it. The run view and the live view share it.
 import { beatOfFrame } from './model/beats.mjs';
 import { Run } from './model/run.mjs';
-import { Layout, room_below } from './parts/layout.mjs';
 import { statePanel } from './parts/state_panel.mjs';
 import { strip } from './parts/strip.mjs';
-import { talk } from './parts/talk.mjs';
+import { Layout, room_below, talk } from './parts/talk.mjs';
 import { h } from './view.mjs';
 
 const margin = 60;  // px kept visible above and below the cursor's beat

@@ -36,7 +36,9 @@ export class Run {
   // known: the cast of another drawing of the same recording
   constructor(document, known) {
     const { run, end, verdict } = document;
-    const entries = document.entries.filter((entry) => entry.time_us);
+    // The grader and the broker write the same file, so it is not in the order of time.
+    const entries = document.entries.filter((entry) => entry.time_us)
+      .sort((a, b) => a.time_us - b.time_us);
     Object.assign(this, { run, end, verdict });
     this.entries = entries;
     this.cast = new Cast({ run, end, entries }, known);

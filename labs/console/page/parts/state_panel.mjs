@@ -77,6 +77,7 @@ function topicRails(player, state, marked, topic, partitions) {
   const { run } = player;
   const isCluster = run.cast.isCluster;
   const isLone = !isCluster && partitions.length === 1;
+  const heading = (only) => h('h2', null, topic, only && h('small', null, `partition ${only.index}`));
   const shared = {
     run,
     extent: extentOf(run, partitions),
@@ -89,12 +90,13 @@ function topicRails(player, state, marked, topic, partitions) {
     ...marked,
   };
   return [
-    h('h2', null, topic, isLone && h('small', null, `partition ${partitions[0].index}`)),
+    !isCluster && heading(isLone && partitions[0]),
     partitions.map((final) => {
       const now = state.partitions.get(final.place) ??
         { ...final, logs: new Map(), commits: new Map(), leader: null };
       const nodes = isCluster ? [...final.logs.keys()].sort((a, b) => a - b) : [0];
-      return nodes.map((node) => replicaRail(shared, state, player, { final, now, node, isLone }));
+      return [isCluster && heading(final),
+              nodes.map((node) => replicaRail(shared, state, player, { final, now, node, isLone }))];
     }),
   ];
 }

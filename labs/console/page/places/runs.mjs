@@ -73,7 +73,7 @@ export default class RunsPlace {
     return h('li', { key: id, class: state },
       latest ? h('a', { href: path('run', latest.id), title: 'The latest run' }, name)
         : h('span', null, name),
-      h('span', { class: 'soft' }, `${sign} ${word}`),
+      h('span', { class: 'soft' }, !(latest && state === 'new') && `${sign} ${word}`),
       latest ? h('span', { class: 'soft latest' },
                  `latest run: ${signs[latest.outcome] ?? ''} ${latest.outcome}`)
         : h('code', null, `./lab ${state === 'new' ? 'start' : 'grade'} ${id}`));
