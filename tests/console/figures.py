@@ -29,7 +29,7 @@ from kit import nodes
 from real_console import RealConsole
 
 TOPICS = 3000
-REQUESTS_A_SECOND = 1700  # each is three events: a request, its answer, a log that grew
+REQUESTS_A_SECOND = 2000  # up to three events each: a request, its answer, a log that grew
 LOAD_SECONDS = 10
 FRAMES = 50_000           # of the run that is opened
 RUN = "00-long"           # its id

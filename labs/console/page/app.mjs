@@ -9,7 +9,7 @@
 //
 // A place is made with (app, parts of the path). It has view(), and may have title, key(name), which
 // is true if it used the key, moved(), for a new #hash, and close().
-import { get } from './api.mjs';
+import { get, path as pathOf } from './api.mjs';
 import { draw, h, styled, whenSizesChange } from './view.mjs';
 
 const places = {
@@ -19,7 +19,10 @@ const places = {
   groups: () => styled(import('./places/groups.mjs')),
   cluster: () => styled(import('./places/cluster.mjs')),
   runs: () => styled(import('./places/runs.mjs')),
-  run: () => import('./places/run.mjs'),
+  run: ([id], app) => {  // the server prints the run while its place is loaded
+    app.asked = id === 'latest' ? null : get(pathOf('api', 'runs', id)).catch(() => null);
+    return import('./places/run.mjs');
+  },
 };
 const tabs = [['/', 'Wire'], ['/t', 'Topics'], ['/groups', 'Groups'], ['/cluster', 'Cluster'],
               ['/runs', 'Runs']];
@@ -85,7 +88,7 @@ class App {
   async open() {
     const [kind, ...parts] = location.pathname.split('/').slice(1).map(decodeURIComponent);
     const turn = ++this.opened;
-    const module = await (places[kind] ?? places[''])(parts.filter(Boolean));
+    const module = await (places[kind] ?? places[''])(parts.filter(Boolean), this);
     if (turn !== this.opened) return;  // the reader is elsewhere already
     this.fail(null);
     const place = new module.default(this, parts.filter(Boolean));

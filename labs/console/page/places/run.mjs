@@ -28,7 +28,9 @@ export default class RunPlace {
 
   async load(id) {
     this.id = id;
-    this.show(await get(path('api', 'runs', id)));
+    const { asked } = this.app;
+    this.app.asked = null;
+    this.show(await asked ?? await get(path('api', 'runs', id)));
     this.app.redraw();
   }
 
