@@ -80,7 +80,7 @@ export class Marks {
   truncation(time, { node, topic, partition, from, to, leader_epoch: epoch, leader_end: end }) {
     if (isInternal(topic)) return undefined;
     if (to > from) {
-      return mark(time, `Node ${node} begins ${placeOf(topic, partition)} anew at ${to}`,
+      return mark(time, `Node ${node} restarts its log of ${placeOf(topic, partition)} at ${to}`,
                   { icon: 'cut', isBad: true,
                     more: `the leader's log starts there; this one ended at ${from}` });
     }

@@ -3,7 +3,6 @@
 import { get, listen, path, upload } from '../api.mjs';
 import { clock, day } from '../model/text.mjs';
 import { h } from '../view.mjs';
-import RunPlace from './run.mjs';
 
 const signs = { PASS: '✓', FAIL: '✕', INCONCLUSIVE: '?' };
 const progress = { passed: ['✓', 'passed'], tried: ['–', 'tried'], new: ['', 'not started'] };
@@ -36,9 +35,10 @@ export default class RunsPlace {
 
   async read(file) {
     await this.app.try(async () => {
-      const document = await upload('/api/runs/read', file);
+      const [document, { default: RunPlace }] =
+        await Promise.all([upload('/api/runs/read', file), import('./run.mjs')]);
       this.close();
-      this.app.place = new RunPlace(this.app, [file.name], document);
+      this.app.place = new RunPlace(this.app, [file.name], { file, document });
       this.app.redraw();
     });
   }
@@ -73,7 +73,7 @@ export default class RunsPlace {
     return h('li', { key: id, class: state },
       latest ? h('a', { href: path('run', latest.id), title: 'The latest run' }, name)
         : h('span', null, name),
-      h('span', { class: 'soft' }, `${sign} ${word}`),
+      h('span', { class: 'soft' }, !(latest && state === 'new') && `${sign} ${word}`),
       latest ? h('span', { class: 'soft latest' },
                  `latest run: ${signs[latest.outcome] ?? ''} ${latest.outcome}`)
         : h('code', null, `./lab ${state === 'new' ? 'start' : 'grade'} ${id}`));
