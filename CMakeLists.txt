@@ -53,17 +53,21 @@ include_directories(${CMAKE_SOURCE_DIR})
 add_compile_definitions(KRAFTLAB_VERSION="${PROJECT_VERSION}")
 
 if(KRAFTLAB_PORTABLE)
-  set(CMAKE_FIND_LIBRARY_SUFFIXES .a .so)  # Debian has both of the C libraries
   set(CMAKE_BUILD_RPATH "$ORIGIN;$ORIGIN/kafka/libs")
   add_link_options(-Wl,--disable-new-dtags)  # so that the libraries find theirs there, too
 endif()
 
 find_package(Threads REQUIRED)
-find_package(ZLIB REQUIRED)
-find_package(OpenSSL 3 REQUIRED)
 find_package(PkgConfig REQUIRED)
+# Static where the system has both kinds: each shared library delays the broker's start by 0.2 ms.
+set(CMAKE_FIND_LIBRARY_SUFFIXES .a .so)
+find_package(ZLIB REQUIRED)
 pkg_check_modules(CODECS REQUIRED IMPORTED_TARGET libzstd liblz4)
 find_library(SNAPPY_LIBRARY snappy REQUIRED)
+if(NOT KRAFTLAB_PORTABLE)
+  set(CMAKE_FIND_LIBRARY_SUFFIXES .so .a)  # the system's updates of OpenSSL should apply
+endif()
+find_package(OpenSSL 3 REQUIRED)
 find_path(XXHASH_INCLUDE xxhash.h REQUIRED)  # a header that brings its code
 find_package(fmt REQUIRED)
 find_package(spdlog REQUIRED)
@@ -169,7 +173,10 @@ endif()
 target_link_libraries(kafka_node PUBLIC kafka_evidence Boost::headers spdlog::spdlog Threads::Threads)
 
 add_executable(kafka-server broker/main.cc)
-target_link_libraries(kafka-server PRIVATE kafka_node)
+# Of a template that several objects have, the linker keeps the first copy: the optimized ones go first.
+target_link_libraries(kafka-server PRIVATE
+    "-Wl,--whole-archive,$<TARGET_FILE:kafka_protocol>,$<TARGET_FILE:kafka_core>,--no-whole-archive"
+    kafka_node)
 
 # The tools of a first message are a program of their own, too, which stands in until all are built.
 file(GLOB FIRST_TOOL_SOURCES CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/broker/tools/*.cc)

@@ -198,6 +198,9 @@ Result<Partition*> Storage::open_partition(TopicReplicas& topic, int32_t index,
   LogOptions options =
       log_options(topic, index, directory, directory.files->partition_path(name), now_ms);
   options.create = is_new;
+  if (*same) {
+    options.topic_id.reset();  // partition.metadata was read a moment ago
+  }
   const int64_t high_watermark = options.high_watermark;
   const int64_t used_end = std::max(options.recovery_point, high_watermark);
   Result<std::unique_ptr<Log>> log = Log::open(files_, std::move(options));

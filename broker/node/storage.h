@@ -176,7 +176,7 @@ class Storage {
   Result<> find_changed_partitions(Directory& directory);
   Result<> note_segment_sizes(const Directory& directory, const std::vector<Log*>& logs);
   static void report_lost_records(const Log& log, const TopicPartition& name, int64_t used_end);
-  // False when the log on disk is of an earlier topic of that name; it is set aside then.
+  // Whether a log on disk names this topic id. Sets aside the log of an earlier topic of that name.
   Result<bool> is_of_topic(const TopicPartition& partition, const Uuid& topic_id);
   Result<> set_aside(const Directory& directory, const TopicPartition& partition);
   Result<Directory*> choose_directory(const TopicPartition& partition, const Uuid& directory_id);

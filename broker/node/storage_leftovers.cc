@@ -10,12 +10,12 @@ namespace kafka {
 Result<bool> Storage::is_of_topic(const TopicPartition& partition, const Uuid& topic_id) {
   const auto there = existing_.find(partition);
   if (there == existing_.end()) {
-    return true;
+    return false;
   }
   Directory& directory = directories_[there->second];
   const auto id = TRY(read_partition_metadata(files_, directory.files->partition_path(partition)));
   if (!id.has_value() || *id == topic_id) {
-    return true;
+    return id.has_value();
   }
   TRY(set_aside(directory, partition));
   forget_checkpoints(directory, partition);
