@@ -119,8 +119,9 @@ def cleaning(bench, kind):
 
     fill()
     seconds, spent = clean(lambda: time.sleep(0.005))
-    undisturbed = [honest_p99() for _ in range(9)]
     fill()
+    bench.settle()
+    undisturbed = [honest_p99() for _ in range(45)]  # the kernel still writes the same gigabyte to disk
     disturbed = []
     clean(lambda: disturbed.append(honest_p99()))
     bench.server.remove()

@@ -154,22 +154,21 @@ def busy_page(page, metrics, bootstrap):
 
 
 def newest_frames(live, evidence):
-    """Writes the end of a live recording, about FRAMES requests, as the evidence of one run."""
+    """Writes FRAMES requests from the end of a live recording as the evidence of one run."""
     parts = sorted(live.iterdir(), key=lambda part: [int(each) for each in part.name.split("-")])
-    chosen, frames = [], 0
-    while parts and frames < FRAMES:
-        chosen.insert(0, parts.pop().read_bytes()[MAGIC:])
-        frames += frames_in(chosen[0])
-    evidence.write_bytes(b"KLEVID01" + b"".join(chosen))
-    return frames
+    entries, starts = b"", []
+    while len(starts) <= FRAMES:
+        entries = parts.pop().read_bytes()[MAGIC:] + entries
+        starts = list(request_starts(entries))
+    evidence.write_bytes(b"KLEVID01" + entries[:starts[FRAMES]])
 
 
-def frames_in(entries):
-    at = frames = 0
+def request_starts(entries):
+    at = 0
     while at + 4 < len(entries):
-        frames += entries[at + 4] in REQUESTS
+        if entries[at + 4] in REQUESTS:
+            yield at
         at += 4 + int.from_bytes(entries[at:at + 4], "big")
-    return frames
 
 
 def follow_busy_broker(page, metrics, console, node):
@@ -190,11 +189,11 @@ def open_long_run(page, metrics, console, node, folder):
     load(node.bootstrap, requests=FRAMES)
     evidence = console.folder / "runs" / RUN / "evidence"
     evidence.parent.mkdir(parents=True)
-    frames = newest_frames(folder / "live", evidence)
+    newest_frames(folder / "live", evidence)
     for how, open_run in (("by its link", open_by_link), ("as a file", open_as_file)):
         times = [open_run(page, metrics, console, evidence) for _ in range(3)]
         opened, work = map(statistics.median, zip(*times))
-        say(f"a run of {frames} frames ({evidence.stat().st_size / 1e6:.0f} MB) is opened {how}",
+        say(f"a run of {FRAMES} frames ({evidence.stat().st_size / 1e6:.0f} MB) is opened {how}",
             f"{opened:.0f} ms, {work:.0f} ms of CPU", "under 1000 ms")
     say("what the page of a run loads, compressed",
         f"{loaded_kb(page.context.browser, f'{console.address}/run/{RUN}', '.strip'):.1f} KB", "under 60 KB")
