@@ -124,7 +124,8 @@ Result<> Cleaning::start_copying() {
       scan_->keys,
       Survivors::Rules{.scanned_to = end,
                        .wall_ms = wall_ms_,
-                       .delete_retention_ms = log_.config().delete_retention_ms},
+                       .delete_retention_ms = log_.config().delete_retention_ms,
+                       .scanned_from = part_.first_dirty},
       producers->last_batches(), aborted_);
   copying_ = true;
   group_ = 0;

@@ -48,7 +48,10 @@ struct CleaningWork {
  private:
   Result<> sync_all();
   Result<> read(Files& files);
+  Result<BytesView> read_next(Files& files, size_t bytes_max);
+  Result<> skip_superseded(Files& files);
   Result<bool> add(const BatchView& batch);
+  Result<> copy(const BatchView& batch);
 };
 
 }  // namespace kafka

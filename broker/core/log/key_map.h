@@ -35,6 +35,14 @@ class KeyMap {
   // False if the map is full and does not have this key yet. Offsets must grow.
   [[nodiscard]] bool put(std::span<const uint8_t> key, int64_t offset);
   std::optional<int64_t> find(std::span<const uint8_t> key) const;
+  template <class Function>
+  void for_each_offset(Function function) const {
+    for (const Slot& slot : slots_) {
+      if (slot.offset_plus_one != 0) {
+        function(slot.offset_plus_one - 1);
+      }
+    }
+  }
 
   size_t size() const { return size_; }
   size_t keys_max() const { return keys_max_; }

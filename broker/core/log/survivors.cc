@@ -65,6 +65,25 @@ bool Survivors::stays(const BatchView& batch, const RecordView& record) const {
   return is_last && (record.value || !horizon_is_over(batch));
 }
 
+bool Survivors::is_superseded(const BatchView& header) {
+  constexpr int64_t ranges_max = 1 << 20;
+  const int64_t from = rules_.scanned_from;
+  const int64_t to = rules_.scanned_to;
+  if (header.is_control() || header.base_offset() < from || header.last_offset() >= to ||
+      header.last_offset() < header.base_offset()) {
+    return false;
+  }
+  const int64_t width = (to - from) / ranges_max + 1;
+  const auto range_of = [&](int64_t offset) { return (std::min(offset, to) - from) / width; };
+  if (has_last_.empty()) {
+    has_last_.resize(static_cast<size_t>(range_of(to) + 1));
+    keys_.for_each_offset([&](int64_t offset) { has_last_.begin()[range_of(offset)] = true; });
+  }
+  const auto first = has_last_.begin() + range_of(header.base_offset());
+  const auto end = has_last_.begin() + range_of(header.last_offset()) + 1;
+  return std::find(first, end, true) == end;
+}
+
 Result<> Survivors::collect(const BatchView& batch) {
   TRY(reader_.open(batch));
   RecordView record;
@@ -86,7 +105,7 @@ Result<> Survivors::add(const BatchView& batch, bool ends_segment, Bytes& output
   const bool has_ended =  // aborted data, or a marker that ends nothing any more
       is_marker ? transactions_.pass_marker(batch) : transactions_.pass_data(batch);
   kept_.clear();
-  if (!has_ended || (is_marker && !horizon_is_over(batch))) {
+  if (has_ended ? is_marker && !horizon_is_over(batch) : !is_superseded(batch)) {
     TRY(collect(batch));
   }
   if (kept_.empty()) {

@@ -61,6 +61,7 @@ class Survivors {
     int64_t scanned_to = 0;  // KeyScan::end()
     int64_t wall_ms = 0;
     int64_t delete_retention_ms = 0;
+    int64_t scanned_from = 0;
   };
 
   Survivors(const KeyMap& keys, const Rules& rules,
@@ -69,6 +70,8 @@ class Survivors {
 
   // Appends the surviving part of the batch to `output`.
   Result<> add(const BatchView& batch, bool ends_segment, Bytes& output);
+  // True if the scan showed that no record of the batch stays. Then add() needs only its header.
+  bool is_superseded(const BatchView& header);
 
   PassedTransactions& transactions() { return transactions_; }
 
@@ -84,6 +87,8 @@ class Survivors {
   PassedTransactions transactions_;
   RecordReader reader_;
   std::vector<RecordView> kept_;  // of the current batch
+  // The scanned offsets in equal ranges: whether a range has the last record of any key.
+  std::vector<bool> has_last_;
   int32_t last_epoch_ = no_epoch;
   BatchReducer reducer_;
 };

@@ -48,6 +48,26 @@ TEST_F(CleaningTest, ATombstoneStaysUntilDeleteRetentionHasPassedSinceItsFirstCl
   EXPECT_EQ(records(), (Texts{"2 apple=1", "4 other=1"}));
 }
 
+TEST_F(CleaningTest, LargeSupersededBatchesAreSkippedAndTheirNeighborsStay) {
+  const std::string large(5'000, 'x');
+  settings_.portion_bytes = 12'000;
+  create();
+  put("apple", large);
+  put("pear", large);
+  put("apple", large);
+  put({{"apple", large}, {"plum", "1"}});
+  put("pear", "2");
+  roll();
+  put("apple", large);
+  put("apple", large);
+  put("apple", "3");
+  roll();
+  clean();
+  EXPECT_EQ(records(), (Texts{"4 plum=1", "5 pear=2", "8 apple=3"}));
+  close_and_reopen();
+  EXPECT_EQ(records().size(), 3u);
+}
+
 TEST_F(CleaningTest, SmallSegmentsBecomeOne) {
   create();
   for (int i = 0; i < 9; ++i) {

@@ -41,7 +41,8 @@ class SurvivorsTest : public ::testing::Test {
       const BatchView batch = value_of(BatchView::at_front_of(bytes));
       EXPECT_TRUE(batch.last_offset() < first_dirty || value_of(scan.add(batch)));
     }
-    Survivors survivors(keys, {scan.end(), wall_ms, retention_ms}, producers, aborted_);
+    Survivors survivors(keys, {scan.end(), wall_ms, retention_ms, first_dirty}, producers,
+                        aborted_);
     std::vector<Bytes> kept;
     for (const Bytes& bytes : log_) {
       Bytes output;
