@@ -7,6 +7,7 @@ export class ApiError extends Error {
   }
 }
 
+// The response, once it begins to come.
 async function ask(path, options) {
   let response;
   try {
@@ -14,24 +15,42 @@ async function ask(path, options) {
   } catch {
     throw new ApiError('The console does not answer', 'Start it with ./lab console', 0);
   }
+  if (response.ok) return response;
   const isJson = response.headers.get('Content-Type')?.startsWith('application/json');
   const answer = isJson ? await response.json() : { error: await response.text() };
-  if (response.ok) return answer;
   throw new ApiError(answer.error || `The console answered ${response.status}`, answer.next,
                      response.status);
 }
 
-export const get = (path) => ask(path, { headers: { Accept: 'application/json' } });
+export const json = (response) => response.json();
+const open = (path) => ask(path, { headers: { Accept: 'application/json' } });
+export const get = (path) => open(path).then(json);
 
 export const send = (method, path, body) =>
   ask(path, { method, headers: { 'Content-Type': 'application/json' },
-              body: JSON.stringify(body ?? {}) });
+              body: JSON.stringify(body ?? {}) }).then(json);
 
 export const upload = (path, file) =>
   ask(path, { method: 'POST', headers: { 'Content-Type': 'application/octet-stream' }, body: file });
 
 // Names of topics and groups may hold anything that a path may not.
 export const path = (...parts) => `/${parts.map(encodeURIComponent).join('/')}`;
+
+// The server prints the run that the address names while the page is loaded: index.html starts this
+// module first.
+let early = {};
+
+export function askEarly() {
+  const id = /^\/run\/(?!latest$)([^/]+)/.exec(location.pathname)?.[1];
+  if (id !== early.id) early = { id, response: id && open(`/api/runs/${id}`).catch(() => null) };
+}
+askEarly();
+
+export async function openRun(id) {
+  const response = id === early.id && early.response;
+  early = {};
+  return await response || open(path('api', 'runs', id));
+}
 
 // Messages from the server until stop() is called; connects again when the connection ends.
 export function listen(where, { message, state }) {

@@ -9,7 +9,7 @@
 //
 // A place is made with (app, parts of the path). It has view(), and may have title, key(name), which
 // is true if it used the key, moved(), for a new #hash, and close().
-import { get, path as pathOf } from './api.mjs';
+import { askEarly, get } from './api.mjs';
 import { draw, h, styled, whenSizesChange } from './view.mjs';
 
 const places = {
@@ -19,10 +19,7 @@ const places = {
   groups: () => styled(import('./places/groups.mjs')),
   cluster: () => styled(import('./places/cluster.mjs')),
   runs: () => styled(import('./places/runs.mjs')),
-  run: ([id], app) => {  // the server prints the run while its place is loaded
-    app.asked = id === 'latest' ? null : get(pathOf('api', 'runs', id)).catch(() => null);
-    return import('./places/run.mjs');
-  },
+  run: () => import('./places/run.mjs'),
 };
 const tabs = [['/', 'Wire'], ['/t', 'Topics'], ['/groups', 'Groups'], ['/cluster', 'Cluster'],
               ['/runs', 'Runs']];
@@ -56,11 +53,13 @@ class App {
 
   draw() {
     let isStale = true;
-    whenSizesChange(() => { isStale = true; this.redraw(); });
+    whenSizesChange(() => { isStale = true; });
     for (let round = 0; isStale && round < 3; ++round) {  // a first drawing learns the sizes
       isStale = false;
       draw(document.body, this.view());
     }
+    whenSizesChange(this.redraw);
+    if (isStale) this.redraw();
     document.title = this.place?.title ? `${this.place.title} · kraftlab` : 'kraftlab';
   }
 
@@ -88,7 +87,8 @@ class App {
   async open() {
     const [kind, ...parts] = location.pathname.split('/').slice(1).map(decodeURIComponent);
     const turn = ++this.opened;
-    const module = await (places[kind] ?? places[''])(parts.filter(Boolean), this);
+    askEarly();
+    const module = await (places[kind] ?? places[''])(parts.filter(Boolean));
     if (turn !== this.opened) return;  // the reader is elsewhere already
     this.fail(null);
     const place = new module.default(this, parts.filter(Boolean));
@@ -170,7 +170,7 @@ addEventListener('keydown', (event) => {
   if (isTyping || event.ctrlKey || event.metaKey || event.altKey || app.help) return;
   const tab = '12345'.indexOf(event.key);
   if (event.key === '?') {
-    import('./help.mjs').then(({ helpDialog }) => {
+    styled(import('./help.mjs')).then(({ helpDialog }) => {
       app.help = helpDialog;
       app.redraw();
     });

@@ -34,18 +34,18 @@ function addToGroup(beat, step) {
 function fold(steps) {
   const beats = [];
   let open;
-  for (const step of steps) {
+  steps.forEach((step) => {
     if (isAlone(step)) {
       beats.push({ kind: step.type, steps: [step], lines: [{ who: step.who, steps: [step] }] });
       open = undefined;
-      continue;
+      return;
     }
     if (!open || step.time - open.steps.at(-1).time > pause_us) {
       open = { kind: 'call', steps: [], lines: [] };
       beats.push(open);
     }
     addToGroup(open, step);
-  }
+  });
   return beats;
 }
 

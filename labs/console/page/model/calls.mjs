@@ -37,8 +37,8 @@ export class SentBatches {
   add(produced, step) {
     const { batch, records } = produced;
     if (records.length === 0) return;
-    if (!this.byTime.has(batch.time_ms)) this.byTime.set(batch.time_ms, new Map());
-    const byValue = this.byTime.get(batch.time_ms);
+    let byValue = this.byTime.get(batch.time_ms);
+    if (!byValue) this.byTime.set(batch.time_ms, byValue = new Map());
     byValue.set(records[0][3], { produced, step, earlier: byValue.get(records[0][3]) });
   }
 }
@@ -61,7 +61,8 @@ function describeProduce(exchange, { sent }) {
   if (parts.length === 0) return { quiet: false };
   const [first] = parts;
   const before = sent.before(first, exchange.who);
-  const facts = [count(sum(parts), 'record')];
+  const total = sum(parts);
+  const facts = [count(total, 'record')];
   if (first.batch?.producer_id >= 0) facts.push(`seq ${first.batch.sequence}`);
   if (exchange.request.acks !== -1) facts.push(`acks=${exchange.request.acks}`);
   if (exchange.request.transactional_id) facts.push(`in ${exchange.request.transactional_id}`);
@@ -70,7 +71,7 @@ function describeProduce(exchange, { sent }) {
   return {
     quiet: parts.every((part) => isInternal(part.topic)),
     object: placesOf(parts),
-    count: sum(parts),
+    count: total,
     facts,
     parts,
     retryOf: before?.step,
@@ -339,7 +340,7 @@ export function callOf(exchange, context) {
   if (exchange.is_unsent && !exchange.fault) {
     Object.assign(step, { tone: 'lost', answer: `${step.answer}, never sent: the client had left` });
   }
-  for (const part of step.parts ?? []) context.sent.add(part, step);
+  for (const part of parts ?? []) context.sent.add(part, step);
   if (step.retryOf) step.retryOf.retried = true;
   return step;
 }

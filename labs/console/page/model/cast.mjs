@@ -29,8 +29,8 @@ export class Cast {
     const { run, end, entries } = document;
     this.roles = run?.nodes ?? [];
     // What the lab did has node 0; so has a broker that is alone, and one with the id 0.
-    this.nodesSeen = new Set(entries.filter((entry) => entry.kind === 'exchange')
-      .map((entry) => entry.node));
+    this.nodesSeen = new Set();
+    entries.forEach((entry) => entry.kind === 'exchange' && this.nodesSeen.add(entry.node));
     this.isCluster = this.roles.length > 0 || this.nodesSeen.size > 1;
     this.voters = this.isCluster && this.roles.length === 0 ? votersIn(entries) : new Set();
     this.programs = new Programs(run, end, entries);
@@ -65,24 +65,24 @@ export class Cast {
   addSpeakers(entries, known) {
     const names = new Set(known);
     const latest = new Map();  // connection -> an exchange of it
-    for (const entry of entries) {
-      if (entry.kind !== 'exchange') continue;
+    entries.forEach((entry) => {
+      if (entry.kind !== 'exchange') return;
       const like = latest.get(entry.connection);
       if (like && like.listener === entry.listener && like.client_id === entry.client_id &&
           replicaOf(like) === replicaOf(entry)) {
         entry.who = like.who;
         entry.to = like.to;
-        continue;
+        return;
       }
       latest.set(entry.connection, entry);
       entry.who = this.speakerOf(entry);
       entry.to = `n${this.nodeAt(entry)}`;
       if (entry.who.startsWith('c:')) names.add(entry.who.slice(2));
       if (entry.who === 'lab') this.addLab();
-    }
+    });
     this.names = known.length > 0 ? [...names] : inOrder([...names]);
     this.names.forEach((name, place) => this.addClient(name, place));
-    for (const entry of entries) this.note(entry);
+    entries.forEach((entry) => this.note(entry));
   }
 
   addLab() {
@@ -126,17 +126,18 @@ export class Cast {
 }
 
 // When each client was there: [{ from, to, died }]. A program may start again under the same name.
-export function livesOf(actor, exchanges, deaths) {
+export function livesOf(actor, entries, deaths) {
   const ends = deaths.filter((death) => death.actors.includes(actor.id)).map((death) => death.time_us);
   const lives = [];
   let life;
-  for (const entry of exchanges) {
+  entries.forEach((entry) => {
+    if (entry.who !== actor.id) return;
     if (!life || (life.died && entry.time_us > life.died)) {
       life = { from: entry.time_us, to: 0, died: ends.find((time) => time >= entry.time_us) };
       lives.push(life);
     }
     life.to = life.died ?? Math.max(life.to, entry.response_time_us ?? entry.time_us);
-  }
+  });
   return lives;
 }
 

@@ -55,3 +55,10 @@ export function shown(preview, view, isWhole = false) {
   if (view === 'hex' || preview.text === undefined) return { text: hex(bytes), kind: 'hex' };
   return { text: preview.text, kind: 'text' };
 }
+
+export function sizeText(size) {
+  const units = ['bytes', 'KB', 'MB', 'GB', 'TB'];
+  let unit = 0;
+  for (; size >= 1000 && unit < units.length - 1; ++unit) size /= 1000;
+  return `${unit === 0 || size >= 100 ? Math.round(size) : size.toFixed(1)} ${units[unit]}`;
+}

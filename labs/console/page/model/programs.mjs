@@ -59,9 +59,9 @@ class Seats {
 export function seatsIn(entries, known) {
   const stays = new Map();  // client id and process -> { client, from, to, open connections }
   const of = new Map();     // connection -> stay
-  for (const entry of entries) {
+  entries.forEach((entry) => {
     if (entry.kind === 'disconnect') leave(of.get(entry.connection), entry);
-    if (entry.kind !== 'exchange' || of.has(entry.connection)) continue;
+    if (entry.kind !== 'exchange' || of.has(entry.connection)) return;
     const key = `${clientOf(entry)}|${processOf(entry)}`;
     if (!stays.has(key)) {
       stays.set(key, { key, client: clientOf(entry), from: entry.time_us, open: new Set() });
@@ -70,7 +70,7 @@ export function seatsIn(entries, known) {
     stay.open.add(entry.connection);
     stay.to = Infinity;
     of.set(entry.connection, stay);
-  }
+  });
   const kept = [...known?.names ?? []].filter(([key]) => stays.has(key));
   return new Seats(seat([...stays.values()], new Map(kept)), of);
 }

@@ -1,5 +1,6 @@
 // Run: a recording, read. In goes the document of labs/common/run_document.h; out come the steps,
-// the beats, and the state at any moment. Pure: no browser, no clock.
+// the beats, and the state at any moment. Pure: no browser, no clock. Long lists are walked with
+// forEach: in code that runs once, for...of makes an object for each element.
 import { beatsOf } from './beats.mjs';
 import { Cast, controllersOf, livesOf, livesOfNodes } from './cast.mjs';
 import { Steps } from './steps.mjs';
@@ -20,10 +21,10 @@ function readFindings(verdict) {
 }
 
 // The furthest log end of each partition: the scale of its drawing, so that nothing jumps.
-function extentsIn(entries, state) {
+function extentsIn(events, state) {
   const extents = new Map();
   const note = (place, end) => extents.set(place, Math.max(end, extents.get(place) ?? 1));
-  for (const entry of entries) {
+  for (const entry of events) {
     if (entry.event === 'log') note(placeOf(entry.topic, entry.partition), entry.log_end);
   }
   for (const { place, logs } of state.partitions.values()) {
@@ -41,19 +42,20 @@ export class Run {
       .sort((a, b) => a.time_us - b.time_us);
     Object.assign(this, { run, end, verdict });
     this.entries = entries;
+    const events = entries.filter((entry) => entry.event);  // most entries are none
     this.cast = new Cast({ run, end, entries }, known);
     const programs = this.cast.programs.moments(entries);
-    this.timeline = new Timeline(entries, programs, this.cast);
+    this.timeline = new Timeline(entries, events, programs, this.cast);
     this.start = entries.find((entry) => !entry.kept)?.time_us ?? end?.began_us ?? 0;
     this.finish = this.timeline.moments.at(-1)?.time ?? this.start;
     const { findings, ruled } = readFindings(verdict);
     this.findings = findings;
-    this.steps = new Steps({ moments: this.timeline.moments, cast: this.cast, ruled }).all;
+    this.steps = new Steps({ moments: this.timeline.moments, events, cast: this.cast, ruled }).all;
     this.shown = this.steps.filter((step) => !step.quiet);
     this.hidden = this.steps.length - this.shown.length;
     this.readLives(programs.filter(({ is }) => is === 'killed'));
     this.last = this.timeline.at(Infinity).clone();
-    this.extents = extentsIn(entries, this.last);
+    this.extents = extentsIn(events, this.last);
     this.place = this.makeAxis();
     this.beatsShown = new Map();
   }
@@ -78,12 +80,10 @@ export class Run {
   }
 
   readLives(deaths) {
-    const spoken = new Map(this.cast.clients.map((actor) => [actor.id, []]));
-    for (const entry of this.entries) spoken.get(entry.who)?.push(entry);
-    const heard = new Set(this.shown.map((step) => step.who));
     for (const actor of this.cast.clients) {
-      actor.isHeard = heard.has(actor.id);  // others have no lane until routine requests are shown
-      actor.lives = livesOf(actor, spoken.get(actor.id), deaths);
+      // Others have no lane until routine requests are shown.
+      actor.isHeard = this.shown.some((step) => step.who === actor.id);
+      actor.lives = livesOf(actor, this.entries, deaths);
     }
     const changes = this.steps.filter((step) =>
       step.type === 'mark' && (step.isDeed || step.icon === 'lead' || step.icon === 'sync'));
@@ -120,30 +120,24 @@ const pause_max = 0.22;
 const start_max = 0.04;
 
 export function axisOf(times, start, end, firstRequest) {
-  const marks = Float64Array.from(times.concat(start, end)).sort()
-    .filter((time, i, all) => time !== all[i - 1]);
+  const marks = new Float64Array(times.concat(start, end)).sort();
   const total = end - start || 1;
   const clocks = new Float64Array(marks.length);
+  let last = 0;  // marks up to here are all different
   for (let i = 1; i < marks.length; ++i) {
+    if (marks[i] === marks[last]) continue;
     const most = marks[i] <= firstRequest ? start_max : pause_max;
-    clocks[i] = clocks[i - 1] + Math.min(marks[i] - marks[i - 1], total * most);
+    clocks[last + 1] = clocks[last] + Math.min(marks[i] - marks[last], total * most);
+    marks[++last] = marks[i];
   }
-  const last = marks.length - 1 || 1;
-  const places = clocks.map((clock, i) =>
-    (clock_part * clock) / (clocks.at(-1) || 1) + ((1 - clock_part) * i) / last);
-  return (time) => place(time, marks, places);
-}
-
-function place(time, marks, places) {
-  if (time <= marks[0]) return 0;
-  if (time >= marks.at(-1)) return 1;
-  let low = 0;
-  let high = marks.length - 1;
-  while (high - low > 1) {
-    const middle = (low + high) >> 1;
-    if (marks[middle] <= time) low = middle;
-    else high = middle;
-  }
-  const part = (time - marks[low]) / (marks[high] - marks[low]);
-  return places[low] + (places[high] - places[low]) * part;
+  const placeAt = (i) => (clock_part * clocks[i]) / clocks[last] + ((1 - clock_part) * i) / last;
+  let low = 0;  // the mark before the time that was asked for last: the next one is mostly near
+  return (time) => {
+    if (time <= marks[0]) return 0;
+    if (time >= marks[last]) return 1;
+    while (marks[low] > time) --low;
+    while (marks[low + 1] <= time) ++low;
+    const part = (time - marks[low]) / (marks[low + 1] - marks[low]);
+    return placeAt(low) + (placeAt(low + 1) - placeAt(low)) * part;
+  };
 }

@@ -9,7 +9,7 @@ import { committedIn, placeOf, producedIn } from './messages.mjs';
 const after_append = new Set([7, 20]);  // errors that leave the records in the log
 const waiting_max = 100;                // batches that a log has not appended yet
 
-const emptyLog = (node) => ({ node, start: 0, end: 0, highWatermark: 0, segments: [] });
+export const emptyLog = (node) => ({ node, start: 0, end: 0, highWatermark: 0, segments: [] });
 
 export class State {
   constructor(cast, hasLogEvents) {
@@ -165,7 +165,8 @@ export class State {
     if (at < 0) at = waiting.findIndex(({ produced }) =>
       produced.base === null && produced.count <= end - log.end);
     if (at < 0) return undefined;
-    const [{ produced: { count, records }, who, frame, transaction }] = waiting.splice(at, 1);
+    const { produced: { count, records }, who, frame, transaction } =
+      at === 0 ? waiting.shift() : waiting.splice(at, 1)[0];
     return { from: log.end, to: log.end + Math.max(count, 1), records, who, frame, transaction };
   }
 

@@ -18,13 +18,13 @@ function lateAnswer(step) {
 
 export class Steps {
   // ruled: frame -> findings that it decided
-  constructor({ moments, cast, ruled }) {
+  constructor({ moments, events, cast, ruled }) {
     Object.assign(this, { cast, ruled });
     this.context = { sent: new SentBatches(), joined: new Set() };
-    this.marks = new Marks(cast, moments.some(({ entry }) => entry.causes?.length > 0));
+    this.marks = new Marks(cast, events.some(({ causes }) => causes?.length > 0));
     this.late = new Map();  // exchange -> the step of its answer
     this.all = [];
-    for (const moment of moments) this.add(moment);
+    moments.forEach((moment) => this.add(moment));
     this.all.sort((a, b) => a.time - b.time);
   }
 

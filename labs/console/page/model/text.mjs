@@ -31,13 +31,6 @@ export function day(ms) {
   return `${date.getFullYear()}-${two(date.getMonth() + 1)}-${two(date.getDate())}`;
 }
 
-export function bytes(size) {
-  const units = ['bytes', 'KB', 'MB', 'GB', 'TB'];
-  let unit = 0;
-  for (; size >= 1000 && unit < units.length - 1; ++unit) size /= 1000;
-  return `${unit === 0 || size >= 100 ? Math.round(size) : size.toFixed(1)} ${units[unit]}`;
-}
-
 export const capital = (text) =>
   (/^[a-z]+[ ,:;]/.test(text) ? text[0].toUpperCase() + text.slice(1) : text);
 

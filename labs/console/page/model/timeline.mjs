@@ -7,19 +7,19 @@ import { State } from './state.mjs';
 const copy_every = 4096;  // moments
 
 export class Timeline {
-  constructor(entries, programs, cast) {
-    linkEvents(entries);
+  constructor(entries, events, programs, cast) {
+    if (events.some(({ event }) => event === 'duplicate' || event === 'unanswered')) linkEvents(entries);
     this.moments = [];
-    for (const entry of entries.concat(programs)) {
+    entries.concat(programs).forEach((entry) => {
       const kind = entry.kind === 'exchange' ? 'request' : entry.kind;
-      if (kind === 'connect' || kind === 'disconnect' || entry.event === 'program') continue;
+      if (kind === 'connect' || kind === 'disconnect' || entry.event === 'program') return;
       this.moments.push({ time: entry.time_us, kind, entry });
       if (entry.kind === 'exchange' && entry.response) {
         this.moments.push({ time: entry.response_time_us, kind: 'answer', entry });
       }
-    }
+    });
     this.moments.sort((a, b) => a.time - b.time);  // stable: equal times keep their order
-    const hasLogEvents = entries.some((entry) => entry.event === 'log');
+    const hasLogEvents = events.some(({ event }) => event === 'log');
     this.state = new State(cast, hasLogEvents);
     this.applied = 0;
     this.seen = 0;  // moments that were applied at least once
@@ -59,7 +59,6 @@ const callOf = (entry) => `${entry.client_id}|${entry.correlation_id}`;
 // What the brokers' events say about single requests. A batch that came again was recognized; a
 // node got no answer to what it had asked. Both are noted in the exchange: `recognized`, `never_arrived`.
 function linkEvents(entries) {
-  if (!entries.some(({ event }) => event === 'duplicate' || event === 'unanswered')) return;
   const last = new Map();  // batch or call -> its latest exchange
   for (const entry of entries) {
     if (entry.kind === 'exchange') {

@@ -83,10 +83,11 @@ const logOf = (row, time) => ({ kind: 'event', event: 'log', time_us: time, node
                                 topic: row[2], partition: row[3], log_end: row[4],
                                 high_watermark: row[5], log_start: row[6] });
 
-export function unpack(document) {
+// A function for each entry of one run, in their order.
+function unpacker() {
   const senders = [];
   let time = 0;
-  const entries = document.entries.map((entry) => {
+  return (entry) => {
     const { asks, log } = entry;
     if (!asks && !log) return entry;
     time += (asks ?? log)[0];
@@ -94,6 +95,30 @@ export function unpack(document) {
     const isNew = typeof asks[2] === 'object';
     if (isNew) senders.push(asks[2]);
     return exchangeOf(entry, time, isNew ? asks[2] : senders[asks[2]]);
-  });
-  return { ...document, entries };
+  };
+}
+
+export const unpack = (document, next = unpacker(), before = []) =>
+  ({ ...document, entries: before.concat(document.entries.map(next)) });
+
+// Each entry is a line. Lines are unpacked as they come, so the packed run is never in memory as a
+// whole. What is left in the end is a document with the last entries.
+const entries_begin = '"entries":[\n';
+
+export async function readRun(response) {
+  const reader = response.body.getReader();
+  const decoder = new TextDecoder();
+  const next = unpacker();
+  const entries = [];
+  let text = '';
+  for (;;) {
+    const { value, done } = await reader.read();
+    if (done) return unpack(JSON.parse(text), next, entries);
+    text += decoder.decode(value, { stream: true });
+    const from = text.indexOf(entries_begin) + entries_begin.length;
+    const to = text.lastIndexOf(',\n');
+    if (from < entries_begin.length || to < from) continue;
+    JSON.parse(`[${text.slice(from, to)}]`).forEach((entry) => entries.push(next(entry)));
+    text = text.slice(0, from) + text.slice(to + 2);
+  }
 }

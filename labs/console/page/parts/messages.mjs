@@ -1,7 +1,7 @@
 // The messages of a page as a table. A click on an offset shows all of one message.
 import { path } from '../api.mjs';
-import { shown, sizeOfPreview } from '../model/preview.mjs';
-import { bytes, clock, count, day } from '../model/text.mjs';
+import { shown, sizeOfPreview, sizeText } from '../model/preview.mjs';
+import { clock, count, day } from '../model/text.mjs';
 import { h } from '../view.mjs';
 
 const download_above = 1_000_000;  // bytes: such a value is not drawn
@@ -14,7 +14,7 @@ function cell(preview, view, isWhole) {
   const { text, kind } = shown(preview, view, isWhole);
   const isNothing = kind === 'null' || kind === 'empty';
   return [isNothing ? h('span', { class: 'tag' }, text) : h('span', { class: kind }, text),
-          preview?.cut && !isWhole && h('span', { class: 'soft' }, ` … ${bytes(preview.size)}`)];
+          preview?.cut && !isWhole && h('span', { class: 'soft' }, ` … ${sizeText(preview.size)}`)];
 }
 
 export function messages(place) {
@@ -61,7 +61,7 @@ function tags({ reader: { topic } }, record) {
   const { partition, offset, value: preview, headers, aborted, transactional } = record;
   const held = topic.partitions.find((each) => each.index === partition)?.stable ?? Infinity;
   return [
-    preview?.cut && h('span', { class: 'soft' }, `… ${bytes(preview.size)} `),
+    preview?.cut && h('span', { class: 'soft' }, `… ${sizeText(preview.size)} `),
     headers.length > 0 && h('span', { class: 'soft' }, ` +${count(headers.length, 'header')}`),
     aborted && h('span', { class: 'tag bad' }, 'aborted'),
     transactional && offset >= held &&
@@ -90,5 +90,5 @@ function whole(place, record, part, preview) {
   return [h('div', { class: 'content' }, cell(known, place.format, true)),
           preview !== null && size > 0 && h('a', {
             href: where, download: `${place.name}-${record.partition}-${record.offset}-${part}`,
-          }, `Download ${bytes(size)}`)];
+          }, `Download ${sizeText(size)}`)];
 }

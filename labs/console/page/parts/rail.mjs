@@ -12,18 +12,18 @@ const narrow = 1.5;    // px
 // Segments that are too narrow to see become one block, by the same client where that can be seen.
 function blocksOf(segments, highWatermark, x, { marked, known, fateOf }) {
   const blocks = [];
-  for (const segment of segments) {
+  let last;
+  segments.forEach((segment) => {
     const fate = fateOf(segment);
     const isFresh = segment.from >= highWatermark || fate === 'open';
     const isHot = marked.has(segment.frame);
     const isPlain = x(segment.to) - x(segment.from) < narrow &&
       !segment.twin && !known.has(segment.frame);
-    const last = blocks.at(-1);
     const isSame = last?.isFresh === isFresh && last.isHot === isHot && last.fate === fate &&
       (last.who === segment.who || x(last.to) - x(last.from) < narrow);
     if (isPlain && last?.isPlain && isSame) last.to = segment.to;
-    else blocks.push({ ...segment, fate, isFresh, isHot, isPlain });
-  }
+    else blocks.push(last = { ...segment, fate, isFresh, isHot, isPlain });
+  });
   return blocks;
 }
 

@@ -1,8 +1,8 @@
 // The state at the cursor: each partition as a rail, the quorum, the groups, and the request itself.
-import { isInternal } from '../model/text.mjs';
+import { emptyLog } from '../model/state.mjs';
+import { cut, isInternal } from '../model/text.mjs';
 import { h, measured, sizeOf } from '../view.mjs';
 import { rail, withTwins } from './rail.mjs';
-import { requestPanel } from './request_panel.mjs';
 import { who } from './who.mjs';
 
 const label_width = 108;
@@ -38,7 +38,7 @@ function readMarks(beat) {
   const known = beat.steps.filter((step) => step.tone === 'known' && step.retryOf)
     .map((step) => step.retryOf.frame);
   const marked = new Set(known);
-  for (const { frame } of beat.steps) if (frame) marked.add(frame);
+  beat.steps.forEach(({ frame }) => frame && marked.add(frame));
   return { marked, known: new Set(known) };
 }
 
@@ -51,7 +51,7 @@ function topicsOf(run) {
     topics.set(partition.topic, [...(topics.get(partition.topic) ?? []), partition]);
   }
   for (const partitions of topics.values()) partitions.sort((a, b) => a.index - b.index);
-  return topics.size > 0 ? [...topics] : [];
+  return [...topics];
 }
 
 // The scale: from the first known record, when a long log was there before the recording.
@@ -62,8 +62,6 @@ function extentOf(run, partitions) {
   const from = known.length > 0 ? Math.min(...known) : 0;
   return { from: from > to - from ? from : 0, to };
 }
-
-const emptyLog = (node) => ({ node, start: 0, end: 0, highWatermark: 0, segments: [] });
 
 // Room above the rail for what is said there at some moment of the recording.
 function hasRoof(run, { place, logs }) {
@@ -102,13 +100,13 @@ function topicRails(player, state, marked, topic, partitions) {
 }
 
 function replicaRail(shared, state, { run, beat }, { final, now, node, isLone }) {
+  if (shared.width < 20) return undefined;
   const log = withTwins(run, state, now.logs.get(node) ?? emptyLog(node));
   const segments = final.logs.get(node)?.segments ?? [];
   const hasLetters = shared.isReplica ||
     segments.some((segment) => segment.who !== segments[0].who || segment.transaction);
   const options = { ...shared, partition: now, log, hasLetters, hasRoof: hasRoof(run, final),
                     hasFoot: hasLetters || (shared.isTall && !shared.hasFlags) };
-  if (options.width < 20) return undefined;
   const shift = shared.isReplica ? 'deep' : options.hasRoof ? 'roof' : shared.hasFlags ? 'flags' : '';
   return h('div', { class: `rail ${isLone ? 'lone' : ''}` },
     !isLone && h('div', { class: `label ${shift}` }, shared.isReplica
@@ -170,4 +168,93 @@ function groupMembers(run, { id, isConsumer, generation, members }) {
                   ' · dead, still a member until its session times out'))];
     })),
   ];
+}
+
+// The request at the cursor: who sent it to whom, its facts, its records, and all of it as JSON.
+const records_shown = 4;
+const facts_max = 5;
+const dull = /throttle|timeout|error_message|^error_code$/;
+
+// Of several requests the one that a rule or a fault is about; in a live recording the newest records.
+function chosen(steps, isLive) {
+  const calls = steps[0].type === 'call' ? steps : [];  // a beat has calls or a mark
+  const worth = calls.find((step) => step.rules?.length > 0 || step.fault) ??
+    (isLive ? calls.findLast((step) => step.parts) ?? calls.at(-1) : calls[0]);
+  return worth?.call ?? worth;
+}
+
+const plain = (message) => Object.entries(message ?? {}).filter(([name, value]) =>
+  value !== null && typeof value !== 'object' && value !== '' && value !== -1 && !dull.test(name));
+
+function factsOf(step) {
+  const { request, response } = step.exchange;
+  const batch = step.parts?.[0]?.batch;
+  if (batch) {
+    const isIdempotent = batch.producer_id >= 0;
+    return [['producer id', isIdempotent ? batch.producer_id : 'none'],
+            ...(isIdempotent ? [['sequence', batch.sequence]] : []),
+            ['acks', request.acks === -1 ? 'all' : request.acks],
+            ...(batch.codec && batch.codec !== 'none' ? [['compression', batch.codec]] : []),
+            ...(step.retryOf ? [['retry of', `frame ${step.retryOf.frame}`]] : [])];
+  }
+  if (step.got) {
+    return [['from offset', step.got[0].from], ['records', step.count],
+            ['high watermark', step.got[0].highWatermark]];
+  }
+  const both = new Map([...plain(request).slice(0, facts_max), ...plain(response)]);
+  return [...both].slice(0, facts_max + 2).map(([name, value]) =>
+    [name.replaceAll('_', ' '), cut(String(value), 26)]);
+}
+
+// The records of a Produce at the offsets they got; the log knows them when the answer did not.
+function records(step, state, run) {
+  const [part] = step.parts ?? [];
+  if (!part || part.records.length === 0) return undefined;
+  const logs = [...(state.partitions.get(part.place)?.logs.values() ?? [])];
+  const segment = logs.map((log) => withTwins(run, state, log).segments
+    .find((each) => each.frame === step.frame)).find(Boolean);
+  const base = segment?.from ?? part.base;
+  const rest = part.count - records_shown;
+  return h('table', null, h('tbody', null,
+    part.records.slice(0, records_shown).map((record, place) => h('tr', null,
+      h('td', null, base === null ? '–' : base + place),
+      h('td', null, valueOf(record[3]),
+        segment?.twin && h('span', { class: 'bad' }, ` also at ${segment.twin.from + place}`)))),
+    rest > 0 && h('tr', null, h('td'), h('td', { class: 'soft' }, `and ${rest} more`))));
+}
+
+const not_text = /[\uFFFD\u0000-\u0008\u000E-\u001F]/g;
+
+function valueOf(value) {
+  if (value === null) return h('span', { class: 'tag' }, 'null');
+  if (value === '') return h('span', { class: 'tag' }, 'empty');
+  const text = cut(value, 400);
+  return text.search(not_text) < 0 ? text
+    : [h('span', { class: 'tag' }, 'not text'),
+       h('span', { class: 'soft' }, ` ${text.replace(not_text, '·')}`)];
+}
+
+// A batch's records are above already.
+const withoutBatches = (name, value) => (name === 'batches' ? undefined : value);
+
+function jsonOf(exchange, player) {
+  const { request, response = null } = exchange.is_brief ? exchange.whole ?? {} : exchange;
+  if (!request) player.complete(exchange);
+  return request ? JSON.stringify({ request, response }, withoutBatches, 2) : '…';
+}
+
+function requestPanel(player, state) {
+  const step = chosen(player.beat.steps, player.run.isLive);
+  if (!step || step.who === 'lab') return undefined;
+  const { run } = player;
+  return h('div', { class: 'request' },
+    h('h2', null, step.api, h('small', null,
+      `frame ${step.frame} · ${run.cast.nameOf(step.who)} → ${run.cast.nameOf(step.to)}`)),
+    h('div', { class: 'fact-list' }, factsOf(step).map(([name, value]) =>
+      h('span', null, `${name} `, h('b', null, value)))),
+    records(step, state, run),
+    h('details', { open: player.showsJson,
+                   ontoggle: (event) => player.showJson(event.currentTarget.open) },
+      h('summary', null, `Version ${step.exchange.version} as JSON`),
+      player.showsJson && h('pre', null, jsonOf(step.exchange, player))));
 }

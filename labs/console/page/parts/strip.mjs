@@ -186,14 +186,14 @@ class Strip {
   client(actor, y) {
     const last = {};  // a busy client: one tick for each pixel
     const ticks = { fine: '', bad: '' };
-    for (const step of this.run.steps) {
-      if (step.who !== actor.id || step.quiet) continue;
+    this.run.shown.forEach((step) => {
+      if (step.who !== actor.id) return;
       const x = Math.round(this.x(step.time) * 2) / 2;
       const kind = went_wrong.has(step.tone) ? 'bad' : 'fine';
-      if (x === last[kind]) continue;
+      if (x === last[kind]) return;
       last[kind] = x;
       ticks[kind] += kind === 'bad' ? cross(x, y, 3.5) : `M${x} ${y - 4}v8`;
-    }
+    });
     return h('g', { class: hue(actor) },
       this.name(`${actor.short} ${actor.name}`, y, 'strong'),
       actor.lives.map((life) =>

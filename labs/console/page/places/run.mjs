@@ -1,8 +1,8 @@
 // A graded run: /run/ID, /run/ID#f23 at a frame, #t1500 at a time in microseconds; ?all with the
 // routine requests. /run/latest stays open and moves on to each new run.
-import { get, listen, path, upload } from '../api.mjs';
+import { get, json, listen, openRun, path, upload } from '../api.mjs';
 import { clock, day } from '../model/text.mjs';
-import { unpack } from '../model/unpack.mjs';
+import { readRun } from '../model/unpack.mjs';
 import { verdict } from '../parts/verdict.mjs';
 import { Player, recordingView, timeInHash } from '../player.mjs';
 import { h } from '../view.mjs';
@@ -28,9 +28,7 @@ export default class RunPlace {
 
   async load(id) {
     this.id = id;
-    const { asked } = this.app;
-    this.app.asked = null;
-    this.show(await asked ?? await get(path('api', 'runs', id)));
+    this.show(await readRun(await openRun(id)));
     this.app.redraw();
   }
 
@@ -47,7 +45,7 @@ export default class RunPlace {
   }
 
   show(document) {
-    this.player.open(unpack(document), frameInHash());
+    this.player.open(document, frameInHash());
     const { run } = this.player;
     if (timeInHash()) this.player.show(this.player.nearest(run.start + timeInHash()));
     this.title = `${run.verdict?.lab ?? ''} ${run.verdict?.title ?? 'Recording'}`.trim();
@@ -59,7 +57,8 @@ export default class RunPlace {
     this.isCompleting = exchange.was_asked = true;
     const query = `?frame=${exchange.frame}`;
     exchange.whole = await this.app.try(() => (this.file
-      ? upload(`/api/runs/read${query}`, this.file) : get(path('api', 'runs', this.id) + query)));
+      ? upload(`/api/runs/read${query}`, this.file).then(json)
+      : get(path('api', 'runs', this.id) + query)));
     this.isCompleting = false;
     this.app.redraw();
   }

@@ -35,8 +35,9 @@ export default class RunsPlace {
 
   async read(file) {
     await this.app.try(async () => {
-      const [document, { default: RunPlace }] =
-        await Promise.all([upload('/api/runs/read', file), import('./run.mjs')]);
+      const [response, { default: RunPlace }, { readRun }] = await Promise.all(
+        [upload('/api/runs/read', file), import('./run.mjs'), import('../model/unpack.mjs')]);
+      const document = await readRun(response);
       this.close();
       this.app.place = new RunPlace(this.app, [file.name], { file, document });
       this.app.redraw();

@@ -1,6 +1,7 @@
 // All topics: /t, or /t?name=pay&internal=1 with only some of them. Another is made here.
 import { get, path, send } from '../api.mjs';
-import { bytes, number } from '../model/text.mjs';
+import { sizeText } from '../model/preview.mjs';
+import { number } from '../model/text.mjs';
 import { LongList } from '../parts/long_list.mjs';
 import { h } from '../view.mjs';
 
@@ -71,7 +72,7 @@ export default class TopicsPlace {
         : 'No topics yet.')
         : this.list.view('Topics', columns, shown, (topic) => [
           h('a', { href: path('t', topic.name) }, topic.name), number(topic.partitions),
-          number(topic.replication_factor), known(topic.records, number), known(topic.size_bytes, bytes)]));
+          number(topic.replication_factor), known(topic.records, number), known(topic.size_bytes, sizeText)]));
   }
 
   tools() {
