@@ -292,7 +292,7 @@ END
 """)
     (tmp_path / "run").chmod(0o755)
     done = labs_test.kraftlab(tmp_path, "grade", "08", "--solution", str(tmp_path))
-    assert done.returncode == 2 and "send smaller requests" in done.stdout, done
+    assert done.returncode == 2 and "send smaller requests" in " ".join(done.stdout.split()), done
     assert "change that" in done.stdout and "problem in the grader" not in done.stdout
 
 
