@@ -1,6 +1,6 @@
 #include "broker/core/log/file_names.h"
 
-#include <fmt/format.h>
+#include <fmt/compile.h>
 
 #include "broker/core/log/checkpoint_text.h"
 
@@ -11,7 +11,7 @@ constexpr size_t digits = 20;
 }
 
 std::string segment_file_name(int64_t offset, std::string_view suffix) {
-  return fmt::format("{:020}{}", offset, suffix);
+  return fmt::format(FMT_COMPILE("{:020}{}"), offset, suffix);
 }
 
 std::optional<SegmentFileName> parse_segment_file_name(std::string_view name) {

@@ -30,7 +30,11 @@ Segment::Segment(Files& files, const std::string& directory, int64_t base_offset
 Segment::~Segment() = default;
 
 std::string Segment::path(std::string_view suffix) const {
-  return fmt::format("{}/{}{}", directory_, segment_file_name(base_offset_, suffix), ending_);
+  const std::string name = segment_file_name(base_offset_, suffix);
+  std::string whole;
+  whole.reserve(directory_.size() + 1 + name.size() + ending_.size());  // a new log makes four
+  whole.append(directory_).append("/").append(name).append(ending_);
+  return whole;
 }
 
 Segment::Loaded& Segment::loaded() {
