@@ -25,7 +25,8 @@ using std::chrono::steady_clock;
 constexpr std::chrono::seconds database_patience{60};
 constexpr std::chrono::milliseconds rows_interval{500};
 
-// $1: PostgreSQL's programs, $2: the folder, $3: a pipe that closes when the grader ends, however it ends.
+// $1: PostgreSQL's programs, $2: the folder, $3: a pipe that closes when the grader ends, however it ends,
+// $4: by how much the server's priority is lower than the grader's.
 // A statement that waits for a lock fails after 5 s, because a lab may keep a transaction open. Memory and
 // connections are limited, because a program in the sandbox can send any statement.
 constexpr const char* keeper = R"sh(
@@ -39,9 +40,9 @@ echo 'local shop shop trust' >"$2/data/pg_hba.conf"
 create role shop login
 create database shop owner shop
 END
-nice "$1/postgres" -D "$2/data" -k "$2/socket" -c listen_addresses= -c fsync=off -c lc_messages=C \
-  -c max_prepared_transactions=4 -c lock_timeout=5s -c max_connections=20 -c max_parallel_workers=0 \
-  -c shared_buffers=16MB -c min_wal_size=32MB -c max_wal_size=64MB &
+nice -n "$4" "$1/postgres" -D "$2/data" -k "$2/socket" -c listen_addresses= -c fsync=off \
+  -c lc_messages=C -c max_prepared_transactions=4 -c lock_timeout=5s -c max_connections=20 \
+  -c max_parallel_workers=0 -c shared_buffers=16MB -c min_wal_size=32MB -c max_wal_size=64MB &
 server=$!
 (
   read -r -u "$3" || while kill -INT $server 2>/dev/null; do sleep 0.1; done  # it ignores INT at first
@@ -103,10 +104,15 @@ Result<fs::path> make_folder() {
   return fs::path(name);
 }
 
-Result<Process> start_keeper(const fs::path& folder, const fs::path& log, int pipe) {
-  std::vector<std::string> command = {
-      "/bin/bash",         "-c", keeper, "keeper", find_programs().string(), folder.string(),
-      std::to_string(pipe)};
+Result<Process> start_keeper(const fs::path& folder, const fs::path& log, int pipe, int niceness) {
+  std::vector<std::string> command = {"/bin/bash",
+                                      "-c",
+                                      keeper,
+                                      "keeper",
+                                      find_programs().string(),
+                                      folder.string(),
+                                      std::to_string(pipe),
+                                      std::to_string(niceness)};
   if (geteuid() == 0) {
     const passwd* user = TRY(database_user());
     const std::vector<std::string> other = {
@@ -136,7 +142,7 @@ bool Database::is_installed() {
 }
 
 Result<std::unique_ptr<Database>> Database::start(const std::vector<std::string>& setup,
-                                                  const fs::path& run_folder) {
+                                                  const fs::path& run_folder, int niceness) {
   if (!is_installed()) {
     return trouble("this lab needs PostgreSQL, which is not installed: apt-get install postgresql");
   }
@@ -146,7 +152,7 @@ Result<std::unique_ptr<Database>> Database::start(const std::vector<std::string>
     return trouble("cannot create a pipe for PostgreSQL");
   }
   const fs::path log = run_folder / "postgres.log";
-  auto process = start_keeper(folder, log, ends[0]);
+  auto process = start_keeper(folder, log, ends[0], niceness);
   close(ends[0]);
   if (!process) {
     close(ends[1]);
@@ -177,6 +183,12 @@ Environment Database::environment() const {
   return {{"PGHOST", (folder_ / "socket").string()}, {"PGUSER", "shop"}, {"PGDATABASE", "shop"}};
 }
 
+// Debian's /usr/bin/psql is a script that finds the real one. That takes four times as long as a query.
+void Database::announce_in(Environment& variables) const {
+  variables.merge(environment());
+  variables["PATH"] = find_programs().string() + ":" + variables["PATH"];
+}
+
 Result<std::string> Database::query(const std::string& sql) const {
   const fs::path answer = run_folder_ / "psql.out";
   const fs::path script = run_folder_ / "psql.sql";
@@ -198,8 +210,13 @@ Result<> Database::note_rows(bool now) {
   if (!now && steady_clock::now() < next_look_) {
     return {};
   }
+  std::string script = "begin isolation level repeatable read;\n";  // all tables at the same moment
   for (const auto& [name, sql] : watched_) {
-    std::string rows = TRY(query(sql));
+    script += fmt::format("{} \\g psql.{}.out\n", sql, name);
+  }
+  TRY(query(script + "commit;\n"));
+  for (const auto& [name, sql] : watched_) {
+    std::string rows = read_file(run_folder_ / fmt::format("psql.{}.out", name));
     std::ranges::replace(rows, '\n', ' ');
     if (noted_[name] != rows) {
       TRY(add_deed(run_folder_, fmt::format("{}: {}", name, rows)));

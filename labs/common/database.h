@@ -26,14 +26,17 @@ class Database {
   static bool is_installed();
 
   // Fails if PostgreSQL is not installed or does not start. Its log is in the run's folder.
+  // `niceness` should be that of the programs: with a higher one, they wait for it on a busy machine.
   static Result<std::unique_ptr<Database>> start(const std::vector<std::string>& setup,
-                                                 const std::filesystem::path& run_folder);
+                                                 const std::filesystem::path& run_folder,
+                                                 int niceness);
   // Stops it and removes its data. The same happens when the grader is killed.
   ~Database();
   Database(const Database&) = delete;
   Database& operator=(const Database&) = delete;
 
-  Environment environment() const;
+  // Adds what a program needs to reach the database: its address, and psql on the PATH.
+  void announce_in(Environment& variables) const;
 
   // Runs statements; returns the rows, one a line.
   Result<std::string> query(const std::string& sql) const;
@@ -45,6 +48,7 @@ class Database {
  private:
   Database(std::filesystem::path run_folder, std::filesystem::path folder, Process keeper,
            int lifeline);
+  Environment environment() const;
   Result<> set_up(const std::vector<std::string>& setup);
 
   std::filesystem::path run_folder_;

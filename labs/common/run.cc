@@ -16,6 +16,7 @@
 #include "labs/common/seal.h"
 #include "labs/common/startable.h"
 #include "labs/common/tool_shelf.h"
+#include "labs/sandbox/sandbox.h"
 
 namespace kraftlab {
 namespace {
@@ -233,8 +234,9 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
   ProgramPlan program = program_plan(plan, folder, broker.bootstrap);
   std::unique_ptr<Database> database;
   if (!data.list(".database").empty()) {
-    database = TRY(Database::start(data.list(".database"), folder));
-    program.environment.merge(database->environment());
+    const int niceness = needs_sandbox(fs::absolute(plan.solution)) ? sandbox_niceness : 0;
+    database = TRY(Database::start(data.list(".database"), folder, niceness));
+    database->announce_in(program.environment);
   }
   const auto night = [&](size_t act) {
     return pass_night(plan, data, act, {broker.process, broker.bootstrap, folder / "broker.log"});

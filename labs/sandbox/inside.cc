@@ -21,7 +21,6 @@ namespace kraftlab {
 namespace {
 
 constexpr int waiting_max = 128;
-constexpr int lower_priority = 10;  // than the broker's and the grader's
 
 int give_up(std::string_view what) {
   fmt::print(stderr, "sandbox: {}: {}\n", what, std::strerror(errno));
@@ -78,7 +77,7 @@ int become_enclosed(std::vector<std::string> words) {
   close(sockets_fd);
   signal(SIGTERM, SIG_DFL);  // the guard and bwrap ignore it, so that the program can end by itself
   errno = 0;
-  if (nice(lower_priority) == -1 && errno != 0) {
+  if (nice(sandbox_niceness) == -1 && errno != 0) {
     return give_up("cannot lower the priority");
   }
   if (!set_limits() || !become_user(static_cast<uid_t>(std::stoul(words[1])))) {

@@ -32,6 +32,7 @@ struct SandboxLimits {
   uint64_t open_files = 1024;
 };
 inline constexpr SandboxLimits sandbox_limits;
+inline constexpr int sandbox_niceness = 10;  // the broker and the grader go first
 
 // Fails if this machine cannot make a sandbox, and says what to install or change.
 Result<> sandbox_works();
