@@ -132,9 +132,43 @@ def test_a_note_shows_what_three_nodes_do(name, tmp_path):
         subprocess.run([KRAFTLAB, "cluster", "reset"], env=environment, check=True, capture_output=True)
 
 
-@pytest.mark.parametrize("translated", [note.name for note in sorted((ROOT / "notes").glob("*.*.md"))])
-def test_a_translated_note_has_the_commands_of_the_english_one(translated):
-    def commands(name):
-        lines = (ROOT / "notes" / name).read_text().splitlines()
-        return [line for line in lines if line.startswith(("    $ ", "    > "))]
-    assert commands(translated) == commands(translated.split(".")[0] + ".md")
+TRANSLATED = [note.name for note in sorted((ROOT / "notes").glob("*.*.md"))]
+CODE_BLOCK = re.compile(r"^```.*?^```\n|(?:^    [^\n]*\n)+", re.MULTILINE | re.DOTALL)
+
+
+def texts_of(translated):
+    """A translated note and its English original."""
+    return [(ROOT / "notes" / name).read_text() for name in (translated, translated.split(".")[0] + ".md")]
+
+
+@pytest.mark.parametrize("translated", TRANSLATED)
+def test_a_translated_note_has_the_code_blocks_of_the_english_one(translated):
+    """Commands and their output are identical. A drawing may have translated labels, but keeps its lines."""
+    blocks, english_blocks = (CODE_BLOCK.findall(text) for text in texts_of(translated))
+    assert len(blocks) == len(english_blocks)
+    for block, english in zip(blocks, english_blocks):
+        has_commands = re.search(r"^ *\$ ", english, re.MULTILINE)
+        has_translated_labels = any(letter.isalpha() and not letter.isascii() for letter in block)
+        if has_translated_labels and not has_commands:
+            assert block.count("\n") == english.count("\n"), block
+        else:
+            assert block == english
+
+
+@pytest.mark.parametrize("translated", TRANSLATED)
+def test_a_translated_note_has_the_outline_of_the_english_one(translated):
+    """The same headings, list items and table rows, in the same order."""
+    outline, english = (re.findall(r"^(#+|-|\d+\.|\|) ", CODE_BLOCK.sub("", text), re.MULTILINE)
+                        for text in texts_of(translated))
+    assert outline == english
+
+
+@pytest.mark.parametrize("translated", TRANSLATED)
+def test_a_translated_note_has_the_links_of_the_english_one(translated):
+    """A link leads to the translation of its target, if there is one. Anchors differ, because headings do."""
+    def in_language(link):
+        translation = re.sub(r"\.md$", "." + translated.partition(".")[2], link)
+        return translation if (ROOT / "notes" / translation).exists() else link
+
+    links, english = (re.findall(r"\]\(([^()#\s]*)[^()\s]*\)", text) for text in texts_of(translated))
+    assert links == [in_language(link) for link in english]
