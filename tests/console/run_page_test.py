@@ -53,6 +53,18 @@ def test_link_to_a_frame_opens_there_and_the_address_follows_the_cursor(console)
     expect(page).to_have_url(re.compile("/run/1#f4$"))
 
 
+def test_link_to_a_frame_that_decided_two_rules_opens_the_failed_one(console):
+    made = Recording()
+    frame = made.produce(["one"])
+    page = open_run(console, made.document(
+        [finding("08.1", "PASS", saw=f"frame {frame}: one", advice="advice for a failure"),
+         finding("08.2", "FAIL", saw=f"frame {frame}: two")], "FAIL"), f"/run/1#f{frame}")
+    expect(page.get_by_role("heading", level=1)).to_contain_text("Failed:")
+    page.get_by_role("button", name="✓ 08.1").click()
+    expect(page.get_by_role("heading", level=1)).to_contain_text("Passed:")
+    expect(page.get_by_role("region", name="Verdict")).not_to_contain_text("for a failure")
+
+
 def test_rule_moves_the_cursor_to_what_decided_it(console):
     made = Recording()
     first = made.produce(["one"])

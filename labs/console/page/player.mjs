@@ -30,7 +30,9 @@ export class Player {
     this.run = new Run(document);
     this.arrange();
     const failed = this.run.findings.find((finding) => finding.outcome === 'FAIL');
-    const linked = frame && this.run.findings.find((finding) => finding.frame === frame);
+    // One frame can decide several rules. A verdict's link is about the rule that failed.
+    const decided = frame ? this.run.findings.filter((finding) => finding.frame === frame) : [];
+    const linked = decided.find((finding) => finding.outcome === 'FAIL') ?? decided[0];
     this.rule = (linked || failed)?.rule ?? null;
     const at = frame || failed?.frame;
     this.show((at && beatOfFrame(this.beats, at)) || this.run.opening(this.beats));

@@ -59,7 +59,7 @@ function reasons(finding, player) {
   return h('dl', { class: 'reasons' },
     fact('Expected', capital(finding.expected)),
     fact('Saw', linked(capital(finding.saw), player)),
-    finding.advice ? fact('Look at', capital(finding.advice))
+    finding.advice && finding.outcome !== 'PASS' ? fact('Look at', capital(finding.advice))
       : fact('Injected fault', finding.fault && linked(capital(cut(finding.fault, 300)), player)));
 }
 
