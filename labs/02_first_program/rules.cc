@@ -125,7 +125,8 @@ Finding group_reads(const History& history) {
   if (first > 0 || reached < last) {
     return fail_with(
         {expected,
-         fmt::format("frame {}: the first Fetch asks from offset {}; of offsets 0 to {} {} came",
+         fmt::format("frame {}: the first Fetch asks from offset {}; the payments are at "
+                     "offsets 0 to {}, and the consumer received {}",
                      fetches[0].frame, fetches[0].offset, last,
                      reached < 0 ? "none" : fmt::format("{} to {}", first, reached)),
          "a group without a committed offset starts where auto.offset.reset says. Set it to "

@@ -221,8 +221,8 @@ Finding receipts_name_places(const History& history) {
   for (const auto& [text, entries] : receipts) {
     if (entries.size() > 1) {
       return fail_with({expected,
-                        fmt::format("frames {} and {}: two orders got the receipt {}",
-                                    entries[0].frame, entries[1].frame, shown(text)),
+                        fmt::format("frame {}: two orders got the same receipt, {}",
+                                    entries[1].frame, shown(text)),
                         "each partition has its own offsets 0, 1, 2. An offset names a record only "
                         "together with the partition",
                         {}});

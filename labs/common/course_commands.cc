@@ -159,10 +159,12 @@ int start_lab(const Places& places, const std::string& wanted, const std::string
   }
   const fs::path folder = places.work() / lab->work_name();
   if (fs::exists(folder)) {
-    fmt::print("{}\n",
-               translation_of(places)(fmt::format(
-                   "{} already exists; nothing in it was touched. (./lab reset {} starts over.)",
-                   short_path(places, folder), lab->id)));
+    const Translation words = translation_of(places);
+    fmt::print("{}\n{}\n\n",
+               words(fmt::format("{} already exists; nothing in it was touched.",
+                                 short_path(places, folder))),
+               words(fmt::format("To start over: ./lab reset {}",
+                                 language.empty() ? lab->id : lab->id + " --in " + language)));
     print_first_steps(places, *lab);
     return 0;
   }

@@ -79,6 +79,13 @@ class EvidenceReader {
     for (const Call& call : calls_of(history).calls) {
       telling_.insert(call.exchange->frame);
     }
+    // A verdict can name a routine request, such as a Fetch that returned no records.
+    const Verdict verdict = judge(history, "");
+    if (const Finding* finding = verdict.decisive()) {
+      for (const uint64_t frame : frames_of(*finding)) {
+        telling_.insert(frame);
+      }
+    }
   }
 
   void show(const Exchange& exchange) {

@@ -106,8 +106,8 @@ std::string odd_end(const History& history) {
       return fmt::format("it was killed by signal {} (SIG{}) after {} ms", signal,
                          sigabbrev_np(signal), start.duration_ms);
     }
-    return fmt::format("it ended with status {} after {} ms: what did it print?", start.exit_code,
-                       start.duration_ms);
+    return fmt::format("it ended with status {} after {} ms; read its error messages first",
+                       start.exit_code, start.duration_ms);
   }
   return {};
 }
