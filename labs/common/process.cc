@@ -255,7 +255,7 @@ std::string last_lines(const std::filesystem::path& file) {
   return text.substr(from);
 }
 
-uint16_t free_port() {
+uint16_t free_port(uint16_t except) {
   const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
   sockaddr_in address{};
   address.sin_family = AF_INET;
@@ -265,6 +265,9 @@ uint16_t free_port() {
   if (bind(fd, reinterpret_cast<sockaddr*>(&address), length) == 0 &&
       getsockname(fd, reinterpret_cast<sockaddr*>(&address), &length) == 0) {
     port = ntohs(address.sin_port);
+  }
+  if (port != 0 && port == except) {
+    port = free_port();  // while this one is still bound
   }
   close(fd);
   return port;

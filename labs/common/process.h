@@ -74,6 +74,7 @@ bool wait_for_text(const std::filesystem::path& file, std::string_view wanted, P
 std::string last_lines(const std::filesystem::path& file);
 
 // A port of 127.0.0.1 that nobody listens on now. Another program may take it before its user does.
-uint16_t free_port();
+// It is never `except`: the kernel may offer the same port twice in a row.
+uint16_t free_port(uint16_t except = 0);
 
 }  // namespace kraftlab

@@ -64,10 +64,7 @@ Result<Broker> start_broker(const RunPlan& plan, const RunData& data, const fs::
   std::string reason;
   for (int attempt = 0; attempt < port_tries; ++attempt) {
     const uint16_t port = free_port();
-    const uint16_t controller_port = free_port();
-    if (port == controller_port) {
-      continue;
-    }
+    const uint16_t controller_port = free_port(port);
     auto written = write_run_file(folder / "server.properties",
                                   properties(folder, data, port, controller_port));
     if (written && attempt == 0) {
