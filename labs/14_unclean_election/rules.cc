@@ -404,7 +404,7 @@ constexpr Rule lab_rules[] = {
     {"14.1", "the ledger allows no unclean election",
      "With unclean.leader.election.enable, a replica that is not in sync may lead. It\n"
      "starts a new epoch at the end of its own log. When the old leader is back, it\n"
-     "removes all records after that offset, even acknowledged ones.\n"
+     "removes all records from that offset on, even acknowledged ones.\n"
      "Read on: broker/core/controller/partition_change.h",
      ledger_is_not_unclean},
     {"14.2", "clicks has a leader while broker 1 is dead",
