@@ -19,7 +19,10 @@ _kraftlab_words() {  # what may stand behind a command
     explain)
       _kraftlab_labs "$root"
       sed -n 's/^ *{"\([0-9][0-9]\.[0-9]*\)".*/\1/p' "$root"/labs/[0-9]*/rules.cc 2>/dev/null ;;
-    evidence | replay | verify) ls "${KRAFTLAB_STATE:-$root/.lab}/runs" 2>/dev/null ;;
+    evidence | replay)
+      _kraftlab_labs "$root"
+      ls "${KRAFTLAB_STATE:-$root/.lab}/runs" 2>/dev/null ;;
+    verify) ls "${KRAFTLAB_STATE:-$root/.lab}/runs" 2>/dev/null ;;
     cluster)
       case ${COMP_WORDS[2]} in
         kill | pause | cut | partition | heal | restart | logs)

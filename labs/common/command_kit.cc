@@ -9,7 +9,9 @@
 #include <cstdlib>
 #include <nlohmann/json.hpp>
 #include <sstream>
+#include <utility>
 
+#include "broker/base/text.h"
 #include "labs/common/run.h"
 #include "labs/common/run_kit.h"
 #include "labs/common/text_file.h"
@@ -24,6 +26,33 @@ namespace {
 uint16_t port_in(const std::string& url) {
   const size_t colon = url.rfind(':');
   return colon == url.npos ? uint16_t{0} : static_cast<uint16_t>(std::atoi(&url[colon + 1]));
+}
+
+// An id begins with the lab and the second in which the run began. Within one second, the time of
+// the evidence file decides.
+Result<fs::path> latest_evidence_of(const Places& places, const LabFiles& lab) {
+  constexpr size_t dated_size = std::string_view("01-20261121-201500").size();
+  fs::path latest;
+  std::pair<std::string, fs::file_time_type> latest_time;
+  std::error_code error;
+  for (const auto& entry : fs::directory_iterator(places.runs(), error)) {
+    const std::string id = entry.path().filename().string();
+    const fs::path file = evidence_path(places.runs(), id);
+    if (!id.starts_with(lab.id + "-") || !fs::is_regular_file(file, error)) {
+      continue;
+    }
+    const std::pair when(id.substr(0, dated_size), fs::last_write_time(file, error));
+    if (when > latest_time) {
+      latest = file;
+      latest_time = when;
+    }
+  }
+  if (latest.empty()) {
+    return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                       translation_of(places)(fmt::format(
+                           "lab {0} has no runs yet; run ./lab grade {0} first", lab.id)));
+  }
+  return latest;
 }
 
 }  // namespace
@@ -141,6 +170,10 @@ Result<fs::path> find_evidence(const Places& places, const std::string& run) {
   if (!run.empty() && fs::is_regular_file(exact, error)) {
     return exact;
   }
+  const auto lab = find(places, run);
+  if (lab && run == lab->id) {  // "11" is lab 11, even if a run has the seed 11
+    return latest_evidence_of(places, *lab);
+  }
   fs::path newest;  // ids hold the time, so that the greatest of a seed is the last
   for (const auto& entry : fs::directory_iterator(places.runs(), error)) {
     const std::string id = entry.path().filename().string();
@@ -149,6 +182,9 @@ Result<fs::path> find_evidence(const Places& places, const std::string& run) {
         id.substr(3) > newest.parent_path().filename().string().substr(newest.empty() ? 0 : 3)) {
       newest = entry.path() / "evidence";
     }
+  }
+  if (newest.empty() && lab) {
+    return latest_evidence_of(places, *lab);
   }
   if (newest.empty()) {
     return kafka::fail(kafka::ErrorCode::InvalidRequest,

@@ -38,7 +38,7 @@ Result<LabFiles> find(const Places& places, const std::string& wanted);
 
 Progress progress_of(const Places& places);
 
-// A run's id, the seed of one (the newest is taken), or an evidence file.
+// A run's id, a lab or a seed (its latest run is taken), or an evidence file.
 Result<std::filesystem::path> find_evidence(const Places& places, const std::string& run);
 Result<History> load_run(const Places& places, const std::string& run);
 

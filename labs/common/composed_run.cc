@@ -104,7 +104,8 @@ Result<RunEnd> run_composed(const RunPlan& plan, RunData data, const fs::path& f
     return std::unexpected(broker.error());
   }
   if (!broker) {
-    const auto noted = add_deed(folder, "broker refused: " + broker.error().message);
+    const auto noted =
+        add_deed(folder, "broker refused: " + net.as_written(broker.error().message));
     return noted ? Result<RunEnd>{RunEnd{}} : std::unexpected(noted.error());
   }
   for (Environment& act : data.acts) {

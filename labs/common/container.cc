@@ -4,6 +4,9 @@
 
 #include <sstream>
 
+#include "broker/base/text.h"
+#include "labs/common/words.h"
+
 namespace kraftlab {
 namespace {
 
@@ -72,6 +75,22 @@ std::string ContainerNet::properties(const fs::path& data) const {
     }
   }
   return text + fmt::format("log.dirs={}\n", data.string());
+}
+
+std::string ContainerNet::as_written(std::string message) const {
+  kafka::ConfigMap written = kafka::properties_from_environment(broker_.environment);
+  for (const auto& [name, value] : settings()) {
+    // settings() changes only hosts, so both lists have the same entries in the same order.
+    const std::vector<std::string> changed = split_at(',', value);
+    const std::vector<std::string> original = split_at(',', written[name]);
+    for (size_t i = 0; i < changed.size() && i < original.size(); ++i) {
+      if (changed[i] != original[i]) {
+        replace_all(message, std::string(kafka::trim(changed[i])),
+                    std::string(kafka::trim(original[i])));
+      }
+    }
+  }
+  return message;
 }
 
 std::vector<ContainerNet::Relay> ContainerNet::relays() const {

@@ -33,6 +33,9 @@ class ContainerNet {
   // behind it), with its data in `data`.
   std::string properties(const std::filesystem::path& data) const;
 
+  // A message of the broker, with each listener and voter as the compose file has it.
+  std::string as_written(std::string message) const;
+
   // A listener for clients: where they dial it, and where the broker behind listens; "host:port".
   struct Relay {
     std::string listener;

@@ -104,6 +104,60 @@ void print_first_steps(const Places& places, const LabFiles& english) {
   line("Then", fmt::format("./lab grade {0}      {1} ./lab hint {0}", lab.id, words("stuck?")));
 }
 
+std::vector<fs::path> sorted_files_of(const fs::path& folder) {
+  std::vector<fs::path> files;
+  std::error_code error;  // the learner may have deleted the folder
+  for (const auto& entry : fs::directory_iterator(folder, error)) {
+    if (entry.is_regular_file(error)) {
+      files.push_back(entry.path());
+    }
+  }
+  std::ranges::sort(files);
+  return files;
+}
+
+// A program's language, as the extension of the source file that its `run` names. Empty: `run` is
+// the whole program.
+std::string source_extension_of(const fs::path& folder) {
+  const std::string run = read_file(folder / "run");
+  for (const fs::path& file : sorted_files_of(folder)) {
+    const std::string extension = file.extension().string();
+    const bool is_source =
+        extension == ".cc" || extension == ".go" || extension == ".py" || extension == ".ipynb";
+    if (is_source && run.contains(file.filename().string())) {
+      return extension;
+    }
+  }
+  return {};
+}
+
+// The code cells of a notebook, with an empty line between them.
+std::string code_of_notebook(const fs::path& file) {
+  const nlohmann::json notebook = nlohmann::json::parse(read_file(file));
+  std::string code;
+  for (const nlohmann::json& cell : notebook.at("cells")) {
+    if (cell.value("cell_type", "") != "code") {
+      continue;
+    }
+    code += code.empty() ? "" : "\n";
+    for (const nlohmann::json& line : cell.at("source")) {
+      code += line.get<std::string>();
+    }
+    code += code.ends_with('\n') ? "" : "\n";
+  }
+  return code;
+}
+
+void print_reference(const Places& places, const fs::path& folder) {
+  fmt::print("== {}\n", short_path(places, folder));
+  for (const fs::path& file : sorted_files_of(folder)) {
+    if (file.filename() != "go.mod" && file.filename() != "go.sum") {
+      fmt::print("-- {}\n{}\n", file.filename().string(),
+                 file.extension() == ".ipynb" ? code_of_notebook(file) : read_file(file));
+    }
+  }
+}
+
 // A lab's row in what a teacher gets.
 struct Row {
   std::string id;
@@ -267,21 +321,28 @@ int show_solution(const Places& places, const std::string& wanted) {
     return refuse(fmt::format("this copy of the labs has no solutions for lab {}; ask your teacher",
                               lab->id));
   }
+  const std::string extension = source_extension_of(places.work() / lab->work_name());
+  bool printed = false;
+  std::string others;
   for (const Solution& solution : lab->solutions) {
     if (solution.expect != "pass") {
       continue;
     }
-    fmt::print("== {}\n", short_path(places, solution.folder));
-    std::vector<fs::path> files;
-    for (const auto& entry : fs::directory_iterator(solution.folder)) {
-      files.push_back(entry.path());
-    }
-    std::ranges::sort(files);
-    for (const fs::path& file : files) {
-      fmt::print("-- {}\n{}\n", file.filename().string(), read_file(file));
+    if (!printed && source_extension_of(solution.folder) == extension) {
+      print_reference(places, solution.folder);
+      printed = true;
+    } else {
+      others += fmt::format("  {}\n", short_path(places, solution.folder));
     }
   }
-  fmt::print("Solutions with common mistakes: {}/author/wrong_*\n",
+  const Translation words = translation_of(places);
+  if (!printed) {
+    fmt::print("{}\n", words("This lab has no reference solution in your program's language."));
+  }
+  if (!others.empty()) {
+    fmt::print("{}\n{}", words("Other reference solutions:"), others);
+  }
+  fmt::print("{}\n  {}/author/wrong_*\n", words("Solutions with common mistakes:"),
              short_path(places, lab->folder));
   return 0;
 }

@@ -185,7 +185,8 @@ class CommandLine {
     CLI::App* replay = add("replay", "judge a recorded run again",
                            [this] { return replay_run(places_, what_, json_); });
     for (CLI::App* command : {evidence, replay}) {
-      command->add_option("run", what_, "a run's id, its seed, or an evidence file")->required();
+      command->add_option("run", what_, "a lab (its latest run), a run's id or seed, or a file")
+          ->required();
       command->add_flag("--json", json_, "as JSON");
     }
   }

@@ -86,9 +86,14 @@ void note_cut_request(const History& history, Verdict& verdict) {
   }
 }
 
+struct OddEnd {
+  std::string text;
+  bool is_crash = false;
+};
+
 // The first start that did not end as a program should: at the time limit, by a signal, or with a
 // status. Programs that run together are stopped by the grader when all is decided: not that.
-std::string odd_end(const History& history) {
+OddEnd odd_end(const History& history) {
   const bool stopped_by_us = history.run.together || !history.run.nodes.empty();
   for (const Start& start : history.end->starts) {
     if (find_program(history, start.act + 1, ProgramState::Is::Suspended) != nullptr) {
@@ -96,18 +101,21 @@ std::string odd_end(const History& history) {
     }
     const int signal = start.exit_code > 128 ? start.exit_code - 128 : 0;
     if (start.timed_out) {
-      return fmt::format("it was stopped at the time limit, after {} s", start.duration_ms / 1000);
+      return {fmt::format("it was stopped at the time limit, after {} s", start.duration_ms / 1000),
+              false};
     }
     if (start.killed || start.exit_code == 0 ||
         (stopped_by_us && (signal == SIGTERM || signal == SIGKILL))) {
       continue;
     }
     if (signal > 0 && sigabbrev_np(signal) != nullptr) {
-      return fmt::format("it was killed by signal {} (SIG{}) after {} ms", signal,
-                         sigabbrev_np(signal), start.duration_ms);
+      return {fmt::format("it was killed by signal {} (SIG{}) after {} ms", signal,
+                          sigabbrev_np(signal), start.duration_ms),
+              true};
     }
-    return fmt::format("it ended with status {} after {} ms; read its error messages first",
-                       start.exit_code, start.duration_ms);
+    return {fmt::format("it ended with status {} after {} ms; read its error messages first",
+                        start.exit_code, start.duration_ms),
+            true};
   }
   return {};
 }
@@ -165,7 +173,9 @@ Verdict judge(const History& history, std::string run_id) {
       }
       verdict.findings.push_back(std::move(finding));
     }
-    verdict.program = odd_end(history);
+    const OddEnd odd = odd_end(history);
+    verdict.program = odd.text;
+    verdict.crashed = odd.is_crash;
     note_unfired_fault(history, verdict);
     note_cut_request(history, verdict);
   }

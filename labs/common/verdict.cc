@@ -69,17 +69,39 @@ std::string render_pass(const Verdict& verdict, const Style& style,
                            verdict.seed);
 }
 
+// What follows the word FAIL. The seed moves to the next line as a whole.
+std::string fail_heading(const Verdict& verdict, const Finding& finding, const Style& style) {
+  constexpr size_t indent = 4;  // the width of FAIL
+  const std::string number = finding.rule.substr(finding.rule.find('.') + 1);
+  const std::string head = folded(fmt::format("  {} {} · {} {}: {}", verdict.lab, verdict.title,
+                                              word(style, "rule"), number, finding.sentence),
+                                  style.columns, indent);
+  const size_t newline = head.rfind('\n');
+  const size_t used =
+      newline == head.npos ? indent + columns_in(head) : columns_in(head.substr(newline + 1));
+  const std::string gap = "   ";
+  const std::string seed = fmt::format("seed {}", verdict.seed);
+  const bool fits = style.columns == 0 || used + gap.size() + seed.size() <= style.columns;
+  return head + (fits ? gap : "\n" + std::string(indent, ' ')) + seed;
+}
+
+// The text about a status already ends with this advice; the text about a signal does not.
+std::string crash_advice(const Verdict& verdict, const Style& style) {
+  const std::string advice = word(style, "read its error messages first");
+  return verdict.program.ends_with(advice) ? verdict.program : verdict.program + "; " + advice;
+}
+
 std::string render_fail(const Verdict& verdict, const Finding& finding, const Style& style,
                         const std::vector<VerdictLine>& more) {
   const auto [begin, end] = paint(Outcome::Fail, style);
-  const std::string number = finding.rule.substr(finding.rule.find('.') + 1);
-  const std::string head = fmt::format("  {} {} · {} {}: {}   seed {}", verdict.lab, verdict.title,
-                                       word(style, "rule"), number, finding.sentence, verdict.seed);
-  std::string out = fmt::format("{}FAIL{}{}\n", begin, end, folded(head, style.columns, 4));
+  std::string out = fmt::format("{}FAIL{}{}\n", begin, end, fail_heading(verdict, finding, style));
+  if (verdict.crashed) {  // the rule may have failed only because of the crash
+    add_line(out, style, word(style, "program"), crash_advice(verdict, style));
+  }
   add_line(out, style, word(style, "fault"), finding.fault);
   add_line(out, style, word(style, "expected"), finding.expected);
   add_line(out, style, word(style, "saw"), finding.saw);
-  add_line(out, style, word(style, "program"), verdict.program);
+  add_line(out, style, word(style, "program"), verdict.crashed ? "" : verdict.program);
   add_line(out, style, word(style, "look at"), finding.advice);
   add_line(out, style, "", finding.names);
   for (const Finding& other : verdict.findings) {

@@ -49,6 +49,7 @@ struct Verdict {
   std::string trouble;            // of ours, when Inconclusive; or, as
   bool yours_to_mend = false;     // this says, something that the program has to do otherwise
   std::string program;            // how it ended, or what it was refused; empty: as it should be
+  bool crashed = false;           // `program` is about a non-zero status or a signal
 
   // The first finding that decides the outcome; nullptr when everything passed.
   const Finding* decisive() const;

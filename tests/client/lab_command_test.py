@@ -205,6 +205,65 @@ def test_a_translated_lab_is_translated_whole(folder):
         assert all(rule["sentence"] and rule["explanation"] for rule in texts["rules"].values())
 
 
+@pytest.mark.parametrize("folder", [folder for folder, _ in LABS], ids=lambda f: f.name)
+def test_hints_fit_80_columns(folder):
+    assert [(hint.name, line) for hint in sorted((folder / "hints").glob("*.md"))
+            for line in hint.read_text().splitlines() if len(line) > 80] == []
+
+
+def solution_for(tmp_path, lab, language, *options):
+    """What ./lab solution prints after a pass in this language."""
+    assert kraftlab(tmp_path, "start", lab, "--in", language).returncode == 0
+    (tmp_path / "progress.tsv").write_text(
+        f"# kraftlab progress 1\npassed\t{lab}\t2026-11-21T20:15:00Z\trun\n")
+    done = kraftlab(tmp_path, "solution", lab, *options)
+    assert done.returncode == 0, done.stderr
+    return done.stdout
+
+
+@pytest.mark.parametrize("language, file, code", [
+    ("cpp", "main.cc", "int main("), ("python", "main.py", "import "),
+    ("notebook", "orders.ipynb", "\nimport pathlib\n")])
+def test_the_solution_is_in_the_language_of_the_learner(language, file, code, tmp_path):
+    shown = solution_for(tmp_path, "02", language)
+    assert re.findall(r"^-- (\S+)$", shown, re.M) == [file, "run"]
+    assert code in shown and "cell_type" not in shown
+    for folder in (ROOT / "labs/02_first_program/author").glob("reference_*"):
+        assert shown.count(f"author/{folder.name}\n") == 1
+
+
+def test_without_a_solution_in_that_language_the_others_are_named(tmp_path):
+    skip_without("go")
+    shown = solution_for(tmp_path, "06", "go", "--lang", "ru")
+    assert "нет эталонного решения" in shown and "author/reference_cpp\n" in shown
+    assert "-- run" not in shown
+
+
+def test_a_lab_stands_for_its_latest_run(tmp_path):
+    started(tmp_path, "#!/bin/sh\n")
+    for command in ("evidence", "replay"):
+        refused = kraftlab(tmp_path, command, "01")
+        assert refused.returncode == 1 and "run ./lab grade 01 first" in refused.stderr
+    first, _, latest = (
+        json.loads(kraftlab(tmp_path, "grade", "01", "--seed", seed, "--json").stdout)["run"]
+        for seed in ("1", "11", "10"))
+    for word, run in (("01", latest), ("first-message", latest), ("1", first)):  # 1 is a seed
+        assert json.loads(kraftlab(tmp_path, "replay", word, "--json").stdout)["run"] == run
+    evidence = kraftlab(tmp_path, "evidence", "01")
+    assert (evidence.returncode, evidence.stdout) == (0, kraftlab(tmp_path, "evidence", latest).stdout)
+    assert "./lab grade 11" in kraftlab(tmp_path, "replay", "11", "--lang", "ru").stderr
+
+
+@pytest.mark.parametrize("language, advice", [("en", "read its error messages first"),
+                                              ("ru", "сначала прочитайте её сообщения об ошибках")])
+@pytest.mark.parametrize("end", ["exit 3", "kill -SEGV $$"])
+def test_a_crash_is_the_first_thing_that_a_verdict_tells(end, language, advice, tmp_path):
+    started(tmp_path, f"#!/bin/sh\n{end}\n")
+    shown = kraftlab(tmp_path, "grade", "01", "--seed", "7", "--lang", language).stdout
+    assert re.search(r"seed 7\n(program|программа) ", shown), shown
+    assert " ".join(shown.split()).count(advice) == 1
+
+
 def test_the_language_is_chosen_by_option_or_environment(tmp_path):
     for variable, arguments in (("LANG", []), ("LC_ALL", []), ("", ["--lang", "ru"])):
         environment = environment_of(tmp_path)
@@ -245,6 +304,7 @@ def test_the_shell_completes(shell):
     assert complete(shell, "gra") == ["grade"]
     assert {"01", "first-message", "11", "delivery"} <= set(complete(shell, "start", ""))
     assert complete(shell, "start", "01", "--in", "p") == ["python"]
+    assert "01" in complete(shell, "evidence", "0") and "keys" in complete(shell, "replay", "k")
     assert complete(shell, "explain", "08.3") == ["08.3"]
     assert complete(shell, "grade", "08", "--se") == ["--seed"]
     assert complete(shell, "grade", "08", "--e") == ["--engine"]

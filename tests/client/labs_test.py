@@ -202,6 +202,7 @@ def test_a_broker_that_does_not_start_is_heard_out(tmp_path):
     finding = next(f for f in verdict["findings"] if f["outcome"] == "FAIL")
     assert finding["rule"] == "03.1"
     assert "add PLAINTEXT_HOST:PLAINTEXT to listener.security.protocol.map" in finding["saw"]
+    assert "PLAINTEXT_HOST://:9094" in finding["saw"] and "://127." not in finding["saw"]
 
 
 def test_the_course_of_a_lab(tmp_path, compiled):

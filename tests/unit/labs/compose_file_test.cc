@@ -231,6 +231,17 @@ TEST(ContainerNet, GivesEachPlaceItsOwnNames) {
   EXPECT_NE(properties.find("listeners=PLAINTEXT://127."), std::string::npos) << properties;
 }
 
+TEST(ContainerNet, QuotesListenersAsTheLearnerWroteThem) {
+  ComposeService service;
+  service.environment["KAFKA_LISTENERS"] = "IN://broker:9092, OUT://:9094,OWN://localhost:9095";
+  const ContainerNet net(service, 0, "evidence", false);
+  ASSERT_TRUE(net.properties("data").contains("OUT://127.128.0.2:9094"));
+  EXPECT_EQ(net.as_written("Invalid value OUT://127.128.0.2:9094 for"),
+            "Invalid value OUT://:9094 for");
+  EXPECT_EQ(net.as_written("IN://127.128.0.2:9092,OWN://127.128.0.4:9095"),
+            "IN://broker:9092,OWN://localhost:9095");
+}
+
 TEST(ContainerNet, ProxiesStandWhereTheBrokerIsDialled) {
   const auto service = read_compose(compose_text, "broker");
   ASSERT_TRUE(service.has_value());

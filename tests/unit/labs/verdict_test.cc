@@ -6,6 +6,7 @@
 #include "labs/common/client_names.h"
 #include "labs/common/first_answers.h"
 #include "labs/common/text_columns.h"
+#include "labs/common/words.h"
 #include "protocol/api/18_api_versions.h"
 #include "tests/unit/labs/folder_fixture.h"
 #include "tests/unit/labs/history_fixture.h"
@@ -33,6 +34,35 @@ TEST(VerdictText, AFailBeginsWithItsRule) {
   const std::string text = render(verdict_of(Outcome::Fail), {.words = {}, .columns = 80});
   EXPECT_TRUE(text.starts_with("FAIL  04 keys · rule 1: a rule")) << text;
   EXPECT_NE(text.find("x\n          end\n"), std::string::npos) << text;
+}
+
+TEST(VerdictText, TheSeedStaysWithItsNumber) {
+  Verdict verdict = verdict_of(Outcome::Fail);
+  verdict.seed = 123456;
+  for (size_t columns = 20; columns <= 60; ++columns) {
+    const std::string text = render(verdict, {.words = {}, .columns = columns});
+    const std::string heading = text.substr(0, text.find("\nexpected"));
+    EXPECT_TRUE(heading.ends_with(" seed 123456")) << heading;
+    for (const std::string& line : split_at('\n', heading)) {
+      EXPECT_LE(columns_in(line), columns) << heading;
+    }
+  }
+}
+
+TEST(VerdictText, ACrashComesBeforeWhatTheRuleFound) {
+  Verdict verdict = verdict_of(Outcome::Fail);
+  verdict.program = "it was killed";
+  EXPECT_TRUE(render(verdict, {}).contains("what was seen\nprogram   it was killed\n"));
+  const std::string json = to_json(verdict);
+  verdict.crashed = true;
+  EXPECT_EQ(to_json(verdict), json);
+  const std::string text = render(verdict, {});
+  EXPECT_TRUE(
+      text.contains("seed 7\nprogram   it was killed; read its error messages first\nexpected"))
+      << text;
+  EXPECT_EQ(text.find("program"), text.rfind("program")) << text;
+  verdict.program += "; read its error messages first";
+  EXPECT_EQ(render(verdict, {}), text);
 }
 
 TEST(VerdictText, AFoldedValueKeepsItsBlanks) {
