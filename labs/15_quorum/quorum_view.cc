@@ -34,20 +34,26 @@ bool broker_follows(const History& history, const Reign& reign) {
 
 }  // namespace
 
+bool is_real_vote(const kafka::VoteRequest& request) {
+  return !request.topics.empty() && !request.topics[0].partitions.empty() &&
+         !request.topics[0].partitions[0].pre_vote;
+}
+
 std::vector<Reign> reigns_of(const History& history) {
   std::vector<Reign> reigns;
-  for_each<kafka::BeginQuorumEpochRequest, kafka::BeginQuorumEpochResponse>(
-      history,
-      [&](const Exchange& exchange, const kafka::BeginQuorumEpochRequest& request, const auto*) {
-        for (const auto& topic : request.topics) {
-          for (const auto& part : topic.partitions) {
-            if (reigns.empty() || part.leader_epoch > reigns.back().epoch) {
-              reigns.push_back(
-                  {exchange.frame, exchange.time_us, part.leader_id, part.leader_epoch});
-            }
-          }
+  for_each<kafka::BeginQuorumEpochRequest,
+           kafka::BeginQuorumEpochResponse>(history, [&](const Exchange& exchange,
+                                                         const kafka::BeginQuorumEpochRequest&
+                                                             request,
+                                                         const auto*) {
+    for (const auto& topic : request.topics) {
+      for (const auto& part : topic.partitions) {
+        if (reigns.empty() || part.leader_epoch > reigns.back().epoch) {
+          reigns.push_back({exchange.frame, exchange.time_us, part.leader_id, part.leader_epoch});
         }
-      });
+      }
+    }
+  });
   return reigns;
 }
 
@@ -88,6 +94,15 @@ std::optional<int> leader_told(const History& history, int64_t before_us) {
         }
       });
   return leader;
+}
+
+bool has_election(const History& history, int64_t from_us, int64_t to_us) {
+  bool found = false;
+  for_each<kafka::VoteRequest, kafka::VoteResponse>(
+      history, [&](const Exchange& exchange, const kafka::VoteRequest& request, const auto*) {
+        found |= exchange.time_us > from_us && exchange.time_us < to_us && is_real_vote(request);
+      });
+  return found;
 }
 
 std::optional<Creation> creation_of(const History& history, const std::string& topic,

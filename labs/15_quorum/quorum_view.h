@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "labs/common/history.h"
+#include "protocol/api/52_vote.h"
 
 namespace kraftlab {
 
@@ -19,6 +20,8 @@ struct Reign {
   int leader = 0;
   int32_t epoch = 0;
 };
+
+bool is_real_vote(const kafka::VoteRequest& request);  // not a pre-vote
 
 // Each epoch's leader, in the order of the epochs.
 std::vector<Reign> reigns_of(const History& history);
@@ -35,6 +38,10 @@ bool stands_again(const History& history, const Deed* death);
 
 // Who leads, as the broker was last told before that time; nothing if nobody could say.
 std::optional<int> leader_told(const History& history, int64_t before_us);
+
+// Whether a controller stood for election in that time. In the middle of a step no deed causes that: the
+// machine was so busy that the quorum lost its leader, and the runbook is not to blame.
+bool has_election(const History& history, int64_t from_us, int64_t to_us);
 
 // The tries to create a topic at the broker: the first one's frame, and whether one was done.
 struct Creation {

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "labs/15_quorum/quorum_view.h"
 #include "labs/common/check.h"
@@ -147,15 +148,30 @@ Finding quorum_is_asked(const History& history) {
   return pass_with(expected, fmt::format("{} reports", asked));
 }
 
+// When the runbook first asked for the quorum after that time; INT64_MAX if it did not.
+int64_t asked_after(const History& history, int64_t since_us) {
+  const auto asked = std::ranges::find_if(history.exchanges, [&](const Exchange& exchange) {
+    return exchange.header.api_key == static_cast<int16_t>(kafka::ApiKey::DescribeQuorum) &&
+           exchange.time_us > since_us;
+  });
+  return asked == history.exchanges.end() ? INT64_MAX : asked->time_us;
+}
+
 Finding leader_is_named(const History& history) {
   const std::string expected =
       "each report names the leading controller, or none if there was none";
+  int64_t since_us = history.end ? history.end->began_us : 0;
   for (const std::string step : step_names) {
     const auto report = report_of(history, step);
     if (!report) {
       continue;  // rule 1 has said so
     }
     const auto told = leader_told(history, report->arrived_us);
+    const int64_t asked_us = asked_after(history, std::exchange(since_us, report->arrived_us));
+    if (!told && has_election(history, asked_us, report->arrived_us) &&
+        *report->value == step + " leader=none") {
+      continue;
+    }
     const Reign reign = reign_at(history, report->arrived_us);
     const std::string truth = step == "two_dead" ? "none"
                               : told             ? std::to_string(*told)
@@ -214,9 +230,7 @@ Finding majority_is_understood(const History& history) {
   for_each<kafka::VoteRequest, kafka::VoteResponse>(
       history, [&](const Exchange& exchange, const kafka::VoteRequest& request,
                    const kafka::VoteResponse* response) {
-        const bool real = !request.topics.empty() && !request.topics[0].partitions.empty() &&
-                          !request.topics[0].partitions[0].pre_vote;
-        if (real && response != nullptr && !response->topics.empty() &&
+        if (is_real_vote(request) && response != nullptr && !response->topics.empty() &&
             !response->topics[0].partitions.empty() &&
             response->topics[0].partitions[0].vote_granted) {
           frame = frame == 0 ? exchange.frame : frame;
@@ -258,7 +272,12 @@ Finding deciding_stops(const History& history) {
                         "kafka-topics.sh --create --topic $TOPIC, with a timeout around it",
                         trouble_line(history)});
     }
-    if (std::string_view(step_names[step]) != "two_dead" && !creation->done) {
+    const auto report = report_of(history, step_names[step]);
+    const bool had_no_quorum =
+        std::string_view(step_names[step]) == "two_dead" ||
+        has_election(history, history.exchanges.at(creation->frame - 1).time_us,
+                     report ? report->arrived_us : INT64_MAX);
+    if (!had_no_quorum && !creation->done) {
       return fail_with(
           {"with a quorum, $TOPIC is created",
            fmt::format("frame {}: step {}: the request to create {} was not answered in time",
@@ -266,7 +285,6 @@ Finding deciding_stops(const History& history) {
            "is the timeout around the command too short?", trouble_line(history)});
     }
     two_dead_us = std::string_view(step_names[step]) == "two_dead" ? since_us : two_dead_us;
-    const auto report = report_of(history, step_names[step]);
     since_us = report ? report->arrived_us : since_us;
   }
   const auto creation = creation_of(history, history.run.acts.at(3).at("TOPIC"), two_dead_us);

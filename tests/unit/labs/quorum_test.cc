@@ -1,5 +1,7 @@
 // Lab 15 on histories made by hand: a topic counts in the step whose topic it is.
 #include "protocol/api/19_create_topics.h"
+#include "protocol/api/52_vote.h"
+#include "protocol/api/55_describe_quorum.h"
 #include "tests/unit/labs/history_fixture.h"
 
 namespace kraftlab {
@@ -23,6 +25,18 @@ class Quorum : public HandMadeHistory {
   void report(size_t step) {
     produce("runbook", "events", {history_.run.acts.at(step).at("STEP") + " leader=1"});
   }
+
+  // The first step, in which no answer came in time, while a controller sent this request.
+  void unanswered_step(bool pre_vote) {
+    create(0, false);
+    kafka::DescribeQuorumResponse response;
+    response.error_code = static_cast<int16_t>(kafka::ErrorCode::RequestTimedOut);
+    add("runbook", kafka::DescribeQuorumRequest{}, response, 2);
+    kafka::VoteRequest vote;
+    vote.topics.emplace_back().partitions.emplace_back().pre_vote = pre_vote;
+    add("raft", vote, kafka::VoteResponse{}, 2);
+    produce("runbook", "events", {"healthy leader=none"});
+  }
 };
 
 TEST_F(Quorum, ATopicIsCreatedInItsStep) {
@@ -45,6 +59,23 @@ TEST_F(Quorum, ATopicThatWasCreatedAheadDoesNotCount) {
   const Finding finding = found_by("15.5");
   EXPECT_EQ(finding.outcome, Outcome::Fail);
   EXPECT_NE(finding.saw.find("step leader_isolated"), std::string::npos) << finding.saw;
+}
+
+TEST_F(Quorum, AnElectionThatNobodyCausedIsNotTheFaultOfTheRunbook) {
+  deed("answer topics_created_without_quorum=no");
+  unanswered_step(false);
+  EXPECT_EQ(found_by("15.2").outcome, Outcome::Pass);
+  for (size_t step = 1; step < 5; ++step) {
+    create(step, step != 3);
+    report(step);
+  }
+  EXPECT_EQ(found_by("15.5").outcome, Outcome::Pass);
+}
+
+TEST_F(Quorum, WithoutAnElectionTheRunbookGaveUpTooEarly) {
+  unanswered_step(true);
+  EXPECT_EQ(found_by("15.2").outcome, Outcome::Fail);
+  EXPECT_NE(found_by("15.5").saw.find("step healthy: the request"), std::string::npos);
 }
 
 }  // namespace
