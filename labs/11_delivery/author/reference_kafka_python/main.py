@@ -30,6 +30,8 @@ def commit(_messages):
 
 
 steps = [act, commit] if os.environ["MODE"] == "at-least-once" else [commit, act]
+# Without the topic's partitions it joins its group twice, and may hang after the second time.
+consumer.partitions_for_topic(source)
 position = consumer.committed(place) or 0
 while position < count:
     messages = consumer.poll(timeout_ms=200).get(place, [])
