@@ -14,6 +14,7 @@
 
 #include "broker/base/types.h"
 #include "broker/core/controller/image.h"
+#include "broker/core/replica/replica_table.h"
 #include "broker/core/share/state.h"
 #include "broker/core/txn/records.h"
 #include "broker/node/ask_broker.h"
@@ -43,6 +44,13 @@ Coordinator no_coordinator(std::string key, ErrorCode error) {
   return answer;
 }
 
+// The logs of a new topic are opened a few at a time. A client that came before its log is open would be
+// told NOT_COORDINATOR, which librdkafka's committed() passes on to the application.
+bool is_still_opening(Node& node, const std::string& of_topic, const std::string& key) {
+  const auto partitions = static_cast<int32_t>(node.image().topic(of_topic)->partitions.size());
+  return node.replicas().find(of_topic, partition_of_key(key, partitions)) == nullptr;
+}
+
 Coordinator coordinator_of(Node& node, const std::string& listener, const std::string& of_topic,
                            std::string key) {
   if (of_topic == share_state_topic && !ShareKey::parse(key)) {
@@ -50,7 +58,8 @@ Coordinator coordinator_of(Node& node, const std::string& listener, const std::s
   }
   const BrokerImage* broker = coordinating_broker(node.image(), of_topic, key);
   const Endpoint* endpoint = broker == nullptr ? nullptr : broker->endpoint(listener);
-  if (endpoint == nullptr) {
+  if (endpoint == nullptr ||
+      (broker->id == node.broker_id() && is_still_opening(node, of_topic, key))) {
     return no_coordinator(std::move(key), ErrorCode::CoordinatorNotAvailable);
   }
   Coordinator answer;

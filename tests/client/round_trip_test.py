@@ -9,8 +9,11 @@ import confluent_kafka
 import kafka
 import pytest
 from confluent_kafka.admin import AdminClient, NewTopic
+from kafka.protocol.consumer.group import OffsetFetchRequest
+from kafka.protocol.metadata import FindCoordinatorRequest, MetadataRequest
 
 from kit import nodes
+from kit.wire import Wire
 
 CODECS = ["none", "gzip", "snappy", "lz4", "zstd"]
 COUNT = 500
@@ -237,3 +240,21 @@ def test_a_client_that_stays_survives_a_restart_of_the_broker(node):
     assert [error for error, _ in delivered if error] == []
     expected = values("before", count=200) + values("during", count=200) + values("after", count=200)
     assert Librdkafka(node).consume("stays", 600, "check") == expected
+
+
+def test_a_coordinator_is_named_only_once_it_knows_that_it_is_one(tmp_path):
+    """The first client has __consumer_offsets created, and the second comes while its logs are being opened.
+    librdkafka's committed() would raise the NOT_COORDINATOR that follows an answer that came too early."""
+    not_coordinator = 16
+    groups = [f"team-{number}" for number in range(20)]
+    with nodes.Kraftlab(tmp_path / "kraftlab", {"offsets.topic.num.partitions": "1000"}) as node:
+        first, second = Wire(node), Wire(node)
+        first.send(FindCoordinatorRequest(key_type=0, coordinator_keys=groups), 4)
+        while not second.ask(MetadataRequest(topics=None, allow_auto_topic_creation=False), 9).topics:
+            pass
+        while groups:
+            for found in second.ask(FindCoordinatorRequest(key_type=0, coordinator_keys=groups), 4).coordinators:
+                if found.error_code == 0:
+                    groups.remove(found.key)
+                    fetched = second.ask(OffsetFetchRequest(group_id=found.key, topics=None, require_stable=False), 7)
+                    assert fetched.error_code != not_coordinator
