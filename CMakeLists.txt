@@ -16,6 +16,8 @@ option(KRAFTLAB_TESTS "build the tests" ON)
 option(KRAFTLAB_BENCH "build the benchmark programs" ON)
 option(KRAFTLAB_FUZZ "build the libFuzzer targets (clang only)" OFF)
 option(KRAFTLAB_JUMBO "compile a folder's files together: the first build takes half the time" OFF)
+set(KRAFTLAB_ALONE "" CACHE STRING "files that are compiled alone all the same, because they change often")
+option(KRAFTLAB_AMPLE_MEMORY "a compiler may take 4 GB instead of 3, and is done sooner" OFF)
 option(KRAFTLAB_PORTABLE "programs that find their libraries beside them (./lab release)" OFF)
 option(KRAFTLAB_WERROR "a warning stops the build" OFF)
 option(KRAFTLAB_SANITIZE "address and undefined-behaviour sanitizers" OFF)
@@ -31,12 +33,16 @@ add_compile_options(-ffunction-sections -fdata-sections)  # so that a program ho
 # CHECK names a file from the project's folder on, so one compiler cache fits every checkout.
 add_compile_options(-fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
 add_link_options(-Wl,--gc-sections)
-# Designated initializers leave members at their defaults on purpose.
-add_compile_options(-Wall -Wextra -Wshadow -Wno-missing-field-initializers)
+if(KRAFTLAB_JUMBO AND NOT KRAFTLAB_WERROR)
+  add_compile_options(-w)  # a user's build: looking for warnings takes time
+else()
+  # Designated initializers leave members at their defaults on purpose.
+  add_compile_options(-Wall -Wextra -Wshadow -Wno-missing-field-initializers)
+endif()
 if(KRAFTLAB_JUMBO)
   # Seen together, files that do not know each other give rise to warnings that say nothing.
   add_compile_options(-Wno-shadow -Wno-subobject-linkage -Wno-maybe-uninitialized)
-  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)  # it tidies up its memory from 1 GB on, not from 128 MB
+  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)  # it tidies up its memory from 2 GB on, not from 256 MB
     add_compile_options(--param=ggc-min-heapsize=1000000)
   endif()
 endif()
@@ -77,18 +83,22 @@ pkg_check_modules(RDKAFKA REQUIRED IMPORTED_TARGET rdkafka)
 pkg_check_modules(RE2 REQUIRED IMPORTED_TARGET re2)
 pkg_check_modules(YAML REQUIRED IMPORTED_TARGET yaml-cpp)  # its CMake target's name changed in 0.8
 
-# A room's sources: every .cc below it. A new handler, lab or tool is one file and no edit here.
+# A room's sources: every .cc below a folder, or a single file. A new handler, lab or tool is one file
+# and no edit here.
 function(room_sources variable)
   set(found)
-  foreach(folder ${ARGN})
-    file(GLOB_RECURSE here CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/${folder}/*.cc)
+  foreach(path ${ARGN})
+    set(here ${CMAKE_SOURCE_DIR}/${path})
+    if(IS_DIRECTORY ${here})
+      file(GLOB_RECURSE here CONFIGURE_DEPENDS ${here}/*.cc)
+    endif()
     list(APPEND found ${here})
   endforeach()
   set(${variable} ${found} PARENT_SCOPE)
 endfunction()
 
-# The files of each folder as one, where that is asked for: what they share is compiled once. Folders
-# named after the library are taken together. So what a file keeps to itself has a name that no other
+# The files of each folder as one, where that is asked for: what they share is compiled once. With
+# ALL, the whole library is one. So what a file keeps to itself has a name that no other
 # file beside it gave to another thing.
 function(compile_together library)
   if(NOT KRAFTLAB_JUMBO)
@@ -100,8 +110,11 @@ function(compile_together library)
   foreach(source ${sources})
     cmake_path(ABSOLUTE_PATH source OUTPUT_VARIABLE absolute)
     cmake_path(RELATIVE_PATH absolute BASE_DIRECTORY ${CMAKE_SOURCE_DIR} OUTPUT_VARIABLE folder)
+    if(folder IN_LIST KRAFTLAB_ALONE)
+      continue()
+    endif()
     cmake_path(GET folder PARENT_PATH folder)
-    if(folder IN_LIST ARGN)
+    if(ALL IN_LIST ARGN)
       set(folder ${library})
     endif()
     string(MAKE_C_IDENTIFIER ${folder} name)
@@ -118,86 +131,101 @@ add_library(kafka_protocol STATIC ${PROTOCOL_SOURCES})
 compile_together(kafka_protocol)
 target_link_libraries(kafka_protocol PUBLIC ZLIB::ZLIB PkgConfig::CODECS ${SNAPPY_LIBRARY})
 
-# Settings and metadata change seldom: they are compiled with less effort. The hot
-# objects come first in the library, side by side.
-room_sources(COLD_SOURCES broker/config broker/core/controller broker/core/raft)
+# Most of a compiler's time goes into templates, which it instantiates anew for each unit. So the broker
+# has few units, one for each effort of the optimizer:
+#
+#           what each Produce and Fetch passes through    all the rest
+#   core    kafka_core  -O2                               kafka_cold       -O1
+#   node    kafka_node  -O2                               kafka_node_cold  -Og
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+  # Passes that take long and gain little: in all cold code, and those that -O1 adds to -Og.
+  set(LESS_EFFORT -fno-inline-functions-called-once -fno-ipa-modref -fno-lifetime-dse -fno-thread-jumps
+      -fno-tree-dominator-opts -fno-tree-loop-optimize -fno-tree-pta -fno-dse)
+  set(LESS_OF_O1 -fno-forward-propagate -fno-if-conversion -fno-if-conversion2 -fno-move-loop-invariants
+      -fno-shrink-wrap -fno-ssa-backprop -fno-tree-bit-ccp -fno-tree-ch -fno-tree-dse -fno-tree-reassoc
+      -fno-tree-sink -fno-tree-slsr)
+  if(KRAFTLAB_AMPLE_MEMORY)
+    set(LARGE_UNIT --param=ggc-min-heapsize=1900000)  # it never has to tidy up
+  endif()
+endif()
+room_sources(COLD_SOURCES broker/config broker/core/controller broker/core/coordinator broker/core/group
+             broker/core/raft broker/core/share broker/core/txn broker/core/log/clean_shutdown.cc)
 add_library(kafka_cold OBJECT ${COLD_SOURCES})
-target_compile_options(kafka_cold PRIVATE -O1)
-compile_together(kafka_cold broker/config broker/config/tables)
-target_link_libraries(kafka_cold PUBLIC kafka_protocol fmt::fmt PRIVATE OpenSSL::Crypto)
-
-# The same for the groups whose members send a heartbeat every few seconds.
-set(GROUP_KINDS broker/core/group/consumer broker/core/group/share broker/core/group/streams)
-room_sources(GROUP_KIND_SOURCES ${GROUP_KINDS})
-add_library(kafka_group_kinds OBJECT ${GROUP_KIND_SOURCES})
-target_compile_options(kafka_group_kinds PRIVATE -O1)
-compile_together(kafka_group_kinds ${GROUP_KINDS})
-target_link_libraries(kafka_group_kinds PUBLIC kafka_protocol fmt::fmt PRIVATE PkgConfig::RE2)
+target_compile_options(kafka_cold PRIVATE -O1 ${LESS_EFFORT} ${LESS_OF_O1} ${LARGE_UNIT})
+compile_together(kafka_cold ALL)
+target_link_libraries(kafka_cold PUBLIC kafka_protocol fmt::fmt PRIVATE OpenSSL::Crypto PkgConfig::RE2)
 
 room_sources(CORE_SOURCES broker/base broker/core)
-list(REMOVE_ITEM CORE_SOURCES ${COLD_SOURCES} ${GROUP_KIND_SOURCES})
-add_library(kafka_core STATIC ${CORE_SOURCES} $<TARGET_OBJECTS:kafka_cold>
-            $<TARGET_OBJECTS:kafka_group_kinds>)
-compile_together(kafka_core broker/base broker/core broker/core/coordinator broker/core/group
-                 broker/core/replica)
+list(REMOVE_ITEM CORE_SOURCES ${COLD_SOURCES})
+add_library(kafka_core STATIC ${CORE_SOURCES} $<TARGET_OBJECTS:kafka_cold>)  # the hot objects first
+compile_together(kafka_core ALL)
 target_link_libraries(kafka_core PUBLIC kafka_protocol fmt::fmt PRIVATE OpenSSL::Crypto PkgConfig::RE2)
 
+# One file of the evidence looks into a running node's groups: it is compiled with the node.
+room_sources(NODE_EVIDENCE broker/evidence/group_changes.cc)
 room_sources(EVIDENCE_SOURCES broker/evidence)
+list(REMOVE_ITEM EVIDENCE_SOURCES ${NODE_EVIDENCE})
 add_library(kafka_evidence STATIC ${EVIDENCE_SOURCES})
+target_compile_options(kafka_evidence PRIVATE -O1 ${LESS_EFFORT})
 compile_together(kafka_evidence)
-target_link_libraries(kafka_evidence PUBLIC kafka_core PRIVATE spdlog::spdlog)
+target_link_libraries(kafka_evidence PUBLIC kafka_core)
 
-# What each Produce and Fetch passes through is optimized. The rest of a node runs when it starts, when
-# topics change, when somebody asks: it is compiled with less effort.
 set(BUSY_PARTS
-    node/coordinator_driver node/dispatch node/isr_driver node/limits node/node node/parts
-    node/replica_fetcher node/slow_events node/storage node/turns
+    io/connection io/disk_thread io/event_loop io/files io/frame_reader io/host io/network io/outbox
+    io/peer_connection io/peers io/request_memory io/server io/timers io/unsent_answers
+    node/dispatch node/each_event node/isr_driver node/node node/replica_fetcher
+    node/slow_events node/storage node/turns
     handlers/00_produce handlers/01_fetch handlers/authorization handlers/fetch_job
     handlers/partition_lookup handlers/produced_batch handlers/registry)
-list(TRANSFORM BUSY_PARTS PREPEND ${CMAKE_SOURCE_DIR}/broker/)
-list(TRANSFORM BUSY_PARTS APPEND .cc)
-room_sources(BUSY_SOURCES broker/io)
-list(APPEND BUSY_SOURCES ${BUSY_PARTS})
-room_sources(NODE_SOURCES broker/node broker/handlers)
-list(REMOVE_ITEM NODE_SOURCES ${BUSY_PARTS})
+list(TRANSFORM BUSY_PARTS REPLACE "(.+)" "broker/\\1.cc")
+room_sources(BUSY_SOURCES ${BUSY_PARTS})
+room_sources(NODE_SOURCES broker/io broker/node broker/handlers)
+list(APPEND NODE_SOURCES ${NODE_EVIDENCE})
+list(REMOVE_ITEM NODE_SOURCES ${BUSY_SOURCES})
 add_library(kafka_node_cold OBJECT ${NODE_SOURCES})
-target_compile_options(kafka_node_cold PRIVATE -Og)
-compile_together(kafka_node_cold broker/node broker/handlers)
+target_compile_options(kafka_node_cold PRIVATE -Og ${LESS_EFFORT} ${LARGE_UNIT})
+target_compile_definitions(kafka_node_cold PRIVATE KRAFTLAB_COLD)
+compile_together(kafka_node_cold ALL)
 target_link_libraries(kafka_node_cold PUBLIC kafka_evidence Boost::headers spdlog::spdlog)
 
 add_library(kafka_node STATIC ${BUSY_SOURCES} $<TARGET_OBJECTS:kafka_node_cold>)
-compile_together(kafka_node broker/io broker/node broker/handlers)
+compile_together(kafka_node ALL)
 if(KRAFTLAB_JUMBO AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-  target_compile_options(kafka_node PRIVATE --param=inline-unit-growth=150)  # as in many small files
+  target_compile_options(kafka_node PRIVATE ${LARGE_UNIT}
+                         --param=inline-unit-growth=150)  # as in many small files
 endif()
 target_link_libraries(kafka_node PUBLIC kafka_evidence Boost::headers spdlog::spdlog Threads::Threads)
 
 add_executable(kafka-server broker/main.cc)
+target_compile_options(kafka-server PRIVATE -Og)
 # Of a template that several objects have, the linker keeps the first copy: the optimized ones go first.
 target_link_libraries(kafka-server PRIVATE
     "-Wl,--whole-archive,$<TARGET_FILE:kafka_protocol>,$<TARGET_FILE:kafka_core>,--no-whole-archive"
     kafka_node)
 
 # The tools of a first message are a program of their own, too, which stands in until all are built.
-file(GLOB FIRST_TOOL_SOURCES CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/broker/tools/*.cc)
-room_sources(TOOL_SOURCES broker/tools/common broker/tools/console)
-list(APPEND FIRST_TOOL_SOURCES ${TOOL_SOURCES})
+room_sources(FIRST_TOOL_SOURCES broker/tools/absent.cc broker/tools/first_tools.cc
+             broker/tools/server_stop.cc broker/tools/storage.cc broker/tools/common broker/tools/console)
+list(FILTER FIRST_TOOL_SOURCES EXCLUDE REGEX
+     "/(camel_case|offsets_formatter|partition_filter|replica_assignment|table|time_text|topic_filter)\\.cc$")
 room_sources(TOOL_SOURCES broker/tools)
 list(REMOVE_ITEM TOOL_SOURCES ${FIRST_TOOL_SOURCES})
-list(FILTER TOOL_SOURCES EXCLUDE REGEX "broker/tools/first/")
-list(FILTER FIRST_TOOL_SOURCES EXCLUDE REGEX "broker/tools/main\\.cc$")
-add_library(kafka_first_tools STATIC ${FIRST_TOOL_SOURCES} broker/io/files.cc)
-target_link_libraries(kafka_first_tools PUBLIC kafka_core PkgConfig::RDKAFKA Threads::Threads)
+list(FILTER TOOL_SOURCES EXCLUDE REGEX "broker/tools/(first/|main\\.cc$)")
+add_library(kafka_first_tools OBJECT ${FIRST_TOOL_SOURCES} broker/io/files.cc)
+compile_together(kafka_first_tools ALL)
+target_link_libraries(kafka_first_tools PUBLIC kafka_core PkgConfig::RDKAFKA Threads::Threads
+                      PRIVATE PkgConfig::RE2)
 add_library(kafka_tools STATIC ${TOOL_SOURCES})
+compile_together(kafka_tools)
 target_link_libraries(kafka_tools PUBLIC kafka_first_tools)
-foreach(tools kafka_first_tools kafka_tools)
-  target_compile_options(${tools} PRIVATE -Og)  # they run for milliseconds
-  compile_together(${tools} broker/tools broker/tools/common broker/tools/console)
-endforeach()
 add_executable(kafka-first-tools broker/tools/main.cc broker/tools/first/no_more_tools.cc)
+compile_together(kafka-first-tools ALL)
 target_link_libraries(kafka-first-tools PRIVATE kafka_first_tools)
 add_executable(kafka-tools broker/tools/main.cc)
 target_link_libraries(kafka-tools PRIVATE kafka_tools)
+foreach(tools kafka_first_tools kafka_tools kafka-first-tools kafka-tools)
+  target_compile_options(${tools} PRIVATE -Og ${LESS_EFFORT})  # they run for milliseconds
+endforeach()
 
 # What the labs and the console say about messages.
 set(SHOWN_SOURCES labs/common/live_watch.cc labs/common/message_json.cc labs/common/murmur2.cc

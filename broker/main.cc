@@ -4,11 +4,9 @@
 //
 // Properties come from the file, then KAFKA_* variables if asked for (as the Docker image does),
 // then --override; the last one wins. Exit code 1 and one sentence when it cannot start.
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
@@ -22,7 +20,6 @@
 
 #include "broker/config/broker_config.h"
 #include "broker/config/properties.h"
-#include "broker/io/files.h"
 #include "broker/io/log_format.h"
 #include "broker/node/node.h"
 
@@ -119,19 +116,8 @@ void end_at_signals() {
   }
 }
 
-// Linux doubles a process's table of descriptors whenever it is full. Once the process has a second
-// thread, each doubling stops the caller for several milliseconds. Now it costs almost nothing.
-void grow_descriptor_table() {
-  constexpr size_t descriptors = 16'384;
-  const size_t highest = std::min(descriptors, PosixFiles::raise_descriptor_limit()) - 1;
-  if (const int copy = ::fcntl(STDOUT_FILENO, F_DUPFD, static_cast<int>(highest)); copy >= 0) {
-    ::close(copy);
-  }
-}
-
 int serve(const Arguments& arguments) {
   end_at_signals();
-  grow_descriptor_table();
   const Result<ConfigMap> properties = read_properties(arguments);
   if (!properties) {
     return complain(properties.error().message);

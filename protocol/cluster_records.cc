@@ -1,6 +1,5 @@
 #include "protocol/cluster_records.h"
 
-#include <optional>
 #include <utility>
 
 namespace kafka {
@@ -29,31 +28,19 @@ int16_t written_version_of(const R& record) {
   }
 }
 
-// Decodes as R if this is R's type; the first match ends the search.
-template <class R>
-bool decode_as(uint32_t type, int16_t version, std::span<const uint8_t> fields,
-               std::optional<Result<MetadataRecord>>& found) {
-  if (type != static_cast<uint32_t>(R::record_type)) {
-    return false;
-  }
-  auto record = decode<R>(fields, version);
-  if (record) {
-    found.emplace(std::move(*record));
-  } else {
-    found.emplace(std::unexpected(std::move(record.error())));
-  }
-  return true;
-}
-
-template <class... Rs>
-Result<MetadataRecord> decode_any(uint32_t type, int16_t version, std::span<const uint8_t> fields,
-                                  const std::variant<Rs...>*) {
-  std::optional<Result<MetadataRecord>> found;
-  if (!(decode_as<Rs>(type, version, fields, found) || ...)) {
+// Decodes into the alternative that has this type.
+template <size_t index = 0>
+Result<> decode_as(uint32_t type, int16_t version, std::span<const uint8_t> fields,
+                   MetadataRecord& record) {
+  if constexpr (index == std::variant_size_v<MetadataRecord>) {
     return fail(ErrorCode::UnsupportedVersion,
                 "there is no metadata record of type " + std::to_string(type));
+  } else if (std::cmp_not_equal(type,
+                                std::variant_alternative_t<index, MetadataRecord>::record_type)) {
+    return decode_as<index + 1>(type, version, fields, record);
+  } else {
+    return decode_into(fields, version, record.emplace<index>());
   }
-  return std::move(*found);
 }
 
 }  // namespace
@@ -90,20 +77,13 @@ Result<MetadataRecord> decode_metadata_record(std::span<const uint8_t> value) {
   if (frame != frame_version || version > static_cast<uint32_t>(version_max)) {
     return fail(ErrorCode::UnsupportedVersion, "a metadata record has an unknown frame");
   }
-  constexpr const MetadataRecord* any = nullptr;
-  return decode_any(type, static_cast<int16_t>(version), in.rest(), any);
+  Result<MetadataRecord> record{std::in_place};
+  TRY(decode_as(type, static_cast<int16_t>(version), in.rest(), *record));
+  return record;
 }
 
 std::string_view name(const MetadataRecord& record) {
   return std::visit([]<class R>(const R&) { return type_name<R>(); }, record);
-}
-
-std::string to_text(const MetadataRecord& record, int16_t version) {
-  return std::visit([&](const auto& r) { return to_text(r, version); }, record);
-}
-
-std::string to_json(const MetadataRecord& record, int16_t version) {
-  return std::visit([&](const auto& r) { return to_json(r, version); }, record);
 }
 
 }  // namespace kafka

@@ -7,6 +7,7 @@
 // The structs are in protocol/cluster/, one file per subject. MetadataRecord holds any of them.
 #pragma once
 
+#include <concepts>
 #include <cstdint>
 #include <span>
 #include <string>
@@ -43,7 +44,15 @@ using MetadataRecord = std::variant<
 
 // "PartitionChangeRecord"
 [[nodiscard]] std::string_view name(const MetadataRecord& record);
-[[nodiscard]] std::string to_text(const MetadataRecord& record, int16_t version);
-[[nodiscard]] std::string to_json(const MetadataRecord& record, int16_t version);
+
+// Templates, so that only programs that print records compile this.
+[[nodiscard]] std::string to_text(const std::same_as<MetadataRecord> auto& record,
+                                  int16_t version) {
+  return std::visit([&](const auto& r) { return to_text(r, version); }, record);
+}
+[[nodiscard]] std::string to_json(const std::same_as<MetadataRecord> auto& record,
+                                  int16_t version) {
+  return std::visit([&](const auto& r) { return to_json(r, version); }, record);
+}
 
 }  // namespace kafka

@@ -13,7 +13,8 @@
 // only if its value is not the default. A default other than empty, null or zero is an argument,
 // as -1 above.
 //
-// A member that wire() does not describe is a compile error (`is_described`).
+// A member that wire() does not describe is a compile error in the tests, which compare every
+// struct with its schema (`is_described` in schema.h).
 #pragma once
 
 #include <concepts>
@@ -29,6 +30,13 @@
 
 #include "protocol/uuid.h"
 #include "protocol/wire.h"
+
+// Inlined, a field's options become constants. Where speed does not matter, calls compile sooner.
+#ifdef KRAFTLAB_COLD
+#define INLINE_FIELD
+#else
+#define INLINE_FIELD [[gnu::always_inline]]
+#endif
 
 namespace kafka {
 
@@ -77,7 +85,9 @@ struct Ignorable {
 inline constexpr Ignorable ignorable{};
 
 template <class T>
-concept FieldOption = requires(T option, FieldSpec& spec) { option.apply(spec); };
+concept FieldOption = requires(T option, FieldSpec& spec) {
+  option.apply(spec);
+};
 
 template <class... Options>
 constexpr FieldSpec field_spec(Options... options) {
@@ -185,39 +195,58 @@ consteval size_t count_members() {
   }
 }
 
-struct FieldCounter {
-  size_t count = 0;
+// The smallest size of a value in any version, to check counts before memory is allocated.
+template <class T>
+consteval size_t least_bytes();
+
+// What is known of a struct before it is read or written. Code for tags and defaults is compiled only
+// for the structs that need it.
+struct Shape {
+  size_t fields = 0;
+  size_t least = 0;  // bytes; fields that only some versions have count as 0
   bool any_tagged = false;
-  template <class... Rest>
-  constexpr void operator()(const char*, const auto&, Rest...) {
-    ++count;
+  bool any_may_be_lost = false;
+
+  template <class F, class... Options>
+  constexpr void operator()(const char*, const F&, Options... options) {
+    const FieldSpec spec = field_spec(options...);
+    ++fields;
+    least += spec.since == 0 && spec.until == version_max ? least_bytes<F>() : 0;
+    any_may_be_lost |= may_be_lost<Options...>;
   }
   template <class... Rest>
   constexpr void tagged(int, const char*, const auto&, Rest...) {
-    ++count;
+    ++fields;
     any_tagged = true;
   }
 };
 
 template <Struct T>
-consteval FieldCounter count_fields() {
-  FieldCounter counter;
-  T::wire(Phantom<T>::value, counter);
-  return counter;
+consteval Shape find_shape() {
+  Shape shape;
+  T::wire(Phantom<T>::value, shape);
+  return shape;
+}
+template <Struct T>
+inline constexpr Shape shape_of = find_shape<T>();
+
+template <class T>
+consteval size_t least_bytes() {
+  if constexpr (WireNumber<T>) {
+    return sizeof(T);
+  } else if constexpr (std::is_same_v<T, Uuid>) {
+    return 16;
+  } else if constexpr (Struct<T>) {
+    return shape_of<T>.least;
+  } else {
+    return 1;  // a compact length, or the mark of a null struct
+  }
 }
 
 }  // namespace detail
 
-// How many fields wire() describes, and how many members the struct has.
+// Whether wire() describes as many fields as the struct has members.
 template <Struct T>
-consteval size_t described_fields() {
-  return detail::count_fields<T>().count;
-}
-template <Struct T>
-inline constexpr bool is_described = described_fields<T>() == detail::count_members<T>();
-
-// Most structs have no tagged field. The code for tags is compiled only for those that do.
-template <Struct T>
-inline constexpr bool has_tagged_fields = detail::count_fields<T>().any_tagged;
+inline constexpr bool is_described = detail::shape_of<T>.fields == detail::count_members<T>();
 
 }  // namespace kafka

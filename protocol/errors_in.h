@@ -32,8 +32,8 @@ struct ErrorSearch {
       found = found || (field == wanted && std::string_view(name) == "error_code");
     } else if constexpr (IsVector<F>::value) {
       if constexpr (Struct<typename F::value_type>) {
-        for (const auto& element : field) {
-          look(name, element);
+        for (size_t i = 0; i < field.size(); ++i) {
+          F::value_type::wire(field[i], *this);
         }
       }
     } else if constexpr (IsOptional<F>::value) {

@@ -18,4 +18,17 @@ std::unexpected<Error> bad_value(const Writer& out) {
   return fail(ErrorCode::UnsupportedVersion, out.error());
 }
 
+Result<> at_end(Reader& in, Result<> decoded) {
+  if (decoded && in.remaining() != 0) {
+    in.fail("bytes are left over after the message");
+    return bad_bytes(in);
+  }
+  return decoded;
+}
+
+Result<Bytes> bytes_in(Writer& out, Result<> encoded) {
+  TRY(std::move(encoded));
+  return out.take();
+}
+
 }  // namespace kafka::detail

@@ -30,32 +30,46 @@ namespace detail {
 std::unexpected<Error> bad_version(int version);
 std::unexpected<Error> bad_bytes(const Reader& in);
 std::unexpected<Error> bad_value(const Writer& out);
+Result<> at_end(Reader& in, Result<> decoded);  // fails if bytes are left over
+Result<Bytes> bytes_in(Writer& out, Result<> encoded);
+
+inline Result<> outcome_of(const Reader& in) {
+  return in.ok() ? Result<>() : Result<>(bad_bytes(in));
+}
+inline Result<> outcome_of(const Writer& out) {
+  return out.ok() ? Result<>() : Result<>(bad_value(out));
+}
 
 }  // namespace detail
 
-// Reads a message; other bytes may follow it (a header before its body).
+// Reads a message into `message`, which is new. Other bytes may follow it (a header before its body).
 template <Message M>
-[[nodiscard]] Result<M> decode_prefix(Reader& in, int16_t version) {
+[[nodiscard]] Result<> decode_into(Reader& in, int16_t version, M& message) {
   if (version < M::min_version || version > M::max_version) {
     return detail::bad_version(version);
   }
+  detail::read_struct(in, layout_of<M>(version), message);
+  return detail::outcome_of(in);
+}
+
+template <Message M>
+[[nodiscard]] Result<M> decode_prefix(Reader& in, int16_t version) {
   Result<M> message{std::in_place};
-  detail::read_struct(in, layout_of<M>(version), *message);
-  if (!in.ok()) {
-    return detail::bad_bytes(in);
-  }
+  TRY(decode_into(in, version, *message));
   return message;
 }
 
 // Decodes all of `bytes` as one message. Records in it point into `bytes`.
 template <Message M>
-[[nodiscard]] Result<M> decode(std::span<const uint8_t> bytes, int16_t version) {
+[[nodiscard]] Result<> decode_into(std::span<const uint8_t> bytes, int16_t version, M& message) {
   Reader in(bytes);
-  auto message = decode_prefix<M>(in, version);
-  if (message && in.remaining() != 0) {
-    in.fail("bytes are left over after the message");
-    return detail::bad_bytes(in);
-  }
+  return detail::at_end(in, decode_into(in, version, message));
+}
+
+template <Message M>
+[[nodiscard]] Result<M> decode(std::span<const uint8_t> bytes, int16_t version) {
+  Result<M> message{std::in_place};
+  TRY(decode_into(bytes, version, *message));
   return message;
 }
 
@@ -65,17 +79,13 @@ template <Message M>
     return detail::bad_version(version);
   }
   detail::write_struct(out, layout_of<M>(version), message);
-  if (!out.ok()) {
-    return detail::bad_value(out);
-  }
-  return {};
+  return detail::outcome_of(out);
 }
 
 template <Message M>
 [[nodiscard]] Result<Bytes> encode(const M& message, int16_t version) {
   Writer out;
-  TRY(encode(message, version, out));
-  return out.take();
+  return detail::bytes_in(out, encode(message, version, out));
 }
 
 }  // namespace kafka

@@ -3,7 +3,6 @@
 // and lengths against the remaining bytes.
 #pragma once
 
-#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -17,47 +16,13 @@
 
 namespace kafka::detail {
 
-// The smallest size of a value in any version, to check counts before memory is allocated.
-// Fields that only some versions have count as 0.
-template <class T>
-consteval size_t least_bytes();
-
-struct LeastBytes {
-  size_t sum = 0;
-
-  template <class F, class... Options>
-  constexpr void operator()(const char*, const F&, Options... options) {
-    const FieldSpec spec = field_spec(options...);
-    if (spec.since == 0 && spec.until == version_max) {
-      sum += least_bytes<F>();
-    }
-  }
-  template <class... Rest>
-  constexpr void tagged(int, const char*, const auto&, Rest...) {}
-};
-
-template <class T>
-consteval size_t least_bytes() {
-  if constexpr (WireNumber<T>) {
-    return sizeof(T);
-  } else if constexpr (std::is_same_v<T, Uuid>) {
-    return 16;
-  } else if constexpr (Struct<T>) {
-    LeastBytes least;
-    T::wire(Phantom<T>::value, least);
-    return least.sum;
-  } else {
-    return 1;  // a compact length, or the mark of a null struct
-  }
-}
-
 template <class S>
 void read_struct(Reader& in, Layout layout, S& value);
 
 template <class T>
 inline void read_value(Reader& in, Layout layout, T& value, bool nullable);
 
-inline void read_string(Reader& in, std::string& value, size_t n) {
+inline void read_sized(Reader& in, Layout, std::string& value, size_t n) {
   if (n >= sizeof(std::string) / 2 && !in.charge(n)) {
     return;
   }
@@ -70,41 +35,25 @@ inline void read_string(Reader& in, std::string& value, size_t n) {
   value.assign(text);
 }
 
-inline void read_bytes(Reader& in, Bytes& value, size_t n) {
+inline void read_sized(Reader& in, Layout, Bytes& value, size_t n) {
   if (in.charge(n)) {
     const auto bytes = in.take(n);
     value.assign(bytes.begin(), bytes.end());
   }
 }
 
-template <class T>
-void read_array(Reader& in, Layout layout, std::vector<T>& values, size_t n) {
-  constexpr size_t least = std::max<size_t>(1, least_bytes<T>());
-  if (n > in.remaining() / least) [[unlikely]] {
+// Whether `n` elements can be in the rest of the message, and in the memory that it may take.
+inline bool admit_array(Reader& in, size_t n, size_t least_bytes_each, size_t memory_each) {
+  if (n > in.remaining() / least_bytes_each) [[unlikely]] {
     in.fail("an array has more elements than the message has bytes");
-    return;
+    return false;
   }
-  if (!in.charge(n * sizeof(T))) {
-    return;
-  }
-  values.resize(n);
-  if constexpr (WireNumber<T>) {
-    in.numbers(std::span<T>(values));
-  } else {
-    for (T& value : values) {
-      read_value(in, layout, value, false);
-      if (!in.ok()) [[unlikely]] {
-        return;
-      }
-    }
-  }
+  return in.charge(n * memory_each);
 }
 
 // The length of a string, an array, bytes; -1 only if null is allowed.
-template <class T>
-inline int32_t read_length(Reader& in, Layout layout, bool nullable) {
-  const int32_t n = std::is_same_v<T, std::string> ? in.string_length(layout.flexible)
-                                                   : in.length(layout.flexible);
+inline int32_t read_length(Reader& in, Layout layout, bool is_string, bool nullable) {
+  const int32_t n = is_string ? in.string_length(layout.flexible) : in.length(layout.flexible);
   if (n < 0 && !nullable) [[unlikely]] {
     in.fail("a field that must not be null is null");
     return 0;
@@ -113,13 +62,22 @@ inline int32_t read_length(Reader& in, Layout layout, bool nullable) {
 }
 
 template <class T>
-inline void read_sized(Reader& in, Layout layout, T& value, size_t n) {
-  if constexpr (std::is_same_v<T, std::string>) {
-    read_string(in, value, n);
-  } else if constexpr (std::is_same_v<T, Bytes>) {
-    read_bytes(in, value, n);
+void read_sized(Reader& in, Layout layout, std::vector<T>& values, size_t n) {
+  constexpr size_t least = least_bytes<T>();
+  if (!admit_array(in, n, least == 0 ? 1 : least, sizeof(T))) {
+    return;
+  }
+  std::vector<T>(n).swap(values);  // much less to compile than resize()
+  if constexpr (WireNumber<T>) {
+    in.numbers(std::span<T>(values));
   } else {
-    read_array(in, layout, value, n);
+    for (size_t i = 0; i < n && in.ok(); ++i) {
+      if constexpr (Struct<T>) {
+        read_struct(in, layout, values[i]);
+      } else {
+        read_value(in, layout, values[i], false);
+      }
+    }
   }
 }
 
@@ -132,7 +90,7 @@ inline void read_optional(Reader& in, Layout layout, std::optional<T>& value, bo
     }
     read_struct(in, layout, value.emplace(T{}));
   } else {
-    const int32_t n = read_length<T>(in, layout, nullable);
+    const int32_t n = read_length(in, layout, std::is_same_v<T, std::string>, nullable);
     if (n < 0) {
       value.reset();
       return;
@@ -150,12 +108,12 @@ inline void read_value(Reader& in, Layout layout, T& value, bool nullable) {
   } else if constexpr (std::is_same_v<T, Uuid>) {
     value = in.uuid();
   } else if constexpr (std::is_same_v<T, Records>) {
-    const int32_t n = read_length<Records>(in, layout, nullable);
+    const int32_t n = read_length(in, layout, false, nullable);
     value = n < 0 ? Records::none() : Records::of(in.take(static_cast<size_t>(n)));
   } else if constexpr (Struct<T>) {
     read_struct(in, layout, value);
   } else {
-    const int32_t n = read_length<T>(in, layout, false);
+    const int32_t n = read_length(in, layout, std::is_same_v<T, std::string>, false);
     read_sized(in, layout, value, static_cast<size_t>(n));
   }
 }
@@ -165,7 +123,7 @@ struct FieldReader {
   Layout layout;
 
   template <class F, class... Options>
-  [[gnu::always_inline]] void operator()(const char*, F& field, Options... options) {
+  INLINE_FIELD void operator()(const char*, F& field, Options... options) {
     const FieldSpec spec = field_spec(options...);
     if (spec.exists_in(layout.version)) {
       read_value(in, layout, field, spec.nullable_in(layout.version));
@@ -237,13 +195,12 @@ struct Untagged {
 
 template <class S>
 void read_struct(Reader& in, Layout layout, S& value) {
-  static_assert(is_described<S>, "wire() must describe every member of the struct");
   FieldReader reader{in, layout};
   S::wire(value, reader);
   if (layout.flexible) {
     if (in.remaining() != 0 && in.rest().front() == 0) [[likely]] {
       in.take(1);
-    } else if constexpr (has_tagged_fields<S>) {
+    } else if constexpr (shape_of<S>.any_tagged) {
       read_tags(in, layout, value);
     } else {
       Untagged nothing;

@@ -2,7 +2,6 @@
 // are set, it follows wire() again for each of them, in the order of their tags.
 #pragma once
 
-#include <array>
 #include <bit>
 #include <cstdint>
 #include <optional>
@@ -16,27 +15,15 @@
 
 namespace kafka::detail {
 
-// The members of a default object, to compare other objects with.
 template <class S>
-struct Defaults {
-  S value{};
-  std::array<const void*, described_fields<S>()> fields{};
-  size_t count = 0;
+const void* default_object() {
+  static const S defaults{};
+  return &defaults;
+}
 
-  Defaults() { S::wire(value, *this); }
-  template <class... Rest>
-  void operator()(const char*, const auto& field, Rest...) {
-    fields[count++] = &field;
-  }
-  template <class... Rest>
-  void tagged(int, const char*, const auto& field, Rest...) {
-    fields[count++] = &field;
-  }
-};
-
-// Whether the field with this index has the same value as in S{}. Arrays: whether it is empty.
-template <class S, class F>
-[[gnu::noinline]] bool holds_default(const F& field, size_t index) {
+// Whether a field of `object` has the same value as in `defaults`. Arrays: whether it is empty.
+template <class F>
+[[gnu::noinline]] bool holds_default(const F& field, const void* object, const void* defaults) {
   if constexpr (IsVector<F>::value) {
     return field.empty();
   } else if constexpr (IsOptional<F>::value && !std::is_same_v<F, std::optional<std::string>>) {
@@ -46,8 +33,8 @@ template <class S, class F>
       return !field.has_value() || field->empty();
     }
   } else {
-    static const Defaults<S> defaults;
-    return field == *static_cast<const F*>(defaults.fields[index]);
+    const auto offset = reinterpret_cast<const char*>(&field) - static_cast<const char*>(object);
+    return field == *reinterpret_cast<const F*>(static_cast<const char*>(defaults) + offset);
   }
 }
 
@@ -92,8 +79,12 @@ inline void write_array(Writer& out, Layout layout, const std::vector<T>& values
   if constexpr (WireNumber<T>) {
     out.numbers(std::span<const T>(values));
   } else {
-    for (const T& value : values) {
-      write_value(out, layout, value, false);
+    for (size_t i = 0, n = values.size(); i < n; ++i) {  // an iterator is one more type to compile
+      if constexpr (Struct<T>) {
+        write_struct(out, layout, values[i]);
+      } else {
+        write_value(out, layout, values[i], false);
+      }
     }
   }
 }
@@ -120,28 +111,28 @@ inline void write_value(Writer& out, Layout layout, const T& value, bool nullabl
   }
 }
 
-// Writes the untagged fields and remembers which tagged ones have to be written.
-template <class S>
+// Writes the untagged fields and remembers which tagged ones have to be written. It is one type for
+// all structs, so that each kind of field is compiled once.
 struct FieldWriter {
   Writer& out;
   Layout layout;
-  size_t index = 0;
+  const void* object;
+  const void* (*defaults)();  // null if no version lacks a field that matters
   uint64_t tags = 0;
 
   template <class F, class... Options>
-  [[gnu::always_inline]] void operator()(const char*, const F& field, Options... options) {
+  INLINE_FIELD void operator()(const char*, const F& field, Options... options) {
     const FieldSpec spec = field_spec(options...);
     if (spec.exists_in(layout.version)) {
       write_value(out, layout, field, spec.nullable_in(layout.version));
     } else if constexpr (may_be_lost<Options...>) {
-      if (!holds_default<S>(field, index)) [[unlikely]] {
+      if (!holds_default(field, object, defaults())) [[unlikely]] {
         out.fail("a field is set that does not exist in this version");
       }
     }
-    ++index;
   }
   template <class F, class... Rest>
-  [[gnu::always_inline]] void tagged(int tag, const char*, const F& field, Rest... rest) {
+  INLINE_FIELD void tagged(int tag, const char*, const F& field, Rest... rest) {
     const FieldSpec spec = field_spec(rest...);
     if (!is_tag_default(field, rest...)) {
       if (layout.flexible && spec.exists_in(layout.version)) {
@@ -150,7 +141,6 @@ struct FieldWriter {
         out.fail("a tagged field is set that does not exist in this version");
       }
     }
-    ++index;
   }
 };
 
@@ -199,13 +189,15 @@ void write_tags(Writer& out, Layout layout, const S& value, uint64_t tags) {
 
 template <class S>
 void write_struct(Writer& out, Layout layout, const S& value) {
-  static_assert(is_described<S>, "wire() must describe every member of the struct");
-  FieldWriter<S> writer{out, layout};
+  FieldWriter writer{out, layout, &value, nullptr};
+  if constexpr (shape_of<S>.any_may_be_lost) {
+    writer.defaults = default_object<S>;
+  }
   S::wire(value, writer);
   if (!layout.flexible) {
     return;
   }
-  if constexpr (has_tagged_fields<S>) {
+  if constexpr (shape_of<S>.any_tagged) {
     write_tags(out, layout, value, writer.tags);
   } else {
     out.int8(0);

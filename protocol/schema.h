@@ -105,6 +105,7 @@ struct FieldTable {
 
 template <class S>
 std::string describe_fields() {
+  static_assert(is_described<S>, "wire() must describe every member of the struct");
   FieldTable table;
   const S defaults{};
   S::wire(defaults, table);

@@ -37,8 +37,7 @@ template <Message M>
 [[nodiscard]] Result<Bytes> encode_versioned(const M& message, int16_t version) {
   Writer out;
   out.int16(version);
-  TRY(encode(message, version, out));
-  return out.take();
+  return detail::bytes_in(out, encode(message, version, out));
 }
 
 template <Message M>
@@ -51,8 +50,7 @@ template <TypedRecord K>
 [[nodiscard]] Result<Bytes> encode_key(const K& key) {
   Writer out;
   out.int16(K::record_type);
-  TRY(encode(key, 0, out));
-  return out.take();
+  return detail::bytes_in(out, encode(key, 0, out));
 }
 
 template <TypedRecord K>

@@ -50,7 +50,7 @@ add_library(simulated_files STATIC sim/sim_files.cc sim/sim_faults.cc)
 target_link_libraries(simulated_files PUBLIC kafka_core)
 
 room_tests(unit_core kafka_core unit/core)
-room_tests(unit_evidence kafka_evidence unit/evidence)
+room_tests(unit_evidence kafka_node unit/evidence)
 target_sources(unit_evidence PRIVATE unit/core/group/transcript_fixture.cc
                unit/core/group/streams_transcript_fixture.cc
                unit/core/group/share_transcript_fixture.cc

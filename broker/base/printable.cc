@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <iterator>
 
 #include "protocol/wire.h"
 
@@ -46,7 +45,6 @@ bool is_control(uint32_t code) {
 }
 
 void append_escaped(std::string& out, uint32_t code) {
-  const auto end = std::back_inserter(out);
   switch (code) {
     case '\n':
       out += "\\n";
@@ -58,7 +56,7 @@ void append_escaped(std::string& out, uint32_t code) {
       out += "\\t";
       break;
     default:
-      code < 0x80 ? fmt::format_to(end, "\\x{:02x}", code) : fmt::format_to(end, "\\u{:04x}", code);
+      out += code < 0x80 ? fmt::format("\\x{:02x}", code) : fmt::format("\\u{:04x}", code);
   }
 }
 
@@ -67,7 +65,7 @@ void append_printable(std::string& out, std::string_view text) {
   size_t left_out = 0;
   const auto end_word = [&] {
     if (left_out > 0) {
-      fmt::format_to(std::back_inserter(out), "...({} more bytes)", left_out);
+      out += fmt::format("...({} more bytes)", left_out);
       left_out = 0;
     }
   };
@@ -83,7 +81,7 @@ void append_printable(std::string& out, std::string_view text) {
       continue;
     }
     if (bytes == 0) {
-      fmt::format_to(std::back_inserter(out), "\\x{:02x}", static_cast<uint8_t>(character[0]));
+      out += fmt::format("\\x{:02x}", static_cast<uint8_t>(character[0]));
     } else if (const uint32_t code = code_point(character); is_control(code)) {
       append_escaped(out, code);
     } else {

@@ -1,7 +1,9 @@
 // Text as files, configurations and command lines hold it. Pure.
 #pragma once
 
+#include <string>
 #include <string_view>
+#include <type_traits>
 
 namespace kafka {
 
@@ -23,6 +25,22 @@ namespace kafka {
     --bytes_max;
   }
   return text.substr(0, bytes_max);
+}
+
+// Texts or whole numbers in a row: "1,2,3". It compiles in a fraction of the time of fmt::join.
+[[nodiscard]] std::string join_with(std::string_view separator, const auto& items) {
+  std::string text;
+  std::string_view before;
+  for (const auto& item : items) {
+    text += before;
+    before = separator;
+    if constexpr (std::is_integral_v<std::remove_cvref_t<decltype(item)>>) {
+      text += std::to_string(item);
+    } else {
+      text += item;
+    }
+  }
+  return text;
 }
 
 }  // namespace kafka

@@ -1,11 +1,11 @@
 #include "broker/config/broker_config_checks.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <ranges>
 
+#include "broker/base/text.h"
 #include "broker/config/config_table.h"
 
 namespace kafka {
@@ -64,7 +64,7 @@ Result<> check_controller_listeners(const BrokerConfig& config) {
   auto is_controller = [&](const Listener& listener) {
     return config.is_controller_listener(listener.name);
   };
-  std::string names = fmt::format("{}", fmt::join(config.controller_listener_names, ","));
+  std::string names = join_with(",", config.controller_listener_names);
   if (!config.is_controller && std::ranges::any_of(config.listeners, is_controller)) {
     return invalid_config(
         fmt::format("listeners must not contain a listener of controller.listener.names={} when "
@@ -302,7 +302,7 @@ std::vector<std::string> broker_config_warnings(const BrokerConfig& config) {
   }
   if (split_list(config.text("log.dirs").value_or("")).size() > config.log_dirs.size()) {
     warnings.push_back(fmt::format("log.dirs names a directory more than once. It is used once: {}",
-                                   fmt::join(config.log_dirs, ",")));
+                                   join_with(",", config.log_dirs)));
   }
   if (config.layers().find("metric.reporters").value != nullptr) {
     warnings.push_back("metric.reporters has no effect: it names Java classes.");

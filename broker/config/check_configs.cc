@@ -1,11 +1,11 @@
 #include "broker/config/check_configs.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 
 #include "broker/base/pattern.h"
+#include "broker/base/text.h"
 #include "broker/config/broker_config_checks.h"
 #include "broker/config/config_table.h"
 
@@ -116,19 +116,19 @@ Result<> check_dynamic_names(const ConfigMap& values, bool cluster_wide) {
   }
   if (!read_only.empty()) {
     return refuse(
-        fmt::format("Cannot update these configs dynamically: [{}]", fmt::join(read_only, ", ")));
+        fmt::format("Cannot update these configs dynamically: [{}]", join_with(", ", read_only)));
   }
   if (!unprefixed.empty()) {
     return refuse(
         fmt::format("These security configs can be dynamically updated only per-listener "
                     "using the listener prefix: [{}]",
-                    fmt::join(unprefixed, ", ")));
+                    join_with(", ", unprefixed)));
   }
   if (!per_broker.empty()) {
     return refuse(
         fmt::format("Cannot update these configs at default cluster level, broker id "
                     "must be specified: [{}]",
-                    fmt::join(per_broker, ", ")));
+                    join_with(", ", per_broker)));
   }
   return {};
 }

@@ -1,13 +1,13 @@
 #include "broker/config/describe.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <set>
 
+#include "broker/base/text.h"
 #include "broker/config/binding.h"
 #include "broker/config/topic_config.h"
 
@@ -45,7 +45,7 @@ std::string normalized(const ConfigDef& def, const std::string& text) {
     case ConfigType::List: {
       std::vector<std::string> items;
       read_text(text, items);
-      return fmt::format("{}", fmt::join(items, ","));
+      return join_with(",", items);
     }
     default:
       return text;

@@ -1,11 +1,11 @@
 #include "broker/config/missing.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <vector>
 
+#include "broker/base/text.h"
 #include "broker/config/config_table.h"
 
 namespace kafka {
@@ -164,7 +164,7 @@ std::optional<std::string> complaint_about_missing(const ConfigMap& properties,
   if (of_zookeeper) {  // one node can hold one copy, and without these topics no group can commit
     whole.write_if_missing("offsets.topic.replication.factor", "1");
   }
-  std::string text = fmt::format("Missing required configuration: {}.", fmt::join(missing, ", "));
+  std::string text = fmt::format("Missing required configuration: {}.", join_with(", ", missing));
   if (of_zookeeper) {
     text +=
         " The configuration was written for ZooKeeper, which Kafka no longer has: the nodes keep "
@@ -177,7 +177,7 @@ std::optional<std::string> complaint_about_missing(const ConfigMap& properties,
       removed.push_back(names.of(name));
     }
     text +=
-        fmt::format("\nRemove these, which have no effect any more: {}", fmt::join(removed, ", "));
+        fmt::format("\nRemove these, which have no effect any more: {}", join_with(", ", removed));
   }
   return text + fmt::format("\nOr start from {}, which is complete",
                             names.are_variables()

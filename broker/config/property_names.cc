@@ -1,11 +1,11 @@
 #include "broker/config/property_names.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>
 
+#include "broker/base/text.h"
 #include "broker/config/config_table.h"
 #include "broker/config/properties.h"
 
@@ -60,7 +60,7 @@ std::string PropertyNames::translated(std::string message) const {
     return message;
   }
   return fmt::format("{}{} As a variable, {}", message, message.ends_with('.') ? "" : ".",
-                     fmt::join(pairs, ", "));
+                     join_with(", ", pairs));
 }
 
 }  // namespace kafka

@@ -5,8 +5,6 @@
 #include <utility>
 #include <vector>
 
-#include "broker/evidence/group_changes.h"
-
 namespace kafka {
 
 EvidenceEvents::Written& EvidenceEvents::written_of(const Partition& partition) {
@@ -75,9 +73,8 @@ void EvidenceEvents::on_unanswered(const std::string& client_id, int32_t correla
   recorder_.on_state(evidence::UnansweredCall{client_id, correlation_id});
 }
 
-void EvidenceEvents::on_group_append(const GroupAppend& append, const GroupCoordinator& groups,
-                                     const MetadataImage& image) {
-  for (const evidence::GroupState& group : group_changes(append.records, groups, image)) {
+void EvidenceEvents::on_groups(const std::vector<evidence::GroupState>& changed) {
+  for (const evidence::GroupState& group : changed) {
     evidence::GroupState& written = written_of_groups_[group.group];
     if (written == group) {
       continue;
@@ -90,16 +87,15 @@ void EvidenceEvents::on_group_append(const GroupAppend& append, const GroupCoord
   }
 }
 
-void EvidenceEvents::repeat(const GroupCoordinator* groups) {
+void EvidenceEvents::repeat(const std::function<bool(const std::string& group)>& is_coordinated) {
   for (const auto& [partition, written] : written_) {
     if (written.leader.leader_epoch >= 0) {
       recorder_.on_state(written.leader);
     }
     recorder_.on_state(written.log);
   }
-  std::erase_if(written_of_groups_, [&](const auto& written) {  // another broker coordinates it now
-    return groups == nullptr || groups->find(written.first) == nullptr;
-  });
+  std::erase_if(written_of_groups_,
+                [&](const auto& written) { return !is_coordinated(written.first); });
   for (const auto& [name, group] : written_of_groups_) {
     recorder_.on_state(group);
   }

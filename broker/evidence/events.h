@@ -7,13 +7,12 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <unordered_map>
 #include <vector>
 
 #include "broker/base/types.h"
-#include "broker/core/controller/image.h"
-#include "broker/core/group/coordinator.h"
 #include "broker/core/replica/partition.h"
 #include "broker/evidence/recorder.h"
 #include "broker/evidence/state.h"
@@ -33,12 +32,11 @@ class EvidenceEvents final : public ReplicaObserver {
   void on_truncated(const Partition& partition, int64_t before,
                     const OffsetAndEpoch& leader_end) override;
   void on_quorum(int32_t leader, int32_t epoch);
-  void on_group_append(const GroupAppend& append, const GroupCoordinator& groups,
-                       const MetadataImage& image);
+  void on_groups(const std::vector<evidence::GroupState>& changed);  // group_changes.h
   // This node asked another one, and the answer never came.
   void on_unanswered(const std::string& client_id, int32_t correlation_id);
-  // Everything again, as it is now. `groups`: null before this broker coordinates any.
-  void repeat(const GroupCoordinator* groups);
+  // Everything again, as it is now; of the groups those that this broker still coordinates.
+  void repeat(const std::function<bool(const std::string& group)>& is_coordinated);
 
  private:
   struct Written {

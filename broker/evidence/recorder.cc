@@ -2,18 +2,23 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <spdlog/spdlog.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdio>
 #include <cstring>
 #include <ctime>
 #include <utility>
 
 namespace kafka {
 namespace {
+
+// Unlike fmt::print it throws nothing if stderr is on the same full disk.
+void complain(const std::string& sentence) {
+  std::fprintf(stderr, "%s\n", sentence.c_str());
+}
 
 constexpr size_t flush_bytes = 64 * 1024;
 constexpr int64_t flush_ms = 50;
@@ -232,7 +237,7 @@ void EvidenceRecorder::add(const evidence::Entry& entry) {
   written_ += waiting_.size() - before;
   if (live_ && written_ > live_->part_ends_at) {
     if (const auto begun = begin_part(); !begun) {
-      spdlog::error("the live recording ends here: {}", begun.error().message);
+      complain(fmt::format("the live recording ends here: {}", begun.error().message));
     }
     return;
   }
@@ -255,7 +260,7 @@ void EvidenceRecorder::flush() {
       continue;
     }
     if (n < 0) {
-      spdlog::error("the recording to {} ends here: {}", path_, std::strerror(errno));
+      complain(fmt::format("the recording to {} ends here: {}", path_, std::strerror(errno)));
       close(fd_);
       fd_ = -1;
       break;

@@ -57,7 +57,7 @@ void put_word(std::string& out, std::string_view text) {
     if (is_plain(byte)) {
       out += byte;
     } else {
-      fmt::format_to(std::back_inserter(out), "%{:02X}", static_cast<unsigned char>(byte));
+      out += fmt::format("%{:02X}", static_cast<unsigned char>(byte));
     }
   }
 }
@@ -313,16 +313,15 @@ void encode_into(std::string& out, const LeaderState& state) {
 }
 
 void encode_into(std::string& out, const DuplicateBatch& batch) {
-  fmt::format_to(std::back_inserter(out),
-                 "{}: already stored {} to {}, producer {}, epoch {}, sequence {}",
-                 kafka::to_string(batch.partition), batch.base_offset, batch.last_offset,
-                 batch.producer_id, batch.producer_epoch, batch.sequence);
+  out += fmt::format("{}: already stored {} to {}, producer {}, epoch {}, sequence {}",
+                     kafka::to_string(batch.partition), batch.base_offset, batch.last_offset,
+                     batch.producer_id, batch.producer_epoch, batch.sequence);
 }
 
 void encode_into(std::string& out, const Truncation& cut) {
-  fmt::format_to(std::back_inserter(out), "{}: truncated from {} to {}, leader epoch {} ends at {}",
-                 kafka::to_string(cut.partition), cut.from, cut.to, cut.leader_epoch,
-                 cut.leader_end);
+  out += fmt::format("{}: truncated from {} to {}, leader epoch {} ends at {}",
+                     kafka::to_string(cut.partition), cut.from, cut.to, cut.leader_epoch,
+                     cut.leader_end);
 }
 
 void encode_into(std::string& out, const QuorumState& state) {

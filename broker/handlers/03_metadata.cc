@@ -229,9 +229,9 @@ Task answer_metadata(Node& node, MetadataJob job) {
   while (answer.add_next(node.image())) {
     co_await node.turns().pause();
   }
-  const MetadataResponse response = std::move(answer).finish(
-      node.image(),
-      [&node](int32_t broker_id) { return node.departures().just_left(broker_id, node.now_ms()); });
+  MetadataResponse response = std::move(answer).finish(node.image(), [&node](int32_t broker_id) {
+    return node.departures().just_left(broker_id, node.now_ms());
+  });
   const bool is_first_try = !job.settled;
   if (is_first_try && job.message->allow_auto_topic_creation &&
       node.config().auto_create_topics_enable) {

@@ -43,11 +43,12 @@ void handle_create_acls(Node& node, Request& request) {
     return;
   }
   AclCreation decision = create_acls(node.controller().state(), *message, node.random());
-  node.commit(std::move(decision.records), [&node, reply_to = request.reply_to, creations,
-                                            response = std::move(decision.reply)](
-                                               const Result<>& committed) {
-    node.reply(reply_to, committed ? response : failed_creations(creations, committed.error()));
-  });
+  node.commit(std::move(decision.records),
+              [&node, reply_to = request.reply_to, creations,
+               response = std::move(decision.reply)](const Result<>& committed) mutable {
+                node.reply(reply_to, committed ? std::move(response)
+                                               : failed_creations(creations, committed.error()));
+              });
 }
 
 }  // namespace kafka

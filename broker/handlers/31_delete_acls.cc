@@ -70,8 +70,9 @@ Task delete_matching(Node& node, ReplyTo to, DeleteAclsRequest request) {
     }
   }
   node.commit(std::move(records), [&node, to, filters = request.filters.size(),
-                                   response = std::move(response)](const Result<>& committed) {
-    node.reply(to, committed ? response : failed_deletions(filters, committed.error()));
+                                   response =
+                                       std::move(response)](const Result<>& committed) mutable {
+    node.reply(to, committed ? std::move(response) : failed_deletions(filters, committed.error()));
   });
 }
 

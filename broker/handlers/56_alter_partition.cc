@@ -52,9 +52,11 @@ Task alter_partitions(Node& node, ReplyTo to, AlterPartitionRequest request) {
     response = failed_response<AlterPartitionResponse>(not_controller());
   }
   commit_batches(
-      node, {}, [&node, to, written, response = std::move(response)](const Result<>& committed) {
+      node, {},
+      [&node, to, written, response = std::move(response)](const Result<>& committed) mutable {
         const Result<>& all = *written ? committed : *written;
-        node.reply(to, all ? response : failed_response<AlterPartitionResponse>(all.error()));
+        node.reply(
+            to, all ? std::move(response) : failed_response<AlterPartitionResponse>(all.error()));
       });
 }
 

@@ -29,14 +29,17 @@ void handle_update_features(Node& node, Request& request) {
   }
   const int16_t level = kraft->max_version_level;
   node.commit(std::move(decision.records), [&node, level, to = request.reply_to,
-                                            reply = std::move(decision.reply)](Result<> others) {
+                                            reply = std::move(decision.reply)](
+                                               const Result<>& others) mutable {
     if (!others) {
       node.reply(to, failed_response<UpdateFeaturesResponse>(others.error()));
       return;
     }
-    node.upgrade_kraft_version(level, [&node, to, reply](const Result<>& written) {
-      node.reply(to, written ? reply : failed_response<UpdateFeaturesResponse>(written.error()));
-    });
+    node.upgrade_kraft_version(
+        level, [&node, to, reply = std::move(reply)](const Result<>& written) mutable {
+          node.reply(to, written ? std::move(reply)
+                                 : failed_response<UpdateFeaturesResponse>(written.error()));
+        });
   });
 }
 

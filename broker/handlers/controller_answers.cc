@@ -42,7 +42,7 @@ bool says_so(int16_t api_version, std::span<const uint8_t> answer) {
 
 template <class Response>
 bool reply_as(Node& node, const ReplyTo& to, std::span<const uint8_t> answer) {
-  const auto response = decode_answer<Response>(to.api_version, answer);
+  auto response = decode_answer<Response>(to.api_version, answer);
   if (response) {
     node.reply(to, *response);
   }

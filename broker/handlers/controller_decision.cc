@@ -2,7 +2,7 @@
 
 namespace kafka {
 
-void commit_batches(Node& node, RecordBatches batches, std::function<void(Result<>)> done) {
+void commit_batches(Node& node, RecordBatches batches, OnCommitted done) {
   if (batches.empty()) {
     node.commit({}, std::move(done));
     return;
@@ -14,12 +14,12 @@ void commit_batches(Node& node, RecordBatches batches, std::function<void(Result
     node.commit(std::move(batches[i]), first_failure(outcome));
   }
   node.commit(std::move(batches.back()),
-              [outcome, done = std::move(done)](const Result<>& committed) {
+              [outcome, done = std::move(done)](const Result<>& committed) mutable {
                 done(*outcome ? committed : *outcome);
               });
 }
 
-std::function<void(Result<>)> first_failure(std::shared_ptr<Result<>> outcome) {
+OnCommitted first_failure(std::shared_ptr<Result<>> outcome) {
   return [outcome = std::move(outcome)](const Result<>& committed) {
     if (*outcome) {
       *outcome = committed;

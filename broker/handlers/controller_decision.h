@@ -88,17 +88,17 @@ bool decides_here(Node& node, const Request& request) {
 
 // Appends the batches in order; `done` runs when all are committed. When there are none it runs
 // when what was decided before is (QuorumController waits likewise), which mostly is at once.
-void commit_batches(Node& node, RecordBatches batches, std::function<void(Result<>)> done);
+void commit_batches(Node& node, RecordBatches batches, OnCommitted done);
 
 // For a decision in several steps: keeps the first failure of them in `outcome`.
-std::function<void(Result<>)> first_failure(std::shared_ptr<Result<>> outcome);
+OnCommitted first_failure(std::shared_ptr<Result<>> outcome);
 
 template <class Response>
 void reply_when_committed(Node& node, const ReplyTo& to, RecordBatches batches, Response response) {
   commit_batches(node, std::move(batches),
-                 [&node, to, response = std::move(response)](const Result<>& committed) {
-                   node.reply(to,
-                              committed ? response : failed_response<Response>(committed.error()));
+                 [&node, to, response = std::move(response)](const Result<>& committed) mutable {
+                   node.reply(to, committed ? std::move(response)
+                                            : failed_response<Response>(committed.error()));
                  });
 }
 

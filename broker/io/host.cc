@@ -1,5 +1,9 @@
 #include "broker/io/host.h"
 
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <algorithm>
 #include <chrono>
 #include <csignal>
 #include <cstdlib>
@@ -11,9 +15,20 @@ namespace kafka {
 
 namespace {
 
+// Linux doubles a process's table of descriptors whenever it is full. Once the process has a second
+// thread, each doubling stops the caller for several milliseconds. Before that it costs almost nothing.
+void grow_descriptor_table(size_t limit) {
+  constexpr size_t descriptors = 16'384;
+  const size_t highest = std::min(descriptors, limit) - 1;
+  if (const int copy = ::fcntl(STDOUT_FILENO, F_DUPFD, static_cast<int>(highest)); copy >= 0) {
+    ::close(copy);
+  }
+}
+
 // Descriptors kept open for segments and indexes; the rest of the limit is for connections.
 size_t descriptors_for_files() {
   const size_t limit = PosixFiles::raise_descriptor_limit();
+  grow_descriptor_table(limit);
   return limit / 2;
 }
 
@@ -40,7 +55,7 @@ class RealHost final : public Host {
   [[noreturn]] void halt() override { std::_Exit(1); }
 
  private:
-  PosixFiles files_;
+  PosixFiles files_;  // before the threads
   AsioLoop loop_;
   PosixDiskThread disk_{loop_};
   PosixDiskThread worker_{loop_};

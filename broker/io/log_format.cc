@@ -63,7 +63,9 @@ void log_line(LogLevel level, std::string_view logger, std::string_view message)
   if (log_sink != nullptr) {
     log_sink(level, logger, printable(message));
   } else if (logs(level)) {
-    output().info("{} {} ({})", level_name(level), printable(message), logger);
+    const std::string line =
+        fmt::format("{} {} ({})", level_name(level), printable(message), logger);
+    output().log(spdlog::level::info, spdlog::string_view_t(line));
   }
 }
 

@@ -50,6 +50,35 @@ struct PeerAddress {
   friend auto operator<=>(const PeerAddress&, const PeerAddress&) = default;
 };
 
+// A request and what is to be done with its Result<Response>, in a form that is the same for all
+// APIs. Copies the request; byte spans in it must stay valid until it is sent.
+template <Message Request, Message Response>
+PeerCall call_of(const Request& request, auto done) {
+  static_assert(Request::key == Response::key);
+  PeerCall call;
+  call.key = Request::key;
+  call.versions = {std::max(Request::min_version, Response::min_version),
+                   std::min(Request::max_version, Response::max_version)};
+  call.encode = [request](int16_t version, Writer& out) {
+    return kafka::encode(request, version, out);
+  };
+  call.done = [done = std::move(done)](Result<PeerAnswer> answer) mutable {
+    if (!answer) {
+      done(Result<Response>(std::unexpect, std::move(answer.error())));
+      return true;
+    }
+    Reader reader(answer->body);
+    Result<Response> response = decode_prefix<Response>(reader, answer->version);
+    const bool readable = response.has_value();
+    if (!readable) {
+      response.error().code = ErrorCode::CorruptMessage;
+    }
+    done(std::move(response));
+    return readable;
+  };
+  return call;
+}
+
 class Probe;
 class Resolver;
 
@@ -61,32 +90,12 @@ class Peers {
   Peers(const Peers&) = delete;
   Peers& operator=(const Peers&) = delete;
 
-  // Copies the request; byte spans in it must stay valid until it is sent.
+  // `done` takes a Result<Response>: see call_of().
   template <Message Request, Message Response>
-  void send(const PeerAddress& to, const Request& request, int64_t timeout_ms,
-            std::function<void(Result<Response>)> done) {
-    static_assert(Request::key == Response::key);
-    PeerCall call;
-    call.key = Request::key;
-    call.versions = {std::max(Request::min_version, Response::min_version),
-                     std::min(Request::max_version, Response::max_version)};
-    call.encode = [request](int16_t version, Writer& out) {
-      return kafka::encode(request, version, out);
-    };
-    call.done = [done = std::move(done)](Result<PeerAnswer> answer) {
-      if (!answer) {
-        done(std::unexpected(std::move(answer.error())));
-        return true;
-      }
-      Reader reader(answer->body);
-      Result<Response> response = decode_prefix<Response>(reader, answer->version);
-      const bool readable = response.has_value();
-      done(readable ? std::move(response)
-                    : fail(ErrorCode::CorruptMessage, response.error().message));
-      return readable;
-    };
-    send_call(to, std::move(call), timeout_ms);
+  void send(const PeerAddress& to, const Request& request, int64_t timeout_ms, auto done) {
+    send_call(to, call_of<Request, Response>(request, std::move(done)), timeout_ms);
   }
+  void send_call(const PeerAddress& to, PeerCall call, int64_t timeout_ms);
 
   // Closes the connection; its unanswered requests end with NETWORK_EXCEPTION.
   void forget(const PeerAddress& address);
@@ -113,7 +122,6 @@ class Peers {
   friend class PeerConnection;
   using Connections = std::map<PeerAddress, std::unique_ptr<PeerConnection>>;
 
-  void send_call(const PeerAddress& to, PeerCall call, int64_t timeout_ms);
   PeerConnection& connection(const PeerAddress& address);
   std::string client_id(std::string_view channel) const;
 

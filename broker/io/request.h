@@ -51,13 +51,18 @@ struct Request {
   // A decoded message may take 16 times its bytes (Reader), but never more than this.
   static constexpr size_t decoded_bytes_max = 48u << 20;
 
-  // Ignores bytes after the message, as Apache Kafka does.
-  template <class Message>
-  Result<Message> decode() const {
+  Reader body_reader() const {
     Reader reader(body);
     if (body.size() > decoded_bytes_max / 16) {
       reader.charge(body.size() * 16 - decoded_bytes_max);
     }
+    return reader;
+  }
+
+  // Ignores bytes after the message, as Apache Kafka does.
+  template <class Message>
+  Result<Message> decode() const {
+    Reader reader = body_reader();
     return decode_prefix<Message>(reader, header.api_version);
   }
 };

@@ -1,8 +1,7 @@
 // A request of this broker to a partition's leader or to a coordinator, which may be this broker itself.
 #pragma once
 
-#include <functional>
-#include <memory>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -11,7 +10,7 @@
 #include "broker/core/controller/image.h"
 #include "broker/core/coordinator/partition_of_key.h"
 #include "broker/io/peers.h"
-#include "broker/node/ask_here.h"
+#include "broker/node/node.h"
 
 namespace kafka {
 
@@ -36,31 +35,22 @@ inline const BrokerImage* coordinating_broker(const MetadataImage& image,
                    partition_of_key(key, static_cast<int32_t>(topic->partitions.size())));
 }
 
+void ask_self(Node& node, PeerCall call);
+void ask_broker(Node& node, const BrokerImage* broker, std::string channel, PeerCall call,
+                int64_t timeout_ms);
+
+// `done` takes a Result<Answer>. It runs once, now or later.
 template <Message Question, Message Answer>
-void ask_self(Node& node, const Question& question,
-              std::function<void(const Result<Answer>&)> done) {
-  const auto self = std::make_shared<Caller>();
-  self->listener = node.config().inter_broker_listener_name;
-  ask_here<Question, Answer>(
-      node, *self, question,
-      [self, done = std::move(done)](const Result<Answer>& answer) { done(answer); });
+void ask_self(Node& node, const Question& question, auto done) {
+  ask_self(node, call_of<Question, Answer>(question, std::move(done)));
 }
 
-// `done` runs once, now or later. BROKER_NOT_AVAILABLE: `broker` is null, or has no listener for brokers.
+// The same. BROKER_NOT_AVAILABLE: `broker` is null, or has no listener for brokers.
 template <Message Question, Message Answer>
 void ask_broker(Node& node, const BrokerImage* broker, std::string channel,
-                const Question& question, int64_t timeout_ms,
-                std::function<void(const Result<Answer>&)> done) {
-  const Endpoint* endpoint =
-      broker == nullptr ? nullptr : broker->endpoint(node.config().inter_broker_listener_name);
-  if (endpoint == nullptr) {
-    return done(fail(ErrorCode::BrokerNotAvailable, "no live broker leads the partition"));
-  }
-  if (broker->id == node.broker_id()) {
-    return ask_self<Question, Answer>(node, question, std::move(done));
-  }
-  node.peers().send<Question, Answer>({endpoint->host, endpoint->port, std::move(channel)},
-                                      question, timeout_ms, std::move(done));
+                const Question& question, int64_t timeout_ms, auto done) {
+  ask_broker(node, broker, std::move(channel), call_of<Question, Answer>(question, std::move(done)),
+             timeout_ms);
 }
 
 }  // namespace kafka

@@ -23,21 +23,14 @@
 
 namespace kafka {
 
-// One call; to_controller.h has the one there is for each pair of messages.
-class ControllerCall {
- public:
-  ControllerCall(int64_t deadline, std::string channel_name)
-      : deadline_ms(deadline), channel(std::move(channel_name)) {}
-  virtual ~ControllerCall() = default;
-  ControllerCall(const ControllerCall&) = delete;
-  ControllerCall& operator=(const ControllerCall&) = delete;
+class Node;
 
-  virtual void ask(const PeerAddress& controller, int64_t timeout_ms) = 0;
-  virtual void ask_here() = 0;
-  virtual void fail(const Error& why) = 0;
-
-  const int64_t deadline_ms;
-  const std::string channel;
+// Made by Node::to_controller().
+struct ControllerCall {
+  PeerCall question;  // its `done` gets the last answer only
+  bool (*says_not_controller)(const PeerAnswer& answer);
+  int64_t deadline_ms;
+  std::string channel;
 };
 
 class ControllerCalls {
@@ -54,15 +47,21 @@ class ControllerCalls {
                   std::function<std::optional<Where>()> where)
       : loop_(loop), timers_(timers), peers_(peers), now_ms_(now_ms), where_(std::move(where)) {}
 
-  // Starts or goes on; `error` is why it has to.
-  void start(std::shared_ptr<ControllerCall> call);
-  void retry(std::shared_ptr<ControllerCall> call, const Error& why);
+  void start(Node& node, ControllerCall call);
 
   // The active controller changed.
   void on_moved();
 
  private:
-  void attempt(const std::shared_ptr<ControllerCall>& call, const Error& last);
+  struct Running {
+    Node& node;
+    ControllerCall call;
+  };
+  using Shared = std::shared_ptr<const Running>;
+
+  void attempt(const Shared& running, const Error& last);
+  void retry(const Shared& running, const Error& why);
+  PeerCall one_try(const Shared& running);
 
   EventLoop& loop_;
   Timers& timers_;

@@ -41,8 +41,8 @@ void CoordinatorDriver<Shard>::run(Output output) {
   // An append that is committed at once leads to replies, and perhaps to further appends.
   while (!output.appends.empty() || !output.replies.empty()) {
     Output next;
-    for (const auto& reply : output.replies) {
-      std::visit([&](const auto& response) { node_.reply(reply.to, response); }, reply.response);
+    for (auto& reply : output.replies) {
+      std::visit([&](auto& response) { node_.reply(reply.to, response); }, reply.response);
     }
     for (Append& append_wanted : output.appends) {
       append(std::move(append_wanted), next);

@@ -96,10 +96,7 @@ void NodeParts::dispatch(Caller& connection, uint64_t sequence, std::span<uint8_
 void NodeParts::on_disconnect(const Caller& connection) {
   turns.drop_connection(connection.id);
   purgatory.drop_connection(connection.id);
-  if (share_partitions) {
-    share_partitions->sessions().close_connection(connection.id);
-    share_partitions->release_closed();
-  }
+  close_share_sessions(connection.id);
   failures->on_disconnect(connection);
   lost_clients->on_disconnect(connection);
   departures.on_disconnect(connection.id, metadata.kraft().image(), now_ms);

@@ -49,8 +49,7 @@ void MetadataDriver::note(const Result<>& outcome) {
   }
 }
 
-void MetadataDriver::commit(std::vector<MetadataRecord> records,
-                            std::function<void(Result<>)> done) {
+void MetadataDriver::commit(std::vector<MetadataRecord> records, OnCommitted done) {
   if (records.empty()) {
     // Decided by records that may never be committed: a leader that is cut off would answer with
     // what nobody else will ever know.
@@ -68,11 +67,11 @@ void MetadataDriver::commit(std::vector<MetadataRecord> records,
   await(kraft_->commit(std::move(records), now_ms_), std::move(done));
 }
 
-void MetadataDriver::upgrade_kraft_version(int16_t level, std::function<void(Result<>)> done) {
+void MetadataDriver::upgrade_kraft_version(int16_t level, OnCommitted done) {
   await(kraft_->upgrade_kraft_version(level, now_ms_), std::move(done));
 }
 
-void MetadataDriver::await(const Result<int64_t>& offset, std::function<void(Result<>)> done) {
+void MetadataDriver::await(const Result<int64_t>& offset, OnCommitted done) {
   if (!offset) {
     done(std::unexpected(offset.error()));
     return;
@@ -197,14 +196,14 @@ void MetadataDriver::send(RaftSend message) {
 void MetadataDriver::serve_waiting() {
   while (!waiting_.empty() && callbacks_.is_published() &&
          waiting_.front().offset < kraft_->high_watermark()) {
-    const std::function<void(Result<>)> done = std::move(waiting_.front().done);
+    OnCommitted done = std::move(waiting_.front().done);
     waiting_.pop_front();
     done({});
   }
 }
 
 void MetadataDriver::fail(std::deque<Waiting> lost) {
-  for (const Waiting& entry : lost) {
+  for (Waiting& entry : lost) {
     entry.done(
         kafka::fail(ErrorCode::NotController, "this node does not lead the controllers any more"));
   }

@@ -29,6 +29,7 @@
 #include "broker/io/disk_thread.h"
 #include "broker/io/peers.h"
 #include "broker/io/timers.h"
+#include "broker/node/on_committed.h"
 
 namespace kafka {
 
@@ -41,7 +42,7 @@ class MetadataDriver {
     std::function<void(const MetadataDelta&)> publish;
     std::function<bool()> is_published;  // false: touch() follows when it is
     std::function<void(const Error&)> fatal;
-    std::function<void(const ReplyTo&, const RaftResponse&)> reply;
+    std::function<void(const ReplyTo&, RaftResponse&)> reply;
     std::function<void(bool became_active)> leader_moved;  // another leader, or none, or this node
   };
 
@@ -52,10 +53,10 @@ class MetadataDriver {
   Kraft& kraft() { return *kraft_; }
   const Kraft& kraft() const { return *kraft_; }
 
-  void commit(std::vector<MetadataRecord> records, std::function<void(Result<>)> done);
+  void commit(std::vector<MetadataRecord> records, OnCommitted done);
 
   // Raises kraft.version, as control records; `done` as above.
-  void upgrade_kraft_version(int16_t level, std::function<void(Result<>)> done);
+  void upgrade_kraft_version(int16_t level, OnCommitted done);
 
   // A message of the quorum, or a change of its voters; answered through callbacks.reply.
   void ask(const ReplyTo& reply_to, RaftRequest request);
@@ -70,7 +71,7 @@ class MetadataDriver {
   void stop();  // what waits is answered with NOT_CONTROLLER
 
  private:
-  void await(const Result<int64_t>& offset, std::function<void(Result<>)> done);
+  void await(const Result<int64_t>& offset, OnCommitted done);
   void flush();
   void note(const Result<>& outcome);  // an error is fatal
   void run_output();
@@ -81,7 +82,7 @@ class MetadataDriver {
 
   struct Waiting {
     int64_t offset;
-    std::function<void(Result<>)> done;
+    OnCommitted done;
   };
   void fail(std::deque<Waiting> lost);
 

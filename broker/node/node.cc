@@ -46,33 +46,6 @@ Storage& Node::storage() {
 DirectoryMoves& Node::directory_moves() {
   return *parts_->directory_moves;
 }
-GroupCoordinator& Node::groups() {
-  return *parts_->groups;
-}
-void Node::tell_marker(Partition& partition, int64_t marker_offset, int64_t producer_id,
-                       bool committed) {
-  for (PartitionListener* listener : parts_->partition_listeners) {
-    listener->on_marker(partition, marker_offset, producer_id, committed);
-  }
-}
-void Node::run(GroupOutput output) {
-  parts_->group_driver->run(std::move(output));
-}
-TransactionCoordinator& Node::transactions() {
-  return *parts_->transactions;
-}
-void Node::run(TransactionOutput output) {
-  parts_->transaction_driver->run(std::move(output));
-}
-ShareCoordinator& Node::share_coordinator() {
-  return *parts_->share_coordinator;
-}
-void Node::run(ShareStateOutput output) {
-  parts_->share_driver->run(std::move(output));
-}
-SharePartitions& Node::share_partitions() {
-  return *parts_->share_partitions;
-}
 Departures& Node::departures() {
   return parts_->departures;
 }
@@ -100,11 +73,8 @@ Random& Node::random() {
 Peers& Node::peers() {
   return parts_->peers;
 }
-void Node::ask_controller(std::shared_ptr<ControllerCall> call) {
-  parts_->controller_calls.start(std::move(call));
-}
-void Node::retry_at_controller(std::shared_ptr<ControllerCall> call, const Error& why) {
-  parts_->controller_calls.retry(std::move(call), why);
+void Node::ask_controller(ControllerCall call) {
+  parts_->controller_calls.start(*this, std::move(call));
 }
 void Node::call_here(std::span<uint8_t> frame, LocalDone done) {
   Caller self;
@@ -133,11 +103,11 @@ void Node::cancel(TimerId timer) {
   parts_->timers.cancel(timer);
 }
 
-void Node::commit(std::vector<MetadataRecord> records, std::function<void(Result<>)> done) {
+void Node::commit(std::vector<MetadataRecord> records, OnCommitted done) {
   parts_->metadata.commit(std::move(records), std::move(done));
 }
 
-void Node::upgrade_kraft_version(int16_t level, std::function<void(Result<>)> done) {
+void Node::upgrade_kraft_version(int16_t level, OnCommitted done) {
   parts_->metadata.upgrade_kraft_version(level, std::move(done));
 }
 

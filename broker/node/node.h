@@ -10,6 +10,7 @@
 //   node.cc      what handlers call          parts.h/.cc  the parts of the node
 //   dispatch.cc  from a frame to a handler   startup.cc   from a configuration to open listeners
 //   shutdown.cc  a clean stop                *_driver     carry out what one core returns
+//   each_event.cc  what every event ends with
 #pragma once
 
 #include <cstdint>
@@ -28,6 +29,7 @@
 #include "broker/core/raft/raft_messages.h"
 #include "broker/core/reply_to.h"
 #include "broker/io/request.h"
+#include "broker/node/on_committed.h"
 #include "protocol/cluster_records.h"
 #include "protocol/frame.h"
 #include "protocol/message.h"
@@ -40,7 +42,6 @@ class BatchValidator;
 class BrokerConfig;
 class BrokerFailures;
 class Controller;
-class ControllerCall;
 class Departures;
 class DirectoryMoves;
 class FetchSessions;
@@ -60,6 +61,7 @@ class Storage;
 class Task;
 class TransactionCoordinator;
 class Turns;
+struct ControllerCall;
 struct GroupOutput;
 struct ShareStateOutput;
 struct TransactionOutput;
@@ -131,17 +133,16 @@ class Node {
 
   // Sends a request to the active controller: this node, or another one over the network. If the
   // controller is dead, unknown or no longer active, it tries again until `timeout_ms` have passed.
-  // Then, or after an error that a retry cannot fix, `done` gets the error. `done` runs on the core
-  // thread, exactly once and never inside this call. The caller must check errors inside the
-  // response. Defined in node/to_controller.h.
+  // Then, or after an error that a retry cannot fix, `done` gets the error. It takes a
+  // Result<Response>, and runs on the core thread, exactly once and never inside this call. The caller
+  // must check errors inside the response. Defined in node/to_controller.h.
   template <Message Request, Message Response>
-  void to_controller(const Request& request, std::function<void(Result<Response>)> done,
+  void to_controller(const Request& request, auto done,
                      int64_t timeout_ms = to_controller_timeout_ms,
                      std::string_view channel = "forward");
   static constexpr int64_t to_controller_timeout_ms = 30'000;
 
-  void ask_controller(std::shared_ptr<ControllerCall> call);
-  void retry_at_controller(std::shared_ptr<ControllerCall> call, const Error& why);
+  void ask_controller(ControllerCall call);
 
   // Runs a request that did not arrive on a connection, as if it came to the controller listener.
   // It is from this node, or from the client that `from` describes. `done` runs once, now or later.
@@ -165,9 +166,9 @@ class Node {
   // Appends records to the metadata log as one atomic batch. `done` runs once they are durable,
   // committed and applied to image(), or with an error. Without records it runs once all earlier
   // records are: at once, if none are pending.
-  void commit(std::vector<MetadataRecord> records, std::function<void(Result<>)> done);
+  void commit(std::vector<MetadataRecord> records, OnCommitted done);
   // The same for kraft.version; raft writes that record itself.
-  void upgrade_kraft_version(int16_t level, std::function<void(Result<>)> done);
+  void upgrade_kraft_version(int16_t level, OnCommitted done);
 
   // Passes a message of the metadata quorum to raft, which answers `to`.
   void ask_raft(const ReplyTo& to, RaftRequest request);
@@ -196,27 +197,28 @@ class Node {
   // The decoded body of a request; nothing, and the connection is closed, if it is malformed.
   template <class Message>
   std::optional<Message> decode_or_close(const Request& request) {
-    Result<Message> message = request.decode<Message>();
-    if (!message) {
-      close_connection(request.reply_to, message.error().message);
-      return std::nullopt;
+    std::optional<Message> message(std::in_place);
+    Reader reader = request.body_reader();
+    if (const Result<> decoded = decode_into(reader, request.version(), *message); !decoded) {
+      close_connection(request.reply_to, decoded.error().message);
+      message.reset();
     }
-    return std::move(*message);
+    return message;
   }
 
   // Answers a request, now or later, exactly once. Drops the reply if the connection is closed.
   // If the client is above a quota, its connection is not read for throttle_time_ms.
+  // The response is not const: that time is set in it while it is encoded.
   template <class Response>
-  void reply(const ReplyTo& to, const Response& response) {
+  void reply(const ReplyTo& to, Response&& response) {
     if constexpr (requires { response.throttle_time_ms; }) {
-      const int32_t wait_ms = throttle(to, response.throttle_time_ms);
-      if (wait_ms != response.throttle_time_ms) {
-        Response throttled = response;
-        throttled.throttle_time_ms = wait_ms;
-        return send(to, throttled);
-      }
+      const int32_t by_quota_ms = response.throttle_time_ms;
+      response.throttle_time_ms = throttle(to, by_quota_ms);
+      send(to, response);
+      response.throttle_time_ms = by_quota_ms;
+    } else {
+      send(to, response);
     }
-    send(to, response);
   }
 
   // Makes the client wait as reply() does, for a request without an answer. Returns how long.

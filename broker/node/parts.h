@@ -27,15 +27,12 @@
 #include "broker/base/env.h"
 #include "broker/base/time_ms.h"
 #include "broker/config/broker_config.h"
-#include "broker/core/group/coordinator.h"
 #include "broker/core/purgatory.h"
 #include "broker/core/quota/quotas.h"
 #include "broker/core/replica/departures.h"
 #include "broker/core/replica/fetch_sessions.h"
 #include "broker/core/replica/replica_table.h"
-#include "broker/core/share/state_shard.h"
 #include "broker/core/shares.h"
-#include "broker/core/txn/coordinator.h"
 #include "broker/evidence/events.h"
 #include "broker/evidence/planned_faults.h"
 #include "broker/evidence/recorder.h"
@@ -48,7 +45,6 @@
 #include "broker/node/client_throttle.h"
 #include "broker/node/controller_calls.h"
 #include "broker/node/controller_registration.h"
-#include "broker/node/coordinator_driver.h"
 #include "broker/node/directory_driver.h"
 #include "broker/node/directory_moves.h"
 #include "broker/node/isr_driver.h"
@@ -56,9 +52,9 @@
 #include "broker/node/log_cleaner.h"
 #include "broker/node/lost_clients_watch.h"
 #include "broker/node/metadata_driver.h"
+#include "broker/node/partition_listener.h"
 #include "broker/node/producer_ids.h"
 #include "broker/node/replica_fetcher.h"
-#include "broker/node/share_partitions.h"
 #include "broker/node/slow_events.h"
 #include "broker/node/storage.h"
 #include "broker/node/transaction_markers.h"
@@ -67,7 +63,16 @@
 
 namespace kafka {
 
+template <class Shard>
+class CoordinatorDriver;
+class GroupCoordinator;
+class GroupShard;
 class Node;
+class ShareCoordinator;
+class SharePartitions;
+class ShareStateShard;
+class TransactionCoordinator;
+class TransactionShard;
 
 struct NodeParts : public RequestSink {
   NodeParts(BrokerConfig configuration, std::unique_ptr<Host> the_host);
@@ -82,7 +87,8 @@ struct NodeParts : public RequestSink {
   void close_connection(const ReplyTo& to, std::string_view reason);
   void on_disconnect(const Caller& connection) override;
 
-  // Around every event of the loop.
+  // each_event.cc
+  void hook_into_loop();
   void read_clock();
   void finish_event();
   void note_slow_event();
@@ -181,6 +187,11 @@ struct NodeParts : public RequestSink {
   void arm_purgatory();
   void every(int64_t interval_ms, std::function<void()> task,
              std::source_location from = std::source_location::current());
+
+  // coordinators.cc
+  void rebalance_all_groups();
+  void start_share_changes();
+  void close_share_sessions(uint64_t connection_id);
 
   // startup.cc
   KraftIdentity identity() const;

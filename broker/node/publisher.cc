@@ -19,6 +19,7 @@
 
 #include "broker/base/loggers.h"
 #include "broker/config/topic_config.h"
+#include "broker/core/group/coordinator.h"
 #include "broker/io/log_format.h"
 #include "broker/node/parts.h"
 

@@ -1,11 +1,11 @@
 #include "broker/node/slow_events.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <vector>
 
+#include "broker/base/text.h"
 #include "protocol/api_keys.h"
 
 namespace kafka {
@@ -39,15 +39,15 @@ std::optional<std::string> SlowEvents::describe(int64_t took_ms, int64_t now_ms)
   }
   if (!names.empty()) {
     const std::string client = client_name_(connection_id_);
-    causes.push_back(fmt::format("{} from {}", fmt::join(names, ", "),
+    causes.push_back(fmt::format("{} from {}", join_with(", ", names),
                                  client.empty() ? "a client that has left" : client));
   }
   for (size_t i = 0; i < std::min(works_noted_, works_.size()); ++i) {
     causes.push_back(words_for(works_[i]));
   }
-  std::string line = fmt::format(
-      "All clients waited {} ms for {}", took_ms,
-      causes.empty() ? "work without a name" : fmt::format("{}", fmt::join(causes, " and ")));
+  std::string line =
+      fmt::format("All clients waited {} ms for {}", took_ms,
+                  causes.empty() ? "work without a name" : join_with(" and ", causes));
   if (unnamed_ > 0) {
     line += fmt::format("; {} more such waits since the last message", unnamed_);
   }

@@ -19,12 +19,18 @@
 #include "broker/base/loggers.h"
 #include "broker/core/controller/features.h"
 #include "broker/core/controller/uuids.h"
+#include "broker/core/group/coordinator.h"
 #include "broker/core/group/limits.h"
+#include "broker/core/share/state_shard.h"
+#include "broker/core/txn/coordinator.h"
+#include "broker/evidence/group_changes.h"
 #include "broker/io/host_name.h"
 #include "broker/io/log_format.h"
+#include "broker/node/coordinator_driver.h"
 #include "broker/node/coordinator_settings.h"
 #include "broker/node/node.h"
 #include "broker/node/parts.h"
+#include "broker/node/share_partitions.h"
 #include "broker/node/share_state_calls.h"
 
 namespace kafka {
@@ -114,7 +120,10 @@ Result<> NodeParts::open_recorder() {
     recorder->set_faults(std::move(faults), planned_faults.get());
   }
   events = std::make_unique<EvidenceEvents>(*recorder);
-  recorder->set_repeat([this] { events->repeat(groups.get()); });
+  recorder->set_repeat([this] {
+    events->repeat(
+        [this](const std::string& group) { return groups && groups->find(group) != nullptr; });
+  });
   replicas.context().observer = events.get();
   peers.on_unanswered([this](const std::string& client_id, int32_t correlation_id) {
     events->on_unanswered(client_id, correlation_id);
@@ -165,8 +174,8 @@ Result<> NodeParts::start_metadata() {
                                                       error.message));
                     },
                 .reply =
-                    [this](const ReplyTo& to, const RaftResponse& response) {
-                      std::visit([&](const auto& message) { node->reply(to, message); }, response);
+                    [this](const ReplyTo& to, RaftResponse& response) {
+                      std::visit([&](auto& message) { node->reply(to, message); }, response);
                     },
                 .leader_moved = [this](bool became_active) { on_leader_moved(became_active); }});
   TRY(metadata.kraft().start(now_ms));
@@ -201,7 +210,7 @@ void NodeParts::start_coordinators() {
       std::make_unique<CoordinatorDriver<GroupShard>>(*groups, *node, replicas, timers, now_ms);
   if (events) {
     group_driver->on_append([this](const GroupAppend& append) {
-      events->on_group_append(append, *groups, metadata.kraft().image());
+      events->on_groups(group_changes(append.records, *groups, metadata.kraft().image()));
     });
   }
   transactions = std::make_unique<TransactionCoordinator>(transaction_settings(config, *node));

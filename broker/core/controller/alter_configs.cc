@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <set>
 
+#include "broker/base/text.h"
 #include "broker/config/check_configs.h"
 #include "broker/config/config_table.h"
 #include "broker/config/topic_config.h"
@@ -56,7 +57,7 @@ Result<std::string> edited_list(const ConfigResource& resource, const ConfigOp& 
       items.push_back(item);
     }
   }
-  return fmt::format("{}", fmt::join(items, ","));
+  return join_with(",", items);
 }
 
 Result<> apply_op(const ConfigResource& resource, const ConfigOp& op, ConfigMap& configs) {

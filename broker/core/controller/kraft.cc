@@ -277,4 +277,8 @@ Result<> Kraft::apply_committed() {
   return {};
 }
 
+KraftOutput Kraft::take_output() {
+  return std::exchange(output_, {});
+}
+
 }  // namespace kafka

@@ -103,7 +103,7 @@ class Kraft {
   Result<> tick(TimeMs now_ms);
   int64_t next_deadline_ms() const;
 
-  KraftOutput take_output() { return std::exchange(output_, {}); }
+  KraftOutput take_output();
 
   // -- Clean stop. A leader hands over to its most up-to-date follower: call resign(), handle
   // events until handed_over() or a timeout, then close(). A voter that answers until the end helps

@@ -12,7 +12,7 @@ bool is_allowed(char c) {
          c == '_' || c == '-';
 }
 
-std::unexpected<Error> invalid(std::string_view why) {
+std::unexpected<Error> invalid_name(std::string_view why) {
   return fail(ErrorCode::InvalidTopicException, fmt::format("Topic name is invalid: {}", why));
 }
 
@@ -20,17 +20,17 @@ std::unexpected<Error> invalid(std::string_view why) {
 
 Result<> check_topic_name(std::string_view name) {
   if (name.empty()) {
-    return invalid("it is empty");
+    return invalid_name("it is empty");
   }
   if (name == "." || name == "..") {
-    return invalid(fmt::format("'{}' is not allowed", name));
+    return invalid_name(fmt::format("'{}' is not allowed", name));
   }
   if (name.size() > topic_name_bytes_max) {
-    return invalid(fmt::format("'{}' has {} characters, the longest allowed name has {}", name,
-                               name.size(), topic_name_bytes_max));
+    return invalid_name(fmt::format("'{}' has {} characters, the longest allowed name has {}", name,
+                                    name.size(), topic_name_bytes_max));
   }
   if (!std::ranges::all_of(name, is_allowed)) {
-    return invalid(fmt::format(
+    return invalid_name(fmt::format(
         "'{}' has characters other than ASCII letters, digits, '.', '_' and '-'", name));
   }
   return {};

@@ -43,25 +43,40 @@ KeyAndValue encode_keyed(const Keyed& record, int16_t value_version) {
   return encoded;
 }
 
-// Decodes the alternative of `Variant` whose key has this type; nullopt: it has none.
+template <class Keyed>
+Result<> decode_keyed_into(std::span<const uint8_t> key,
+                           std::optional<std::span<const uint8_t>> value, Keyed& record) {
+  TRY(detail::take_int16(key));
+  TRY(decode_into(key, 0, record.key));
+  if (!value) {
+    return {};
+  }
+  const int16_t version = TRY(detail::take_int16(*value));
+  return decode_into(*value, version, record.value.emplace());
+}
+
+// Decodes into the alternative of `Variant` whose key has this type; `found` stays empty if it has none.
 template <class Variant, size_t index = 0>
+Result<> decode_alternative(int16_t type, std::span<const uint8_t> key,
+                            std::optional<std::span<const uint8_t>> value,
+                            std::optional<Variant>& found) {
+  if constexpr (index == std::variant_size_v<Variant>) {
+    return {};
+  } else if (std::variant_alternative_t<index, Variant>::Key::record_type != type) {
+    return decode_alternative<Variant, index + 1>(type, key, value, found);
+  } else {
+    found.emplace(Variant(std::in_place_index<index>));
+    return decode_keyed_into(key, value, *std::get_if<index>(&*found));
+  }
+}
+
+// nullopt: `Variant` has no alternative for this type of key.
+template <class Variant>
 Result<std::optional<Variant>> decode_keyed(int16_t type, std::span<const uint8_t> key,
                                             std::optional<std::span<const uint8_t>> value) {
-  if constexpr (index == std::variant_size_v<Variant>) {
-    return std::nullopt;
-  } else {
-    using Keyed = std::variant_alternative_t<index, Variant>;
-    if (Keyed::Key::record_type != type) {
-      return decode_keyed<Variant, index + 1>(type, key, value);
-    }
-    auto decoded_key = TRY(decode_key<typename Keyed::Key>(key));
-    Keyed record{std::move(decoded_key), std::nullopt};
-    if (value) {
-      auto decoded = TRY(decode_versioned<typename Keyed::Value>(*value));
-      record.value = std::move(decoded);
-    }
-    return Variant(std::in_place_index<index>, std::move(record));
-  }
+  std::optional<Variant> found;
+  TRY(decode_alternative<Variant>(type, key, value, found));
+  return found;
 }
 
 }  // namespace kafka

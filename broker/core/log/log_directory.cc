@@ -4,11 +4,11 @@
 
 #include <algorithm>
 #include <array>
-#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "broker/base/text.h"
 #include "broker/core/log/checkpoint_text.h"
+#include "broker/core/log/clean_shutdown.h"
 #include "broker/core/log/segment_sizes.h"
 
 namespace kafka {
@@ -306,8 +306,7 @@ Result<OffsetCheckpoint> LogDirectory::read_checkpoint(CheckpointFile which) {
 Result<> LogDirectory::write_checkpoint(CheckpointFile which, const OffsetCheckpoint& offsets) {
   std::string text = fmt::format("0\n{}\n", offsets.size());
   for (const auto& [partition, offset] : offsets) {
-    fmt::format_to(std::back_inserter(text), "{} {} {}\n", partition.topic, partition.partition,
-                   offset);
+    text += fmt::format("{} {} {}\n", partition.topic, partition.partition, offset);
   }
   return write_file_atomically(files_, file(name_of(which)), text);
 }
@@ -319,14 +318,12 @@ Result<std::optional<int64_t>> LogDirectory::read_clean_shutdown() {
   if (!text.has_value()) {
     return std::nullopt;
   }
-  const auto marker = nlohmann::json::parse(*text, nullptr, false);
-  const auto epoch = marker.find("brokerEpoch");
-  return epoch != marker.end() && epoch->is_number_integer() ? epoch->get<int64_t>() : -1;
+  return broker_epoch_in(*text);
 }
 
 Result<> LogDirectory::write_clean_shutdown(int64_t broker_epoch) {
-  const nlohmann::ordered_json marker = {{"version", 0}, {"brokerEpoch", broker_epoch}};
-  return write_file_atomically(files_, file(clean_shutdown_name), marker.dump());
+  return write_file_atomically(files_, file(clean_shutdown_name),
+                               clean_shutdown_text(broker_epoch));
 }
 
 Result<> LogDirectory::remove_clean_shutdown() {

@@ -1,12 +1,12 @@
 #include "broker/core/log/removed_segments.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <chrono>
 #include <string_view>
 #include <vector>
 
+#include "broker/base/text.h"
 #include "protocol/timestamp_unit.h"
 
 namespace kafka {
@@ -45,7 +45,7 @@ std::string why_removed(const RemovedSegments& removed, const LogConfig& config,
   if (removed.by_start > 0) {
     reasons.push_back(fmt::format("{} below the log start offset", removed.by_start));
   }
-  std::string text = fmt::format("{}", fmt::join(reasons, ", "));
+  std::string text = join_with(", ", reasons);
   if (removed.newest_timestamp < 0) {
     return text + ". Their records have no timestamp";
   }

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 
 #include "broker/core/log/checkpoint_text.h"
 #include "broker/core/log/file_names.h"
@@ -49,8 +48,8 @@ Result<> write_segment_sizes(Files& files, const std::string& directory,
   for (const auto& [partition, segments] : sizes) {
     count += segments.size();
     for (const SegmentSize& segment : segments) {
-      fmt::format_to(std::back_inserter(rows), "{} {} {} {}\n", partition.topic,
-                     partition.partition, segment.base_offset, segment.bytes);
+      rows += fmt::format("{} {} {} {}\n", partition.topic, partition.partition,
+                          segment.base_offset, segment.bytes);
     }
   }
   return write_file_atomically(files, sizes_path(directory), fmt::format("0\n{}\n{}", count, rows));

@@ -14,7 +14,7 @@ constexpr int16_t directory_ids = 17;         // RegisterBroker v3, Partition an
 constexpr int16_t eligible_replicas = 23;     // Partition and PartitionChange v2
 constexpr int16_t cordoned_directories = 30;  // RegisterBroker v4
 
-int16_t fit(RegisterBrokerRecord& record, int16_t metadata_version) {
+int16_t fit_record(RegisterBrokerRecord& record, int16_t metadata_version) {
   if (metadata_version >= cordoned_directories) {
     return 4;
   }
@@ -40,10 +40,10 @@ int16_t fit_partition(Record& record, int16_t metadata_version) {
   return 0;
 }
 
-int16_t fit(PartitionRecord& record, int16_t metadata_version) {
+int16_t fit_record(PartitionRecord& record, int16_t metadata_version) {
   return fit_partition(record, metadata_version);
 }
-int16_t fit(PartitionChangeRecord& record, int16_t metadata_version) {
+int16_t fit_record(PartitionChangeRecord& record, int16_t metadata_version) {
   return fit_partition(record, metadata_version);
 }
 
@@ -51,10 +51,10 @@ int16_t fit(PartitionChangeRecord& record, int16_t metadata_version) {
 Result<> encode_for(const MetadataRecord& record, int16_t metadata_version, Writer& out) {
   return std::visit(
       [&]<class Record>(const Record& r) -> Result<> {
-        if constexpr (requires(Record& copy) { fit(copy, metadata_version); }) {
+        if constexpr (requires(Record & copy) { fit_record(copy, metadata_version); }) {
           if (metadata_version < cordoned_directories) {
             Record copy = r;
-            const int16_t version = fit(copy, metadata_version);
+            const int16_t version = fit_record(copy, metadata_version);
             return encode_metadata_record(copy, version, out);
           }
         }

@@ -8,14 +8,13 @@
 namespace kafka {
 namespace {
 
-using nlohmann::json;
 using nlohmann::ordered_json;
 
 std::unexpected<Error> corrupt(std::string_view what) {
   return fail(ErrorCode::CorruptMessage, fmt::format("quorum-state: {}", what));
 }
 
-Result<int32_t> number_at(const json& object, const char* key) {
+Result<int32_t> number_at(const ordered_json& object, const char* key) {
   const auto found = object.find(key);
   const bool is_number = found != object.end() && found->is_number_integer();
   const int64_t value = is_number ? found->get<int64_t>() : INT64_MAX;
@@ -25,20 +24,20 @@ Result<int32_t> number_at(const json& object, const char* key) {
   return static_cast<int32_t>(value);
 }
 
-Result<std::vector<int32_t>> current_voters(const json& file) {
+Result<std::vector<int32_t>> current_voters(const ordered_json& file) {
   const auto list = file.find("currentVoters");
   if (list == file.end() || !list->is_array()) {
     return corrupt("currentVoters is missing");
   }
   std::vector<int32_t> voters;
-  for (const json& voter : *list) {
+  for (const ordered_json& voter : *list) {
     const int32_t id = TRY(number_at(voter, "voterId"));
     voters.push_back(id);
   }
   return voters;
 }
 
-Result<Uuid> voted_directory(const json& file) {
+Result<Uuid> voted_directory(const ordered_json& file) {
   const auto found = file.find("votedDirectoryId");
   const auto id = found != file.end() && found->is_string()
                       ? Uuid::parse(found->get_ref<const std::string&>())
@@ -73,7 +72,7 @@ std::string to_json(const QuorumState& state) {
 }
 
 Result<QuorumState> parse_quorum_state(std::string_view text) {
-  const json file = json::parse(text, nullptr, false);
+  const ordered_json file = ordered_json::parse(text, nullptr, false);
   if (!file.is_object()) {
     return corrupt("this is not JSON");
   }

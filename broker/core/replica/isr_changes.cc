@@ -1,9 +1,10 @@
 #include "broker/core/replica/isr_changes.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <utility>
+
+#include "broker/base/text.h"
 
 namespace kafka {
 
@@ -26,8 +27,8 @@ void IsrChanges::consider(Partition& partition, bool shrink, int64_t now_ms) {
     notes_.push_back(
         fmt::format("Proposing ISR [{}] for {} instead of [{}]; high watermark {}, "
                     "log end {}",
-                    fmt::join(*partition.isr().proposed(), ","), to_string(partition.name()),
-                    fmt::join(partition.isr().committed(), ","), partition.high_watermark(),
+                    join_with(",", *partition.isr().proposed()), to_string(partition.name()),
+                    join_with(",", partition.isr().committed()), partition.high_watermark(),
                     partition.log().log_end_offset()));
     wanted_.insert(partition.key());
   }
@@ -91,7 +92,7 @@ void IsrChanges::settle(const Uuid& topic_id, const AlterPartitionResponse::Part
   const auto error = static_cast<ErrorCode>(answer.error_code);
   notes_.push_back(error == ErrorCode::None
                        ? fmt::format("ISR of {} is [{}] now", to_string(partition->name()),
-                                     fmt::join(partition->isr().committed(), ","))
+                                     join_with(",", partition->isr().committed()))
                        : fmt::format("The controller refused the ISR of {}: {}",
                                      to_string(partition->name()), name(error)));
 }

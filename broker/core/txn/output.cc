@@ -13,20 +13,20 @@ int16_t fenced_before(int16_t fenced_since, int16_t version, int16_t error) {
   return unknown ? static_cast<int16_t>(ErrorCode::InvalidProducerEpoch) : error;
 }
 
-void fit(InitProducerIdResponse& response, int16_t version) {
+void fit_answer(InitProducerIdResponse& response, int16_t version) {
   response.error_code = fenced_before(4, version, response.error_code);
 }
 
-void fit(AddOffsetsToTxnResponse& response, int16_t version) {
+void fit_answer(AddOffsetsToTxnResponse& response, int16_t version) {
   response.error_code = fenced_before(2, version, response.error_code);
 }
 
-void fit(EndTxnResponse& response, int16_t version) {
+void fit_answer(EndTxnResponse& response, int16_t version) {
   response.error_code = fenced_before(2, version, response.error_code);
 }
 
 // Clients ask for one transaction, and their versions have no place for its name.
-void fit(AddPartitionsToTxnResponse& response, int16_t version) {
+void fit_answer(AddPartitionsToTxnResponse& response, int16_t version) {
   if (version >= 4 || response.results_by_transaction.empty()) {
     return;
   }
@@ -43,7 +43,7 @@ void fit(AddPartitionsToTxnResponse& response, int16_t version) {
 }  // namespace
 
 void TransactionOutput::reply(TransactionReply reply) {
-  std::visit([&](auto& response) { fit(response, reply.to.api_version); }, reply.response);
+  std::visit([&](auto& response) { fit_answer(response, reply.to.api_version); }, reply.response);
   replies.push_back(std::move(reply));
 }
 

@@ -9,21 +9,21 @@ namespace kafka {
 
 namespace {
 
-constexpr std::array<std::string_view, 8> state_names = {
+constexpr std::array<std::string_view, 8> transaction_state_names = {
     "Empty",          "Ongoing",       "PrepareCommit", "PrepareAbort",
     "CompleteCommit", "CompleteAbort", "Dead",          "PrepareEpochFence"};
 
 }  // namespace
 
 std::string_view name(TransactionState state) {
-  return state_names.at(static_cast<size_t>(state));
+  return transaction_state_names.at(static_cast<size_t>(state));
 }
 
 std::optional<TransactionState> transaction_state(std::string_view name) {
-  const auto found = std::ranges::find(state_names, name);
-  return found == state_names.end()
-             ? std::nullopt
-             : std::optional(static_cast<TransactionState>(found - state_names.begin()));
+  const auto found = std::ranges::find(transaction_state_names, name);
+  return found == transaction_state_names.end() ? std::nullopt
+                                                : std::optional(static_cast<TransactionState>(
+                                                      found - transaction_state_names.begin()));
 }
 
 bool Transaction::has(const TransactionPartitions& others) const {

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "broker/tools/common/text.h"
+#include "protocol/result.h"
 
 namespace kafka {
 

@@ -1,11 +1,11 @@
 #include "broker/tools/console/client_config.h"
 
 #include <fmt/core.h>
+#include <re2/re2.h>
 
 #include <algorithm>
 #include <array>
 #include <atomic>
-#include <regex>
 
 #include "broker/tools/common/console.h"
 #include "broker/tools/common/text.h"
@@ -145,9 +145,10 @@ struct Setter {
 
   // username="…" password="…" of a login module
   std::optional<ToolError> set_login(const std::string& value) const {
-    static const std::regex pair(R"re((username|password)\s*=\s*"([^"]*)")re");
-    for (std::sregex_iterator at(value.begin(), value.end(), pair), end; at != end; ++at) {
-      if (auto error = set("sasl.jaas.config", "sasl." + (*at)[1].str(), (*at)[2].str())) {
+    static const RE2 pair(R"re((username|password)\s*=\s*"([^"]*)")re", RE2::Latin1);
+    re2::StringPiece rest(value);
+    for (std::string name, text; RE2::FindAndConsume(&rest, pair, &name, &text);) {
+      if (auto error = set("sasl.jaas.config", "sasl." + name, text)) {
         return error;
       }
     }

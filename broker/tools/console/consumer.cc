@@ -10,8 +10,8 @@
 #include <csignal>
 #include <cstdio>
 #include <memory>
-#include <regex>
 
+#include "broker/base/pattern.h"
 #include "broker/core/controller/topic_name.h"
 #include "broker/tools/common/console.h"
 #include "broker/tools/console/client_config.h"
@@ -56,9 +56,7 @@ ToolResult<std::string> subscription(const Options& options) {
   if (!include) {
     return options.text_or("topic", "");
   }
-  try {
-    const std::regex check(*include);
-  } catch (const std::regex_error&) {
+  if (!Pattern::parse(*include)) {
     return tool_failure("java.util.regex.PatternSyntaxException",
                         fmt::format("\"{}\" is not a regular expression", *include));
   }

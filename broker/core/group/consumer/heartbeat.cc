@@ -1,7 +1,6 @@
 #include "broker/core/group/consumer/heartbeat.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
@@ -195,7 +194,7 @@ Result<> check_heartbeat(const ConsumerGroupHeartbeatRequest& request, int16_t v
   if (assignor && std::ranges::find(settings.assignors, *assignor) == settings.assignors.end()) {
     return fail(ErrorCode::UnsupportedAssignor,
                 fmt::format("ServerAssignor {} is not supported. Supported assignors: {}.",
-                            *assignor, fmt::join(settings.assignors, ", ")));
+                            *assignor, join_with(", ", settings.assignors)));
   }
   return names_fit(request) ? Result<>() : invalid("A name is too long.");
 }

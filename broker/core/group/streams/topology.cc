@@ -1,11 +1,11 @@
 #include "broker/core/group/streams/topology.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <ranges>
 
+#include "broker/base/text.h"
 #include "broker/base/types.h"
 #include "broker/core/controller/topic_name.h"
 #include "broker/core/group/limits.h"
@@ -62,7 +62,7 @@ Result<> check_topic_names(const SentTopology& sent) {
     });
   }
   const auto listed = [](const std::set<std::string>& names) {
-    return fmt::format("{}", fmt::join(names, ",")).substr(0, status_bytes_max);
+    return join_with(",", names).substr(0, status_bytes_max);
   };
   if (!reserved.empty()) {
     return invalid_topology(
@@ -169,7 +169,7 @@ std::set<std::string> required_topics(const Topology& topology) {
 
 std::string first_few(const std::vector<std::string>& items, std::string_view more) {
   constexpr size_t shown = 3;
-  const std::string text = fmt::format("{}", fmt::join(items | std::views::take(shown), ", "));
+  const std::string text = join_with(", ", items | std::views::take(shown));
   return items.size() <= shown ? text
                                : fmt::format("{} and {} {}", text, items.size() - shown, more);
 }

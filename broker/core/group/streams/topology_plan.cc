@@ -7,13 +7,13 @@
 //
 // Every number must be Apache Kafka's: after a takeover, its coordinator checks the topics against its own.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <ranges>
 #include <utility>
 
 #include "broker/base/java_order.h"
+#include "broker/base/text.h"
 #include "broker/core/group/limits.h"
 #include "broker/core/group/streams/topology.h"
 
@@ -51,7 +51,7 @@ std::string unequal_partitions(const PartitionCounts& counts) {
     items.push_back(fmt::format("{}={}", topic, count));
   }
   return fmt::format("Following topics do not have the same number of partitions: [{{{}}}]",
-                     fmt::join(items, ", "));
+                     join_with(", ", items));
 }
 
 CreateTopicsRequest::CreatableTopic creatable(const Topology::TopicInfo& topic,
