@@ -13,6 +13,11 @@ namespace {
 
 constexpr int32_t portion_bytes_min = 64 << 10;
 constexpr int32_t portion_bytes_max = 1 << 20;  // a larger one would delay the clients' work
+// A request waits if it arrives while the core thread works for the cleaner. With rests this much longer
+// than that work, fewer than one in a hundred of a busy client's requests do.
+constexpr int64_t rest_per_work = 30;
+constexpr int64_t rest_ms_max = 200;
+constexpr int64_t clients_gone_ms = 100;  // after so long without a request, nobody needs a rest
 
 }  // namespace
 
@@ -108,7 +113,10 @@ void LogCleaner::step() {
     look_after(0);  // segments were removed meanwhile
     return;
   }
-  if (const Result<bool> more = run_next(*partition); !more) {
+  const int64_t before_ms = load_.clock_ms();
+  const Result<bool> more = run_next(*partition);
+  core_ms_ += load_.clock_ms() - before_ms;
+  if (!more) {
     give_up(*partition, more.error());
   } else if (!*more) {
     finish(*partition);
@@ -136,12 +144,22 @@ void LogCleaner::on_done(CleaningWork& work) {
   Cleaning* cleaning = partition == nullptr ? nullptr : partition->log().cleaning();
   if (!stopped_ && cleaning != nullptr && cleaning->has_given(work)) {
     moved_bytes_ += work.read_bytes + static_cast<int64_t>(work.survivors.size());
-    if (const Result<> taken = cleaning->take(work); !taken) {
+    const int64_t before_ms = load_.clock_ms();
+    const Result<> taken = cleaning->take(work);
+    core_ms_ += load_.clock_ms() - before_ms;
+    if (!taken) {
       give_up(*partition, taken.error());
       return;
     }
   }
-  timers_.run_at(now_ms_ + pause_ms(), now_ms_, [this] { step(); });
+  timers_.run_at(now_ms_ + std::max(pause_ms(), rest_ms()), now_ms_, [this] { step(); });
+}
+
+// Most pieces are shorter than the clock's millisecond; on average the sum is right.
+int64_t LogCleaner::rest_ms() {
+  const int64_t worked_ms = std::exchange(core_ms_, 0);
+  const bool has_clients = now_ms_ - load_.last_request_ms < clients_gone_ms;
+  return has_clients ? std::min(worked_ms * rest_per_work, rest_ms_max) : 0;
 }
 
 // How long to wait until no more than log.cleaner.io.max.bytes.per.second were moved.

@@ -3,7 +3,8 @@
 //   look for the dirtiest log ---- none ----> look again after log.cleaner.backoff.ms
 //        |
 //   next piece of work -> another thread -> take its result -> ... -> write the checkpoint
-//        ^-------- wait, if log.cleaner.io.max.bytes.per.second is used up
+//        ^-------- wait, if log.cleaner.io.max.bytes.per.second is used up, or if clients are served
+//                  and the core thread has just written or renamed files
 //
 // A piece takes a few milliseconds, so clients and other work come in between. Whatever removes or
 // renames segments of the log meanwhile ends its cleaning (core/log/cleaning.h); a later one starts
@@ -40,16 +41,22 @@ class LogCleaner {
     DiskThread& disk;        // fsync
   };
 
+  struct Load {
+    std::function<int64_t()> clock_ms;  // steady; unlike now_ms it moves during an event
+    const int64_t& last_request_ms;     // of any client
+  };
+
   // `on_replaced` is called when files of a log have to be removed after a while.
   LogCleaner(const BrokerConfig& config, Files& files, Random& random, Storage& storage,
-             ReplicaTable& replicas, Threads threads, Timers& timers, const TimeMs& now_ms,
-             std::function<void()> on_replaced)
+             ReplicaTable& replicas, Threads threads, Load load, Timers& timers,
+             const TimeMs& now_ms, std::function<void()> on_replaced)
       : config_(config),
         files_(files),
         random_(random),
         storage_(storage),
         replicas_(replicas),
         threads_(threads),
+        load_(std::move(load)),
         timers_(timers),
         now_ms_(now_ms),
         on_replaced_(std::move(on_replaced)) {}
@@ -72,6 +79,7 @@ class LogCleaner {
   Result<bool> run_next(Partition& partition);
   void on_done(CleaningWork& work);
   int64_t pause_ms() const;
+  int64_t rest_ms();
   void finish(Partition& partition);
   void give_up(Partition& partition, const Error& why);
 
@@ -81,12 +89,14 @@ class LogCleaner {
   Storage& storage_;
   ReplicaTable& replicas_;
   Threads threads_;
+  Load load_;
   Timers& timers_;
   const TimeMs& now_ms_;
   std::function<void()> on_replaced_;
   TopicIdPartition current_;
   int64_t began_ms_ = 0;
   int64_t moved_bytes_ = 0;  // since then, read and written
+  int64_t core_ms_ = 0;      // what it took of the core thread since its last rest
   int64_t idle_ms_ = 0;
   bool stopped_ = false;
   // Their cleaning failed, and would fail again.

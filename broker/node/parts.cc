@@ -60,7 +60,8 @@ void NodeParts::attach(Node& owner) {
           .knows =
               [this](const Partition& replica) { return directories->controller_knows(replica); }});
   log_cleaner = std::make_unique<LogCleaner>(
-      config, files, random, storage, replicas, LogCleaner::Threads{host->background(), disk}, timers, now_ms,
+      config, files, random, storage, replicas, LogCleaner::Threads{host->background(), disk},
+      LogCleaner::Load{[this] { return host->now_ms().steady; }, last_request_ms}, timers, now_ms,
       [this] { arm_deletions(); });
   lifecycle = std::make_unique<BrokerLifecycle>(owner, timers, now_ms);
   controller_registration = std::make_unique<ControllerRegistration>(owner, timers, now_ms);

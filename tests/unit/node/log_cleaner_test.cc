@@ -19,7 +19,8 @@ class CleaningBroker {
  public:
   CleaningBroker(SimFiles& files, SeededRandom& random, const BrokerConfig& config, int partitions)
       : storage_(files, random, disk_, replicas_),
-        cleaner_(config, files, random, storage_, replicas_, {disk_, disk_}, timers_, now_ms_,
+        cleaner_(config, files, random, storage_, replicas_, {disk_, disk_},
+                 {[this] { return clock_ms_ += piece_ms; }, last_request_ms_}, timers_, now_ms_,
                  [this] { ++replaced_; }) {
     must(storage_.open(config));
     TopicReplicas& topic = replicas_.topic(tables_id, "tables");
@@ -47,6 +48,7 @@ class CleaningBroker {
   }
   void run_event() {
     now_ms_ = {now_ms_.steady + 1, now_ms_.wall + 1};
+    last_request_ms_ = has_clients ? now_ms_.steady : last_request_ms_;
     timers_.run_due(now_ms_);
     disk_.run_next();
   }
@@ -65,6 +67,9 @@ class CleaningBroker {
   int replaced() const { return replaced_; }
   void close() { must(storage_.close(1, now_ms_)); }
 
+  int64_t piece_ms = 0;  // how long each piece of a cleaning takes on the core thread
+  bool has_clients = false;
+
  private:
   template <class T>
   static Result<T> must(Result<T> result) {
@@ -73,6 +78,8 @@ class CleaningBroker {
   }
 
   TimeMs now_ms_ = start_ms;
+  int64_t clock_ms_ = 0;
+  int64_t last_request_ms_ = start_ms.steady - 1'000;
   StepwiseDisk disk_;
   ReplicaTable replicas_{1};
   Storage storage_;
@@ -129,6 +136,20 @@ TEST_F(LogCleanerTest, ItMovesNoMoreBytesThanItMay) {
   const int64_t took_ms = broker->run_until_cleaned(0, 10'000);
   EXPECT_GE(took_ms, 2 * bytes / 1'000 - 300);  // it reads everything twice
   EXPECT_LE(took_ms, 2 * bytes / 1'000 + 300);
+}
+
+TEST_F(LogCleanerTest, ItRestsAfterItsWorkOnlyWhileClientsAreServed) {
+  const auto broker = start_cleaning();
+  broker->piece_ms = 1;
+  broker->fill(0, 100);
+  broker->cleaner().start();
+  EXPECT_LT(broker->run_until_cleaned(0, 100), 20);
+  broker->has_clients = true;
+  broker->fill(0, 100);
+  while (broker->log(0).cleaning() == nullptr) {
+    broker->run_event();
+  }
+  EXPECT_GT(broker->run_until_cleaned(0, 200), 100);  // three pieces, and a rest after each
 }
 
 // ---- A whole node ----
