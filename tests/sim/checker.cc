@@ -63,6 +63,9 @@ void Checker::check_partition(SimMachine& machine, Partition& partition) {
     broken("last stable offset <= high watermark", machine, partition, "it is above");
   }
   const bool proposes = partition.is_leader() && partition.isr().proposed().has_value();
+  if (proposes && !seen.proposes) {
+    check_proposal(machine, partition);
+  }
   if (std::exchange(seen.proposes, proposes) && !proposes && partition.is_leader()) {
     check_counted(machine, partition);
   }
@@ -157,6 +160,20 @@ void Checker::check_laggards(SimMachine& machine, Partition& partition, Seen& se
   } else if (now_us - seen.lagging_since_us > (context.lag_time_max_ms / 2 + 500) * 1000) {
     broken("a leader lets go of who lags", machine, partition,
            fmt::format("for {} us", now_us - seen.lagging_since_us));
+  }
+}
+
+// A new leader's high watermark may be behind what is committed, but the start of its epoch is not. Whether
+// a replica below it lacks something is a matter of luck: this rule needs none.
+void Checker::check_proposal(SimMachine& machine, Partition& leader) {
+  for (const int32_t id : *leader.isr().proposed()) {
+    const FollowerState* follower = leader.follower(id);
+    if (follower != nullptr && !leader.isr().holds(id) &&
+        follower->log_end_offset < leader.epoch_start_offset()) {
+      broken("who is proposed for the ISR has reached the leader's epoch", machine, leader,
+             fmt::format("node {} is at {}, and the epoch began at {}", id,
+                         follower->log_end_offset, leader.epoch_start_offset()));
+    }
   }
 }
 

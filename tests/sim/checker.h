@@ -8,9 +8,10 @@
 //               is committed never changes, on no replica; the high watermark is within the log, a
 //               follower's not above what a leader has committed, and it waits while the ISR is
 //               smaller than min.insync.replicas; a replica does not give up what is committed;
-//               who joins the ISR has all that is committed; the leader counts with the whole ISR,
-//               and nobody in it is fenced or shutting down; epochs never go back; a leader does
-//               not keep who lags in the ISR; a compacted log has the last record of each key
+//               who joins the ISR has reached the leader's epoch and has all that is committed; the
+//               leader counts with the whole ISR, and nobody in it is fenced or shutting down; epochs
+//               never go back; a leader does not keep who lags in the ISR; a compacted log has the
+//               last record of each key
 //   clients     what acks=all acknowledged, what a consumer was given, and an offset whose commit
 //               was acknowledged, is committed
 //
@@ -130,6 +131,7 @@ class Checker {
   void check_epochs(SimMachine& machine, Partition& partition, Seen& seen);
   void check_log(SimMachine& machine, Partition& partition, Seen& seen);
   void check_laggards(SimMachine& machine, Partition& partition, Seen& seen);
+  void check_proposal(SimMachine& machine, Partition& leader);
   void check_leader(SimMachine& machine, Partition& partition, Truth& truth, Seen& seen);
   void commit(SimMachine& machine, Partition& partition, Truth& truth);
   void note_offsets(const BatchView& batch);
