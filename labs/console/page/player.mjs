@@ -29,12 +29,10 @@ export class Player {
   open(document, frame) {
     this.run = new Run(document);
     this.arrange();
-    const failed = this.run.findings.find((finding) => finding.outcome === 'FAIL');
-    // One frame can decide several rules. A verdict's link is about the rule that failed.
-    const decided = frame ? this.run.findings.filter((finding) => finding.frame === frame) : [];
-    const linked = decided.find((finding) => finding.outcome === 'FAIL') ?? decided[0];
-    this.rule = (linked || failed)?.rule ?? null;
-    const at = frame || failed?.frame;
+    const failed = this.run.findings.filter((finding) => finding.outcome === 'FAIL');
+    const linked = frame && [...failed, ...this.run.findings].find((finding) => finding.frame === frame);
+    this.rule = (linked || failed[0])?.rule ?? null;
+    const at = frame || failed[0]?.frame;
     this.show((at && beatOfFrame(this.beats, at)) || this.run.opening(this.beats));
   }
 
