@@ -86,7 +86,7 @@ ToolResult<std::set<int32_t>> chosen_brokers(AdminClient& client, const Options&
     return tool_failure(
         "", fmt::format("ERROR: The given brokers do not exist from --broker-list: {}. Current "
                         "existent brokers: {}",
-                        join(missing, ","), join(all, ",")));
+                        join_with(",", missing), join_with(",", all)));
   }
   return chosen.empty() ? known : chosen;
 }

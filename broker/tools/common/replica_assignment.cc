@@ -41,12 +41,12 @@ ToolResult<std::vector<std::vector<int32_t>>> parse_replica_assignment(std::stri
     if (const auto twice = repeated(brokers); !twice.empty()) {
       return tool_failure(
           command_failed,
-          "Partition replica lists may not contain duplicate entries: " + join(twice, ","));
+          "Partition replica lists may not contain duplicate entries: " + join_with(",", twice));
     }
     if (!partitions.empty() && partitions.front().size() != brokers.size()) {
       return tool_failure(operation_failed,
                           fmt::format("Partition {} has different replication factor: [{}]",
-                                      partitions.size(), join(brokers, ", ")));
+                                      partitions.size(), join_with(", ", brokers)));
     }
     partitions.push_back(std::move(brokers));
   }

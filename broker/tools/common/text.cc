@@ -1,8 +1,5 @@
 #include "broker/tools/common/text.h"
 
-#include <fmt/core.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
 #include <charconv>
 #include <numeric>
@@ -42,10 +39,6 @@ std::string lower_case(std::string_view text) {
     return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
   });
   return lower;
-}
-
-std::string join(const std::vector<int32_t>& numbers, std::string_view separator) {
-  return fmt::format("{}", fmt::join(numbers, separator));
 }
 
 std::vector<std::string> wrap(std::string_view text, size_t width, size_t indent) {

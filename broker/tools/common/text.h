@@ -17,8 +17,6 @@ namespace kafka {
 // "a,b,,c" -> a, b, "", c. An empty text is one empty item.
 [[nodiscard]] std::vector<std::string> split(std::string_view text, char separator);
 [[nodiscard]] std::string lower_case(std::string_view text);
-// "1,2,3"
-[[nodiscard]] std::string join(const std::vector<int32_t>& numbers, std::string_view separator);
 
 // Breaks at blanks; lines after the first are indented.
 [[nodiscard]] std::vector<std::string> wrap(std::string_view text, size_t width, size_t indent);

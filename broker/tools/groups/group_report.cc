@@ -35,7 +35,7 @@ std::string assignment_text(const std::vector<TopicPartition>& partitions) {
   }
   std::vector<std::string> parts;
   for (const auto& [topic, numbers] : topics) {
-    parts.push_back(topic + ":" + join(numbers, ","));
+    parts.push_back(topic + ":" + join_with(",", numbers));
   }
   return parts.empty() ? "-" : fmt::format("{}", fmt::join(parts, ";"));
 }

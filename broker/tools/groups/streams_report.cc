@@ -47,7 +47,7 @@ std::string tasks_text(const StreamsGroupDescribeResponse::Assignment& tasks,
   const auto add = [&](std::string_view role, const auto& list) {
     text += list.empty() ? "" : fmt::format("{}{}: ", prefix, role);
     for (const auto& [subtopology, partitions] : list) {
-      text += fmt::format("{}:[{}]; ", subtopology, join(partitions, ","));
+      text += fmt::format("{}:[{}]; ", subtopology, join_with(",", partitions));
     }
   };
   add("ACTIVE", tasks.active_tasks);

@@ -52,7 +52,7 @@ bool is_picked(const Partition& partition, size_t least, const Reassignments& mo
 }
 
 std::string eligible(const std::optional<std::vector<int32_t>>& brokers) {
-  return brokers ? join(*brokers, ",") : "N/A";
+  return brokers ? join_with(",", *brokers) : "N/A";
 }
 
 std::string partition_line(const TopicDescription& topic, const Partition& partition,
@@ -61,10 +61,11 @@ std::string partition_line(const TopicDescription& topic, const Partition& parti
       fmt::format("\tTopic: {}\tPartition: {}\tLeader: {}\tReplicas: {}\tIsr: {}",
                   topic.name.value_or(""), partition.partition_index,
                   partition.leader_id >= 0 ? std::to_string(partition.leader_id) : "none",
-                  join(partition.replica_nodes, ","), join(partition.isr_nodes, ","));
+                  join_with(",", partition.replica_nodes), join_with(",", partition.isr_nodes));
   if (const auto found = moving.find(partition.partition_index); found != moving.end()) {
-    line += fmt::format("\tAdding Replicas: {}\tRemoving Replicas: {}",
-                        join(found->second.adding, ","), join(found->second.removing, ","));
+    line +=
+        fmt::format("\tAdding Replicas: {}\tRemoving Replicas: {}",
+                    join_with(",", found->second.adding), join_with(",", found->second.removing));
   }
   return line + fmt::format("\tElr: {}\tLastKnownElr: {}\n",
                             eligible(partition.eligible_leader_replicas),
