@@ -41,19 +41,18 @@ bool is_real_vote(const kafka::VoteRequest& request) {
 
 std::vector<Reign> reigns_of(const History& history) {
   std::vector<Reign> reigns;
-  for_each<kafka::BeginQuorumEpochRequest,
-           kafka::BeginQuorumEpochResponse>(history, [&](const Exchange& exchange,
-                                                         const kafka::BeginQuorumEpochRequest&
-                                                             request,
-                                                         const auto*) {
-    for (const auto& topic : request.topics) {
-      for (const auto& part : topic.partitions) {
-        if (reigns.empty() || part.leader_epoch > reigns.back().epoch) {
-          reigns.push_back({exchange.frame, exchange.time_us, part.leader_id, part.leader_epoch});
+  for_each<kafka::BeginQuorumEpochRequest, kafka::BeginQuorumEpochResponse>(
+      history,
+      [&](const Exchange& exchange, const kafka::BeginQuorumEpochRequest& request, const auto*) {
+        for (const auto& topic : request.topics) {
+          for (const auto& part : topic.partitions) {
+            if (reigns.empty() || part.leader_epoch > reigns.back().epoch) {
+              reigns.push_back(
+                  {exchange.frame, exchange.time_us, part.leader_id, part.leader_epoch});
+            }
+          }
         }
-      }
-    }
-  });
+      });
   return reigns;
 }
 

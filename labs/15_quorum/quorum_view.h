@@ -39,8 +39,8 @@ bool stands_again(const History& history, const Deed* death);
 // Who leads, as the broker was last told before that time; nothing if nobody could say.
 std::optional<int> leader_told(const History& history, int64_t before_us);
 
-// Whether a controller stood for election in that time. In the middle of a step no deed causes that: the
-// machine was so busy that the quorum lost its leader, and the runbook is not to blame.
+// Whether a controller asked for votes in that time. The grader causes no election during a step. If there
+// is one, the machine was too busy and the quorum lost its leader: that is not the runbook's fault.
 bool has_election(const History& history, int64_t from_us, int64_t to_us);
 
 // The tries to create a topic at the broker: the first one's frame, and whether one was done.

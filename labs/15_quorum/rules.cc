@@ -114,6 +114,18 @@ std::string trouble_line(const History& history) {
   return line;
 }
 
+// When the runbook first asked for the quorum after that time; INT64_MAX if it did not.
+int64_t asked_after(const History& history, int64_t since_us) {
+  int64_t first_us = INT64_MAX;
+  for (const Exchange& exchange : history.exchanges) {
+    if (exchange.header.api_key == static_cast<int16_t>(kafka::ApiKey::DescribeQuorum) &&
+        exchange.time_us > since_us) {
+      first_us = std::min(first_us, exchange.time_us);
+    }
+  }
+  return first_us;
+}
+
 Finding quorum_is_asked(const History& history) {
   const std::string expected =
       "in each step, the runbook asks for the quorum (DescribeQuorum), and then sends its report "
@@ -122,12 +134,7 @@ Finding quorum_is_asked(const History& history) {
   int64_t from_us = history.end ? history.end->began_us : 0;
   for (const std::string step : step_names) {
     const auto report = report_of(history, step);
-    const auto before_report = [&](const Exchange& exchange) {
-      return exchange.header.api_key == static_cast<int16_t>(kafka::ApiKey::DescribeQuorum) &&
-             exchange.time_us > from_us && (!report || exchange.time_us < report->arrived_us);
-    };
-    const bool has_asked = std::ranges::any_of(history.exchanges, before_report);
-    if (!report || !has_asked) {
+    if (!report || asked_after(history, from_us) >= report->arrived_us) {
       return fail_with(
           {expected,
            fmt::format(
@@ -146,15 +153,6 @@ Finding quorum_is_asked(const History& history) {
     ++asked;
   }
   return pass_with(expected, fmt::format("{} reports", asked));
-}
-
-// When the runbook first asked for the quorum after that time; INT64_MAX if it did not.
-int64_t asked_after(const History& history, int64_t since_us) {
-  const auto asked = std::ranges::find_if(history.exchanges, [&](const Exchange& exchange) {
-    return exchange.header.api_key == static_cast<int16_t>(kafka::ApiKey::DescribeQuorum) &&
-           exchange.time_us > since_us;
-  });
-  return asked == history.exchanges.end() ? INT64_MAX : asked->time_us;
 }
 
 Finding leader_is_named(const History& history) {
