@@ -45,7 +45,7 @@ void NodeParts::rebalance_all_groups() {
 }
 
 void NodeParts::start_share_changes() {
-  if (groups) {
+  if (groups && groups->has_share_changes()) {  // this runs after every event
     for (auto& change : groups->take_share_changes()) {
       change_share_state(*node, std::move(change));
     }

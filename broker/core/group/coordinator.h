@@ -89,6 +89,7 @@ class GroupCoordinator : public CoordinatorRuntime<GroupShard> {
   // None, if there is no share group of this name.
   Result<StatefulPartitions> share_partitions(const std::string& group_id) const;
   // The node sends these to the share coordinators, and reports each with share_change_over().
+  bool has_share_changes() const { return !ledger_.share_changes.empty(); }
   auto take_share_changes() { return std::exchange(ledger_.share_changes, {}); }
   GroupOutput share_change_over(ShareStateChange& change, TimeMs now_ms);
 
