@@ -13,8 +13,8 @@ namespace {
 
 constexpr int32_t portion_bytes_min = 64 << 10;
 constexpr int32_t portion_bytes_max = 1 << 20;  // a larger one would delay the clients' work
-// A request waits if it arrives while the core thread works for the cleaner. With rests this much longer
-// than that work, fewer than one in a hundred of a busy client's requests do.
+// A request waits if it arrives while the core thread works for the cleaner. Long rests between these
+// pieces of work let most requests of a busy client pass.
 constexpr int64_t rest_per_work = 30;
 constexpr int64_t rest_ms_max = 200;
 constexpr int64_t clients_gone_ms = 100;  // after so long without a request, nobody needs a rest
