@@ -63,6 +63,13 @@ void SimAdmin::meddle(int64_t pause_ms_max) {
   });
 }
 
+void SimAdmin::keep_moving() {
+  if (!stopped_) {
+    move_directory();
+    after(world_.between(20, 200), [this] { keep_moving(); });
+  }
+}
+
 void SimAdmin::change_something() {
   switch (world_.random().below(11)) {
     case 0:

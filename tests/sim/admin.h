@@ -26,6 +26,7 @@ class SimAdmin final : public SimClient {
 
   void start();
   void meddle(int64_t pause_ms_max);  // from now on something is changed every so often
+  void keep_moving();                 // and many times a second a replica changes its directory
   void stop() { stopped_ = true; }
   bool topics_are_there() const { return there_.size() == plans_.size(); }
 

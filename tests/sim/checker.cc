@@ -54,6 +54,7 @@ void Checker::check_partition(SimMachine& machine, Partition& partition) {
   }
   check_epochs(machine, partition, seen);
   check_log(machine, partition, seen);
+  check_copy(machine, partition, seen);
   check_laggards(machine, partition, seen);
   const int64_t high_watermark = partition.high_watermark();
   if (high_watermark > partition.log().log_end_offset()) {
@@ -136,6 +137,24 @@ void Checker::check_log(SimMachine& machine, Partition& partition, Seen& seen) {
       seen.batches.push_back(id_of(batch));
       at = batch.next_offset();
     });
+  }
+}
+
+// A copy may keep what its replica has cut until the move takes its next step, but it may not build
+// on it. The cleaner changes only the replica.
+void Checker::check_copy(SimMachine& machine, Partition& partition, Seen& seen) const {
+  FutureReplica* future = partition.future();
+  const int64_t end = future == nullptr ? no_offset : future->log().log_end_offset();
+  const int64_t before = std::exchange(seen.copy_end, end);
+  if (end <= before || before <= partition.log().log_start_offset() ||
+      partition.log().config().compact) {
+    return;
+  }
+  const auto copied = future->log().read_bytes(before - 1, 1, end);
+  const auto original = partition.log().read_bytes(before - 1, 1, end);
+  if (copied && original && *copied != *original) {
+    broken("a moving replica's copy has the replica's batches", machine, partition,
+           fmt::format("the copy has another one at offset {}, and goes on", before - 1));
   }
 }
 
@@ -228,6 +247,7 @@ void Checker::commit(SimMachine& machine, Partition& partition, Truth& truth) {
       truth.batches.push_back(id_of(batch));
       truth.end = batch.next_offset();
       ++committed_batches_;
+      check_sequence(machine, partition, batch, truth);
       if (name.topic == share_state_topic) {
         on_share_state(batch);
       }
@@ -241,6 +261,24 @@ void Checker::commit(SimMachine& machine, Partition& partition, Truth& truth) {
     });
   }
   truth.epoch = partition.leader_epoch();
+}
+
+// A producer whose batch was lost with its leader has to be told. Its first batch of an epoch may
+// have any sequence: a leader cannot know what it has missed.
+void Checker::check_sequence(SimMachine& machine, Partition& leader, const BatchView& batch,
+                             Truth& truth) const {
+  if (!batch.has_producer_id() || batch.is_control() || batch.base_sequence() < 0 ||
+      leader.log().config().compact) {
+    return;
+  }
+  const auto [known, is_first] =
+      truth.last_sequences.try_emplace({batch.producer_id(), batch.producer_epoch()}, 0);
+  const int32_t last = std::exchange(known->second, batch.last_sequence());
+  if (!is_first && batch.base_sequence() > last + 1) {
+    broken("a producer's sequences have no gaps", machine, leader,
+           fmt::format("producer {} has sequence {} at offset {}, and had {} before",
+                       batch.producer_id(), batch.base_sequence(), batch.base_offset(), last));
+  }
 }
 
 void Checker::compare(SimMachine& machine, Partition& partition, const Truth& truth, int64_t from,

@@ -3,7 +3,8 @@
 //   metadata    one leader per epoch; a leader has everything that was committed; the high
 //               watermark is within the log and never goes back; two nodes whose images are at the
 //               same offset have the same image; what is committed is on the disks of a majority;
-//               a broker shuts down because it was asked to
+//               a leader counts only what a voter has of the leader's own log; a broker shuts down
+//               because it was asked to; who leaves a small ISR stays eligible to lead
 //   partitions  one leader per epoch; a leader of the newest epoch has everything committed; what
 //               is committed never changes, on no replica; the high watermark is within the log, a
 //               follower's not above what a leader has committed, and it waits while the ISR is
@@ -11,7 +12,8 @@
 //               who joins the ISR has reached the leader's epoch and has all that is committed; the
 //               leader counts with the whole ISR, and nobody in it is fenced or shutting down; epochs
 //               never go back; a leader does not keep who lags in the ISR; a compacted log has the
-//               last record of each key
+//               last record of each key; a producer's sequences have no gaps; the copy of a replica
+//               that moves has the replica's batches
 //   clients     what acks=all acknowledged, what a consumer was given, and an offset whose commit
 //               was acknowledged, is committed
 //
@@ -89,6 +91,8 @@ class Checker {
     std::map<int64_t, CommittedRecord> records;   // by offset
     std::map<std::string, int64_t> last_of_keys;  // offsets; nothing of aborted transactions
     std::map<int64_t, std::map<std::string, int64_t>> open_transactions;  // the same, by producer
+    // By producer id and epoch.
+    std::map<std::pair<int64_t, int16_t>, int32_t> last_sequences;
     int64_t end = 0;
     int32_t epoch = -1;                  // the newest that committed something
     std::map<int32_t, int32_t> leaders;  // by epoch
@@ -101,6 +105,7 @@ class Checker {
     std::pair<int32_t, int32_t> epochs{-1, -1};  // leader's and partition's
     bool proposes = false;                       // an ISR, as leader
     std::vector<BatchId> batches;                // of its log
+    int64_t copy_end = no_offset;                // of its future replica, while it moves
     int64_t looked_us = 0;
     int64_t lagging_since_us = -1;  // a member of the ISR, and nothing is done about it
   };
@@ -116,9 +121,11 @@ class Checker {
     std::vector<int32_t> isr;
     int32_t leader_epoch = -1;
     int32_t partition_epoch = -1;
+    std::map<int32_t, int64_t> broker_epochs;  // of the members of the ISR
   };
 
   void check_raft(SimMachine& machine, SeenNode& seen);
+  void check_voters(const SimMachine& leader) const;
   bool is_synced_on_a_majority(int64_t offset) const;
   void check_image(SimMachine& machine, SeenNode& seen);
   SimMachine* process_of(const MetadataImage& image, int32_t id);
@@ -127,13 +134,18 @@ class Checker {
   void check_counted(const SimMachine& machine, const Partition& leader);
   void check_joined(const MetadataImage& image, const TopicIdPartition& key,
                     const PartitionImage& partition);
+  static void check_eligible(const MetadataImage& image, const TopicIdPartition& key,
+                             const PartitionImage& partition, const InSync& before);
   void check_partition(SimMachine& machine, Partition& partition);
   void check_epochs(SimMachine& machine, Partition& partition, Seen& seen);
   void check_log(SimMachine& machine, Partition& partition, Seen& seen);
+  void check_copy(SimMachine& machine, Partition& partition, Seen& seen) const;
   void check_laggards(SimMachine& machine, Partition& partition, Seen& seen);
   void check_proposal(SimMachine& machine, Partition& leader);
   void check_leader(SimMachine& machine, Partition& partition, Truth& truth, Seen& seen);
   void commit(SimMachine& machine, Partition& partition, Truth& truth);
+  void check_sequence(SimMachine& machine, Partition& leader, const BatchView& batch,
+                      Truth& truth) const;
   void note_offsets(const BatchView& batch);
   void compare(SimMachine& machine, Partition& partition, const Truth& truth, int64_t from,
                int64_t to) const;

@@ -69,6 +69,19 @@ uint64_t digest_of(const MetadataImage& image) {
   return digest.add(static_cast<uint64_t>(image.next_producer_id())).value();
 }
 
+bool in(const std::vector<int32_t>& list, int32_t id) {
+  return std::ranges::find(list, id) != list.end();
+}
+
+// The topic's own, or else the cluster's; never more than there are replicas.
+size_t min_insync_replicas(const MetadataImage& image, const TopicImage& topic) {
+  const std::string name = "min.insync.replicas";
+  const ConfigMap& own = image.topic_configs(topic.name);
+  const ConfigMap& configs =
+      own.contains(name) ? own : image.configs({ConfigResourceType::Broker, ""});
+  return std::min<size_t>(std::stoul(configs.at(name)), topic.partitions.front().replicas.size());
+}
+
 }  // namespace
 
 void Checker::check_raft(SimMachine& machine, SeenNode& seen) {
@@ -89,6 +102,7 @@ void Checker::check_raft(SimMachine& machine, SeenNode& seen) {
       fail_with("a metadata leader has all that is committed",
                 fmt::format("{} was committed", metadata_committed_));
     }
+    check_voters(machine);
   }
   if (raft.high_watermark() > raft.end_offset()) {
     fail_with("high watermark <= log end", "it is above");
@@ -103,6 +117,29 @@ void Checker::check_raft(SimMachine& machine, SeenNode& seen) {
     fail_with("committed metadata is on the disks of a majority", "it is not");
   }
   metadata_committed_ = std::max(metadata_committed_, raft.high_watermark());
+}
+
+// A voter that is still in the leader's epoch has cut nothing since the leader counted it.
+void Checker::check_voters(const SimMachine& leader) const {
+  const Raft& raft = leader.node->kraft().raft();
+  for (const ReplicaProgress& counted : raft.replicas(0)) {
+    const int64_t end = counted.log_end_offset;
+    if (!counted.is_voter || !cluster_->machine(counted.key.id).node) {
+      continue;
+    }
+    const Raft& voter = cluster_->machine(counted.key.id).node->kraft().raft();
+    if (voter.epoch() != raft.epoch() || end > voter.end_offset() ||
+        end <= std::max(raft.start_offset(), voter.start_offset())) {
+      continue;
+    }
+    if (end > raft.end_offset() ||
+        raft.history().epoch_of(end - 1) != voter.history().epoch_of(end - 1)) {
+      throw Violation("a metadata leader counts only its own records",
+                      fmt::format("node {} (epoch {}) counts node {} up to offset {}, and that "
+                                  "node has other records there",
+                                  leader.id, raft.epoch(), counted.key.id, end));
+    }
+  }
 }
 
 // A process that has ended may have synced in its last event: it has the benefit of the doubt.
@@ -163,7 +200,7 @@ void Checker::check_joined(const MetadataImage& image, const TopicIdPartition& k
   const Truth& truth = truths_[key];
   for (const int32_t id : partition.isr) {
     SimMachine* machine = process_of(image, id);
-    if (std::ranges::find(before.isr, id) != before.isr.end() || machine == nullptr) {
+    if (in(before.isr, id) || machine == nullptr) {
       continue;
     }
     Partition* replica = machine->node->replicas().find(key.topic_id, key.partition);
@@ -173,12 +210,36 @@ void Checker::check_joined(const MetadataImage& image, const TopicIdPartition& k
                          partition.isr, before.isr));
     }
   }
-  before = {partition.isr, partition.leader_epoch, partition.partition_epoch};
+  check_eligible(image, key, partition, before);
+  before = {partition.isr, partition.leader_epoch, partition.partition_epoch, {}};
+  for (const int32_t id : partition.isr) {
+    before.broker_epochs[id] = image.broker(id)->epoch;
+  }
   SimMachine* machine = partition.leader < 0 ? nullptr : process_of(image, partition.leader);
   Partition* leader =
       machine == nullptr ? nullptr : machine->node->replicas().find(key.topic_id, key.partition);
   if (leader != nullptr && leader->is_leader()) {
     check_counted(*machine, *leader);
+  }
+}
+
+// KIP-966: below min.insync.replicas nothing is committed, so who leaves such an ISR keeps
+// everything. Judged only after a single change, and only for a broker that did not start again.
+void Checker::check_eligible(const MetadataImage& image, const TopicIdPartition& key,
+                             const PartitionImage& partition, const InSync& before) {
+  if (partition.partition_epoch != before.partition_epoch + 1 ||
+      partition.leader_recovery_state == leader_recovering ||
+      partition.isr.size() >= min_insync_replicas(image, *image.topic(key.topic_id))) {
+    return;
+  }
+  for (const auto& [id, epoch] : before.broker_epochs) {
+    if (in(partition.replicas, id) && image.broker(id)->epoch == epoch && !in(partition.isr, id) &&
+        !in(partition.eligible_leader_replicas, id)) {
+      throw Violation("who leaves a small ISR stays eligible",
+                      fmt::format("{}-{}: ISR {}, it was {}, and the ELR is {}",
+                                  image.topic(key.topic_id)->name, key.partition, partition.isr,
+                                  before.isr, partition.eligible_leader_replicas));
+    }
   }
 }
 
@@ -221,9 +282,6 @@ void Checker::check_counted(const SimMachine& machine, const Partition& leader) 
 void Checker::check_partition_image(const MetadataImage& of, const std::string& topic,
                                     int32_t index) {
   const PartitionImage& image = *of.partition(topic, index);
-  const auto in = [](const std::vector<int32_t>& list, int32_t id) {
-    return std::ranges::find(list, id) != list.end();
-  };
   for (const int32_t id : image.isr) {
     if (!in(image.replicas, id)) {
       throw Violation("the ISR is of the replicas", fmt::format("{}-{}: ISR {}, replicas {}", topic,

@@ -31,12 +31,14 @@ constexpr std::string_view usage =
     "  --seconds T    simulated seconds of each (60)\n"
     "  --nodes N      3 or 5 combined nodes; else the seed decides\n"
     "  --shape NAME   three, five, separate or two-brokers\n"
+    "  --moves        replicas move between two log directories all the time\n"
     "  --jobs N       seeds at the same time, each job a process (1)\n"
     "  --shrink       of a failing seed: leaves out faults as long as it still fails\n"
     "  --trace        of one seed: the whole story, with what the nodes log\n"
     "  --budget T     stop after T seconds of real time\n"
     "  --hunt T       stop at the first seed that breaks a rule, or after T seconds of processor\n"
     "                 time\n"
+    "  --at-least N   of a hunt: N seeds are tried, also if they take longer (1)\n"
     "  --help         prints this\n";
 
 struct Arguments {
@@ -47,6 +49,7 @@ struct Arguments {
   bool shrink = false;
   double budget_s = 0;
   double hunt_s = 0;
+  uint64_t hunted_min = 1;  // seeds
   std::string program;
   RunOptions run;
 };
@@ -89,6 +92,9 @@ bool take_value(Arguments& arguments, std::string_view name, std::string_view va
   if (name == "--hunt") {
     return read_number(value, arguments.hunt_s) && arguments.hunt_s > 0;
   }
+  if (name == "--at-least") {
+    return read_number(value, arguments.hunted_min);
+  }
   return false;
 }
 
@@ -105,6 +111,8 @@ std::optional<Arguments> parse(int count, char** values, int& exit_code) {
     }
     if (word == "--shrink") {
       arguments.shrink = true;
+    } else if (word == "--moves") {
+      arguments.run.moves = true;
     } else if (word == "--trace") {
       arguments.run.trace = true;
     } else if (i + 1 < count && take_value(arguments, word, values[i + 1])) {
@@ -153,9 +161,10 @@ void explain(const Arguments& arguments, const Outcome& failed) {
     }
   }
   tell(again);
-  fmt::print("\nagain: {} --seed {} --seconds {}{}\n", arguments.program, failed.seed,
+  fmt::print("\nagain: {} --seed {} --seconds {}{}{}\n", arguments.program, failed.seed,
              arguments.run.seconds,
-             arguments.run.shape.empty() ? "" : " --shape " + arguments.run.shape);
+             arguments.run.shape.empty() ? "" : " --shape " + arguments.run.shape,
+             arguments.run.moves ? " --moves" : "");
 }
 
 // Every jobs-th seed, beginning with from + number. Returns how many failed.
@@ -220,13 +229,14 @@ int hunt(const Arguments& arguments) {
   const auto spent_s = [] { return static_cast<double>(std::clock()) / CLOCKS_PER_SEC; };
   RunOptions options = arguments.run;
   options.seed = arguments.from;
+  const auto tried = [&] { return options.seed - arguments.from + 1; };
   Outcome outcome = run_seed(options);
-  while (outcome.ok() && spent_s() < arguments.hunt_s) {
+  while (outcome.ok() && (spent_s() < arguments.hunt_s || tried() < arguments.hunted_min)) {
     ++options.seed;
     outcome = run_seed(options);
   }
   if (outcome.ok()) {
-    fmt::print("nothing in {} seeds, {:.1f} s\n", options.seed - arguments.from + 1, spent_s());
+    fmt::print("nothing in {} seeds, {:.1f} s\n", tried(), spent_s());
     return 0;
   }
   fmt::print("seed {:<4} {:5.1f} s  {}\n", outcome.seed, spent_s(), outcome.rule);

@@ -208,7 +208,11 @@ void Simulation::run() {
     checker_.on_offset_committed("group", "orders", partition, offset);
   };
   group_history_.is_deposed = [this](int32_t broker) { return !coordinates("group", broker); };
-  const ClusterPlan plan = draw_cluster(draw_, options_.shape, has_power_losses());
+  ClusterPlan plan = draw_cluster(draw_, options_.shape, has_power_losses());
+  if (options_.moves) {
+    plan.settings.second_directory = true;
+    plan.settings.properties.erase("replica.alter.log.dirs.io.max.bytes.per.second");
+  }
   shape_ = plan.settings.shape.name;
   wire_.set_latency(plan.latency_us_min, plan.latency_us_max);
   wire_.set_buffers(plan.buffer_bytes);
@@ -253,6 +257,9 @@ void Simulation::begin_traffic() {
   const int64_t pause_ms_max = draw_.below(4) == 0 ? 400 : 3'000;
   world_.at(world_.now_us() + 2'000'000, nobody,
             [this, pause_ms_max] { admin_->meddle(pause_ms_max); });
+  if (options_.moves) {
+    admin_->keep_moving();
+  }
 }
 
 void Simulation::heal() {

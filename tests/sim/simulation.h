@@ -21,6 +21,7 @@ struct RunOptions {
   std::string shape;         // by name; empty: the seed decides
   std::set<size_t> without;  // faults left out, by their place in the list
   bool trace = false;        // keep the whole story, with what the nodes log
+  bool moves = false;        // replicas move between two log directories all the time
 };
 
 struct Outcome {

@@ -35,6 +35,14 @@ TEST(Simulation, NoRuleIsBroken) {
   EXPECT_GT(ran, 0U);
 }
 
+// In seed 7 a replica is truncated while its copy has more.
+TEST(Simulation, NoRuleIsBrokenWhileReplicasMoveAllTheTime) {
+  for (uint64_t seed = 5; seed <= 8; ++seed) {
+    const Outcome outcome = run_seed({.seed = seed, .shape = {}, .without = {}, .moves = true});
+    EXPECT_TRUE(outcome.ok()) << "seed " << seed << ": " << outcome.rule << ": " << outcome.what;
+  }
+}
+
 TEST(Simulation, EverySeedHasItsFaults) {
   for (uint64_t seed = 1; seed <= 3; ++seed) {
     EXPECT_GE(run_seed({.seed = seed, .shape = {}, .without = {}}).faults.size(), 10U);
