@@ -2,9 +2,11 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <linux/magic.h>
 #include <pwd.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
@@ -16,6 +18,7 @@
 #include <system_error>
 
 #include "broker/base/check.h"
+#include "broker/io/disk_thread.h"
 
 namespace kafka {
 
@@ -377,8 +380,29 @@ Result<> PosixFiles::make_read_only(const std::string& path) {
   return ::chmod(path.c_str(), S_IRUSR) == 0 ? Result<>{} : failed("chmod", path, errno);
 }
 
+// Not on NFS: it keeps a removed file under a hidden name, so its directory could not be removed.
+int PosixFiles::hold_space_of(const std::string& path) const {
+  struct stat status{};
+  struct statfs file_system{};
+  const bool helps = freeing_thread_ != nullptr && unfreed_files_ < descriptors_max_ / 4 &&
+                     ::lstat(path.c_str(), &status) == 0 && status.st_blocks > 0 &&
+                     ::statfs(path.c_str(), &file_system) == 0 &&
+                     file_system.f_type != NFS_SUPER_MAGIC;
+  return helps ? ::open(path.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC) : -1;
+}
+
 Result<> PosixFiles::remove(const std::string& path) {
-  return std::remove(path.c_str()) == 0 ? Result<>{} : failed("remove", path, errno);
+  const int fd = hold_space_of(path);
+  auto held = fd < 0 ? nullptr : std::make_shared<Descriptor>(fd);
+  if (std::remove(path.c_str()) != 0) {
+    return failed("remove", path, errno);
+  }
+  if (held) {
+    ++unfreed_files_;
+    freeing_thread_->run([last = std::move(held)]() mutable { last.reset(); },
+                         [this] { --unfreed_files_; });
+  }
+  return {};
 }
 
 Result<std::unique_ptr<PendingSync>> PosixFiles::prepare_directory_sync(const std::string& path) {

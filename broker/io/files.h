@@ -8,6 +8,9 @@
 //   File --> Descriptor(fd) <-- FileSlice, PendingSync
 //     \__ list of Files with an open descriptor, most recently used first
 //
+// Removing a name is quick. Freeing the file's pages and blocks takes milliseconds, and the kernel does
+// that when the last descriptor is closed. So remove() can leave a descriptor to another thread.
+//
 // Use it only on the core thread. Exceptions: running a PendingSync, and closing a descriptor with
 // its last slice.
 #pragma once
@@ -21,6 +24,7 @@
 
 namespace kafka {
 
+class DiskThread;
 class PosixFile;
 
 class PosixFiles final : public Files {
@@ -45,6 +49,10 @@ class PosixFiles final : public Files {
   Result<std::unique_ptr<FileLock>> lock(const std::string& path) override;
   Result<size_t> read_slice(const FileSlice& slice, std::span<uint8_t> out) override;
 
+  // From now on `thread` frees the space of removed files, a moment after remove() has returned.
+  // The files that wait for it take at most a quarter of `descriptors_max` more descriptors.
+  void free_space_on(DiskThread& thread) { freeing_thread_ = &thread; }
+
   size_t open_descriptors() const { return used_.size(); }
 
  private:
@@ -55,9 +63,13 @@ class PosixFiles final : public Files {
   // Opens a descriptor. If the process has none left, closes cached ones and tries again.
   int open_descriptor(const std::string& path, int flags);
   void close_least_recently_used(size_t keep);
+  // A descriptor that keeps the file's space in use; -1: remove() has to free it itself.
+  int hold_space_of(const std::string& path) const;
 
   size_t descriptors_max_;
   std::list<PosixFile*> used_;  // Files with a descriptor, most recently used first
+  DiskThread* freeing_thread_ = nullptr;
+  size_t unfreed_files_ = 0;  // removed, and waiting for that thread
 };
 
 }  // namespace kafka

@@ -36,6 +36,7 @@ class RealHost final : public Host {
  public:
   RealHost() : files_(descriptors_for_files()) {
     std::signal(SIGPIPE, SIG_IGN);  // a client that left is an error of the call, also for sendfile
+    files_.free_space_on(background_);
   }
 
   EventLoop& loop() override { return loop_; }

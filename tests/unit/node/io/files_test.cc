@@ -7,7 +7,10 @@
 #include <cstdlib>
 #include <filesystem>
 #include <numeric>
+#include <utility>
 #include <vector>
+
+#include "broker/io/disk_thread.h"
 
 namespace kafka {
 namespace {
@@ -133,6 +136,48 @@ TEST_F(PosixFilesTest, ALockIsExclusiveUntilItIsDropped) {
   EXPECT_EQ(files_.lock(path_ + "/.lock").value(), nullptr);
   lock->reset();
   EXPECT_NE(files_.lock(path_ + "/.lock").value(), nullptr);
+}
+
+// Runs its jobs when the test says so.
+struct WaitingThread final : DiskThread {
+  void run(std::function<void()> job, std::function<void()> done) override {
+    steps.push_back(std::move(job));
+    steps.push_back(std::move(done));
+  }
+  void drain() override {
+    for (const auto& step : std::exchange(steps, {})) {
+      step();
+    }
+  }
+  std::vector<std::function<void()>> steps;
+};
+
+// Files of this process below `directory` that have lost their name, and still take space.
+int removed_but_open(const std::string& directory) {
+  int count = 0;
+  for (const auto& entry : std::filesystem::directory_iterator("/proc/self/fd")) {
+    std::error_code closed;
+    const std::string target = std::filesystem::read_symlink(entry, closed);
+    count += target.starts_with(directory) && target.ends_with("(deleted)") ? 1 : 0;
+  }
+  return count;
+}
+
+TEST_F(PosixFilesTest, AnotherThreadFreesTheSpaceOfSomeRemovedFiles) {
+  WaitingThread thread;
+  files_.free_space_on(thread);
+  for (int round = 0; round < 2; ++round) {
+    for (const char* name : {"/a", "/b", "/c"}) {
+      ASSERT_TRUE(write_file_atomically(files_, path_ + name, std::string(10'000, 'x')));
+      ASSERT_TRUE(files_.remove(path_ + name));
+    }
+    EXPECT_TRUE(files_.list(path_)->empty());
+    EXPECT_EQ(removed_but_open(path_), 2);  // a quarter of eight descriptors
+    thread.drain();
+    EXPECT_EQ(removed_but_open(path_), 0);
+  }
+  EXPECT_FALSE(files_.remove(path_ + "/a"));
+  EXPECT_TRUE(thread.steps.empty());
 }
 
 TEST_F(PosixFilesTest, ADeniedFileNamesWhoseItIs) {
