@@ -13,9 +13,12 @@ namespace {
 
 constexpr int32_t portion_bytes_min = 64 << 10;
 constexpr int32_t portion_bytes_max = 1 << 20;  // a larger one would delay the clients' work
+// Each piece interrupts the core thread twice, so pieces are large. A throttle needs smaller ones.
+constexpr int32_t piece_bytes_max = 16 << 20;
+constexpr int32_t pieces_per_second_min = 10;
 // A request waits if it arrives while the core thread works for the cleaner. Long rests between these
 // pieces of work let most requests of a busy client pass.
-constexpr int64_t rest_per_work = 30;
+constexpr int64_t rest_per_work = 50;
 constexpr int64_t rest_ms_max = 200;
 constexpr int64_t clients_gone_ms = 100;  // after so long without a request, nobody needs a rest
 
@@ -95,6 +98,9 @@ Result<> LogCleaner::begin(Partition& partition) {
       .key_map_load_factor = config_.log_cleaner_io_buffer_load_factor,
       .portion_bytes =
           std::clamp(config_.log_cleaner_io_buffer_size / 2, portion_bytes_min, portion_bytes_max),
+      .piece_bytes = static_cast<int32_t>(
+          std::clamp<double>(config_.log_cleaner_io_max_bytes_per_second / pieces_per_second_min,
+                             portion_bytes_min, piece_bytes_max)),
       .seed = {random_.next(), random_.next()}};
   current_ = partition.key();
   began_ms_ = now_ms_;

@@ -3,6 +3,9 @@
 The clients are those of the tests: librdkafka from Python, and the word count of tests/client/java. Without
 them a measure is left out, aloud.
 """
+import contextlib
+import os
+import re
 import subprocess
 import sys
 import time
@@ -84,59 +87,74 @@ def small_transactions(bench, kind):
 
 
 def cleaning(bench, kind):
-    """A compacted topic is filled, then its cleaning is allowed: alone first, then beside a client that
-    writes one record at a time."""
-    from kit.traffic import create_topic
+    """A compacted topic is filled, then its cleaning is allowed. Then smaller ones are cleaned beside a client
+    that writes one record at a time. The client runs alone before each: the machine's speed changes meanwhile."""
     bootstrap = started(bench, kind, log_cleaner_backoff_ms=50)
-    create_topic(bootstrap, "table", cleanup_policy="compact", segment_bytes=1 << 24, min_cleanable_dirty_ratio=0.01,
-                 min_compaction_lag_ms=1 << 40)
-    checkpoint = bench.server.folder / "data/cleaner-offset-checkpoint"
-
-    def cleaned_to():
-        lines = checkpoint.read_text().splitlines() if checkpoint.exists() else []
-        return next((int(line.split()[2]) for line in lines if line.startswith("table 0 ")), 0)
-
-    def fill():
-        numbers = range(int(bench.sizes["cleaned"] / len(VALUE)))
-        write(bootstrap, "table", ((str(number % KEYS), VALUE) for number in numbers))
-
-    def clean(meanwhile):
-        """Seconds that it took, and CPU seconds."""
-        bench.settle()
-        before, begun, spent = cleaned_to(), time.monotonic(), bench.usage()["cpu_s"]
-        allow_cleaning(bootstrap, True)
-        while cleaned_to() == before:
-            meanwhile()
-            if time.monotonic() - begun > 120:
-                raise RuntimeError(f"{bench.server.name} does not clean\n{bench.server.last_words()}")
-        seconds, spent = time.monotonic() - begun, bench.usage()["cpu_s"] - spent
-        allow_cleaning(bootstrap, False)
-        return seconds, spent
+    fill_table(bootstrap, "table", bench.sizes["cleaned"])
+    bench.settle()
+    begun, spent = time.monotonic(), bench.usage()["cpu_s"]
+    clean(bench, bootstrap, "table", lambda: time.sleep(0.005))
+    seconds, spent = time.monotonic() - begun, bench.usage()["cpu_s"] - spent
 
     def honest_p99():
         return bench.load("produce", pid=bench.server.pid, topic="honest", records=1, size=100, in_flight=1,
                           amount=500, warmup=50)["p99_us"]
 
-    fill()
-    seconds, spent = clean(lambda: time.sleep(0.005))
-    fill()
+    tables = [f"table-{number}" for number in range(6)]
+    for table in tables:
+        fill_table(bootstrap, table, bench.sizes["cleaned"] / 4)
+    os.sync()  # the kernel would write these records to disk during the measurement
     bench.settle()
-    undisturbed = [honest_p99() for _ in range(45)]  # the kernel still writes the same gigabyte to disk
-    disturbed = []
-    clean(lambda: disturbed.append(honest_p99()))
+    undisturbed, disturbed = [], []
+    with processors_awake():
+        for _ in range(50):  # a JVM compiles this path first
+            honest_p99()
+        for table in tables:
+            undisturbed += [honest_p99() for _ in range(20)]
+            clean(bench, bootstrap, table, lambda: disturbed.append(honest_p99()))
     bench.server.remove()
     return {"cleaning.mb_s": bench.sizes["cleaned"] / MEGABYTE / seconds,
             "cleaning.cpu_s_per_gb": spent / bench.sizes["cleaned"] * 1e9,
             "cleaning.without_p99_us": median(undisturbed), "cleaning.beside_p99_us": median(disturbed)}
 
 
-def allow_cleaning(bootstrap, allowed):
+def fill_table(bootstrap, table, size):
+    """A compacted topic of `size` bytes that may not be cleaned yet."""
+    from kit.traffic import create_topic
+    create_topic(bootstrap, table, cleanup_policy="compact", segment_bytes=1 << 24, min_cleanable_dirty_ratio=0.01,
+                 min_compaction_lag_ms=1 << 40)
+    write(bootstrap, table, ((str(number % KEYS), VALUE) for number in range(int(size / len(VALUE)))))
+
+
+def clean(bench, bootstrap, table, meanwhile):
+    """Allows the topic's first cleaning, and calls `meanwhile` again and again until it is done."""
     from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource
-    lag = ConfigEntry("min.compaction.lag.ms", "0" if allowed else str(1 << 40),
-                      incremental_operation=AlterConfigOpType.SET)
-    topic = ConfigResource(ConfigResource.Type.TOPIC, "table", incremental_configs=[lag])
+    lag = ConfigEntry("min.compaction.lag.ms", "0", incremental_operation=AlterConfigOpType.SET)
+    topic = ConfigResource(ConfigResource.Type.TOPIC, table, incremental_configs=[lag])
     admin = AdminClient({"bootstrap.servers": bootstrap, "log_level": 0})  # outlives its future
     admin.incremental_alter_configs([topic])[topic].result(30)
+    checkpoint = bench.server.folder / "data/cleaner-offset-checkpoint"
+    deadline = time.monotonic() + 120
+    while not (checkpoint.exists() and re.search(rf"^{table} 0 [1-9]", checkpoint.read_text(), re.MULTILINE)):
+        meanwhile()
+        if time.monotonic() > deadline:
+            raise RuntimeError(f"{bench.server.name} does not clean\n{bench.server.last_words()}")
+
+
+@contextlib.contextmanager
+def processors_awake():
+    """An endless loop at idle priority for each processor. A virtual processor that sleeps may need a millisecond
+    to wake up, and that would hide what the broker does to a p99."""
+    spin = ("import os, sys; os.sched_setaffinity(0, {int(sys.argv[1])}); parent = os.getppid()\n"
+            "os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))\n"
+            "while os.getppid() == parent: pass")
+    loops = [subprocess.Popen([sys.executable, "-c", spin, str(cpu)]) for cpu in os.sched_getaffinity(0)]
+    try:
+        yield
+    finally:
+        for loop in loops:
+            loop.kill()
+            loop.wait()
 
 
 def streams(bench, kind):

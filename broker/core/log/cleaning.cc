@@ -77,8 +77,8 @@ Cleaning::NextWork Cleaning::next(int64_t now_ms) {
   return next_to_copy(now_ms);
 }
 
-// A batch may be larger than a portion: the first one is always whole.
-Cleaning::NextWork Cleaning::portion_of(Segment& segment) {
+// A batch may be larger than a piece: the first one is always whole.
+Cleaning::NextWork Cleaning::piece_of(Segment& segment) {
   const int64_t left = segment.size() - position_;
   const auto first = TRY(segment.batch_at(position_));
   if (first->size > left) {
@@ -87,10 +87,11 @@ Cleaning::NextWork Cleaning::portion_of(Segment& segment) {
   }
   auto file = TRY(segment.file());
   auto work = std::make_shared<CleaningWork>();
-  const int64_t bytes = std::min(left, std::max<int64_t>(settings_.portion_bytes, first->size));
+  const int64_t bytes = std::min(left, std::max<int64_t>(settings_.piece_bytes, first->size));
   auto records = TRY(file->slice(position_, static_cast<int32_t>(bytes)));
   work->records = std::move(records);
   work->segment_bytes = left;
+  work->portion_bytes = settings_.portion_bytes;
   work->scan = scan_;
   return work;
 }
@@ -101,7 +102,7 @@ Cleaning::NextWork Cleaning::next_to_scan() {
   while (!map_is_full_ && log_.segments_[segment_]->base_offset() < part_.end) {
     Segment& segment = *log_.segments_[segment_];
     if (position_ < segment.size()) {
-      return portion_of(segment);
+      return piece_of(segment);
     }
     scan_->key_scan.reached(log_.segments_[++segment_]->base_offset());
     position_ = 0;
@@ -178,7 +179,7 @@ Cleaning::NextWork Cleaning::next_to_copy(int64_t now_ms) {
     for (; segment_ < group_end_; ++segment_, position_ = 0) {
       Segment& segment = *log_.segments_[segment_];
       if (position_ < segment.size()) {
-        auto work = TRY(portion_of(segment));
+        auto work = TRY(piece_of(segment));
         work->copies = true;
         work->ends_segment = segment_ + 1 == group_end_;
         return work;

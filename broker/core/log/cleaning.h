@@ -51,6 +51,7 @@ struct CleaningSettings {
   int64_t key_map_bytes_max = 128 << 20;  // log.cleaner.dedupe.buffer.size
   double key_map_load_factor = 0.9;       // log.cleaner.io.buffer.load.factor
   int32_t portion_bytes = 256 << 10;      // of log.cleaner.io.buffer.size
+  int32_t piece_bytes = 16 << 20;         // of a segment, read by one piece of work at most
   HashSeed seed{};
 };
 
@@ -85,7 +86,7 @@ class Cleaning {
   using NextWork = Result<std::shared_ptr<CleaningWork>>;
   NextWork next_to_scan();
   NextWork next_to_copy(int64_t now_ms);
-  NextWork portion_of(Segment& segment);
+  NextWork piece_of(Segment& segment);
   Result<> start_copying();
   bool all_copied() const;
   size_t end_of_group() const;

@@ -31,32 +31,39 @@ Result<BytesView> CleaningWork::read_next(Files& files, size_t bytes_max) {
   return BytesView(scan->buffer).first(count);
 }
 
-// The scan has read these batches and checked their checksums. A small batch is cheaper to read
-// together with its neighbors than to skip.
-Result<> CleaningWork::skip_superseded(Files& files) {
-  constexpr size_t skipped_bytes_min = 4 << 10;
-  while (true) {
+// Until the end of `records`, or until there is a portion of survivors to write.
+Result<> CleaningWork::read(Files& files) {
+  while (!map_is_full && read_bytes < records.length &&
+         std::cmp_less_equal(survivors.size(), portion_bytes)) {
     const auto bytes = TRY(read_next(files, batch::header_bytes));
     const auto header = BatchView::of_header(bytes);
-    if (header && read_bytes > 0 && std::cmp_greater(header->size(), records.length - read_bytes)) {
-      records.length = static_cast<int32_t>(read_bytes);  // that batch starts the next portion
-      return {};
+    if (read_bytes > 0 &&
+        (!header || std::cmp_greater(header->size(), records.length - read_bytes))) {
+      return {};  // that batch starts the next piece
     }
-    if (!header || header->size() < skipped_bytes_min ||
-        std::cmp_greater(header->size(), records.length) ||
-        !scan->survivors->is_superseded(*header)) {
-      return {};
+    TRY(header);
+    if (may_skip(*header)) {
+      TRY(copy(*header));
+      read_bytes += static_cast<int64_t>(header->size());
+    } else {
+      TRY(read_portion(files, std::max(static_cast<size_t>(portion_bytes), header->size())));
     }
-    TRY(copy(*header));
-    read_bytes += static_cast<int64_t>(header->size());
   }
+  return {};
 }
 
-Result<> CleaningWork::read(Files& files) {
-  if (copies) {
-    TRY(skip_superseded(files));
-  }
-  const auto bytes = TRY(read_next(files, static_cast<size_t>(records.length)));
+// The scan has read this batch and checked its checksum. A small batch is cheaper to read together
+// with its neighbors than to skip.
+bool CleaningWork::may_skip(const BatchView& header) const {
+  constexpr size_t skipped_bytes_min = 4 << 10;
+  return copies && header.size() >= skipped_bytes_min &&
+         std::cmp_less_equal(header.size(), records.length) &&
+         scan->survivors->is_superseded(header);
+}
+
+Result<> CleaningWork::read_portion(Files& files, size_t bytes_max) {
+  const int64_t read_before = read_bytes;
+  const auto bytes = TRY(read_next(files, bytes_max));
   Result<> failure;
   const auto walked = for_each_batch(bytes, [&](const BatchView& batch) {
     const Result<bool> added = add(batch);
@@ -68,7 +75,7 @@ Result<> CleaningWork::read(Files& files) {
   });
   TRY(failure);
   TRY(walked);
-  return read_bytes > 0 || map_is_full
+  return read_bytes > read_before || map_is_full
              ? Result<>{}
              : fail(ErrorCode::CorruptMessage, "a segment ends inside of a batch");
 }

@@ -26,7 +26,7 @@ struct CleaningWork {
     KeyMap keys;
     KeyScan key_scan;
     std::optional<Survivors> survivors;  // once all keys are known
-    Bytes buffer;                        // for the records of each piece in turn
+    Bytes buffer;                        // for the records of each portion in turn
   };
 
   bool is_sync() const { return !syncs.empty(); }
@@ -35,6 +35,7 @@ struct CleaningWork {
   std::shared_ptr<Scan> scan;
   FileSlice records;          // may end inside of a batch
   int64_t segment_bytes = 0;  // from the start of `records` to the end of the segment
+  int32_t portion_bytes = 0;  // of `records` in memory at a time, unless one batch is larger
   bool copies = false;        // survivors; else it notes keys
   bool ends_segment = false;  // the last batch here will be the last one of the new segment
   std::vector<std::unique_ptr<PendingSync>> syncs;
@@ -49,7 +50,8 @@ struct CleaningWork {
   Result<> sync_all();
   Result<> read(Files& files);
   Result<BytesView> read_next(Files& files, size_t bytes_max);
-  Result<> skip_superseded(Files& files);
+  bool may_skip(const BatchView& header) const;
+  Result<> read_portion(Files& files, size_t bytes_max);
   Result<bool> add(const BatchView& batch);
   Result<> copy(const BatchView& batch);
 };

@@ -40,6 +40,7 @@ class CleaningCrashTest : public CleaningFixture {
     config_->index_interval_bytes = static_cast<int32_t>(random.below(500));
     config_->delete_retention_ms = static_cast<int64_t>(random.below(3) * 1'000);
     settings_.portion_bytes = static_cast<int32_t>(random.below(1'000));
+    settings_.piece_bytes = static_cast<int32_t>(random.below(3'000));
     settings_.key_map_bytes_max =
         static_cast<int64_t>((10 + random.below(30)) * KeyMap::slot_bytes);
     create();

@@ -38,7 +38,7 @@ class CleaningFixture : public LogTest {
 
   static void apply(const BatchView& batch, std::map<std::string, std::string>& values);
 
-  CleaningSettings settings_{.portion_bytes = 300, .seed = {1, 2}};
+  CleaningSettings settings_{.portion_bytes = 300, .piece_bytes = 700, .seed = {1, 2}};
 };
 
 }  // namespace kafka

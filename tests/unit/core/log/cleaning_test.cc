@@ -51,6 +51,7 @@ TEST_F(CleaningTest, ATombstoneStaysUntilDeleteRetentionHasPassedSinceItsFirstCl
 TEST_F(CleaningTest, LargeSupersededBatchesAreSkippedAndTheirNeighborsStay) {
   const std::string large(5'000, 'x');
   settings_.portion_bytes = 12'000;
+  settings_.piece_bytes = 30'000;
   create();
   put("apple", large);
   put("pear", large);
@@ -66,6 +67,32 @@ TEST_F(CleaningTest, LargeSupersededBatchesAreSkippedAndTheirNeighborsStay) {
   EXPECT_EQ(records(), (Texts{"4 plum=1", "5 pear=2", "8 apple=3"}));
   close_and_reopen();
   EXPECT_EQ(records().size(), 3u);
+}
+
+TEST_F(CleaningTest, APieceReadsUntilItHasAPortionOfSurvivors) {
+  settings_.portion_bytes = 300;
+  settings_.piece_bytes = 1 << 20;
+  create();
+  for (int i = 0; i < 200; ++i) {
+    put(i < 100 ? "same" : std::to_string(i), "value");
+  }
+  roll();
+  begin_cleaning();
+  int scans = 0;
+  std::vector<size_t> written;
+  while (const auto work = value_of(log_->cleaning()->next(now))) {
+    work->run(files_);
+    ASSERT_TRUE(log_->cleaning()->take(*work));
+    scans += !work->copies && !work->is_sync() ? 1 : 0;
+    if (work->copies) {
+      written.push_back(work->survivors.size());
+    }
+  }
+  Cleaning::finish(*log_);
+  EXPECT_EQ(scans, 1);
+  EXPECT_GT(written.front(), 300U);  // it has passed all superseded records
+  EXPECT_LE(std::ranges::max(written), 600U);
+  EXPECT_EQ(records().size(), 101U);
 }
 
 TEST_F(CleaningTest, SmallSegmentsBecomeOne) {
