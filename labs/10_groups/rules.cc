@@ -122,8 +122,10 @@ Finding members_join(const History& history) {
       }
     }
   }
+  const Exchange* death = history.fault(death_fault);
   for (const std::string& client : first_clients(history)) {
-    if (!has_joined(joins, client, UINT64_MAX)) {
+    const bool was_killed = death != nullptr && death->header.client_id == client;
+    if (!was_killed && !has_joined(joins, client, UINT64_MAX)) {  // a killed one had no time
       return fail_with(
           {expected,
            fmt::format("{} joined no group", client),
