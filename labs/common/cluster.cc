@@ -28,7 +28,12 @@ enum PortOffset {
 
 constexpr int base_tries = 200;
 constexpr uint16_t bases_from = 20000;  // below the ports that the system gives to who dials
-constexpr uint16_t bases_to = 31000;
+constexpr int base_count = 220;
+
+// 20000, 20010, ... 20090, 20500, ...: clusters at two of these bases have no port in common.
+uint16_t base_at(int index) {
+  return static_cast<uint16_t>(bases_from + index / 10 * 500 + index % 10 * 10);
+}
 
 uint16_t port_at(uint16_t base, int node, PortOffset offset) {
   return static_cast<uint16_t>(base + offset + node);
@@ -74,10 +79,11 @@ std::optional<uint16_t> Cluster::taken_port(uint16_t base, size_t nodes) {
 
 Result<> Cluster::choose_ports() {
   std::random_device device;
-  std::uniform_int_distribution<uint16_t> any(bases_from, bases_to);
+  std::uniform_int_distribution<int> any(0, base_count - 1);
   for (int attempt = 0; plan_.base_port == 0 && attempt < base_tries; ++attempt) {
-    const uint16_t base = any(device);
-    plan_.base_port = taken_port(base, nodes_.size()) ? 0 : base;
+    const uint16_t base = base_at(any(device));
+    base_claim_ = PortClaim::of(base);
+    plan_.base_port = base_claim_ && !taken_port(base, nodes_.size()) ? base : 0;
   }
   return plan_.base_port != 0 ? Result<>{}
                               : kafka::fail(kafka::ErrorCode::BrokerNotAvailable,

@@ -27,6 +27,7 @@
 #include <string>
 #include <vector>
 
+#include "labs/common/port_claim.h"
 #include "labs/common/process.h"
 
 namespace kraftlab {
@@ -98,6 +99,7 @@ class Cluster {
   std::filesystem::path dist_;
   std::filesystem::path folder_;
   ClusterPlan plan_;
+  std::unique_ptr<PortClaim> base_claim_;  // if it chose its ports itself
   std::map<int, Node> nodes_;
   std::optional<Process> links_;  // none: the cluster is not running
 };
