@@ -12,7 +12,8 @@
 //     system call until its first use. Open descriptors are limited and reused, so you may keep any
 //     number of Files.
 //   - A File remembers the path it was opened with. After a rename, drop it and open the new name.
-//   - All calls come from the core thread, except PendingSync::run() and reading a FileSlice.
+//   - All calls come from the core thread, except those of a PendingSync or a FileWriter, and reading
+//     a FileSlice.
 #pragma once
 
 #include <cstdint>
@@ -37,6 +38,14 @@ class PendingSync {
   virtual Result<> run() = 0;  // blocks; any thread; at most once
 };
 
+// Writes to one file from another thread; it keeps the descriptor open itself.
+class FileWriter {
+ public:
+  virtual ~FileWriter() = default;
+  // Blocks; any thread, one at a time. After a failure any prefix may have been written.
+  virtual Result<> write_at(int64_t position, std::span<const uint8_t> bytes) = 0;
+};
+
 class File {
  public:
   virtual ~File() = default;
@@ -53,6 +62,7 @@ class File {
   Result<> write_at(int64_t position, std::span<const uint8_t> bytes) {
     return write_at(position, std::span<const std::span<const uint8_t>>(&bytes, 1));
   }
+  virtual Result<std::unique_ptr<FileWriter>> prepare_writes() = 0;
 
   // Truncates the file; a size above the current one is an error.
   virtual Result<> truncate(int64_t size) = 0;
@@ -117,7 +127,7 @@ class Files {
 
   // Called after every operation that failed because of the disk, or because a file was removed
   // from outside. Not called after errors that may pass (disk full, no free descriptor), nor for a
-  // PendingSync, whose caller gets the result. So no caller has to report disk failures.
+  // PendingSync or a FileWriter, whose caller gets the result. So no caller has to report disk failures.
   using FailureListener = std::function<void(const std::string& path, const Error& error)>;
   virtual void on_failure(FailureListener listener) { failure_listener_ = std::move(listener); }
 

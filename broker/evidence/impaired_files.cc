@@ -42,6 +42,8 @@ class ImpairedFile final : public File {
     const Result<> struck = state_->strike(state_->writes_to_fail, "write", path());
     return struck ? file_->write_at(position, parts) : struck;
   }
+  // Not impaired: only the cleaner writes this way, and never to a *.log file.
+  Result<std::unique_ptr<FileWriter>> prepare_writes() override { return file_->prepare_writes(); }
   Result<> truncate(int64_t size) override { return file_->truncate(size); }
   Result<std::unique_ptr<PendingSync>> prepare_sync() override {
     auto sync = TRY(file_->prepare_sync());

@@ -141,6 +141,53 @@ std::optional<size_t> read_fully(int fd, int64_t position, std::span<uint8_t> ou
   return done;
 }
 
+// Errors are in errno.
+bool write_fully(int fd, int64_t position, std::span<const std::span<const uint8_t>> parts) {
+  constexpr size_t vectors_max = 16;
+  std::array<iovec, vectors_max> vectors;
+  size_t part = 0;
+  size_t skip = 0;  // bytes of parts[part] that are written
+  while (part < parts.size()) {
+    int count = 0;
+    for (size_t i = part; i < parts.size() && count < static_cast<int>(vectors_max); ++i) {
+      const auto rest = parts[i].subspan(i == part ? skip : 0);
+      vectors[count++] = {const_cast<uint8_t*>(rest.data()), rest.size()};
+    }
+    const ssize_t n = ::pwritev(fd, vectors.data(), count, position);
+    if (n < 0) {
+      if (errno == EINTR) {
+        continue;
+      }
+      return false;
+    }
+    position += n;
+    size_t left = static_cast<size_t>(n);
+    while (part < parts.size() && left >= parts[part].size() - skip) {
+      left -= parts[part].size() - skip;
+      skip = 0;
+      ++part;
+    }
+    skip += part < parts.size() ? left : 0;
+  }
+  return true;
+}
+
+class PosixWriter final : public FileWriter {
+ public:
+  PosixWriter(std::shared_ptr<Descriptor> descriptor, std::string path)
+      : descriptor_(std::move(descriptor)), path_(std::move(path)) {}
+
+  Result<> write_at(int64_t position, std::span<const uint8_t> bytes) override {
+    return write_fully(descriptor_->fd, position, {&bytes, 1})
+               ? Result<>{}
+               : storage_error("write", path_, descriptor_->error());
+  }
+
+ private:
+  std::shared_ptr<Descriptor> descriptor_;
+  std::string path_;
+};
+
 }  // namespace
 
 class PosixFile final : public File {
@@ -168,7 +215,17 @@ class PosixFile final : public File {
     return read ? Result<size_t>(*read) : files_.failed("read", path_, errno);
   }
 
-  Result<> write_at(int64_t position, std::span<const std::span<const uint8_t>> parts) override;
+  Result<> write_at(int64_t position, std::span<const std::span<const uint8_t>> parts) override {
+    const auto opened = TRY(descriptor());
+    return write_fully(opened->fd, position, parts)
+               ? Result<>{}
+               : files_.failed("write", path_, opened->error());
+  }
+
+  Result<std::unique_ptr<FileWriter>> prepare_writes() override {
+    auto opened = TRY(descriptor());
+    return std::make_unique<PosixWriter>(std::move(opened), path_);
+  }
 
   Result<> truncate(int64_t size) override {
     const auto opened = TRY(descriptor());
@@ -229,37 +286,6 @@ Result<std::shared_ptr<Descriptor>> PosixFile::descriptor() {
   }
   opened_as(fd, write_error);
   return descriptor_;
-}
-
-Result<> PosixFile::write_at(int64_t position, std::span<const std::span<const uint8_t>> parts) {
-  const auto opened = TRY(descriptor());
-  constexpr size_t vectors_max = 16;
-  std::array<iovec, vectors_max> vectors;
-  size_t part = 0;
-  size_t skip = 0;  // bytes of parts[part] that are written
-  while (part < parts.size()) {
-    int count = 0;
-    for (size_t i = part; i < parts.size() && count < static_cast<int>(vectors_max); ++i) {
-      const auto rest = parts[i].subspan(i == part ? skip : 0);
-      vectors[count++] = {const_cast<uint8_t*>(rest.data()), rest.size()};
-    }
-    const ssize_t n = ::pwritev(opened->fd, vectors.data(), count, position);
-    if (n < 0) {
-      if (errno == EINTR) {
-        continue;
-      }
-      return files_.failed("write", path_, opened->error());
-    }
-    position += n;
-    size_t left = static_cast<size_t>(n);
-    while (part < parts.size() && left >= parts[part].size() - skip) {
-      left -= parts[part].size() - skip;
-      skip = 0;
-      ++part;
-    }
-    skip += part < parts.size() ? left : 0;
-  }
-  return {};
 }
 
 size_t PosixFiles::raise_descriptor_limit() {

@@ -2,17 +2,17 @@
 //
 // A File is a path and an entry in a list ordered by last use. Its descriptor is opened at first
 // use. When too many are open, the least recently used one is closed, so that 10,000 partitions
-// work with `ulimit -n 1024`. A FileSlice and a PendingSync share the descriptor with the File: it
-// is closed when the last owner releases it.
+// work with `ulimit -n 1024`. A FileSlice, a PendingSync and a FileWriter share the descriptor with
+// the File: it is closed when the last owner releases it.
 //
-//   File --> Descriptor(fd) <-- FileSlice, PendingSync
+//   File --> Descriptor(fd) <-- FileSlice, PendingSync, FileWriter
 //     \__ list of Files with an open descriptor, most recently used first
 //
 // Removing a name is quick. Freeing the file's pages and blocks takes milliseconds, and the kernel does
 // that when the last descriptor is closed. So remove() can leave a descriptor to another thread.
 //
-// Use it only on the core thread. Exceptions: running a PendingSync, and closing a descriptor with
-// its last slice.
+// Use it only on the core thread. Exceptions: using a PendingSync or a FileWriter, reading a slice,
+// and closing a descriptor with its last owner.
 #pragma once
 
 #include <list>

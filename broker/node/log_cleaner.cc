@@ -13,12 +13,10 @@ namespace {
 
 constexpr int32_t portion_bytes_min = 64 << 10;
 constexpr int32_t portion_bytes_max = 1 << 20;  // a larger one would delay the clients' work
-// Each piece interrupts the core thread twice, so pieces are large. A throttle needs smaller ones.
-constexpr int32_t piece_bytes_max = 16 << 20;
 constexpr int32_t pieces_per_second_min = 10;
 // A request waits if it arrives while the core thread works for the cleaner. Long rests between these
-// pieces of work let most requests of a busy client pass.
-constexpr int64_t rest_per_work = 50;
+// pieces of work keep the share of such requests well below one in a hundred.
+constexpr int64_t rest_per_work = 200;
 constexpr int64_t rest_ms_max = 200;
 constexpr int64_t clients_gone_ms = 100;  // after so long without a request, nobody needs a rest
 
@@ -46,6 +44,8 @@ void LogCleaner::look() {
   if (config_.log_cleaner_threads > 0) {
     replicas_.for_each([&](Partition& partition) { consider(partition, dirtiest); });
   }
+  is_behind_ = due_bytes_ > 0 && dirtiest.all_due_bytes >= due_bytes_;
+  due_bytes_ = dirtiest.all_due_bytes;
   if (dirtiest.partition == nullptr) {
     idle_ms_ = now_ms_;
     look_after(std::max<int64_t>(config_.log_cleaner_backoff_ms, 1));
@@ -69,9 +69,12 @@ void LogCleaner::consider(Partition& partition, Candidate& dirtiest) {
     log_error(log_cleaner_logger, "Cannot find out what to compact in {}: {}", log.directory(),
               part.error().message);
     uncleanable_.insert(partition.key());
-  } else if (part->dirty_bytes > 0 &&
-             (dirtiest.partition == nullptr || part->ratio() > dirtiest.ratio)) {
-    dirtiest = {&partition, part->ratio()};
+    return;
+  }
+  dirtiest.all_due_bytes += part->dirty_bytes;
+  if (part->dirty_bytes > 0 && (dirtiest.partition == nullptr || part->ratio() > dirtiest.ratio)) {
+    dirtiest.partition = &partition;
+    dirtiest.ratio = part->ratio();
   }
 }
 
@@ -100,7 +103,7 @@ Result<> LogCleaner::begin(Partition& partition) {
           std::clamp(config_.log_cleaner_io_buffer_size / 2, portion_bytes_min, portion_bytes_max),
       .piece_bytes = static_cast<int32_t>(
           std::clamp<double>(config_.log_cleaner_io_max_bytes_per_second / pieces_per_second_min,
-                             portion_bytes_min, piece_bytes_max)),
+                             portion_bytes_min, CleaningSettings::piece_bytes_max)),
       .seed = {random_.next(), random_.next()}};
   current_ = partition.key();
   began_ms_ = now_ms_;
@@ -119,9 +122,9 @@ void LogCleaner::step() {
     look_after(0);  // segments were removed meanwhile
     return;
   }
-  const int64_t before_ms = load_.clock_ms();
+  const int64_t before_us = load_.clock_us();
   const Result<bool> more = run_next(*partition);
-  core_ms_ += load_.clock_ms() - before_ms;
+  core_us_ += load_.clock_us() - before_us;
   if (!more) {
     give_up(*partition, more.error());
   } else if (!*more) {
@@ -149,10 +152,10 @@ void LogCleaner::on_done(CleaningWork& work) {
   Partition* partition = replicas_.find(current_.topic_id, current_.partition);
   Cleaning* cleaning = partition == nullptr ? nullptr : partition->log().cleaning();
   if (!stopped_ && cleaning != nullptr && cleaning->has_given(work)) {
-    moved_bytes_ += work.read_bytes + static_cast<int64_t>(work.survivors.size());
-    const int64_t before_ms = load_.clock_ms();
+    moved_bytes_ += work.read_bytes + work.written_bytes();
+    const int64_t before_us = load_.clock_us();
     const Result<> taken = cleaning->take(work);
-    core_ms_ += load_.clock_ms() - before_ms;
+    core_us_ += load_.clock_us() - before_us;
     if (!taken) {
       give_up(*partition, taken.error());
       return;
@@ -161,11 +164,10 @@ void LogCleaner::on_done(CleaningWork& work) {
   timers_.run_at(now_ms_ + std::max(pause_ms(), rest_ms()), now_ms_, [this] { step(); });
 }
 
-// Most pieces are shorter than the clock's millisecond; on average the sum is right.
 int64_t LogCleaner::rest_ms() {
-  const int64_t worked_ms = std::exchange(core_ms_, 0);
+  const int64_t worked_us = std::exchange(core_us_, 0);
   const bool has_clients = now_ms_ - load_.last_request_ms < clients_gone_ms;
-  return has_clients ? std::min(worked_ms * rest_per_work, rest_ms_max) : 0;
+  return has_clients && !is_behind_ ? std::min(worked_us * rest_per_work / 1000, rest_ms_max) : 0;
 }
 
 // How long to wait until no more than log.cleaner.io.max.bytes.per.second were moved.

@@ -4,11 +4,14 @@
 //        |
 //   next piece of work -> another thread -> take its result -> ... -> write the checkpoint
 //        ^-------- wait, if log.cleaner.io.max.bytes.per.second is used up, or if clients are served
-//                  and the core thread has just written or renamed files
+//                  and the core thread has just worked for the cleaner
 //
 // A piece takes a few milliseconds, so clients and other work come in between. Whatever removes or
 // renames segments of the log meanwhile ends its cleaning (core/log/cleaning.h); a later one starts
 // again.
+//
+// The rests for the sake of clients must not let the disk fill up. So a cleaning has none if, during
+// the one before it, at least as many bytes became due as were cleaned.
 //
 // Apache Kafka compacts log.cleaner.threads logs at a time; here any number above 0 means one.
 //
@@ -37,12 +40,12 @@ struct DirtyPart;
 class LogCleaner {
  public:
   struct Threads {
-    DiskThread& background;  // reads and sorts out records
+    DiskThread& background;  // reads, sorts out and writes records
     DiskThread& disk;        // fsync
   };
 
   struct Load {
-    std::function<int64_t()> clock_ms;  // steady; unlike now_ms it moves during an event
+    std::function<int64_t()> clock_us;  // steady; unlike now_ms it moves during an event
     const int64_t& last_request_ms;     // of any client
   };
 
@@ -71,6 +74,7 @@ class LogCleaner {
   struct Candidate {
     Partition* partition = nullptr;
     double ratio = 0;
+    int64_t all_due_bytes = 0;  // the dirty bytes of all logs that are due
   };
   void consider(Partition& partition, Candidate& dirtiest);
   Result<DirtyPart> find_due(Partition& partition);
@@ -96,7 +100,9 @@ class LogCleaner {
   TopicIdPartition current_;
   int64_t began_ms_ = 0;
   int64_t moved_bytes_ = 0;  // since then, read and written
-  int64_t core_ms_ = 0;      // what it took of the core thread since its last rest
+  int64_t core_us_ = 0;      // what it took of the core thread since its last rest
+  int64_t due_bytes_ = 0;    // of all logs, at the last look
+  bool is_behind_ = false;   // they have not become fewer since the look before
   int64_t idle_ms_ = 0;
   bool stopped_ = false;
   // Their cleaning failed, and would fail again.

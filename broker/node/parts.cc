@@ -61,7 +61,7 @@ void NodeParts::attach(Node& owner) {
               [this](const Partition& replica) { return directories->controller_knows(replica); }});
   log_cleaner = std::make_unique<LogCleaner>(
       config, files, random, storage, replicas, LogCleaner::Threads{host->background(), disk},
-      LogCleaner::Load{[this] { return host->now_ms().steady; }, last_request_ms}, timers, now_ms,
+      LogCleaner::Load{[this] { return host->work_clock_us(); }, last_request_ms}, timers, now_ms,
       [this] { arm_deletions(); });
   lifecycle = std::make_unique<BrokerLifecycle>(owner, timers, now_ms);
   controller_registration = std::make_unique<ControllerRegistration>(owner, timers, now_ms);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "broker/core/controller/broker_ids.h"
 #include "broker/core/controller/image.h"
 #include "broker/core/controller/kraft.h"
 #include "broker/core/replica/replica_table.h"
@@ -67,10 +68,6 @@ uint64_t digest_of(const MetadataImage& image) {
     }
   }
   return digest.add(static_cast<uint64_t>(image.next_producer_id())).value();
-}
-
-bool in(const std::vector<int32_t>& list, int32_t id) {
-  return std::ranges::find(list, id) != list.end();
 }
 
 // The topic's own, or else the cluster's; never more than there are replicas.
@@ -200,7 +197,7 @@ void Checker::check_joined(const MetadataImage& image, const TopicIdPartition& k
   const Truth& truth = truths_[key];
   for (const int32_t id : partition.isr) {
     SimMachine* machine = process_of(image, id);
-    if (in(before.isr, id) || machine == nullptr) {
+    if (contains(before.isr, id) || machine == nullptr) {
       continue;
     }
     Partition* replica = machine->node->replicas().find(key.topic_id, key.partition);
@@ -233,8 +230,8 @@ void Checker::check_eligible(const MetadataImage& image, const TopicIdPartition&
     return;
   }
   for (const auto& [id, epoch] : before.broker_epochs) {
-    if (in(partition.replicas, id) && image.broker(id)->epoch == epoch && !in(partition.isr, id) &&
-        !in(partition.eligible_leader_replicas, id)) {
+    if (contains(partition.replicas, id) && image.broker(id)->epoch == epoch &&
+        !contains(partition.isr, id) && !contains(partition.eligible_leader_replicas, id)) {
       throw Violation("who leaves a small ISR stays eligible",
                       fmt::format("{}-{}: ISR {}, it was {}, and the ELR is {}",
                                   image.topic(key.topic_id)->name, key.partition, partition.isr,
@@ -283,11 +280,11 @@ void Checker::check_partition_image(const MetadataImage& of, const std::string& 
                                     int32_t index) {
   const PartitionImage& image = *of.partition(topic, index);
   for (const int32_t id : image.isr) {
-    if (!in(image.replicas, id)) {
+    if (!contains(image.replicas, id)) {
       throw Violation("the ISR is of the replicas", fmt::format("{}-{}: ISR {}, replicas {}", topic,
                                                                 index, image.isr, image.replicas));
     }
-    if (in(image.eligible_leader_replicas, id)) {
+    if (contains(image.eligible_leader_replicas, id)) {
       throw Violation("ISR or ELR, not both",
                       fmt::format("{}-{}: ISR {}, ELR {}", topic, index, image.isr,
                                   image.eligible_leader_replicas));
@@ -298,7 +295,7 @@ void Checker::check_partition_image(const MetadataImage& of, const std::string& 
                                   index, image.isr, id));
     }
   }
-  if (image.leader >= 0 && !in(image.isr, image.leader)) {
+  if (image.leader >= 0 && !contains(image.isr, image.leader)) {
     throw Violation("a leader is in the ISR",
                     fmt::format("{}-{}: leader {}, ISR {}", topic, index, image.leader, image.isr));
   }

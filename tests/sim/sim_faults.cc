@@ -23,7 +23,7 @@ void SimFiles::fail_next(FileOperation operation, std::string path_part, int aft
   faults_.push_back({operation, std::move(path_part), after});
 }
 
-Result<> SimFiles::attempt(FileOperation operation, const std::string& path) {
+Result<> SimFiles::attempt(FileOperation operation, const std::string& path, Thread thread) {
   if (before_each_) {
     before_each_(operation);
   }
@@ -34,7 +34,7 @@ Result<> SimFiles::attempt(FileOperation operation, const std::string& path) {
       faults_.erase(fault);
       auto failed =
           error(operation_names[static_cast<size_t>(operation)], path, "Input/output error");
-      if (operation != FileOperation::Sync) {  // that is for whoever waits for it
+      if (thread == Thread::Core) {
         note_failure(path, failed.error());
       }
       return failed;

@@ -28,6 +28,17 @@ class SimSync final : public PendingSync {
   std::function<Result<>()> act_;
 };
 
+class SimWriter final : public FileWriter {
+ public:
+  explicit SimWriter(std::unique_ptr<File> file) : file_(std::move(file)) {}
+  Result<> write_at(int64_t position, std::span<const uint8_t> bytes) override {
+    return file_->write_at(position, bytes);
+  }
+
+ private:
+  std::unique_ptr<File> file_;
+};
+
 class SimLock final : public FileLock {
  public:
   explicit SimLock(std::shared_ptr<bool> locked) : locked_(std::move(locked)) { *locked_ = true; }
@@ -64,7 +75,7 @@ class SimFile final : public File {
 
   Result<> write_at(int64_t position, std::span<const std::span<const uint8_t>> parts) override {
     const auto found = TRY(node());
-    TRY(files_.attempt(FileOperation::Write, path_));
+    TRY(files_.attempt(FileOperation::Write, path_, thread_));
     auto& bytes = found->bytes;
     auto at = static_cast<size_t>(position);
     for (const auto part : parts) {
@@ -86,6 +97,13 @@ class SimFile final : public File {
     return {};
   }
 
+  Result<std::unique_ptr<FileWriter>> prepare_writes() override {
+    auto found = TRY(node());
+    auto same = std::make_unique<SimFile>(files_, path_, std::move(found));
+    same->thread_ = SimFiles::Thread::Other;
+    return std::make_unique<SimWriter>(std::move(same));
+  }
+
   Result<> truncate(int64_t size) override {
     const auto found = TRY(node());
     TRY(files_.attempt(FileOperation::Truncate, path_));
@@ -98,7 +116,7 @@ class SimFile final : public File {
   Result<std::unique_ptr<PendingSync>> prepare_sync() override {
     auto found = TRY(node());
     return std::make_unique<SimSync>([this_node = found, &files = files_, path = path_] {
-      auto allowed = files.attempt(FileOperation::Sync, path);
+      auto allowed = files.attempt(FileOperation::Sync, path, SimFiles::Thread::Other);
       if (allowed) {
         this_node->durable = this_node->bytes;
       }
@@ -124,6 +142,7 @@ class SimFile final : public File {
   SimFiles& files_;
   std::string path_;
   SimFiles::NodePtr node_;
+  SimFiles::Thread thread_ = SimFiles::Thread::Core;
 };
 
 Result<SimFiles::NodePtr> SimFiles::find(std::string_view operation,
@@ -275,7 +294,7 @@ Result<> SimFiles::remove(const std::string& path) {
 Result<std::unique_ptr<PendingSync>> SimFiles::prepare_directory_sync(const std::string& path) {
   TRY(find("open directory", path));
   return std::make_unique<SimSync>([this, path] {
-    auto allowed = attempt(FileOperation::Sync, path);
+    auto allowed = attempt(FileOperation::Sync, path, Thread::Other);
     if (allowed) {
       durable_nodes_ = nodes_;
       journal_.clear();
@@ -285,7 +304,7 @@ Result<std::unique_ptr<PendingSync>> SimFiles::prepare_directory_sync(const std:
 }
 
 Result<> SimFiles::sync_file_system(const std::string& path) {
-  TRY(attempt(FileOperation::Sync, path));
+  TRY(attempt(FileOperation::Sync, path, Thread::Other));
   for (auto& [name, node] : nodes_) {
     node->durable = node->bytes;
   }

@@ -94,8 +94,10 @@ class SimFiles final : public Files {
 
   static std::unexpected<Error> error(std::string_view operation, const std::string& path,
                                       std::string_view reason);
+  // The failure listener does not hear of what fails on another thread.
+  enum class Thread { Core, Other };
   // Counts the operation; the error it must end with, if there is one.
-  Result<> attempt(FileOperation operation, const std::string& path);
+  Result<> attempt(FileOperation operation, const std::string& path, Thread thread = Thread::Core);
   static void apply(Tree& tree, const NameChange& change);
   void change_names(NameChange change);
   Result<NodePtr> find(std::string_view operation, const std::string& path) const;

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/core/log/batch_cursor.h"
 #include "broker/core/log/file_names.h"
 #include "broker/core/log/log.h"
 #include "broker/core/log/position_cache.h"
@@ -77,22 +76,15 @@ Cleaning::NextWork Cleaning::next(int64_t now_ms) {
   return next_to_copy(now_ms);
 }
 
-// A batch may be larger than a piece: the first one is always whole.
 Cleaning::NextWork Cleaning::piece_of(Segment& segment) {
-  const int64_t left = segment.size() - position_;
-  const auto first = TRY(segment.batch_at(position_));
-  if (first->size > left) {
-    return fail(ErrorCode::CorruptMessage, fmt::format("{}: the batch at {} is not whole",
-                                                       segment.path(log_suffix), position_));
-  }
+  const int64_t left = std::min<int64_t>(segment.size() - position_, INT32_MAX);
   auto file = TRY(segment.file());
+  auto records = TRY(file->slice(position_, static_cast<int32_t>(left)));
   auto work = std::make_shared<CleaningWork>();
-  const int64_t bytes = std::min(left, std::max<int64_t>(settings_.piece_bytes, first->size));
-  auto records = TRY(file->slice(position_, static_cast<int32_t>(bytes)));
-  work->records = std::move(records);
-  work->segment_bytes = left;
-  work->portion_bytes = settings_.portion_bytes;
   work->scan = scan_;
+  work->records = std::move(records);
+  work->piece_bytes = settings_.piece_bytes;
+  work->portion_bytes = settings_.portion_bytes;
   return work;
 }
 
@@ -179,10 +171,7 @@ Cleaning::NextWork Cleaning::next_to_copy(int64_t now_ms) {
     for (; segment_ < group_end_; ++segment_, position_ = 0) {
       Segment& segment = *log_.segments_[segment_];
       if (position_ < segment.size()) {
-        auto work = TRY(piece_of(segment));
-        work->copies = true;
-        work->ends_segment = segment_ + 1 == group_end_;
-        return work;
+        return piece_to_copy(segment);
       }
     }
     if (!synced_) {
@@ -195,7 +184,16 @@ Cleaning::NextWork Cleaning::next_to_copy(int64_t now_ms) {
   return nullptr;
 }
 
-Result<> Cleaning::take(CleaningWork& work) {
+Cleaning::NextWork Cleaning::piece_to_copy(Segment& segment) {
+  auto work = TRY(piece_of(segment));
+  auto file = TRY(cleaned_->file());
+  work->writer = TRY(file->prepare_writes());
+  work->write_position = cleaned_->size();
+  work->ends_segment = segment_ + 1 == group_end_;
+  return work;
+}
+
+Result<> Cleaning::take(const CleaningWork& work) {
   TRY(work.outcome);
   if (work.is_sync()) {
     synced_ = true;
@@ -203,20 +201,11 @@ Result<> Cleaning::take(CleaningWork& work) {
   }
   map_is_full_ = map_is_full_ || work.map_is_full;
   position_ += work.read_bytes;
-  return work.survivors.empty() ? Result<>{} : write(work);
+  return work.written.empty() ? Result<>{} : index(work);
 }
 
-Result<> Cleaning::write(CleaningWork& work) {
-  std::vector<BatchSummary> batches;
-  const auto walked = for_each_batch(work.survivors, [&](const BatchView& batch) {
-    batches.push_back(BatchSummary::of({batch, batch.bytes().data() - work.survivors.data()}));
-  });
-  if (!walked || cleaned_->size() + static_cast<int64_t>(work.survivors.size()) > INT32_MAX) {
-    return fail(ErrorCode::CorruptMessage,
-                fmt::format("{} would not be a segment", cleaned_->path(log_suffix)));
-  }
-  bool broken = false;  // it is only a copy: after a failure it goes
-  TRY(cleaned_->append(work.survivors, batches, log_.config().index_interval_bytes, broken));
+Result<> Cleaning::index(const CleaningWork& work) {
+  TRY(cleaned_->note_appended(work.written, log_.config().index_interval_bytes));
   for (const AbortedTransaction& aborted : scan_->survivors->transactions().take_left()) {
     TRY(cleaned_->aborted_transactions().add(aborted));
   }

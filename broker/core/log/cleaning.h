@@ -13,8 +13,8 @@
 // topic, a move to another directory) ends the cleaning, and a later one starts again:
 //
 //   next()  core thread   reads nothing, but says what to read
-//   run()   any thread    reads the records and sorts them out
-//   take()  core thread   writes the survivors, if the cleaning is still the same
+//   run()   any thread    reads the records, sorts them out and writes the survivors
+//   take()  core thread   indexes the survivors, if the cleaning is still the same
 //
 // Concept note: notes/compaction.md
 #pragma once
@@ -48,10 +48,13 @@ struct DirtyPart {
 };
 
 struct CleaningSettings {
+  // Each piece interrupts the core thread, so pieces are large. A throttle needs smaller ones.
+  static constexpr int32_t piece_bytes_max = 16 << 20;
+
   int64_t key_map_bytes_max = 128 << 20;  // log.cleaner.dedupe.buffer.size
   double key_map_load_factor = 0.9;       // log.cleaner.io.buffer.load.factor
   int32_t portion_bytes = 256 << 10;      // of log.cleaner.io.buffer.size
-  int32_t piece_bytes = 16 << 20;         // of a segment, read by one piece of work at most
+  int32_t piece_bytes = piece_bytes_max;  // of a segment, read by one piece of work
   HashSeed seed{};
 };
 
@@ -70,7 +73,7 @@ class Cleaning {
   Result<std::shared_ptr<CleaningWork>> next(int64_t now_ms);
   // False for work of an earlier cleaning.
   bool has_given(const CleaningWork& work) const { return work.scan == scan_; }
-  Result<> take(CleaningWork& work);
+  Result<> take(const CleaningWork& work);
   // Ends the cleaning; Log::cleaned_to() says how far it came.
   static void finish(Log& log);
 
@@ -87,6 +90,7 @@ class Cleaning {
   NextWork next_to_scan();
   NextWork next_to_copy(int64_t now_ms);
   NextWork piece_of(Segment& segment);
+  NextWork piece_to_copy(Segment& segment);
   Result<> start_copying();
   bool all_copied() const;
   size_t end_of_group() const;
@@ -94,7 +98,7 @@ class Cleaning {
   NextWork sync_group();
   Result<> replace_group(int64_t now_ms);
   Result<> put_in_place(int64_t now_ms);
-  Result<> write(CleaningWork& work);
+  Result<> index(const CleaningWork& work);
   void remove_files();
 
   Log& log_;

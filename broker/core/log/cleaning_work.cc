@@ -1,4 +1,5 @@
-// The part of a cleaning that runs on other threads: it sees only its records and the Scan.
+// The part of a cleaning that runs on other threads: it sees only its records, the new
+// segment's file and the Scan.
 #include "broker/core/log/cleaning_work.h"
 
 #include <fmt/format.h>
@@ -31,34 +32,38 @@ Result<BytesView> CleaningWork::read_next(Files& files, size_t bytes_max) {
   return BytesView(scan->buffer).first(count);
 }
 
-// Until the end of `records`, or until there is a portion of survivors to write.
 Result<> CleaningWork::read(Files& files) {
-  while (!map_is_full && read_bytes < records.length &&
-         std::cmp_less_equal(survivors.size(), portion_bytes)) {
+  do {
     const auto bytes = TRY(read_next(files, batch::header_bytes));
-    const auto header = BatchView::of_header(bytes);
-    if (read_bytes > 0 &&
-        (!header || std::cmp_greater(header->size(), records.length - read_bytes))) {
-      return {};  // that batch starts the next piece
+    const auto header = TRY(BatchView::of_header(bytes));
+    if (std::cmp_greater(header.size(), records.length - read_bytes)) {
+      return fail(ErrorCode::CorruptMessage,
+                  fmt::format("the batch at offset {} is not whole", header.base_offset()));
     }
-    TRY(header);
-    if (may_skip(*header)) {
-      TRY(copy(*header));
-      read_bytes += static_cast<int64_t>(header->size());
+    if (may_skip(header)) {
+      TRY(copy(header));
+      read_bytes += static_cast<int64_t>(header.size());
     } else {
-      TRY(read_portion(files, std::max(static_cast<size_t>(portion_bytes), header->size())));
+      const int64_t portion = std::min<int64_t>(portion_bytes, piece_bytes - read_bytes);
+      TRY(read_portion(files, std::max(static_cast<size_t>(portion), header.size())));
     }
-  }
-  return {};
+    if (std::cmp_greater_equal(scan->unwritten.size(), portion_bytes)) {
+      TRY(write());
+    }
+  } while (!is_complete());
+  return write();
+}
+
+bool CleaningWork::is_complete() const {
+  return map_is_full || read_bytes >= std::min(records.length, piece_bytes) ||
+         written.size() >= written_batches_max;
 }
 
 // The scan has read this batch and checked its checksum. A small batch is cheaper to read together
 // with its neighbors than to skip.
 bool CleaningWork::may_skip(const BatchView& header) const {
   constexpr size_t skipped_bytes_min = 4 << 10;
-  return copies && header.size() >= skipped_bytes_min &&
-         std::cmp_less_equal(header.size(), records.length) &&
-         scan->survivors->is_superseded(header);
+  return copies() && header.size() >= skipped_bytes_min && scan->survivors->is_superseded(header);
 }
 
 Result<> CleaningWork::read_portion(Files& files, size_t bytes_max) {
@@ -87,7 +92,7 @@ Result<bool> CleaningWork::add(const BatchView& batch) {
     return fail(ErrorCode::CorruptMessage,
                 fmt::format("the batch at offset {} has a wrong checksum", batch.base_offset()));
   }
-  if (!copies) {
+  if (!copies()) {
     const auto fits = TRY(scan->key_scan.add(batch));
     map_is_full = !fits;
     return fits;
@@ -98,7 +103,24 @@ Result<bool> CleaningWork::add(const BatchView& batch) {
 
 Result<> CleaningWork::copy(const BatchView& batch) {
   const int64_t end = read_bytes + static_cast<int64_t>(batch.size());
-  return scan->survivors->add(batch, ends_segment && end == segment_bytes, survivors);
+  return scan->survivors->add(batch, ends_segment && end == records.length, scan->unwritten);
+}
+
+Result<> CleaningWork::write() {
+  Bytes& survivors = scan->unwritten;
+  if (survivors.empty()) {
+    return {};
+  }
+  const int64_t before = written_bytes();
+  TRY(for_each_batch(survivors, [&](const BatchView& batch) {
+    written.push_back(BatchSummary::of({batch, written_bytes()}));
+  }));
+  if (write_position + written_bytes() > INT32_MAX) {
+    return fail(ErrorCode::CorruptMessage, "the records that stay are too large for one segment");
+  }
+  TRY(writer->write_at(write_position + before, survivors));
+  survivors.clear();
+  return {};
 }
 
 }  // namespace kafka

@@ -10,6 +10,7 @@
 
 #include "broker/base/env.h"
 #include "broker/core/log/key_map.h"
+#include "broker/core/log/segment.h"
 #include "broker/core/log/survivors.h"
 #include "protocol/result.h"
 #include "protocol/wire.h"
@@ -27,33 +28,42 @@ struct CleaningWork {
     KeyScan key_scan;
     std::optional<Survivors> survivors;  // once all keys are known
     Bytes buffer;                        // for the records of each portion in turn
+    Bytes unwritten;                     // survivors
   };
 
+  // The core thread indexes the written batches in one event.
+  static constexpr size_t written_batches_max = 8192;
+
   bool is_sync() const { return !syncs.empty(); }
+  bool copies() const { return writer != nullptr; }  // survivors; else it notes keys
+  int64_t written_bytes() const { return written.empty() ? 0 : written.back().end(); }
   void run(Files& files);  // blocks
 
   std::shared_ptr<Scan> scan;
-  FileSlice records;          // may end inside of a batch
-  int64_t segment_bytes = 0;  // from the start of `records` to the end of the segment
+  FileSlice records;          // the rest of a segment
+  int32_t piece_bytes = 0;    // of `records` to read; the last batch may end later
   int32_t portion_bytes = 0;  // of `records` in memory at a time, unless one batch is larger
-  bool copies = false;        // survivors; else it notes keys
-  bool ends_segment = false;  // the last batch here will be the last one of the new segment
+  std::unique_ptr<FileWriter> writer;  // of the new segment
+  int64_t write_position = 0;
+  bool ends_segment = false;  // the last batch of `records` will be the last one of the new segment
   std::vector<std::unique_ptr<PendingSync>> syncs;
 
   // The result.
   Result<> outcome;
   int64_t read_bytes = 0;  // whole batches
   bool map_is_full = false;
-  Bytes survivors;
+  std::vector<BatchSummary> written;  // their positions count from write_position
 
  private:
   Result<> sync_all();
   Result<> read(Files& files);
+  bool is_complete() const;
   Result<BytesView> read_next(Files& files, size_t bytes_max);
   bool may_skip(const BatchView& header) const;
   Result<> read_portion(Files& files, size_t bytes_max);
   Result<bool> add(const BatchView& batch);
   Result<> copy(const BatchView& batch);
+  Result<> write();
 };
 
 }  // namespace kafka

@@ -63,30 +63,41 @@ Result<File*> Segment::file() {
 
 // ---- Appending ----
 
+// Every step that can fail comes before the write, or can be undone.
 Result<> Segment::append(std::span<const uint8_t> bytes, std::span<const BatchSummary> batches,
                          int32_t index_interval_bytes, bool& broken) {
-  Loaded& state = loaded();
-  // Every step that can fail comes before the write, or can be undone.
-  TRY(load_tail());
-  if (state.offsets.wants_to_be_written()) {
-    TRY(write_indexes());
-  }
+  TRY(prepare_appending());
   auto opened = TRY(file());
   if (auto written = opened->write_at(size_, bytes); !written) {
     broken = !opened->truncate(size_).has_value();
     return written;
   }
+  auto indexed = index_appended(batches, index_interval_bytes);
+  broken = !indexed;  // the batches are written, but their bookkeeping is incomplete
+  return indexed;
+}
+
+Result<> Segment::note_appended(std::span<const BatchSummary> batches,
+                                int32_t index_interval_bytes) {
+  TRY(prepare_appending());
+  return index_appended(batches, index_interval_bytes);
+}
+
+Result<> Segment::prepare_appending() {
+  TRY(load_tail());
+  return loaded().offsets.wants_to_be_written() ? write_indexes() : Result<>{};
+}
+
+Result<> Segment::index_appended(std::span<const BatchSummary> batches,
+                                 int32_t index_interval_bytes) {
   const int64_t start = size_;
-  size_ += static_cast<int64_t>(bytes.size());
+  size_ += batches.back().end();
   if (start == 0) {
-    state.first_timestamp = batches.front().max_timestamp;
+    loaded().first_timestamp = batches.front().max_timestamp;
   }
   for (BatchSummary batch : batches) {
     batch.position += start;
-    if (auto indexed = index_batch(batch, index_interval_bytes); !indexed) {
-      broken = true;  // the batches are written, but their bookkeeping is incomplete
-      return indexed;
-    }
+    TRY(index_batch(batch, index_interval_bytes));
   }
   return {};
 }

@@ -64,6 +64,8 @@ class Segment {
   // fails, too. Positions in the summaries count from the start of `bytes`.
   Result<> append(std::span<const uint8_t> bytes, std::span<const BatchSummary> batches,
                   int32_t index_interval_bytes, bool& broken);
+  // The same for batches that a FileWriter has put at the end of the file.
+  Result<> note_appended(std::span<const BatchSummary> batches, int32_t index_interval_bytes);
 
   // The first batch whose last offset is at least `offset`; nullopt if there is none.
   Result<std::optional<BatchSummary>> find(int64_t offset);
@@ -141,6 +143,8 @@ class Segment {
   Result<> rebuild_indexes(int32_t index_interval_bytes);
   Result<> load_tail();
   Result<int64_t> position_before(int64_t offset);
+  Result<> prepare_appending();
+  Result<> index_appended(std::span<const BatchSummary> batches, int32_t index_interval_bytes);
   Result<> index_batch(const BatchSummary& batch, int32_t index_interval_bytes);
   Result<Bytes> read_batch(int64_t position, int64_t size);
   Result<std::optional<TimestampAndOffset>> find_in_batch(const BatchSummary& found,

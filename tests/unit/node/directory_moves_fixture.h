@@ -3,7 +3,6 @@
 
 #include <gtest/gtest.h>
 
-#include <deque>
 #include <functional>
 #include <memory>
 #include <string>
@@ -16,34 +15,13 @@
 #include "broker/node/directory_moves.h"
 #include "protocol/record_batch.h"
 #include "tests/sim/sim_files.h"
+#include "tests/unit/node/stepwise_disk.h"
 
 namespace kafka {
 
 inline constexpr Uuid moving_topic_id{7, 7};
 inline constexpr TimeMs start_ms{5'000, 1'700'000'000'000};
 inline const TopicPartition orders{"orders", 0};
-
-// Jobs run when the test says so.
-class StepwiseDisk final : public DiskThread {
- public:
-  void run(std::function<void()> job, std::function<void()> done) override {
-    jobs_.emplace_back(std::move(job), std::move(done));
-  }
-  void drain() override { jobs_.clear(); }
-  bool run_next() {
-    if (jobs_.empty()) {
-      return false;
-    }
-    const auto [job, done] = std::move(jobs_.front());
-    jobs_.pop_front();
-    job();
-    done();
-    return true;
-  }
-
- private:
-  std::deque<std::pair<std::function<void()>, std::function<void()>>> jobs_;
-};
 
 // What a controller would know. It outlives the processes.
 struct KnownDirectory {

@@ -20,7 +20,7 @@ class CleaningBroker {
   CleaningBroker(SimFiles& files, SeededRandom& random, const BrokerConfig& config, int partitions)
       : storage_(files, random, disk_, replicas_),
         cleaner_(config, files, random, storage_, replicas_, {disk_, disk_},
-                 {[this] { return clock_ms_ += piece_ms; }, last_request_ms_}, timers_, now_ms_,
+                 {[this] { return clock_us_ += piece_us; }, last_request_ms_}, timers_, now_ms_,
                  [this] { ++replaced_; }) {
     must(storage_.open(config));
     TopicReplicas& topic = replicas_.topic(tables_id, "tables");
@@ -67,7 +67,7 @@ class CleaningBroker {
   int replaced() const { return replaced_; }
   void close() { must(storage_.close(1, now_ms_)); }
 
-  int64_t piece_ms = 0;  // how long each piece of a cleaning takes on the core thread
+  int64_t piece_us = 0;  // how long each piece of a cleaning takes on the core thread
   bool has_clients = false;
 
  private:
@@ -78,7 +78,7 @@ class CleaningBroker {
   }
 
   TimeMs now_ms_ = start_ms;
-  int64_t clock_ms_ = 0;
+  int64_t clock_us_ = 0;
   int64_t last_request_ms_ = start_ms.steady - 1'000;
   StepwiseDisk disk_;
   ReplicaTable replicas_{1};
@@ -140,16 +140,32 @@ TEST_F(LogCleanerTest, ItMovesNoMoreBytesThanItMay) {
 
 TEST_F(LogCleanerTest, ItRestsAfterItsWorkOnlyWhileClientsAreServed) {
   const auto broker = start_cleaning();
-  broker->piece_ms = 1;
+  broker->piece_us = 250;
   broker->fill(0, 100);
   broker->cleaner().start();
   EXPECT_LT(broker->run_until_cleaned(0, 100), 20);
+  broker->run_event();  // it finds nothing more to do
   broker->has_clients = true;
   broker->fill(0, 100);
   while (broker->log(0).cleaning() == nullptr) {
     broker->run_event();
   }
   EXPECT_GT(broker->run_until_cleaned(0, 200), 100);  // three pieces, and a rest after each
+}
+
+TEST_F(LogCleanerTest, ItDoesNotRestWhileTheLogsGrowFasterThanItCleans) {
+  const auto broker = start_cleaning(2);
+  broker->piece_us = 250;
+  broker->has_clients = true;
+  broker->fill(0, 100);
+  broker->cleaner().start();
+  broker->run_event();
+  broker->fill(1, 200);
+  EXPECT_GT(broker->run_until_cleaned(0, 100), 100);
+  broker->run_event();
+  broker->fill(0, 50);
+  EXPECT_LT(broker->run_until_cleaned(1, 200), 20);
+  EXPECT_GT(broker->run_until_cleaned(0, 150), 100);  // it has caught up
 }
 
 // ---- A whole node ----

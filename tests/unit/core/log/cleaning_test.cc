@@ -69,7 +69,7 @@ TEST_F(CleaningTest, LargeSupersededBatchesAreSkippedAndTheirNeighborsStay) {
   EXPECT_EQ(records().size(), 3u);
 }
 
-TEST_F(CleaningTest, APieceReadsUntilItHasAPortionOfSurvivors) {
+TEST_F(CleaningTest, TheOtherThreadWritesTheSurvivorsAPortionAtATime) {
   settings_.portion_bytes = 300;
   settings_.piece_bytes = 1 << 20;
   create();
@@ -78,21 +78,58 @@ TEST_F(CleaningTest, APieceReadsUntilItHasAPortionOfSurvivors) {
   }
   roll();
   begin_cleaning();
-  int scans = 0;
-  std::vector<size_t> written;
+  const auto scan = value_of(log_->cleaning()->next(now));
+  scan->run(files_);
+  value_of(log_->cleaning()->take(*scan));
+  const auto copy = value_of(log_->cleaning()->next(now));
+  const int64_t writes_before = files_.count(FileOperation::Write);
+  copy->run(files_);
+  EXPECT_EQ(copy->written.size(), 102U);  // with the header of the epoch's first batch
+  EXPECT_EQ(std::ssize(files_.contents(file(0, ".log.cleaned"))), copy->written_bytes());
+  EXPECT_GE(files_.count(FileOperation::Write) - writes_before, copy->written_bytes() / 600);
+  value_of(log_->cleaning()->take(*copy));
+  while (step()) {
+  }
+  EXPECT_EQ(records().size(), 101U);
+}
+
+TEST_F(CleaningTest, APieceEndsWhenTheCoreThreadHasEnoughToIndex) {
+  constexpr size_t batches = CleaningWork::written_batches_max + 100;
+  settings_ = {};
+  settings_.portion_bytes = 1'000;
+  config_->segment_bytes = 1 << 30;
+  create();
+  for (size_t i = 0; i < batches; ++i) {
+    put(std::to_string(i), "value");
+  }
+  roll();
+  begin_cleaning();
+  size_t most = 0;
   while (const auto work = value_of(log_->cleaning()->next(now))) {
     work->run(files_);
-    ASSERT_TRUE(log_->cleaning()->take(*work));
-    scans += !work->copies && !work->is_sync() ? 1 : 0;
-    if (work->copies) {
-      written.push_back(work->survivors.size());
-    }
+    value_of(log_->cleaning()->take(*work));
+    most = std::max(most, work->written.size());
   }
   Cleaning::finish(*log_);
-  EXPECT_EQ(scans, 1);
-  EXPECT_GT(written.front(), 300U);  // it has passed all superseded records
-  EXPECT_LE(std::ranges::max(written), 600U);
-  EXPECT_EQ(records().size(), 101U);
+  EXPECT_LT(most, batches);
+  close_and_reopen();
+  EXPECT_EQ(records().size(), batches);
+}
+
+TEST_F(CleaningTest, AFullDiskEndsTheCleaningAndLeavesNoCopy) {
+  create();
+  for (int i = 0; i < 30; ++i) {
+    put("key" + std::to_string(i % 20), "value");
+  }
+  roll();
+  files_.space_left(500);
+  EXPECT_THROW(clean(), std::runtime_error);
+  log_->stop_cleaning();
+  EXPECT_FALSE(files_.exists(file(0, ".log.cleaned")));
+  EXPECT_EQ(records().size(), 30U);
+  files_.space_unlimited();
+  clean();
+  EXPECT_EQ(records().size(), 20U);
 }
 
 TEST_F(CleaningTest, SmallSegmentsBecomeOne) {
@@ -231,7 +268,7 @@ TEST_F(CleaningTest, ASegmentThatIsRemovedEndsTheCleaning) {
       roll();
     }
   }
-  for (int steps = 0; steps < 12; ++steps) {
+  for (int steps = 0; steps < 9; ++steps) {  // four scans, four copies and the fsync
     SCOPED_TRACE(steps);
     begin_cleaning();
     std::shared_ptr<CleaningWork> under_way;
@@ -247,7 +284,7 @@ TEST_F(CleaningTest, ASegmentThatIsRemovedEndsTheCleaning) {
     value_of(log_->truncate_fully_and_start_at(log_->log_end_offset()));
     EXPECT_EQ(log_->cleaning(), nullptr);
     value_of(deletions.run(files_, now + 100'000));
-    under_way->run(files_);  // the files that it reads are open
+    under_way->run(files_);  // the files that it reads and writes are open
     EXPECT_TRUE(under_way->outcome.has_value()) << under_way->outcome.error().message;
     for (const std::string& path : files_.paths_under(directory)) {
       EXPECT_FALSE(path.ends_with(".cleaned") || path.ends_with(".swap")) << path;

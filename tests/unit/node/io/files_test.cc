@@ -10,7 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "broker/io/disk_thread.h"
+#include "protocol/record_batch.h"
+#include "tests/unit/node/stepwise_disk.h"
 
 namespace kafka {
 namespace {
@@ -78,6 +79,21 @@ TEST_F(PosixFilesTest, ASliceOutlivesItsFileItsNameAndTheCache) {
   EXPECT_EQ(bytes, (Bytes{2, 3}));
 }
 
+TEST_F(PosixFilesTest, AWriterOutlivesItsFileAndNeverTouchesAnotherOfThatName) {
+  const std::string path = path_ + "/a";
+  const auto writer = *(*files_.open(path, OpenMode::CreateEmpty))->prepare_writes();
+  ASSERT_TRUE(writer->write_at(0, bytes_of("one")));
+  ASSERT_TRUE(writer->write_at(3, bytes_of("two")));
+  EXPECT_EQ(read_file(files_, path).value(), "onetwo");
+  ASSERT_TRUE(files_.remove(path));
+  ASSERT_TRUE(write_file(files_, path, "new"));
+  EXPECT_TRUE(writer->write_at(0, bytes_of("late")));
+  EXPECT_EQ(read_file(files_, path).value(), "new");
+  const auto failed = writer->write_at(-1, bytes_of("x"));
+  ASSERT_FALSE(failed);
+  EXPECT_EQ(failed.error().message, "write " + path + ": Invalid argument");
+}
+
 TEST_F(PosixFilesTest, AMissingFileShowsAtItsFirstUse) {
   const auto file = *files_.open(path_ + "/nothing", OpenMode::Existing);
   Bytes byte(1);
@@ -138,20 +154,6 @@ TEST_F(PosixFilesTest, ALockIsExclusiveUntilItIsDropped) {
   EXPECT_NE(files_.lock(path_ + "/.lock").value(), nullptr);
 }
 
-// Runs its jobs when the test says so.
-struct WaitingThread final : DiskThread {
-  void run(std::function<void()> job, std::function<void()> done) override {
-    steps.push_back(std::move(job));
-    steps.push_back(std::move(done));
-  }
-  void drain() override {
-    for (const auto& step : std::exchange(steps, {})) {
-      step();
-    }
-  }
-  std::vector<std::function<void()>> steps;
-};
-
 // Files of this process below `directory` that have lost their name, and still take space.
 int removed_but_open(const std::string& directory) {
   int count = 0;
@@ -164,7 +166,7 @@ int removed_but_open(const std::string& directory) {
 }
 
 TEST_F(PosixFilesTest, AnotherThreadFreesTheSpaceOfSomeRemovedFiles) {
-  WaitingThread thread;
+  StepwiseDisk thread;
   files_.free_space_on(thread);
   for (int round = 0; round < 2; ++round) {
     for (const char* name : {"/a", "/b", "/c"}) {
@@ -173,11 +175,12 @@ TEST_F(PosixFilesTest, AnotherThreadFreesTheSpaceOfSomeRemovedFiles) {
     }
     EXPECT_TRUE(files_.list(path_)->empty());
     EXPECT_EQ(removed_but_open(path_), 2);  // a quarter of eight descriptors
-    thread.drain();
+    while (thread.run_next()) {
+    }
     EXPECT_EQ(removed_but_open(path_), 0);
   }
   EXPECT_FALSE(files_.remove(path_ + "/a"));
-  EXPECT_TRUE(thread.steps.empty());
+  EXPECT_FALSE(thread.run_next());
 }
 
 TEST_F(PosixFilesTest, ADeniedFileNamesWhoseItIs) {
