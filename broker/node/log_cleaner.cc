@@ -14,11 +14,12 @@ namespace {
 constexpr int32_t portion_bytes_min = 64 << 10;
 constexpr int32_t portion_bytes_max = 1 << 20;  // a larger one would delay the clients' work
 constexpr int32_t pieces_per_second_min = 10;
-// A request waits if it arrives while the core thread works for the cleaner. Long rests between these
-// pieces of work keep the share of such requests well below one in a hundred.
-constexpr int64_t rest_per_work = 200;
+// A request waits if it arrives while the core thread works for the cleaner, and it may wait for a
+// processor while the background thread does. Long rests keep such requests far below one in a hundred.
+constexpr int64_t rest_per_core_work = 200;
+constexpr int64_t rest_per_background_work = 30;
 constexpr int64_t rest_ms_max = 200;
-constexpr int64_t clients_gone_ms = 100;  // after so long without a request, nobody needs a rest
+constexpr int64_t clients_gone_ms = 20;  // after so long without a request, nobody needs a rest
 
 }  // namespace
 
@@ -44,8 +45,8 @@ void LogCleaner::look() {
   if (config_.log_cleaner_threads > 0) {
     replicas_.for_each([&](Partition& partition) { consider(partition, dirtiest); });
   }
-  is_behind_ = due_bytes_ > 0 && dirtiest.all_due_bytes >= due_bytes_;
-  due_bytes_ = dirtiest.all_due_bytes;
+  const int64_t due_before = std::exchange(due_bytes_, dirtiest.all_due_bytes);
+  is_behind_ = due_before > 0 && (is_behind_ || due_bytes_ >= due_before);
   if (dirtiest.partition == nullptr) {
     idle_ms_ = now_ms_;
     look_after(std::max<int64_t>(config_.log_cleaner_backoff_ms, 1));
@@ -143,8 +144,8 @@ Result<bool> LogCleaner::run_next(Partition& partition) {
   if (work == nullptr) {
     return false;
   }
-  DiskThread& thread = work->is_sync() ? threads_.disk : threads_.background;
-  thread.run([this, work] { work->run(files_); }, [this, work] { on_done(*work); });
+  given_ms_ = now_ms_;
+  background_.run([this, work] { work->run(files_); }, [this, work] { on_done(*work); });
   return true;
 }
 
@@ -165,9 +166,10 @@ void LogCleaner::on_done(CleaningWork& work) {
 }
 
 int64_t LogCleaner::rest_ms() {
-  const int64_t worked_us = std::exchange(core_us_, 0);
+  const int64_t earned_ms = std::exchange(core_us_, 0) * rest_per_core_work / 1000 +
+                            (now_ms_ - given_ms_) * rest_per_background_work;
   const bool has_clients = now_ms_ - load_.last_request_ms < clients_gone_ms;
-  return has_clients && !is_behind_ ? std::min(worked_us * rest_per_work / 1000, rest_ms_max) : 0;
+  return has_clients && !is_behind_ ? std::min(earned_ms, rest_ms_max) : 0;
 }
 
 // How long to wait until no more than log.cleaner.io.max.bytes.per.second were moved.

@@ -3,15 +3,14 @@
 //   look for the dirtiest log ---- none ----> look again after log.cleaner.backoff.ms
 //        |
 //   next piece of work -> another thread -> take its result -> ... -> write the checkpoint
-//        ^-------- wait, if log.cleaner.io.max.bytes.per.second is used up, or if clients are served
-//                  and the core thread has just worked for the cleaner
+//        ^-------- wait, if log.cleaner.io.max.bytes.per.second is used up, or if clients are busy
 //
 // A piece takes a few milliseconds, so clients and other work come in between. Whatever removes or
 // renames segments of the log meanwhile ends its cleaning (core/log/cleaning.h); a later one starts
 // again.
 //
-// The rests for the sake of clients must not let the disk fill up. So a cleaning has none if, during
-// the one before it, at least as many bytes became due as were cleaned.
+// The rests for the sake of clients must not let the disk fill up. The cleaner is behind if as many
+// bytes became due during a cleaning as that one cleaned. Then it does not rest until nothing is due.
 //
 // Apache Kafka compacts log.cleaner.threads logs at a time; here any number above 0 means one.
 //
@@ -39,26 +38,22 @@ struct DirtyPart;
 
 class LogCleaner {
  public:
-  struct Threads {
-    DiskThread& background;  // reads, sorts out and writes records
-    DiskThread& disk;        // fsync
-  };
-
   struct Load {
     std::function<int64_t()> clock_us;  // steady; unlike now_ms it moves during an event
     const int64_t& last_request_ms;     // of any client
   };
 
+  // `background` reads, sorts out, writes and fsyncs records.
   // `on_replaced` is called when files of a log have to be removed after a while.
   LogCleaner(const BrokerConfig& config, Files& files, Random& random, Storage& storage,
-             ReplicaTable& replicas, Threads threads, Load load, Timers& timers,
+             ReplicaTable& replicas, DiskThread& background, Load load, Timers& timers,
              const TimeMs& now_ms, std::function<void()> on_replaced)
       : config_(config),
         files_(files),
         random_(random),
         storage_(storage),
         replicas_(replicas),
-        threads_(threads),
+        background_(background),
         load_(std::move(load)),
         timers_(timers),
         now_ms_(now_ms),
@@ -92,7 +87,7 @@ class LogCleaner {
   Random& random_;
   Storage& storage_;
   ReplicaTable& replicas_;
-  Threads threads_;
+  DiskThread& background_;
   Load load_;
   Timers& timers_;
   const TimeMs& now_ms_;
@@ -101,8 +96,9 @@ class LogCleaner {
   int64_t began_ms_ = 0;
   int64_t moved_bytes_ = 0;  // since then, read and written
   int64_t core_us_ = 0;      // what it took of the core thread since its last rest
+  int64_t given_ms_ = 0;     // when the background thread got its last piece
   int64_t due_bytes_ = 0;    // of all logs, at the last look
-  bool is_behind_ = false;   // they have not become fewer since the look before
+  bool is_behind_ = false;
   int64_t idle_ms_ = 0;
   bool stopped_ = false;
   // Their cleaning failed, and would fail again.

@@ -60,7 +60,7 @@ void NodeParts::attach(Node& owner) {
           .knows =
               [this](const Partition& replica) { return directories->controller_knows(replica); }});
   log_cleaner = std::make_unique<LogCleaner>(
-      config, files, random, storage, replicas, LogCleaner::Threads{host->background(), disk},
+      config, files, random, storage, replicas, host->background(),
       LogCleaner::Load{[this] { return host->work_clock_us(); }, last_request_ms}, timers, now_ms,
       [this] { arm_deletions(); });
   lifecycle = std::make_unique<BrokerLifecycle>(owner, timers, now_ms);

@@ -19,7 +19,7 @@ class CleaningBroker {
  public:
   CleaningBroker(SimFiles& files, SeededRandom& random, const BrokerConfig& config, int partitions)
       : storage_(files, random, disk_, replicas_),
-        cleaner_(config, files, random, storage_, replicas_, {disk_, disk_},
+        cleaner_(config, files, random, storage_, replicas_, disk_,
                  {[this] { return clock_us_ += piece_us; }, last_request_ms_}, timers_, now_ms_,
                  [this] { ++replaced_; }) {
     must(storage_.open(config));
@@ -50,6 +50,7 @@ class CleaningBroker {
     now_ms_ = {now_ms_.steady + 1, now_ms_.wall + 1};
     last_request_ms_ = has_clients ? now_ms_.steady : last_request_ms_;
     timers_.run_due(now_ms_);
+    now_ms_ = {now_ms_.steady + job_ms, now_ms_.wall + job_ms};
     disk_.run_next();
   }
   // How many milliseconds it takes until the partition is compacted up to there.
@@ -68,6 +69,7 @@ class CleaningBroker {
   void close() { must(storage_.close(1, now_ms_)); }
 
   int64_t piece_us = 0;  // how long each piece of a cleaning takes on the core thread
+  int64_t job_ms = 0;    // and on the other thread
   bool has_clients = false;
 
  private:
@@ -153,6 +155,15 @@ TEST_F(LogCleanerTest, ItRestsAfterItsWorkOnlyWhileClientsAreServed) {
   EXPECT_GT(broker->run_until_cleaned(0, 200), 100);  // three pieces, and a rest after each
 }
 
+TEST_F(LogCleanerTest, ItRestsAfterTheWorkOfTheOtherThreadToo) {
+  const auto broker = start_cleaning();
+  broker->job_ms = 2;
+  broker->has_clients = true;
+  broker->fill(0, 100);
+  broker->cleaner().start();
+  EXPECT_GT(broker->run_until_cleaned(0, 100), 100);
+}
+
 TEST_F(LogCleanerTest, ItDoesNotRestWhileTheLogsGrowFasterThanItCleans) {
   const auto broker = start_cleaning(2);
   broker->piece_us = 250;
@@ -165,7 +176,13 @@ TEST_F(LogCleanerTest, ItDoesNotRestWhileTheLogsGrowFasterThanItCleans) {
   broker->run_event();
   broker->fill(0, 50);
   EXPECT_LT(broker->run_until_cleaned(1, 200), 20);
-  EXPECT_GT(broker->run_until_cleaned(0, 150), 100);  // it has caught up
+  EXPECT_LT(broker->run_until_cleaned(0, 150), 20);
+  broker->run_event();  // it has caught up
+  broker->fill(0, 100);
+  while (broker->log(0).cleaning() == nullptr) {
+    broker->run_event();
+  }
+  EXPECT_GT(broker->run_until_cleaned(0, 250), 100);
 }
 
 // ---- A whole node ----
