@@ -8,6 +8,7 @@
 //   leader    --port P --topic T
 //             the port of the node that leads its partition 0
 //   produce   --port P --pid S --topic T --records R --size B --in-flight F --amount N --warmup W
+//             [--each 1]: with the time of each request
 //   fetch     --port P --pid S --topic T --max-bytes B --amount N --warmup W [--verify 1]
 //             N and W are requests of produce and bytes of fetch
 //   usage     --pid S
@@ -22,6 +23,7 @@
 #include <map>
 #include <numeric>
 #include <sstream>
+#include <utility>
 
 #include "tests/bench/frames.h"
 #include "tests/bench/socket.h"
@@ -223,10 +225,18 @@ int produce(const Options& options) {
   std::sort(latencies.begin(), latencies.end());
   std::printf("{\"requests\": %" PRId64
               ", \"bytes\": %zu, \"seconds\": %.6f, \"cpu_s\": %.6f, "
-              "\"p50_us\": %.1f, \"p99_us\": %.1f, \"p999_us\": %.1f, \"max_us\": %.1f}\n",
+              "\"p50_us\": %.1f, \"p99_us\": %.1f, \"p999_us\": %.1f, \"max_us\": %.1f",
               requests, batch.size() * static_cast<size_t>(requests), seconds, cpu,
               percentile(latencies, 0.5), percentile(latencies, 0.99), percentile(latencies, 0.999),
               percentile(latencies, 1.0));
+  if (options.number("each", 0) != 0) {
+    const char* before = ", \"each_ns\": [";
+    for (const int64_t latency : latencies) {
+      std::printf("%s%" PRId64, std::exchange(before, ", "), latency);
+    }
+    std::printf("]");
+  }
+  std::printf("}\n");
   return 0;
 }
 

@@ -88,7 +88,8 @@ def small_transactions(bench, kind):
 
 def cleaning(bench, kind):
     """A compacted topic is filled, then its cleaning is allowed. Then smaller ones are cleaned beside a client
-    that writes one record at a time. The client runs alone before each: the machine's speed changes meanwhile."""
+    that writes one record at a time. The client also runs alone before and after each: the difference between
+    these two is the machine's own."""
     bootstrap = started(bench, kind, log_cleaner_backoff_ms=50)
     fill_table(bootstrap, "table", bench.sizes["cleaned"])
     bench.settle()
@@ -96,26 +97,37 @@ def cleaning(bench, kind):
     clean(bench, bootstrap, "table", lambda: time.sleep(0.005))
     seconds, spent = time.monotonic() - begun, bench.usage()["cpu_s"] - spent
 
-    def honest_p99():
-        return bench.load("produce", pid=bench.server.pid, topic="honest", records=1, size=100, in_flight=1,
-                          amount=500, warmup=50)["p99_us"]
+    def write_one_by_one(took_ns, requests=1000):
+        took_ns += bench.load("produce", pid=bench.server.pid, topic="honest", records=1, size=100, in_flight=1,
+                              amount=requests, warmup=50, each=1)["each_ns"]
 
-    tables = [f"table-{number}" for number in range(6)]
+    tables = [f"table-{number}" for number in range(20)]
+    table_bytes = bench.sizes["cleaned"] / 10
     for table in tables:
-        fill_table(bootstrap, table, bench.sizes["cleaned"] / 4)
+        fill_table(bootstrap, table, table_bytes)
     os.sync()  # the kernel would write these records to disk during the measurement
     bench.settle()
-    undisturbed, disturbed = [], []
+    took_ns = {"before": [], "beside": [], "after": []}
+    seconds_beside = 0
     with processors_awake():
-        for _ in range(50):  # a JVM compiles this path first
-            honest_p99()
+        write_one_by_one([], 25_000)  # a JVM compiles this path first
         for table in tables:
-            undisturbed += [honest_p99() for _ in range(20)]
-            clean(bench, bootstrap, table, lambda: disturbed.append(honest_p99()))
+            for _ in range(8):
+                write_one_by_one(took_ns["before"])
+            begun = time.monotonic()
+            clean(bench, bootstrap, table, lambda: write_one_by_one(took_ns["beside"]))
+            seconds_beside += time.monotonic() - begun
+            for _ in range(8):
+                write_one_by_one(took_ns["after"])
     bench.server.remove()
-    return {"cleaning.mb_s": bench.sizes["cleaned"] / MEGABYTE / seconds,
-            "cleaning.cpu_s_per_gb": spent / bench.sizes["cleaned"] * 1e9,
-            "cleaning.without_p99_us": median(undisturbed), "cleaning.beside_p99_us": median(disturbed)}
+    found = {"cleaning.mb_s": bench.sizes["cleaned"] / MEGABYTE / seconds,
+             "cleaning.cpu_s_per_gb": spent / bench.sizes["cleaned"] * 1e9,
+             "cleaning.beside_mb_s": len(tables) * table_bytes / MEGABYTE / seconds_beside}
+    for when, took in took_ns.items():
+        thousandths = quantiles(took, n=1000)
+        found[f"cleaning.{when}_p99_us"] = thousandths[989] / 1e3
+        found[f"cleaning.{when}_p999_us"] = thousandths[998] / 1e3
+    return found
 
 
 def fill_table(bootstrap, table, size):
