@@ -245,8 +245,11 @@ void SimProducer::failed(int32_t index, uint64_t batch_id, ErrorCode error) {
       }
       if (is_first && queue.in_flight == 0) {
         // Nothing before it can be missing. But a leader takes any sequence as a new producer's first:
-        // if it refused this batch for want of replicas, and took the next one, this one is too late.
-        if (settings_.acks == -1 && batch->overtaken_by == 0) {
+        // if it took a later batch before this one, this one is too late. That batch may have no answer.
+        const bool may_be_overtaken =
+            batch->overtaken_by > 0 ||
+            (batch->sequence == 0 && queue.batches.size() > 1 && queue.batches[1].attempts > 0);
+        if (settings_.acks == -1 && !may_be_overtaken) {
           unexpected_error("Produce", error);
         }
         begin_anew();

@@ -338,7 +338,9 @@ void Simulation::finish() {
     }
     return true;
   });
-  await("the consumer group reads all partitions after the faults", run_us_,
+  // A leader that moves back after the faults begins the session of a dead member anew.
+  await("the consumer group reads all partitions after the faults",
+        run_us_ + int64_t{consumer_session_timeout_ms} * 1000,
         [this](std::string& why) { return consumer_group_->works_since(heal_us_, why); });
   await("everything can be read after the faults", run_us_, [this](std::string& why) {
     for (const auto& reader : last_readers_) {
