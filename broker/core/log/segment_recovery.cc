@@ -44,8 +44,10 @@ Result<Segment::Recovery> Segment::recover(const Suspect& suspect, int32_t index
   }
   const int64_t good_end = size_ - recovery->cut_bytes;
   if (recovery->cut_bytes > 0 && recovery->next_offset < suspect.synced_to) {
-    const auto next = find_behind_damage(good_end + 1, recovery->next_offset,
-                                         std::min(suspect.synced_to, suspect.end_max));
+    // The rest gets a file of its own, so it cannot have this segment's base offset.
+    const auto next =
+        find_behind_damage(good_end + 1, std::max(recovery->next_offset, base_offset_ + 1),
+                           std::min(suspect.synced_to, suspect.end_max));
     auto rest =
         next && next->has_value() ? move_rest(**next) : Result<std::unique_ptr<Segment>>(nullptr);
     if (!next || !rest) {

@@ -218,6 +218,22 @@ TEST_F(LostRecordsTest, ALongerFileOfAnotherPartitionIsReadToItsEnd) {
   EXPECT_EQ(log_->refetch_from(), 0) << "another replica has the right records";
 }
 
+TEST_F(LostRecordsTest, AFileThatBeginsBelowItsNameDoesNotBecomeTwoSegmentsOfThatName) {
+  create();
+  append_records(3);
+  value_of(log_->roll(now));
+  append_records(5);
+  value_of(log_->close(now));
+  files_.put(file(3, ".log"), log_of_another_partition(9));
+  reopen(true);
+  for (const SegmentSize& segment : log_->segment_sizes()) {
+    EXPECT_EQ(segment.bytes, std::ssize(files_.contents(file(segment.base_offset, ".log"))));
+  }
+  EXPECT_EQ(log_->segment_count(), segment_bases().size());
+  EXPECT_EQ(log_->refetch_from(), 3);
+  EXPECT_GE(append(make_batch({})).first_offset, 8);
+}
+
 TEST_F(LostRecordsTest, AShorterFileOfAnotherPartitionDoesNotFreeOffsets) {
   for (const size_t value_bytes : {10, 2'000}) {
     start_anew();
