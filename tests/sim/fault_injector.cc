@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 
+#include "broker/core/controller/broker_ids.h"
 #include "broker/core/controller/image.h"
 #include "broker/core/controller/kraft.h"
 #include "tests/sim/changed_files.h"
@@ -228,9 +229,6 @@ bool FaultInjector::is_the_only_copy(int32_t id) {
     return true;
   }
   const MetadataImage& image = node->image();
-  const auto has = [](const std::vector<int32_t>& list, int32_t broker) {
-    return std::ranges::find(list, broker) != list.end();
-  };
   for (const auto& [name, topic] : image.topics()) {
     for (const PartitionImage& partition : topic.partitions) {
       std::vector<int32_t> claims = partition.isr;
@@ -239,7 +237,7 @@ bool FaultInjector::is_the_only_copy(int32_t id) {
       const bool another = std::ranges::any_of(
           claims, [&](int32_t other) { return other != id && keeps_its_claims(other, image); });
       const bool may_lead =
-          has(claims, id) || (partition.isr.empty() && has(partition.last_known_elr, id));
+          contains(claims, id) || (partition.isr.empty() && contains(partition.last_known_elr, id));
       if (may_lead && !another) {
         return true;
       }
