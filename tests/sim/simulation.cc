@@ -338,7 +338,7 @@ void Simulation::finish() {
     }
     return true;
   });
-  // A leader that moves back after the faults begins the session of a dead member anew.
+  // The coordinator may move after the faults. That restarts the session timeout of a dead member.
   await("the consumer group reads all partitions after the faults",
         run_us_ + int64_t{consumer_session_timeout_ms} * 1000,
         [this](std::string& why) { return consumer_group_->works_since(heal_us_, why); });
