@@ -1,0 +1,60 @@
+"""clang-tidy on the new C++ files.
+
+Nearly all of its time goes into the library's headers, so the new files of one part of the project
+are checked as one unit, as the build compiles them. A unit that passed is not checked again until
+something that it includes changes.
+"""
+
+import hashlib
+import os
+import re
+import tempfile
+from concurrent.futures import ThreadPoolExecutor
+
+from workspace import HERE, PROJECT, Workspace
+
+CONFIG = PROJECT / ".clang-tidy"
+# Files in one of these folders share a unit; any other folder is a unit of its own.
+PARTS = re.compile(r"broker/tools|broker|protocol|tests/unit/\w+|tests/sim|labs/(?=[a-z])")
+
+
+def check(workspace: Workspace, files: list[str]) -> str:
+    units: dict[str, list[str]] = {}
+    for name in files:
+        part = PARTS.match(name)
+        units.setdefault(part[0] if part else os.path.dirname(name), []).append(name)
+    with ThreadPoolExecutor(min(4, len(os.sched_getaffinity(0)))) as pool:
+        return "".join(pool.map(lambda unit: check_unit(workspace, unit, files), units.values()))
+
+
+def check_unit(workspace: Workspace, unit: list[str], new_files: list[str]) -> str:
+    flags = [*(HERE / "compile_flags.txt").read_text().split(), f"-I{workspace.root}"]
+    with tempfile.NamedTemporaryFile("w", suffix=".cc") as source:
+        source.writelines(f'#include "{workspace.root / name}"\n' for name in unit)
+        source.flush()
+        passed = workspace.tools / "passed" / fingerprint(workspace, unit, source.name, flags)
+        if passed.exists():
+            return ""
+        # A template of a new header may be instantiated only in another unit.
+        shown = "/(" + "|".join(re.escape(name) for name in new_files) + ")$"
+        findings = workspace.findings(
+            "clang-tidy-19", "--quiet", f"--config-file={CONFIG}", f"--header-filter={shown}", source.name, "--", *flags
+        )
+    if "[clang-diagnostic-error]" in findings and len(unit) > 1:
+        # Two files that the build keeps apart may use one name for different things.
+        findings = "".join(check_unit(workspace, half, new_files) for half in halves(unit))
+    if not findings:
+        passed.parent.mkdir(exist_ok=True)
+        passed.touch()
+    return findings
+
+
+def halves(unit: list[str]) -> tuple[list[str], list[str]]:
+    return unit[: len(unit) // 2], unit[len(unit) // 2 :]
+
+
+def fingerprint(workspace: Workspace, unit: list[str], source: str, flags: list[str]) -> str:
+    """A checksum of everything that decides the unit's result."""
+    included = workspace.run("clang++-19", "-E", "-P", "-dD", *flags, source).stdout
+    texts = [included, CONFIG.read_text(), *unit, *((workspace.root / name).read_text("latin-1") for name in unit)]
+    return hashlib.sha256("\0".join(texts).encode()).hexdigest()
