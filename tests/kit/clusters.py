@@ -160,14 +160,14 @@ def addresses(roles, ports):
     return {"listeners": f"{client},{quorum}"}
 
 
-def wait_until(condition, what, timeout=30):
+def wait_until(condition, what, timeout=30, interval=0.02):
     """Asks until it holds; returns what it returned."""
     until = time.monotonic() + timeout
     while time.monotonic() < until:
         found = condition()
         if found:
             return found
-        time.sleep(0.02)
+        time.sleep(interval)
     raise AssertionError(f"not within {timeout} s: {what}")
 
 

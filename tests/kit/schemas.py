@@ -1,5 +1,5 @@
 """The message schemas in Apache Kafka's jars, and requests that are encoded by them: for the newer APIs, which
-no Python client has. Only flexible versions, and no tagged fields.
+no Python client has. Only flexible versions, and no tagged fields in requests.
 
     ask(wire, "ShareGroupDescribe", 1, GroupIds=["g"])["Groups"][0]["GroupState"]
 """
@@ -13,7 +13,7 @@ import uuid
 import zipfile
 
 from kit import nodes
-from kit.heartbeats import Reader, array, text
+from kit.heartbeats import Reader, array, length, text
 
 EVER = 32767
 JARS = ["clients", "metadata", "group-coordinator", "transaction-coordinator", "share-coordinator"]
@@ -39,6 +39,7 @@ def official_schemas(libs):
     return found
 
 
+@functools.cache
 def versions(text):
     """"2+" -> (2, EVER), "1-3" -> (1, 3), "none" -> None."""
     if text in (None, "none"):
@@ -72,6 +73,8 @@ class Codec:
             return text(value if nullable else value or "")
         if kind == "uuid":
             return value.bytes
+        if kind == "records":
+            return length(len(value)) + value
         fields = self.fields(field, kind)
         assert set(value) <= {one["name"] for one in fields}, f"{kind} does not have all of {list(value)}"
         return b"".join(self.encode(one, one["type"], value.get(one["name"])) for one in fields) + b"\0"
@@ -86,11 +89,14 @@ class Codec:
         if kind == "uuid":
             return uuid.UUID(bytes=reader.take("16s"))
         if kind == "records":
-            return reader.take(f"{reader.count()}s")
+            return reader.take(f"{max(reader.count(), 0)}s")
         if kind == field["type"] and self.holds(field.get("nullableVersions")) and reader.take("b") < 0:
             return None
         value = {one["name"]: self.decode(one, one["type"], reader) for one in self.fields(field, kind)}
-        assert reader.take("B") == 0, f"{kind} has tagged fields"
+        for _ in range(reader.take("B")):
+            tag, _size = reader.take("B"), reader.count()
+            [one] = [one for one in field.get("fields") or self.common[kind] if one.get("tag") == tag]
+            value[one["name"]] = self.decode(one, one["type"], reader)
         return value
 
 
