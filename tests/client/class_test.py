@@ -68,7 +68,7 @@ def release(tmp_path_factory):
     """An archive with the layout of ./lab release, around the programs that are here."""
     folder = tmp_path_factory.mktemp("release") / "kraftlab-0"
     (folder / "build").mkdir(parents=True)
-    for name in ("lab", "labs", "notes", "LICENSE"):
+    for name in ("lab", "labs", "notes", "LICENSE", "NOTICE"):
         (folder / name).symlink_to(ROOT / name)
     shutil.copytree(DIST, folder / "build/kafka", symlinks=True)
     for name in ("kraftlab", "kraftlab-links", "kraftlab-proxy", "libkraftlab-names.so"):
@@ -90,6 +90,7 @@ def test_a_template_serves_three_learners_and_their_teacher(release, tmp_path):
     names = {str(path.relative_to(course)) for path in course.rglob("*") if path.is_file()}
     assert not [name for name in names if "author" in name or name.endswith((".cc", ".h")) and "app/" not in name]
     assert "wrong_" not in (course / "labs/01_first_message/lab.toml").read_text()
+    assert {"LICENSE", "NOTICE"} <= names
     workflow = yaml.safe_load((course / ".github/workflows/classroom.yml").read_text())
     steps = workflow["jobs"]["grade"]["steps"]
     assert [step["with"]["command"] for step in steps if "command" in step.get("with", {})] == [

@@ -1,49 +1,51 @@
 ---
+# Parcel tracking, on Confluent's images: a broker with two listeners, a schema registry that keeps
+# its data in ZooKeeper, and a service that only runs a tool.
 version: '2'
 services:
-  zookeeper:
-    image: confluentinc/cp-zookeeper:5.3.1
-    hostname: zookeeper
-    ports:
-      - "2181:2181"
+  create-scans:
+    depends_on: [depot]
+    image: confluentinc/cp-kafka:5.2.4
+    command: "bash -c 'cub kafka-ready -b depot:19092 1 45 && kafka-topics --zookeeper zk:2181 --create --topic scans --replication-factor 1 --partitions 6'"
     environment:
-      ZOOKEEPER_CLIENT_PORT: 2181
-      ZOOKEEPER_TICK_TIME: 2000
+      KAFKA_ZOOKEEPER_CONNECT: ignored
+      KAFKA_BROKER_ID: ignored
 
-  # The broker
-  broker:
-    image: confluentinc/cp-enterprise-kafka:5.3.1
-    hostname: broker
-    depends_on:
-      - zookeeper
-    ports:
-      - "29092:29092"
-      - "9092:9092"
+  # Scanners outside Docker use port 9092.
+  depot:
+    hostname: depot
+    image: confluentinc/cp-enterprise-kafka:5.2.4
     environment:
-      KAFKA_BROKER_ID: 1
-      KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181'
-      KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: PLAINTEXT:PLAINTEXT,PLAINTEXT_HOST:PLAINTEXT
-      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://broker:29092,PLAINTEXT_HOST://localhost:9092
+      CONFLUENT_METRICS_ENABLE: 'false'
+      CONFLUENT_METRICS_REPORTER_BOOTSTRAP_SERVERS: depot:19092
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://depot:19092,SCANNERS://localhost:9092
+      KAFKA_BROKER_ID: 7
+      KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 100  # there is only one consumer
+      KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: SCANNERS:PLAINTEXT,PLAINTEXT:PLAINTEXT
+      KAFKA_LOG_MESSAGE_FORMAT_VERSION: "2.2"
       KAFKA_METRIC_REPORTERS: io.confluent.metrics.reporter.ConfluentMetricsReporter
       KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1
-      KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0  # fast in development
-      KAFKA_LOG_MESSAGE_FORMAT_VERSION: "2.3"
-      CONFLUENT_METRICS_REPORTER_BOOTSTRAP_SERVERS: broker:29092
-      CONFLUENT_METRICS_ENABLE: 'true'
-
-  schema-registry:
-    image: confluentinc/cp-schema-registry:5.3.1
+      KAFKA_ZOOKEEPER_CONNECT: 'zk:2181'
+    ports:
+      - "9092:9092"
+      - "19092:19092"
     depends_on:
-      - zookeeper
-      - broker
-    environment:
-      SCHEMA_REGISTRY_HOST_NAME: schema-registry
-      SCHEMA_REGISTRY_KAFKASTORE_CONNECTION_URL: 'zookeeper:2181'
+      - zk
 
-  make-topics:
-    image: confluentinc/cp-kafka:5.3.1
-    depends_on: [broker]
+  schemas:
+    image: confluentinc/cp-schema-registry:5.2.4
     environment:
-      KAFKA_BROKER_ID: ignored
-      KAFKA_ZOOKEEPER_CONNECT: ignored
-    command: "bash -c 'cub kafka-ready -b broker:29092 1 20 && kafka-topics --create --topic orders --partitions 3 --replication-factor 1 --zookeeper zookeeper:2181'"
+      SCHEMA_REGISTRY_KAFKASTORE_CONNECTION_URL: 'zk:2181'
+      SCHEMA_REGISTRY_HOST_NAME: schemas
+    depends_on:
+      - depot
+      - zk
+
+  zk:
+    hostname: zk
+    image: confluentinc/cp-zookeeper:5.2.4
+    environment:
+      ZOOKEEPER_TICK_TIME: 3000
+      ZOOKEEPER_CLIENT_PORT: 2181
+    ports:
+      - "12181:2181"

@@ -1,22 +1,24 @@
+# A library's catalog, on Debezium's images: links, variables without the prefix KAFKA_, lists that
+# are indented by one space, a manager that needs ZooKeeper, and a database that must stay as it is.
 version: '2'
 services:
-  zookeeper:
-    image: debezium/zookeeper:1.4
-    ports:
-     - 2181:2181
-  kafka:
-    image: debezium/kafka:1.4
+  catalog:
+    environment:
+     - MYSQL_DATABASE=books   # loans are in another database
+    image: debezium/example-mysql:1.2
+  changes:
+    environment:
+     - ZOOKEEPER_CONNECT=keeper:2181
+    image: debezium/kafka:1.2
+    links:
+     - keeper
     ports:
      - 9092:9092
-    links:
-     - zookeeper
+  dashboard:
     environment:
-     - ZOOKEEPER_CONNECT=zookeeper:2181
-  manager:
+      ZK_HOSTS: keeper:2181
     image: sheepkiller/kafka-manager
-    environment:
-      ZK_HOSTS: zookeeper:2181
-  mysql:
-    image: debezium/example-mysql:1.4
-    environment:
-     - MYSQL_ROOT_PASSWORD=debezium   # only for the tutorial
+  keeper:
+    image: debezium/zookeeper:1.2
+    ports:
+     - 12181:2181

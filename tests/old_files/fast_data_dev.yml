@@ -1,13 +1,15 @@
+# A ferry timetable, on one image that has a broker, ZooKeeper and more. Ports come in ranges, and
+# comments follow the values.
 version: '2'
 services:
-  kafka-cluster:
-    image: landoop/fast-data-dev:cp3.3.0
-    environment:
-      ADV_HOST: 127.0.0.1         # Change to 192.168.99.100 with Docker Toolbox
-      RUNTESTS: 0                 # Disable running tests
+  harbor:
     ports:
-      - 2181:2181                 # Zookeeper
-      - 3030:3030                 # Landoop UI
-      - 8081-8083:8081-8083       # REST Proxy, Schema Registry, Kafka Connect ports
-      - 9581-9585:9581-9585       # JMX Ports
-      - 9092:9092                 # Kafka Broker
+      - 9092:9092  # the ticket machines connect here
+      - 18081-18082:8081-8082  # two services that the new image does not have
+      - 13030:3030  # a web page, which it does not have either
+      - 19581-19582:9581-9582
+      - 12181:2181
+    environment:
+      RUNTESTS: 0  # a variable that only this image reads
+      ADV_HOST: localhost  # becomes the advertised listener
+    image: landoop/fast-data-dev:2.2

@@ -1,9 +1,10 @@
-kafka:
-  image: spotify/kafka
-  ports:
-    - "2181:2181"
-    - "9092:9092"
+# Door sensors, in the first compose format: no `version`, no `services`, one image for everything.
+sensors:
   environment:
-    ADVERTISED_HOST: localhost
+    NUM_PARTITIONS: 3
     ADVERTISED_PORT: 9092
-    NUM_PARTITIONS: 4
+    ADVERTISED_HOST: 127.0.0.1
+  ports:
+    - "9092:9092"
+    - "12181:2181"
+  image: spotify/kafka

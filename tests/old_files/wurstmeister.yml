@@ -1,20 +1,22 @@
+# A greenhouse, on wurstmeister's images: a local build, a port that Docker chooses, topics that the
+# image creates, and a command with quotes, a backslash and $$ that finds the host.
 version: '2'
 services:
-  zookeeper:
-    image: wurstmeister/zookeeper
-    ports:
-      - "2181:2181"
-  kafka:
-    build: .
-    image: wurstmeister/kafka:2.12-2.4.1
-    links:
-      - zookeeper
-    ports:
-      - "9092"
-    environment:
-      KAFKA_ADVERTISED_HOST_NAME: 192.168.99.100
-      KAFKA_ZOOKEEPER_CONNECT: zookeeper:2181
-      KAFKA_CREATE_TOPICS: "payments:1:1,accounts:3:1:compact"
-      HOSTNAME_COMMAND: "route -n | awk '/UG[ \t]/{print $$2}'"
+  greenhouse:
+    image: wurstmeister/kafka:2.12-2.3.0
+    build: ./broker
     volumes:
       - /var/run/docker.sock:/var/run/docker.sock
+    environment:
+      HOSTNAME_COMMAND: "getent hosts gateway | awk -F'[ \t]' '{print $$1}'"
+      KAFKA_CREATE_TOPICS: "humidity:2:1,valves:4:1:compact"
+      KAFKA_ZOOKEEPER_CONNECT: coordination:2181
+      KAFKA_ADVERTISED_HOST_NAME: 192.0.2.15
+    ports:
+      - "9092"
+    links:
+      - coordination
+  coordination:
+    ports:
+      - "12181:2181"
+    image: wurstmeister/zookeeper
