@@ -43,7 +43,8 @@ def expect_fail(verdict, rule, saw):
 
 def test_an_empty_ledger_of_no_orders_is_no_ledger(tmp_path):
     verdict = judged(tmp_path, "07", CONFLUENT + """
-orders = Producer({"bootstrap.servers": BOOTSTRAP, "linger.ms": 500})
+orders = Producer({"bootstrap.servers": BOOTSTRAP, "linger.ms": 60000})
+orders.list_topics("orders")  # or flush() may send the first orders while the others wait for a partition
 for order in lines("orders.txt"):
     orders.produce("orders", order)
 orders.flush()
@@ -128,6 +129,7 @@ producer.flush()
      "time.sleep(0.008)", "09.2", "is at offset"),
     ("producer.produce('readings', reading)", "09.3", "ms apart"),
 ], ids=["forged", "all-but-the-last", "twice", "at-once"])
+@pytest.mark.timing
 def test_readings_that_did_not_come_one_by_one(send, rule, saw, tmp_path):
     expect_fail(judged(tmp_path, "09", READINGS.replace("SEND", send)), rule, saw)
 
@@ -137,6 +139,7 @@ def test_readings_that_did_not_come_one_by_one(send, rule, saw, tmp_path):
     "time.sleep(max(0, due - time.time())); producer.produce('readings', reading)",
     "producer.produce('readings', reading); time.sleep(0.02)",
 ], ids=["a-slow-start-made-good", "slower"])
+@pytest.mark.timing
 def test_readings_that_came_otherwise_but_in_time(send, tmp_path):
     verdict = judged(tmp_path, "09", READINGS.replace("SEND", send))
     assert verdict["outcome"] == "PASS", verdict
@@ -269,7 +272,9 @@ def test_nothing_is_left_running(tmp_path):
     """A child in a session of its own, which no signal to the program's group reaches."""
     judged(tmp_path, "01", "#!/bin/sh\nsetsid sleep 321.$$ > /dev/null 2>&1 &\n"
            f"while ! pgrep -f sleep.321.$$ > {tmp_path}/pids; do :; done\n")
-    for pid in (tmp_path / "pids").read_text().split():
+    pids = (tmp_path / "pids").read_text().split()
+    assert pids
+    for pid in pids:
         stat = pathlib.Path(f"/proc/{pid}/stat")
         assert not stat.exists() or stat.read_text().split()[2] == "Z"
 

@@ -2,6 +2,7 @@
 
 Kafdrop's image is not started: it is not ours, and needs the network."""
 
+import contextlib
 import os
 import pathlib
 import re
@@ -21,17 +22,19 @@ TOOLS = "/opt/kafka/bin"
 RUNNING = "Transitioning from RECOVERY to RUNNING"
 MEBI = 1 << 20
 
+# Making the base image may take many minutes; each step of it has its own limit.
+pytestmark = pytest.mark.timeout(300, func_only=True)
+
 
 @pytest.fixture(scope="session")
 def engine(tmp_path_factory):
     try:
-        made = Engine()
-        made.have_base()
+        with contextlib.closing(Engine()) as made:
+            made.have_base()
+            made.build(tmp_path_factory.mktemp("context"))
+            yield made
     except Unavailable as reason:
         pytest.skip(f"Docker: {reason}")
-    made.build(tmp_path_factory.mktemp("context"))
-    yield made
-    made.close()
 
 
 @pytest.fixture
@@ -92,6 +95,7 @@ def test_without_a_variable_it_is_one_node_for_this_machine(engine, container):
     assert "cluster.id=5L6g3nShT-eMCtK--X86sw" in meta
 
 
+@pytest.mark.timing
 def test_it_stops_within_a_second_and_goes_on_where_it_was(engine, container):
     name = container()
     assert produce_and_read(engine, name, "kept") == ["one", "two"]

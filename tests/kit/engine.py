@@ -99,8 +99,12 @@ class Engine:
             raise Unavailable(f"{BASE} can neither be pulled nor made (debootstrap as root)")
         folder = state() / "bookworm"
         shutil.rmtree(folder, ignore_errors=True)
-        made = subprocess.run(["debootstrap", "--variant=minbase", "bookworm", folder], capture_output=True,
-                              text=True)
+        # In namespaces of its own, so that it leaves no process and no mounted /proc if it is stopped.
+        apart = ["unshare", "--mount", "--pid", "--fork", "--kill-child"]
+        if subprocess.run([*apart, "true"], capture_output=True).returncode != 0:
+            apart = []  # then it cannot mount anything either
+        made = subprocess.run([*apart, "debootstrap", "--variant=minbase", "bookworm", folder],
+                              capture_output=True, text=True, timeout=1200)
         if made.returncode != 0:
             raise Unavailable(f"debootstrap: {(made.stdout + made.stderr)[-300:]}")
         packed = subprocess.Popen(["tar", "-C", folder, "-c", "."], stdout=subprocess.PIPE)
