@@ -52,7 +52,8 @@ _kraftlab_options() {
     cluster) echo --port ;;
     console) echo --port --read-only --address --bootstrap ;;
     build | reset-broker) echo --yes ;;
-    test) echo --all -k --yes ;;
+    test) echo --all --long --only -k --yes ;;
+    twin) echo --seeds ;;
     lint) echo --fix --skip --root --yes ;;
     sim) echo --seeds --from --seed --seconds --nodes --shape --jobs --shrink --trace --budget --bug --bugs --bug-seconds ;;
     bench) echo --quick --only ;;
@@ -66,7 +67,7 @@ _kraftlab_complete() {
   root=$(cd "$(dirname "$(readlink -f "${COMP_WORDS[0]/#\~/$HOME}" 2>/dev/null || echo .)")" && pwd)
   if ((COMP_CWORD == 1)); then
     choices="up down status logs reset-broker build cluster console tap list start grade watch hint explain
-      evidence replay solution reset progress export class verify modernize doctor test lint sim bench release completion help"
+      evidence replay solution reset progress export class verify modernize doctor test twin lint sim bench release completion help"
   else
     case $before in
       --in) choices="cpp python go sh notebook" ;;

@@ -19,6 +19,8 @@ def pytest_collection_modifyitems(items):
     for item in items:
         if item.get_closest_marker("timeout") is None:
             item.add_marker(pytest.mark.timeout(300))
+        if item.get_closest_marker("long") and not os.environ.get("KRAFTLAB_LONG"):
+            item.add_marker(pytest.mark.skip(reason="too slow for CI: ./lab test --long runs it"))
 
 
 @pytest.fixture

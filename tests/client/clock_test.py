@@ -55,6 +55,7 @@ def who_leads(cluster):
 
 
 @pytest.mark.skipif(FAKETIME is None, reason="faketime is not installed")
+@pytest.mark.timing
 def test_a_wall_clock_that_jumps_changes_only_dates(tmp_path):
     nodes = {1: combined(WithItsOwnDate), 2: broker(WithItsOwnDate)}
     with Cluster(tmp_path, nodes, properties={"broker.heartbeat.interval.ms": "200",

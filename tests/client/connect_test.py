@@ -9,7 +9,6 @@ because rows are set by key.
 By default on one broker; KRAFTLAB_LONG=1: also on three, with more kills."""
 
 import json
-import os
 
 import pytest
 from confluent_kafka import Consumer, TopicPartition
@@ -174,7 +173,7 @@ def test_files_and_tables_are_copied(kafka_libs, tmp_path, postgres):
 
 
 @pytest.mark.timeout(900)
-@pytest.mark.skipif(not os.environ.get("KRAFTLAB_LONG"), reason="a minute or two more, with KRAFTLAB_LONG=1")
+@pytest.mark.long
 def test_files_and_tables_are_copied_by_a_cluster(kafka_libs, tmp_path, postgres):
     replicated = {"transaction.state.log.replication.factor": "3", "transaction.state.log.min.isr": "2",
                   "min.insync.replicas": "2", **SHORT_SESSIONS}

@@ -2,7 +2,6 @@
 wrong solution fails on the same rule as on our broker. All share one Kafka, which is emptied before
 each run; but for lab 03, whose Kafka is what the learner's compose file says."""
 
-import os
 
 import pytest
 from client import labs_test
@@ -49,7 +48,7 @@ def test_a_lab_judges_alike_on_apache_kafka(folder, lab, expect, scratch, tmp_pa
     labs_test.check_verdict(verdict, solution)
 
 
-@pytest.mark.skipif(not os.environ.get("KRAFTLAB_LONG"), reason="starts an Apache Kafka for each run: KRAFTLAB_LONG=1")
+@pytest.mark.long
 @pytest.mark.parametrize("lab, folder, solution", [each for each in labs_test.solutions() if each.values[0] == "19"])
 def test_the_queue_judges_alike_on_apache_kafka(lab, folder, solution, tmp_path, compiled):
     """Its short locks are properties of the broker."""

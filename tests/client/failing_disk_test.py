@@ -8,6 +8,7 @@ import pathlib
 import shutil
 
 import confluent_kafka
+import pytest
 from confluent_kafka.admin import AdminClient, NewTopic
 
 from kit.clusters import Cluster, broker, controller
@@ -91,6 +92,7 @@ def test_a_broker_whose_only_directory_is_removed_ends(tmp_path):
         assert "FATAL Shutdown broker because the directory of the metadata log failed" in log
 
 
+@pytest.mark.timing
 def test_leaders_move_from_a_directory_that_vanishes(tmp_path):
     """Apache Kafka 4.3.0 acknowledges into the deleted files for up to 5 s more: until its next checkpoint."""
     cluster = Cluster(tmp_path, {1: controller(Kraftlab), 2: broker(Kraftlab), 3: broker(Kraftlab)})

@@ -38,11 +38,13 @@ def cluster(tmp_path):
 
 
 @pytest.mark.timeout(60 + 15 * FAILOVERS)
+@pytest.mark.timing
 def test_leaders_killed(cluster):
     # Of a few the longest is no percentile: one may have waited for librdkafka's scan once a second.
     assert tell("killed", end_leaders(cluster, "kill", FAILOVERS)) < (1 if FAILOVERS >= 100 else 2)
 
 
 @pytest.mark.timeout(60 + 15 * FAILOVERS)
+@pytest.mark.timing
 def test_leaders_stopped(cluster):
     assert tell("stopped", end_leaders(cluster, "stop", max(2, FAILOVERS // 3))) < 1

@@ -70,6 +70,7 @@ def heeds_sigterm_within(node, seconds):
     ("127.0.0.2", MEMORY | {"fetch sessions of 100,000 unknown partitions":
                             lambda port: memory.sessions_of_unknown_partitions(port, sessions=5)}),
 ], ids=["from the same address", "from another address"])
+@pytest.mark.timing
 def test_no_client_stops_the_others(tmp_path, attackers, rows):
     held, seen = [], []
     with Kraftlab(tmp_path / "node") as node:

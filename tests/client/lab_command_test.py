@@ -195,6 +195,7 @@ def lines_until(stream, beginning):
 
 @pytest.mark.parametrize("folder", [folder for folder, _ in LABS], ids=lambda f: f.name)
 def test_a_translated_lab_is_translated_whole(folder):
+    assert "ru" in languages_of(folder)
     for language in languages_of(folder):
         texts = tomllib.loads((folder / f"lab.{language}.toml").read_text())
         assert texts["title"] and texts["goal"] and texts["first_step"] and texts["messages"]
@@ -207,7 +208,9 @@ def test_a_translated_lab_is_translated_whole(folder):
 
 @pytest.mark.parametrize("folder", [folder for folder, _ in LABS], ids=lambda f: f.name)
 def test_hints_fit_80_columns(folder):
-    assert [(hint.name, line) for hint in sorted((folder / "hints").glob("*.md"))
+    hints = sorted((folder / "hints").glob("*.md"))
+    assert hints
+    assert [(hint.name, line) for hint in hints
             for line in hint.read_text().splitlines() if len(line) > 80] == []
 
 
@@ -318,7 +321,7 @@ def test_the_shell_completes(shell):
 
 
 @pytest.mark.parametrize("command", ["up", "down", "status", "logs", "build", "reset-broker", "cluster",
-                                     "completion", "sim", "bench", "test"])
+                                     "completion", "sim", "bench", "test", "lint", "twin"])
 def test_help_does_nothing_but_help(command, tmp_path):
     data = tmp_path / "broker/data"
     data.mkdir(parents=True)

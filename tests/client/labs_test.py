@@ -36,10 +36,9 @@ NEEDS = {lab["id"]: lab.get("needs", "") for _, lab in LABS}
 def solutions():
     for folder, lab in LABS:
         for solution in lab["solutions"]:
-            if solution.get("long") and not os.environ.get("KRAFTLAB_LONG"):
-                continue
             name = solution["path"].removeprefix("author/").removesuffix(".patch").replace("/", "_")
-            yield pytest.param(lab["id"], folder, solution, id=f"{lab['id']}-{name}")
+            yield pytest.param(lab["id"], folder, solution, id=f"{lab['id']}-{name}",
+                               marks=[pytest.mark.long] if solution.get("long") else [])
 
 
 def skip_without(needs):
@@ -154,6 +153,13 @@ def languages_of(folder):
 def check_translation(state, verdict, language):
     """Not one sentence of the verdict is left in English."""
     shown = kraftlab(state, "replay", verdict["run"], "--lang", language).stdout
+    english = kraftlab(state, "replay", verdict["run"], "--lang", "en").stdout
+    assert verdict["outcome"] in shown and shown != english, shown
+    [folder] = [folder for folder, lab in LABS if lab["id"] == verdict["lab"]]
+    rules = tomllib.loads((folder / f"lab.{language}.toml").read_text())["rules"]
+    failed_rules = [f["rule"] for f in verdict["findings"] if f["outcome"] == "FAIL"]
+    for rule in failed_rules[:1] or [f["rule"] for f in verdict["findings"]]:
+        assert "".join(rules[rule]["sentence"].split()) in "".join(shown.split()), shown
     for finding in verdict["findings"]:
         assert finding["sentence"] not in " ".join(shown.split())
     if verdict["outcome"] == "FAIL":

@@ -6,6 +6,7 @@ import shutil
 import subprocess
 import threading
 
+import pytest
 from confluent_kafka import Consumer, Producer
 from confluent_kafka.admin import AdminClient
 from kit.clusters import wait_until
@@ -81,6 +82,7 @@ def kind_of(client_id):
     return client_id.rpartition("-")[0]
 
 
+@pytest.mark.timing
 def test_only_clients_that_cannot_reach_the_advertised_address_are_told_of(tmp_path):
     [nowhere] = free_ports(1)
     with node_that_advertises(tmp_path / "wrong", "127.0.0.1", nowhere) as wrong, \

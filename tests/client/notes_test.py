@@ -43,6 +43,8 @@ def commands_of(note):
 
 NOTES = {note.stem: commands_of(note) for note in sorted((ROOT / "notes").glob("*.md"))}
 NOTES = {name: commands for name, commands in NOTES.items() if commands}
+AGAINST_THE_CLOCK = {"rebalance", "retention"}  # they show what holds for only a few seconds
+assert AGAINST_THE_CLOCK < NOTES.keys(), 'no commands were found under "## See it"'
 
 
 def pattern_of(lines):
@@ -100,7 +102,8 @@ def skip_without_tools(commands):
             pytest.skip(f"{tool} is not installed")
 
 
-@pytest.mark.parametrize("name", [name for name, typed in NOTES.items() if not needs_cluster(typed)])
+@pytest.mark.parametrize("name", [pytest.param(name, marks=[pytest.mark.timing] if name in AGAINST_THE_CLOCK else [])
+                                  for name, typed in NOTES.items() if not needs_cluster(typed)])
 def test_a_note_shows_what_one_broker_does(name, tmp_path):
     skip_without_tools(NOTES[name])
     with nodes.Kraftlab(tmp_path / "broker", {"log.retention.check.interval.ms": 500,

@@ -37,8 +37,8 @@ def graded(state, solution, lab="01"):
 @pytest.mark.parametrize("lab, solution", [
     ("01", "labs/01_first_message/author/reference_console"),
     ("01", "labs/01_first_message/author/reference_python"),
-    pytest.param("01", "labs/01_first_message/author/reference_go", marks=pytest.mark.skipif(
-        not os.environ.get("KRAFTLAB_LONG") or not shutil.which("go"), reason="compiles Go's library")),
+    pytest.param("01", "labs/01_first_message/author/reference_go", marks=[
+        pytest.mark.long, pytest.mark.skipif(not shutil.which("go"), reason="go is not installed")]),
     ("13", "labs/13_two_brokers/author/reference_cpp")])
 def test_an_honest_program_passes(lab, solution, tmp_path):
     verdict, log = graded(tmp_path, ROOT / solution, lab)
@@ -56,6 +56,7 @@ def test_no_file_of_the_teacher_and_no_variable_can_be_read(tmp_path, monkeypatc
         ls {pathlib.Path.home()} {tmp_path}; touch {ROOT}/x /usr/x /x; echo "user $(id -u)" """)
     (solution / "steal").symlink_to(secret)
     log = graded(tmp_path, solution)[1]
+    assert re.search(r"user \d+", log), f"the program did not run to its end: {log}"
     assert "forty-two" not in log and "do-not-tell" not in log, log
     assert not re.search(r"(?m)^root:[^:]*:\d+:", log), "a line of /etc/shadow"
     assert not (ROOT / "x").exists()
@@ -131,7 +132,7 @@ HOSTILE = {
 
 
 @needs_sandbox
-@pytest.mark.skipif(not os.environ.get("KRAFTLAB_LONG"), reason="runs forty programs")
+@pytest.mark.long
 @pytest.mark.timeout(900)
 def test_forty_handed_in_folders_become_one_table(tmp_path):
     folder = tmp_path / "handed-in"

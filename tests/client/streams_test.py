@@ -6,7 +6,6 @@ The application uses a classic group, or a streams group (KIP-1071).
 By default on one broker; KRAFTLAB_LONG=1: also on three, with more kills."""
 
 import collections
-import os
 import random
 import subprocess
 
@@ -118,7 +117,7 @@ def test_each_word_is_counted_exactly_once(properties, kafka_libs, tmp_path):
 
 
 @pytest.mark.timeout(900)
-@pytest.mark.skipif(not os.environ.get("KRAFTLAB_LONG"), reason="a minute or two more, with KRAFTLAB_LONG=1")
+@pytest.mark.long
 @BOTH_PROTOCOLS
 def test_each_word_is_counted_exactly_once_by_a_cluster(properties, kafka_libs, tmp_path):
     replicated = {"transaction.state.log.replication.factor": "3", "transaction.state.log.min.isr": "2",
@@ -132,7 +131,7 @@ def streams_group(node, *view):
                       "--group", "word-count", *view).stdout
 
 
-@pytest.mark.skipif(not os.environ.get("KRAFTLAB_LONG"), reason="a minute more, with KRAFTLAB_LONG=1")
+@pytest.mark.long
 @pytest.mark.parametrize("kind", [nodes.Kraftlab, nodes.ApacheKafka])
 def test_a_standby_goes_on_counting(kind, kafka_libs, tmp_path):
     """Two instances with at_least_once. One is killed after it has committed everything."""

@@ -51,9 +51,8 @@ class Tap:
         return said
 
 
-KINDS = [nodes.Kraftlab]
-if os.environ.get("KRAFTLAB_LONG") and nodes.libs() is not None:
-    KINDS.append(nodes.ApacheKafka)
+KINDS = [nodes.Kraftlab, pytest.param(nodes.ApacheKafka, marks=[
+    pytest.mark.long, pytest.mark.skipif(nodes.libs() is None, reason="needs Apache Kafka's jars")])]
 
 
 @pytest.fixture(scope="module", params=KINDS, ids=lambda kind: kind.name)

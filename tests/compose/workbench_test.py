@@ -25,7 +25,7 @@ def test_it_has_what_the_build_needs():
 
 
 @pytest.mark.timeout(1800)
-@pytest.mark.skipif(not os.environ.get("KRAFTLAB_LONG"), reason="builds an image: KRAFTLAB_LONG=1")
+@pytest.mark.long
 def test_a_lab_is_graded_in_it(tmp_path):
     try:
         engine = Engine()

@@ -30,14 +30,13 @@ def solutions():
     """Of each lab one that passes and one that fails; in Python, if there is one: it needs no compiler."""
     for folder in LABS:
         lab = tomllib.loads((folder / "lab.toml").read_text())
-        if lab["id"] != "08" and not os.environ.get("KRAFTLAB_LONG"):
-            continue
         for expected in ("pass", "fail"):
             judged = [each for each in lab["solutions"] if each["expect"] == expected and
                       each["path"].startswith("author/") and each.get("needs") != "go"]
             judged.sort(key=lambda each: not each.get("needs", "").startswith("python:"))
             yield pytest.param(lab["id"], folder / judged[0]["path"], expected,
-                               id=f"{lab['id']}-{expected}")
+                               id=f"{lab['id']}-{expected}",
+                               marks=[] if lab["id"] == "08" else [pytest.mark.long])
 
 
 @pytest.fixture(scope="module")

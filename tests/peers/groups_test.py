@@ -76,6 +76,7 @@ def test_the_tool_prints_the_same(shared_node, apache_kafka, java_tools):
 # ---- clients
 
 
+@pytest.mark.timing
 def test_members_come_and_go(either):
     create(either, "t", 4)
     fill(either, "t", 4, COUNT // 4)

@@ -2,7 +2,6 @@
 controller's own metadata log says afterwards. Apache Kafka's controller leaves the choice to such a broker."""
 
 import json
-import os
 import pathlib
 import re
 
@@ -34,10 +33,10 @@ def assigned(controller_node, partitions):
     return found if len(found) == partitions else None
 
 
-PAIRS = {"our broker, real controller": (Kraftlab, ApacheKafka)}
-if os.environ.get("KRAFTLAB_LONG"):
-    PAIRS |= {"real broker, our controller": (ApacheKafka, Kraftlab), "ours": (Kraftlab, Kraftlab),
-              "both real": (ApacheKafka, ApacheKafka)}
+PAIRS = {"our broker, real controller": (Kraftlab, ApacheKafka),
+         "real broker, our controller": pytest.param(ApacheKafka, Kraftlab, marks=pytest.mark.long),
+         "ours": pytest.param(Kraftlab, Kraftlab, marks=pytest.mark.long),
+         "both real": pytest.param(ApacheKafka, ApacheKafka, marks=pytest.mark.long)}
 
 
 @pytest.mark.parametrize("brokers, controllers", PAIRS.values(), ids=PAIRS)

@@ -26,6 +26,7 @@ def start_again(cluster, node_id):
                    f"controller {node_id} catches up")
 
 
+@pytest.mark.timing
 def test_one_controller_and_two_brokers_of_ours(tmp_path):
     parts = {1: controller(Kraftlab), 2: broker(Kraftlab), 3: broker(Kraftlab)}
     with Cluster(tmp_path, parts) as cluster:
@@ -45,6 +46,7 @@ def test_one_controller_and_two_brokers_of_ours(tmp_path):
         traffic.check()
 
 
+@pytest.mark.timing
 def test_three_nodes_of_ours_lose_the_active_controller(tmp_path):
     with Cluster(tmp_path, {i: combined(Kraftlab) for i in (1, 2, 3)}) as cluster:
         create_topic(cluster.bootstrap, "numbers", partitions=3, replicas=3, min_insync_replicas="2")
@@ -60,6 +62,7 @@ def test_three_nodes_of_ours_lose_the_active_controller(tmp_path):
         traffic.check(group="readers")
 
 
+@pytest.mark.timing
 def test_a_clean_stop_is_not_felt(tmp_path):
     with Cluster(tmp_path, {i: combined(Kraftlab) for i in (1, 2, 3)}, dynamic=True) as cluster:
         create_topic(cluster.bootstrap, "numbers", replicas=3)
@@ -244,6 +247,7 @@ def test_all_controllers_move_at_once(tmp_path):
                                for i in cluster.voters), "every voter record is renewed", 15)
 
 
+@pytest.mark.timing
 def test_the_quorum_tool_says_soon_that_there_is_no_leader(tmp_path):
     with Cluster(tmp_path, {i: combined(Kraftlab) for i in (1, 2, 3)}) as cluster:
         leader = cluster.quorum().leader  # it would believe for another three seconds that it leads

@@ -3,7 +3,6 @@ kafka-leader-election (Apache Kafka's own and ours) and kafka-replica-verificati
 traffic."""
 
 import json
-import os
 import pathlib
 import subprocess
 import time
@@ -103,9 +102,8 @@ def verify_replicas(cluster, topic):
             verification.kill()
 
 
+@pytest.mark.parametrize("tools", ["java", pytest.param("ours", marks=pytest.mark.long)], indirect=True)
 def test_a_throttle_slows_a_move_down_and_is_taken_away(tools, cluster, tmp_path):
-    if tools is OurTools and not os.environ.get("KRAFTLAB_LONG"):
-        pytest.skip("ten seconds more, with KRAFTLAB_LONG=1")
     create_topic(cluster.bootstrap, "heavy")
     producer = Producer({"bootstrap.servers": cluster.bootstrap, **QUIET})
     for _ in range(40):

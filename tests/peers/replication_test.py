@@ -57,6 +57,7 @@ def kill_leaders(cluster, topic, replicas, rounds, timeout=5):
         in_sync(cluster, topic, replicas, timeout)
 
 
+@pytest.mark.timing
 def test_leaders_killed_one_after_the_other(tmp_path):
     parts = {1: controller(Kraftlab), **{i: broker(Kraftlab) for i in (2, 3, 4)}}
     with Cluster(tmp_path, parts) as cluster:
@@ -70,6 +71,7 @@ def test_leaders_killed_one_after_the_other(tmp_path):
         same_bytes(cluster, (2, 3, 4), "numbers")
 
 
+@pytest.mark.timing
 def test_two_brokers_in_turn(tmp_path):
     """The two-broker exercise: with one dead the other goes on, and both have all of it afterwards."""
     parts = {1: controller(Kraftlab), 2: broker(Kraftlab), 3: broker(Kraftlab)}
@@ -98,6 +100,7 @@ def test_a_replica_that_was_away_catches_up(tmp_path):
         same_bytes(cluster, (2, 3), "numbers")
 
 
+@pytest.mark.timing
 def test_a_follower_that_hangs_falls_out_and_comes_back(tmp_path):
     parts = {1: controller(Kraftlab), 2: broker(Kraftlab), 3: broker(Kraftlab)}
     with Cluster(tmp_path, parts, properties={"replica.lag.time.max.ms": "1000"}) as cluster:

@@ -2,7 +2,6 @@
 KRAFTLAB_LONG=1 also runs Apache Kafka's tools against kraftlab's broker."""
 
 import functools
-import os
 import signal
 import subprocess
 
@@ -16,7 +15,7 @@ SEQUENCES = read_cases(CASES.with_name("share_cases.txt"))
 QUICK = {"group.share.heartbeat.interval.ms": 100, "group.share.min.heartbeat.interval.ms": 100,
          "group.share.assignment.interval.ms": 0, "offsets.topic.num.partitions": 1,
          "share.coordinator.state.topic.num.partitions": 1, "transaction.state.log.num.partitions": 1}
-PAIRS = [("ours", "kafka"), ("ours", "kraftlab")] + ([("java", "kraftlab")] if os.environ.get("KRAFTLAB_LONG") else [])
+PAIRS = [("ours", "kafka"), ("ours", "kraftlab"), pytest.param("java", "kraftlab", marks=pytest.mark.long)]
 
 
 @pytest.fixture(scope="module")

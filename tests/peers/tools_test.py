@@ -440,6 +440,7 @@ def test_the_tree_has_what_kafka_has():
             "consumer.properties"} <= {path.name for path in (nodes.dist() / "config").iterdir()}
 
 
+@pytest.mark.timing
 def test_tools_start_in_milliseconds():
     def seconds():
         began = time.monotonic()

@@ -1,11 +1,10 @@
-// The simulation as a test: some seeds within a fixed budget of real time, and that a seed decides
-// everything. KRAFTLAB_SIM_SEEDS=1000 runs more of them.
+// The simulation as a test: 60 seeds, and that a seed decides everything.
+// KRAFTLAB_SIM_SEEDS=1000 runs more of them.
 #include "tests/sim/simulation.h"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <chrono>
 #include <cstdlib>
 #include <numeric>
 #include <vector>
@@ -21,18 +20,12 @@ uint64_t seeds_wanted() {
 }
 
 TEST(Simulation, NoRuleIsBroken) {
-  const auto began = std::chrono::steady_clock::now();
-  const bool unbounded = std::getenv("KRAFTLAB_SIM_SEEDS") != nullptr;
-  uint64_t ran = 0;
-  for (uint64_t seed = 1; seed <= seeds_wanted(); ++seed, ++ran) {
+  ASSERT_GT(seeds_wanted(), 0U) << "KRAFTLAB_SIM_SEEDS must be a number of seeds";
+  for (uint64_t seed = 1; seed <= seeds_wanted(); ++seed) {
     const Outcome outcome = run_seed({.seed = seed, .shape = {}, .without = {}});
     ASSERT_TRUE(outcome.ok()) << "seed " << seed << ": " << outcome.rule << ": " << outcome.what
                               << "\nsee it with: kraftlab-sim --seed " << seed << " --trace";
-    if (!unbounded && std::chrono::steady_clock::now() - began > std::chrono::seconds(15)) {
-      break;  // a slow machine
-    }
   }
-  EXPECT_GT(ran, 0U);
 }
 
 // In seed 7 a replica is truncated while its copy has more.

@@ -1,0 +1,23 @@
+# shellcheck shell=bash disable=SC2154  # the caller sets $root, $build and $state
+# Apache Kafka's jars and the Python clients, for tests/run and ./lab twin.
+
+source "$root/tests/kit/install.sh"
+
+# Sets KRAFTLAB_KAFKA_LIBS; unsets it and returns 1 if the jars cannot be fetched.
+fetch_apache_kafka() {
+  export KRAFTLAB_KAFKA_LIBS=$state/peers/kafka-4.3.0
+  install_jars "$root/tests/peers/pom.xml" "$KRAFTLAB_KAFKA_LIBS" &&
+    compgen -G "$KRAFTLAB_KAFKA_LIBS/*.jar" >/dev/null && return
+  rm -f "$KRAFTLAB_KAFKA_LIBS/pom.xml"  # the next run fetches them again
+  unset KRAFTLAB_KAFKA_LIBS
+  return 1
+}
+
+fetch_python_clients() {
+  install_python_packages "$root/tests/client/requirements.txt" "$state/venv"
+}
+
+# Where the tests in Python find the programs.
+export_folders() {
+  export KRAFTLAB_ROOT=$root KRAFTLAB_BUILD=$build KRAFTLAB_DIST=$build/kafka
+}

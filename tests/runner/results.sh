@@ -1,0 +1,92 @@
+# shellcheck shell=bash disable=SC2154  # tests/run sets $reports
+# The results of a test run. They are lines of $reports/results.tsv, one for each test:
+#
+#   OUTCOME <tab> NAME <tab> REASON      OUTCOME: passed, failed, skipped, or retried (passed at last)
+
+begin_results() {
+  rm -rf "$reports"
+  mkdir -p "$reports"
+  : >"$reports/results.tsv"
+}
+
+heading() { printf '\n== %s  (%d s)\n' "$*" "$SECONDS"; }
+
+# record OUTCOME NAME [REASON]
+record() { printf '%s\t%s\t%s\n' "$1" "$2" "${3:-}" >>"$reports/results.tsv"; }
+
+# record_command NAME COMMAND...: one test, which passes if the command does.
+record_command() {
+  if "${@:2}"; then record passed "$1"; else record failed "$1"; fi
+}
+
+# The result lines of a JUnit file of ctest or pytest.
+junit_results() {
+  awk -v RS='<' '
+    function attribute(key,    value) {
+      if (!match($0, "[ \t\n]" key "=\"[^\"]*")) return ""
+      value = substr($0, RSTART + length(key) + 3, RLENGTH - length(key) - 3)
+      gsub(/&quot;/, "\"", value); gsub(/&lt;/, "<", value); gsub(/&gt;/, ">", value)
+      gsub(/&#[0-9]+;|[\t\n]/, " ", value); gsub(/&amp;/, "\\&", value)
+      return value
+    }
+    function flush() { if (name != "") print outcome "\t" name "\t" reason }
+    /^testcase[ \t\n]/ {
+      flush()
+      name = attribute("name"); file = attribute("classname"); outcome = "passed"; reason = ""
+      if (file != "" && file != name) name = file "::" name
+      if (attribute("status") == "disabled") { outcome = "skipped"; reason = "disabled" }
+    }
+    /^(failure|error)[ \t\n>\/]/ { outcome = "failed"; reason = "" }
+    /^skipped[ \t\n>\/]/ && outcome != "failed" { outcome = "skipped"; reason = attribute("message") }
+    END { flush() }' "$1"
+}
+
+# results_of STATUS REPORT: as junit_results, and a failure if the report does not explain the status.
+results_of() {
+  local lines=''
+  if [[ -s $2 ]]; then lines=$(junit_results "$2"); fi
+  if [[ -n $lines ]]; then printf '%s\n' "$lines"; fi
+  if [[ ! -s $2 ]]; then
+    printf 'failed\t%s\tthe test program wrote no report\n' "${2##*/}"
+  elif (($1 != 0)) && ! grep -q '^failed' <<<"$lines"; then
+    printf 'failed\t%s\tthe test program ended with status %d\n' "${2##*/}" "$1"
+  fi
+}
+
+# record_report STATUS REPORT
+record_report() { results_of "$1" "$2" >>"$reports/results.tsv"; }
+
+# record_two_tries STATUS REPORT SECOND_STATUS SECOND_REPORT: a failure is forgiven only if the second
+# report has that very test as passed.
+record_two_tries() {
+  awk -F'\t' -v OFS='\t' '
+    $1 == "first" { is_first = 1; next }
+    !is_first { if (second[$2] != "failed") second[$2] = $1; next }
+    $1 == "failed" && second[$2] == "passed" { $1 = "retried" }
+    { print; in_first[$2] }
+    END { for (name in second) if (second[name] == "failed" && !(name in in_first)) print "failed", name, "" }
+  ' < <(results_of "$3" "$4"; echo first; results_of "$1" "$2") >>"$reports/results.tsv"
+}
+
+# Prints the summary, and exits.
+finish() {
+  if [[ ! -s $reports/results.tsv ]]; then record failed "no test ran" "check the name after -k"; fi
+  heading "summary"
+  awk -F'\t' -v seconds="$SECONDS" '
+    { count[$1]++ }
+    $1 == "skipped" { if (!skips[$3]++) reasons[++reason_count] = $3; names[$3] = names[$3] "  " $2 "\n" }
+    $1 == "retried" { retried = retried "PASSED ONLY AT THE SECOND TRY: " $2 "\n" }
+    $1 == "failed" { failed = failed "FAILED: " $2 ($3 == "" ? "" : ": " $3) "\n" }
+    END {
+      for (i = 1; i <= reason_count; i++) printf "SKIPPED %d: %s\n%s", skips[reasons[i]], reasons[i], names[reasons[i]]
+      printf "%s%s\ntotal time: %d s\n", retried, failed, seconds
+      printf "%d passed, %d failed, %d skipped\n", count["passed"] + count["retried"], count["failed"], count["skipped"]
+      exit (count["failed"] > 0)
+    }' "$reports/results.tsv"
+  exit
+}
+
+stop() {
+  record failed "$*"
+  finish
+}

@@ -1,0 +1,158 @@
+"""tests/run, on a small project of its own: real ctest and pytest, and scripts in place of the build."""
+
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+TESTS = Path(__file__).resolve().parents[1]
+FAILS_ONCE = """
+def test_flaky():
+    first = not Path("tried").exists()
+    Path("tried").touch()
+    assert not first
+"""
+
+
+class Project:
+    def __init__(self, root):
+        self.root = root
+        shutil.copytree(TESTS / "runner", root / "tests/runner", ignore=shutil.ignore_patterns("*.py", "__pycache__"))
+        shutil.copytree(TESTS / "kit", root / "tests/kit")
+        for name in ("run", "pytest.ini", "conftest.py"):
+            shutil.copy(TESTS / name, root / "tests")
+        self.script("lab", 'echo "$*" >>lab-calls; echo 1')
+        self.script("bin/ninja", "")
+        self.script("tests/fuzz/run", "")
+        self.script("bin/mvn", 'for last; do :; done; touch "${last#*=}/kafka.jar"')
+        # One process: starting four workers takes longer than all the rest.
+        self.script(".lab/venv/bin/python", f'exec {sys.executable} "$@" -n 0')
+        for name in ("tests/peers/pom.xml", "tests/client/requirements.txt", ".lab/venv/requirements.txt"):
+            self.write(name, "")
+        self.unit_test("true")
+        self.python_tests("def test_fine(): pass")
+
+    def write(self, name, text):
+        (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+        (self.root / name).write_text(text)
+
+    def script(self, name, text):
+        self.write(name, f"#!/bin/sh\n{text}\n")
+        (self.root / name).chmod(0o755)
+
+    def unit_test(self, text, folder="build"):
+        self.script(f"{folder}/unit", text)
+        self.write(f"{folder}/CTestTestfile.cmake", f"add_test(unit_node.Test {self.root}/{folder}/unit)\n")
+
+    def python_tests(self, text):
+        self.write("tests/client/some_test.py", f"import os, pytest\nfrom pathlib import Path\n{text}\n")
+
+    def run(self, *arguments, **variables):
+        """The exit status, and the summary."""
+        environment = {"PATH": f"{self.root}/bin:{os.environ['PATH']}", "KRAFTLAB_RETRY_SECONDS": "0", **variables}
+        done = subprocess.run(
+            [self.root / "tests/run", *arguments], cwd=self.root, env=environment, text=True, capture_output=True
+        )
+        print(done.stdout, done.stderr)
+        return done.returncode, done.stdout.partition("== summary")[2]
+
+
+@pytest.fixture
+def project(tmp_path):
+    return Project(tmp_path)
+
+
+def test_a_unit_test_that_fails_once_fails_the_run(project):
+    project.unit_test("[ -e tried ] || { touch tried; exit 1; }")
+    status, summary = project.run()
+    assert status == 1 and "FAILED: unit_node.Test\n" in summary
+    assert project.run()[0] == 0
+
+
+def test_a_python_test_that_fails_once_fails_the_run(project):
+    project.python_tests(FAILS_ONCE)
+    status, summary = project.run("--all")
+    assert status == 1 and "FAILED: client.some_test::test_flaky\n" in summary
+    assert summary.endswith("\n2 passed, 1 failed, 0 skipped\n")
+
+
+def test_a_timing_test_runs_last_and_is_named_if_it_needs_a_second_try(project):
+    project.python_tests(f"@pytest.mark.timing{FAILS_ONCE}\ndef test_other(): assert not Path('tried').exists()")
+    status, summary = project.run("--all")
+    assert status == 0 and "PASSED ONLY AT THE SECOND TRY: client.some_test::test_flaky\n" in summary
+    assert summary.endswith("\n4 passed, 0 failed, 0 skipped\n")
+
+
+@pytest.mark.parametrize("second_try", ["assert False", "pytest.skip('no')", "os._exit(0)"])
+def test_a_timing_test_must_pass_its_second_try(second_try, project):
+    project.python_tests(f"@pytest.mark.timing{FAILS_ONCE}    {second_try}")
+    status, summary = project.run("--all")
+    assert status == 1 and "FAILED: client.some_test::test_flaky\n" in summary
+
+
+def test_a_suite_that_ends_without_a_report_fails(project):
+    project.python_tests("def test_exit(): os._exit(0)")
+    status, summary = project.run("--all")
+    assert status == 1 and "wrote no report" in summary
+
+
+def test_without_apache_kafka_ci_fails_after_a_retry_and_others_count_each_skip(project):
+    project.script("bin/mvn", "echo try >>tries; exit 1")
+    project.python_tests("@pytest.mark.parametrize('n', [1, 2])\ndef test_same(n, kafka_libs): pass")
+    status, summary = project.run("--all", CI="true")
+    assert status == 1 and "FAILED: Apache Kafka's jars could not be fetched" in summary
+    assert (project.root / "tries").read_text() == "try\ntry\n"
+    status, summary = project.run("--all", "--yes")
+    assert status == 0 and "SKIPPED 2: Apache Kafka's jars" in summary and summary.endswith(" 2 skipped\n")
+
+
+def test_without_the_python_clients_ci_fails_and_others_count_each_skip(project):
+    project.write("tests/client/requirements.txt", "another version")
+    project.script("bin/python3", "")
+    project.script(".lab/venv/bin/pip", "exit 1")
+    project.python_tests("def test_one(): pass\ndef test_two(): pass")
+    status, summary = project.run("--all", CI="true")
+    assert status == 1 and "FAILED: the Python clients could not be fetched" in summary
+    status, summary = project.run("--all")
+    assert status == 0 and "some_test.py::test_two\n" in summary and summary.endswith(" 2 skipped\n")
+
+
+def test_a_long_test_is_skipped_by_name_and_runs_with_long(project):
+    project.python_tests("@pytest.mark.long\ndef test_slow(): assert False")
+    status, summary = project.run("--all")
+    assert status == 0 and "./lab test --long runs it\n  client.some_test::test_slow\n" in summary
+    status, summary = project.run("--long", "--only", "forms")
+    assert status == 1 and "FAILED: client.some_test::test_slow" in summary
+
+
+def test_a_name_must_select_a_test_of_some_suite(project):
+    assert project.run("--all", "-k", "fine")[1].endswith("\n1 passed, 0 failed, 0 skipped\n")
+    status, summary = project.run("-k", "fine")
+    assert status == 1 and "no test ran" in summary
+
+
+def test_the_long_run_has_every_part_and_a_sanitizers_report_fails_it(project):
+    sanitized = ".lab/long/sanitizers"
+    project.unit_test("true", sanitized)
+    project.write("build/kafka/libs/kafka-server", "usual")
+    project.write(f"{sanitized}/kafka/libs/kafka-server", "sanitized")
+    project.script(f"{sanitized}/kraftlab-sim", 'log=${ASAN_OPTIONS#log_path=}; echo overflow >"${log%%:*}.1"')
+    project.python_tests(
+        "def test_broker():\n"
+        "    broker = Path(os.environ['KRAFTLAB_DIST'], 'libs/kafka-server').read_text()\n"
+        "    assert broker == ('sanitized' if 'ASAN_OPTIONS' in os.environ else 'usual')"
+    )
+    status, summary = project.run("--long")
+    assert status == 1 and "FAILED: the sanitizers' reports" in summary
+    assert summary.endswith("\n8 passed, 1 failed, 0 skipped\n")
+    calls = (project.root / "lab-calls").read_text()
+    for call in ("sim --bugs", "-DKRAFTLAB_JUMBO=OFF -DKRAFTLAB_WERROR=ON", "-DKRAFTLAB_SANITIZE=ON"):
+        assert call in calls
+
+
+def test_every_python_package_has_a_version():
+    for file in TESTS.glob("*/requirements.txt"):
+        assert [line for line in file.read_text().splitlines() if "==" not in line and line[:1] != "#"] == []

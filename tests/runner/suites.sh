@@ -1,0 +1,104 @@
+# shellcheck shell=bash disable=SC2154  # tests/run sets the folders, $all and $pattern
+# Builds the programs and runs the suites: ctest, the fuzzers, pytest.
+
+# build_in FOLDER TARGETS [CMAKE_OPTION...]
+build_in() {
+  local folder=$1 targets jobs log=$state/build.log
+  read -ra targets <<<"$2"
+  KRAFTLAB_BUILD=$folder "$root/lab" _configure -DKRAFTLAB_TESTS=ON -DKRAFTLAB_BENCH=ON "${@:3}" || return
+  jobs=$("$root/lab" _jobs)
+  if [[ -t 1 ]]; then ninja -C "$folder" -j "$jobs" "${targets[@]}"; return; fi
+  NINJA_STATUS="[%f/%t %es] " ninja -C "$folder" -j "$jobs" "${targets[@]}" >"$log" 2>&1 && return
+  tail -40 "$log"
+  return 1
+}
+
+build_everything() {
+  heading "build"
+  build_in "$build" all || stop "the build failed"
+  echo "built in $SECONDS s"
+}
+
+# run_ctest REPORT_NAME FOLDER [OPTION...]
+run_ctest() {
+  local report=$reports/$1.xml no_tests=error
+  if [[ -n $pattern ]]; then no_tests=ignore; fi  # the name may be in another suite
+  ctest --test-dir "$2" --output-on-failure -j2 --no-tests="$no_tests" --output-junit "$report" "${@:3}" |
+    grep -vE '^ *(Start|[0-9]+/[0-9]+ Test.* Passed)'
+  record_report "${PIPESTATUS[0]}" "$report"
+}
+
+run_fuzzers() {
+  heading "fuzzing (one minute)"
+  "$root/tests/fuzz/run" "$state/fuzz"
+  case $? in
+    0) record passed fuzzing ;;
+    77) record skipped fuzzing "no clang here has libFuzzer and std::expected" ;;
+    *) record failed fuzzing ;;
+  esac
+}
+
+# Returns 1 if the tests in Python cannot run.
+fetch_peers() {
+  heading "peers: Apache Kafka and the Python clients"
+  export_folders
+  # Outside CI, each test that needs the jars skips itself.
+  if ! fetch_apache_kafka && [[ ${CI:-} == true ]]; then record failed "Apache Kafka's jars could not be fetched"; fi
+  fetch_python_clients && return
+  if [[ ${CI:-} == true ]]; then
+    record failed "the Python clients could not be fetched"
+    return 1
+  fi
+  local name
+  while read -r name; do
+    record skipped "${name/:def /::}" "the Python clients could not be fetched"
+  done < <(cd "$root/tests" && grep -oH '^def test_\w*' -- */*_test.py)
+  return 1
+}
+
+# pytest_to REPORT [OPTION...]: the status is 0 also if no test is selected.
+pytest_to() {
+  (cd "$root/tests" && "$state/venv/bin/python" -m pytest -q -rfE -o cache_dir="${1%.xml}-cache" \
+    --junitxml="$1" ${pattern:+-k "$pattern"} "${@:2}")
+  local status=$?
+  return $((status == 5 ? 0 : status))
+}
+
+# Every folder of tests/ that has tests in Python.
+python_suites() {
+  (cd "$root/tests" && dirname -- */*_test.py | sort -u)
+}
+
+# run_parallel_tests REPORT_NAME SUITE...
+run_parallel_tests() {
+  local report=$reports/$1.xml
+  pytest_to "$report" --durations=10 -n 4 --dist loadfile -m 'not timing' "${@:2}"
+  record_report $? "$report"
+}
+
+# run_timing_tests SUITE...
+run_timing_tests() {
+  heading "alone: the tests that depend on the machine's speed"
+  local first=$reports/timing.xml second=$reports/timing-again.xml status
+  pytest_to "$first" --durations=5 -m timing "$@"
+  status=$?
+  if ((status != 1)); then record_report "$status" "$first"; return; fi
+  heading "a second try for those that failed"
+  pytest_to "$second" -m timing --last-failed --last-failed-no-failures none \
+    -o cache_dir="${first%.xml}-cache" "$@"
+  record_two_tries "$status" "$first" $? "$second"
+}
+
+run_suites() {
+  local suites
+  build_everything
+  heading "unit, golden, socket and simulation tests"
+  run_ctest ctest "$build" ${pattern:+-R "$pattern"}
+  ((all)) || return 0
+  if [[ -z $pattern || fuzzing == *"$pattern"* ]]; then run_fuzzers; fi
+  fetch_peers || return 0
+  mapfile -t suites < <(python_suites)
+  heading "the suites in Python: ${suites[*]}"
+  run_parallel_tests pytest "${suites[@]}"
+  run_timing_tests "${suites[@]}"
+}
