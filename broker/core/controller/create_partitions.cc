@@ -18,9 +18,10 @@ Result<int32_t> added_count(const CreatePartitionsTopic& request, const TopicIma
                 fmt::format("Topic already has {} partition(s).", current));
   }
   if (request.count < current) {
-    return fail(ErrorCode::InvalidPartitions,
-                fmt::format("Topic {} has {} partition(s) now, {} would not be an increase.",
-                            topic.name, current, request.count));
+    return fail(
+        ErrorCode::InvalidPartitions,
+        fmt::format("The topic {} currently has {} partition(s); {} would not be an increase.",
+                    topic.name, current, request.count));
   }
   const int32_t added = request.count - current;
   if (static_cast<size_t>(added) > max_records_per_batch) {
@@ -42,10 +43,11 @@ Result<std::vector<std::vector<int32_t>>> assignments_of(const CreatePartitionsT
     }
     if (assignments.size() != static_cast<size_t>(added)) {
       return fail(ErrorCode::InvalidReplicaAssignment,
-                  fmt::format("{} partition(s) are to be added, but {} are assigned.", added,
-                              assignments.size()));
+                  fmt::format("Attempted to add {} additional partition(s), but only {} "
+                              "assignment(s) were specified.",
+                              added, assignments.size()));
     }
-    TRY(check_assignments(assignments, replication_factor, image));
+    TRY(check_assignments(assignments, topic.partitions.size(), replication_factor, image));
     return assignments;
   }
   const auto factor = static_cast<int32_t>(replication_factor);

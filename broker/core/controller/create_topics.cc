@@ -67,7 +67,7 @@ Result<> check_name(const std::string& name, const MetadataImage& image,
                     CollidingNames& colliding) {
   if (name == metadata_topic) {
     return fail(ErrorCode::InvalidRequest,
-                fmt::format("The internal topic {} cannot be created.", name));
+                fmt::format("Creation of internal topic {} is prohibited.", name));
   }
   TRY(check_topic_name(name));
   if (image.topic(name) != nullptr) {
@@ -86,12 +86,18 @@ Result<> check_name(const std::string& name, const MetadataImage& image,
 // The topic's own configuration, by name; if a name is repeated, the last value wins.
 Result<ConfigMap> configs_of(const CreatableTopic& topic, const BrokerConfig& broker) {
   ConfigMap configs;
+  std::vector<std::string> nulls;
   for (const auto& config : topic.configs) {
-    if (!config.value) {
-      return fail(ErrorCode::InvalidConfig,
-                  fmt::format("Null value not supported for topic configs: {}", config.name));
+    if (config.value) {
+      configs[config.name] = *config.value;
+    } else {
+      nulls.push_back(config.name);
     }
-    configs[config.name] = *config.value;
+  }
+  if (!nulls.empty()) {
+    return fail(
+        ErrorCode::InvalidConfig,
+        fmt::format("Null value not supported for topic configs: {}", fmt::join(nulls, ",")));
   }
   TRY(check_topic_configs(configs, broker));
   return configs;
@@ -107,27 +113,29 @@ size_t requested_partitions(const CreatableTopic& topic, const BrokerConfig& con
 
 // Partition 0 to n-1, each once, in this order.
 Result<std::vector<std::vector<int32_t>>> manual_assignments(const CreatableTopic& topic) {
-  if (topic.num_partitions != -1) {
-    return fail(ErrorCode::InvalidRequest,
-                "Replicas were assigned by hand, so the number of partitions must be -1.");
-  }
   if (topic.replication_factor != -1) {
-    return fail(ErrorCode::InvalidRequest,
-                "Replicas were assigned by hand, so the replication factor must be -1.");
+    return fail(
+        ErrorCode::InvalidRequest,
+        "A manual partition assignment was specified, but replication factor was not set to -1.");
+  }
+  if (topic.num_partitions != -1) {
+    return fail(
+        ErrorCode::InvalidRequest,
+        "A manual partition assignment was specified, but numPartitions was not set to -1.");
   }
   std::map<int32_t, std::vector<int32_t>> by_partition;
   for (const auto& assignment : topic.assignments) {
     if (!by_partition.emplace(assignment.partition_index, assignment.broker_ids).second) {
-      return fail(
-          ErrorCode::InvalidReplicaAssignment,
-          fmt::format("Partition {} is assigned more than once.", assignment.partition_index));
+      return fail(ErrorCode::InvalidReplicaAssignment,
+                  fmt::format("Found multiple manual partition assignments for partition {}",
+                              assignment.partition_index));
     }
   }
   std::vector<std::vector<int32_t>> assignments;
   for (auto& [partition, replicas] : by_partition) {
     if (partition != static_cast<int32_t>(assignments.size())) {
       return fail(ErrorCode::InvalidReplicaAssignment,
-                  "The partitions of an assignment must count from 0 without gaps.");
+                  "partitions should be a consecutive 0-based integer sequence");
     }
     assignments.push_back(std::move(replicas));
   }
@@ -141,21 +149,25 @@ Result<std::vector<std::vector<int32_t>>> assignments_of(const CreatableTopic& t
   if (!topic.assignments.empty()) {
     auto assignments = manual_assignments(topic);
     if (assignments) {
-      TRY(check_assignments(*assignments, std::nullopt, image));
+      TRY(check_assignments(*assignments, 0, std::nullopt, image));
     }
     return assignments;
   }
-  if (topic.num_partitions < -1 || topic.num_partitions == 0) {
-    return fail(ErrorCode::InvalidPartitions,
-                "The number of partitions must be larger than 0, or -1 for the default.");
-  }
   if (topic.replication_factor < -1 || topic.replication_factor == 0) {
     return fail(ErrorCode::InvalidReplicationFactor,
-                "The replication factor must be larger than 0, or -1 for the default.");
+                "Replication factor must be larger than 0, or -1 to use the default value.");
+  }
+  if (topic.num_partitions < -1 || topic.num_partitions == 0) {
+    return fail(ErrorCode::InvalidPartitions,
+                "Number of partitions was set to an invalid non-positive value.");
   }
   const int32_t replication_factor =
       topic.replication_factor == -1 ? config.default_replication_factor : topic.replication_factor;
-  TRY(placement.check(replication_factor));
+  if (const auto possible = placement.check(replication_factor); !possible) {
+    return fail(possible.error().code,
+                fmt::format("Unable to replicate the partition {} time(s): {}", replication_factor,
+                            possible.error().message));
+  }
   std::vector<std::vector<int32_t>> assignments(requested_partitions(topic, config));
   for (auto& replicas : assignments) {
     replicas = placement.next(replication_factor);
@@ -245,7 +257,8 @@ Decision<CreateTopicsResponse> Controller::decide_create_topics(
     }
     if (too_many) {
       results.push_back(failed(
-          topic.name, {ErrorCode::PolicyViolation, "The request asks for too many partitions."}));
+          topic.name,
+          {ErrorCode::PolicyViolation, "Excessively large number of partitions per request."}));
       continue;
     }
     Placement placement(state_, random_);

@@ -36,10 +36,10 @@ Result<> deletion_enabled(const BrokerConfig& config, int16_t version) {
 Result<> check_request(const DeleteTopicState& topic, int times_named) {
   const bool has_id = !topic.topic_id.is_zero();
   if (!topic.name && !has_id) {
-    return fail(ErrorCode::InvalidRequest, "Neither a topic name nor a topic id was given.");
+    return fail(ErrorCode::InvalidRequest, "Neither topic name nor id were specified.");
   }
   if (topic.name && has_id) {
-    return fail(ErrorCode::InvalidRequest, "Give a topic's name or its id, not both.");
+    return fail(ErrorCode::InvalidRequest, "You may not specify both topic name and topic id.");
   }
   if (times_named > 1) {
     return fail(ErrorCode::InvalidRequest,
@@ -87,7 +87,8 @@ Decision<DeleteTopicsResponse> Controller::decide_delete_topics(const DeleteTopi
       if (!found) {
         outcome = std::unexpected(found.error());
       } else if (!removed.insert((*found)->id).second) {
-        outcome = fail(ErrorCode::InvalidRequest, "The topic appears twice, by name and by id.");
+        outcome = fail(ErrorCode::InvalidRequest,
+                       "The provided topic name maps to an ID that was already supplied.");
       } else {
         result.name = (*found)->name;
         result.topic_id = (*found)->id;

@@ -24,34 +24,43 @@ bool is_usable(const MetadataImage& image, int32_t broker_id) {
 
 Result<> check_replicas(const std::vector<int32_t>& replicas, const MetadataImage& image) {
   if (replicas.empty()) {
-    return bad_assignment("A partition is assigned to no broker at all.");
+    return bad_assignment("The manual partition assignment includes an empty replica list.");
   }
   std::set<int32_t> seen;
   for (const int32_t id : replicas) {
     if (image.broker(id) == nullptr) {
-      return bad_assignment(
-          fmt::format("A partition is assigned to broker {}, which is not registered.", id));
+      return bad_assignment(fmt::format(
+          "The manual partition assignment includes broker {}, but no such broker is registered.",
+          id));
     }
     if (!seen.insert(id).second) {
-      return bad_assignment(fmt::format("A partition is assigned to broker {} twice.", id));
+      return bad_assignment(fmt::format(
+          "The manual partition assignment includes the broker {} more than once.", id));
     }
   }
   return {};
 }
 
 Result<> check_assignments(const std::vector<std::vector<int32_t>>& assignments,
-                           std::optional<size_t> replication_factor, const MetadataImage& image) {
+                           size_t first_partition, std::optional<size_t> replication_factor,
+                           const MetadataImage& image) {
+  size_t partition = first_partition;
   for (const auto& replicas : assignments) {
     TRY(check_replicas(replicas, image));
     const size_t expected = replication_factor.value_or(assignments.front().size());
     if (replicas.size() != expected) {
-      return bad_assignment(fmt::format("A partition is assigned to {} brokers, others to {}.",
-                                        replicas.size(), expected));
+      return bad_assignment(fmt::format(
+          "The manual partition assignment includes a partition with {} replica(s), but this is "
+          "not consistent with previous partitions, which have {} replica(s).",
+          replicas.size(), expected));
     }
     if (std::ranges::none_of(replicas, [&](int32_t id) { return is_usable(image, id); })) {
       return bad_assignment(
-          "A partition is assigned to brokers that are all fenced or shutting down.");
+          fmt::format("All brokers specified in the manual partition assignment for partition {} "
+                      "are fenced or in controlled shutdown.",
+                      partition));
     }
+    ++partition;
   }
   return {};
 }

@@ -20,7 +20,8 @@ namespace kafka {
 // Checks manually assigned replicas: registered brokers, none twice, as many as
 // `replication_factor` if that is given, and at least one of them alive.
 Result<> check_assignments(const std::vector<std::vector<int32_t>>& assignments,
-                           std::optional<size_t> replication_factor, const MetadataImage& image);
+                           size_t first_partition, std::optional<size_t> replication_factor,
+                           const MetadataImage& image);
 
 // The same for one partition whose brokers may all be dead, as in a reassignment.
 Result<> check_replicas(const std::vector<int32_t>& replicas, const MetadataImage& image);

@@ -46,15 +46,16 @@ Placement::Placement(const MetadataImage& image, Random& random) : random_(rando
 
 Result<> Placement::check(int32_t replication_factor) const {
   if (usable_count_ == 0) {
-    return fail(
-        ErrorCode::InvalidReplicationFactor,
-        "No broker can lead a new partition: all of them are fenced, or accept no new replicas.");
+    return fail(ErrorCode::InvalidReplicationFactor,
+                "All brokers are currently fenced, or have all their log directories cordoned.");
   }
   if (static_cast<size_t>(replication_factor) > total_count_) {
-    return fail(ErrorCode::InvalidReplicationFactor,
-                fmt::format("Replication factor {} needs as many brokers, but only {} are "
-                            "registered and take new replicas.",
-                            replication_factor, total_count_));
+    return fail(
+        ErrorCode::InvalidReplicationFactor,
+        fmt::format(
+            "The target replication factor of {} cannot be reached because only {} broker(s) are "
+            "registered or some brokers have all their log directories cordoned.",
+            replication_factor, total_count_));
   }
   return {};
 }

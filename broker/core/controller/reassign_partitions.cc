@@ -21,7 +21,7 @@ Result<> check_target(const PartitionImage& partition, const std::vector<int32_t
   TRY(check_replicas(replicas, image));
   if (!may_change_factor && replicas.size() != replication_factor(partition)) {
     return fail(ErrorCode::InvalidReplicationFactor,
-                fmt::format("The replication factor would change from {} to {}.",
+                fmt::format("The replication factor is changed from {} to {}",
                             replication_factor(partition), replicas.size()));
   }
   return {};
@@ -100,8 +100,8 @@ Result<std::optional<PartitionChangeRecord>> Controller::cancel_reassignment(
   const bool may_be_unclean = unclean_election_enabled(topic);
   if (back->unclean && !may_be_unclean) {
     return fail(ErrorCode::InvalidReplicaAssignment,
-                fmt::format("{}-{} cannot go back to its former replicas without an unclean leader "
-                            "election.",
+                fmt::format("Unable to revert partition assignment for {}:{} because it would "
+                            "require an unclean leader election.",
                             topic.name, partition_id));
   }
   PartitionTarget target;

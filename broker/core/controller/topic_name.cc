@@ -20,18 +20,19 @@ std::unexpected<Error> invalid_name(std::string_view why) {
 
 Result<> check_topic_name(std::string_view name) {
   if (name.empty()) {
-    return invalid_name("it is empty");
+    return invalid_name("the empty string is not allowed");
   }
   if (name == "." || name == "..") {
     return invalid_name(fmt::format("'{}' is not allowed", name));
   }
   if (name.size() > topic_name_bytes_max) {
-    return invalid_name(fmt::format("'{}' has {} characters, the longest allowed name has {}", name,
-                                    name.size(), topic_name_bytes_max));
+    return invalid_name(fmt::format("the length of '{}' is longer than the max allowed length {}",
+                                    name, topic_name_bytes_max));
   }
   if (!std::ranges::all_of(name, is_allowed)) {
     return invalid_name(fmt::format(
-        "'{}' has characters other than ASCII letters, digits, '.', '_' and '-'", name));
+        "'{}' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'",
+        name));
   }
   return {};
 }
