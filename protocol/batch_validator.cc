@@ -217,12 +217,25 @@ bool in_bounds(int64_t timestamp, const BatchRules& rules) {
                                         static_cast<uint64_t>(rules.timestamp_before_max_ms);
 }
 
-std::string out_of_bounds(int64_t timestamp, int64_t now_ms) {
-  const std::string_view unit = mistaken_unit(timestamp, now_ms);
-  return "the timestamp " + std::to_string(timestamp) + " is out of bounds" +
+// The first two sentences are Apache Kafka's: people search for them.
+std::string out_of_range(int64_t timestamp, int32_t index, const BatchRules& rules) {
+  const int64_t earliest = rules.now_ms - rules.timestamp_before_max_ms;
+  const int64_t latest =
+      rules.now_ms + std::min(rules.timestamp_after_max_ms, INT64_MAX - rules.now_ms);
+  const std::string_view unit = mistaken_unit(timestamp, rules.now_ms);
+  return "Timestamp " + std::to_string(timestamp) + " of message with offset " +
+         std::to_string(index) + " is out of range. The timestamp should be within [" +
+         std::to_string(earliest) + ", " + std::to_string(latest) + "]" +
          (unit.empty()
               ? ""
-              : ": it looks like " + std::string(unit) + ", but Kafka expects milliseconds");
+              : ". It looks like " + std::string(unit) + ", but Kafka expects milliseconds");
+}
+
+std::unexpected<Error> refusal_of_records(ErrorCode code, int32_t count) {
+  return fail(code, "One or more records have been rejected due to " +
+                        (code == ErrorCode::InvalidTimestamp
+                             ? "invalid timestamp"
+                             : std::to_string(count) + " record errors in total"));
 }
 
 }  // namespace
@@ -260,6 +273,7 @@ Result<int64_t> BatchValidator::walk(const BatchView& batch, Codec codec, const 
   RecordWalk record(source);
   int64_t max_timestamp = -1;
   ErrorCode refusal = ErrorCode::None;
+  int32_t without_key = 0;
   for (int32_t index = 0; index < batch.count(); ++index) {
     if (const char* wrong = record.next()) {
       return source.outcome() ? Result<int64_t>(invalid(wrong))
@@ -273,11 +287,16 @@ Result<int64_t> BatchValidator::walk(const BatchView& batch, Codec codec, const 
                                                 static_cast<uint64_t>(record.timestamp_delta));
     max_timestamp = std::max(max_timestamp, timestamp);
     if (rules.keys_required && !record.has_key) {
-      refuse(index, ErrorCode::InvalidRecord, "a compacted topic needs a key", refusal);
+      refuse(index, ErrorCode::InvalidRecord, "Compacted topic cannot accept message without key",
+             refusal);
+      ++without_key;
     } else if (rules.log_append_time && batch.has_log_append_time()) {
-      refuse(index, ErrorCode::InvalidTimestamp, "only the broker sets the append time", refusal);
+      refuse(index, ErrorCode::InvalidTimestamp,
+             "Invalid timestamp type in message with offset " + std::to_string(index) +
+                 ". Producer should not set timestamp type to LogAppendTime.",
+             refusal);
     } else if (!rules.log_append_time && !in_bounds(timestamp, rules)) {
-      refuse(index, ErrorCode::InvalidTimestamp, out_of_bounds(timestamp, rules.now_ms), refusal);
+      refuse(index, ErrorCode::InvalidTimestamp, out_of_range(timestamp, index, rules), refusal);
     }
   }
   if (!source.at_end()) {
@@ -287,7 +306,7 @@ Result<int64_t> BatchValidator::walk(const BatchView& batch, Codec codec, const 
     return std::unexpected(source.outcome().error());
   }
   if (refusal != ErrorCode::None) {
-    return fail(refusal, record_errors_.front().message);
+    return refusal_of_records(refusal, without_key);
   }
   return max_timestamp;
 }

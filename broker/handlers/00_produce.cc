@@ -112,6 +112,8 @@ bool is_about_contents(ErrorCode error, const Request& request, const PartitionP
     case ErrorCode::DuplicateSequenceNumber:
     case ErrorCode::InvalidProducerEpoch:
     case ErrorCode::InvalidTimestamp:
+    case ErrorCode::InvalidTxnState:
+    case ErrorCode::NotEnoughReplicas:
       return true;
     case ErrorCode::InvalidRecord: {
       const auto records = mutable_records(request, data);
@@ -123,18 +125,9 @@ bool is_about_contents(ErrorCode error, const Request& request, const PartitionP
   }
 }
 
-// Only errors of single records have an explanation.
-void add_record_errors(const Error& error, const BatchValidator& validator,
-                       PartitionProduceResponse& answer) {
-  if (error.code != ErrorCode::InvalidRecord && error.code != ErrorCode::InvalidTimestamp) {
-    return;
-  }
-  for (const RecordError& record : validator.record_errors()) {
-    answer.record_errors.push_back({record.index, record.message});
-  }
-  if (!answer.record_errors.empty()) {
-    answer.error_message = error.message;
-  }
+bool is_about_transaction(ErrorCode error) {
+  return error == ErrorCode::NotEnoughReplicas || error == ErrorCode::InvalidTxnState ||
+         error == ErrorCode::InvalidProducerIdMapping;
 }
 
 void fill_error(Node& node, const Request& request, const PartitionProduce& data,
@@ -142,8 +135,8 @@ void fill_error(Node& node, const Request& request, const PartitionProduce& data
                 PartitionProduceResponse& answer, ProduceResponse& response) {
   set_error(answer, error.code);
   if (partition == nullptr) {
-    if (error.code == ErrorCode::NotEnoughReplicas || error.code == ErrorCode::InvalidTxnState) {
-      answer.error_message = error.message;  // from the transaction coordinator
+    if (is_about_transaction(error.code) && !error.message.empty()) {
+      answer.error_message = error.message;
     }
     return;
   }
@@ -153,7 +146,7 @@ void fill_error(Node& node, const Request& request, const PartitionProduce& data
   }
   if (is_about_contents(error.code, request, data)) {
     answer.log_start_offset = partition->log().log_start_offset();
-    add_record_errors(error, validator, answer);
+    add_record_errors(error, validator, partition->name(), answer);
   }
   if (error.code == ErrorCode::NotLeaderOrFollower &&
       request.version() >= current_leader_in_produce_since) {

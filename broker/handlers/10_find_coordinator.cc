@@ -47,8 +47,7 @@ Coordinator no_coordinator(std::string key, ErrorCode error) {
 // The logs of a new topic are opened a few at a time. A client that came before its log is open would be
 // told NOT_COORDINATOR, which librdkafka's committed() passes on to the application.
 bool is_still_opening(Node& node, const std::string& of_topic, const std::string& key) {
-  const auto partitions = static_cast<int32_t>(node.image().topic(of_topic)->partitions.size());
-  return node.replicas().find(of_topic, partition_of_key(key, partitions)) == nullptr;
+  return node.replicas().find(of_topic, node.key_partition(of_topic, key)) == nullptr;
 }
 
 Coordinator coordinator_of(Node& node, const std::string& listener, const std::string& of_topic,
@@ -56,7 +55,7 @@ Coordinator coordinator_of(Node& node, const std::string& listener, const std::s
   if (of_topic == share_state_topic && !ShareKey::parse(key)) {
     return no_coordinator(std::move(key), ErrorCode::InvalidRequest);
   }
-  const BrokerImage* broker = coordinating_broker(node.image(), of_topic, key);
+  const BrokerImage* broker = coordinating_broker(node, of_topic, key);
   const Endpoint* endpoint = broker == nullptr ? nullptr : broker->endpoint(listener);
   if (endpoint == nullptr ||
       (broker->id == node.broker_id() && is_still_opening(node, of_topic, key))) {

@@ -10,10 +10,9 @@
 //   v4  PRODUCER_FENCED    v5  TRANSACTION_ABORTABLE (KIP-890)
 #include "protocol/api/22_init_producer_id.h"
 
-#include <utility>
-
 #include "broker/core/txn/coordinator.h"
 #include "broker/node/node.h"
+#include "broker/node/producer_ids.h"
 
 namespace kafka {
 
@@ -26,24 +25,21 @@ InitProducerIdResponse no_producer(ErrorCode error) {
   return response;
 }
 
-void init_transactional(Node& node, const ReplyTo& to, InitProducerIdRequest init) {
-  if (!node.transactions().needs_producer_id(*init.transactional_id)) {
-    return node.run(node.transactions().init_producer(init, no_producer_id, to, node.now_ms()));
-  }
-  node.allocate_producer_id([&node, to, init = std::move(init)](const Result<int64_t>& id) {
-    node.run(
-        node.transactions().init_producer(init, id.value_or(no_producer_id), to, node.now_ms()));
-  });
+void init_transactional(Node& node, const ReplyTo& to, const InitProducerIdRequest& init) {
+  const auto ask = [&node, to, init] {
+    node.run(node.transactions().init_producer(init, to, node.now_ms()));
+  };
+  node.transactions().is_new(*init.transactional_id) ? node.producer_ids().when_ready(ask) : ask();
 }
 
 void init_idempotent(Node& node, const ReplyTo& to) {
-  node.allocate_producer_id([&node, to](const Result<int64_t>& id) {
+  node.producer_ids().when_ready([&node, to] {
     // Any failure to get ids from the controller is temporary. Stock clients retry only this error;
     // after any other one their producer stops.
     InitProducerIdResponse response = no_producer(ErrorCode::CoordinatorLoadInProgress);
-    if (id) {
+    if (const int64_t id = node.producer_ids().take(); id != no_producer_id) {
       response.error_code = static_cast<int16_t>(ErrorCode::None);
-      response.producer_id = *id;
+      response.producer_id = id;
       response.producer_epoch = 0;
     }
     node.reply(to, response);
@@ -61,7 +57,7 @@ void handle_init_producer_id(Node& node, Request& request) {
     return node.reply(request.reply_to, no_producer(ErrorCode::InvalidRequest));
   }
   if (message->transactional_id) {
-    init_transactional(node, request.reply_to, std::move(*message));
+    init_transactional(node, request.reply_to, *message);
   } else {
     init_idempotent(node, request.reply_to);
   }

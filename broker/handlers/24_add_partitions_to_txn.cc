@@ -2,7 +2,8 @@
 // first one begins the transaction.
 //
 // If one of the partitions does not exist, none is added: that one gets UNKNOWN_TOPIC_OR_PARTITION, the
-// others OPERATION_NOT_ATTEMPTED.
+// others OPERATION_NOT_ATTEMPTED. The same holds if a client names an internal topic, which gets
+// TOPIC_AUTHORIZATION_FAILED.
 //
 //   v2  PRODUCER_FENCED    v3  flexible; the last version that clients send
 //   v4  sent by partition leaders: several transactions at once, or only the question whether the
@@ -33,25 +34,34 @@ TransactionToGrow only_transaction(AddPartitionsToTxnRequest& old) {
           .topics = std::move(old.v3_and_below_topics)};
 }
 
+constexpr int16_t sent_by_brokers_since = 4;
+
+// The partition's error if the request is refused; OPERATION_NOT_ATTEMPTED: it is not to blame.
+ErrorCode refusal_of(Node& node, int16_t version, const std::string& topic, int32_t partition) {
+  if (version < sent_by_brokers_since && is_internal_topic(topic)) {
+    return ErrorCode::TopicAuthorizationFailed;
+  }
+  return node.image().partition(topic, partition) == nullptr ? ErrorCode::UnknownTopicOrPartition
+                                                             : ErrorCode::OperationNotAttempted;
+}
+
 Task add_partitions_to_txn(Node& node, ReplyTo to, AddPartitionsToTxnRequest request) {
   std::vector<TransactionToGrow> whole;
   AddPartitionsToTxnResponse response;
   for (TransactionToGrow& transaction : request.transactions) {
     GrowthResult refused{transaction.transactional_id, {}};
-    bool all_exist = true;
+    bool all_valid = true;
     for (const auto& topic : transaction.topics) {
       auto& results = refused.topic_results.emplace_back();
       results.name = topic.name;
       for (const int32_t partition : topic.partitions) {
         co_await node.turns().pause();
-        const bool exists = node.image().partition(topic.name, partition) != nullptr;
-        all_exist &= exists;
-        const ErrorCode error =
-            exists ? ErrorCode::OperationNotAttempted : ErrorCode::UnknownTopicOrPartition;
+        const ErrorCode error = refusal_of(node, to.api_version, topic.name, partition);
+        all_valid &= error == ErrorCode::OperationNotAttempted;
         results.results_by_partition.push_back({partition, static_cast<int16_t>(error)});
       }
     }
-    if (all_exist) {
+    if (all_valid) {
       whole.push_back(std::move(transaction));
     } else {
       response.results_by_transaction.push_back(std::move(refused));
@@ -67,7 +77,7 @@ void handle_add_partitions_to_txn(Node& node, Request& request) {
   if (!message) {
     return;
   }
-  if (request.version() < 4) {
+  if (request.version() < sent_by_brokers_since) {
     message->transactions = {only_transaction(*message)};
   }
   node.in_turns(request.reply_to,

@@ -8,8 +8,8 @@
 
 #include "broker/base/types.h"
 #include "broker/config/broker_config.h"
-#include "broker/core/controller/image.h"
 #include "broker/core/coordinator/partition_of_key.h"
+#include "broker/core/group/coordinator.h"
 #include "broker/core/txn/coordinator.h"
 #include "broker/node/node.h"
 
@@ -18,10 +18,9 @@ namespace kafka {
 namespace {
 
 // The topic is created when a client looks for the group's coordinator. That may come later.
-int32_t offsets_partitions(const Node& node) {
-  const TopicImage* topic = node.image().topic(offsets_topic);
-  return topic == nullptr ? node.config().offsets_topic_num_partitions
-                          : static_cast<int32_t>(topic->partitions.size());
+int32_t offsets_partitions(Node& node) {
+  const int32_t known = node.groups().partition_count();
+  return known > 0 ? known : node.config().offsets_topic_num_partitions;
 }
 
 }  // namespace

@@ -13,19 +13,9 @@
 namespace kafka {
 
 void handle_end_txn(Node& node, Request& request) {
-  auto message = node.decode_or_close<EndTxnRequest>(request);
-  if (!message) {
-    return;
+  if (const auto message = node.decode_or_close<EndTxnRequest>(request)) {
+    node.run(node.transactions().end(*message, request.reply_to, node.now_ms()));
   }
-  constexpr int16_t new_ids_since = 5;
-  const ReplyTo& to = request.reply_to;
-  if (request.version() < new_ids_since ||
-      !node.transactions().epochs_ran_out(message->transactional_id)) {
-    return node.run(node.transactions().end(*message, no_producer_id, to, node.now_ms()));
-  }
-  node.allocate_producer_id([&node, to, end = std::move(*message)](const Result<int64_t>& id) {
-    node.run(node.transactions().end(end, id.value_or(no_producer_id), to, node.now_ms()));
-  });
 }
 
 }  // namespace kafka

@@ -1,4 +1,4 @@
-// DescribeProducers: the idempotent and transactional producers that a partition's leader knows,
+// DescribeProducers: the idempotent and transactional producers that a replica knows,
 // with the sequence and time of their last batch (KIP-664).
 #include "protocol/api/61_describe_producers.h"
 
@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "broker/core/controller/image.h"
+#include "broker/core/controller/topic_name.h"
 #include "broker/handlers/partition_lookup.h"
 #include "broker/node/node.h"
 #include "broker/node/turns.h"
@@ -16,9 +17,9 @@ namespace {
 
 Result<std::vector<ProducerInfo>> producers_of(Node& node, const std::string& topic,
                                                int32_t index) {
+  TRY(check_topic_name(topic));
   const auto partition = TRY(find_partition(node, topic, index));
-  TRY(partition->check_leader(no_epoch));
-  return partition->log().producers(node.now_ms());
+  return partition->log().producers();
 }
 
 Task describe_producers(Node& node, ReplyTo to, DescribeProducersRequest message) {
@@ -33,7 +34,9 @@ Task describe_producers(Node& node, ReplyTo to, DescribeProducersRequest message
       const auto producers = producers_of(node, topic.name, index);
       if (!producers) {
         answer.error_code = static_cast<int16_t>(producers.error().code);
-        if (node.image().topic(topic.name) == nullptr) {
+        if (producers.error().code == ErrorCode::InvalidTopicException) {
+          answer.error_message = producers.error().message;
+        } else if (node.image().topic(topic.name) == nullptr) {
           answer.error_message = describe(producers.error().code);
         }
         continue;

@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <string>
 #include <utility>
+#include <vector>
 
 namespace kafka {
 
@@ -53,6 +55,30 @@ bool takes_long(std::span<const uint8_t> records, const TopicConfig& config) {
   const Codec codec = codec_with_id(codec_id).value_or(Codec::None);
   return wanted_codec(config, codec) != codec ||
          (codec != Codec::None && records.size() > packed_here_max);
+}
+
+void add_record_errors(const Error& error, const BatchValidator& validator,
+                       const TopicPartition& partition,
+                       ProduceResponse::PartitionProduceResponse& answer) {
+  constexpr size_t quoted_max = 3;
+  const bool lack_keys = error.code == ErrorCode::InvalidRecord;
+  if (validator.record_errors().empty() ||
+      (!lack_keys && error.code != ErrorCode::InvalidTimestamp)) {
+    return;
+  }
+  const std::string place = lack_keys ? " in topic partition " + to_string(partition) : "";
+  std::vector<std::string> quoted;
+  for (const RecordError& record : validator.record_errors()) {
+    answer.record_errors.push_back({record.index, record.message + place});
+    if (quoted.size() < quoted_max) {
+      quoted.push_back(fmt::format("RecordError(batchIndex={}, message='{}{}')", record.index,
+                                   record.message, place));
+    }
+  }
+  answer.error_message =
+      lack_keys ? fmt::format("{}, and only showing the first three errors at most: [{}]",
+                              error.message, fmt::join(quoted, ", "))
+                : error.message;
 }
 
 Result<PreparedBatch> prepare_batch(BatchValidator& validator, std::span<uint8_t> records,

@@ -7,7 +7,9 @@
 #include <cstdint>
 #include <span>
 
+#include "broker/base/types.h"
 #include "broker/config/topic_config.h"
+#include "protocol/api/00_produce.h"
 #include "protocol/record_batch.h"
 #include "protocol/result.h"
 
@@ -35,5 +37,10 @@ struct PreparedBatch {
 // `records` are changed in place. After a refusal the validator knows the records it is about.
 Result<PreparedBatch> prepare_batch(BatchValidator& validator, std::span<uint8_t> records,
                                     const TopicConfig& config, const BatchRules& rules);
+
+// Explains a refusal that single records caused, in Apache Kafka's words. Other errors get no text.
+void add_record_errors(const Error& error, const BatchValidator& validator,
+                       const TopicPartition& partition,
+                       ProduceResponse::PartitionProduceResponse& answer);
 
 }  // namespace kafka

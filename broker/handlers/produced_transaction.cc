@@ -38,6 +38,7 @@ ErrorCode error_for_producer(ErrorCode error, int16_t version) {
     case ErrorCode::ClusterAuthorizationFailed:
       return ErrorCode::InvalidTxnState;
     case ErrorCode::ConcurrentTransactions:
+      return version < adds_partitions_since ? ErrorCode::NotEnoughReplicas : error;
     case ErrorCode::CoordinatorLoadInProgress:
     case ErrorCode::CoordinatorNotAvailable:
     case ErrorCode::NetworkException:
@@ -46,6 +47,16 @@ ErrorCode error_for_producer(ErrorCode error, int16_t version) {
     default:
       return error;
   }
+}
+
+// What clients log. Apache Kafka explains only these two errors.
+std::string explanation(ErrorCode error, ErrorCode answer) {
+  if (error == ErrorCode::NotEnoughReplicas) {
+    return fmt::format(
+        "Unable to verify the partition has been added to the transaction. Underlying error: {}",
+        name(answer));
+  }
+  return error == ErrorCode::InvalidTxnState ? "Partition was not added to the transaction" : "";
 }
 
 }  // namespace
@@ -75,7 +86,7 @@ Result<ProducedTransaction> ProducedTransaction::in(Node& node, const Request& r
       if (std::pair(parts.producer_id, parts.producer_epoch) !=
           std::pair(batch->producer_id(), batch->producer_epoch())) {
         return fail(ErrorCode::InvalidProducerIdMapping,
-                    "one request has transactional batches of several producers");
+                    "Transactional records contained more than one producer ID");
       }
       const TopicImage* by_id = parts.produce_version >= ids_name_topics_since
                                     ? node.image().topic(topic.topic_id)
@@ -156,10 +167,7 @@ Result<AppendTerms> ProducedTransaction::terms(size_t topic_index, size_t partit
     return AppendTerms{};
   }
   if (part->error != ErrorCode::None) {
-    return fail(
-        part->error,
-        fmt::format("the coordinator of transactional id {} answered {} for {}",
-                    parts_->transactional_id, name(part->answer), to_string(part->partition)));
+    return fail(part->error, explanation(part->error, part->answer));
   }
   return AppendTerms{.verified_only = parts_->verified_only, .verification = part->verification};
 }

@@ -39,7 +39,7 @@ class ProducedTransaction {
   // `done` runs now or later, also if this object is gone by then.
   void ask(Node& node, std::function<void()> done) const;
 
-  // How to append the batch at this place in the request; or why not, in a sentence for the client's log.
+  // How to append the batch at this place in the request; or why not, with the text for the client.
   Result<AppendTerms> terms(size_t topic_index, size_t partition_index) const;
 
  private:

@@ -8,7 +8,6 @@
 
 #include "broker/config/broker_config.h"
 #include "broker/core/controller/image.h"
-#include "broker/core/coordinator/partition_of_key.h"
 #include "broker/io/peers.h"
 #include "broker/node/node.h"
 
@@ -24,15 +23,9 @@ inline const BrokerImage* leading_broker(const MetadataImage& image, std::string
 }
 
 // The leader of the key's partition of an internal topic.
-inline const BrokerImage* coordinating_broker(const MetadataImage& image,
-                                              std::string_view internal_topic,
+inline const BrokerImage* coordinating_broker(const Node& node, std::string_view internal_topic,
                                               std::string_view key) {
-  const TopicImage* topic = image.topic(internal_topic);
-  return topic == nullptr
-             ? nullptr
-             : leading_broker(
-                   image, internal_topic,
-                   partition_of_key(key, static_cast<int32_t>(topic->partitions.size())));
+  return leading_broker(node.image(), internal_topic, node.key_partition(internal_topic, key));
 }
 
 void ask_self(Node& node, PeerCall call);

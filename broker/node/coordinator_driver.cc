@@ -151,11 +151,10 @@ void CoordinatorDriver<Shard>::on_moved(Partition& partition) {
 }
 
 template <class Shard>
-void CoordinatorDriver<Shard>::on_role(Partition& partition, int32_t partitions_of_topic) {
+void CoordinatorDriver<Shard>::on_role(Partition& partition) {
   if (partition.topic().name != Shard::internal_topic) {
     return;
   }
-  coordinator_.set_partition_count(partitions_of_topic);
   if (!partition.is_leader()) {
     unload(partition.index());
   } else if (coordinator_.leader_epoch(partition.index()) != partition.leader_epoch()) {

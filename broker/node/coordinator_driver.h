@@ -51,7 +51,7 @@ class CoordinatorDriver : public PartitionListener {
   // `look` sees each append that was made.
   void on_append(std::function<void(const Append&)> look) { look_ = std::move(look); }
 
-  void on_role(Partition& partition, int32_t partitions_of_topic) override;
+  void on_role(Partition& partition) override;
   void on_removed(std::string_view topic, int32_t partition) override;
   void on_moved(Partition& partition) override;
   void on_topics_deleted(const std::vector<DeletedTopicId>& topics) override;

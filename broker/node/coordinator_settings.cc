@@ -7,6 +7,7 @@
 
 #include "broker/config/config_def.h"
 #include "broker/core/group/limits.h"
+#include "broker/node/producer_ids.h"
 
 namespace kafka {
 
@@ -87,7 +88,7 @@ GroupSettings group_settings(const BrokerConfig& config, const Node& node) {
   return settings;
 }
 
-TransactionSettings transaction_settings(const BrokerConfig& config, const Node& node) {
+TransactionSettings transaction_settings(const BrokerConfig& config, Node& node) {
   TransactionSettings settings;
   settings.max_timeout_ms = config.transaction_max_timeout_ms;
   settings.two_phase_commit = config.transaction_two_phase_commit_enable;
@@ -96,6 +97,8 @@ TransactionSettings transaction_settings(const BrokerConfig& config, const Node&
   settings.expiration_ms = config.transactional_id_expiration_ms;
   settings.expiry_check_interval_ms =
       config.transaction_remove_expired_transaction_cleanup_interval_ms;
+  settings.started_ms = node.now_ms();
+  settings.new_producer_id = [&node] { return node.producer_ids().take(); };
   settings.version = [&node] { return node.image().feature_level("transaction.version"); };
   return settings;
 }

@@ -12,7 +12,7 @@ namespace kafka {
 
 // They refer to the node's metadata image, so the node must outlive them.
 GroupSettings group_settings(const BrokerConfig& config, const Node& node);
-TransactionSettings transaction_settings(const BrokerConfig& config, const Node& node);
+TransactionSettings transaction_settings(const BrokerConfig& config, Node& node);
 ShareStateContext share_state_context(const BrokerConfig& config, const Node& node);
 DeliverySettings delivery_settings(const BrokerConfig& config);
 

@@ -40,6 +40,19 @@ SharePartitions& Node::share_partitions() {
   return *parts_->share_partitions;
 }
 
+int32_t Node::key_partition(std::string_view internal_topic, std::string_view key) const {
+  return parts_->key_partitions.partition_of(internal_topic, key);
+}
+
+void NodeParts::note_internal_topics() {
+  key_partitions.note(metadata.kraft().image(), serving);
+  if (groups) {
+    groups->set_partition_count(key_partitions.count(offsets_topic));
+    transactions->set_partition_count(key_partitions.count(transactions_topic));
+    share_coordinator->set_partition_count(key_partitions.count(share_state_topic));
+  }
+}
+
 void NodeParts::rebalance_all_groups() {
   group_driver->run(groups->rebalance_all(now_ms));
 }

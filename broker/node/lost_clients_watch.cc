@@ -5,7 +5,6 @@
 #include "broker/base/types.h"
 #include "broker/config/broker_config.h"
 #include "broker/core/controller/image.h"
-#include "broker/core/coordinator/partition_of_key.h"
 #include "broker/io/log_format.h"
 #include "broker/node/node.h"
 #include "protocol/api/03_metadata.h"
@@ -82,8 +81,8 @@ bool LostClientsWatch::read_group(const Request& request, ClientQuestion& questi
   }
   question.text =
       asked->coordinator_keys.empty() ? asked->coordinator_key : asked->coordinator_keys.front();
-  const PartitionImage* partition = topic->partition(
-      partition_of_key(question.text, static_cast<int32_t>(topic->partitions.size())));
+  const PartitionImage* partition =
+      topic->partition(node_.key_partition(offsets_topic, question.text));
   return partition != nullptr && partition->leader == node_.config().node_id;
 }
 

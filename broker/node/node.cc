@@ -111,8 +111,8 @@ void Node::upgrade_kraft_version(int16_t level, OnCommitted done) {
   parts_->metadata.upgrade_kraft_version(level, std::move(done));
 }
 
-void Node::allocate_producer_id(std::function<void(Result<int64_t>)> done) {
-  parts_->producer_ids->allocate(std::move(done));
+ProducerIds& Node::producer_ids() {
+  return *parts_->producer_ids;
 }
 
 void Node::ask_raft(const ReplyTo& to, RaftRequest request) {

@@ -51,6 +51,7 @@ class Kraft;
 class MetadataImage;
 class Partition;
 class Peers;
+class ProducerIds;
 class Purgatory;
 class Quotas;
 class Random;
@@ -108,8 +109,11 @@ class Node {
   DirectoryMoves& directory_moves();
   GroupCoordinator& groups();
   TransactionCoordinator& transactions();
+  ProducerIds& producer_ids();
   ShareCoordinator& share_coordinator();
   SharePartitions& share_partitions();
+  // The partition of an internal topic whose leader coordinates this key: key_partitions.h.
+  int32_t key_partition(std::string_view internal_topic, std::string_view key) const;
   // Carries out what a coordinator returned: appends, answers, timers.
   void run(GroupOutput output);
   void run(TransactionOutput output);
@@ -188,9 +192,6 @@ class Node {
   int32_t broker_id() const;
   // The epoch of this broker's registration; -1 before it.
   int64_t broker_epoch() const;
-
-  // A new producer id, from this broker's block. No id is used twice.
-  void allocate_producer_id(std::function<void(Result<int64_t>)> done);
 
   // ---- answers
 

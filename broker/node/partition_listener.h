@@ -19,7 +19,7 @@ class PartitionListener {
   virtual ~PartitionListener() = default;
 
   // The partition was opened, or its leader or leader epoch may have changed. It says its role.
-  virtual void on_role(Partition& partition, int32_t partitions_of_topic) = 0;
+  virtual void on_role(Partition& partition) = 0;
   // This broker no longer has a replica.
   virtual void on_removed(std::string_view topic, int32_t partition) = 0;
   // The high watermark or the leader epoch moved.

@@ -48,6 +48,7 @@
 #include "broker/node/directory_driver.h"
 #include "broker/node/directory_moves.h"
 #include "broker/node/isr_driver.h"
+#include "broker/node/key_partitions.h"
 #include "broker/node/local_calls.h"
 #include "broker/node/log_cleaner.h"
 #include "broker/node/lost_clients_watch.h"
@@ -135,6 +136,7 @@ struct NodeParts : public RequestSink {
   MetadataDriver metadata;
   // Built by attach(): they refer to the node.
   std::unique_ptr<ProducerIds> producer_ids;
+  KeyPartitions key_partitions;
   std::unique_ptr<ReplicaFetchers> fetchers;
   std::unique_ptr<IsrDriver> isr;
   std::unique_ptr<DirectoryDriver> directories;
@@ -191,6 +193,7 @@ struct NodeParts : public RequestSink {
 
   // coordinators.cc
   void rebalance_all_groups();
+  void note_internal_topics();
   void start_share_changes();
   void close_share_sessions(uint64_t connection_id);
 

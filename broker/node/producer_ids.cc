@@ -9,9 +9,16 @@
 
 namespace kafka {
 
-void ProducerIds::allocate(std::function<void(Result<int64_t>)> done) {
+int64_t ProducerIds::take() {
+  if (next_id_ == end_id_ && waiting_.empty()) {
+    when_ready([] {});
+  }
+  return next_id_ < end_id_ ? next_id_++ : no_producer_id;
+}
+
+void ProducerIds::when_ready(std::function<void()> done) {
   if (next_id_ < end_id_) {
-    done(next_id_++);
+    done();
     return;
   }
   waiting_.push_back(std::move(done));
@@ -48,14 +55,8 @@ void ProducerIds::serve(const Result<>& outcome) {
     log_warn("org.apache.kafka.coordinator.transaction.RPCProducerIdManager",
              "No producer ids from the controller: {}", outcome.error().message);
   }
-  std::vector<std::function<void(Result<int64_t>)>> waiting;
-  waiting.swap(waiting_);
-  for (auto& done : waiting) {
-    if (!outcome) {
-      done(std::unexpected(outcome.error()));
-    } else {
-      allocate(std::move(done));
-    }
+  for (auto& done : std::exchange(waiting_, {})) {
+    outcome ? when_ready(std::move(done)) : done();
   }
 }
 

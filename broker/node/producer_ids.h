@@ -19,7 +19,10 @@ class ProducerIds {
  public:
   explicit ProducerIds(Node& node) : node_(node) {}
 
-  void allocate(std::function<void(Result<int64_t>)> done);
+  // An unused id. no_producer_id: the block is used up, and the next one is being asked for.
+  int64_t take();
+  // `done` runs when take() has an id, or when the controller has given none: now or later.
+  void when_ready(std::function<void()> done);
 
  private:
   void request_block();
@@ -29,7 +32,7 @@ class ProducerIds {
   Node& node_;
   int64_t next_id_ = 0;
   int64_t end_id_ = 0;
-  std::vector<std::function<void(Result<int64_t>)>> waiting_;
+  std::vector<std::function<void()>> waiting_;
 };
 
 }  // namespace kafka

@@ -112,7 +112,7 @@ Result<> NodeParts::apply_partition(const TopicImage& topic, int32_t index) {
   }
   fetchers->on_role(*partition);
   for (PartitionListener* listener : partition_listeners) {
-    listener->on_role(*partition, static_cast<int32_t>(topic.partitions.size()));
+    listener->on_role(*partition);
   }
   return {};
 }
@@ -163,6 +163,7 @@ void NodeParts::note_brokers() {
 Result<> NodeParts::open_logs() {
   TRY(storage.settle_copies(metadata.kraft().image()));
   note_brokers();
+  note_internal_topics();
   set_replication_quotas();
   for (const auto& [name, topic] : metadata.kraft().image().topics()) {
     for (int32_t index = 0; index < static_cast<int32_t>(topic.partitions.size()); ++index) {
@@ -183,6 +184,7 @@ void NodeParts::publish(const MetadataDelta& delta) {
   }
   const bool was_published = is_published();
   remove_topics(delta);
+  note_internal_topics();
   if (groups && !(delta.changed_partitions.empty() && delta.deleted_topics.empty())) {
     groups->topics_changed(!(delta.created_topics.empty() && delta.deleted_topics.empty()));
   }

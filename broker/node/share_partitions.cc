@@ -204,7 +204,7 @@ void SharePartitions::drop_all_of(const TopicIdPartition& first, int32_t last_in
 }
 
 // If the epoch grew by more than one, another broker may have led in between.
-void SharePartitions::on_role(Partition& partition, int32_t /*partitions_of_topic*/) {
+void SharePartitions::on_role(Partition& partition) {
   for (auto at = by_partition_.lower_bound({partition.key(), ""});
        at != by_partition_.end() && at->first.first == partition.key(); ++at) {
     if (!partition.is_leader() || partition.leader_epoch() > at->second->leader_epoch + 1) {

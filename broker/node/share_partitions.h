@@ -50,7 +50,7 @@ class SharePartitions : public PartitionListener {
   void acknowledge(const ShareMemberKey& member, const TopicIdPartition& partition,
                    std::span<const Acknowledgement> ranges, Done done);
 
-  void on_role(Partition& partition, int32_t partitions_of_topic) override;
+  void on_role(Partition& partition) override;
   void on_removed(std::string_view topic, int32_t partition) override;
   void on_topics_deleted(const std::vector<DeletedTopicId>& topics) override;
   void on_moved(Partition&) override {}

@@ -53,7 +53,7 @@ struct ShareStateCall {
                                [call](const Result<>& /*logged*/) { send_later(call); });
     }
     ask_broker<typename Api::Request, Response>(
-        node, coordinating_broker(node.image(), share_state_topic, call->key.text()), "share-state",
+        node, coordinating_broker(node, share_state_topic, call->key.text()), "share-state",
         call->request, node.config().share_coordinator_write_timeout_ms,
         [call](const Result<Response>& response) { on_response(call, response); });
   }

@@ -30,6 +30,7 @@
 #include "broker/node/coordinator_settings.h"
 #include "broker/node/node.h"
 #include "broker/node/parts.h"
+#include "broker/node/producer_expiry.h"
 #include "broker/node/share_partitions.h"
 #include "broker/node/share_state_calls.h"
 
@@ -357,6 +358,7 @@ void NodeParts::start_upkeep() {
     every(config.log_retention_check_interval_ms, [this] { check_retention(); });
   });
   log_cleaner->start();
+  expire_producers_regularly(*node);
   arm_deletions();
 }
 

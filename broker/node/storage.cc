@@ -216,6 +216,7 @@ Result<Partition*> Storage::open_partition(TopicReplicas& topic, int32_t index,
   }
   out_of_reach_.erase(name);
   report_lost_records(**log, name, used_end);
+  (*log)->expire_producers(now_ms);
   Partition& partition = replicas_.add(topic, index, std::move(*log), high_watermark);
   resume_move(partition, now_ms);
   return &partition;

@@ -89,7 +89,8 @@ void on_answer(const InquiryPtr& inquiry, const Answer& answer) {
   }
   auto errors = errors_of(inquiry->question, *answer);
   Node& node = inquiry->node;
-  if (std::ranges::count(errors, ErrorCode::ConcurrentTransactions) > 0 &&
+  if (!inquiry->question.verify_only &&
+      std::ranges::count(errors, ErrorCode::ConcurrentTransactions) > 0 &&
       node.now_ms() < inquiry->ask_until_ms) {
     // The markers of the last transaction take a few milliseconds, as a rule.
     const int64_t pause_ms = inquiry->pause_ms;
@@ -104,8 +105,7 @@ void on_answer(const InquiryPtr& inquiry, const Answer& answer) {
 void ask(const InquiryPtr& inquiry) {
   Node& node = inquiry->node;
   ask_broker<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>(
-      node,
-      coordinating_broker(node.image(), transactions_topic, inquiry->question.transactional_id),
+      node, coordinating_broker(node, transactions_topic, inquiry->question.transactional_id),
       "transactions", request_of(inquiry->question), node.config().request_timeout_ms,
       [inquiry](const Answer& answer) { on_answer(inquiry, answer); });
 }

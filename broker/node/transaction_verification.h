@@ -32,7 +32,8 @@ struct TransactionQuestion {
 };
 
 // `done` runs once, now or later, with the error of each partition, in their order. The coordinator may be busy
-// with the end of the last transaction: then it is asked again for a moment (CONCURRENT_TRANSACTIONS).
+// with the end of the last transaction: CONCURRENT_TRANSACTIONS. If it is to add partitions, it is asked
+// again for a moment.
 // If it cannot be reached: COORDINATOR_NOT_AVAILABLE or NETWORK_EXCEPTION.
 void ask_transaction_coordinator(Node& node, TransactionQuestion question,
                                  std::function<void(std::vector<ErrorCode>)> done);

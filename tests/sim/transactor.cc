@@ -286,6 +286,12 @@ void SimTransactor::on_ended(ErrorCode error, const ProducerIdentity& next) {
     after(world_.between(1, settings_.pause_ms_max), [this] { begin(); });
     return;
   }
+  if (error == ErrorCode::InvalidTxnState && commits_) {
+    // Right only if the coordinator has aborted it, after a timeout or for a new producer.
+    history_.on_ended({producer_.id, static_cast<int16_t>(producer_.epoch + 1)}, false);
+    history_.set_outcome(transaction_, Outcome::Aborted);
+    return begin_anew();
+  }
   if (is_fenced && !may_be_committed) {
     history_.set_outcome(transaction_, Outcome::Aborted);
   }

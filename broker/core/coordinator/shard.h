@@ -48,6 +48,7 @@ class CoordinatorShard {
   CoordinatorShard(const CoordinatorShard&) = delete;
   CoordinatorShard& operator=(const CoordinatorShard&) = delete;
 
+  int32_t partition() const { return partition_; }
   int32_t leader_epoch() const { return leader_epoch_; }
   bool active() const { return active_; }  // its partition has been read
 

@@ -105,7 +105,7 @@ void GroupCoordinator::make_room(const ClientKey& newcomer, size_t bytes, TimeMs
       break;
     }
     left -= std::min(left, found[i].bytes);
-    going[partition_of_key(*found[i].id, partition_count())].push_back(*found[i].id);
+    going[found[i].shard->partition()].push_back(*found[i].id);
   }
   for (const auto& [partition, ids] : going) {
     shards().at(partition)->evict(ids, now_ms, out);

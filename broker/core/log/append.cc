@@ -32,55 +32,50 @@ Result<AppendInfo> Log::append_as_leader(std::span<uint8_t> batches, int32_t lea
   }
   auto producers = TRY(producer_states());
   AppendInfo info{.log_start_offset = log_start_offset_, .leader_epoch = leader_epoch};
-  Result<> refused;
+  Result<std::optional<ProducerStates::AppendedBatch>> verdict;
+  int64_t max_timestamp = no_timestamp;
   int64_t next_offset = log_end_offset_;
   appending_.clear();
   const auto walked = for_each_batch(
       batches,
       [&](const BatchView& batch) {
-        const auto known = producers->check(batch, terms, verifications_.find(batch.producer_id()));
-        if (!known) {
-          refused = std::unexpected(known.error());
-          return false;
-        }
-        if (known->has_value()) {
-          info.duplicate = true;
-          info.first_offset = (*known)->first_offset;
-          info.last_offset = (*known)->last_offset;
-          info.log_append_time_ms = (*known)->timestamp;  // for both timestamp types, as in Kafka
-          return false;
-        }
         appending_.push_back({.base_offset = next_offset,
                               .last_offset = next_offset + batch.last_offset_delta(),
-                              .max_timestamp = batch.max_timestamp(),
+                              .max_timestamp = stamps_time() ? now_ms.wall : batch.max_timestamp(),
                               .leader_epoch = leader_epoch,
                               .position = batch.bytes().data() - batches.data(),
                               .size = static_cast<int64_t>(batch.size())});
+        max_timestamp = std::max(max_timestamp, appending_.back().max_timestamp);
         next_offset += int64_t{batch.last_offset_delta()} + 1;
-        return true;
+        verdict = producers->check(batch, terms, verifications_.find(batch.producer_id()));
+        return verdict && !verdict->has_value();
       },
       Tail::MustBeWhole);
-  if (!walked || !refused) {
-    return std::unexpected(walked ? refused.error() : walked.error());
+  if (!walked) {
+    return std::unexpected(walked.error());
   }
-  if (info.duplicate || appending_.empty()) {
+  if (appending_.empty()) {
     return info;
   }
-  return append_checked(batches, info, now_ms);
+  // As in Apache Kafka, the log rolls for a refused or repeated batch, too.
+  TRY(make_room(static_cast<int64_t>(batches.size()), max_timestamp, next_offset - 1, now_ms));
+  const auto original = TRY(verdict);
+  if (!original) {
+    return append_checked(batches, info, now_ms);
+  }
+  info.duplicate = true;
+  info.first_offset = original->first_offset;
+  info.last_offset = original->last_offset;
+  info.log_append_time_ms = original->timestamp;  // for both timestamp types, as in Kafka
+  return info;
 }
 
-// The batches passed their checks: assigns their offsets.
+// The batches passed their checks, and fit into the active segment: assigns their offsets.
 Result<AppendInfo> Log::append_checked(std::span<uint8_t> batches, AppendInfo info, TimeMs now_ms) {
   const bool stamp = stamps_time();
-  int64_t max_timestamp = no_timestamp;
-  for (BatchSummary& batch : appending_) {
-    batch.max_timestamp = stamp ? now_ms.wall : batch.max_timestamp;
-    max_timestamp = std::max(max_timestamp, batch.max_timestamp);
-  }
   info.first_offset = appending_.front().base_offset;
   info.last_offset = appending_.back().last_offset;
   info.log_append_time_ms = stamp ? now_ms.wall : no_timestamp;
-  TRY(make_room(static_cast<int64_t>(batches.size()), max_timestamp, info.last_offset, now_ms));
   TRY(assign_epoch(info.leader_epoch, info.first_offset));
   for (const BatchSummary& batch : appending_) {
     const auto bytes =

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/base/saturating.h"
 #include "broker/core/log/epochs.h"
 #include "broker/core/log/file_names.h"
 #include "broker/core/log/log.h"
@@ -105,6 +106,8 @@ Result<ProducerStates*> Log::producer_states() {
         states.size() == 0 ? covered : std::max(log_start_offset_, covered - recalled_offsets);
     const auto agrees = TRY(replay_producers(from, covered, states));
     if (agrees) {
+      producer_expiry_.end_offset = std::min(producer_expiry_.end_offset, log_end_offset_);
+      states.expire(producer_expiry_);
       producers_ = std::make_unique<ProducerStates>(std::move(states));
       producers_->unstable().on_high_watermark(high_watermark_);
     } else if (auto removed = remove_snapshot(snapshots_.back()); !removed) {
@@ -112,6 +115,21 @@ Result<ProducerStates*> Log::producer_states() {
     }
   }
   return producers_.get();
+}
+
+Result<std::vector<ProducerInfo>> Log::producers() {
+  const auto states = TRY(producer_states());
+  return states->list();
+}
+
+void Log::expire_producers(TimeMs now_ms) {
+  producer_expiry_ = {.checked_ms = now_ms,
+                      .timestamp_max = sub_sat(now_ms.wall, config_->producer_id_expiration_ms),
+                      .end_offset = log_end_offset_};
+  if (producers_) {
+    producers_->expire(producer_expiry_);
+  }
+  verifications_.expire(now_ms.wall, config_->producer_id_expiration_ms);
 }
 
 // Reads the newest snapshot at or below `offset_max`. Returns the offset up to which it tells; the log

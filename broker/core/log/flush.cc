@@ -95,13 +95,9 @@ Result<> Log::check_tail() {
   return {};
 }
 
-Result<> Log::checkpoint(TimeMs now_ms) {
+Result<> Log::checkpoint(TimeMs /*now_ms*/) {
   if (!changed_) {
     return {};
-  }
-  if (producers_) {
-    producers_->expire(now_ms.wall, config_->producer_id_expiration_ms);
-    verifications_.expire(now_ms.wall, config_->producer_id_expiration_ms);
   }
   TRY(segments_.back()->write_indexes());
   if (!snapshots_.empty() && snapshots_.back() == log_end_offset_) {

@@ -226,7 +226,13 @@ class Log {
   Result<int32_t> epoch_of_offset(int64_t offset);  // -1: unknown
   // A new leader's epoch starts at the log end. Nothing is written before the first append.
   void begin_leader_epoch(int32_t epoch);
-  Result<std::vector<ProducerInfo>> producers(TimeMs now_ms);
+
+  // -- Producers (first_use.cc) ------------------------------------------------------------------
+
+  Result<std::vector<ProducerInfo>> producers();
+  // Forgets the producers that are idle for producer.id.expiration.ms. Reads no file.
+  void expire_producers(TimeMs now_ms);
+  int64_t producers_checked_ms() const { return producer_expiry_.checked_ms; }
 
   // -- Cutting and rolling (cut.cc, retention.cc) ------------------------------------------------
 
@@ -373,6 +379,7 @@ class Log {
   std::unique_ptr<ProducerStates> producers_;
   std::unique_ptr<PositionCache> positions_;
   Verifications verifications_;
+  ProducerExpiry producer_expiry_;  // the last check
   std::unique_ptr<Cleaning> cleaning_;
   int64_t cleaned_to_ = 0;
   int64_t log_start_offset_ = 0;

@@ -57,10 +57,4 @@ Result<int32_t> Log::epoch_of_offset(int64_t offset) {
              : known->epoch_of_offset(offset);
 }
 
-Result<std::vector<ProducerInfo>> Log::producers(TimeMs now_ms) {
-  auto states = TRY(producer_states());
-  states->expire(now_ms.wall, config_->producer_id_expiration_ms);
-  return states->list();
-}
-
 }  // namespace kafka

@@ -282,10 +282,12 @@ void ProducerStates::forget_longest_idle() {
   });
 }
 
-void ProducerStates::expire(int64_t wall_ms, int64_t expiration_ms) {
+void ProducerStates::expire(const ProducerExpiry& check) {
   std::erase_if(producers_, [&](const auto& entry) {
-    return entry.second.transaction_start_offset == no_offset &&
-           wall_ms - entry.second.last_timestamp >= expiration_ms;
+    const Producer& producer = entry.second;
+    return producer.transaction_start_offset == no_offset &&
+           producer.last_timestamp <= check.timestamp_max &&
+           (producer.batch_count == 0 || producer.newest().last_offset < check.end_offset);
   });
 }
 

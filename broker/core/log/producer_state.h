@@ -27,8 +27,10 @@
 //    four from its batches (recall()). Apache Kafka does not: after a clean restart it refuses a
 //    retry of an older batch as out of order (ProducerStateManager, ProducerStateEntry).
 //
-// A producer is forgotten after producer.id.expiration.ms without a batch. Above producers_max the
-// longest idle ones are forgotten first (Apache Kafka has no such limit).
+// A producer expires when the timestamp of its last batch is producer.id.expiration.ms old. It is
+// forgotten at the next check (node/producer_expiry.h), and only then: a backfill's batches are that
+// old when they arrive, and their retries must still be recognized. Above producers_max the longest
+// idle producers are forgotten first (Apache Kafka has no such limit).
 #pragma once
 
 #include <array>
@@ -65,6 +67,13 @@ struct AppendTerms {
   // A batch that opens a transaction needs the id that Log::begin_verification returned.
   bool verified_only = false;
   uint64_t verification = 0;
+};
+
+// A check for expired producers. Producers that are read from disk later get the same check.
+struct ProducerExpiry {
+  int64_t checked_ms = 0;             // by the steady clock
+  int64_t timestamp_max = INT64_MIN;  // a last batch of this time or older had expired
+  int64_t end_offset = 0;             // the check did not see batches from here on
 };
 
 class ProducerStates {
@@ -107,8 +116,8 @@ class ProducerStates {
   // which was made from the batches since then, lacks: it belongs to another log.
   bool agrees_with(const ProducerStates& earlier, int64_t from) const;
 
-  // Forgets producers without an open transaction whose last batch is older than expiration_ms.
-  void expire(int64_t wall_ms, int64_t expiration_ms);
+  // A producer with an open transaction never expires.
+  void expire(const ProducerExpiry& check);
 
   std::vector<ProducerInfo> list() const;
 

@@ -51,10 +51,6 @@ Result<RemovalReason> Log::why_expired(size_t index, int64_t excess_bytes, int64
 
 Result<RemovedSegments> Log::apply_retention(TimeMs now_ms, int64_t high_watermark) {
   TRY(fit_for_appending());
-  if (producers_) {
-    producers_->expire(now_ms.wall, config_->producer_id_expiration_ms);
-    verifications_.expire(now_ms.wall, config_->producer_id_expiration_ms);
-  }
   int64_t excess_bytes = size_bytes() - config_->retention_bytes;
   size_t expired = 0;
   RemovedSegments removed;

@@ -78,20 +78,13 @@ Result<TransactionShard*> TransactionCoordinator::shard_for(
 
 // ---- requests of producers
 
-bool TransactionCoordinator::needs_producer_id(const std::string& transactional_id) const {
+bool TransactionCoordinator::is_new(const std::string& transactional_id) const {
   const auto shard = shard_for(transactional_id);
-  return shard && (*shard)->needs_producer_id(transactional_id);
-}
-
-bool TransactionCoordinator::epochs_ran_out(const std::string& transactional_id) const {
-  const auto shard = shard_for(transactional_id);
-  const Transaction* known = shard ? (*shard)->find(transactional_id) : nullptr;
-  return known != nullptr && known->epochs_ran_out();
+  return shard && (*shard)->find(transactional_id) == nullptr;
 }
 
 TransactionOutput TransactionCoordinator::init_producer(const InitProducerIdRequest& request,
-                                                        int64_t new_id, const ReplyTo& reply_to,
-                                                        TimeMs now_ms) {
+                                                        const ReplyTo& reply_to, TimeMs now_ms) {
   TransactionReply reply{reply_to, InitProducerIdResponse{}};
   const std::string& id = *request.transactional_id;
   if (id.empty()) {
@@ -112,7 +105,7 @@ TransactionOutput TransactionCoordinator::init_producer(const InitProducerIdRequ
   if (!shard) {
     return refusal(std::move(reply), shard.error().code);
   }
-  ProducerRequest producer{.timeout_ms = timeout_ms, .new_id = new_id};
+  ProducerRequest producer{.timeout_ms = timeout_ms};
   if (request.producer_id != no_producer_id) {
     producer.expected = {request.producer_id, request.producer_epoch};
   }
@@ -172,8 +165,8 @@ TransactionOutput TransactionCoordinator::add_offsets(const AddOffsetsToTxnReque
   return out;
 }
 
-TransactionOutput TransactionCoordinator::end(const EndTxnRequest& request, int64_t new_id,
-                                              const ReplyTo& reply_to, TimeMs now_ms) {
+TransactionOutput TransactionCoordinator::end(const EndTxnRequest& request, const ReplyTo& reply_to,
+                                              TimeMs now_ms) {
   constexpr int16_t bumps_since = 5;
   TransactionReply reply{reply_to, EndTxnResponse{}};
   const auto shard = shard_for(request.transactional_id);
@@ -184,8 +177,7 @@ TransactionOutput TransactionCoordinator::end(const EndTxnRequest& request, int6
                        .commit = request.committed,
                        .client_version = reply_to.api_version >= bumps_since
                                              ? transaction_version::epoch_bumps
-                                             : transaction_version::plain,
-                       .new_id = new_id};
+                                             : transaction_version::plain};
   TransactionOutput out;
   (*shard)->end(request.transactional_id, end, std::move(reply), now_ms, out);
   return out;
@@ -197,12 +189,14 @@ std::vector<DecidedTransaction> TransactionCoordinator::take_decided() {
   return std::exchange(ledger_.decided, {});
 }
 
+// By partition and not by id: after the topic has grown, the id belongs to another partition, and
+// readers of committed data still wait for these markers.
 bool TransactionCoordinator::is_pending(const DecidedTransaction& decided) const {
-  const auto shard = shard_for(decided.transactional_id);
-  if (!shard || (*shard)->leader_epoch() != decided.coordinator_epoch) {
+  const TransactionShard* owner = shard(decided.partition);
+  if (owner == nullptr || !owner->active() || owner->leader_epoch() != decided.coordinator_epoch) {
     return false;
   }
-  const Transaction* known = (*shard)->find(decided.transactional_id);
+  const Transaction* known = owner->find(decided.transactional_id);
   return known != nullptr && known->is_decided() && known->producer() == decided.producer;
 }
 
@@ -210,7 +204,7 @@ TransactionOutput TransactionCoordinator::complete(const DecidedTransaction& dec
                                                    TimeMs now_ms) {
   TransactionOutput out;
   if (is_pending(decided)) {
-    (*shard_for(decided.transactional_id))->complete(decided.transactional_id, now_ms, out);
+    shards().at(decided.partition)->complete(decided.transactional_id, now_ms, out);
   }
   return out;
 }

@@ -22,11 +22,10 @@ class TransactionCoordinator : public CoordinatorRuntime<TransactionShard> {
   explicit TransactionCoordinator(TransactionSettings settings);
 
   // ---- requests of producers
-  // Whether init_producer() will need a new producer id; and whether end() will.
-  bool needs_producer_id(const std::string& transactional_id) const;
-  bool epochs_ran_out(const std::string& transactional_id) const;
-  TransactionOutput init_producer(const InitProducerIdRequest& request, int64_t new_id,
-                                  const ReplyTo& reply_to, TimeMs now_ms);
+  // Whether this broker answers for the id and does not know it: it needs a producer id.
+  bool is_new(const std::string& transactional_id) const;
+  TransactionOutput init_producer(const InitProducerIdRequest& request, const ReplyTo& reply_to,
+                                  TimeMs now_ms);
   // `transactions` name only partitions that exist; `response` holds the answers for the others.
   using PartitionsRequest = AddPartitionsToTxnRequest::AddPartitionsToTxnTransaction;
   TransactionOutput add_partitions(const std::vector<PartitionsRequest>& transactions,
@@ -36,8 +35,7 @@ class TransactionCoordinator : public CoordinatorRuntime<TransactionShard> {
   TransactionOutput add_offsets(const AddOffsetsToTxnRequest& request,
                                 const TransactionPartitions& offsets, const ReplyTo& reply_to,
                                 TimeMs now_ms);
-  TransactionOutput end(const EndTxnRequest& request, int64_t new_id, const ReplyTo& reply_to,
-                        TimeMs now_ms);
+  TransactionOutput end(const EndTxnRequest& request, const ReplyTo& reply_to, TimeMs now_ms);
 
   // ---- markers
   // Each transaction that was decided since the last call.

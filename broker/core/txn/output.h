@@ -29,7 +29,8 @@ struct TransactionOutput : CoordinatorOutput<TransactionRecord, TransactionRespo
 // A decided transaction: each partition gets a marker, then the coordinator is told.
 struct DecidedTransaction {
   std::string transactional_id;
-  int32_t coordinator_epoch = -1;  // the leader epoch of the id's partition
+  int32_t partition = -1;          // of __transaction_state, where it is stored
+  int32_t coordinator_epoch = -1;  // the leader epoch of that partition
   ProducerIdentity producer = {};
   bool commit = false;
   int16_t version = transaction_version::plain;

@@ -10,21 +10,17 @@ TransactionRuling answer(ErrorCode error) {
   return {.error = error};
 }
 
+// The client asks again, and by then the controller has sent more producer ids.
+constexpr ErrorCode no_id_yet = ErrorCode::CoordinatorLoadInProgress;
+
 // From the decision until the last marker nothing else can happen to a transaction, either.
 bool is_busy(const Transaction& transaction, const TransactionMoment& moment) {
   return moment.busy || transaction.is_decided();
 }
 
-// The epoch of a producer id ran out, and the client is the one that had it last.
-bool needs_new_id(const Transaction& transaction, const ProducerRequest& request) {
-  return transaction.epochs_ran_out() &&
-         (!request.expected || request.expected->epoch == transaction.producer_epoch);
-}
-
 // A client that names its id and epoch is fenced unless nobody came after it.
 bool may_go_on(const Transaction& transaction, const ProducerIdentity& expected) {
-  return transaction.producer_epoch == no_producer_epoch ||
-         expected.id == transaction.producer_id ||
+  return expected.id == transaction.producer_id ||
          (expected.id == transaction.previous_producer_id && expected.epoch >= last_client_epoch);
 }
 
@@ -32,18 +28,22 @@ TransactionRuling next_producer(const Transaction& transaction, const Transactio
                                 const ProducerRequest& request) {
   const int16_t epoch = transaction.producer_epoch;
   std::optional<Transaction> next;
-  if (needs_new_id(transaction, request)) {
-    if (request.new_id == no_producer_id) {
-      return answer(ErrorCode::ConcurrentTransactions);
+  if (transaction.epochs_ran_out()) {
+    if (request.expected && request.expected->epoch != epoch) {
+      return answer(ErrorCode::UnknownServerError);  // Apache Kafka throws here, even for a retry
     }
-    next = transaction.with_new_id(request.new_id, request.expected ? epoch : no_producer_epoch,
+    const int64_t id = moment.new_id();
+    if (id == no_producer_id) {
+      return answer(no_id_yet);
+    }
+    next = transaction.with_new_id(id, request.expected ? epoch : no_producer_epoch,
                                    request.timeout_ms, moment.now);
   } else if (!request.expected) {
     next = transaction.with_next_epoch(no_producer_epoch, request.timeout_ms, moment.now);
   } else if (epoch == no_producer_epoch || request.expected->epoch == epoch) {
     next = transaction.with_next_epoch(epoch, request.timeout_ms, moment.now);
   } else if (request.expected->epoch == transaction.last_producer_epoch) {
-    next = transaction.with_same_epoch(request.timeout_ms, moment.now);  // a retry
+    next = transaction.without_partitions(request.timeout_ms, moment.now);  // a retry
   } else {
     return answer(ErrorCode::ProducerFenced);
   }
@@ -51,16 +51,26 @@ TransactionRuling next_producer(const Transaction& transaction, const Transactio
   return {.next = std::move(next), .producer = producer};
 }
 
+// The id that follows the end of a transaction: no_producer_id while the old one has epochs left.
+// nullopt: one is needed, and the broker has none.
+std::optional<int64_t> next_id(const Transaction& transaction, const TransactionMoment& moment,
+                               int16_t version) {
+  if (version < transaction_version::epoch_bumps || !transaction.epochs_ran_out()) {
+    return no_producer_id;
+  }
+  const int64_t id = moment.new_id();
+  return id == no_producer_id ? std::nullopt : std::optional(id);
+}
+
 TransactionRuling decide(const Transaction& transaction, const TransactionMoment& moment,
                          const EndRequest& request) {
-  const bool bumps = request.client_version >= transaction_version::epoch_bumps;
-  const bool needs_id = bumps && transaction.epochs_ran_out();
-  if (needs_id && request.new_id == no_producer_id) {
-    return answer(ErrorCode::ConcurrentTransactions);
+  const auto id = next_id(transaction, moment, request.client_version);
+  if (!id) {
+    return answer(no_id_yet);
   }
-  Transaction next = transaction.decided(request.commit, request.client_version,
-                                         needs_id ? request.new_id : no_producer_id, moment.now);
+  Transaction next = transaction.decided(request.commit, request.client_version, *id, moment.now);
   const ProducerIdentity producer = next.completed(moment.now).producer();
+  const bool bumps = request.client_version >= transaction_version::epoch_bumps;
   return {.next = std::move(next), .producer = bumps ? producer : ProducerIdentity{}};
 }
 
@@ -103,29 +113,28 @@ TransactionRuling rule_end_without_bump(const Transaction& transaction,
 //                    the same epoch        the epoch before (a retry)
 //   Ongoing          decided               fenced
 //   Empty            abort: decided        fenced
-//   Prepare...       as for a retry        CONCURRENT_TRANSACTIONS
 //   Complete...      abort: decided        the same outcome: None, and who goes on
 //
 // Whatever is not in the table is INVALID_TXN_STATE. An abort of nothing is valid: the client cannot
-// know whether its first partition was added before an error. It may arrive while the markers of the
-// last transaction are being written; Apache Kafka fences the producer then.
+// know whether its first partition was added before an error. After a timeout, the producer's own
+// abort looks like a retry, and tells it the new epoch.
 TransactionRuling rule_end_with_bump(const Transaction& transaction,
                                      const TransactionMoment& moment, const EndRequest& request) {
+  // First of all: the producer may have the id that it gets when this step is over.
+  if (is_busy(transaction, moment)) {
+    return answer(ErrorCode::ConcurrentTransactions);
+  }
   const ProducerIdentity& producer = request.producer;
-  const bool after_overflow =
-      transaction.is_complete() && producer.id == transaction.previous_producer_id &&
-      producer.epoch == last_client_epoch && transaction.producer_epoch == 0;
+  const bool after_overflow = producer.id == transaction.previous_producer_id &&
+                              producer.epoch == last_client_epoch &&
+                              transaction.producer_epoch == 0;
   if (producer.id != transaction.producer_id && !after_overflow) {
     return answer(ErrorCode::InvalidProducerIdMapping);
   }
   const bool retry = after_overflow || transaction.producer_epoch == producer.epoch + 1;
-  const bool may_retry = transaction.is_decided() || transaction.is_complete();
   const bool is_current = producer.epoch == transaction.producer_epoch;
-  if (!is_current && !(retry && may_retry)) {
+  if (!is_current && !(retry && transaction.is_complete())) {
     return answer(ErrorCode::ProducerFenced);
-  }
-  if (is_busy(transaction, moment)) {
-    return answer(ErrorCode::ConcurrentTransactions);
   }
   if (is_current && (transaction.state == TransactionState::Ongoing || !request.commit)) {
     return decide(transaction, moment, request);
@@ -148,6 +157,13 @@ ErrorCode check_producer(const Transaction& transaction, const ProducerIdentity&
 }
 
 }  // namespace
+
+TransactionRuling rule_first_producer(const TransactionMoment& moment,
+                                      const ProducerRequest& request) {
+  const Transaction first{.producer_id = moment.new_id()};
+  return first.producer_id == no_producer_id ? answer(no_id_yet)
+                                             : next_producer(first, moment, request);
+}
 
 TransactionRuling rule_init_producer(const Transaction& transaction,
                                      const TransactionMoment& moment,
@@ -199,8 +215,12 @@ TransactionRuling rule_timeout(const Transaction& transaction, const Transaction
   if (moment.busy) {
     return answer(ErrorCode::ConcurrentTransactions);
   }
+  const auto id = next_id(transaction, moment, moment.version);
+  if (!id) {
+    return answer(no_id_yet);
+  }
   return {.error = ErrorCode::ConcurrentTransactions,
-          .next = transaction.fenced(moment.version, moment.now)};
+          .next = transaction.fenced(moment.version, *id, moment.now)};
 }
 
 }  // namespace kafka

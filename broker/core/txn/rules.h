@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 
 #include "broker/core/txn/transaction.h"
@@ -21,18 +22,25 @@ struct TransactionRuling {
   ProducerIdentity producer = {};        // id and epoch, if the answer has them
 };
 
+// Each call takes an unused producer id. no_producer_id: the broker is waiting for more ids.
+using NewProducerId = std::function<int64_t()>;
+
 // The context that all requests share at this moment.
 struct TransactionMoment {
   bool busy = false;
   int16_t version = transaction_version::epoch_bumps;  // the cluster's finalized level
   int64_t now = 0;                                     // by the wall clock
+  const NewProducerId& new_id;
 };
 
 struct ProducerRequest {
   int32_t timeout_ms = 0;
   std::optional<ProducerIdentity> expected = {};  // to continue after an error (KIP-360)
-  int64_t new_id = no_producer_id;                // if one is needed; none: the client retries
 };
+
+// InitProducerId for an unknown transactional id.
+TransactionRuling rule_first_producer(const TransactionMoment& moment,
+                                      const ProducerRequest& request);
 
 // An open transaction is aborted first: CONCURRENT_TRANSACTIONS, and the client asks again.
 TransactionRuling rule_init_producer(const Transaction& transaction,
@@ -53,7 +61,6 @@ struct EndRequest {
   ProducerIdentity producer;
   bool commit = false;
   int16_t client_version = transaction_version::plain;
-  int64_t new_id = no_producer_id;  // as above
 };
 
 TransactionRuling rule_end(const Transaction& transaction, const TransactionMoment& moment,

@@ -58,8 +58,7 @@ void TransactionShard::forget(std::string_view transactional_id) {
 
 // The coordinator before this one decided some transactions, and perhaps did not finish them.
 void TransactionShard::activate(int64_t now_ms) {
-  next_timeout_check_ms_ = now_ms;
-  next_expiry_check_ms_ = now_ms + settings_.expiry_check_interval_ms;
+  checked_ms_ = now_ms;
   for (const auto& [id, entry] : transactions_) {
     if (entry.transaction.is_decided()) {
       hand_over(id, entry.transaction, false);
@@ -71,6 +70,7 @@ void TransactionShard::hand_over(const std::string& transactional_id,
                                  const Transaction& transaction, bool again) {
   DecidedTransaction decided;
   decided.transactional_id = transactional_id;
+  decided.partition = partition();
   decided.coordinator_epoch = leader_epoch();
   decided.producer = transaction.producer();
   decided.commit = transaction.state == TransactionState::PrepareCommit;
@@ -151,7 +151,10 @@ void TransactionShard::carry_out(const std::string& transactional_id, Transactio
 // ---- requests
 
 TransactionMoment TransactionShard::moment(std::string_view transactional_id, TimeMs now_ms) const {
-  return {.busy = is_busy(transactional_id), .version = settings_.version(), .now = now_ms.wall};
+  return {.busy = is_busy(transactional_id),
+          .version = settings_.version(),
+          .now = now_ms.wall,
+          .new_id = settings_.new_producer_id};
 }
 
 const Transaction* TransactionShard::find(std::string_view transactional_id) const {
@@ -159,27 +162,22 @@ const Transaction* TransactionShard::find(std::string_view transactional_id) con
   return at == transactions_.end() ? nullptr : &at->second.transaction;
 }
 
-bool TransactionShard::needs_producer_id(std::string_view transactional_id) const {
-  const Transaction* transaction = find(transactional_id);
-  return !is_busy(transactional_id) && (transaction == nullptr || transaction->epochs_ran_out());
-}
-
 void TransactionShard::init_producer(const std::string& transactional_id,
                                      const ProducerRequest& request, TransactionReply reply,
                                      TimeMs now_ms, TransactionOutput& out) {
   const Transaction* known = find(transactional_id);
   const TransactionMoment at = moment(transactional_id, now_ms);
-  if (known == nullptr && (at.busy || request.new_id == no_producer_id)) {
-    return carry_out(transactional_id, {.error = ErrorCode::ConcurrentTransactions},
-                     std::move(reply), out);
+  TransactionRuling ruling;
+  if (known != nullptr) {
+    ruling = rule_init_producer(*known, at, request);
+  } else if (at.busy) {
+    ruling.error = ErrorCode::ConcurrentTransactions;
+  } else if (!has_room_for(transactional_id, out)) {
+    ruling.error = ErrorCode::CoordinatorNotAvailable;
+  } else {
+    ruling = rule_first_producer(at, request);
   }
-  if (known == nullptr && !has_room_for(transactional_id, out)) {
-    return carry_out(transactional_id, {.error = ErrorCode::CoordinatorNotAvailable},
-                     std::move(reply), out);
-  }
-  const Transaction first{.producer_id = request.new_id, .timeout_ms = request.timeout_ms};
-  carry_out(transactional_id, rule_init_producer(known == nullptr ? first : *known, at, request),
-            std::move(reply), out);
+  carry_out(transactional_id, std::move(ruling), std::move(reply), out);
 }
 
 ErrorCode TransactionShard::add_partitions(const std::string& transactional_id,

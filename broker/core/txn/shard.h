@@ -36,9 +36,11 @@ struct TransactionSettings {
   int64_t timeout_check_interval_ms = 10'000;
   int64_t expiration_ms = 7LL * 24 * 60 * 60 * 1000;
   int64_t expiry_check_interval_ms = 3'600'000;
+  int64_t started_ms = 0;  // both checks come at whole intervals after it
   size_t bytes_max = transactions_bytes_max;
   // The cluster's finalized transaction.version.
   std::function<int16_t()> version = [] { return transaction_version::epoch_bumps; };
+  NewProducerId new_producer_id = [next = int64_t{0}]() mutable { return next++; };
 };
 
 // A reply to several transactions at once; it waits for the append of each.
@@ -88,8 +90,6 @@ class TransactionShard : public CoordinatorShard<TransactionOutput, TransactionP
   int64_t next_deadline_ms() const override;
 
   // ---- requests
-  // Whether the next InitProducerId or EndTxn gives the producer a new id.
-  bool needs_producer_id(std::string_view transactional_id) const;
   void init_producer(const std::string& transactional_id, const ProducerRequest& request,
                      TransactionReply reply, TimeMs now_ms, TransactionOutput& out);
   // The reply `parked_id` waits for the append, if this makes one.
@@ -131,6 +131,9 @@ class TransactionShard : public CoordinatorShard<TransactionOutput, TransactionP
   void remove_ids(const std::vector<std::string>& ids, TransactionOutput& out);
   void hand_over(const std::string& transactional_id, const Transaction& transaction, bool again);
   void finish_parked(const TransactionPurpose& purpose, ErrorCode error, TransactionOutput& out);
+  int64_t first_check_from(int64_t at_ms, int64_t interval_ms) const;
+  int64_t next_timeout_check_ms() const;
+  int64_t next_expiry_check_ms() const;
   void abort_timed_out(TimeMs now_ms, TransactionOutput& out);
   void expire(TimeMs now_ms, TransactionOutput& out);
 
@@ -139,8 +142,7 @@ class TransactionShard : public CoordinatorShard<TransactionOutput, TransactionP
   std::map<std::string, Entry, std::less<>> transactions_;
   std::set<std::string, std::less<>> busy_;             // a step is on its way into the log
   std::set<std::pair<int64_t, std::string>> timeouts_;  // of open transactions
-  int64_t next_timeout_check_ms_ = 0;
-  int64_t next_expiry_check_ms_ = no_deadline;
+  int64_t checked_ms_ = 0;                              // no check up to this time is left to do
 };
 
 }  // namespace kafka

@@ -68,12 +68,6 @@ Transaction Transaction::with_new_id(int64_t id, int16_t last, int32_t new_timeo
   return after;
 }
 
-Transaction Transaction::with_same_epoch(int32_t new_timeout_ms, int64_t now) const {
-  Transaction after = without_partitions(new_timeout_ms, now);
-  after.previous_producer_id = previous_producer_id;  // the client may retry once more
-  return after;
-}
-
 // ---- a transaction's way
 
 Transaction Transaction::with_partitions(const TransactionPartitions& more, int16_t version,
@@ -105,15 +99,19 @@ Transaction Transaction::decided(bool commit, int16_t version, int64_t new_id, i
   return after;
 }
 
-// With epoch bumps the abort takes an epoch of its own, after that of the fence.
-Transaction Transaction::fenced(int16_t version, int64_t now) const {
-  Transaction fence = *this;
-  fence.last_producer_epoch = no_producer_epoch;
-  if (producer_epoch < INT16_MAX) {
-    fence.producer_epoch = static_cast<int16_t>(producer_epoch + 1);
+// The epoch grows by one in every version. With epoch bumps this is the abort that the producer could
+// have asked for, so the producer may still "retry" it and continue with the new epoch. Without them
+// no request leads to the new epoch.
+Transaction Transaction::fenced(int16_t version, int64_t new_id, int64_t now) const {
+  if (version >= transaction_version::epoch_bumps) {
+    return decided(false, version, new_id, now);
   }
-  const bool bumps = version >= transaction_version::epoch_bumps;
-  return fence.decided(false, bumps ? version : transaction_version::plain, no_producer_id, now);
+  Transaction after = decided(false, transaction_version::plain, no_producer_id, now);
+  after.last_producer_epoch = no_producer_epoch;
+  if (producer_epoch < INT16_MAX) {
+    after.producer_epoch = static_cast<int16_t>(producer_epoch + 1);
+  }
+  return after;
 }
 
 Transaction Transaction::completed(int64_t now) const {

@@ -102,18 +102,18 @@ struct Transaction {
   // InitProducerId: the next epoch, `last` is the one that it continues, if any.
   Transaction with_next_epoch(int16_t last, int32_t new_timeout_ms, int64_t now) const;
   Transaction with_new_id(int64_t id, int16_t last, int32_t new_timeout_ms, int64_t now) const;
-  Transaction with_same_epoch(int32_t new_timeout_ms, int64_t now) const;
+  // The same for a retry, which keeps the epoch.
+  Transaction without_partitions(int32_t new_timeout_ms, int64_t now) const;
   Transaction with_partitions(const TransactionPartitions& more, int16_t version,
                               int64_t now) const;
   // `new_id`: for a producer whose epochs ran out.
   Transaction decided(bool commit, int16_t version, int64_t new_id, int64_t now) const;
-  // Aborts in the name of an epoch that no client has: the producer is fenced.
-  Transaction fenced(int16_t version, int64_t now) const;
+  // Aborts in the name of the next epoch, so the producer's late requests are refused.
+  Transaction fenced(int16_t version, int64_t new_id, int64_t now) const;
   Transaction completed(int64_t now) const;
 
  private:
   Transaction moved_to(TransactionState next, int64_t now) const;
-  Transaction without_partitions(int32_t new_timeout_ms, int64_t now) const;
 };
 
 }  // namespace kafka

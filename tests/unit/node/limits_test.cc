@@ -466,8 +466,7 @@ class LimitsTest : public ShareLimits {
       InitProducerIdRequest request;
       request.transactional_id = std::to_string(made) + std::string(name_bytes, 'x');
       request.transaction_timeout_ms = 1'000;
-      TransactionOutput asked =
-          coordinator.init_producer(request, static_cast<int64_t>(made), {}, {});
+      TransactionOutput asked = coordinator.init_producer(request, {}, {});
       for (const TransactionAppend& append : std::exchange(asked.appends, {})) {
         coordinator.appended(append, ErrorCode::None, {}, asked);
       }

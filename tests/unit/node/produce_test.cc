@@ -220,7 +220,8 @@ TEST_F(ProduceTest, ATransactionalBatchWaitsForItsCoordinator) {
     const ProducedAnswer answer = produce(request, version);
     EXPECT_EQ(error_of(answer), ErrorCode::NotEnoughReplicas);
     EXPECT_EQ(answer.error_message,
-              "the coordinator of transactional id tx answered COORDINATOR_NOT_AVAILABLE for t-0");
+              "Unable to verify the partition has been added to the transaction. Underlying error: "
+              "COORDINATOR_NOT_AVAILABLE");
   }
   batch.fields.producer_id = 8;
   const Bytes others = make_batch(batch);

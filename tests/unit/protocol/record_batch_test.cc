@@ -443,15 +443,19 @@ TEST(BatchValidation, ATimestampInAnotherUnitIsNamed) {
   constexpr int64_t today_ms = 1'795'262'400'000;
   const auto message = [](int64_t timestamp) {
     const Bytes bytes = BatchBuilder().add(timestamp, {}, bytes_of("x")).build();
+    BatchValidator validator;
     const auto verdict =
-        BatchValidator().validate(bytes, {.timestamp_before_max_ms = 1, .now_ms = today_ms});
-    return verdict ? "" : verdict.error().message;
+        validator.validate(bytes, {.timestamp_before_max_ms = 1, .now_ms = today_ms});
+    return verdict ? "" : validator.record_errors().at(0).message;
   };
   EXPECT_NE(message(today_ms / 1000).find("looks like seconds"), std::string::npos);
   EXPECT_NE(message(today_ms * 1000).find("looks like microseconds"), std::string::npos);
   EXPECT_NE(message(today_ms * 1'000'000).find("looks like nanoseconds"), std::string::npos);
-  EXPECT_EQ(message(today_ms + 86'400'000), "the timestamp 1795348800000 is out of bounds");
-  EXPECT_EQ(message(5), "the timestamp 5 is out of bounds");
+  const std::string range =
+      " of message with offset 0 is out of range. The timestamp should be within [1795262399999, "
+      "1795266000000]";
+  EXPECT_EQ(message(today_ms + 86'400'000), "Timestamp 1795348800000" + range);
+  EXPECT_EQ(message(5), "Timestamp 5" + range);
 }
 
 TEST(BatchValidation, TimestampsAtTheEdgesDoNotOverflow) {

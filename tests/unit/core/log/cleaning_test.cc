@@ -192,7 +192,7 @@ TEST_F(CleaningTest, TheLastBatchOfAProducerKeepsItsHeader) {
     }
   }
   kill_and_reopen();
-  const auto producers = value_of(log_->producers(now));
+  const auto producers = value_of(log_->producers());
   ASSERT_EQ(producers.size(), 2u);
   EXPECT_EQ(producers[0].last_sequence, 4);
   EXPECT_EQ(producers[1].last_sequence, 0);

@@ -452,7 +452,7 @@ TEST_F(ForeignFilesTest, AnotherSnapshotOfProducersIsNotBelieved) {
                                     .producer_epoch = 0,
                                     .sequence = 199});
     EXPECT_TRUE(append(retry, 5).duplicate);
-    EXPECT_EQ(value_of(log_->producers(now)).size(), 1u);
+    EXPECT_EQ(value_of(log_->producers()).size(), 1u);
   }
 }
 

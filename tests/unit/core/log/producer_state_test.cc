@@ -142,15 +142,49 @@ TEST_F(ProducerStateTest, IdleProducersAreForgotten) {
   create();
   produce(0, 0);
   const int64_t day = config_->producer_id_expiration_ms;
-  EXPECT_EQ(value_of(log_->producers(now + (day - 1))).size(), 1u);
-  EXPECT_EQ(value_of(log_->producers(now + day)).size(), 0u);
+  log_->expire_producers(now + (day - 1));
+  EXPECT_EQ(value_of(log_->producers()).size(), 1u);
+  log_->expire_producers(now + day);
+  EXPECT_EQ(value_of(log_->producers()).size(), 0u);
   EXPECT_EQ(produce(0, 77).first_offset, 1);  // unknown by now
+}
+
+TEST_F(ProducerStateTest, OnlyTheCheckForgetsAProducer) {
+  create();
+  produce(0, 0);
+  const TimeMs later = now + 2 * config_->producer_id_expiration_ms;
+  config_->retention_ms = -1;
+  EXPECT_TRUE(log_->checkpoint(later));
+  EXPECT_TRUE(log_->apply_retention(later, 1));
+  EXPECT_EQ(value_of(log_->producers()).size(), 1u);
+  EXPECT_TRUE(produce(0, 0).duplicate);
+}
+
+// A truncation makes the log read its producers from disk again.
+TEST_F(ProducerStateTest, ReadingTheProducersAgainRepeatsTheLastCheck) {
+  create();
+  append(idempotent_batch(1, 0, 0, 1));
+  log_->expire_producers(now + config_->producer_id_expiration_ms);
+  append(idempotent_batch(2, 0, 0, 1));  // just as old, but written after the check
+  append(idempotent_batch(3, 0, 0, 1));
+  EXPECT_TRUE(value_of(log_->truncate_to(2)));
+  const auto rows = value_of(log_->producers());
+  ASSERT_EQ(rows.size(), 1u);
+  EXPECT_EQ(rows[0].producer_id, 2);
+}
+
+TEST_F(ProducerStateTest, TheLogRollsForARetryThatWouldNotFit) {
+  create();
+  produce(0, 0);
+  config_->segment_bytes = static_cast<int32_t>(log_->size_bytes()) + 1;
+  EXPECT_TRUE(produce(0, 0).duplicate);
+  EXPECT_EQ(log_->active_segment_base(), 1);
 }
 
 TEST_F(ProducerStateTest, ProducersAreDescribed) {
   create();
   produce(2, 0, 3);
-  const auto rows = value_of(log_->producers(now));
+  const auto rows = value_of(log_->producers());
   ASSERT_EQ(rows.size(), 1u);
   EXPECT_EQ(rows[0].producer_id, id);
   EXPECT_EQ(rows[0].producer_epoch, 2);

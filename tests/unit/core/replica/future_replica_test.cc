@@ -191,7 +191,7 @@ TEST_F(FutureReplicaTest, ProducersAndEpochsComeAlong) {
   value_of(future_->log().take_over(*log_, now));
   value_of(future_->log().rename_directory("orders-0"));
   EXPECT_EQ(value_of(future_->log().end_of_epoch(4)), (OffsetAndEpoch{24, 1}));
-  EXPECT_EQ(value_of(future_->log().producers(now)).size(), 1u);
+  EXPECT_EQ(value_of(future_->log().producers()).size(), 1u);
 
   LogOptions options;
   options.directory = "/other/orders-0";
@@ -199,7 +199,7 @@ TEST_F(FutureReplicaTest, ProducersAndEpochsComeAlong) {
   options.log_start_offset = 18;
   options.now_ms = now;
   const auto reopened = value_of(Log::open(files_, options));
-  EXPECT_EQ(value_of(reopened->producers(now)).size(), 1u);
+  EXPECT_EQ(value_of(reopened->producers()).size(), 1u);
   EXPECT_EQ(reopened->log_end_offset(), 24);
 }
 

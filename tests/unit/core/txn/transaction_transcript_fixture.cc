@@ -150,6 +150,7 @@ void TransactionTranscript::show(const TransactionReply& reply) {
 
 TransactionTranscript::TransactionTranscript() {
   settings_.version = [this] { return version_; };
+  settings_.new_producer_id = [this] { return ++last_producer_id_; };
 }
 
 void TransactionTranscript::start() {
@@ -403,11 +404,8 @@ void TransactionTranscript::init(const Command& command) {
     request.producer_id = client.producer.id;
     request.producer_epoch = client.producer.epoch;
   }
-  const int64_t new_id = coordinator_->needs_producer_id(client.transactional_id)
-                             ? ++last_producer_id_
-                             : no_producer_id;
-  drive(coordinator_->init_producer(
-      request, new_id, ask(who, static_cast<int16_t>(command.number("v", 5))), now_ms_));
+  drive(coordinator_->init_producer(request, ask(who, static_cast<int16_t>(command.number("v", 5))),
+                                    now_ms_));
 }
 
 void TransactionTranscript::add(const Command& command, bool verify_only) {
@@ -438,9 +436,7 @@ void TransactionTranscript::end(const Command& command, bool commit) {
   request.producer_epoch = client.producer.epoch;
   request.committed = commit;
   const auto version = static_cast<int16_t>(command.number("v", 5));
-  const bool needs_id = version >= 5 && coordinator_->epochs_ran_out(client.transactional_id);
-  drive(coordinator_->end(request, needs_id ? ++last_producer_id_ : no_producer_id,
-                          ask(who, version), now_ms_));
+  drive(coordinator_->end(request, ask(who, version), now_ms_));
 }
 
 void TransactionTranscript::describe(const std::string& transactional_id) {
