@@ -50,17 +50,21 @@ def versions(text):
     return int(low), int(high or low)
 
 
+@functools.cache
 class Codec:
     def __init__(self, name, version):
         self.schema, self.version = official_schemas(nodes.libs())[name], version
+        self.untagged = {}  # by kind
         self.common = {one["name"]: one["fields"] for one in self.schema.get("commonStructs", [])}
 
     def holds(self, span):
         return versions(span) is not None and versions(span)[0] <= self.version <= versions(span)[1]
 
     def fields(self, field, kind):
-        return [one for one in field.get("fields") or self.common[kind]
-                if self.holds(one["versions"]) and "tag" not in one]
+        if kind not in self.untagged:
+            self.untagged[kind] = [one for one in field.get("fields") or self.common[kind]
+                                   if "tag" not in one and self.holds(one["versions"])]
+        return self.untagged[kind]
 
     def encode(self, field, kind, value):
         """A field that is left out is null if it may be, else empty or 0."""

@@ -1,11 +1,14 @@
-"""Batches that no broker should take, sent to Apache Kafka and to us: the same error codes."""
+"""Batches that no broker should take, sent to Apache Kafka and to us: the same error codes and texts."""
 
 import gzip
+import re
 import socket
 import struct
 import time
 
 import pytest
+
+from kit.producers import RawProducer
 
 NONE, UNKNOWN_SERVER_ERROR, CORRUPT_MESSAGE, MESSAGE_TOO_LARGE = 0, -1, 2, 10
 INVALID_TIMESTAMP, UNSUPPORTED_COMPRESSION_TYPE, INVALID_RECORD = 32, 76, 87
@@ -213,3 +216,22 @@ def test_apache_kafka_is_more_lenient(kafka, name):
 def test_we_are_stricter(ours, name):
     records, code, _ = STRICTER[name]
     assert ours.produce("plain", records)[0] == code
+
+
+def explanation(node, topic, records):
+    """The texts of a refusal. The range of valid times moves with the clock: only its width is kept."""
+    answer = RawProducer(node).produce(topic, records)
+    texts = [answer["ErrorMessage"], *(error["BatchIndexErrorMessage"] for error in answer["RecordErrors"])]
+    return [text and re.sub(r"\[(-?\d+), (\d+)]", lambda ends: str(int(ends[2]) - int(ends[1])), text) for text in texts]
+
+
+EXPLAINED = {
+    **{name: CASES[name][:2] for name in (
+        "no key in a compacted topic", "a time too late", "a time too early", "too large", "a wrong checksum")},
+    "five records without a key": ("compacted", batch(*(record(i, key=None) for i in range(5)))),
+}
+
+
+@pytest.mark.parametrize("name", EXPLAINED)
+def test_a_refusal_has_apache_kafkas_words(kafka, ours, apache_kafka, shared_node, name):
+    assert explanation(shared_node, *EXPLAINED[name]) == explanation(apache_kafka, *EXPLAINED[name])
