@@ -157,3 +157,19 @@ def test_a_follower_describes_its_producers_too(kafka_libs, tmp_path):
         _, producer = leader.init(None)
         assert leader.produce("t", batch([b"v"], producer))["ErrorCode"] == 0
         assert follower.producers("t") == leader.producers("t") == {producer.id}
+
+
+def test_a_transaction_that_stayed_in_its_old_partition_is_aborted(kafka_libs, tmp_path):
+    """Apache Kafka does not find it again, and readers of committed data wait for its marker."""
+    with nodes.Kraftlab(tmp_path, SETTINGS) as node:
+        client = RawProducer(node)
+        client.create("t")
+        client.find_coordinator(TRANSACTION_KEY, "any")
+        _, producer = client.init(KEYS[0], timeout_ms=1)
+        assert client.produce("t", batch([b"v"], producer, transactional=True), KEYS[0])["ErrorCode"] == 0
+        client.ask("CreatePartitions", 3, Topics=[{"Name": "__transaction_state", "Count": 3}], TimeoutMs=60_000)
+        node.properties["transaction.abort.timed.out.transaction.cleanup.interval.ms"] = "50"
+        node.restart()
+        client = RawProducer(node)
+        assert client.describe(KEYS[0])["ErrorCode"] == TRANSACTIONAL_ID_NOT_FOUND
+        wait_until(lambda: any(found.is_control_batch for found in client.batches("t")), "the abort marker")
