@@ -4,6 +4,7 @@
 //                      ^ first_dirty   ^ end
 #include <algorithm>
 
+#include "broker/base/saturating.h"
 #include "broker/core/log/cleaning.h"
 #include "broker/core/log/log.h"
 #include "broker/core/log/segment.h"
@@ -29,17 +30,17 @@ Result<DirtyPart> Cleaning::find_dirty_part(Log& log, int64_t stable_offset, int
   size_t end = first;
   for (; end < end_max; ++end) {
     if (config.min_compaction_lag_ms > 0) {
-      const auto newest = TRY(segments[end]->largest_timestamp());
-      if (newest.timestamp > wall_ms - config.min_compaction_lag_ms) {
+      const auto newest_ms = TRY(segments[end]->newest_ms());
+      if (newest_ms > sub_sat(wall_ms, config.min_compaction_lag_ms)) {
         break;
       }
     }
-    if (config.max_compaction_lag_ms < INT64_MAX) {
-      const auto oldest = TRY(segments[end]->first_timestamp());
-      part.is_overdue =
-          part.is_overdue || (oldest > 0 && oldest < wall_ms - config.max_compaction_lag_ms);
-    }
     part.dirty_bytes += segments[end]->size();
+  }
+  const int64_t overdue_before_ms = sub_sat(wall_ms, config.max_compaction_lag_ms);
+  for (size_t i = first; i + 1 < segments.size() && overdue_before_ms > 0; ++i) {
+    const auto oldest = TRY(segments[i]->first_timestamp());
+    part.is_overdue = part.is_overdue || (oldest > 0 && oldest < overdue_before_ms);
   }
   part.end = std::max(segments[end]->base_offset(), part.first_dirty);
   for (const auto& segment : segments) {

@@ -8,18 +8,21 @@
 
 namespace kafka {
 
+// Apache Kafka searches only one segment, even if compaction or DeleteRecords has taken the records
+// that made it choose that segment. Clients get the same answer here.
 Result<std::optional<TimestampAndOffset>> Log::offset_for_timestamp(int64_t timestamp) {
   for (const auto& segment : segments_) {
-    const auto found = segment->find_timestamp(timestamp, log_start_offset_);
-    if (!found || found->has_value()) {
-      return found;
+    const auto newest_ms = TRY(segment->newest_ms());
+    if (newest_ms >= timestamp) {
+      return segment->find_timestamp(timestamp, log_start_offset_);
     }
   }
   return std::nullopt;
 }
 
+// As in Apache Kafka, the record may be below the log start.
 Result<std::optional<TimestampAndOffset>> Log::max_timestamp() {
-  Segment* latest = nullptr;
+  Segment* latest = segments_.front().get();
   int64_t largest = no_timestamp;
   for (const auto& segment : segments_) {
     const auto time = TRY(segment->largest_timestamp());
@@ -28,7 +31,7 @@ Result<std::optional<TimestampAndOffset>> Log::max_timestamp() {
       latest = segment.get();
     }
   }
-  return latest == nullptr ? std::nullopt : latest->find_timestamp(largest, log_start_offset_);
+  return latest->find_largest_timestamp();
 }
 
 void Log::begin_leader_epoch(int32_t epoch) {

@@ -1,6 +1,7 @@
 // Log: its directory gets another name: because the topic is deleted, or because this log takes the
 // place of one in another log directory.
 #include "broker/base/check.h"
+#include "broker/base/saturating.h"
 #include "broker/core/log/deletion_queue.h"
 #include "broker/core/log/epochs.h"
 #include "broker/core/log/log.h"
@@ -29,7 +30,7 @@ Result<> Log::remove(const Uuid& unique, int64_t now_ms) {
   if (deletions_ == nullptr) {
     return remove_tree(files_, directory_);
   }
-  deletions_->add(directory_, true, now_ms + config_->file_delete_delay_ms);
+  deletions_->add(directory_, true, add_sat(now_ms, config_->file_delete_delay_ms));
   return {};
 }
 

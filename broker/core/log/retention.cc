@@ -9,25 +9,12 @@
 // Compaction is in cleaning.h.
 #include <algorithm>
 
+#include "broker/base/saturating.h"
 #include "broker/core/log/log.h"
 #include "broker/core/log/producer_state.h"
 #include "broker/core/log/segment.h"
 
 namespace kafka {
-
-namespace {
-
-// The age of a segment counts from its largest timestamp; from its last write when it has none.
-Result<int64_t> age_of(Files& files, Segment& segment, int64_t wall_ms) {
-  const auto largest = TRY(segment.largest_timestamp());
-  if (largest.timestamp >= 0) {
-    return wall_ms - largest.timestamp;
-  }
-  const auto status = TRY(files.status(segment.path(".log")));
-  return status.has_value() ? wall_ms - status->modified_ms : 0;
-}
-
-}  // namespace
 
 // Whether the oldest remaining segment must be deleted. `excess` is how far the log still exceeds
 // retention.bytes.
@@ -45,13 +32,13 @@ Result<RemovalReason> Log::why_expired(size_t index, int64_t excess_bytes, int64
   if (config_->retention_ms < 0) {
     return RemovalReason::None;
   }
-  const auto age = TRY(age_of(files_, segment, wall_ms));
-  return age > config_->retention_ms ? RemovalReason::Time : RemovalReason::None;
+  const auto newest_ms = TRY(segment.newest_ms());
+  return wall_ms - newest_ms > config_->retention_ms ? RemovalReason::Time : RemovalReason::None;
 }
 
 Result<RemovedSegments> Log::apply_retention(TimeMs now_ms, int64_t high_watermark) {
   TRY(fit_for_appending());
-  int64_t excess_bytes = size_bytes() - config_->retention_bytes;
+  int64_t excess_bytes = sub_sat(size_bytes(), config_->retention_bytes);
   size_t expired = 0;
   RemovedSegments removed;
   while (expired < segments_.size()) {
@@ -81,7 +68,7 @@ Result<RemovedSegments> Log::apply_retention(TimeMs now_ms, int64_t high_waterma
   // The log start moves first: a crash in between leaves files, not a log that starts with a hole.
   TRY(delete_records_before(segments_[expired]->base_offset(), high_watermark));
   changed_ = directory_unsynced_ = true;
-  TRY(drop_segments(0, expired, now_ms + config_->file_delete_delay_ms));
+  TRY(drop_segments(0, expired, add_sat(now_ms, config_->file_delete_delay_ms)));
   return removed;
 }
 

@@ -225,6 +225,15 @@ Result<std::optional<TimestampAndOffset>> Segment::find_timestamp(int64_t timest
   }
 }
 
+Result<std::optional<TimestampAndOffset>> Segment::find_largest_timestamp() {
+  const auto largest = TRY(largest_timestamp());
+  const auto batch = TRY(find(largest.offset));
+  if (!batch.has_value() || batch->max_timestamp != largest.timestamp) {
+    return std::nullopt;
+  }
+  return find_in_batch(*batch, largest.timestamp, batch->base_offset);
+}
+
 Result<std::optional<TimestampAndOffset>> Segment::find_in_batch(const BatchSummary& found,
                                                                  int64_t timestamp,
                                                                  int64_t min_offset) {
@@ -262,6 +271,25 @@ Result<int64_t> Segment::first_timestamp() {
     state.first_timestamp = first->max_timestamp;
   }
   return *state.first_timestamp;
+}
+
+Result<int64_t> Segment::modified_ms() {
+  const auto status = TRY(files_.status(path(log_suffix)));
+  if (!status.has_value()) {
+    return fail(ErrorCode::KafkaStorageError, fmt::format("{} is missing", path(log_suffix)));
+  }
+  return status->modified_ms;
+}
+
+Result<int64_t> Segment::newest_ms() {
+  const auto largest = TRY(largest_timestamp());
+  return largest.timestamp >= 0 ? largest.timestamp : modified_ms();
+}
+
+Result<Segment::IndexBytes> Segment::index_bytes() {
+  TRY(load_indexes());
+  return IndexBytes{loaded().offsets.count() * static_cast<int64_t>(OffsetIndexEntry::bytes),
+                    loaded().times.count() * static_cast<int64_t>(TimeIndexEntry::bytes)};
 }
 
 Result<bool> Segment::indexes_full(int64_t index_bytes_max) {

@@ -80,6 +80,8 @@ class Segment {
 
   // The first record at or above `min_offset` whose timestamp is at least `timestamp`.
   Result<std::optional<TimestampAndOffset>> find_timestamp(int64_t timestamp, int64_t min_offset);
+  // The first record with the largest timestamp; nullopt if compaction has emptied its batch.
+  Result<std::optional<TimestampAndOffset>> find_largest_timestamp();
   // The largest timestamp of any batch, and the last offset of the first batch that has it.
   struct LargestTimestamp {
     int64_t timestamp = no_timestamp;
@@ -87,8 +89,16 @@ class Segment {
   };
   Result<LargestTimestamp> largest_timestamp();
   Result<int64_t> first_timestamp();  // segment.ms counts from it; -1: none
+  Result<int64_t> modified_ms();      // of the .log file
+  // The largest timestamp; modified_ms() if no batch has one. The segment's age counts from it.
+  Result<int64_t> newest_ms();
 
   Result<bool> indexes_full(int64_t index_bytes_max);
+  struct IndexBytes {
+    int64_t offsets = 0;
+    int64_t times = 0;
+  };
+  Result<IndexBytes> index_bytes();
 
   // An offset above those of all batches that begin before `position`.
   Result<int64_t> offset_behind(int64_t position);

@@ -133,10 +133,6 @@ TEST_F(LookupTest, EveryTimestampIsFoundAtItsFirstRecord) {
     files_ = SimFiles();
     files_.put("/data/.keep", {});
     fill(random);
-    if (random.below(3) == 0) {
-      value_of(log_->delete_records_before(
-          log_->log_start_offset() + static_cast<int64_t>(random.below(100)), INT64_MAX));
-    }
     std::vector<TimestampAndOffset> records;
     int64_t low = INT64_MAX;
     int64_t high = 0;
@@ -160,6 +156,23 @@ TEST_F(LookupTest, EveryTimestampIsFoundAtItsFirstRecord) {
     const auto latest = std::ranges::max_element(records, {}, &TimestampAndOffset::timestamp);
     ASSERT_EQ(value_of(log_->max_timestamp()), *latest);
   }
+}
+
+// Apache Kafka's answers: it chooses a segment by all of its records, and searches no other one.
+TEST_F(LookupTest, DeletedRecordsStillChooseTheSegment) {
+  create();
+  for (const int64_t timestamp : {90, 20, 10}) {
+    append(make_batch({.timestamp = timestamp}));
+  }
+  value_of(log_->roll(now));
+  append(make_batch({.timestamp = 50}));
+  value_of(log_->delete_records_before(1, INT64_MAX));
+  EXPECT_EQ(value_of(log_->offset_for_timestamp(15)), (TimestampAndOffset{20, 1, 0}));
+  EXPECT_EQ(value_of(log_->offset_for_timestamp(30)), std::nullopt);
+  EXPECT_EQ(value_of(log_->max_timestamp()), (TimestampAndOffset{90, 0, 0}));
+  value_of(log_->delete_records_before(3, INT64_MAX));
+  value_of(log_->apply_retention(now, 3));
+  EXPECT_EQ(value_of(log_->offset_for_timestamp(30)), (TimestampAndOffset{50, 3, 0}));
 }
 
 TEST_F(LookupTest, AnEmptyLogHasNoTimes) {
