@@ -38,6 +38,9 @@ class ImpairedFiles final : public Files {
     return files_.rename(from, to);
   }
   Result<> make_read_only(const std::string& path) override { return files_.make_read_only(path); }
+  Result<> set_modified(const std::string& path, int64_t wall_ms) override {
+    return files_.set_modified(path, wall_ms);
+  }
   Result<> remove(const std::string& path) override { return files_.remove(path); }
   Result<std::unique_ptr<PendingSync>> prepare_directory_sync(const std::string& path) override {
     return files_.prepare_directory_sync(path);

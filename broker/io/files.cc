@@ -406,6 +406,13 @@ Result<> PosixFiles::make_read_only(const std::string& path) {
   return ::chmod(path.c_str(), S_IRUSR) == 0 ? Result<>{} : failed("chmod", path, errno);
 }
 
+Result<> PosixFiles::set_modified(const std::string& path, int64_t wall_ms) {
+  const timespec times[] = {{.tv_sec = 0, .tv_nsec = UTIME_OMIT},  // of the last access
+                            {.tv_sec = wall_ms / 1000, .tv_nsec = wall_ms % 1000 * 1'000'000}};
+  return ::utimensat(AT_FDCWD, path.c_str(), times, 0) == 0 ? Result<>{}
+                                                            : failed("utimensat", path, errno);
+}
+
 // Not on NFS: it keeps a removed file under a hidden name, so its directory could not be removed.
 int PosixFiles::hold_space_of(const std::string& path) const {
   struct stat status{};

@@ -149,21 +149,24 @@ void ReplicaFetchers::send(Fetcher& fetcher, const PeerAddress& leader) {
     arm(fetcher, fetcher.follower.next_deadline_ms());
     return;
   }
-  const uint64_t call = fetcher.call = ++last_call_;
-  const int64_t timeout_ms = node_.config().replica_socket_timeout_ms;
   if (const auto* fetch = std::get_if<FetchRequest>(&*outgoing)) {
-    node_.peers().send<FetchRequest, FetchResponse>(
-        leader, *fetch, timeout_ms,
-        [this, key = fetcher.key, call](const Result<FetchResponse>& answer) {
-          on_answer(key, call, answer);
-        });
+    ask<FetchResponse>(fetcher, leader, *fetch);
+  } else if (const auto* offsets = std::get_if<ListOffsetsRequest>(&*outgoing)) {
+    ask<ListOffsetsResponse>(fetcher, leader, *offsets);
   } else {
-    node_.peers().send<ListOffsetsRequest, ListOffsetsResponse>(
-        leader, std::get<ListOffsetsRequest>(*outgoing), timeout_ms,
-        [this, key = fetcher.key, call](const Result<ListOffsetsResponse>& answer) {
-          on_answer(key, call, answer);
-        });
+    ask<OffsetForLeaderEpochResponse>(fetcher, leader,
+                                      std::get<OffsetForLeaderEpochRequest>(*outgoing));
   }
+}
+
+template <class Response, class Question>
+void ReplicaFetchers::ask(Fetcher& fetcher, const PeerAddress& leader, const Question& request) {
+  const uint64_t call = fetcher.call = ++last_call_;
+  node_.peers().send<Question, Response>(
+      leader, request, node_.config().replica_socket_timeout_ms,
+      [this, key = fetcher.key, call](const Result<Response>& answer) {
+        on_answer(key, call, answer);
+      });
 }
 
 template <class Response>

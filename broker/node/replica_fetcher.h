@@ -49,6 +49,8 @@ class ReplicaFetchers {
   void pump(Fetcher& fetcher);
   void send(Fetcher& fetcher, const PeerAddress& leader);
   std::optional<PeerAddress> address_of(const Key& key) const;
+  template <class Response, class Question>
+  void ask(Fetcher& fetcher, const PeerAddress& leader, const Question& request);
   template <class Response>
   void on_answer(const Key& key, uint64_t call, const Result<Response>& answer);
   void after_answer(Fetcher& fetcher);

@@ -278,6 +278,12 @@ Result<> SimFiles::make_read_only(const std::string& path) {
   return found ? Result<>{} : std::unexpected(found.error());
 }
 
+Result<> SimFiles::set_modified(const std::string& path, int64_t wall_ms) {
+  const auto found = TRY(find("utimensat", path));
+  found->modified_ms = wall_ms;
+  return {};
+}
+
 Result<> SimFiles::remove(const std::string& path) {
   TRY(attempt(FileOperation::Remove, path));
   auto found = TRY(find("remove", path));

@@ -90,7 +90,8 @@ Result<AppendInfo> Log::append_checked(std::span<uint8_t> batches, AppendInfo in
   return info;
 }
 
-Result<AppendInfo> Log::append_as_follower(std::span<const uint8_t> batches, int64_t now_ms) {
+Result<AppendInfo> Log::append_as_follower(std::span<const uint8_t> batches, int64_t now_ms,
+                                           const Epochs* leader_epochs) {
   TRY(fit_for_appending());
   TRY(producer_states());
   appending_.clear();
@@ -123,9 +124,7 @@ Result<AppendInfo> Log::append_as_follower(std::span<const uint8_t> batches, int
   info.last_offset = appending_.back().last_offset;
   info.leader_epoch = appending_.back().leader_epoch;
   TRY(make_room(static_cast<int64_t>(batches.size()), max_timestamp, info.last_offset, now_ms));
-  for (const BatchSummary& batch : appending_) {
-    TRY(assign_epoch(batch.leader_epoch, batch.base_offset));
-  }
+  TRY(assign_fetched_epochs(leader_epochs));
   TRY(write_batches(batches));
   used_offsets_end_ = 0;  // the leader's records at these offsets are the valid ones
   return info;
@@ -172,6 +171,22 @@ Result<> Log::assign_epoch(int32_t epoch, int64_t offset) {
     TRY(begins ? write_epochs() : write_missing_epochs());
   }
   leader_epoch_ = no_epoch;
+  return {};
+}
+
+Result<> Log::assign_fetched_epochs(const Epochs* leader_epochs) {
+  int64_t gap_start = log_end_offset_;
+  for (const BatchSummary& batch : appending_) {
+    if (leader_epochs != nullptr) {
+      auto known = TRY(epochs());
+      if (known->assign_in_gap(*leader_epochs, gap_start,
+                               {batch.leader_epoch, batch.base_offset})) {
+        TRY(write_epochs(Durable::AtOnce));  // no batch would tell them again
+      }
+    }
+    TRY(assign_epoch(batch.leader_epoch, batch.base_offset));
+    gap_start = batch.last_offset + 1;
+  }
   return {};
 }
 

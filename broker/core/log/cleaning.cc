@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/base/saturating.h"
 #include "broker/core/log/file_names.h"
 #include "broker/core/log/log.h"
 #include "broker/core/log/position_cache.h"
@@ -29,6 +30,7 @@ Cleaning::~Cleaning() = default;
 Result<> Cleaning::begin(Log& log, const DirtyPart& part, const CleaningSettings& settings,
                          TimeMs now_ms) {
   log.stop_cleaning();
+  TRY(log.secure_epochs());
   auto aborted = TRY(log.aborted_transactions(log.segments_.front()->base_offset(), part.end));
   std::unique_ptr<Cleaning> cleaning(
       new Cleaning(log, part, settings, std::move(aborted), now_ms.wall));
@@ -118,7 +120,9 @@ Result<> Cleaning::start_copying() {
       Survivors::Rules{.scanned_to = end,
                        .wall_ms = wall_ms_,
                        .delete_retention_ms = log_.config().delete_retention_ms,
-                       .scanned_from = part_.first_dirty},
+                       .scanned_from = part_.first_dirty,
+                       .end = part_.end,
+                       .surplus_batches = surplus_batches_},
       producers->last_batches(), aborted_);
   copying_ = true;
   group_ = 0;
@@ -131,22 +135,24 @@ bool Cleaning::all_copied() const {
 
 // Small segments become one, as far as it is no larger than a segment may be: in bytes, in index
 // entries, and because its indexes count offsets from its base.
-size_t Cleaning::end_of_group() const {
+Result<size_t> Cleaning::end_of_group() const {
   const LogConfig& config = log_.config();
   const auto& segments = log_.segments_;
-  const int64_t batch_bytes_min = std::max<int64_t>(config.index_interval_bytes, 61);
-  const int64_t entries_max =
-      config.segment_index_bytes / static_cast<int64_t>(TimeIndexEntry::bytes) - 1;
-  const int64_t bytes_max = std::min<int64_t>(config.segment_bytes, entries_max * batch_bytes_min);
-  int64_t bytes = segments[group_]->size();
-  size_t end = group_ + 1;
-  while (segments[end]->base_offset() < scan_->key_scan.end()) {
+  int64_t bytes = 0;
+  Segment::IndexBytes indexes;
+  size_t end = group_;
+  for (; segments[end]->base_offset() < scan_->key_scan.end(); ++end) {
+    const auto own = TRY(segments[end]->index_bytes());
     bytes += segments[end]->size();
+    indexes = {indexes.offsets + own.offsets, indexes.times + own.times};
     const int64_t last_offset = segments[end + 1]->base_offset() - 1;
-    if (bytes > bytes_max || last_offset - segments[group_]->base_offset() > INT32_MAX) {
+    const bool offsets_fit =
+        segments[end]->size() == 0 || last_offset - segments[group_]->base_offset() <= INT32_MAX;
+    const bool fits = offsets_fit && bytes <= config.segment_bytes &&
+                      std::max(indexes.offsets, indexes.times) <= config.segment_index_bytes;
+    if (!fits && end > group_) {
       break;
     }
-    ++end;
   }
   return end;
 }
@@ -155,7 +161,8 @@ Result<> Cleaning::begin_group() {
   if (all_copied()) {
     return {};
   }
-  group_end_ = end_of_group();
+  const auto end = TRY(end_of_group());
+  group_end_ = end;
   segment_ = group_;
   position_ = 0;
   synced_ = false;
@@ -189,7 +196,6 @@ Cleaning::NextWork Cleaning::piece_to_copy(Segment& segment) {
   auto file = TRY(cleaned_->file());
   work->writer = TRY(file->prepare_writes());
   work->write_position = cleaned_->size();
-  work->ends_segment = segment_ + 1 == group_end_;
   return work;
 }
 
@@ -223,6 +229,10 @@ Cleaning::NextWork Cleaning::sync_group() {
 }
 
 Result<> Cleaning::replace_group(int64_t now_ms) {
+  // A segment without batches has no other date, and retention needs one.
+  const auto modified_ms = TRY(log_.segments_[group_end_ - 1]->modified_ms());
+  TRY(log_.files_.set_modified(cleaned_->path(log_suffix), modified_ms));
+  TRY(log_.raise_cleaned_mark(log_.segments_[group_end_]->base_offset()));
   for (size_t i = group_; i < group_end_; ++i) {
     bytes_before_ += log_.segments_[i]->size();
   }
@@ -237,7 +247,8 @@ Result<> Cleaning::replace_group(int64_t now_ms) {
 // From the first name on the new segment is valid: recovery finishes what a crash interrupts.
 Result<> Cleaning::put_in_place(int64_t now_ms) {
   TRY(cleaned_->rename_files(swap_suffix));
-  TRY(log_.remove_segments(group_, group_end_, now_ms + log_.config().file_delete_delay_ms));
+  const int64_t due_ms = add_sat(now_ms, log_.config().file_delete_delay_ms);
+  TRY(log_.remove_segments(group_, group_end_, due_ms));
   TRY(cleaned_->rename_files({}));
   log_.segments_.insert(log_.segments_.begin() + static_cast<ptrdiff_t>(group_),
                         std::move(cleaned_));

@@ -9,8 +9,9 @@
 //
 // A crash at any moment leaves a whole log: leftovers.h says how the next start finds it.
 //
-// The log is in use meanwhile. What removes or renames segments (retention, truncation, a deleted
-// topic, a move to another directory) ends the cleaning, and a later one starts again:
+// The log is in use meanwhile. Retention waits for the cleaning. Anything else that removes or
+// renames segments (truncation, a deleted topic, a move to another directory) ends the cleaning, and
+// a later one starts again:
 //
 //   next()  core thread   reads nothing, but says what to read
 //   run()   any thread    reads the records, sorts them out and writes the survivors
@@ -77,6 +78,10 @@ class Cleaning {
   // Ends the cleaning; Log::cleaned_to() says how far it came.
   static void finish(Log& log);
 
+  // For a log that was just opened: removes the empty batches that only the cleaner of earlier
+  // releases kept, and returns how many. Blocks (surplus_batches.cc).
+  static Result<size_t> remove_surplus_batches(Log& log, TimeMs now_ms);
+
   int64_t first_dirty() const { return part_.first_dirty; }
   int64_t bytes_before() const { return bytes_before_; }  // of what was replaced so far
   int64_t bytes_after() const { return bytes_after_; }
@@ -86,6 +91,9 @@ class Cleaning {
   Cleaning(Log& log, const DirtyPart& part, const CleaningSettings& settings,
            std::vector<AbortedTransaction> aborted, int64_t wall_ms);
 
+  static Result<std::vector<int64_t>> find_surplus_batches(Log& log);
+  Result<> run_here(int64_t now_ms);
+
   using NextWork = Result<std::shared_ptr<CleaningWork>>;
   NextWork next_to_scan();
   NextWork next_to_copy(int64_t now_ms);
@@ -93,7 +101,7 @@ class Cleaning {
   NextWork piece_to_copy(Segment& segment);
   Result<> start_copying();
   bool all_copied() const;
-  size_t end_of_group() const;
+  Result<size_t> end_of_group() const;
   Result<> begin_group();
   NextWork sync_group();
   Result<> replace_group(int64_t now_ms);
@@ -105,7 +113,8 @@ class Cleaning {
   DirtyPart part_;
   CleaningSettings settings_;
   std::vector<AbortedTransaction> aborted_;
-  int64_t wall_ms_;  // when it began
+  std::vector<int64_t> surplus_batches_;  // Survivors::Rules
+  int64_t wall_ms_;                       // when it began
   std::shared_ptr<CleaningWork::Scan> scan_;
   bool map_is_full_ = false;
   bool copying_ = false;

@@ -41,7 +41,7 @@ Result<> CleaningWork::read(Files& files) {
                   fmt::format("the batch at offset {} is not whole", header.base_offset()));
     }
     if (may_skip(header)) {
-      TRY(copy(header));
+      TRY(scan->survivors->add(header, scan->unwritten));
       read_bytes += static_cast<int64_t>(header.size());
     } else {
       const int64_t portion = std::min<int64_t>(portion_bytes, piece_bytes - read_bytes);
@@ -97,13 +97,8 @@ Result<bool> CleaningWork::add(const BatchView& batch) {
     map_is_full = !fits;
     return fits;
   }
-  TRY(copy(batch));
+  TRY(scan->survivors->add(batch, scan->unwritten));
   return true;
-}
-
-Result<> CleaningWork::copy(const BatchView& batch) {
-  const int64_t end = read_bytes + static_cast<int64_t>(batch.size());
-  return scan->survivors->add(batch, ends_segment && end == records.length, scan->unwritten);
 }
 
 Result<> CleaningWork::write() {

@@ -45,7 +45,6 @@ struct CleaningWork {
   int32_t portion_bytes = 0;  // of `records` in memory at a time, unless one batch is larger
   std::unique_ptr<FileWriter> writer;  // of the new segment
   int64_t write_position = 0;
-  bool ends_segment = false;  // the last batch of `records` will be the last one of the new segment
   std::vector<std::unique_ptr<PendingSync>> syncs;
 
   // The result.
@@ -62,7 +61,6 @@ struct CleaningWork {
   bool may_skip(const BatchView& header) const;
   Result<> read_portion(Files& files, size_t bytes_max);
   Result<bool> add(const BatchView& batch);
-  Result<> copy(const BatchView& batch);
   Result<> write();
 };
 

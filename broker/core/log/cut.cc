@@ -46,6 +46,7 @@ Result<> Log::cut_files(int64_t& offset) {
   log_start_offset_ = std::min(log_start_offset_, offset);
   lower_recovery_point(offset);
   forget_cut_state();
+  TRY(lower_cleaned_mark(offset));
   return remove_snapshots_above(offset);
 }
 
@@ -71,6 +72,7 @@ Result<> Log::start_again_at(int64_t offset) {
   lower_recovery_point(offset);
   recovery_point_ = offset;
   forget_cut_state();
+  TRY(lower_cleaned_mark(offset));
   return remove_snapshots_above(-1);
 }
 
@@ -142,10 +144,12 @@ Result<> Log::remove_segments(size_t first, size_t last, int64_t due_ms) {
 
 // What cannot be written now is written with the next epoch, flush or stop: after a clean stop, and
 // below the recovery point, the checkpoint is believed.
-Result<> Log::write_epochs() {
-  epochs_unsynced_ = directory_unsynced_ = changed_ = true;
+Result<> Log::write_epochs(Durable when) {
+  const bool syncs = when == Durable::AtOnce || cleaned_mark_ > 0;  // see secure_epochs()
   auto written = write_file_atomically(
-      files_, directory_ + "/" + std::string(epoch_checkpoint_name), epochs_->format(), false);
+      files_, directory_ + "/" + std::string(epoch_checkpoint_name), epochs_->format(), syncs);
+  epochs_unsynced_ = !syncs || !written;
+  directory_unsynced_ = changed_ = true;
   epochs_unwritten_ = !written;
   return written;
 }

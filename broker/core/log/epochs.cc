@@ -46,6 +46,19 @@ bool Epochs::assign(int32_t epoch, int64_t offset) {
   return true;
 }
 
+bool Epochs::assign_in_gap(const Epochs& other, int64_t gap_start, const EpochStart& next) {
+  if (gap_start >= next.start_offset) {
+    return false;
+  }
+  bool changed = false;
+  for (const auto& [epoch, start_offset] : other.entries_) {
+    if (epoch > last_epoch() && epoch <= next.epoch && start_offset < next.start_offset) {
+      changed = assign(epoch, std::max(start_offset, gap_start));
+    }
+  }
+  return changed;
+}
+
 bool Epochs::truncate_from_end(int64_t offset) {
   const size_t before = entries_.size();
   while (!entries_.empty() && entries_.back().start_offset >= offset) {

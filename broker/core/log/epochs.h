@@ -42,6 +42,9 @@ class Epochs {
   // A batch of `epoch` is at `offset`. Removes entries that contradict this (with the same or a
   // later epoch or offset): they describe a truncated history. True if anything changed.
   bool assign(int32_t epoch, int64_t offset);
+  // No batch is left from `gap_start` up to the batch `next`. Adds the epochs that began there,
+  // according to `other`. True if there were any.
+  bool assign_in_gap(const Epochs& other, int64_t gap_start, const EpochStart& next);
   // Removes entries that begin at or above `offset`.
   bool truncate_from_end(int64_t offset);
   // The log now starts at `offset`: removes epochs that ended before, and moves the next.

@@ -5,6 +5,7 @@
 //    00000000000000000042.log.deleted     will be removed
 //    00000000000000000042.log.cleaned     log compaction did not finish
 //    00000000000000000042.log.swap        compaction finished, but had not renamed the file yet
+//    00000000000000000200.kraftlab-cleaned   see cleaned_mark.cc
 #pragma once
 
 #include <cstdint>
@@ -22,6 +23,7 @@ inline constexpr std::string_view snapshot_suffix = ".snapshot";
 inline constexpr std::string_view deleted_suffix = ".deleted";
 inline constexpr std::string_view cleaned_suffix = ".cleaned";
 inline constexpr std::string_view swap_suffix = ".swap";
+inline constexpr std::string_view cleaned_mark_suffix = ".kraftlab-cleaned";
 inline constexpr std::string_view epoch_checkpoint_name = "leader-epoch-checkpoint";
 
 std::string segment_file_name(int64_t offset, std::string_view suffix);

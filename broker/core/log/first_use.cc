@@ -44,7 +44,7 @@ Result<bool> Log::load_epochs() {
 Result<bool> Log::epochs_fit() {
   Epochs known = *epochs_;
   known.truncate_from_end(log_end_offset_);
-  if (known.empty() || config_->compact || log_start_offset_ == log_end_offset_) {
+  if (known.empty() || may_be_compacted() || log_start_offset_ == log_end_offset_) {
     return true;
   }
   const int64_t begin = std::max(known.entries().back().start_offset, log_start_offset_);

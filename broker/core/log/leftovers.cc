@@ -35,6 +35,8 @@ void sort_name(const std::string& name, SegmentFiles& found, Leftovers& leftover
     found.logs.push_back(parsed->offset);
   } else if (parsed->suffix == snapshot_suffix) {
     found.snapshots.push_back(parsed->offset);
+  } else if (parsed->suffix == cleaned_mark_suffix) {
+    found.cleaned_mark = std::max(found.cleaned_mark, parsed->offset);
   } else if (is_index(parsed->suffix)) {
     leftovers.indexes.emplace_back(parsed->offset, name);
   } else if (parsed->suffix.ends_with(deleted_suffix)) {

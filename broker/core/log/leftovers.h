@@ -20,13 +20,14 @@ struct SegmentFiles {
   std::vector<int64_t> logs;       // base offsets, sorted
   std::vector<int64_t> snapshots;  // offsets, sorted
   std::vector<int64_t> swapped;    // base offsets of segments that were put in place just now
+  int64_t cleaned_mark = -1;       // cleaned_mark.cc
   bool has_partition_metadata = false;
 };
 
 Result<SegmentFiles> tidy_directory(Files& files, const std::string& directory);
 
-// How far this log is compacted. Below this offset, offsets may be missing between two segments:
-// Apache Kafka's log cleaner leaves such gaps, this broker's does not. 0: it was never compacted.
+// How far this log is compacted. Below this offset, offsets may be missing between two segments.
+// 0: it was never compacted.
 int64_t cleaner_checkpoint(Files& files, const std::string& directory);
 
 }  // namespace kafka

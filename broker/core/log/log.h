@@ -11,6 +11,7 @@
 //                          .txnindex                   if transactions were aborted in the segment
 //     leader-epoch-checkpoint                          epochs.h
 //     partition.metadata                               log_directory.h
+//     00000000000000000098.kraftlab-cleaned            if it was compacted: cleaned_mark.cc
 //
 // Segment files hold only record batches, in the same bytes as on the wire. So an append is one
 // write of the bytes that the producer sent, and a fetch is a range of the file. All other files in
@@ -182,8 +183,10 @@ class Log {
                                       TimeMs now_ms, const AppendTerms& terms = {});
 
   // Appends batches that already have offsets and epochs (fetched from a leader). Their offsets
-  // must grow and start at or after the log end: otherwise OFFSET_OUT_OF_RANGE.
-  Result<AppendInfo> append_as_follower(std::span<const uint8_t> batches, int64_t now_ms);
+  // must grow and start at or after the log end: otherwise OFFSET_OUT_OF_RANGE. The leader's
+  // epochs tell which of them began where compaction left no batch.
+  Result<AppendInfo> append_as_follower(std::span<const uint8_t> batches, int64_t now_ms,
+                                        const Epochs* leader_epochs = nullptr);
 
   // -- Reading (read.cc) -------------------------------------------------------------------------
 
@@ -215,7 +218,7 @@ class Log {
 
   // -- Looking up offsets (lookup.cc) ------------------------------------------------------------
 
-  // The first record whose timestamp is at least `timestamp`; nullopt if there is none.
+  // The first record whose timestamp is at least `timestamp`; nullopt if none is found.
   Result<std::optional<TimestampAndOffset>> offset_for_timestamp(int64_t timestamp);
   // The record with the largest timestamp (ListOffsets -3); nullopt for an empty log.
   Result<std::optional<TimestampAndOffset>> max_timestamp();
@@ -316,6 +319,14 @@ class Log {
   void note_missing_start(const LogOptions& options);
   void note_used(size_t first_segment);
 
+  // cleaned_mark.cc
+  Result<> move_cleaned_mark(int64_t offset);
+  Result<> raise_cleaned_mark(int64_t offset);
+  Result<> lower_cleaned_mark(int64_t offset);
+  bool may_be_compacted() const { return config_->compact || cleaned_to_ > 0 || cleaned_mark_ > 0; }
+  bool was_cleaned_below(int64_t offset) const;
+  Result<> secure_epochs();
+
   // first_use.cc
   Result<> replay(int64_t offset, const std::function<void(const BatchView&)>& visit);
   Result<bool> load_epochs();
@@ -337,6 +348,7 @@ class Log {
   Result<> write_batches(std::span<const uint8_t> batches);
   Result<> roll_at(int64_t offset, int64_t now_ms);
   Result<> assign_epoch(int32_t epoch, int64_t offset);
+  Result<> assign_fetched_epochs(const Epochs* leader_epochs);
 
   // read.cc
   size_t segment_of(int64_t offset) const;
@@ -348,7 +360,8 @@ class Log {
   Result<> cut_files(int64_t& offset);
   Result<> start_again_at(int64_t offset);
   void lower_recovery_point(int64_t offset);
-  Result<> write_epochs();
+  enum class Durable { WithNextFlush, AtOnce };
+  Result<> write_epochs(Durable when = Durable::WithNextFlush);
   Result<> write_missing_epochs();  // those that could not be written before
   Result<> write_snapshot(int64_t offset);
   Result<> remove_snapshot(int64_t offset);
@@ -382,6 +395,7 @@ class Log {
   ProducerExpiry producer_expiry_;  // the last check
   std::unique_ptr<Cleaning> cleaning_;
   int64_t cleaned_to_ = 0;
+  int64_t cleaned_mark_ = no_offset;
   int64_t log_start_offset_ = 0;
   int64_t log_end_offset_ = 0;
   int64_t recovery_point_ = 0;

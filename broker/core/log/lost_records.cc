@@ -13,7 +13,6 @@
 // in two. After a crash no client has read such a batch: the broker was still writing it. (Apache
 // Kafka relies on the files alone: it gives the lost offsets to other records, and logs no gap.)
 #include "broker/core/log/epochs.h"
-#include "broker/core/log/leftovers.h"
 #include "broker/core/log/log.h"
 #include "broker/core/log/segment.h"
 #include "protocol/record_batch.h"
@@ -46,7 +45,7 @@ Result<> Log::check_end_of(size_t index) {
 // After a compacted segment, offsets may be missing although no record was lost. A cut batch or a
 // missing first segment is `certain` to be a loss.
 void Log::note_gap(int64_t first, int64_t end, bool certain) {
-  if (first < end && (certain || end > cleaner_checkpoint(files_, directory_))) {
+  if (first < end && (certain || !was_cleaned_below(end))) {
     gaps_.push_back({first, end});
     refetch_from_ = std::min(refetch_from_, first);
   }

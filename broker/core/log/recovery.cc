@@ -54,6 +54,7 @@ Result<> Log::load(const LogOptions& options) {
   lower_recovery_point(log_end_offset_);
   log_start_offset_ = std::max(options.log_start_offset, segments_.front()->base_offset());
   recovery_point_ = std::max(recovery_point_, log_start_offset_);
+  TRY(lower_cleaned_mark(log_end_offset_));
   TRY(remove_snapshots_above(std::min(log_end_offset_, changed_from)));
   if (log_start_offset_ > log_end_offset_) {
     TRY(truncate_fully_and_start_at(log_start_offset_));
@@ -88,6 +89,7 @@ Result<> Log::find_files(const LogOptions& options) {
     TRY(check_topic_id(*options.topic_id, found.has_partition_metadata));
   }
   snapshots_ = std::move(found.snapshots);
+  cleaned_mark_ = found.cleaned_mark;
   segments_.reserve(found.logs.size());
   for (const int64_t base_offset : found.logs) {
     const auto status =
@@ -144,17 +146,19 @@ Result<> Log::recover(const LogOptions& options, int64_t changed_from) {
   was_closed_ = changed_from != INT64_MAX;
   refetch_from_ = std::min(refetch_from_, changed_from);
   const Epochs before = *epochs_;
-  bool epochs_cut = false;
+  std::optional<int64_t> walked_to;
   bool has_markers = false;
   const auto learn = [&](const BatchView& batch) {
     has_markers = has_markers || (batch.is_control() && batch.is_transactional());
-    if (!epochs_cut) {  // the file is not trusted for the part that was not synced
+    if (!walked_to) {  // the file is not trusted for the part that was not synced
       epochs_->truncate_from_end(batch.base_offset());
-      epochs_cut = true;
     }
-    if (batch.partition_leader_epoch() >= 0) {
-      epochs_->assign(batch.partition_leader_epoch(), batch.base_offset());
+    const EpochStart found{batch.partition_leader_epoch(), batch.base_offset()};
+    if (found.epoch >= 0) {
+      epochs_->assign_in_gap(before, walked_to.value_or(found.start_offset), found);
+      epochs_->assign(found.epoch, found.start_offset);
     }
+    walked_to = batch.next_offset();
   };
   TRY(recover_segments(from, options.recovery_point, learn));
   TRY(rebuild_transaction_indexes(std::min(from, log_end_offset_), has_markers));
@@ -182,7 +186,7 @@ Result<> Log::recover_segments(int64_t from, int64_t synced_to,
     }
     const bool active = i + 1 == segments_.size();
     const bool is_gap = !active && next_base > std::max(log_end_offset_, synced_to) &&
-                        next_base > cleaner_checkpoint(files_, directory_);
+                        !was_cleaned_below(next_base);
     if (!active && (cut_bytes > 0 || next_base < log_end_offset_ || is_gap)) {
       note_used(i + 1);
       TRY(drop_segments(i + 1, segments_.size(), -1));

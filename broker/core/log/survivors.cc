@@ -3,7 +3,19 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/base/saturating.h"
+
 namespace kafka {
+
+namespace {
+
+// A negative horizon is a sum that overflowed, in a log of an earlier release.
+std::optional<int64_t> valid_horizon_of(const BatchView& batch) {
+  const auto horizon = delete_horizon_of(batch);
+  return horizon && *horizon >= 0 ? horizon : std::nullopt;
+}
+
+}  // namespace
 
 // ---- The last offset of each key ----
 
@@ -29,16 +41,13 @@ Result<bool> KeyScan::add(const BatchView& batch) {
 
 // ---- What stays ----
 
-Survivors::Survivors(const KeyMap& keys, const Rules& rules,
-                     const std::vector<ProducerStates::LastBatch>& producers,
-                     std::vector<AbortedTransaction> aborted)
-    : keys_(keys), rules_(rules), transactions_(std::move(aborted)) {
+LastBatches::LastBatches(const std::vector<ProducerStates::LastBatch>& producers) {
   for (const ProducerStates::LastBatch& last : producers) {
     producers_.emplace(last.producer_id, last);
   }
 }
 
-bool Survivors::is_last_of_producer(const BatchView& batch) const {
+bool LastBatches::contains(const BatchView& batch) const {
   const auto last = producers_.find(batch.producer_id());
   if (!batch.has_producer_id() || last == producers_.end()) {
     return false;
@@ -48,8 +57,22 @@ bool Survivors::is_last_of_producer(const BatchView& batch) const {
              : batch.is_control() && batch.producer_epoch() == last->second.epoch;
 }
 
+Survivors::Survivors(const KeyMap& keys, Rules rules,
+                     const std::vector<ProducerStates::LastBatch>& producers,
+                     std::vector<AbortedTransaction> aborted)
+    : keys_(keys),
+      rules_(std::move(rules)),
+      last_batches_(producers),
+      transactions_(std::move(aborted)) {}
+
+// If delete.retention.ms means "never", the batch gets no horizon, as in Apache Kafka.
+std::optional<int64_t> Survivors::new_horizon() const {
+  const int64_t horizon = add_sat(rules_.wall_ms, rules_.delete_retention_ms);
+  return horizon < INT64_MAX ? std::optional(horizon) : std::nullopt;
+}
+
 bool Survivors::horizon_is_over(const BatchView& batch) const {
-  const auto horizon = delete_horizon_of(batch);
+  const auto horizon = valid_horizon_of(batch);
   return horizon && *horizon <= rules_.wall_ms;
 }
 
@@ -98,18 +121,31 @@ Result<> Survivors::collect(const BatchView& batch) {
   }
 }
 
-Result<> Survivors::add(const BatchView& batch, bool ends_segment, Bytes& output) {
-  const int32_t epoch = batch.partition_leader_epoch();
-  const bool begins_epoch = std::exchange(last_epoch_, epoch) != epoch;
+// True for aborted data, and for a marker that ends nothing any more.
+bool Survivors::pass(const BatchView& batch) {
+  return batch.is_control() ? transactions_.pass_marker(batch) : transactions_.pass_data(batch);
+}
+
+void Survivors::add_unless_surplus(const BatchView& batch, Bytes& output) {
+  if (!std::ranges::binary_search(rules_.surplus_batches, batch.base_offset())) {
+    pass(batch);
+    output.insert(output.end(), batch.bytes().begin(), batch.bytes().end());
+  }
+}
+
+Result<> Survivors::add(const BatchView& batch, Bytes& output) {
+  if (!rules_.surplus_batches.empty()) {
+    add_unless_surplus(batch, output);
+    return {};
+  }
   const bool is_marker = batch.is_control();
-  const bool has_ended =  // aborted data, or a marker that ends nothing any more
-      is_marker ? transactions_.pass_marker(batch) : transactions_.pass_data(batch);
+  const bool has_ended = pass(batch);
   kept_.clear();
   if (has_ended ? is_marker && !horizon_is_over(batch) : !is_superseded(batch)) {
     TRY(collect(batch));
   }
   if (kept_.empty()) {
-    if (ends_segment || begins_epoch || is_last_of_producer(batch)) {
+    if (last_batches_.contains(batch) || batch.next_offset() == rules_.end) {
       BatchReducer::append_empty(batch, output);
     }
     return {};
@@ -117,16 +153,13 @@ Result<> Survivors::add(const BatchView& batch, bool ends_segment, Bytes& output
   const bool waits_for_horizon =
       is_marker ? has_ended
                 : std::ranges::any_of(kept_, [](const RecordView& r) { return !r.value; });
-  const auto horizon = delete_horizon_of(batch);
+  const auto horizon = valid_horizon_of(batch);
   const bool begins_to_wait = waits_for_horizon && !horizon;
   if (kept_.size() == static_cast<size_t>(batch.count()) && !begins_to_wait) {
     output.insert(output.end(), batch.bytes().begin(), batch.bytes().end());
     return {};
   }
-  reducer_.append(
-      batch, kept_,
-      begins_to_wait ? std::optional(rules_.wall_ms + rules_.delete_retention_ms) : horizon,
-      output);
+  reducer_.append(batch, kept_, begins_to_wait ? new_horizon() : horizon, output);
   return {};
 }
 

@@ -12,16 +12,16 @@
 //
 // Besides, the header of a batch stays without its records if
 //   - it is the last batch of a producer: a new leader learns the producer's sequence from it
-//   - it is the first one of a leader epoch: a replica that fetches the compacted log must learn
-//     the same epochs. Otherwise it mistakes a removed epoch for a diverged history, and as leader
-//     makes the others truncate committed records. (Apache Kafka loses these epochs.)
-//   - it is the last one of a segment: offsets that are missing between two segments look like lost
-//     records (lost_records.cc). Apache Kafka keeps only the very last one.
+//   - it is the last batch that this cleaning reads: it takes readers and followers to the offset
+//     where the rest of the log begins
+// These are Apache Kafka's rules, and no other header may stay. Some clients never get past a
+// response that has only empty batches, and others raise an error at an empty marker.
 //
 // Pure functions of batches: they run on the background thread.
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <unordered_map>
 #include <vector>
 
@@ -55,6 +55,16 @@ class KeyScan {
   RecordReader reader_;
 };
 
+// The last batch of each producer that the log knows.
+class LastBatches {
+ public:
+  explicit LastBatches(const std::vector<ProducerStates::LastBatch>& producers);
+  bool contains(const BatchView& batch) const;
+
+ private:
+  std::unordered_map<int64_t, ProducerStates::LastBatch> producers_;
+};
+
 class Survivors {
  public:
   struct Rules {
@@ -62,34 +72,38 @@ class Survivors {
     int64_t wall_ms = 0;
     int64_t delete_retention_ms = 0;
     int64_t scanned_from = 0;
+    int64_t end = 0;  // DirtyPart::end
+    // If there are any, only the batches with these base offsets go (surplus_batches.cc). Sorted.
+    std::vector<int64_t> surplus_batches;
   };
 
-  Survivors(const KeyMap& keys, const Rules& rules,
+  Survivors(const KeyMap& keys, Rules rules,
             const std::vector<ProducerStates::LastBatch>& producers,
             std::vector<AbortedTransaction> aborted);
 
   // Appends the surviving part of the batch to `output`.
-  Result<> add(const BatchView& batch, bool ends_segment, Bytes& output);
+  Result<> add(const BatchView& batch, Bytes& output);
   // True if the scan showed that no record of the batch stays. Then add() needs only its header.
   bool is_superseded(const BatchView& header);
 
   PassedTransactions& transactions() { return transactions_; }
 
  private:
-  bool is_last_of_producer(const BatchView& batch) const;
+  void add_unless_surplus(const BatchView& batch, Bytes& output);
+  bool pass(const BatchView& batch);
+  std::optional<int64_t> new_horizon() const;
   bool horizon_is_over(const BatchView& batch) const;
   bool stays(const BatchView& batch, const RecordView& record) const;
   Result<> collect(const BatchView& batch);
 
   const KeyMap& keys_;
   Rules rules_;
-  std::unordered_map<int64_t, ProducerStates::LastBatch> producers_;
+  LastBatches last_batches_;
   PassedTransactions transactions_;
   RecordReader reader_;
   std::vector<RecordView> kept_;  // of the current batch
   // The scanned offsets in equal ranges: whether a range has the last record of any key.
   std::vector<bool> has_last_;
-  int32_t last_epoch_ = no_epoch;
   BatchReducer reducer_;
 };
 

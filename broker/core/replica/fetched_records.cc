@@ -48,7 +48,7 @@ Result<Whole> whole_batches(std::span<const uint8_t> records, int32_t last_epoch
 }  // namespace
 
 Result<> append_fetched(Log& log, std::span<const uint8_t> records, int32_t last_epoch,
-                        int64_t now_ms) {
+                        int64_t now_ms, const Epochs* leader_epochs) {
   const auto whole = TRY(whole_batches(records, last_epoch));
   if (whole.bytes == 0) {
     return {};
@@ -58,7 +58,8 @@ Result<> append_fetched(Log& log, std::span<const uint8_t> records, int32_t last
   if (log.log_start_offset() == end && whole.first_base < end && whole.first_end > end) {
     TRY(log.truncate_fully_and_start_at(whole.first_base));
   }
-  const Result<AppendInfo> appended = log.append_as_follower(records.first(whole.bytes), now_ms);
+  const Result<AppendInfo> appended =
+      log.append_as_follower(records.first(whole.bytes), now_ms, leader_epochs);
   return appended ? Result<>{} : std::unexpected(appended.error());
 }
 

@@ -13,6 +13,6 @@ namespace kafka {
 // Ignores a batch that is cut at the end. Refuses damaged batches (CORRUPT_MESSAGE) and batches
 // with a later epoch than `last_epoch`.
 Result<> append_fetched(Log& log, std::span<const uint8_t> records, int32_t last_epoch,
-                        int64_t now_ms);
+                        int64_t now_ms, const Epochs* leader_epochs = nullptr);
 
 }  // namespace kafka

@@ -35,6 +35,13 @@ Partition* Follower::partition_of(const TopicIdPartition& key) {
   return replicas_.find(key.topic_id, key.partition);
 }
 
+Follower::State* Follower::state_if_asked(const Partition* partition) {
+  const auto state = partition == nullptr ? partitions_.end() : partitions_.find(partition->key());
+  const bool asked = state != partitions_.end() && state->second.asked &&
+                     state->second.leader_epoch == partition->leader_epoch();
+  return asked ? &state->second : nullptr;
+}
+
 // ---- Asking ----
 
 std::optional<Follower::Outgoing> Follower::next(int64_t now_ms) {
@@ -44,6 +51,10 @@ std::optional<Follower::Outgoing> Follower::next(int64_t now_ms) {
   failed_until_ms_ = 0;
   wake(now_ms);
   if (auto lookup = build_lookup()) {
+    under_way_ = true;
+    return *lookup;
+  }
+  if (auto lookup = build_epoch_lookup()) {
     under_way_ = true;
     return *lookup;
   }
@@ -162,14 +173,10 @@ void Follower::on_response(const FetchResponse& response, int64_t now_ms) {
   }
   for (const FetchResponse::FetchableTopicResponse& topic : response.responses) {
     for (const FetchResponse::PartitionData& data : topic.partitions) {
-      const TopicIdPartition key{topic.topic_id, data.partition_index};
-      const auto state = partitions_.find(key);
-      Partition* partition = partition_of(key);
-      if (state == partitions_.end() || partition == nullptr || !state->second.asked ||
-          state->second.leader_epoch != partition->leader_epoch()) {
-        continue;  // no longer followed, or under another leader
+      Partition* partition = partition_of({topic.topic_id, data.partition_index});
+      if (State* state = state_if_asked(partition)) {
+        take(*partition, *state, data, now_ms);
       }
-      take(*partition, state->second, data, now_ms);
     }
   }
 }
@@ -197,7 +204,17 @@ void Follower::take(Partition& partition, State& state, const FetchResponse::Par
                      *cut < high_watermark ? ", below what was committed here" : ""));
     return;
   }
-  if (const Result<> appended = partition.append_from_leader(data.records.bytes, now_ms);
+  Epochs epochs;
+  if (hides_epochs(partition.log(), data.records.bytes)) {
+    const EpochSearch& search =
+        state.epochs ? *state.epochs : state.epochs.emplace(state.leader_epoch);
+    if (!search.reaches(partition.log().log_end_offset())) {
+      state.phase = Phase::FindingEpochs;
+      return;
+    }
+    epochs = search.epochs();
+  }
+  if (const Result<> appended = partition.append_from_leader(data.records.bytes, now_ms, &epochs);
       !appended) {
     if (appended.error().code == ErrorCode::CorruptMessage) {
       note(true, fmt::format("{}: {}; the follower retries the fetch", to_string(partition.name()),
@@ -250,11 +267,8 @@ void Follower::on_response(const ListOffsetsResponse& response, int64_t now_ms) 
   for (const auto& topic : response.topics) {
     for (const auto& found : topic.partitions) {
       Partition* partition = replicas_.find(topic.name, found.partition_index);
-      const auto state =
-          partition == nullptr ? partitions_.end() : partitions_.find(partition->key());
-      if (state != partitions_.end() && state->second.asked &&
-          state->second.leader_epoch == partition->leader_epoch()) {
-        on_lookup(*partition, state->second, found, now_ms);
+      if (State* state = state_if_asked(partition)) {
+        on_lookup(*partition, *state, found, now_ms);
       }
     }
   }

@@ -19,6 +19,9 @@
 //                     +---------+  +--------------+ that start; else continue -+
 //                          until the next follow()
 //
+// If compaction has removed the start of an epoch, the follower leaves Fetching for FindingEpochs
+// (epoch_search.h), and then fetches the same records again.
+//
 // A full disk on this broker counts as "other error": there may be space again later.
 //
 // One request is in flight at a time, so an answer always matches the position that was asked for.
@@ -33,14 +36,17 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <variant>
 #include <vector>
 
+#include "broker/core/replica/epoch_search.h"
 #include "broker/core/replica/fetch_session_client.h"
 #include "broker/core/replica/replica_table.h"
 #include "protocol/api/01_fetch.h"
 #include "protocol/api/02_list_offsets.h"
+#include "protocol/api/23_offset_for_leader_epoch.h"
 
 namespace kafka {
 
@@ -73,20 +79,21 @@ class Follower {
 
   // The next request to the leader; none while a request is in flight, or while all partitions wait
   // for next_deadline_ms().
-  using Outgoing = std::variant<FetchRequest, ListOffsetsRequest>;
+  using Outgoing = std::variant<FetchRequest, ListOffsetsRequest, OffsetForLeaderEpochRequest>;
   std::optional<Outgoing> next(int64_t now_ms);
   bool waits_for_answer() const { return under_way_; }
   int64_t next_deadline_ms() const;  // INT64_MAX: none
 
   void on_response(const FetchResponse& response, int64_t now_ms);
   void on_response(const ListOffsetsResponse& response, int64_t now_ms);
+  void on_response(const OffsetForLeaderEpochResponse& response, int64_t now_ms);
   // The leader did not answer.
   void on_failure(int64_t now_ms);
 
   std::vector<FollowerNote> take_notes();
 
  private:
-  enum class Phase { Fetching, FindingEnd, FindingStart, Backoff, Stopped };
+  enum class Phase { Fetching, FindingEnd, FindingStart, FindingEpochs, Backoff, Stopped };
   struct State {
     int32_t leader_epoch = no_epoch;
     Phase phase = Phase::Fetching;
@@ -94,12 +101,17 @@ class Follower {
     int64_t retry_at_ms = 0;
     bool caught_up = false;  // by the last answer: then a throttle does not hold it
     bool asked = false;      // in the request under way, and still the same
+    std::optional<EpochSearch> epochs;  // once fetched batches did not tell them
   };
 
   Partition* partition_of(const TopicIdPartition& key);
+  // nullptr if it is no longer followed, or under another leader.
+  State* state_if_asked(const Partition* partition);
   bool is_throttled(const Partition& partition, const State& state, int64_t now_ms);
   FetchRequest build_fetch(FetchSessionClient::Wanted wanted);
   std::optional<ListOffsetsRequest> build_lookup();
+  std::optional<OffsetForLeaderEpochRequest> build_epoch_lookup();
+  static bool hides_epochs(Log& log, std::span<const uint8_t> records);
   void wake(int64_t now_ms);
   void take(Partition& partition, State& state, const FetchResponse::PartitionData& data,
             int64_t now_ms);

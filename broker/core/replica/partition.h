@@ -194,7 +194,8 @@ class Partition {
 
   // Appends what the leader of `leader_epoch` sent. Ignores a batch that is cut at the end.
   // Refuses damaged batches (CORRUPT_MESSAGE) and batches of a later epoch.
-  Result<> append_from_leader(std::span<const uint8_t> records, int64_t now_ms);
+  Result<> append_from_leader(std::span<const uint8_t> records, int64_t now_ms,
+                              const Epochs* leader_epochs = nullptr);
   // Takes over the leader's high watermark and log start, as far as this log reaches.
   Result<> follow(int64_t leader_high_watermark, int64_t leader_log_start);
   // The leader's history ends `leader_end.epoch` at `leader_end.offset`:

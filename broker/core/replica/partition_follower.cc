@@ -6,8 +6,9 @@
 
 namespace kafka {
 
-Result<> Partition::append_from_leader(std::span<const uint8_t> records, int64_t now_ms) {
-  return append_fetched(*log_, records, leader_epoch_, now_ms);
+Result<> Partition::append_from_leader(std::span<const uint8_t> records, int64_t now_ms,
+                                       const Epochs* leader_epochs) {
+  return append_fetched(*log_, records, leader_epoch_, now_ms, leader_epochs);
 }
 
 Result<> Partition::follow(int64_t leader_high_watermark, int64_t leader_log_start) {

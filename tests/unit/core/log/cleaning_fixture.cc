@@ -53,6 +53,17 @@ std::vector<std::string> CleaningFixture::records() {
   return found;
 }
 
+std::vector<int64_t> CleaningFixture::empty_batches() {
+  std::vector<int64_t> found;
+  const Bytes all = read_all();
+  value_of(for_each_batch(all, [&](const BatchView& batch) {
+    if (batch.count() == 0) {
+      found.push_back(batch.base_offset());
+    }
+  }));
+  return found;
+}
+
 std::map<std::string, std::string> CleaningFixture::table() {
   const int64_t end = value_of(log_->last_stable_offset(log_->log_end_offset()));
   auto aborted = value_of(log_->aborted_transactions(log_->log_start_offset(), end));

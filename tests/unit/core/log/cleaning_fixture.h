@@ -33,6 +33,8 @@ class CleaningFixture : public LogTest {
 
   // "3 plum=4", "5 pear": offset, key, and no value for a tombstone.
   std::vector<std::string> records();
+  // The base offsets of the batches that have no records.
+  std::vector<int64_t> empty_batches();
   // What a consumer knows that has read everything, with isolation.level=read_committed.
   std::map<std::string, std::string> table();
 

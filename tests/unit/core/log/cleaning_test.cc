@@ -84,7 +84,7 @@ TEST_F(CleaningTest, TheOtherThreadWritesTheSurvivorsAPortionAtATime) {
   const auto copy = value_of(log_->cleaning()->next(now));
   const int64_t writes_before = files_.count(FileOperation::Write);
   copy->run(files_);
-  EXPECT_EQ(copy->written.size(), 102U);  // with the header of the epoch's first batch
+  EXPECT_EQ(copy->written.size(), 101U);
   EXPECT_EQ(std::ssize(files_.contents(file(0, ".log.cleaned"))), copy->written_bytes());
   EXPECT_GE(files_.count(FileOperation::Write) - writes_before, copy->written_bytes() / 600);
   value_of(log_->cleaning()->take(*copy));
@@ -196,25 +196,6 @@ TEST_F(CleaningTest, TheLastBatchOfAProducerKeepsItsHeader) {
   ASSERT_EQ(producers.size(), 2u);
   EXPECT_EQ(producers[0].last_sequence, 4);
   EXPECT_EQ(producers[1].last_sequence, 0);
-}
-
-// A replica that fetches the compacted log has nothing else to learn them from.
-TEST_F(CleaningTest, WhatIsLeftTellsAllEpochs) {
-  create();
-  for (const int32_t epoch : {0, 2, 5, 6}) {
-    for (int i = 0; i < 3; ++i) {
-      append(make_batch({}), epoch);  // without a key nothing stays of it
-    }
-  }
-  roll();
-  append(make_batch({}), 6);
-  clean();
-  EXPECT_EQ(offsets(), std::vector<int64_t>{12});
-  value_of(files_.remove(std::string(directory) + "/leader-epoch-checkpoint"));
-  kill_and_reopen();
-  EXPECT_EQ(value_of(log_->end_of_epoch(0)), (OffsetAndEpoch{3, 0}));
-  EXPECT_EQ(value_of(log_->end_of_epoch(2)), (OffsetAndEpoch{6, 2}));
-  EXPECT_EQ(value_of(log_->end_of_epoch(5)), (OffsetAndEpoch{9, 5}));
 }
 
 // ---- Which log is compacted, and when ----

@@ -46,7 +46,7 @@ class SurvivorsTest : public ::testing::Test {
     std::vector<Bytes> kept;
     for (const Bytes& bytes : log_) {
       Bytes output;
-      value_of(survivors.add(value_of(BatchView::at_front_of(bytes)), false, output));
+      value_of(survivors.add(value_of(BatchView::at_front_of(bytes)), output));
       if (!output.empty()) {
         kept.push_back(std::move(output));
       }

@@ -135,6 +135,17 @@ ListOffsetsResponse ReplicationTest::serve(const ListOffsetsRequest& request, in
   return response;
 }
 
+OffsetForLeaderEpochResponse ReplicationTest::serve(const OffsetForLeaderEpochRequest& request,
+                                                    int leader) {
+  const auto end =
+      at(leader).log().end_of_epoch(request.topics.at(0).partitions.at(0).leader_epoch);
+  EXPECT_TRUE(end);
+  OffsetForLeaderEpochResponse response;
+  response.topics.push_back(
+      {request.topics[0].topic, {{.leader_epoch = end->epoch, .end_offset = end->offset}}});
+  return response;
+}
+
 Follower::Outgoing ReplicationTest::ask(int follower_id) {
   auto outgoing = follower(follower_id).next(now_ms_);
   EXPECT_TRUE(outgoing) << "broker " << follower_id << " has nothing to ask";
@@ -146,6 +157,8 @@ void ReplicationTest::answer(int follower_id, const Follower::Outgoing& request)
   std::vector<Bytes> records;
   if (const auto* fetch = std::get_if<FetchRequest>(&request)) {
     follower(follower_id).on_response(serve(*fetch, leader, records), now_ms_);
+  } else if (const auto* epochs = std::get_if<OffsetForLeaderEpochRequest>(&request)) {
+    follower(follower_id).on_response(serve(*epochs, leader), now_ms_);
   } else {
     follower(follower_id)
         .on_response(serve(std::get<ListOffsetsRequest>(request), leader), now_ms_);

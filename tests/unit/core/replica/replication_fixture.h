@@ -73,6 +73,7 @@ class ReplicationTest : public testing::Test {
   void open(int id);
   FetchResponse serve(const FetchRequest& request, int leader, std::vector<Bytes>& records);
   ListOffsetsResponse serve(const ListOffsetsRequest& request, int leader);
+  OffsetForLeaderEpochResponse serve(const OffsetForLeaderEpochRequest& request, int leader);
 
   std::map<int, std::unique_ptr<Broker>> brokers_;
   std::map<int32_t, LiveBroker> live_;
