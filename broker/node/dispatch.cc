@@ -31,7 +31,6 @@ VersionRange served_versions(const ApiInfo& api, bool on_controller_listener, bo
 }  // namespace
 
 void NodeParts::on_request(Caller& connection, uint64_t sequence, std::span<uint8_t> frame) {
-  last_request_ms = now_ms;
   dispatch(connection, sequence, frame);
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/base/loggers.h"
+#include "broker/base/saturating.h"
 #include "broker/core/log/cleaning.h"
 #include "broker/io/log_format.h"
 
@@ -14,12 +15,6 @@ namespace {
 constexpr int32_t portion_bytes_min = 64 << 10;
 constexpr int32_t portion_bytes_max = 1 << 20;  // a larger one would delay the clients' work
 constexpr int32_t pieces_per_second_min = 10;
-// A request waits if it arrives while the core thread works for the cleaner, and it may wait for a
-// processor while the background thread does. Long rests keep such requests far below one in a hundred.
-constexpr int64_t rest_per_core_work = 200;
-constexpr int64_t rest_per_background_work = 30;
-constexpr int64_t rest_ms_max = 200;
-constexpr int64_t clients_gone_ms = 20;  // after so long without a request, nobody needs a rest
 
 }  // namespace
 
@@ -33,8 +28,15 @@ void LogCleaner::start() {
 
 // ---- Which log ----
 
+void LogCleaner::end_round(int64_t delay_ms) {
+  if (storage_.apply_retention(now_ms_, Storage::Retained::Compacted)) {
+    on_replaced_();
+  }
+  look_after(delay_ms);
+}
+
 void LogCleaner::look_after(int64_t delay_ms) {
-  timers_.run_at(now_ms_ + delay_ms, now_ms_, [this] { look(); });
+  timers_.run_at(add_sat(now_ms_, delay_ms), now_ms_, [this] { look(); });
 }
 
 void LogCleaner::look() {
@@ -45,14 +47,16 @@ void LogCleaner::look() {
   if (config_.log_cleaner_threads > 0) {
     replicas_.for_each([&](Partition& partition) { consider(partition, dirtiest); });
   }
-  const int64_t due_before = std::exchange(due_bytes_, dirtiest.all_due_bytes);
-  is_behind_ = due_before > 0 && (is_behind_ || due_bytes_ >= due_before);
+  if (!dirtiest.is_waiting) {
+    cleaned_in_cycle_.clear();
+  }
   if (dirtiest.partition == nullptr) {
     idle_ms_ = now_ms_;
-    look_after(std::max<int64_t>(config_.log_cleaner_backoff_ms, 1));
+    end_round(std::max<int64_t>(config_.log_cleaner_backoff_ms, 1));
     return;
   }
   Partition& partition = *dirtiest.partition;
+  cleaned_in_cycle_.insert(partition.key());
   if (const Result<> begun = begin(partition); !begun) {
     give_up(partition, begun.error());
     return;
@@ -72,10 +76,10 @@ void LogCleaner::consider(Partition& partition, Candidate& dirtiest) {
     uncleanable_.insert(partition.key());
     return;
   }
-  dirtiest.all_due_bytes += part->dirty_bytes;
-  if (part->dirty_bytes > 0 && (dirtiest.partition == nullptr || part->ratio() > dirtiest.ratio)) {
-    dirtiest.partition = &partition;
-    dirtiest.ratio = part->ratio();
+  const Candidate own{&partition, !cleaned_in_cycle_.contains(partition.key()), part->ratio()};
+  if (part->dirty_bytes > 0 &&
+      std::pair(own.is_waiting, own.ratio) > std::pair(dirtiest.is_waiting, dirtiest.ratio)) {
+    dirtiest = own;
   }
 }
 
@@ -120,12 +124,10 @@ void LogCleaner::step() {
     return;
   }
   if (partition == nullptr || partition->log().cleaning() == nullptr) {
-    look_after(0);  // segments were removed meanwhile
+    end_round(0);  // segments were removed meanwhile
     return;
   }
-  const int64_t before_us = load_.clock_us();
   const Result<bool> more = run_next(*partition);
-  core_us_ += load_.clock_us() - before_us;
   if (!more) {
     give_up(*partition, more.error());
   } else if (!*more) {
@@ -144,7 +146,6 @@ Result<bool> LogCleaner::run_next(Partition& partition) {
   if (work == nullptr) {
     return false;
   }
-  given_ms_ = now_ms_;
   background_.run([this, work] { work->run(files_); }, [this, work] { on_done(*work); });
   return true;
 }
@@ -154,22 +155,12 @@ void LogCleaner::on_done(CleaningWork& work) {
   Cleaning* cleaning = partition == nullptr ? nullptr : partition->log().cleaning();
   if (!stopped_ && cleaning != nullptr && cleaning->has_given(work)) {
     moved_bytes_ += work.read_bytes + work.written_bytes();
-    const int64_t before_us = load_.clock_us();
-    const Result<> taken = cleaning->take(work);
-    core_us_ += load_.clock_us() - before_us;
-    if (!taken) {
+    if (const Result<> taken = cleaning->take(work); !taken) {
       give_up(*partition, taken.error());
       return;
     }
   }
-  timers_.run_at(now_ms_ + std::max(pause_ms(), rest_ms()), now_ms_, [this] { step(); });
-}
-
-int64_t LogCleaner::rest_ms() {
-  const int64_t earned_ms = std::exchange(core_us_, 0) * rest_per_core_work / 1000 +
-                            (now_ms_ - given_ms_) * rest_per_background_work;
-  const bool has_clients = now_ms_ - load_.last_request_ms < clients_gone_ms;
-  return has_clients && !is_behind_ ? std::min(earned_ms, rest_ms_max) : 0;
+  timers_.run_at(now_ms_ + pause_ms(), now_ms_, [this] { step(); });
 }
 
 // How long to wait until no more than log.cleaner.io.max.bytes.per.second were moved.
@@ -197,7 +188,7 @@ void LogCleaner::finish(Partition& partition) {
               written.error().message);
   }
   partition.note_moved();
-  look_after(0);
+  end_round(0);
 }
 
 // A full disk may have space later. What is wrong with the records stays wrong.
@@ -210,7 +201,7 @@ void LogCleaner::give_up(Partition& partition, const Error& why) {
   if (!may_pass) {
     uncleanable_.insert(partition.key());
   }
-  look_after(std::max<int64_t>(config_.log_cleaner_backoff_ms, 1));
+  end_round(std::max<int64_t>(config_.log_cleaner_backoff_ms, 1));
 }
 
 }  // namespace kafka

@@ -59,10 +59,9 @@ void NodeParts::attach(Node& owner) {
           .announce = [this](const Partition& replica) { directories->announce(replica); },
           .knows =
               [this](const Partition& replica) { return directories->controller_knows(replica); }});
-  log_cleaner = std::make_unique<LogCleaner>(
-      config, files, random, storage, replicas, host->background(),
-      LogCleaner::Load{[this] { return host->work_clock_us(); }, last_request_ms}, timers, now_ms,
-      [this] { arm_deletions(); });
+  log_cleaner =
+      std::make_unique<LogCleaner>(config, files, random, storage, replicas, host->background(),
+                                   timers, now_ms, [this] { arm_deletions(); });
   lifecycle = std::make_unique<BrokerLifecycle>(owner, timers, now_ms);
   controller_registration = std::make_unique<ControllerRegistration>(owner, timers, now_ms);
   lost_clients = std::make_unique<LostClientsWatch>(owner);

@@ -168,7 +168,6 @@ struct NodeParts : public RequestSink {
 
   std::map<std::string, std::vector<std::function<void(Result<>)>>> topics_on_demand;
   std::map<std::string, int32_t, std::less<>> ports;  // by listener, as they really are
-  int64_t last_request_ms = 0;                        // from a connection
   bool alone = false;
   bool logs_open = false;
   bool serving = false;

@@ -381,7 +381,7 @@ void NodeParts::schedule_checkpoints() {
 }
 
 void NodeParts::check_retention() {
-  storage.apply_retention(now_ms);
+  storage.apply_retention(now_ms, Storage::Retained::NotCompacted);
   arm_deletions();
   const int move =
       planned_faults ? planned_faults->take_caught_up(now_ms, log_cleaner->idle_ms()) : 0;

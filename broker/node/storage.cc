@@ -9,9 +9,28 @@
 #include "broker/base/loggers.h"
 #include "broker/core/controller/format.h"
 #include "broker/core/controller/topic_name.h"
+#include "broker/core/log/cleaning.h"
 #include "broker/io/log_format.h"
 
 namespace kafka {
+
+namespace {
+
+// If this fails, the log is whole, and most clients can read it.
+void migrate_compacted_log(Log& log, TimeMs now_ms) {
+  const auto removed = Cleaning::remove_surplus_batches(log, now_ms);
+  if (!removed) {
+    log_warn(log_manager_logger,
+             "Cannot remove the empty batches that an earlier version may have left in {}: {}. "
+             "Some clients stop at such a batch. The next start tries again",
+             log.directory(), removed.error().message);
+  } else if (*removed > 0) {
+    log_info(log_manager_logger, "Removed {} empty batches that compaction had left in {}",
+             *removed, log.directory());
+  }
+}
+
+}  // namespace
 
 // --- opening
 
@@ -204,6 +223,9 @@ Result<Partition*> Storage::open_partition(TopicReplicas& topic, int32_t index,
   const int64_t high_watermark = options.high_watermark;
   const int64_t used_end = std::max(options.recovery_point, high_watermark);
   Result<std::unique_ptr<Log>> log = Log::open(files_, std::move(options));
+  if (log) {
+    migrate_compacted_log(**log, now_ms);
+  }
   if (directory.news.failure) {
     return out_of_reach();  // the disk failed, not the log
   }
@@ -383,9 +405,11 @@ void Storage::flush_changed(TimeMs now_ms, Flushed which) {
   flushes->empty() ? finish() : disk_.run(run, finish);
 }
 
-void Storage::apply_retention(TimeMs now_ms) {
+bool Storage::apply_retention(TimeMs now_ms, Retained which) {
+  bool has_removed = false;
   replicas_.for_each([&](Partition& partition) {
-    if (partition.log().broken()) {
+    const bool is_meant = partition.log().config().compact == (which == Retained::Compacted);
+    if (!is_meant || partition.log().broken()) {
       return;
     }
     const auto removed = partition.log().apply_retention(now_ms, partition.high_watermark());
@@ -398,8 +422,10 @@ void Storage::apply_retention(TimeMs now_ms) {
                to_string(partition.name()), partition.log().log_start_offset(),
                why_removed(*removed, partition.log().config(), now_ms.wall));
       partition.note_moved();
+      has_removed = true;
     }
   });
+  return has_removed;
 }
 
 void Storage::run_deletions(TimeMs now_ms) {

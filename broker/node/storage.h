@@ -4,7 +4,7 @@
 //
 //   every 5 s, if something changed   writes high watermarks to replication-offset-checkpoint
 //   every 60 s, if something changed  fsync, then recovery-point and log-start checkpoints
-//   every 5 min                       retention
+//   every 5 min                       retention, except in compacted logs (log_cleaner.h)
 //   when a segment or topic went      removes its files, after file.delete.delay.ms
 //   at a clean stop                   all of it, and writes .kafka_cleanshutdown
 //
@@ -138,7 +138,9 @@ class Storage {
   // writes the checkpoints.
   enum class Flushed { All, Due };
   void flush_changed(TimeMs now_ms, Flushed which = Flushed::All);
-  void apply_retention(TimeMs now_ms);
+  // The log cleaner does it for compacted logs. True if any segment was removed.
+  enum class Retained { Compacted, NotCompacted };
+  bool apply_retention(TimeMs now_ms, Retained which);
   void run_deletions(TimeMs now_ms);
   int64_t next_deletion_ms() const;
 

@@ -38,6 +38,7 @@ MEASURES = [
     ("cleaning.cpu_s_per_gb", "cleaning: CPU-s per GB", "s", ("kafka", 0.25)),
     ("cleaning.mb_s", "  MB/s", "MB/s", None),
     ("cleaning.beside_mb_s", "  MB/s beside a client", "MB/s", None),
+    ("cleaning.paced_mb_s", "  MB/s beside 200 records/s", "MB/s", None),
     ("cleaning.before_p99_us", "  that client's p99 before", "us", None),
     ("cleaning.beside_p99_us", "    beside the cleaning", "us", None),
     ("cleaning.after_p99_us", "    after it", "us", None),

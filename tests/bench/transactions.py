@@ -119,8 +119,10 @@ def cleaning(bench, kind):
             seconds_beside += time.monotonic() - begun
             for _ in range(8):
                 write_one_by_one(took_ns["after"])
+    seconds_paced = clean_beside_paced_producer(bench, bootstrap, table_bytes)
     bench.server.remove()
-    found = {"cleaning.mb_s": bench.sizes["cleaned"] / MEGABYTE / seconds,
+    found = {"cleaning.paced_mb_s": table_bytes / MEGABYTE / seconds_paced,
+             "cleaning.mb_s": bench.sizes["cleaned"] / MEGABYTE / seconds,
              "cleaning.cpu_s_per_gb": spent / bench.sizes["cleaned"] * 1e9,
              "cleaning.beside_mb_s": len(tables) * table_bytes / MEGABYTE / seconds_beside}
     for when, took in took_ns.items():
@@ -128,6 +130,23 @@ def cleaning(bench, kind):
         found[f"cleaning.{when}_p99_us"] = thousandths[989] / 1e3
         found[f"cleaning.{when}_p999_us"] = thousandths[998] / 1e3
     return found
+
+
+def clean_beside_paced_producer(bench, bootstrap, size):
+    """The seconds that one cleaning takes while a producer sends 200 records a second."""
+    fill_table(bootstrap, "table-paced", size)
+    os.sync()
+    producer = producer_of(bootstrap)
+
+    def send():
+        producer.produce("honest", VALUE[:100])
+        assert producer.flush(60) == 0
+        time.sleep(0.005)
+
+    send()
+    begun = time.monotonic()
+    clean(bench, bootstrap, "table-paced", send)
+    return time.monotonic() - begun
 
 
 def fill_table(bootstrap, table, size):

@@ -19,8 +19,7 @@ class CleaningBroker {
  public:
   CleaningBroker(SimFiles& files, SeededRandom& random, const BrokerConfig& config, int partitions)
       : storage_(files, random, disk_, replicas_),
-        cleaner_(config, files, random, storage_, replicas_, disk_,
-                 {[this] { return clock_us_ += piece_us; }, last_request_ms_}, timers_, now_ms_,
+        cleaner_(config, files, random, storage_, replicas_, disk_, timers_, now_ms_,
                  [this] { ++replaced_; }) {
     must(storage_.open(config));
     TopicReplicas& topic = replicas_.topic(tables_id, "tables");
@@ -48,9 +47,7 @@ class CleaningBroker {
   }
   void run_event() {
     now_ms_ = {now_ms_.steady + 1, now_ms_.wall + 1};
-    last_request_ms_ = has_clients ? now_ms_.steady : last_request_ms_;
     timers_.run_due(now_ms_);
-    now_ms_ = {now_ms_.steady + job_ms, now_ms_.wall + job_ms};
     disk_.run_next();
   }
   // How many milliseconds it takes until the partition is compacted up to there.
@@ -65,12 +62,9 @@ class CleaningBroker {
 
   Log& log(int32_t partition) { return replicas_.find(tables_id, partition)->log(); }
   LogCleaner& cleaner() { return cleaner_; }
+  void check_retention() { storage_.apply_retention(now_ms_, Storage::Retained::NotCompacted); }
   int replaced() const { return replaced_; }
   void close() { must(storage_.close(1, now_ms_)); }
-
-  int64_t piece_us = 0;  // how long each piece of a cleaning takes on the core thread
-  int64_t job_ms = 0;    // and on the other thread
-  bool has_clients = false;
 
  private:
   template <class T>
@@ -80,8 +74,6 @@ class CleaningBroker {
   }
 
   TimeMs now_ms_ = start_ms;
-  int64_t clock_us_ = 0;
-  int64_t last_request_ms_ = start_ms.steady - 1'000;
   StepwiseDisk disk_;
   ReplicaTable replicas_{1};
   Storage storage_;
@@ -140,49 +132,44 @@ TEST_F(LogCleanerTest, ItMovesNoMoreBytesThanItMay) {
   EXPECT_LE(took_ms, 2 * bytes / 1'000 + 300);
 }
 
-TEST_F(LogCleanerTest, ItRestsAfterItsWorkOnlyWhileClientsAreServed) {
+TEST_F(LogCleanerTest, RetentionWaitsForACleaningInsteadOfEndingIt) {
   const auto broker = start_cleaning();
-  broker->piece_us = 250;
+  broker->log(0).set_config(
+      std::make_shared<const LogConfig>(LogConfig{.compact = true, .retention_bytes = 10'000}));
   broker->fill(0, 100);
   broker->cleaner().start();
-  EXPECT_LT(broker->run_until_cleaned(0, 100), 20);
-  broker->run_event();  // it finds nothing more to do
-  broker->has_clients = true;
-  broker->fill(0, 100);
-  while (broker->log(0).cleaning() == nullptr) {
+  for (int event = 0; event < 100 && broker->log(0).cleaned_to() == 0; ++event) {
     broker->run_event();
+    broker->fill(0, 100);
+    broker->check_retention();
   }
-  EXPECT_GT(broker->run_until_cleaned(0, 200), 100);  // three pieces, and a rest after each
+  EXPECT_EQ(broker->log(0).cleaned_to(), 100);
+  EXPECT_GE(broker->log(0).log_start_offset(), 100);
 }
 
-TEST_F(LogCleanerTest, ItRestsAfterTheWorkOfTheOtherThreadToo) {
-  const auto broker = start_cleaning();
-  broker->job_ms = 2;
-  broker->has_clients = true;
-  broker->fill(0, 100);
-  broker->cleaner().start();
-  EXPECT_GT(broker->run_until_cleaned(0, 100), 100);
-}
-
-TEST_F(LogCleanerTest, ItDoesNotRestWhileTheLogsGrowFasterThanItCleans) {
+TEST_F(LogCleanerTest, ALogThatIsAlwaysTheDirtiestKeepsNoOtherOneWaiting) {
   const auto broker = start_cleaning(2);
-  broker->piece_us = 250;
-  broker->has_clients = true;
-  broker->fill(0, 100);
+  broker->fill(1, 100);
   broker->cleaner().start();
-  broker->run_event();
-  broker->fill(1, 200);
-  EXPECT_GT(broker->run_until_cleaned(0, 100), 100);
-  broker->run_event();
-  broker->fill(0, 50);
-  EXPECT_LT(broker->run_until_cleaned(1, 200), 20);
-  EXPECT_LT(broker->run_until_cleaned(0, 150), 20);
-  broker->run_event();  // it has caught up
-  broker->fill(0, 100);
-  while (broker->log(0).cleaning() == nullptr) {
+  broker->run_until_cleaned(1, 100);
+  broker->fill(1, 1);
+  for (int event = 0; event < 100 && broker->log(1).cleaned_to() == 100; ++event) {
+    broker->fill(0, 10);
     broker->run_event();
   }
-  EXPECT_GT(broker->run_until_cleaned(0, 250), 100);
+  EXPECT_EQ(broker->log(1).cleaned_to(), 101);
+}
+
+TEST_F(LogCleanerTest, ItAppliesRetentionWhenThereIsNothingToCompact) {
+  const auto broker = start_cleaning();
+  broker->log(0).set_config(std::make_shared<const LogConfig>(
+      LogConfig{.compact = true, .retention_bytes = 0, .min_cleanable_dirty_ratio = 1}));
+  broker->fill(0, 100);
+  broker->check_retention();
+  EXPECT_EQ(broker->log(0).log_start_offset(), 0);
+  broker->cleaner().start();
+  broker->run_event();
+  EXPECT_EQ(broker->log(0).log_start_offset(), 100);
 }
 
 // ---- A whole node ----
