@@ -48,6 +48,7 @@ Result<> Log::take_over(Log& original, TimeMs now_ms) {
   }
   producers_ = std::make_unique<ProducerStates>(**producers);
   verifications_ = original.verifications_;
+  producer_expiry_ = original.producer_expiry_;
   high_watermark_ = original.high_watermark_;
   leader_epoch_ = original.leader_epoch_;
   used_offsets_end_ = original.used_offsets_end_;
