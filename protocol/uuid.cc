@@ -24,6 +24,9 @@ std::string Uuid::to_string() const {
 }
 
 std::optional<Uuid> Uuid::parse(std::string_view text) {
+  if (text.ends_with("==")) {
+    text.remove_suffix(2);
+  }
   if (text.size() != text_size) {
     return std::nullopt;
   }
@@ -34,9 +37,6 @@ std::optional<Uuid> Uuid::parse(std::string_view text) {
       return std::nullopt;
     }
     const bool last = i == text_size - 1;
-    if (last && (six & 0xf) != 0) {
-      return std::nullopt;
-    }
     const int width = last ? 2 : 6;
     id.high = id.high << width | id.low >> (64 - width);
     id.low = id.low << width | (last ? six >> 4 : six);

@@ -22,7 +22,8 @@ struct Uuid {
   [[nodiscard]] constexpr bool is_zero() const { return high == 0 && low == 0; }
   [[nodiscard]] std::string to_string() const;
 
-  // nullopt unless the text is exactly 22 characters of base64url that hold 128 bits.
+  // nullopt unless the text is 22 characters of base64url, with or without the padding "==". Like
+  // Apache Kafka, it ignores the four bits that the last character has to spare.
   [[nodiscard]] static std::optional<Uuid> parse(std::string_view text);
 };
 

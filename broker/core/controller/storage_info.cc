@@ -144,7 +144,7 @@ Result<> check_ownership(const std::string& directory, const MetaProperties& pro
                   fmt::format("{} belongs to cluster {}, but {} belongs to cluster {}", directory,
                               properties.cluster_id, other, its.cluster_id));
     }
-    if (its.directory_id == properties.directory_id) {
+    if (its.directory_id == properties.directory_id && !its.directory_id.is_zero()) {
       return fail(ErrorCode::InvalidConfig,
                   fmt::format("{} and {} have the same directory.id {}: one is a copy of the "
                               "other. Remove the copy from log.dirs",

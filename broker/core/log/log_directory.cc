@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "broker/base/text.h"
+#include "broker/config/properties.h"
 #include "broker/core/log/checkpoint_text.h"
 #include "broker/core/log/clean_shutdown.h"
 #include "broker/core/log/segment_sizes.h"
@@ -112,29 +113,25 @@ std::string_view without_future_suffix(std::string_view name) {
 // ---- meta.properties ----
 
 Result<MetaProperties> parse_meta_properties(std::string_view text) {
-  std::unordered_map<std::string, std::string> values;
-  while (!text.empty()) {
-    const size_t end = std::min(text.find('\n'), text.size());
-    const std::string_view line = trim(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-    const size_t equals = line.find('=');
-    if (line.empty() || line[0] == '#' || line[0] == '!' || equals == std::string_view::npos) {
-      continue;
-    }
-    values[std::string(trim(line.substr(0, equals)))] = trim(line.substr(equals + 1));
+  const auto lines = TRY(parse_properties(text));
+  ConfigMap values;
+  for (const Property& line : lines) {
+    values[line.key] = trim(line.value);
   }
-  const auto version = values.find("version");
-  if (version == values.end() || version->second != "1") {
-    return wrong("version", "must be 1");
+  // Version 0 was written with ZooKeeper, and a cluster that has migrated may still have it.
+  const std::string version = values.try_emplace("version", "0").first->second;
+  if (version != "0" && version != "1") {
+    return wrong("version", "must be 0 or 1");
   }
   MetaProperties properties;
   properties.cluster_id = values["cluster.id"];
   if (properties.cluster_id.empty()) {
     return wrong("cluster.id", "is missing");
   }
-  const auto node_id = parse_number<int32_t>(values["node.id"]);
+  const char* id_key = version == "0" ? "broker.id" : "node.id";
+  const auto node_id = parse_number<int32_t>(values[id_key]);
   if (!node_id || *node_id < 0) {
-    return wrong("node.id", "is not a non-negative number");
+    return wrong(id_key, fmt::format("must be a non-negative number in version {}", version));
   }
   properties.node_id = *node_id;
   if (const auto id = values.find("directory.id"); id != values.end()) {
@@ -166,12 +163,12 @@ Result<std::optional<Uuid>> read_partition_metadata(Files& files, const std::str
       text->find('\0') != std::string::npos) {
     return std::nullopt;
   }
-  constexpr std::string_view version = "version: 0\n";
-  constexpr std::string_view key = "topic_id:";
-  std::string_view rest = *text;
-  const auto id = rest.starts_with(version) && rest.substr(version.size()).starts_with(key)
-                      ? Uuid::parse(trim(rest.substr(version.size() + key.size())))
-                      : std::nullopt;
+  // Later versions begin with the same two lines.
+  const auto lines = parse_properties(*text);
+  const bool is_known = lines && lines->size() >= 2 && lines->at(0).key == "version" &&
+                        parse_number<uint32_t>(trim(lines->at(0).value)) &&
+                        lines->at(1).key == "topic_id";
+  const auto id = is_known ? Uuid::parse(trim(lines->at(1).value)) : std::nullopt;
   if (!id) {
     return fail(ErrorCode::KafkaStorageError, fmt::format("{} has no topic id in it", path));
   }

@@ -39,7 +39,7 @@ namespace kafka {
 struct MetaProperties {
   std::string cluster_id;
   int32_t node_id = -1;
-  Uuid directory_id;
+  Uuid directory_id;  // zero: the file has none
 
   friend bool operator==(const MetaProperties&, const MetaProperties&) = default;
 };

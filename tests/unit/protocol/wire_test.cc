@@ -182,9 +182,15 @@ TEST(Uuid, TextIsKafkas) {
   EXPECT_EQ(Uuid::parse(id.to_string()), id);
 }
 
+TEST(Uuid, PaddingAndSpareBitsAreIgnored) {
+  EXPECT_EQ(Uuid::parse("AAAAAAAAAAAAAAAAAAAAAQ=="), one_uuid);
+  EXPECT_EQ(Uuid::parse("AAAAAAAAAAAAAAAAAAAAAR"), one_uuid);
+}
+
 TEST(Uuid, OtherTextIsRefused) {
   for (const char* text : {"", "AAAAAAAAAAAAAAAAAAAAA", "AAAAAAAAAAAAAAAAAAAAAAA",
-                           "AAAAAAAAAAAAAAAAAAAAA+", "AAAAAAAAAAAAAAAAAAAAAB"}) {
+                           "AAAAAAAAAAAAAAAAAAAAA+", "AAAAAAAAAAAAAAAAAAAAAQ=",
+                           "AAAAAAAAAAAAAAAAAAAAAQ===", "AAAAAAAAAAAAAAAAAAAA=="}) {
     EXPECT_EQ(Uuid::parse(text), std::nullopt) << text;
   }
 }

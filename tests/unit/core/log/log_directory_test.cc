@@ -78,7 +78,8 @@ TEST_F(LogDirectoryTest, MetaPropertiesAreReadAsApacheKafkaWritesThem) {
 
 TEST_F(LogDirectoryTest, WrongMetaPropertiesNameTheKey) {
   const std::pair<const char*, const char*> cases[] = {
-      {"cluster.id=x\nnode.id=1\n", "version"},
+      {"cluster.id=x\nnode.id=1\n", "broker.id"},
+      {"version=2\ncluster.id=x\nnode.id=1\n", "version"},
       {"version=1\nnode.id=1\n", "cluster.id"},
       {"version=1\ncluster.id=x\nnode.id=-1\n", "node.id"},
       {"version=1\ncluster.id=x\n", "node.id"},
