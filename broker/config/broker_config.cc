@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "broker/base/text.h"
 #include "broker/config/binding.h"
 #include "broker/config/broker_bindings.h"
 #include "broker/config/broker_config_checks.h"
@@ -206,16 +207,15 @@ struct BrokerConfigReader {
   Result<> read_overrides() {
     for (const std::string& entry : split_list(*config.text("max.connections.per.ip.overrides"))) {
       size_t colon = entry.rfind(':');
-      std::string_view count =
-          colon == std::string::npos ? "" : std::string_view(entry).substr(colon + 1);
-      if (count.empty() || count.size() > 9 ||
-          count.find_first_not_of("0123456789") != std::string_view::npos) {
+      const std::string_view pair = entry;
+      const std::string_view count = colon == pair.npos ? "" : trim(pair.substr(colon + 1));
+      if (!check_value({.type = ConfigType::Int}, count)) {
         return invalid_config(fmt::format(
             "Invalid value {} for configuration max.connections.per.ip.overrides: entries are "
-            "written address:count, as in 127.0.0.1:100",
+            "written host:count, as in 127.0.0.1:100",
             entry));
       }
-      config.max_connections_per_ip_overrides[entry.substr(0, colon)] =
+      config.max_connections_per_ip_overrides[std::string(trim(pair.substr(0, colon)))] =
           static_cast<int32_t>(to_int(count));
     }
     return {};
@@ -233,6 +233,11 @@ bool BrokerConfig::is_controller_listener(std::string_view listener) const {
   return std::ranges::find(controller_listener_names, listener) != controller_listener_names.end();
 }
 
+bool BrokerConfig::is_cordoned(std::string_view log_dir) const {
+  return std::ranges::any_of(cordoned_log_dirs,
+                             [&](const std::string& dir) { return dir == "*" || dir == log_dir; });
+}
+
 const Listener* BrokerConfig::advertised(std::string_view listener) const {
   auto found = std::ranges::find(advertised_listeners, listener, &Listener::name);
   return found != advertised_listeners.end() ? &*found : nullptr;
@@ -247,6 +252,13 @@ std::optional<std::string> BrokerConfig::text(std::string_view name) const {
     return std::nullopt;
   }
   return std::string(*def->default_value);
+}
+
+std::optional<std::string> BrokerConfig::text_for(std::string_view listener,
+                                                  std::string_view name) const {
+  std::string own = fmt::format("listener.name.{}.{}", listener, name);
+  std::ranges::transform(own, own.begin(), [](unsigned char c) { return std::tolower(c); });
+  return text(is_set(own) ? own : name);
 }
 
 Result<BrokerConfig> BrokerConfig::with_dynamic(ConfigMap cluster_dynamic,

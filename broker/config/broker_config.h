@@ -77,32 +77,39 @@ class BrokerConfig {
   int32_t initial_broker_registration_timeout_ms = 0;
   bool controlled_shutdown_enable = true;
   int32_t request_timeout_ms = 0;
+  int64_t server_max_startup_time_ms = 0;
   bool unstable_api_versions_enable = false;
-  bool unstable_feature_versions_enable = false;
 
   // --- sockets
   int32_t socket_request_max_bytes = 0;
   int32_t socket_send_buffer_bytes = 0;     // -1: the system's default
   int32_t socket_receive_buffer_bytes = 0;  // -1: the system's default
   int32_t socket_listen_backlog_size = 0;
+  int64_t socket_connection_setup_timeout_ms = 0;
+  int64_t socket_connection_setup_timeout_max_ms = 0;
   int64_t connections_max_idle_ms = 0;
   int32_t max_connections = 0;
   int32_t max_connections_per_ip = 0;
   std::map<std::string, int32_t, std::less<>> max_connections_per_ip_overrides;
   int32_t max_connection_creation_rate = 0;
-  int32_t queued_max_requests = 0;
   int64_t queued_max_request_bytes = 0;
 
-  // --- client quotas
+  // --- quotas
   int32_t quota_window_num = 0;
   int32_t quota_window_size_seconds = 0;
   int32_t controller_quota_window_num = 0;
   int32_t controller_quota_window_size_seconds = 0;
+  int32_t replication_quota_window_num = 0;
+  int32_t replication_quota_window_size_seconds = 0;
+  int32_t alter_log_dirs_replication_quota_window_num = 0;
+  int32_t alter_log_dirs_replication_quota_window_size_seconds = 0;
 
   // --- directories
   std::vector<std::string> log_dirs;  // log.dirs, or log.dir
   std::string metadata_log_dir;       // metadata.log.dir, or the first of log_dirs
-  int32_t num_recovery_threads_per_data_dir = 0;
+  std::vector<std::string> cordoned_log_dirs;
+  int64_t log_dir_failure_timeout_ms = 0;
+  bool is_cordoned(std::string_view log_dir) const;  // as log_dirs names it
 
   // --- logs. Topic defaults (retention, segment size, ...) are in TopicConfig.
   int64_t log_retention_check_interval_ms = 0;
@@ -126,11 +133,9 @@ class BrokerConfig {
   int32_t min_insync_replicas = 1;
   bool auto_create_topics_enable = true;
   bool delete_topic_enable = true;
-  bool unclean_leader_election_enable = false;
   bool auto_leader_rebalance_enable = true;
   int64_t leader_imbalance_check_interval_seconds = 0;
   int64_t unclean_leader_election_interval_ms = 0;
-  int32_t message_max_bytes = 0;
   int32_t max_request_partition_size_limit = 0;  // DescribeTopicPartitions
 
   // --- fetch and replication
@@ -168,13 +173,13 @@ class BrokerConfig {
   std::string group_consumer_migration_policy;
   int32_t offset_metadata_max_bytes = 0;
   int32_t offsets_commit_timeout_ms = 0;
-  int32_t offsets_load_buffer_size = 0;
   int64_t offsets_retention_minutes = 0;
   int64_t offsets_retention_check_interval_ms = 0;
   int32_t offsets_topic_num_partitions = 0;
   int32_t offsets_topic_replication_factor = 0;
   int32_t offsets_topic_segment_bytes = 0;
   int32_t offsets_topic_compression_codec = 0;
+  int32_t group_coordinator_append_linger_ms = 0;
 
   // --- transactions
   int32_t transaction_max_timeout_ms = 0;
@@ -198,6 +203,8 @@ class BrokerConfig {
   int32_t share_coordinator_state_topic_prune_interval_ms = 0;
   int32_t share_coordinator_snapshot_update_records_per_snapshot = 0;
   int32_t share_coordinator_write_timeout_ms = 0;
+  int32_t share_coordinator_append_linger_ms = 0;
+  int32_t share_coordinator_state_topic_compression_codec = 0;
   int32_t group_share_session_timeout_ms = 0;
   int32_t group_share_heartbeat_interval_ms = 0;
   int32_t group_share_assignment_interval_ms = 0;
@@ -217,6 +224,12 @@ class BrokerConfig {
 
   // The winning text of any property, the table's default included; nullopt when it has none.
   std::optional<std::string> text(std::string_view name) const;
+
+  // The same for one listener: listener.name.<listener>.<name> wins over <name>.
+  std::optional<std::string> text_for(std::string_view listener, std::string_view name) const;
+
+  // Whether somebody set it. A few defaults of Apache Kafka would only make this broker slower.
+  bool is_set(std::string_view name) const { return layers_.find(name).value != nullptr; }
 
   // This configuration with other dynamic layers. INVALID_CONFIG when a value does not validate.
   Result<BrokerConfig> with_dynamic(ConfigMap cluster_dynamic, ConfigMap broker_dynamic) const;

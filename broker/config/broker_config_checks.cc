@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <ranges>
 
+#include "broker/base/saturating.h"
 #include "broker/base/text.h"
 #include "broker/config/config_table.h"
+#include "protocol/compression.h"
 
 namespace kafka {
 namespace {
@@ -196,7 +198,7 @@ Result<> check_log_times(const BrokerConfig& config) {
   auto in_ms = [&](std::string_view topic_config) {
     for (const ConfigSynonym& synonym : topic_synonyms(topic_config)) {
       if (std::optional<std::string> text = config.text(synonym.name)) {
-        return to_int(*text) * synonym.factor;
+        return mul_sat(to_int(*text), synonym.factor);
       }
     }
     return int64_t{0};
@@ -214,7 +216,7 @@ Result<> check_log_times(const BrokerConfig& config) {
 }
 
 Result<> check_directories(const BrokerConfig& config) {
-  for (const std::string& dir : split_list(config.text("cordoned.log.dirs").value_or(""))) {
+  for (const std::string& dir : config.cordoned_log_dirs) {
     if (dir != "*" && std::ranges::find(config.log_dirs, dir) == config.log_dirs.end()) {
       return invalid_config(fmt::format(
           "All entries in cordoned.log.dirs must be present in log.dirs or log.dir: {} is not",
@@ -225,9 +227,7 @@ Result<> check_directories(const BrokerConfig& config) {
 }
 
 Result<> check_groups(const BrokerConfig& config) {
-  constexpr int32_t codec_count = 5;
-  if (config.offsets_topic_compression_codec < 0 ||
-      config.offsets_topic_compression_codec >= codec_count) {
+  if (!codec_with_id(config.offsets_topic_compression_codec)) {
     return invalid_config(fmt::format(
         "Invalid value {} for configuration offsets.topic.compression.codec: 0 is none, 1 gzip, 2 "
         "snappy, 3 lz4, 4 zstd",
@@ -304,7 +304,13 @@ std::vector<std::string> broker_config_warnings(const BrokerConfig& config) {
     warnings.push_back(fmt::format("log.dirs names a directory more than once. It is used once: {}",
                                    join_with(",", config.log_dirs)));
   }
-  if (config.layers().find("metric.reporters").value != nullptr) {
+  if (!codec_with_id(config.share_coordinator_state_topic_compression_codec)) {
+    warnings.push_back(fmt::format(
+        "share.coordinator.state.topic.compression.codec={} names no codec, so the broker does not "
+        "compress. Set 0 for none, 1 for gzip, 2 for snappy, 3 for lz4 or 4 for zstd",
+        config.share_coordinator_state_topic_compression_codec));
+  }
+  if (config.is_set("metric.reporters")) {
     warnings.push_back("metric.reporters has no effect: it names Java classes.");
   }
   return warnings;

@@ -160,7 +160,21 @@ Result<> check_thread_counts(const BrokerConfig& before, const BrokerConfig& aft
   return {};
 }
 
+// A listener that accepts nobody could not be told to accept again.
+Result<> check_connection_limits(const BrokerConfig& before, const BrokerConfig& after) {
+  for (const Listener& listener : after.listeners) {
+    for (std::string_view name : {"max.connections", "max.connection.creation.rate"}) {
+      const auto limit = after.text_for(listener.name, name);
+      if (limit != before.text_for(listener.name, name) && to_int(*limit) < 1) {
+        return refuse(fmt::format("Invalid {} {}", name, *limit));
+      }
+    }
+  }
+  return {};
+}
+
 Result<> check_reconfiguration(const BrokerConfig& before, const BrokerConfig& after) {
+  TRY(check_connection_limits(before, after));
   for (std::string_view name : {"listeners", "listener.security.protocol.map"}) {
     if (before.text(name) != after.text(name)) {
       return refuse(fmt::format(

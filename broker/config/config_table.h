@@ -1,9 +1,8 @@
 // The tables: every configuration that Apache Kafka 4.3 knows, by name, and a few of our own.
 //
 // A row per name: type, default, what is allowed, who may change it, one or two sentences about it.
-// To add a configuration: one row in tables/*.cc, and, if something reads it, one field in
-// broker_config.h and one binding in broker_bindings.cc. What is known but not built yet, and would
-// mislead whoever sets it, is refused in unsupported.cc.
+// To add a configuration: one row in tables/*.cc, one field in broker_config.h and one binding in
+// broker_bindings.cc. A row that nothing reads is without meaning or refused: see support.h.
 #pragma once
 
 #include <optional>

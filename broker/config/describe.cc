@@ -9,6 +9,7 @@
 
 #include "broker/base/text.h"
 #include "broker/config/binding.h"
+#include "broker/config/support.h"
 #include "broker/config/topic_config.h"
 
 namespace kafka {
@@ -108,7 +109,7 @@ ConfigEntry new_entry(std::string_view name, const ConfigDef* def) {
   }
   entry.type = def->type;
   entry.sensitive = def->is_sensitive();
-  entry.doc = def->doc;
+  entry.doc = documentation_of(*def);
   return entry;
 }
 

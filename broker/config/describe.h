@@ -25,7 +25,7 @@ struct ConfigEntry {
   ConfigType type = ConfigType::Unknown;
   bool read_only = false;
   bool sensitive = false;
-  std::optional<std::string_view> doc;
+  std::optional<std::string> doc;
   std::vector<ConfigSynonymValue> synonyms;  // the winner first
 };
 

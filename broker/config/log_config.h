@@ -14,6 +14,7 @@ enum class TimestampType : uint8_t {
 struct LogConfig {
   int32_t segment_bytes = 1 << 30;                           // segment.bytes
   int64_t segment_ms = 7LL * 24 * 3600 * 1000;               // segment.ms
+  int64_t segment_jitter_ms = 0;                             // segment.jitter.ms
   int32_t segment_index_bytes = 10 << 20;                    // segment.index.bytes
   int32_t index_interval_bytes = 4096;                       // index.interval.bytes
   TimestampType timestamp_type = TimestampType::CreateTime;  // message.timestamp.type

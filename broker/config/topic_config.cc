@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "broker/base/check.h"
+#include "broker/base/saturating.h"
 #include "broker/config/binding.h"
 #include "broker/config/config_table.h"
 
@@ -31,7 +32,6 @@ constexpr Binding<TopicConfig> topic_bindings[] = {
     {"min.cleanable.dirty.ratio", &T::min_cleanable_dirty_ratio},
     {"min.compaction.lag.ms", &T::min_compaction_lag_ms},
     {"min.insync.replicas", &T::min_insync_replicas},
-    {"preallocate", &T::preallocate},
     {"retention.bytes", &T::retention_bytes},
     {"retention.ms", &T::retention_ms},
     {"segment.bytes", &T::segment_bytes},
@@ -39,7 +39,6 @@ constexpr Binding<TopicConfig> topic_bindings[] = {
     {"segment.index.bytes", &T::segment_index_bytes},
     {"segment.jitter.ms", &T::segment_jitter_ms},
     {"segment.ms", &T::segment_ms},
-    {"unclean.leader.election.enable", &T::unclean_leader_election_enable},
 };
 
 // A topic's own value, if it has a valid one, or what it falls back to. Values are checked before
@@ -80,7 +79,7 @@ std::optional<std::string> topic_config_fallback(std::string_view name,
   for (const ConfigSynonym& synonym : topic_synonyms(name)) {
     std::optional<std::string> text = broker.text(synonym.name);
     if (text) {
-      return synonym.factor == 1 ? *text : std::to_string(to_int(*text) * synonym.factor);
+      return synonym.factor == 1 ? *text : std::to_string(mul_sat(to_int(*text), synonym.factor));
     }
   }
   const ConfigDef* def = find_topic_config(name);
@@ -118,6 +117,7 @@ LogConfig to_log_config(const TopicConfig& topic, const BrokerConfig& broker) {
   LogConfig log;
   log.segment_bytes = topic.segment_bytes;
   log.segment_ms = topic.segment_ms;
+  log.segment_jitter_ms = std::min(topic.segment_jitter_ms, topic.segment_ms);
   log.segment_index_bytes = topic.segment_index_bytes;
   log.index_interval_bytes = topic.index_interval_bytes;
   log.timestamp_type = topic.message_timestamp_type == "LogAppendTime"

@@ -37,14 +37,12 @@ class TopicConfig {
   double min_cleanable_dirty_ratio = 0.5;
   int64_t min_compaction_lag_ms = 0;
   int32_t min_insync_replicas = 1;
-  bool preallocate = false;
   int64_t retention_bytes = -1;
   int64_t retention_ms = -1;
   int32_t segment_bytes = 0;
   int32_t segment_index_bytes = 0;
   int64_t segment_jitter_ms = 0;
   int64_t segment_ms = 0;
-  bool unclean_leader_election_enable = false;
 };
 
 // The value for a topic that does not set this configuration: the broker's synonym, or the default.

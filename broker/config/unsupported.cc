@@ -7,6 +7,7 @@
 
 #include "broker/config/broker_config_checks.h"
 #include "broker/config/config_table.h"
+#include "broker/config/support.h"
 
 namespace kafka {
 namespace {
@@ -15,7 +16,11 @@ struct Unsupported {
   std::string_view name;
   std::string_view harmless;  // values that ask for nothing, separated by ", "
   std::string_view why;
+  bool is_choice = false;  // the harmless values differ in effect: the row is honored
 };
+
+constexpr bool a_choice = true;
+constexpr std::string_view no_tiered_storage = "tiered storage is not supported";
 
 constexpr std::string_view java_class =
     "it names a Java class, and this broker cannot load Java classes";
@@ -30,18 +35,18 @@ constexpr Unsupported unsupported_settings[] = {
     {"create.topic.policy.class.name", "", java_class},
     {"delegation.token.secret.key", "", "delegation tokens are not supported yet"},
     {"group.consumer.assignors", "uniform, range",
-     "this broker has the assignors uniform and range, and cannot load Java classes"},
+     "this broker has the assignors uniform and range, and cannot load Java classes", a_choice},
     {"group.share.assignors", "simple, org.apache.kafka.coordinator.group.assignor.SimpleAssignor",
      java_class},
     {"group.share.persister.class.name",
      "org.apache.kafka.server.share.persister.DefaultStatePersister", java_class},
     {"principal.builder.class",
      "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder", java_class},
-    {"remote.log.storage.system.enable", "false", "tiered storage is not supported"},
+    {"remote.log.storage.system.enable", "false", no_tiered_storage},
     {"replica.selector.class",
      "org.apache.kafka.common.replica.LeaderSelector, "
      "org.apache.kafka.common.replica.RackAwareReplicaSelector",
-     java_class},
+     java_class, a_choice},
     {"security.providers", "", java_class},
     {"ssl.engine.factory.class", "", java_class},
 };
@@ -59,6 +64,18 @@ bool is_harmless(const Unsupported& row, std::string_view value) {
 }
 
 }  // namespace
+
+std::optional<std::string_view> refusal_reason(std::string_view name) {
+  if (name == "remote.storage.enable") {
+    return no_tiered_storage;  // of a topic: check_topic_configs() refuses it
+  }
+  for (const Unsupported& row : unsupported_settings) {
+    if (row.name == name && !row.is_choice) {
+      return row.why;
+    }
+  }
+  return std::nullopt;
+}
 
 Result<> check_supported(const BrokerConfig& config) {
   for (const Listener& listener : config.listeners) {

@@ -17,8 +17,6 @@
 #include <utility>
 
 #include "broker/base/loggers.h"
-#include "broker/config/broker_config.h"
-#include "broker/config/config_def.h"
 #include "broker/core/controller/image.h"
 #include "broker/io/log_format.h"
 #include "broker/node/directory_moves.h"
@@ -29,13 +27,6 @@ namespace kafka {
 
 namespace {
 
-bool is_cordoned(const BrokerConfig& config, const std::string& directory) {
-  const std::vector<std::string> cordoned =
-      split_list(config.text("cordoned.log.dirs").value_or(""));
-  return std::ranges::any_of(
-      cordoned, [&](const std::string& each) { return each == "*" || each == directory; });
-}
-
 Result<Storage::Directory*> usable_directory(Node& node, const std::string& path) {
   Storage::Directory* directory = node.storage().find_directory(path);
   if (directory == nullptr) {
@@ -45,7 +36,7 @@ Result<Storage::Directory*> usable_directory(Node& node, const std::string& path
   if (directory->offline) {
     return fail(ErrorCode::KafkaStorageError, fmt::format("Log directory {} is offline", path));
   }
-  if (is_cordoned(node.config(), directory->files->path())) {
+  if (directory->cordoned) {
     return fail(ErrorCode::InvalidReplicaAssignment,
                 fmt::format("Log directory {} is cordoned", path));
   }

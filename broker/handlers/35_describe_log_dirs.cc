@@ -74,6 +74,7 @@ DescribeLogDirsResponse describe_directories(Node& node, const WantedPartitions*
       continue;
     }
     add_room(result.log_dir, result);
+    result.is_cordoned = directories[i].cordoned;
     for (auto& [name, topic] : topics[i]) {
       result.topics.push_back(std::move(topic));
     }

@@ -7,7 +7,6 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <memory>
@@ -15,10 +14,6 @@
 namespace kafka {
 
 namespace {
-
-// Where the queue is full, a client's system waits a second before it tries again. Apache Kafka has
-// a thread that does nothing but accept, and lives with socket.listen.backlog.size=50.
-constexpr int32_t backlog_min = 1024;
 
 std::string shown(const ListenAddress& address) {
   const std::string host = address.host.empty() ? "*" : address.host;
@@ -72,7 +67,7 @@ Result<int> bind_to(const ListenAddress& address, const addrinfo& target) {
     set_option(fd, SOL_SOCKET, SO_SNDBUF, address.send_buffer_bytes);
   }
   if (::bind(fd, target.ai_addr, target.ai_addrlen) < 0 ||
-      ::listen(fd, std::max(address.backlog, backlog_min)) < 0) {
+      ::listen(fd, address.backlog) < 0) {
     const int error = errno;
     ::close(fd);
     return std::unexpected(cannot_listen(address, error));

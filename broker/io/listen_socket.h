@@ -14,7 +14,9 @@ struct ListenAddress {
   std::string listener;  // its name, for messages
   std::string host;      // empty: every address of this machine
   int32_t port = 0;      // 0: a free one
-  int32_t backlog = 50;
+  // Where the queue is full, a client's system waits a second before it tries again. Apache Kafka
+  // has a thread that does nothing but accept, and lives with 50.
+  int32_t backlog = 1024;
   int32_t send_buffer_bytes = -1;     // -1: the system's default
   int32_t receive_buffer_bytes = -1;  // -1: the system's default
 };

@@ -81,6 +81,10 @@ class PosixNetwork final : public Network {
     return ::getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &length) == 0 ? error : errno;
   }
 
+  void set_receive_buffer(int fd, int32_t bytes) override {
+    ::setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &bytes, sizeof(bytes));
+  }
+
   std::unique_ptr<Stream> stream(int fd) override { return std::make_unique<SocketStream>(fd); }
   void close(int fd) override { ::close(fd); }
   SocketAddress peer_of(int fd) override { return kafka::peer_of(fd); }

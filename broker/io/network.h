@@ -26,6 +26,9 @@ class Network {
   // The result of the attempt: 0, or an errno.
   virtual int connect_outcome(int fd) = 0;
 
+  // The size of the kernel's buffer. A network without a kernel has none.
+  virtual void set_receive_buffer(int /*fd*/, int32_t /*bytes*/) {}
+
   // What a connected socket carries.
   virtual std::unique_ptr<Stream> stream(int fd) = 0;
   virtual void close(int fd) = 0;

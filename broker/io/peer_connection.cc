@@ -9,6 +9,7 @@
 
 #include "broker/base/check.h"
 #include "broker/base/loggers.h"
+#include "broker/base/saturating.h"
 #include "broker/base/versions.h"
 #include "broker/io/log_format.h"
 #include "broker/io/network.h"
@@ -33,6 +34,7 @@ PeerConnection::PeerConnection(Peers& peers, const PeerAddress& address, std::st
 PeerConnection::~PeerConnection() {
   *alive_ = false;
   peers_.timers_.cancel(retry_timer_);
+  peers_.timers_.cancel(setup_timer_);
   for (const std::deque<PeerCall>* calls : {&waiting_, &in_flight_}) {
     for (const PeerCall& call : *calls) {
       peers_.timers_.cancel(call.timer);
@@ -173,11 +175,18 @@ void PeerConnection::dial() {
 void PeerConnection::connect_next(std::string_view why_not) {
   std::string why(why_not);
   watch_.reset();
+  peers_.timers_.cancel(setup_timer_);
+  const int32_t buffer_bytes =
+      address_.is_of_fetcher() ? peers_.settings_.fetcher_receive_buffer_bytes : -1;
   while (next_candidate_ < candidates_.size()) {
     const std::expected<int, int> fd =
         peers_.loop_.network().start_connect(candidates_[next_candidate_++]);
     if (fd) {
       state_ = State::Connecting;
+      if (buffer_bytes > 0) {
+        peers_.loop_.network().set_receive_buffer(*fd, buffer_bytes);
+      }
+      limit_setup_time();
       watch_ = peers_.loop_.watch(*fd, *this);
       watch_->await_writable();
       return;
@@ -187,7 +196,25 @@ void PeerConnection::connect_next(std::string_view why_not) {
   lose(fmt::format("{} cannot be reached: {}", shown(), why));
 }
 
+// A host that drops packets would keep the attempt waiting for minutes.
+void PeerConnection::limit_setup_time() {
+  const PeerSettings& settings = peers_.settings_;
+  const int64_t timeout_ms = std::min(std::max(settings.setup_timeout_ms, setup_timeout_ms_),
+                                      settings.setup_timeout_max_ms);
+  if (timeout_ms < 1) {
+    return;
+  }
+  const int64_t end_ms = add_sat(peers_.now_ms_, timeout_ms);
+  setup_timer_ = peers_.timers_.run_at(end_ms, peers_.now_ms_, [this, timeout_ms] {
+    setup_timeout_ms_ = mul_sat(timeout_ms, 2);
+    connect_next(
+        fmt::format("no answer within {} ms (socket.connection.setup.timeout.ms)", timeout_ms));
+  });
+}
+
 void PeerConnection::on_connected() {
+  peers_.timers_.cancel(setup_timer_);
+  setup_timeout_ms_ = 0;
   state_ = State::Handshake;
   stream_ = peers_.loop_.network().stream(watch_->fd());
   reader_ = FrameReader(answer_bytes_max);
@@ -350,6 +377,7 @@ void PeerConnection::close(const Error& why) {
   std::ranges::for_each(in_flight_, [this](const PeerCall& call) { note_unanswered(call); });
   watch_.reset();
   peers_.timers_.cancel(std::exchange(retry_timer_, 0));
+  peers_.timers_.cancel(setup_timer_);
   ++attempts_;
   state_ = State::Idle;
   for (std::deque<PeerCall>* calls : {&in_flight_, &waiting_}) {

@@ -69,6 +69,7 @@ class PeerConnection final : public ReadyHandler {
 
   void dial();
   void connect_next(std::string_view why_not);
+  void limit_setup_time();
   void on_connected();
   void on_frame(std::span<const uint8_t> frame);
   bool on_versions(std::span<const uint8_t> body);
@@ -99,6 +100,8 @@ class PeerConnection final : public ReadyHandler {
   int64_t failing_since_ms_ = -1;
   int64_t retry_at_ms_ = 0;
   TimerId retry_timer_ = 0;
+  TimerId setup_timer_ = 0;
+  int64_t setup_timeout_ms_ = 0;  // of the next attempt, after one that timed out
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 

@@ -19,12 +19,12 @@ Peers::Peers(EventLoop& loop, Timers& timers, const int64_t& now_ms, int32_t nod
 Peers::~Peers() = default;
 
 // As Apache Kafka's nodes call themselves; logs and quotas of the other side show it.
-std::string Peers::client_id(std::string_view channel) const {
-  if (channel == "raft") {
+std::string Peers::client_id(const PeerAddress& address) const {
+  if (address.channel == "raft") {
     return fmt::format("raft-client-{}", node_id_);
   }
-  if (channel.starts_with("fetcher-")) {
-    return fmt::format("broker-{}-{}", node_id_, channel);
+  if (address.is_of_fetcher()) {
+    return fmt::format("broker-{}-{}", node_id_, address.channel);
   }
   return std::to_string(node_id_);
 }
@@ -32,8 +32,7 @@ std::string Peers::client_id(std::string_view channel) const {
 PeerConnection& Peers::connection(const PeerAddress& address) {
   const auto [entry, is_new] = connections_.try_emplace(address);
   if (is_new) {
-    entry->second =
-        std::make_unique<PeerConnection>(*this, entry->first, client_id(address.channel));
+    entry->second = std::make_unique<PeerConnection>(*this, entry->first, client_id(address));
   }
   return *entry->second;
 }

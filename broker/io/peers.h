@@ -47,6 +47,8 @@ struct PeerAddress {
   uint16_t port = 0;
   std::string channel;  // "raft", "lifecycle", "forward", "alter-partition", "fetcher-0", ...
 
+  bool is_of_fetcher() const { return channel.starts_with("fetcher-"); }
+
   friend auto operator<=>(const PeerAddress&, const PeerAddress&) = default;
 };
 
@@ -79,6 +81,14 @@ PeerCall call_of(const Request& request, auto done) {
   return call;
 }
 
+struct PeerSettings {
+  // How long connecting may take; below 1: as long as the system tries. It doubles with each
+  // attempt in a row that times out.
+  int64_t setup_timeout_ms = 10'000;
+  int64_t setup_timeout_max_ms = 30'000;
+  int32_t fetcher_receive_buffer_bytes = -1;  // -1: the system's default
+};
+
 class Probe;
 class Resolver;
 
@@ -89,6 +99,8 @@ class Peers {
   ~Peers();
   Peers(const Peers&) = delete;
   Peers& operator=(const Peers&) = delete;
+
+  void set_settings(const PeerSettings& settings) { settings_ = settings; }
 
   // `done` takes a Result<Response>: see call_of().
   template <Message Request, Message Response>
@@ -123,12 +135,13 @@ class Peers {
   using Connections = std::map<PeerAddress, std::unique_ptr<PeerConnection>>;
 
   PeerConnection& connection(const PeerAddress& address);
-  std::string client_id(std::string_view channel) const;
+  std::string client_id(const PeerAddress& address) const;
 
   EventLoop& loop_;
   Timers& timers_;
   const int64_t& now_ms_;
   int32_t node_id_;
+  PeerSettings settings_;
   std::shared_ptr<Resolver> resolver_;
   Connections connections_;
   std::vector<PeerConnection*> unsent_;

@@ -72,6 +72,14 @@ std::optional<NetAddress> Resolver::numeric(const std::string& host, uint16_t po
   return std::nullopt;
 }
 
+std::string Resolver::text_of(const NetAddress& address) {
+  std::array<char, NI_MAXHOST> text{};
+  const int error = ::getnameinfo(reinterpret_cast<const sockaddr*>(address.bytes.data()),
+                                  address.length, text.data(), text.size(), nullptr, 0,
+                                  NI_NUMERICHOST);
+  return error == 0 ? text.data() : "";
+}
+
 Resolver::Addresses Resolver::look_up(const std::string& host) {
   addrinfo hints = {};
   hints.ai_socktype = SOCK_STREAM;

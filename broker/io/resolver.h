@@ -36,6 +36,7 @@ class Resolver {
   Resolver& operator=(const Resolver&) = delete;
 
   static std::optional<NetAddress> numeric(const std::string& host, uint16_t port);
+  static std::string text_of(const NetAddress& address);  // "127.0.0.1", without the port
 
   // `done` runs on the loop's thread, not inside this call.
   void resolve(const std::string& host, uint16_t port, Done done);

@@ -1,119 +1,32 @@
 #include "broker/io/server.h"
 
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
 #include <utility>
 
 #include "broker/base/loggers.h"
+#include "broker/base/saturating.h"
 #include "broker/io/log_format.h"
-#include "broker/io/network.h"
 
 namespace kafka {
 
 namespace {
 
-constexpr int64_t accept_retry_ms = 100;     // after the process ran out of descriptors
 constexpr int64_t buffers_idle_ms = 10'000;  // buffers of a connection this quiet are given back
-constexpr int accepts_per_event_max = 64;
 constexpr size_t turns_per_event_max = 8;  // of connections that sent many requests at once
 
 }  // namespace
 
-// One listening socket.
-class Server::Acceptor : public ReadyHandler {
- public:
-  Acceptor(Server& server, int fd, std::string listener, bool for_controllers)
-      : name(std::move(listener)),
-        is_controller(for_controllers),
-        server_(server),
-        watch_(server.loop_.watch(fd, *this)) {}
-
-  void await() {
-    if (!awaiting_) {
-      awaiting_ = true;
-      watch_->await_readable();
-    }
-  }
-  void on_readable() override {
-    awaiting_ = false;
-    for (int accepted = 0;
-         server_.connections_.size() < static_cast<size_t>(server_.limits_.connections_max);
-         ++accepted) {
-      if (accepted == accepts_per_event_max) {
-        await();
-        return;
-      }
-      const int fd = server_.loop_.network().accept(watch_->fd());
-      if (fd >= 0) {
-        server_.accept(*this, fd);
-      } else if (errno == EAGAIN || errno == EWOULDBLOCK) {
-        await();
-        return;
-      } else if (errno != EINTR && errno != ECONNABORTED) {
-        retry_later();
-        return;
-      }
-    }
-    log_warn(socket_logger, "max.connections={} is reached; new clients of {} wait",
-             server_.limits_.connections_max, name);
-  }
-  void on_writable() override {}
-
-  const std::string name;
-  const bool is_controller;
-
- private:
-  void retry_later() {
-    log_error(socket_logger, "Cannot accept a client on {}: {}. Trying again in {} ms", name,
-              std::strerror(errno), accept_retry_ms);
-    server_.timers_.run_at(server_.now_ms_ + accept_retry_ms, server_.now_ms_, [this] { await(); });
-  }
-
-  Server& server_;
-  std::unique_ptr<Watch> watch_;
-  bool awaiting_ = false;
-};
-
-Server::Server(EventLoop& loop, Timers& timers, const int64_t& now_ms, RequestSink& sink)
-    : loop_(loop), timers_(timers), now_ms_(now_ms), sink_(sink) {}
-
-Server::~Server() = default;
-
 void Server::set_limits(const ServerLimits& limits) {
+  look_up_new_hosts(limits.connections_by_host_max);
   limits_ = limits;
+  apply_connection_limits();
   request_memory_.set_max(limits.requests_bytes_max > 0
                               ? static_cast<size_t>(limits.requests_bytes_max)
                               : RequestMemory::default_max_bytes);
 }
 
-Result<int32_t> Server::listen(const ListenAddress& address, bool is_controller_listener) {
-  const auto socket = TRY(loop_.network().listen(address));
-  acceptors_.push_back(
-      std::make_unique<Acceptor>(*this, socket.fd, address.listener, is_controller_listener));
-  return socket.port;
-}
-
-void Server::start_controller_listeners() {
-  for (const std::unique_ptr<Acceptor>& acceptor : acceptors_) {
-    if (acceptor->is_controller) {
-      acceptor->await();
-    }
-  }
-}
-
-void Server::start() {
-  started_ = true;
-  for (const std::unique_ptr<Acceptor>& acceptor : acceptors_) {
-    acceptor->await();
-  }
-}
-
 void Server::stop() {
-  acceptors_.clear();
-  for (const int fd : std::exchange(refused_, {})) {
-    loop_.network().close(fd);
-  }
+  stop_accepting();
   std::vector<Connection*> open;
   for (const auto& [id, connection] : connections_) {
     open.push_back(connection.get());
@@ -122,69 +35,6 @@ void Server::stop() {
     connection->close("");
   }
   closed_.clear();
-}
-
-void Server::accept(Acceptor& acceptor, int fd) {
-  const SocketAddress peer = loop_.network().peer_of(fd);
-  const int32_t most = connections_max_of(peer.host);
-  if (const auto open = connections_by_host_.find(peer.host);
-      most < 1 || (open != connections_by_host_.end() && open->second >= most)) {
-    log_info(socket_logger, "Rejected a connection from {}: max.connections.per.ip={} is reached",
-             peer.host, most);
-    loop_.network().close(fd);
-    return;
-  }
-  if (exceeds_quota(acceptor, peer.host, fd)) {
-    return;
-  }
-  const SocketAddress local = loop_.network().local_of(fd);
-  Caller info;
-  info.id = ++last_connection_id_;
-  info.listener = acceptor.name;
-  info.is_controller_listener = acceptor.is_controller;
-  info.exempt_from_quotas = acceptor.is_controller;
-  info.peer_host = peer.host;
-  info.peer_port = peer.port;
-  info.local_host = local.host;
-  info.local_port = local.port;
-  ++connections_by_host_[peer.host];
-  auto connection = std::make_unique<Connection>(*this, loop_, fd, std::move(info),
-                                                 limits_.request_bytes_max, recorder_);
-  Connection& accepted = *connection;
-  connections_.emplace(last_connection_id_, std::move(connection));
-  share_requests_in_flight();
-  accepted.start();
-  arm_idle(now_ms_ + quiet_check_ms());
-}
-
-// The socket is closed after the wait, not now: a client that connects again as soon as it is refused
-// would keep the broker busy.
-bool Server::exceeds_quota(const Acceptor& acceptor, const std::string& host, int fd) {
-  if (quotas_ == nullptr || !quotas_->has_connections() || acceptor.is_controller) {
-    return false;
-  }
-  const int32_t wait_ms = quotas_->connect(host, now_ms_);
-  if (wait_ms == 0) {
-    return false;
-  }
-  if (refused_.size() == refused_max) {
-    loop_.network().close(fd);
-    return true;
-  }
-  refused_.insert(fd);
-  timers_.run_at(now_ms_ + wait_ms, now_ms_, [this, fd] {
-    if (refused_.erase(fd) > 0) {
-      loop_.network().close(fd);
-    }
-  });
-  return true;
-}
-
-int32_t Server::connections_max_of(const std::string& host) const {
-  const auto exception = limits_.connections_by_address_max.find(host);
-  return exception != limits_.connections_by_address_max.end()
-             ? exception->second
-             : limits_.connections_per_address_max;
 }
 
 void Server::share_requests_in_flight() {
@@ -204,7 +54,7 @@ void Server::watch_idle() {
     }
     if (limits_.idle_ms_max > 0) {
       const int64_t since = std::min(connection->last_active_ms(), connection->frame_began_ms());
-      next = std::min(next, since + limits_.idle_ms_max);
+      next = std::min(next, add_sat(since, limits_.idle_ms_max));
     }
   }
   if (next != INT64_MAX) {
@@ -379,10 +229,7 @@ void Server::on_closed(Connection& connection, std::string_view reason) {
     log_warn(socket_logger, "Closing the connection from {}:{} on {} (client.id {}): {}",
              info.peer_host, info.peer_port, info.listener, info.client_id, reason);
   }
-  if (const auto host = connections_by_host_.find(info.peer_host);
-      host != connections_by_host_.end() && --host->second == 0) {
-    connections_by_host_.erase(host);
-  }
+  quotas_of(info.is_controller_listener).closed(info.listener, info.peer_host);
   unsent_answers_.set(info.id, 0, false, now_ms_);
   sink_.on_disconnect(info);
   const auto found = connections_.find(info.id);
@@ -406,10 +253,6 @@ bool Server::finish_event() {
     resume_accepting();
   }
   return any;
-}
-
-void Server::resume_accepting() {
-  started_ ? start() : start_controller_listeners();
 }
 
 }  // namespace kafka

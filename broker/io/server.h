@@ -3,6 +3,8 @@
 // It passes requests to a RequestSink (the node). Responses name their connection's id and the
 // request's sequence, so a handler that answers later keeps plain data and never a pointer. The
 // server drops responses for closed connections.
+//
+// server_accept.cc  listeners, and who gets a connection     server.cc  open connections
 #pragma once
 
 #include <cstdint>
@@ -16,12 +18,14 @@
 #include <unordered_map>
 #include <vector>
 
+#include "broker/core/quota/connection_quotas.h"
 #include "broker/core/quota/quotas.h"
 #include "broker/io/connection.h"
 #include "broker/io/event_loop.h"
 #include "broker/io/listen_socket.h"
 #include "broker/io/request.h"
 #include "broker/io/request_memory.h"
+#include "broker/io/resolver.h"
 #include "broker/io/timers.h"
 #include "broker/io/unsent_answers.h"
 #include "protocol/result.h"
@@ -40,9 +44,9 @@ struct ServerLimits {
   int32_t request_bytes_max = 100 * 1024 * 1024;
   int64_t requests_bytes_max = -1;  // of all together; -1: RequestMemory::default_max_bytes
   int64_t idle_ms_max = 600'000;    // below 1: never
-  int32_t connections_max = INT32_MAX;
-  int32_t connections_per_address_max = INT32_MAX;
-  std::map<std::string, int32_t, std::less<>> connections_by_address_max;  // exceptions to it
+  ConnectionLimits connections;
+  // Addresses and host names as they were written; they become connections.by_address_max.
+  ConnectionsByHost connections_by_host_max;
 };
 
 class Server : public ConnectionOwner {
@@ -93,14 +97,23 @@ class Server : public ConnectionOwner {
  private:
   class Acceptor;
 
+  // server_accept.cc
   void accept(Acceptor& acceptor, int fd);
   bool exceeds_quota(const Acceptor& acceptor, const std::string& host, int fd);
-  int32_t connections_max_of(const std::string& host) const;
+  void close_least_recently_used();
+  void look_up_new_hosts(const ConnectionsByHost& hosts);
+  void look_up(const std::string& host);
+  void apply_connection_limits();
+  ConnectionQuotas& quotas_of(bool controller_listener) {
+    return controller_listener ? controller_quotas_ : broker_quotas_;
+  }
+  void resume_accepting();
+  void stop_accepting();
+
   void watch_idle();
   void arm_idle(int64_t at_ms);
   int64_t quiet_check_ms() const;
   void check_idle();
-  void resume_accepting();
   void handle_frames_left();
   void share_requests_in_flight();
   void serve_large_requests();
@@ -129,7 +142,11 @@ class Server : public ConnectionOwner {
   std::set<int> refused_;  // sockets that are closed later, because of a quota
   std::vector<std::unique_ptr<Acceptor>> acceptors_;
   std::unordered_map<uint64_t, std::unique_ptr<Connection>> connections_;
-  std::unordered_map<std::string, int32_t> connections_by_host_;
+  ConnectionQuotas broker_quotas_;
+  ConnectionQuotas controller_quotas_;
+  Resolver resolver_;
+  std::map<std::string, std::string> address_of_host_;  // those of connections_by_host_max
+  size_t lookups_before_start_ = 0;                     // clients wait for them
   std::vector<uint64_t> answered_later_;
   std::deque<uint64_t> frames_left_;                 // connections that wait for their next turn
   std::vector<std::unique_ptr<Connection>> closed_;  // until the event ends
@@ -139,6 +156,7 @@ class Server : public ConnectionOwner {
   bool memory_timer_set_ = false;
   uint64_t last_connection_id_ = 0;
   bool started_ = false;
+  bool controller_listeners_started_ = false;
   TimerId idle_timer_ = 0;
   int64_t idle_timer_ms_ = INT64_MAX;
 };

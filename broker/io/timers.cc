@@ -3,11 +3,15 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/base/saturating.h"
+
 namespace kafka {
 
 namespace {
 constexpr size_t dead_entries_min = 1024;  // below this nobody sweeps
-}
+// The system's timers count nanoseconds, which overflow long before milliseconds do.
+constexpr int64_t alarm_delay_ms_max = 86'400'000;
+}  // namespace
 
 TimerId Timers::run_at(int64_t at_ms, int64_t now_ms, std::function<void()> function,
                        std::source_location from) {
@@ -63,8 +67,8 @@ void Timers::arm(int64_t now_ms) {
   if (heap_.empty()) {
     return;
   }
-  alarm_ms_ = heap_.front().at_ms;
-  set_alarm_(std::max<int64_t>(0, alarm_ms_ - now_ms));
+  alarm_ms_ = std::min(heap_.front().at_ms, now_ms + alarm_delay_ms_max);
+  set_alarm_(std::max<int64_t>(0, sub_sat(alarm_ms_, now_ms)));
 }
 
 }  // namespace kafka

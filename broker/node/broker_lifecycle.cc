@@ -182,10 +182,16 @@ void BrokerLifecycle::heartbeat() {
   request.current_metadata_offset = node_.image().offset();
   request.want_shut_down = state_ == State::Stopping;
   request.offline_log_dirs = node_.storage().offline_directory_ids();
-  request.cordoned_log_dirs.emplace();
+  request.cordoned_log_dirs = node_.storage().cordoned_directory_ids();
   in_flight_ = true;
   node_.to_controller<BrokerHeartbeatRequest, BrokerHeartbeatResponse>(
-      request, [this](Result<BrokerHeartbeatResponse> answer) { on_heartbeat(answer); },
+      request,
+      [this, offline = request.offline_log_dirs.size()](Result<BrokerHeartbeatResponse> answer) {
+        if (answer && answer->error_code == 0) {
+          reported_offline_directories_ = std::max(reported_offline_directories_, offline);
+        }
+        on_heartbeat(answer);
+      },
       state_ == State::Stopping ? shutdown_silence_ms / 2
                                 : node_.config().broker_session_timeout_ms / 2,
       channel);
@@ -210,7 +216,7 @@ void BrokerLifecycle::on_heartbeat(const Result<BrokerHeartbeatResponse>& answer
     return;
   }
   // A refused heartbeat is repeated soon, but never without a pause.
-  const int64_t interval = node_.config().broker_heartbeat_interval_ms;
+  const int64_t interval = std::max(node_.config().broker_heartbeat_interval_ms, 1);
   const bool hurry = again || (accepted && answer->is_fenced);
   const int64_t soon = accepted ? 1 : registration_retry_ms;
   heartbeat_at(now_ms_ + (hurry || !accepted ? soon : interval));

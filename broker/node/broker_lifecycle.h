@@ -63,7 +63,7 @@ class BrokerLifecycle {
   // The image moved: what is committed has been applied and published.
   void on_metadata(const MetadataDelta& delta);
   // The controller has something to hear before the next heartbeat is due:
-  // it is another node now, or log directories went offline.
+  // it is another node now, or log directories went offline or were cordoned.
   void report_now();
 
   // Controlled shutdown: asks the controller to move leaderships away, then Callbacks::stopped.
@@ -72,6 +72,8 @@ class BrokerLifecycle {
 
   State state() const { return state_; }
   int64_t epoch() const { return epoch_; }
+  // How many offline log directories a heartbeat named that the controller accepted.
+  size_t reported_offline_directories() const { return reported_offline_directories_; }
 
  private:
   void register_broker();
@@ -100,6 +102,7 @@ class BrokerLifecycle {
   bool in_flight_ = false;      // one heartbeat at a time
   bool again_ = false;          // and another one as soon as it is answered
   int64_t next_heartbeat_ms_ = INT64_MAX;
+  size_t reported_offline_directories_ = 0;
   TimerId timer_ = 0;
 };
 

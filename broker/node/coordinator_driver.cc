@@ -16,6 +16,8 @@ namespace kafka {
 namespace {
 
 constexpr int32_t load_bytes = 4 << 20;  // read at one event while loading
+constexpr size_t lingering_appends_max = 1'000;
+constexpr size_t bytes_to_compress_max = 16 << 20;  // unless a batch may be larger
 
 BatchFields fields_in(const std::optional<OpenTransaction>& transaction) {
   BatchFields fields;
@@ -55,47 +57,116 @@ void CoordinatorDriver<Shard>::run(Output output) {
   arm();
 }
 
+// The records of a transaction need a batch of their own, so they do not linger.
 template <class Shard>
 void CoordinatorDriver<Shard>::append(Append append, Output& next) {
-  Partition* partition = replicas_.find(Shard::internal_topic, append.partition);
-  if (partition == nullptr || !partition->is_leader() ||
-      partition->leader_epoch() != append.leader_epoch) {
-    coordinator_.appended(append, ErrorCode::NotLeaderOrFollower, now_ms_, next);
+  const int32_t index = append.partition;
+  if (writes_.timeout_ms) {
+    deadlines_.push_back({now_ms_ + *writes_.timeout_ms, index, append.token});
+  }
+  if (writes_.linger_ms <= 0 || append.transaction) {
+    write_lingering(index, next);
+    write({&append, 1}, next);
     return;
   }
-  const auto bytes_max = static_cast<size_t>(partition->topic().config->max_message_bytes);
-  BatchBuilder builder(fields_in(append.transaction));
-  for (const auto& record : append.records) {
-    if (builder.size() > bytes_max) {
-      break;  // however many more there are
+  Lingering& lingering =
+      lingering_.try_emplace(index, Lingering{now_ms_ + writes_.linger_ms, {}}).first->second;
+  lingering.appends.push_back(std::move(append));
+  if (lingering.appends.size() == lingering_appends_max) {
+    write_lingering(index, next);
+  }
+}
+
+template <class Shard>
+void CoordinatorDriver<Shard>::write_lingering(int32_t partition, Output& next) {
+  if (auto lingering = lingering_.extract(partition)) {
+    write(lingering.mapped().appends, next);
+  }
+}
+
+// Appends of one partition and leader epoch, as one batch if they fit.
+template <class Shard>
+void CoordinatorDriver<Shard>::write(std::span<Append> appends, Output& next) {
+  const Append& first = appends.front();
+  const auto fail_all = [&](ErrorCode error) {
+    for (const Append& append : appends) {
+      coordinator_.appended(append, error, now_ms_, next);
     }
-    const KeyAndValue bytes = Shard::encode(record);
-    builder.add(now_ms_.wall, bytes.key,
-                bytes.value ? std::optional<BytesView>(*bytes.value) : std::nullopt);
+  };
+  Partition* partition = replicas_.find(Shard::internal_topic, first.partition);
+  if (partition == nullptr || !partition->is_leader() ||
+      partition->leader_epoch() != first.leader_epoch) {
+    return fail_all(ErrorCode::NotLeaderOrFollower);
   }
-  Bytes batch = builder.build();
-  if (batch.size() > bytes_max) {
-    coordinator_.appended(append, ErrorCode::MessageTooLarge, now_ms_, next);
-    return;
+  std::optional<Bytes> batch =
+      batch_of(appends, static_cast<size_t>(partition->topic().config->max_message_bytes));
+  if (!batch && appends.size() > 1) {
+    write(appends.first(appends.size() / 2), next);
+    return write(appends.subspan(appends.size() / 2), next);
+  }
+  if (!batch) {
+    return fail_all(ErrorCode::MessageTooLarge);
   }
   const Result<AppendInfo> appended =
-      partition->append_as_leader(batch, acks_all, now_ms_, terms_of(append.transaction));
+      partition->append_as_leader(*batch, acks_all, now_ms_, terms_of(first.transaction));
   if (!appended) {
     log_error(Shard::logger, "Cannot append to {}: {}", to_string(partition->name()),
               appended.error().message);
-    coordinator_.appended(append, appended.error().code, now_ms_, next);
-    return;
+    return fail_all(appended.error().code);
   }
-  const int64_t end_offset = appended->last_offset + 1;
+  for (Append& append : appends) {
+    await_commit(std::move(append), *partition, appended->last_offset + 1, next);
+  }
+}
+
+// nullopt if the batch would be too large.
+template <class Shard>
+std::optional<Bytes> CoordinatorDriver<Shard>::batch_of(std::span<const Append> appends,
+                                                        size_t bytes_max) const {
+  BatchFields fields = fields_in(appends.front().transaction);
+  fields.codec = writes_.codec;
+  const size_t plain_bytes_max =
+      fields.codec == Codec::None ? bytes_max : std::max(bytes_max, bytes_to_compress_max);
+  BatchBuilder builder(fields);
+  for (const Append& append : appends) {
+    for (const auto& record : append.records) {
+      if (builder.size() > plain_bytes_max) {
+        return std::nullopt;  // however many more there are
+      }
+      const KeyAndValue bytes = Shard::encode(record);
+      builder.add(now_ms_.wall, bytes.key,
+                  bytes.value ? std::optional<BytesView>(*bytes.value) : std::nullopt);
+    }
+  }
+  Bytes batch = builder.build();
+  return batch.size() > bytes_max ? std::nullopt : std::optional(std::move(batch));
+}
+
+template <class Shard>
+void CoordinatorDriver<Shard>::await_commit(Append append, const Partition& partition,
+                                            int64_t end_offset, Output& next) {
   if (look_) {
     look_(append);
   }
-  if (partition->high_watermark() >= end_offset) {
+  if (partition.high_watermark() >= end_offset) {
     coordinator_.appended(append, ErrorCode::None, now_ms_, next);
     return;
   }
   append.records.clear();
   waiting_.push_back({std::move(append), end_offset});
+}
+
+template <class Shard>
+void CoordinatorDriver<Shard>::advance_writes(Output& next) {
+  for (auto each = lingering_.begin(); each != lingering_.end();) {
+    const auto& [partition, lingering] = *each++;
+    if (lingering.until_ms <= now_ms_) {
+      write_lingering(partition, next);
+    }
+  }
+  for (; !deadlines_.empty() && deadlines_.front().at_ms <= now_ms_; deadlines_.pop_front()) {
+    coordinator_.timed_out(deadlines_.front().partition, deadlines_.front().token, now_ms_, next);
+  }
 }
 
 template <class Shard>
@@ -172,6 +243,7 @@ void CoordinatorDriver<Shard>::on_removed(std::string_view topic, int32_t partit
 template <class Shard>
 void CoordinatorDriver<Shard>::unload(int32_t partition) {
   loading_.erase(partition);
+  lingering_.erase(partition);
   if (coordinator_.leader_epoch(partition) != -1) {
     Output output;
     coordinator_.unload(partition, output);
@@ -187,6 +259,7 @@ template <class Shard>
 void CoordinatorDriver<Shard>::load(Partition& partition) {
   Output output;
   const int32_t epoch = partition.leader_epoch();
+  lingering_.erase(partition.index());
   Shard& shard = coordinator_.begin_loading(partition.index(), epoch, output);
   loading_.insert_or_assign(
       partition.index(),
@@ -255,10 +328,23 @@ void CoordinatorDriver<Shard>::on_topics_deleted(const std::vector<DeletedTopicI
   run(std::move(output));
 }
 
+template <class Shard>
+int64_t CoordinatorDriver<Shard>::next_deadline_ms() {
+  while (!deadlines_.empty() &&
+         !coordinator_.is_under_way(deadlines_.front().partition, deadlines_.front().token)) {
+    deadlines_.pop_front();
+  }
+  int64_t next = deadlines_.empty() ? no_deadline : deadlines_.front().at_ms;
+  for (const auto& [partition, lingering] : lingering_) {
+    next = std::min(next, lingering.until_ms);
+  }
+  return std::min(next, coordinator_.next_deadline_ms());
+}
+
 // The timer moves only when an earlier deadline appears; a later one is found when it fires.
 template <class Shard>
 void CoordinatorDriver<Shard>::arm() {
-  const int64_t next = coordinator_.next_deadline_ms();
+  const int64_t next = next_deadline_ms();
   if (next >= timer_ms_) {
     return;
   }
@@ -268,6 +354,7 @@ void CoordinatorDriver<Shard>::arm() {
     timer_ms_ = INT64_MAX;
     Output output;
     coordinator_.advance(now_ms_, output);
+    advance_writes(output);
     run(std::move(output));
   });
 }

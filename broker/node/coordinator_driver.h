@@ -7,6 +7,7 @@
 //   ... and no longer is              on_role() or on_removed() -> unload()
 //   the high watermark moves          on_moved(): tells the coordinator which appends are committed,
 //                                     as for acks=all
+//   it does not move in time          advance_writes(): the client gets an error, the append stays
 //
 // A partition that cannot be read is logged, and its clients go on being told
 // COORDINATOR_LOAD_IN_PROGRESS. What all this means for clients: core/coordinator/runtime.h.
@@ -15,10 +16,12 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -26,6 +29,7 @@
 #include "broker/core/coordinator/runtime.h"
 #include "broker/core/replica/replica_table.h"
 #include "broker/io/timers.h"
+#include "broker/node/coordinator_writes.h"
 #include "broker/node/partition_listener.h"
 
 namespace kafka {
@@ -48,6 +52,7 @@ class CoordinatorDriver : public PartitionListener {
 
   // Does what an event of the coordinator asks for: every request ends here.
   void run(Output output);
+  void set_writes(const CoordinatorWrites& writes) { writes_ = writes; }
   // `look` sees each append that was made.
   void on_append(std::function<void(const Append&)> look) { look_ = std::move(look); }
 
@@ -76,7 +81,23 @@ class CoordinatorDriver : public PartitionListener {
     std::unique_ptr<CoordinatorLoader<Shard>> loader = {};
   };
 
+  struct Lingering {
+    int64_t until_ms = 0;
+    std::vector<Append> appends;
+  };
+  struct WriteDeadline {
+    int64_t at_ms;
+    int32_t partition;
+    uint64_t token;
+  };
+
   void append(Append append, Output& next);
+  void write_lingering(int32_t partition, Output& next);
+  void write(std::span<Append> appends, Output& next);
+  std::optional<Bytes> batch_of(std::span<const Append> appends, size_t bytes_max) const;
+  void await_commit(Append append, const Partition& partition, int64_t end_offset, Output& next);
+  int64_t next_deadline_ms();
+  void advance_writes(Output& next);
   void load(Partition& partition);
   void load_some(int32_t partition, int32_t leader_epoch);
   Result<bool> load_step(Partition& partition, Loading& loading);
@@ -91,6 +112,9 @@ class CoordinatorDriver : public PartitionListener {
   std::function<void(const Append&)> look_;
   std::vector<Waiting> waiting_;        // for the high watermark
   std::map<int32_t, Loading> loading_;  // by partition
+  CoordinatorWrites writes_;
+  std::map<int32_t, Lingering> lingering_;  // by partition
+  std::deque<WriteDeadline> deadlines_;     // the earliest first
   TimerId timer_ = 0;
   int64_t timer_ms_ = INT64_MAX;
 };

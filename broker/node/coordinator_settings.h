@@ -6,6 +6,7 @@
 #include "broker/core/share/settings.h"
 #include "broker/core/share/state_shard.h"
 #include "broker/core/txn/coordinator.h"
+#include "broker/node/coordinator_writes.h"
 #include "broker/node/node.h"
 
 namespace kafka {
@@ -15,5 +16,7 @@ GroupSettings group_settings(const BrokerConfig& config, const Node& node);
 TransactionSettings transaction_settings(const BrokerConfig& config, Node& node);
 ShareStateContext share_state_context(const BrokerConfig& config, const Node& node);
 DeliverySettings delivery_settings(const BrokerConfig& config);
+CoordinatorWrites group_writes(const BrokerConfig& config);
+CoordinatorWrites share_state_writes(const BrokerConfig& config);
 
 }  // namespace kafka

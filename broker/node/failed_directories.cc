@@ -3,9 +3,12 @@
 //   the disk fails -> its directory is offline (storage.h) -> the controller hears of it, moves
 //                                                             leaders and shrinks ISRs
 //                  \-> it was the last one, or that of the metadata log -> this process ends
+//
+// The process also ends if no controller hears of the failure within log.dir.failure.timeout.ms.
 #include <fmt/format.h>
 
 #include "broker/base/loggers.h"
+#include "broker/base/saturating.h"
 #include "broker/handlers/controller_decision.h"
 #include "broker/io/log_format.h"
 #include "broker/node/node.h"
@@ -36,12 +39,32 @@ void NodeParts::look_after_directories() {
       }
     });
     directory_moves->on_failed_directory();
-    tell_offline_directories();
+    report_directories();
+    await_report_of_failure();
   }
 }
 
-// With the next heartbeat, which comes at once. A node that is the whole cluster sends none.
-void NodeParts::tell_offline_directories() {
+// Until the controller knows, the partitions of the directory keep a leader that cannot serve them.
+// If this process ends, the controller notices that.
+void NodeParts::await_report_of_failure() {
+  if (alone) {
+    return;
+  }
+  const size_t offline = storage.offline_directory_ids().size();
+  timers.run_at(add_sat(now_ms, config.log_dir_failure_timeout_ms), now_ms, [this, offline] {
+    if (!stopping && lifecycle->reported_offline_directories() < offline) {
+      halt(log_manager_logger,
+           fmt::format("Shutting down because no controller heard of a failed log directory within "
+                       "log.dir.failure.timeout.ms={}. Start the broker again when the controllers "
+                       "can be reached",
+                       config.log_dir_failure_timeout_ms));
+    }
+  });
+}
+
+// Tells the controller which directories are offline or cordoned: with the next heartbeat, which
+// comes at once. A node that is the whole cluster sends none.
+void NodeParts::report_directories() {
   if (!alone) {
     lifecycle->report_now();
     return;
@@ -50,16 +73,16 @@ void NodeParts::tell_offline_directories() {
   request.broker_id = config.node_id;
   request.broker_epoch = node->broker_epoch();
   request.offline_log_dirs = storage.offline_directory_ids();
+  request.cordoned_log_dirs = storage.cordoned_directory_ids();
   auto decision = node->controller().decide_heartbeat(request);
   if (!decision) {
-    log_error(log_manager_logger,
-              "The partitions of the failed directories stay where they are: {}",
+    log_error(log_manager_logger, "The controller refuses the state of the log directories: {}",
               decision.error().message);
     return;
   }
   commit_batches(*node, std::move(decision->batches), [](const Result<>& committed) {
     if (!committed) {
-      log_error(log_manager_logger, "The failed directories could not be recorded: {}",
+      log_error(log_manager_logger, "The state of the log directories could not be recorded: {}",
                 committed.error().message);
     }
   });

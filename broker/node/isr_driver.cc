@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/base/loggers.h"
+#include "broker/base/saturating.h"
 #include "broker/config/broker_config.h"
 #include "broker/io/log_format.h"
 #include "broker/node/node.h"
@@ -13,7 +14,7 @@ namespace kafka {
 
 void IsrDriver::start() {
   const int64_t interval_ms = std::max<int64_t>(1, node_.config().replica_lag_time_max_ms / 2);
-  timers_.run_at(now_ms_ + interval_ms, now_ms_, [this] { look_for_laggards(); });
+  timers_.run_at(add_sat(now_ms_, interval_ms), now_ms_, [this] { look_for_laggards(); });
 }
 
 void IsrDriver::look_for_laggards() {

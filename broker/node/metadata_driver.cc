@@ -64,7 +64,17 @@ void MetadataDriver::commit(std::vector<MetadataRecord> records, OnCommitted don
     done(room);
     return;
   }
+  linger();
   await(kraft_->commit(std::move(records), now_ms_), std::move(done));
+}
+
+void MetadataDriver::linger() {
+  if (linger_ms_ > 0 && !std::exchange(lingering_, true)) {
+    timers_.run_at(now_ms_ + linger_ms_, now_ms_, [this] {
+      lingering_ = false;
+      touch();
+    });
+  }
 }
 
 void MetadataDriver::upgrade_kraft_version(int16_t level, OnCommitted done) {
@@ -107,7 +117,7 @@ void MetadataDriver::finish_event() {
 }
 
 void MetadataDriver::flush() {
-  if (flushing_) {
+  if (flushing_ || (lingering_ && kraft_->is_active_controller())) {
     return;
   }
   Result<std::unique_ptr<PendingSync>> sync = kraft_->begin_flush();

@@ -50,6 +50,8 @@ class MetadataDriver {
       : disk_(disk), timers_(timers), peers_(peers), now_ms_(now_ms) {}
 
   void own(std::unique_ptr<Kraft> kraft, int64_t request_timeout_ms, Callbacks callbacks);
+  // How long the records of commit() wait for others before the leader syncs them.
+  void set_linger(int64_t linger_ms) { linger_ms_ = linger_ms; }
   Kraft& kraft() { return *kraft_; }
   const Kraft& kraft() const { return *kraft_; }
 
@@ -72,6 +74,7 @@ class MetadataDriver {
 
  private:
   void await(const Result<int64_t>& offset, OnCommitted done);
+  void linger();
   void flush();
   void note(const Result<>& outcome);  // an error is fatal
   void run_output();
@@ -93,6 +96,8 @@ class MetadataDriver {
   std::unique_ptr<Kraft> kraft_;
   SettingsRoom settings_room_;
   int64_t request_timeout_ms_ = 0;
+  int64_t linger_ms_ = 0;
+  bool lingering_ = false;
   Callbacks callbacks_;
   std::deque<Waiting> waiting_;
   std::map<uint64_t, ReplyTo> asked_;

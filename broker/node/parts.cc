@@ -2,14 +2,17 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <utility>
 
+#include "broker/base/saturating.h"
 #include "broker/core/group/coordinator.h"
 #include "broker/core/share/state_shard.h"
 #include "broker/core/txn/coordinator.h"
 #include "broker/io/log_format.h"
 #include "broker/node/coordinator_driver.h"
+#include "broker/node/network_settings.h"
 #include "broker/node/node.h"
 #include "broker/node/share_partitions.h"
 
@@ -34,14 +37,15 @@ NodeParts::NodeParts(BrokerConfig configuration, std::unique_ptr<Host> the_host)
       controller_calls(loop, timers, peers, now_ms, [this] { return active_controller(); }),
       metadata(disk, timers, peers, now_ms),
       server(loop, timers, now_ms, *this),
-      quotas({config.quota_window_num, config.quota_window_size_seconds * int64_t{1000}},
-             {config.controller_quota_window_num,
-              config.controller_quota_window_size_seconds * int64_t{1000}}),
+      quotas(QuotaWindow::of(config.quota_window_num, config.quota_window_size_seconds),
+             QuotaWindow::of(config.controller_quota_window_num,
+                             config.controller_quota_window_size_seconds)),
       throttle(quotas, server, now_ms, [this] { return host->work_clock_us(); }),
       slow_events([this](uint64_t connection_id) { return name_of_client(connection_id); }),
       turns(world_of_turns()) {
   fetch_sessions.set_connected(is_connected);
   server.set_quotas(quotas);
+  peers.set_settings(peer_settings(config));
   hook_into_loop();
 }
 
@@ -128,10 +132,12 @@ void NodeParts::on_leader_moved(bool became_active) {
 
 void NodeParts::every(int64_t interval_ms, std::function<void()> task, std::source_location from) {
   timers.run_at(
-      now_ms + interval_ms, now_ms,
+      add_sat(now_ms, std::max<int64_t>(interval_ms, 0)), now_ms,
       [this, interval_ms, task = std::move(task), from] {
         task();
-        every(interval_ms, task, from);
+        if (interval_ms > 0) {
+          every(interval_ms, task, from);
+        }
       },
       from);
 }

@@ -100,7 +100,8 @@ struct NodeParts : public RequestSink {
   Result<> open_logs();  // publisher.cc: of everything in the image
   // failed_directories.cc
   void look_after_directories();
-  void tell_offline_directories();
+  void report_directories();
+  void await_report_of_failure();
   [[noreturn]] void halt(std::string_view logger, const std::string& reason);
 
   // startup.cc, in this order
@@ -187,6 +188,7 @@ struct NodeParts : public RequestSink {
   void try_parked();
   void go_on_soon();
   void arm_purgatory();
+  // As with Apache Kafka's scheduler, a task with an interval below 1 runs once.
   void every(int64_t interval_ms, std::function<void()> task,
              std::source_location from = std::source_location::current());
 
@@ -211,6 +213,7 @@ struct NodeParts : public RequestSink {
   void check_retention();
   void arm_deletions();
   void apply_limits();
+  void watch_startup_time();
 
   // shutdown.cc
   void leave_quorum(int64_t began_ms);
@@ -226,6 +229,7 @@ struct NodeParts : public RequestSink {
   void remove_log(const Unpublished& removed);
   void remove_unpublished_logs();
   void reload_configs(const MetadataDelta& delta);
+  void reconfigure(BrokerConfig changed);
   void remove_topics(const MetadataDelta& delta);
   Result<> apply_partition(const TopicImage& topic, int32_t index);
   TopicReplicas& topic_replicas(const TopicImage& topic);

@@ -15,7 +15,7 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
+#include <utility>
 
 #include "broker/base/loggers.h"
 #include "broker/config/topic_config.h"
@@ -54,11 +54,7 @@ bool counts_as_in_sync(const PartitionImage& partition, int32_t id) {
 
 int64_t quota_rate(const BrokerConfig& config, std::string_view name) {
   const auto text = config.text(name);
-  int64_t rate = ReplicationQuota::unlimited;
-  if (text) {
-    std::from_chars(text->data(), text->data() + text->size(), rate);  // checked when it was set
-  }
-  return rate;
+  return text ? to_int(*text) : ReplicationQuota::unlimited;
 }
 
 }  // namespace
@@ -241,14 +237,7 @@ void NodeParts::reload_configs(const MetadataDelta& delta) {
         config.with_dynamic(image.configs({ConfigResourceType::Broker, ""}),
                             image.configs({ConfigResourceType::Broker, own_id}));
     if (changed) {
-      config = std::move(*changed);
-      apply_limits();
-      set_replication_quotas();
-      if (groups) {
-        groups->set_assignment_intervals(config.group_consumer_assignment_interval_ms,
-                                         config.group_streams_assignment_interval_ms,
-                                         config.group_share_assignment_interval_ms);
-      }
+      reconfigure(std::move(*changed));
     } else {
       log_error(publisher_logger, "The dynamic configuration is not applied: {}",
                 changed.error().message);
@@ -274,11 +263,38 @@ void NodeParts::reload_configs(const MetadataDelta& delta) {
   }
 }
 
+void NodeParts::reconfigure(BrokerConfig changed) {
+  const BrokerConfig before = std::exchange(config, std::move(changed));
+  apply_limits();
+  set_replication_quotas();
+  if (groups) {
+    groups->set_assignment_intervals(config.group_consumer_assignment_interval_ms,
+                                     config.group_streams_assignment_interval_ms,
+                                     config.group_share_assignment_interval_ms);
+  }
+  if (config.num_replica_fetchers != before.num_replica_fetchers) {
+    replicas.for_each([this](Partition& partition) { fetchers->on_role(partition); });
+  }
+  if (config.cordoned_log_dirs != before.cordoned_log_dirs) {
+    storage.set_cordoned(config);
+    loop.post([this] {  // not while the metadata is being published
+      if (serving && !stopping && config.is_broker) {
+        report_directories();
+      }
+    });
+  }
+}
+
 void NodeParts::set_replication_quotas() {
-  replicas.leader_quota().set_rate(quota_rate(config, "leader.replication.throttled.rate"));
-  replicas.follower_quota().set_rate(quota_rate(config, "follower.replication.throttled.rate"));
+  const auto window = QuotaWindow::of(config.replication_quota_window_num,
+                                      config.replication_quota_window_size_seconds);
+  replicas.leader_quota().set_rate(quota_rate(config, "leader.replication.throttled.rate"), window);
+  replicas.follower_quota().set_rate(quota_rate(config, "follower.replication.throttled.rate"),
+                                     window);
   replicas.directory_quota().set_rate(
-      quota_rate(config, "replica.alter.log.dirs.io.max.bytes.per.second"));
+      quota_rate(config, "replica.alter.log.dirs.io.max.bytes.per.second"),
+      QuotaWindow::of(config.alter_log_dirs_replication_quota_window_num,
+                      config.alter_log_dirs_replication_quota_window_size_seconds));
 }
 
 void NodeParts::remove_topics(const MetadataDelta& delta) {

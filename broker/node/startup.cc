@@ -17,6 +17,8 @@
 
 #include "broker/base/check.h"
 #include "broker/base/loggers.h"
+#include "broker/base/saturating.h"
+#include "broker/config/broker_config_checks.h"
 #include "broker/core/controller/features.h"
 #include "broker/core/controller/uuids.h"
 #include "broker/core/group/coordinator.h"
@@ -28,6 +30,7 @@
 #include "broker/io/log_format.h"
 #include "broker/node/coordinator_driver.h"
 #include "broker/node/coordinator_settings.h"
+#include "broker/node/network_settings.h"
 #include "broker/node/node.h"
 #include "broker/node/parts.h"
 #include "broker/node/producer_expiry.h"
@@ -35,27 +38,6 @@
 #include "broker/node/share_state_calls.h"
 
 namespace kafka {
-
-namespace {
-
-// Reports at the start which configured features are not implemented, so that none is a surprise.
-Result<> check_supported(const BrokerConfig& config) {
-  for (const Listener& listener : config.listeners) {
-    if (listener.protocol != SecurityProtocol::Plaintext) {
-      return fail(ErrorCode::InvalidConfig,
-                  fmt::format("Listener {} asks for {}, and only PLAINTEXT is supported so far. "
-                              "Map it to PLAINTEXT in listener.security.protocol.map.",
-                              listener.name, name(listener.protocol)));
-    }
-  }
-  return {};
-}
-
-bool is_set(const BrokerConfig& config, std::string_view name) {
-  return config.layers().find(name).value != nullptr;
-}
-
-}  // namespace
 
 Result<std::unique_ptr<Node>> Node::start(BrokerConfig config) {
   return start(std::move(config), real_host());
@@ -80,20 +62,8 @@ Result<> NodeParts::open_storage() {
 
 Result<> NodeParts::bind_listeners() {
   for (const Listener& listener : config.listeners) {
-    ListenAddress address;
-    address.listener = listener.name;
-    address.host = listener.host;
-    address.port = listener.port;
-    address.backlog = config.socket_listen_backlog_size;
-    // The kernel does not tune a socket buffer of a fixed size. So the broker fixes the size only
-    // if it is configured; Apache Kafka also applies its defaults.
-    if (is_set(config, "socket.send.buffer.bytes")) {
-      address.send_buffer_bytes = config.socket_send_buffer_bytes;
-    }
-    if (is_set(config, "socket.receive.buffer.bytes")) {
-      address.receive_buffer_bytes = config.socket_receive_buffer_bytes;
-    }
-    const auto port = TRY(server.listen(address, config.is_controller_listener(listener.name)));
+    const auto port = TRY(server.listen(listen_address(config, listener),
+                                        config.is_controller_listener(listener.name)));
     ports[listener.name] = port;
   }
   apply_limits();
@@ -134,14 +104,7 @@ Result<> NodeParts::open_recorder() {
 }
 
 void NodeParts::apply_limits() {
-  ServerLimits limits;
-  limits.request_bytes_max = config.socket_request_max_bytes;
-  limits.requests_bytes_max = config.queued_max_request_bytes;
-  limits.idle_ms_max = config.connections_max_idle_ms;
-  limits.connections_max = config.max_connections;
-  limits.connections_per_address_max = config.max_connections_per_ip;
-  limits.connections_by_address_max = config.max_connections_per_ip_overrides;
-  server.set_limits(limits);
+  server.set_limits(server_limits(config));
   fetch_sessions.set_slots(static_cast<size_t>(config.max_incremental_fetch_session_cache_slots));
 }
 
@@ -165,6 +128,12 @@ KraftIdentity NodeParts::identity() const {
 
 Result<> NodeParts::start_metadata() {
   auto kraft = TRY(Kraft::open(files, random, config, identity(), now_ms));
+  if (const auto gap = kraft->first_gap()) {
+    log_warn(raft_logger,
+             "The metadata log in {} has no record at offset {}, so no Kafka node wrote it. The "
+             "node starts with the records that it has.",
+             config.metadata_log_dir, *gap);
+  }
   metadata.own(std::move(kraft), config.controller_quorum_request_timeout_ms,
                {.publish = [this](const MetadataDelta& delta) { on_metadata(delta); },
                 .is_published = [this] { return is_published(); },
@@ -179,6 +148,9 @@ Result<> NodeParts::start_metadata() {
                       std::visit([&](auto& message) { node->reply(to, message); }, response);
                     },
                 .leader_moved = [this](bool became_active) { on_leader_moved(became_active); }});
+  if (config.is_set("controller.quorum.append.linger.ms")) {
+    metadata.set_linger(config.controller_quorum_append_linger_ms);
+  }
   TRY(metadata.kraft().start(now_ms));
   alone = config.is_broker && metadata.kraft().is_only_voter() &&
           metadata.kraft().is_active_controller();
@@ -198,6 +170,7 @@ Result<> NodeParts::start_roles() {
   } else {
     server.start_controller_listeners();
     join_cluster();
+    watch_startup_time();
   }
   finish_event();
   return {};
@@ -209,6 +182,7 @@ void NodeParts::start_coordinators() {
   groups->set_connected(is_connected);
   group_driver =
       std::make_unique<CoordinatorDriver<GroupShard>>(*groups, *node, replicas, timers, now_ms);
+  group_driver->set_writes(group_writes(config));
   if (events) {
     group_driver->on_append([this](const GroupAppend& append) {
       events->on_groups(group_changes(append.records, *groups, metadata.kraft().image()));
@@ -221,6 +195,7 @@ void NodeParts::start_coordinators() {
   share_coordinator = std::make_unique<ShareCoordinator>(share_state_context(config, *node));
   share_driver = std::make_unique<CoordinatorDriver<ShareStateShard>>(*share_coordinator, *node,
                                                                       replicas, timers, now_ms);
+  share_driver->set_writes(share_state_writes(config));
   share_partitions = std::make_unique<SharePartitions>(*node, delivery_settings(config),
                                                        config.group_share_max_share_sessions);
   every(config.share_coordinator_state_topic_prune_interval_ms,
@@ -243,6 +218,9 @@ Result<> NodeParts::open_broker() {
 
 Result<> NodeParts::unfence_alone() {
   TRY(metadata.kraft().unfence_broker(now_ms));
+  if (!config.cordoned_log_dirs.empty()) {
+    report_directories();
+  }
   metadata.touch();
   metadata.finish_event();
   log_info("kafka.server.BrokerLifecycleManager",
@@ -265,6 +243,8 @@ void NodeParts::register_alone_again() {
     log_error("kafka.server.BrokerLifecycleManager",
               "[BrokerLifecycleManager id={}] The broker could not register again: {}",
               config.node_id, registered.error().message);
+  } else if (!config.cordoned_log_dirs.empty()) {
+    report_directories();
   }
   metadata.touch();
 }
@@ -281,6 +261,17 @@ void NodeParts::join_cluster() {
                                              .fatal = [this](const Error& e) { fail_start(e); },
                                              .stopped = [this] { leave_quorum(now_ms); }});
   }
+}
+
+void NodeParts::watch_startup_time() {
+  timers.run_at(add_sat(now_ms, config.server_max_startup_time_ms), now_ms, [this] {
+    if (!serving && !stopping) {
+      fail_start({ErrorCode::RequestTimedOut,
+                  fmt::format("The node did not start within server.max.startup.time.ms={}. Check "
+                              "that it can reach the controllers",
+                              config.server_max_startup_time_ms)});
+    }
+  });
 }
 
 BrokerRegistrationRequest NodeParts::broker_registration() {
@@ -353,7 +344,7 @@ void NodeParts::start_upkeep() {
   }
   schedule_checkpoints();
   isr->start();
-  timers.run_at(now_ms + config.log_initial_task_delay_ms, now_ms, [this] {
+  timers.run_at(add_sat(now_ms, config.log_initial_task_delay_ms), now_ms, [this] {
     check_retention();
     every(config.log_retention_check_interval_ms, [this] { check_retention(); });
   });
@@ -362,7 +353,7 @@ void NodeParts::start_upkeep() {
   arm_deletions();
 }
 
-// Both write only what changed, so an idle broker touches no file. A minute after a write, the
+// All write only what changed, so an idle broker touches no file. A minute after a write, the
 // kernel has already put most pages on disk. An immediate flush would have to write all of them.
 // After a crash, the next start checks the unflushed records again.
 void NodeParts::schedule_checkpoints() {
@@ -373,11 +364,14 @@ void NodeParts::schedule_checkpoints() {
     }
   });
   every(config.log_flush_offset_checkpoint_interval_ms, [this] { storage.flush_changed(now_ms); });
-  constexpr int64_t never_ms = INT64_MAX;
-  const int64_t interval_ms = config.log_flush_scheduler_interval_ms;
-  if (interval_ms > 0 && interval_ms < never_ms) {
-    every(interval_ms, [this] { storage.flush_changed(now_ms, Storage::Flushed::Due); });
-  }
+  every(config.log_flush_start_offset_checkpoint_interval_ms, [this] {
+    if (const Result<> written = storage.write_log_starts(); !written) {
+      log_error(log_manager_logger, "Cannot write the log start offsets: {}",
+                written.error().message);
+    }
+  });
+  every(config.log_flush_scheduler_interval_ms,
+        [this] { storage.flush_changed(now_ms, Storage::Flushed::Due); });
 }
 
 void NodeParts::check_retention() {

@@ -36,11 +36,12 @@ void migrate_compacted_log(Log& log, TimeMs now_ms) {
 
 Result<> Storage::open(const BrokerConfig& config) {
   std::map<std::string, Error> unusable;
-  const auto properties = load_meta_properties(files_, config, &unusable);
+  auto properties = load_meta_properties(files_, config, &unusable);
   if (!properties) {
     return std::unexpected(properties.error());
   }
-  for (const auto& [path, meta] : *properties) {
+  for (auto& [path, meta] : *properties) {
+    TRY(add_directory_id(path, meta));
     cluster_id_ = meta.cluster_id;
     if (path == config.metadata_log_dir) {
       metadata_directory_id_ = meta.directory_id;
@@ -62,6 +63,7 @@ Result<> Storage::open(const BrokerConfig& config) {
       }
     }
   }
+  set_cordoned(config);
   const Result<> opened = open_metadata_directory(config);
   return opened ? leave_out_unusable(config) : opened;
 }
@@ -149,7 +151,10 @@ Result<Storage::Directory*> Storage::choose_directory(const TopicPartition& part
     if (directory.properties.directory_id == directory_id) {
       return &directory;
     }
-    if (emptiest == nullptr || partitions_in(directory) < partitions_in(*emptiest)) {
+    const auto rank = [this](const Directory& one) {
+      return std::pair(one.cordoned, partitions_in(one));
+    };
+    if (emptiest == nullptr || rank(directory) < rank(*emptiest)) {
       emptiest = &directory;
     }
   }
@@ -334,9 +339,10 @@ Result<> Storage::write_recovery_points() {
   const Result<> points = write_if_changed(
       CheckpointFile::RecoveryPoint, &Directory::written_recovery_points,
       [](const Partition&, const Log& log) { return std::optional(log.recovery_point()); });
-  if (!points) {
-    return points;
-  }
+  return points ? write_log_starts() : points;
+}
+
+Result<> Storage::write_log_starts() {
   return write_if_changed(CheckpointFile::LogStartOffset, &Directory::written_log_starts,
                           [](const Partition&, const Log& log) -> std::optional<int64_t> {
                             // Missing first records are still missing after a restart.

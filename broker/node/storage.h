@@ -50,6 +50,7 @@ class Storage {
     std::unique_ptr<LogDirectory> files;
     MetaProperties properties;
     bool offline = false;
+    bool cordoned = false;  // it gets no new partitions (KIP-1066)
     LogNews news;
     bool clean_shutdown = false;        // how it was left
     int64_t clean_shutdown_epoch = -1;  // the broker epoch in its marker
@@ -79,6 +80,8 @@ class Storage {
   const std::vector<Directory>& directories() const { return directories_; }
   std::vector<Uuid> directory_ids() const;          // of those that are served
   std::vector<Uuid> offline_directory_ids() const;  // as far as they are known
+  std::vector<Uuid> cordoned_directory_ids() const;
+  void set_cordoned(const BrokerConfig& config);
   bool all_offline() const;
   Uuid metadata_directory_id() const { return metadata_directory_id_; }
   // The epoch of a clean stop, -1 if not all directories were left that way.
@@ -133,6 +136,7 @@ class Storage {
   void lower_checkpoints(bool removals_go_on = false);
 
   Result<> write_high_watermarks();
+  Result<> write_log_starts();
   Result<> write_cleaner_offsets();  // how far each log is compacted
   // Flushes on the disk thread what changed since, or of that only what flush.ms asks for, then
   // writes the checkpoints.
@@ -150,6 +154,7 @@ class Storage {
  private:
   Result<> open_directory(Directory& directory, const BrokerConfig& config);
   Result<> read_checkpoints(Directory& directory);
+  Result<> add_directory_id(const std::string& path, MetaProperties& properties);
   Result<> open_metadata_directory(const BrokerConfig& config);
   Result<> leave_out_unusable(const BrokerConfig& config);
   Result<bool> check(const Directory& directory);

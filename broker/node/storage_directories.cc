@@ -56,6 +56,22 @@ std::vector<Uuid> Storage::offline_directory_ids() const {
   return ids;
 }
 
+std::vector<Uuid> Storage::cordoned_directory_ids() const {
+  std::vector<Uuid> ids;
+  for (const Directory& directory : directories_) {
+    if (directory.cordoned && !directory.offline) {
+      ids.push_back(directory.properties.directory_id);
+    }
+  }
+  return ids;
+}
+
+void Storage::set_cordoned(const BrokerConfig& config) {
+  for (size_t i = 0; i < directories_.size(); ++i) {
+    directories_[i].cordoned = config.is_cordoned(config.log_dirs[i]);
+  }
+}
+
 bool Storage::all_offline() const {
   return std::ranges::all_of(directories_, &Directory::offline);
 }
@@ -84,6 +100,17 @@ std::optional<Uuid> Storage::clean_stop_id() const {
 }
 
 // --- at the start
+
+// Apache Kafka before 3.7 gave directories no id. They get one at their first start.
+Result<> Storage::add_directory_id(const std::string& path, MetaProperties& properties) {
+  if (!properties.directory_id.is_zero()) {
+    return {};
+  }
+  properties.directory_id = random_uuid(random_);
+  log_info(log_manager_logger, "Rewriting {}/meta.properties with directory.id={}", path,
+           properties.directory_id.to_string());
+  return LogDirectory::unopened(files_, path)->write_meta_properties(properties);
+}
 
 // The metadata log is in one directory, which this node cannot do without.
 Result<> Storage::open_metadata_directory(const BrokerConfig& config) {

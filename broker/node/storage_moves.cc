@@ -17,6 +17,7 @@
 
 #include "broker/base/check.h"
 #include "broker/base/loggers.h"
+#include "broker/base/saturating.h"
 #include "broker/core/controller/partition_change.h"
 #include "broker/io/log_format.h"
 #include "broker/node/storage.h"
@@ -115,7 +116,7 @@ Result<> Storage::finish_move(Partition& partition, TimeMs now_ms) {
   }
   copy.set_config(partition.topic().log_config);
   deletions_.add(original.directory(), true,
-                 now_ms + partition.topic().log_config->file_delete_delay_ms);
+                 add_sat(now_ms, partition.topic().log_config->file_delete_delay_ms));
   --partitions_in(*from);
   from->news.recovery_point_fell = to->news.recovery_point_fell = true;  // writes the checkpoints
   partition.finish_move();

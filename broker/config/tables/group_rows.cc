@@ -24,7 +24,8 @@ constexpr ConfigDef group_rows_table[] = {
      "How much is read at a time when groups are loaded from __consumer_offsets. A single larger "
      "batch is still read whole."},
     {"offsets.commit.timeout.ms", Int, "5000", at_least(1), ReadOnly,
-     "How long a commit waits for the replicas of __consumer_offsets before it fails."},
+     "How long a commit, or any other write of a group coordinator, waits for the replicas of "
+     "__consumer_offsets. Then the client gets COORDINATOR_NOT_AVAILABLE."},
     {"offsets.retention.minutes", Int, "10080", at_least(1), ReadOnly,
      "How long offsets are kept: after a group with subscriptions became empty, or, for a client "
      "that assigns partitions itself, after the commit."},
@@ -44,14 +45,13 @@ constexpr ConfigDef group_rows_table[] = {
      "The group protocols that are enabled. Leave all of them on: the cluster's features decide "
      "which ones clients can use."},
     {"group.coordinator.threads", Int, "4", at_least(1), ReadOnly,
-     "How many threads Apache Kafka runs group coordinators with. This broker runs them on its one "
-     "core thread."},
+     "How many threads Apache Kafka runs group coordinators with."},
     {"group.coordinator.background.threads", Int, "2", at_least(1), ReadOnly,
      "How many threads Apache Kafka runs the background tasks of group coordinators with, such as "
      "regular expressions."},
     {"group.coordinator.append.linger.ms", Int, "-1", at_least(-1), ReadOnly,
-     "How long a coordinator gathers records before it writes them together. -1 adapts to the "
-     "load."},
+     "How long a coordinator gathers records before it writes them together. With -1 or 0 it "
+     "writes them at once."},
     {"group.coordinator.cached.buffer.max.bytes", Int, "1048588", at_least(524288), ClusterWide,
      "The largest write buffer that a group coordinator keeps for its next batch."},
     {"group.consumer.session.timeout.ms", Int, "45000", at_least(1), ReadOnly,
@@ -75,7 +75,8 @@ constexpr ConfigDef group_rows_table[] = {
     {"group.consumer.max.size", Int, "2147483647", at_least(1), ReadOnly,
      "How many members a consumer group may have."},
     {"group.consumer.assignors", List, "uniform,range", filled_list_of(), ReadOnly,
-     "The assignors that consumer groups may ask for. The first one is the default."},
+     "The assignors that consumer groups may ask for. The first one is the default. This broker "
+     "has uniform and range, and refuses others."},
     {"group.consumer.migration.policy", String, "bidirectional",
      one_of_any_case("DISABLED, DOWNGRADE, UPGRADE, BIDIRECTIONAL"), ReadOnly,
      "Whether a group with members may change from classic to consumer protocol (upgrade), back "
@@ -130,8 +131,7 @@ constexpr ConfigDef group_rows_table[] = {
      "org.apache.kafka.server.share.persister.DefaultStatePersister", any_value(), ReadOnly,
      "The class that Apache Kafka stores the state of share groups with. For tests.", internal_row},
     {"group.share.initialize.retry.interval.ms", Int, "30000", at_least(1), ReadOnly,
-     "How long Apache Kafka waits before it initializes the state of a share partition again. This "
-     "broker retries with the group's next heartbeat.",
+     "How long Apache Kafka waits before it initializes the state of a share partition again.",
      internal_row},
     {"group.streams.session.timeout.ms", Int, "45000", at_least(1), ReadOnly,
      "A member of a streams group that sends no heartbeat for this long is removed."},
@@ -180,16 +180,15 @@ constexpr ConfigDef group_rows_table[] = {
     {"share.coordinator.snapshot.update.records.per.snapshot", Int, "500", between(0, 500),
      ReadOnly, "How many updates of a share partition's state are written between two snapshots."},
     {"share.coordinator.cold.partition.snapshot.interval.ms", Int, "300000", at_least(1), ReadOnly,
-     "How often Apache Kafka writes a snapshot of a share partition that does not change. This "
-     "broker writes all snapshots when it prunes __share_group_state.",
+     "How often Apache Kafka writes a snapshot of a share partition that does not change.",
      internal_row},
     {"share.coordinator.write.timeout.ms", Int, "5000", at_least(1), ReadOnly,
      "How long a write of share state waits for the replicas of __share_group_state."},
     {"share.coordinator.threads", Int, "1", at_least(1), ReadOnly,
      "How many threads Apache Kafka runs share coordinators with."},
     {"share.coordinator.append.linger.ms", Int, "-1", at_least(-1), ReadOnly,
-     "How long a share coordinator gathers records before it writes them together. -1 adapts to "
-     "the load."},
+     "How long a share coordinator gathers records before it writes them together. With -1 or 0 "
+     "it writes them at once."},
     {"share.coordinator.cached.buffer.max.bytes", Int, "1048588", at_least(524288), ClusterWide,
      "The largest write buffer that a share coordinator keeps for its next batch."},
 };

@@ -26,7 +26,8 @@ constexpr ConfigDef quorum_rows_table[] = {
     {"controller.quorum.retry.backoff.ms", Int, "20", at_least(0), ReadOnly,
      "The pause before a failed request to another quorum member is repeated."},
     {"controller.quorum.append.linger.ms", Int, "25", at_least(0), ReadOnly,
-     "How long the leader gathers metadata records before it writes and syncs them together."},
+     "How long the leader gathers metadata records before it syncs them together. If it is not "
+     "set, this broker does not wait."},
     {"controller.quorum.fetch.max.bytes", Int, "1048576", at_least(1), ReadOnly,
      "How much of the metadata log one fetch asks for. A single larger batch is still sent whole."},
     {"controller.quorum.fetch.snapshot.max.bytes", Int, "1048576", at_least(1), ReadOnly,
@@ -57,10 +58,10 @@ constexpr ConfigDef quorum_rows_table[] = {
      "time-based snapshots."},
     {"metadata.max.retention.bytes", Long, "104857600", any_value(), ReadOnly,
      "The size of metadata log and snapshots together above which old ones are deleted. One "
-     "snapshot always stays."},
+     "snapshot always stays. Below 0, there is no limit."},
     {"metadata.max.retention.ms", Long, "604800000", any_value(), ReadOnly,
      "The age above which old metadata log files and snapshots are deleted. One snapshot always "
-     "stays."},
+     "stays. Below 0, there is no limit."},
     {"metadata.max.idle.interval.ms", Int, "500", at_least(0), ReadOnly,
      "An idle controller writes an empty record this often, so that the end of the log moves and a "
      "dead leader is noticed. 0 writes none."},

@@ -20,9 +20,10 @@ constexpr ConfigDef quota_rows_table[] = {
     {"alter.log.dirs.replication.quota.window.size.seconds", Int, "1", at_least(1), ReadOnly,
      "How long each sample of the throttle of moves between log directories lasts."},
     {"client.quota.callback.class", Class, no_value, any_value(), ReadOnly,
-     "A Java class that computes client quotas. This broker cannot load Java classes."},
+     "A Java class that computes client quotas."},
     {"metric.reporters", List, "org.apache.kafka.common.metrics.JmxReporter", list_of(),
-     ClusterWide, "Java classes that Apache Kafka hands its metrics to. This broker ignores them."},
+     ClusterWide,
+     "Java classes that Apache Kafka hands its metrics to."},
     {"metrics.num.samples", Int, "2", at_least(1), ReadOnly,
      "How many samples a metric is computed from."},
     {"metrics.sample.window.ms", Long, "30000", at_least(1), ReadOnly,
@@ -30,8 +31,7 @@ constexpr ConfigDef quota_rows_table[] = {
     {"metrics.recording.level", String, "INFO", any_value(), ReadOnly,
      "How detailed metrics are: INFO, DEBUG or TRACE."},
     {"kafka.metrics.reporters", List, "", list_of(), ReadOnly,
-     "Java classes that Apache Kafka hands the older kind of its metrics to. This broker ignores "
-     "them."},
+     "Java classes that Apache Kafka hands the older kind of its metrics to."},
     {"kafka.metrics.polling.interval.secs", Int, "10", at_least(1), ReadOnly,
      "How often the reporters of kafka.metrics.reporters look at the metrics."},
     // Only ever set while running, by tools that move partitions.

@@ -41,26 +41,25 @@ constexpr ConfigDef replication_rows_table[] = {
      "How long a follower waits for an answer from the leader. At least "
      "replica.fetch.wait.max.ms."},
     {"replica.socket.receive.buffer.bytes", Int, "65536", any_value(), ReadOnly,
-     "The size of the kernel's receive buffer of a follower's connection to a leader."},
+     "The size of the kernel's receive buffer of a follower's connection to a leader. If it is "
+     "-1 or not set, the operating system chooses."},
     {"replica.high.watermark.checkpoint.interval.ms", Long, "5000", any_value(), ReadOnly,
      "How often the broker checkpoints the high watermark of each partition."},
     {"replica.selector.class", String, no_value, any_value(), ReadOnly,
-     "A class that picks the replica a consumer should read from. If not set, consumers read from "
-     "the leader."},
+     "A class that picks the replica a consumer should read from. If not set, consumers read "
+     "from the leader. This broker has Apache Kafka's RackAwareReplicaSelector, and refuses "
+     "other classes."},
     {"num.replica.fetchers", Int, "1", at_least(1), ClusterWide,
      "How many fetches run in parallel from each other broker."},
     {"fetch.max.bytes", Int, "57671680", at_least(1024), ReadOnly,
      "The most bytes of records that one fetch returns, whatever the client asks for. A single "
      "larger batch is still sent whole."},
     {"fetch.purgatory.purge.interval.requests", Int, "1000", any_value(), ReadOnly,
-     "How often, in requests, Apache Kafka purges its fetch purgatory. This broker removes each "
-     "request when it finishes."},
+     "How often, in requests, Apache Kafka purges its fetch purgatory."},
     {"producer.purgatory.purge.interval.requests", Int, "1000", any_value(), ReadOnly,
-     "How often, in requests, Apache Kafka purges its produce purgatory. This broker removes each "
-     "request when it finishes."},
+     "How often, in requests, Apache Kafka purges its produce purgatory."},
     {"delete.records.purgatory.purge.interval.requests", Int, "1", any_value(), ReadOnly,
-     "How often, in requests, Apache Kafka purges its DeleteRecords purgatory. This broker removes "
-     "each request when it finishes."},
+     "How often, in requests, Apache Kafka purges its DeleteRecords purgatory."},
     {"share.fetch.purgatory.purge.interval.requests", Int, "1000", any_value(), ReadOnly,
      "How often, in requests, Apache Kafka purges its share fetch purgatory."},
     {"max.incremental.fetch.session.cache.slots", Int, "1000", at_least(0), ReadOnly,

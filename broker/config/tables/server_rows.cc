@@ -39,20 +39,20 @@ constexpr ConfigDef server_rows_table[] = {
      "Listeners that may accept connections before authorization is ready. Defaults to the "
      "controller listeners."},
     {"socket.send.buffer.bytes", Int, "102400", any_value(), ReadOnly,
-     "The size of the kernel's send buffer of a client connection. -1 leaves it to the operating "
-     "system."},
+     "The size of the kernel's send buffer of a client connection. If it is -1 or not set, the "
+     "operating system chooses."},
     {"socket.receive.buffer.bytes", Int, "102400", any_value(), ReadOnly,
-     "The size of the kernel's receive buffer of a client connection. -1 leaves it to the "
-     "operating system."},
+     "The size of the kernel's receive buffer of a client connection. If it is -1 or not set, "
+     "the operating system chooses."},
     {"socket.request.max.bytes", Int, "104857600", at_least(1), ReadOnly,
      "The largest request that is accepted. A connection that announces a larger one is closed "
      "before anything is allocated for it."},
     {"socket.listen.backlog.size", Int, "50", at_least(1), ReadOnly,
-     "How many connections may wait to be accepted. The operating system may lower it, on Linux to "
-     "net.core.somaxconn."},
+     "How many connections may wait to be accepted; 1024 in this broker if it is not set. The "
+     "operating system may lower it, on Linux to net.core.somaxconn."},
     {"socket.connection.setup.timeout.ms", Long, "10000", any_value(), ReadOnly,
      "How long this node waits for its own outgoing connections to be established, at the first "
-     "attempt."},
+     "attempt. Below 1, the operating system decides."},
     {"socket.connection.setup.timeout.max.ms", Long, "30000", any_value(), ReadOnly,
      "The upper bound of the wait for an outgoing connection, which doubles with each failed "
      "attempt in a row."},
@@ -65,14 +65,17 @@ constexpr ConfigDef server_rows_table[] = {
      "How long the broker waits before it closes a connection after failed authentication, which "
      "slows down guessing."},
     {"max.connections", Int, "2147483647", at_least(0), ClusterWide,
-     "How many connections this broker accepts at a time. Further ones wait, except on the "
-     "listener between brokers."},
+     "How many connections this broker accepts at a time. Further ones wait. If the listener "
+     "between brokers is one of several, its new connection replaces the least recently used one "
+     "of another listener."},
     {"max.connections.per.ip", Int, "2147483647", at_least(0), ClusterWide,
      "How many connections one address may hold at a time. Further ones are closed."},
     {"max.connections.per.ip.overrides", String, "", any_value(), ClusterWide,
-     "Exceptions to max.connections.per.ip, as address:count pairs separated by commas."},
+     "Exceptions to max.connections.per.ip, as host:count pairs separated by commas. A host is "
+     "an address, or a name that is looked up when the value is set."},
     {"max.connection.creation.rate", Int, "2147483647", at_least(0), ClusterWide,
-     "How many new connections per second this broker accepts. Further connections wait."},
+     "How many new connections per second this broker accepts. Each further one waits, at most "
+     "for quota.window.size.seconds."},
     {"queued.max.requests", Int, "500", at_least(1), ReadOnly,
      "How many requests may wait to be handled before no more are read from the sockets."},
     {"queued.max.request.bytes", Long, "-1", any_value(), ReadOnly,
@@ -80,20 +83,16 @@ constexpr ConfigDef server_rows_table[] = {
      "ones wait, and a request that stopped halfway loses its connection. -1 means 112 MiB in this "
      "broker, and no limit in Apache Kafka."},
     {"num.network.threads", Int, "3", at_least(1), ClusterWide,
-     "How many threads Apache Kafka reads and writes sockets with, per listener. This broker does "
-     "that work on its one core thread."},
+     "How many threads Apache Kafka reads and writes sockets with, per listener."},
     {"num.io.threads", Int, "8", at_least(1), ClusterWide,
-     "How many threads Apache Kafka handles requests with. This broker handles them on its one "
-     "core thread."},
+     "How many threads Apache Kafka handles requests with."},
     {"background.threads", Int, "10", at_least(1), ClusterWide,
-     "How many threads Apache Kafka runs its periodic tasks with. This broker runs them from one "
-     "timer heap."},
+     "How many threads Apache Kafka runs its periodic tasks with."},
     {"request.timeout.ms", Int, "30000", any_value(), ReadOnly,
      "How long this node waits for the answer to a request of its own before it sends it again or "
      "gives up."},
     {"config.providers", List, "", list_of(), ClusterWide,
-     "Names of plugins that fetch parts of the configuration from elsewhere. They are Java "
-     "classes, which this broker cannot load."},
+     "Names of plugins that fetch parts of the configuration from elsewhere."},
     {"server.max.startup.time.ms", Long, "9223372036854775807", at_least(0), ReadOnly,
      "How long a start may take before it is called a failure. For tests.", internal_row},
     {"unstable.api.versions.enable", Boolean, "false", any_value(), ReadOnly,
@@ -112,10 +111,9 @@ constexpr ConfigDef server_rows_table[] = {
     {"default.replication.factor", Int, "1", any_value(), ReadOnly,
      "The default replication factor of a new topic."},
     {"create.topic.policy.class.name", Class, no_value, any_value(), ReadOnly,
-     "A Java class that may refuse the creation of topics. This broker cannot load Java classes."},
+     "A Java class that may refuse the creation of topics."},
     {"alter.config.policy.class.name", Class, no_value, any_value(), ReadOnly,
-     "A Java class that may refuse changes of configurations. This broker cannot load Java "
-     "classes."},
+     "A Java class that may refuse changes of configurations."},
     {"max.request.partition.size.limit", Int, "2000", at_least(1), ReadOnly,
      "The most partitions that one answer describes; the client asks for the rest with a cursor."},
     {"telemetry.max.bytes", Int, "1048576", at_least(1), ReadOnly,

@@ -79,6 +79,7 @@ Result<> Kraft::load(int64_t now_ms) {
                                    ? std::string()
                                    : config_.controller_listener_names.front();
   auto history = TRY(log_->load_history(static_voters(config_.controller_quorum_voters, listener)));
+  first_gap_ = history.first_gap();
   TRY(join_quorum(std::move(history)));
   TRY(load_image());
   last_snapshot_ms_ = now_ms;

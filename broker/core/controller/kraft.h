@@ -126,6 +126,8 @@ class Kraft {
   bool is_active_controller() const { return active_; }
   bool is_only_voter() const { return raft_->is_only_voter(); }
   int64_t broker_epoch() const { return broker_epoch_; }
+  // The first offset that the log skipped when it was opened.
+  std::optional<int64_t> first_gap() const { return first_gap_; }
   Uuid broker_incarnation_id() const { return broker_incarnation_id_; }
   Uuid controller_incarnation_id() const { return controller_incarnation_id_; }
   // The advertised listeners of one role, for registrations.
@@ -217,6 +219,7 @@ class Kraft {
   int64_t flushing_truncations_ = 0;
 
   int64_t broker_epoch_ = no_broker_epoch;
+  std::optional<int64_t> first_gap_;
   Uuid broker_incarnation_id_;
   Uuid controller_incarnation_id_;
   std::optional<QuorumState> late_state_;  // to be written at late_state_ms_

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/base/check.h"
+#include "broker/base/saturating.h"
 #include "broker/core/controller/bootstrap.h"
 #include "broker/core/controller/features.h"
 #include "broker/core/controller/image_records.h"
@@ -176,7 +177,8 @@ int64_t Kraft::next_deadline_ms() const {
     next = std::min(next, late_state_ms_);
   }
   if (config_.metadata_log_max_snapshot_interval_ms > 0) {
-    next = std::min(next, last_snapshot_ms_ + config_.metadata_log_max_snapshot_interval_ms);
+    next =
+        std::min(next, add_sat(last_snapshot_ms_, config_.metadata_log_max_snapshot_interval_ms));
   }
   return next;
 }

@@ -1,6 +1,7 @@
 // Upkeep: what the active controller does without being asked.
 #include <algorithm>
 
+#include "broker/base/saturating.h"
 #include "broker/config/config_def.h"
 #include "broker/core/controller/controller.h"
 #include "broker/core/controller/delegation_tokens.h"
@@ -16,26 +17,27 @@ RecordBatches Controller::run_upkeep(TimeMs now_ms) {
     add_fencing(*state_.broker(silent.front()), batches);
     return batches;
   }
-  const int64_t balance_interval_ms = config_.leader_imbalance_check_interval_seconds * 1000;
+  const int64_t balance_interval_ms =
+      mul_sat(config_.leader_imbalance_check_interval_seconds, 1000);
   const int64_t recovery_interval_ms = config_.unclean_leader_election_interval_ms;
   if (next_balance_ms_ == not_started) {
-    next_balance_ms_ = now_ms + balance_interval_ms;
+    next_balance_ms_ = add_sat(now_ms, balance_interval_ms);
   }
   if (next_recovery_ms_ == not_started) {
-    next_recovery_ms_ = now_ms + recovery_interval_ms;
+    next_recovery_ms_ = add_sat(now_ms, recovery_interval_ms);
   }
   if (config_.auto_leader_rebalance_enable && now_ms >= next_balance_ms_) {
     const bool more = balance_leaders(batches);
-    next_balance_ms_ = more ? now_ms : now_ms + balance_interval_ms;
+    next_balance_ms_ = more ? now_ms : add_sat(now_ms, balance_interval_ms);
     return batches;
   }
   if (now_ms >= next_recovery_ms_) {
     const bool more = recover_leaderless(batches);
-    next_recovery_ms_ = more ? now_ms : now_ms + recovery_interval_ms;
+    next_recovery_ms_ = more ? now_ms : add_sat(now_ms, recovery_interval_ms);
     return batches;
   }
   if (now_ms >= next_sweep_ms_) {
-    next_sweep_ms_ = now_ms + sweep_tokens(now_ms, batches);
+    next_sweep_ms_ = add_sat(now_ms, sweep_tokens(now_ms, batches));
   }
   return batches;
 }

@@ -76,6 +76,10 @@ class CoordinatorRuntime {
   // ---- events
   // An append has passed the high watermark, or `error` says why it never will.
   void appended(const Append& append, ErrorCode error, TimeMs now_ms, Output& out);
+  bool is_under_way(int32_t partition, uint64_t token) const;
+  // An append has waited for too long. Its clients are told COORDINATOR_NOT_AVAILABLE; its records
+  // stay in the log, and appended() still follows.
+  void timed_out(int32_t partition, uint64_t token, TimeMs now_ms, Output& out);
   // The marker that ends a producer's transaction has passed the high watermark of a partition.
   void transaction_ended(int32_t partition, int64_t producer_id, bool committed, TimeMs now_ms);
   void topics_deleted(const std::vector<DeletedTopicId>& topics, Output& out);
@@ -204,6 +208,28 @@ void CoordinatorRuntime<Shard>::appended(const Append& append, ErrorCode error, 
     out.reply(std::move(*decision.reply));
   }
   shard.stored(decision.purpose, error, now_ms, out);
+}
+
+template <class Shard>
+bool CoordinatorRuntime<Shard>::is_under_way(int32_t partition, uint64_t token) const {
+  const Shard* found = shard(partition);
+  return found != nullptr && found->under_way_.contains(token);
+}
+
+template <class Shard>
+void CoordinatorRuntime<Shard>::timed_out(int32_t partition, uint64_t token, TimeMs now_ms,
+                                          Output& out) {
+  if (!is_under_way(partition, token)) {
+    return;
+  }
+  Shard& shard = *shards_.at(partition);
+  Decision& decision = shard.under_way_.at(token);
+  const ErrorCode error = append_error_for_client(ErrorCode::RequestTimedOut);
+  if (auto reply = std::exchange(decision.reply, std::nullopt)) {
+    Shard::set_error(reply->response, error);
+    out.reply(std::move(*reply));
+  }
+  shard.timed_out(decision.purpose, error, now_ms, out);
 }
 
 template <class Shard>

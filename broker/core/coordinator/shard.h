@@ -68,6 +68,10 @@ class CoordinatorShard {
   virtual void activate(int64_t /*now_ms*/) {}
   // The records of a decision were applied, or `error` says why they could not be stored.
   virtual void stored(const Purpose&, ErrorCode /*error*/, TimeMs /*now_ms*/, Output&) {}
+  // The records of a decision were not committed in time: answer the requests that wait for them
+  // with `error`. They may still be committed, and stored() still follows, with what this leaves of
+  // the purpose.
+  virtual void timed_out(Purpose&, ErrorCode /*error*/, TimeMs /*now_ms*/, Output&) {}
   // Another broker leads the partition: answer the requests that the shard keeps with `error`. The
   // runtime does so for the decisions under way, and then destroys the shard.
   virtual void abandon(ErrorCode /*error*/, Output&) {}

@@ -129,8 +129,9 @@ void Group::prepare_rebalance(TimeMs now_ms, GroupEffects& effects) {
   if (is(GroupState::Empty)) {
     become(GroupState::PreparingRebalance, now_ms);
     initial_delay_running_ = true;
-    initial_delay_ms_ = settings_->initial_rebalance_delay_ms;
-    initial_remaining_ms_ = std::max(members_.max_rebalance_timeout_ms() - initial_delay_ms_, 0);
+    initial_delay_ms_ = std::max(settings_->initial_rebalance_delay_ms, 0);
+    initial_remaining_ms_ =
+        std::max(members_.max_rebalance_timeout_ms(), initial_delay_ms_) - initial_delay_ms_;
     set_deadline(join_deadline_ms_, now_ms, initial_delay_ms_);
     return;
   }
@@ -227,7 +228,7 @@ void Group::initial_delay_over(TimeMs now_ms, GroupEffects& effects) {
   }
   member_added_in_delay_ = false;
   const int32_t waited_ms = std::exchange(
-      initial_delay_ms_, std::min(settings_->initial_rebalance_delay_ms, initial_remaining_ms_));
+      initial_delay_ms_, std::min(initial_delay_ms_, initial_remaining_ms_));
   initial_remaining_ms_ = std::max(initial_remaining_ms_ - waited_ms, 0);
   set_deadline(join_deadline_ms_, now_ms, initial_delay_ms_);
 }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/base/check.h"
+#include "broker/base/saturating.h"
 
 namespace kafka {
 
@@ -153,7 +154,7 @@ void GroupShard::activate(int64_t now_ms) {
     });
     queue_wake(entry);
   }
-  next_expiry_check_ms_ = now_ms + settings_.offsets_retention_check_interval_ms;
+  next_expiry_check_ms_ = add_sat(now_ms, settings_.offsets_retention_check_interval_ms);
 }
 
 void GroupShard::abandon(ErrorCode error, GroupOutput& out) {
@@ -275,6 +276,23 @@ void GroupShard::stored(const GroupPurpose& purpose, ErrorCode error, TimeMs now
   if (!purpose.decided_for.empty()) {
     decision_over(purpose.decided_for, error == ErrorCode::None, now_ms, out);
   }
+  hand_back_store(purpose, error, now_ms, out);
+}
+
+void GroupShard::timed_out(GroupPurpose& purpose, ErrorCode error, TimeMs now_ms,
+                           GroupOutput& out) {
+  finish_parked(purpose, error, out);
+  purpose.parked_id = 0;
+  hand_back_store(purpose, error, now_ms, out);
+  purpose.store.reset();
+  if (const auto waiting = deciding_.find(purpose.decided_for); waiting != deciding_.end()) {
+    overdue_.insert(purpose.decided_for);
+    refuse(std::exchange(waiting->second, {}), error, out);
+  }
+}
+
+void GroupShard::hand_back_store(const GroupPurpose& purpose, ErrorCode error, TimeMs now_ms,
+                                 GroupOutput& out) {
   Entry* owner = purpose.store ? entry(purpose.group_id) : nullptr;
   if (owner != nullptr && owner->group.classic() != nullptr) {
     GroupEffects effects;
@@ -328,7 +346,7 @@ void GroupShard::advance(TimeMs now_ms, GroupOutput& out) {
   }
   if (next_expiry_check_ms_ <= now_ms) {
     expire_offsets(now_ms, out);
-    next_expiry_check_ms_ = now_ms + settings_.offsets_retention_check_interval_ms;
+    next_expiry_check_ms_ = add_sat(now_ms, settings_.offsets_retention_check_interval_ms);
   }
 }
 

@@ -110,6 +110,7 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
   void activate(int64_t now_ms) override;
   void stored(const GroupPurpose& purpose, ErrorCode error, TimeMs now_ms,
               GroupOutput& out) override;
+  void timed_out(GroupPurpose& purpose, ErrorCode error, TimeMs now_ms, GroupOutput& out) override;
   void abandon(ErrorCode error, GroupOutput& out) override;
   void topics_deleted(const std::vector<DeletedTopicId>& topics, GroupOutput& out) override;
   void advance(TimeMs now_ms, GroupOutput& out) override;
@@ -224,6 +225,8 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
   template <HeartbeatGroup Kind>
   Entry& entry_of_kind(const std::string& group_id, TimeMs now_ms, const ClientKey& from);
   void queue_wake(Entry& entry);
+  void hand_back_store(const GroupPurpose& purpose, ErrorCode error, TimeMs now_ms,
+                       GroupOutput& out);
   void append_store(const std::string& group_id, GroupStore store, std::optional<GroupReply> reply,
                     GroupOutput& out);
   // Takes over what an event on a group brought about: replies, stores, deadlines, bytes.
@@ -296,6 +299,7 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
   GroupLedger& ledger_;
   std::map<std::string, Entry, std::less<>> groups_;
   std::map<std::string, std::deque<PostponedRequest>, std::less<>> deciding_;  // by group
+  std::set<std::string, std::less<>> overdue_;  // those of them whose decision has timed out
   OffsetStore offsets_;
   PendingOffsets pending_offsets_;
   std::set<std::pair<int64_t, std::string>> wakes_;  // not later than the groups' deadlines

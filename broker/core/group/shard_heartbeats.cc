@@ -23,8 +23,10 @@ constexpr int32_t removal_retry_ms = 1'000;
 
 void GroupShard::postpone(const std::string& group_id, PostponedRequest request, GroupOutput& out) {
   std::deque<PostponedRequest>& waiting = deciding_.find(group_id)->second;
-  if (waiting.size() >= postponed_per_group_max) {
-    set_error(request.refusal.response, ErrorCode::CoordinatorLoadInProgress);
+  const bool is_overdue = overdue_.contains(group_id);
+  if (is_overdue || waiting.size() >= postponed_per_group_max) {
+    set_error(request.refusal.response, is_overdue ? ErrorCode::CoordinatorNotAvailable
+                                                   : ErrorCode::CoordinatorLoadInProgress);
     return out.reply(std::move(request.refusal));
   }
   waiting.push_back(std::move(request));
@@ -48,6 +50,7 @@ void refuse(std::deque<PostponedRequest> waiting, ErrorCode error, GroupOutput& 
 void GroupShard::decision_over(const std::string& group_id, bool stored, TimeMs now_ms,
                                GroupOutput& out) {
   std::deque<PostponedRequest> waiting = std::move(deciding_.extract(group_id).mapped());
+  overdue_.erase(group_id);
   if (!stored) {  // the next decision would fail like this one: clients ask again later
     refuse(std::exchange(waiting, {}), ErrorCode::CoordinatorNotAvailable, out);
   }

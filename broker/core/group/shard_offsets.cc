@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/base/java_text.h"
+#include "broker/base/saturating.h"
 #include "broker/core/group/limits.h"
 #include "broker/core/group/shard.h"
 
@@ -32,7 +33,7 @@ CommittedOffset committed(const OffsetCommitRequest& request,
   value.commit_timestamp = now_ms.wall;
   value.topic_id = topic.topic_id;
   if (request.retention_time_ms != -1) {  // v2-4: the client decided how long
-    value.expire_timestamp = now_ms.wall + request.retention_time_ms;
+    value.expire_timestamp = add_sat(now_ms.wall, request.retention_time_ms);
   }
   return value;
 }

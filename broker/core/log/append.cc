@@ -192,6 +192,18 @@ Result<> Log::assign_fetched_epochs(const Epochs* leader_epochs) {
 
 // ---- Rolling ----
 
+// How much earlier than segment.ms this segment rolls. It differs between segments and between
+// partitions, so that partitions that were created together do not roll together.
+static int64_t roll_jitter_ms(const LogConfig& config, const std::string& directory,
+                              const Segment& segment) {
+  if (config.segment_jitter_ms <= 0) {
+    return 0;
+  }
+  SeededRandom random(std::hash<std::string>{}(directory) +
+                      static_cast<uint64_t>(segment.base_offset()));
+  return static_cast<int64_t>(random.below(static_cast<uint64_t>(config.segment_jitter_ms)));
+}
+
 Result<> Log::make_room(int64_t bytes, int64_t max_timestamp, int64_t last_offset, int64_t now_ms) {
   if (bytes > config_->segment_bytes) {
     return fail(ErrorCode::RecordListTooLarge,
@@ -212,7 +224,7 @@ Result<> Log::make_room(int64_t bytes, int64_t max_timestamp, int64_t last_offse
   const int64_t age_ms =
       by_record_time ? max_timestamp - *first_timestamp : now_ms - active.created_ms();
   if (offsets_fit && !*full && active.size() + bytes <= config_->segment_bytes &&
-      age_ms <= config_->segment_ms) {
+      age_ms <= config_->segment_ms - roll_jitter_ms(*config_, directory_, active)) {
     return {};
   }
   // In a compacted topic the leader may skip offsets. A gap between segments would look like lost

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "broker/base/saturating.h"
+
 namespace kafka {
 
 namespace {
@@ -51,7 +53,7 @@ void Quotas::take_back(QuotaType type, const QuotaClient& client, double amount,
 
 // One expensive request must not silence its client for minutes.
 int32_t Quotas::longest_wait_ms(QuotaType type) const {
-  return type == QuotaType::Request ? static_cast<int32_t>(window_.sample_ms) : INT32_MAX;
+  return type == QuotaType::Request ? window_.wait_ms_max() : INT32_MAX;
 }
 
 std::optional<double> Quotas::most_at_once(QuotaType type, const QuotaClient& client) const {
@@ -60,7 +62,7 @@ std::optional<double> Quotas::most_at_once(QuotaType type, const QuotaClient& cl
   if (!quota) {
     return std::nullopt;
   }
-  return quota->limit * static_cast<double>((window_.samples - 1) * window_.sample_ms) / 1000;
+  return quota->limit * static_cast<double>(mul_sat(window_.samples - 1, window_.sample_ms)) / 1000;
 }
 
 void Quotas::take_mutations(const QuotaClient& client, double partitions, int64_t now_ms) {
@@ -86,7 +88,7 @@ int32_t Quotas::connect(const std::string& address, int64_t now_ms) {
   if (wait_ms > 0) {
     rate.record(-1, now_ms, window_);  // it does not get the connection
   }
-  return std::min(wait_ms, static_cast<int32_t>(window_.sample_ms));
+  return std::min(wait_ms, window_.wait_ms_max());
 }
 
 }  // namespace kafka

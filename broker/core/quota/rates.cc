@@ -4,6 +4,8 @@
 #include <cmath>
 #include <numeric>
 
+#include "broker/base/saturating.h"
+
 namespace kafka {
 
 namespace {
@@ -38,14 +40,15 @@ int32_t SampledRate::wait_ms(double limit, int64_t now_ms, const QuotaWindow& wi
 
 void SampledRate::drop_old_samples(int64_t now_ms, const QuotaWindow& window) {
   std::erase_if(samples_, [&](const Sample& sample) {
-    return now_ms - sample.last_ms >= window.samples * window.sample_ms;
+    return now_ms - sample.last_ms >= mul_sat(window.samples, window.sample_ms);
   });
 }
 
 int64_t SampledRate::measured_ms(int64_t now_ms, const QuotaWindow& window) const {
   const int64_t since_oldest_ms = samples_.empty() ? 0 : now_ms - samples_.front().began_ms;
   const int64_t missing = window.samples - 1 - since_oldest_ms / window.sample_ms;
-  return std::max<int64_t>(1, since_oldest_ms + std::max<int64_t>(0, missing) * window.sample_ms);
+  const int64_t missing_ms = mul_sat(std::max<int64_t>(0, missing), window.sample_ms);
+  return std::max<int64_t>(1, add_sat(since_oldest_ms, missing_ms));
 }
 
 void TokenBucket::take(double tokens, double limit, int64_t now_ms, const QuotaWindow& window) {

@@ -17,6 +17,7 @@
 // Pure: the caller passes the time.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <vector>
@@ -26,6 +27,14 @@ namespace kafka {
 struct QuotaWindow {
   int32_t samples = 11;       // quota.window.num
   int64_t sample_ms = 1'000;  // quota.window.size.seconds
+
+  static QuotaWindow of(int32_t samples, int32_t seconds) {
+    return {.samples = samples, .sample_ms = seconds * int64_t{1000}};
+  }
+  // For waits that last one sample at most.
+  int32_t wait_ms_max() const {
+    return static_cast<int32_t>(std::min<int64_t>(sample_ms, INT32_MAX));
+  }
 };
 
 class SampledRate {

@@ -15,12 +15,20 @@ void LogHistory::set_base_voters(Voters voters) {
 }
 
 Result<> LogHistory::append(std::span<const uint8_t> batches, int32_t max_epoch) {
+  return take_all(batches, max_epoch, false);
+}
+
+Result<> LogHistory::load(std::span<const uint8_t> batches) {
+  return take_all(batches, INT32_MAX, true);
+}
+
+Result<> LogHistory::take_all(std::span<const uint8_t> batches, int32_t max_epoch, bool with_gaps) {
   const LogHistory before = *this;
   Result<> outcome;
   const auto walked = for_each_batch(
       batches,
       [&](const BatchView& batch) {
-        outcome = take(batch, max_epoch);
+        outcome = take(batch, max_epoch, with_gaps);
         return outcome.has_value();
       },
       Tail::MustBeWhole);
@@ -33,7 +41,7 @@ Result<> LogHistory::append(std::span<const uint8_t> batches, int32_t max_epoch)
   return outcome;
 }
 
-Result<> LogHistory::take(const BatchView& batch, int32_t max_epoch) {
+Result<> LogHistory::take(const BatchView& batch, int32_t max_epoch, bool with_gaps) {
   const auto wrong = [&](std::string_view what) {
     return fail(ErrorCode::CorruptMessage,
                 fmt::format("the batch at offset {} of epoch {} does not follow offset {} of epoch "
@@ -41,7 +49,8 @@ Result<> LogHistory::take(const BatchView& batch, int32_t max_epoch) {
                             batch.base_offset(), batch.partition_leader_epoch(), end_offset_,
                             last_epoch(), what));
   };
-  if (batch.base_offset() != end_offset_ || batch.last_offset_delta() < 0) {
+  const bool skips = batch.base_offset() > end_offset_ && (with_gaps || end_offset_ == 0);
+  if ((batch.base_offset() != end_offset_ && !skips) || batch.last_offset_delta() < 0) {
     return wrong("wrong offset");
   }
   if (batch.partition_leader_epoch() < last_epoch() || batch.partition_leader_epoch() > max_epoch) {
@@ -52,6 +61,9 @@ Result<> LogHistory::take(const BatchView& batch, int32_t max_epoch) {
   }
   if (batch.is_control()) {
     TRY(take_control(batch));
+  }
+  if (skips && !first_gap_) {
+    first_gap_ = end_offset_;
   }
   append(batch.last_offset() - end_offset_ + 1, batch.partition_leader_epoch());
   return {};

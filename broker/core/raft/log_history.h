@@ -40,7 +40,12 @@ class LogHistory {
 
   // Whole batches that start at end_offset(). Checks checksums, offsets and epochs (none above
   // `max_epoch`), and takes all batches or none. CORRUPT_MESSAGE says what is wrong.
+  // The first batch of a log may skip offsets: tools that make test data begin at offset 1.
   Result<> append(std::span<const uint8_t> batches, int32_t max_epoch);
+  // The same for this node's own log at its start. As in Apache Kafka, any batch may skip offsets.
+  Result<> load(std::span<const uint8_t> batches);
+  // The first offset that no batch has; nullopt in every log that a Kafka node wrote.
+  std::optional<int64_t> first_gap() const { return first_gap_; }
   // The same for batches that this node made itself: `count` records in `epoch`.
   void append(int64_t count, int32_t epoch);
   void append_voters(Voters voters) { voters_.push_back(std::move(voters)); }
@@ -68,11 +73,13 @@ class LogHistory {
     int32_t epoch = 0;
     int64_t offset = 0;
   };
-  Result<> take(const BatchView& batch, int32_t max_epoch);
+  Result<> take_all(std::span<const uint8_t> batches, int32_t max_epoch, bool with_gaps);
+  Result<> take(const BatchView& batch, int32_t max_epoch, bool with_gaps);
   Result<> take_control(const BatchView& batch);
 
   SnapshotId start_;
   int64_t end_offset_ = 0;
+  std::optional<int64_t> first_gap_;
   std::vector<EpochStart> epochs_;
   std::vector<Voters> voters_{Voters{}};  // oldest first; never empty
 };

@@ -71,6 +71,11 @@ Result<> MetadataLog::join_log_and_snapshot() {
                             "the records between them are missing",
                             directory_, start_offset(), snapshot_end));
   }
+  // A crash may come between the removal of old segments and that of their snapshots.
+  while (!snapshots_.empty() && snapshots_.front().offset < start_offset()) {
+    TRY(files_.remove(path(snapshot_file_name(snapshots_.front()))));
+    snapshots_.erase(snapshots_.begin());
+  }
   // The log start itself is not on disk: it is where the oldest snapshot ends.
   if (start_offset() > 0 && snapshots_.front().offset > start_offset()) {
     return log_->delete_records_before(snapshots_.front().offset, end_offset());
@@ -101,7 +106,7 @@ Result<LogHistory> MetadataLog::load_history(const VoterSet& configured) {
   history.set_base_voters(std::move(base));
   while (history.end_offset() < end_offset()) {
     const auto bytes = TRY(read(history.end_offset(), end_offset()));
-    TRY(history.append(bytes, INT32_MAX));
+    TRY(history.load(bytes));
   }
   return history;
 }
@@ -140,12 +145,24 @@ Result<> MetadataLog::write_snapshot(const SnapshotId& id, const Bytes& content)
   return {};
 }
 
+Result<int64_t> MetadataLog::snapshot_bytes() {
+  int64_t bytes = 0;
+  for (const SnapshotId& id : snapshots_) {
+    const auto status = TRY(files_.status(path(snapshot_file_name(id))));
+    bytes += status.has_value() ? status->size : 0;
+  }
+  return bytes;
+}
+
 Result<> MetadataLog::apply_retention(int64_t bytes_max, int64_t ms_max, TimeMs now_ms) {
   while (snapshots_.size() > 1) {
     const std::string oldest = path(snapshot_file_name(snapshots_.front()));
     const auto status = TRY(files_.status(oldest));
-    const bool too_old = status.has_value() && now_ms.wall - status->modified_ms > ms_max;
-    if (log_->size_bytes() <= bytes_max && !too_old && status.has_value()) {
+    const int64_t in_snapshots = TRY(snapshot_bytes());
+    const bool too_large = bytes_max >= 0 && log_->size_bytes() + in_snapshots > bytes_max;
+    const bool too_old =
+        ms_max >= 0 && status.has_value() && now_ms.wall - status->modified_ms > ms_max;
+    if (!too_large && !too_old && status.has_value()) {
       break;
     }
     // The log before the second oldest snapshot is only needed by who would start from the oldest.
@@ -209,6 +226,12 @@ Result<Bytes> MetadataLog::read(int64_t offset, int64_t end_offset, int32_t byte
 
 Result<> MetadataLog::append(Bytes& batch, int32_t epoch, TimeMs now_ms) {
   const auto appended = log_->append_as_leader(batch, epoch, now_ms);
+  if (!appended && appended.error().code == ErrorCode::RecordListTooLarge) {
+    return fail(ErrorCode::RecordListTooLarge,
+                fmt::format("A batch of metadata does not fit: {}. Raise or remove "
+                            "internal.metadata.log.segment.bytes",
+                            appended.error().message));
+  }
   return appended ? Result<>{} : std::unexpected(appended.error());
 }
 

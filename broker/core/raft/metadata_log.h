@@ -66,6 +66,7 @@ class MetadataLog {
                                           int32_t bytes_max);
   // Removes the log's prefix and the older snapshots if the newest snapshot covers them and nobody
   // needs them any more: when log and snapshots are larger than `bytes_max` or older than `ms_max`.
+  // A negative limit is none.
   Result<> apply_retention(int64_t bytes_max, int64_t ms_max, TimeMs now_ms);
 
   // Whole batches, from the one that holds `offset` up to end_offset:
@@ -91,6 +92,7 @@ class MetadataLog {
   Result<> open_log(const LogConfig& config, int64_t now_ms);
   Result<> find_snapshots();
   Result<> join_log_and_snapshot();
+  Result<int64_t> snapshot_bytes();
   std::string path(std::string_view name) const;
 
   Files& files_;

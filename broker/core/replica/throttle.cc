@@ -42,30 +42,11 @@ bool ThrottledReplicas::contains(int32_t partition) const {
 }
 
 void ReplicationQuota::record(int64_t bytes, int64_t now_ms) {
-  const int64_t start = now_ms / window_ms;
-  Window& window = windows_[static_cast<size_t>(start) % windows];
-  if (window.start != start) {
-    window = {start, 0};
-  }
-  window.bytes += bytes;
+  rate_.record(static_cast<double>(bytes), now_ms, window_);
 }
 
-// The past ten windows and the part of the present one; less than that where nothing was measured
-// yet would make the first burst look like a flood.
-bool ReplicationQuota::exceeded(int64_t now_ms) const {
-  if (rate_ == unlimited) {
-    return false;
-  }
-  const int64_t present = now_ms / window_ms;
-  int64_t bytes = 0;
-  for (const Window& window : windows_) {
-    if (window.start > present - static_cast<int64_t>(windows) && window.start <= present) {
-      bytes += window.bytes;
-    }
-  }
-  const int64_t elapsed_ms = static_cast<int64_t>(windows - 1) * window_ms + now_ms % window_ms;
-  return static_cast<double>(bytes) * 1000.0 >
-         static_cast<double>(rate_) * static_cast<double>(elapsed_ms);
+bool ReplicationQuota::exceeded(int64_t now_ms) {
+  return limit_ != unlimited && rate_.wait_ms(static_cast<double>(limit_), now_ms, window_) > 0;
 }
 
 }  // namespace kafka

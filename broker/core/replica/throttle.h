@@ -2,15 +2,16 @@
 //
 // The topic lists the throttled replicas (leader. and follower.replication.throttled.replicas:
 // "partition:broker" pairs, or * for all). The broker sets the rate (leader. and
-// follower.replication.throttled.rate, bytes per second). While the rate of the last eleven seconds
+// follower.replication.throttled.rate, bytes per second). While the measured rate
 // exceeds it, a throttled partition is left out: of the leader's answers, or of the follower's
 // fetches. In-sync replicas are never throttled: they would only drop out of the ISR.
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <string_view>
 #include <vector>
+
+#include "broker/core/quota/rates.h"
 
 namespace kafka {
 
@@ -29,26 +30,22 @@ class ThrottledReplicas {
   std::vector<int32_t> partitions_;  // sorted
 };
 
-// The rate over eleven windows of one second, including the current one (replication.quota.window.*
-// of Apache Kafka, at their defaults).
+// A limit on a rate that is measured like a client's, over replication.quota.window.*.
 class ReplicationQuota {
  public:
   static constexpr int64_t unlimited = INT64_MAX;
 
-  void set_rate(int64_t bytes_per_second) { rate_ = bytes_per_second; }
+  void set_rate(int64_t bytes_per_second, const QuotaWindow& window = {}) {
+    limit_ = bytes_per_second;
+    window_ = window;
+  }
   void record(int64_t bytes, int64_t now_ms);
-  bool exceeded(int64_t now_ms) const;
+  bool exceeded(int64_t now_ms);
 
  private:
-  static constexpr int64_t window_ms = 1000;
-  static constexpr size_t windows = 11;
-  struct Window {
-    int64_t start = -1;  // in windows since 1970
-    int64_t bytes = 0;
-  };
-
-  int64_t rate_ = unlimited;
-  std::array<Window, windows> windows_;
+  int64_t limit_ = unlimited;
+  QuotaWindow window_;
+  SampledRate rate_;
 };
 
 }  // namespace kafka

@@ -116,14 +116,14 @@ TEST(BrokerConfig, UnknownKeysAreWarnedOf) {
 }
 
 TEST(BrokerConfig, DynamicValuesWinOverStaticOnes) {
-  BrokerConfig config = node_config({{"message.max.bytes", "1000"}});
-  BrokerConfig cluster = *config.with_dynamic({{"message.max.bytes", "2000"}}, {});
-  EXPECT_EQ(cluster.message_max_bytes, 2000);
+  BrokerConfig config = node_config({{"max.connections", "1000"}});
+  BrokerConfig cluster = *config.with_dynamic({{"max.connections", "2000"}}, {});
+  EXPECT_EQ(cluster.max_connections, 2000);
   BrokerConfig broker =
-      *config.with_dynamic({{"message.max.bytes", "2000"}}, {{"message.max.bytes", "3000"}});
-  EXPECT_EQ(broker.message_max_bytes, 3000);
-  EXPECT_EQ(broker.layers().find("message.max.bytes").source, ConfigSource::DynamicBroker);
-  EXPECT_EQ(broker.with_dynamic({}, {})->message_max_bytes, 1000);
+      *config.with_dynamic({{"max.connections", "2000"}}, {{"max.connections", "3000"}});
+  EXPECT_EQ(broker.max_connections, 3000);
+  EXPECT_EQ(broker.layers().find("max.connections").source, ConfigSource::DynamicBroker);
+  EXPECT_EQ(broker.with_dynamic({}, {})->max_connections, 1000);
 }
 
 TEST(BrokerConfig, AChangeThatDoesNotValidateMakesNone) {

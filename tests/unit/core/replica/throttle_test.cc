@@ -32,6 +32,16 @@ TEST(ReplicationQuotaTest, TheRateIsThatOfElevenSeconds) {
   EXPECT_FALSE(quota.exceeded(now + 2000));
 }
 
+TEST(ReplicationQuotaTest, TheWindowDecidesHowLargeABurstMayBe) {
+  ReplicationQuota quota;
+  quota.set_rate(1000, QuotaWindow::of(3, 2));
+  quota.record(3'900, 0);
+  EXPECT_FALSE(quota.exceeded(0));
+  quota.record(200, 0);
+  EXPECT_TRUE(quota.exceeded(0));
+  EXPECT_FALSE(quota.exceeded(6'000));
+}
+
 class ThrottledFollower : public ReplicationTest {};
 
 TEST_F(ThrottledFollower, IsLeftOutUntilTheRateIsBelowTheQuota) {

@@ -1,0 +1,76 @@
+// The rows that this broker accepts and does not read, each with the reason. Apache Kafka ignores
+// the rows of a feature that is switched off, too: ssl.* without an SSL listener, for example.
+#include <algorithm>
+
+#include "broker/config/support.h"
+
+namespace kafka {
+namespace {
+
+struct WithoutMeaning {
+  std::string_view names;  // separated by ", "; a * at the end stands for any rest
+  std::string_view why;
+};
+
+constexpr WithoutMeaning rows_without_meaning[] = {
+    {"background.threads, group.coordinator.background.threads, group.coordinator.threads, "
+     "num.io.threads, num.network.threads, num.recovery.threads.per.data.dir, "
+     "num.replica.alter.log.dirs.threads, share.coordinator.threads",
+     "one thread does this work, and there are no thread pools"},
+    {"group.coordinator.cached.buffer.max.bytes, offsets.load.buffer.size, "
+     "share.coordinator.cached.buffer.max.bytes, share.coordinator.load.buffer.size, "
+     "transaction.state.log.load.buffer.size",
+     "coordinators keep no buffers"},
+    {"queued.max.requests", "the thread that reads a request handles it, so there is no queue"},
+    {"delete.records.purgatory.purge.interval.requests, fetch.purgatory.purge.interval.requests, "
+     "producer.purgatory.purge.interval.requests, share.fetch.purgatory.purge.interval.requests",
+     "each request leaves the purgatory when it finishes"},
+    {"kafka.metrics.*, metric.reporters, metrics.*", "there is no JMX and no metrics reporter"},
+    {"interval.ms, match, metrics, telemetry.max.bytes",
+     "clients push metrics only to a broker with a metrics reporter"},
+    {"controller.performance.*", "every event that takes longer than 100 ms is logged"},
+    {"ssl.*", "SSL listeners are refused"},
+    {"connection.failed.authentication.delay.ms, connections.max.reauth.ms, sasl.*",
+     "SASL and SSL listeners are refused, so no client authenticates"},
+    {"delegation.token.*", "delegation.token.secret.key is refused, so there are no tokens"},
+    {"early.start.listeners", "there is no authorizer that a listener would wait for"},
+    {"follower.fetch.last.tiered.offset.enable, local.retention.*, log.local.retention.*, remote.*",
+     "tiered storage is refused"},
+    {"controller.socket.timeout.ms", "Apache Kafka does not use it either"},
+    {"unstable.feature.versions.enable", "there are no feature levels in development"},
+    {"log.preallocate, preallocate",
+     "segment files grow as they are written; on Linux, Apache Kafka reserves no disk space "
+     "either"},
+    {"group.consumer.regex.refresh.interval.ms",
+     "regular expressions are matched again whenever a topic is created or deleted"},
+    {"group.share.initialize.retry.interval.ms",
+     "the coordinator retries with the group's next heartbeat"},
+    {"share.coordinator.cold.partition.snapshot.interval.ms",
+     "the coordinator writes these snapshots whenever it prunes __share_group_state"},
+    {"internal.metadata.delete.delay.millis, internal.metadata.max.batch.size.in.bytes",
+     "it exists for Apache Kafka's own tests"},
+};
+
+bool is_among(std::string_view name, std::string_view names) {
+  while (!names.empty()) {
+    const std::string_view one = names.substr(0, names.find(", "));
+    names.remove_prefix(std::min(one.size() + 2, names.size()));
+    if (one.ends_with('*') ? name.starts_with(one.substr(0, one.size() - 1)) : name == one) {
+      return true;
+    }
+  }
+  return false;
+}
+
+}  // namespace
+
+std::optional<std::string_view> no_effect_reason(std::string_view name) {
+  for (const WithoutMeaning& row : rows_without_meaning) {
+    if (is_among(name, row.names)) {
+      return row.why;
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace kafka

@@ -1,0 +1,283 @@
+// Server: the listening sockets, and which client gets a connection (core/quota/connection_quotas.h).
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+#include <utility>
+
+#include "broker/base/loggers.h"
+#include "broker/io/log_format.h"
+#include "broker/io/network.h"
+#include "broker/io/server.h"
+
+namespace kafka {
+
+namespace {
+
+constexpr int64_t accept_retry_ms = 100;  // after the process ran out of descriptors
+constexpr int accepts_per_event_max = 64;
+
+}  // namespace
+
+// One listening socket.
+class Server::Acceptor : public ReadyHandler {
+ public:
+  Acceptor(Server& server, int fd, std::string listener, bool for_controllers)
+      : name(std::move(listener)),
+        is_controller(for_controllers),
+        server_(server),
+        watch_(server.loop_.watch(fd, *this)) {}
+  ~Acceptor() override {
+    server_.timers_.cancel(pause_);
+    if (throttled_fd_ >= 0) {
+      server_.loop_.network().close(throttled_fd_);
+    }
+  }
+  Acceptor(const Acceptor&) = delete;
+  Acceptor& operator=(const Acceptor&) = delete;
+
+  void await() {
+    if (pause_ != 0) {
+      return;
+    }
+    if (throttled_fd_ >= 0) {
+      pause(0);
+    } else if (!std::exchange(awaiting_, true)) {
+      watch_->await_readable();
+    }
+  }
+
+  void on_readable() override {
+    awaiting_ = false;
+    if (pause_ != 0 || throttled_fd_ >= 0) {
+      return;
+    }
+    for (int accepted = 0; has_room(); ++accepted) {
+      if (accepted == accepts_per_event_max) {
+        await();
+        return;
+      }
+      if (!accept_one()) {
+        return;
+      }
+    }
+    log_warn(socket_logger, "max.connections is reached; new clients of {} wait", name);
+  }
+  void on_writable() override {}
+
+  const std::string name;
+  const bool is_controller;
+
+ private:
+  bool has_room() { return server_.quotas_of(is_controller).has_room(name); }
+
+  // False if it waits for a client or for a timer.
+  bool accept_one() {
+    const int fd = server_.loop_.network().accept(watch_->fd());
+    if (fd >= 0) {
+      const int32_t wait_ms =
+          server_.quotas_of(is_controller).record_creation(name, server_.now_ms_);
+      if (wait_ms == 0) {
+        server_.accept(*this, fd);
+        return true;
+      }
+      throttled_fd_ = fd;
+      pause(wait_ms);
+    } else if (errno == EINTR || errno == ECONNABORTED) {
+      return true;
+    } else if (errno == EAGAIN || errno == EWOULDBLOCK) {
+      await();
+    } else {
+      log_error(socket_logger, "Cannot accept a client on {}: {}. Trying again in {} ms", name,
+                std::strerror(errno), accept_retry_ms);
+      pause(accept_retry_ms);
+    }
+    return false;
+  }
+
+  void pause(int64_t ms) {
+    pause_ = server_.timers_.run_at(server_.now_ms_ + ms, server_.now_ms_, [this] {
+      pause_ = 0;
+      if (throttled_fd_ >= 0) {
+        if (!has_room()) {
+          return;  // other listeners took the room; resume_accepting() follows when there is some
+        }
+        server_.accept(*this, std::exchange(throttled_fd_, -1));
+      }
+      await();
+    });
+  }
+
+  Server& server_;
+  std::unique_ptr<Watch> watch_;
+  bool awaiting_ = false;
+  TimerId pause_ = 0;
+  int throttled_fd_ = -1;  // it came too soon, and later clients wait behind it
+};
+
+Server::Server(EventLoop& loop, Timers& timers, const int64_t& now_ms, RequestSink& sink)
+    : loop_(loop), timers_(timers), now_ms_(now_ms), sink_(sink), resolver_(loop) {}
+
+Server::~Server() = default;
+
+// --- listeners
+
+Result<int32_t> Server::listen(const ListenAddress& address, bool is_controller_listener) {
+  const auto socket = TRY(loop_.network().listen(address));
+  acceptors_.push_back(
+      std::make_unique<Acceptor>(*this, socket.fd, address.listener, is_controller_listener));
+  return socket.port;
+}
+
+void Server::start_controller_listeners() {
+  controller_listeners_started_ = true;
+  resume_accepting();
+}
+
+void Server::start() {
+  started_ = true;
+  start_controller_listeners();
+}
+
+void Server::resume_accepting() {
+  for (const std::unique_ptr<Acceptor>& acceptor : acceptors_) {
+    const bool started = acceptor->is_controller ? controller_listeners_started_ : started_;
+    if (started && lookups_before_start_ == 0) {
+      acceptor->await();
+    }
+  }
+}
+
+void Server::stop_accepting() {
+  acceptors_.clear();
+  for (const int fd : std::exchange(refused_, {})) {
+    loop_.network().close(fd);
+  }
+}
+
+// --- limits
+
+void Server::look_up_new_hosts(const ConnectionsByHost& hosts) {
+  std::erase_if(address_of_host_, [&](const auto& known) { return !hosts.contains(known.first); });
+  for (const auto& [host, limit] : hosts) {
+    if (address_of_host_.contains(host)) {
+      continue;
+    }
+    const bool in_brackets = host.starts_with('[') && host.ends_with(']');
+    const std::string address =
+        address_text(address_bytes(in_brackets ? host.substr(1, host.size() - 2) : host));
+    address_of_host_[host] = address;
+    if (address.empty()) {
+      look_up(host);
+    }
+  }
+}
+
+// As in Apache Kafka, a name stands for one address: the first of IPv4, if it has one.
+void Server::look_up(const std::string& host) {
+  const size_t awaited = started_ ? 0 : 1;
+  lookups_before_start_ += awaited;
+  resolver_.resolve(host, 0, [this, host, awaited](const Result<std::vector<NetAddress>>& found) {
+    lookups_before_start_ -= awaited;
+    if (!found) {
+      log_warn(socket_logger,
+               "An entry of max.connections.per.ip.overrides has no effect: {}. Correct the name, "
+               "or write the address",
+               found.error().message);
+    } else if (const auto wanted = address_of_host_.find(host); wanted != address_of_host_.end()) {
+      const auto v4 = std::ranges::find(*found, AF_INET, &NetAddress::family);
+      wanted->second = Resolver::text_of(v4 != found->end() ? *v4 : found->front());
+    }
+    apply_connection_limits();
+  });
+}
+
+void Server::apply_connection_limits() {
+  ConnectionLimits limits = limits_.connections;
+  for (const auto& [host, limit] : limits_.connections_by_host_max) {
+    if (const std::string& address = address_of_host_.at(host); !address.empty()) {
+      limits.by_address_max[address] = limit;
+    }
+  }
+  broker_quotas_.set_limits(limits);
+  controller_quotas_.set_limits(limits);
+  resume_accepting();  // a limit may be higher than before
+}
+
+// --- a new connection
+
+void Server::accept(Acceptor& acceptor, int fd) {
+  const SocketAddress peer = loop_.network().peer_of(fd);
+  ConnectionQuotas& quotas = quotas_of(acceptor.is_controller);
+  if (!quotas.admits(peer.host)) {
+    log_info(socket_logger, "Rejected a connection from {}: max.connections.per.ip={} is reached",
+             peer.host, quotas.limit_of(peer.host));
+    loop_.network().close(fd);
+    return;
+  }
+  if (exceeds_quota(acceptor, peer.host, fd)) {
+    return;
+  }
+  const SocketAddress local = loop_.network().local_of(fd);
+  Caller info;
+  info.id = ++last_connection_id_;
+  info.listener = acceptor.name;
+  info.is_controller_listener = acceptor.is_controller;
+  info.exempt_from_quotas = acceptor.is_controller;
+  info.peer_host = peer.host;
+  info.peer_port = peer.port;
+  info.local_host = local.host;
+  info.local_port = local.port;
+  quotas.opened(acceptor.name, peer.host);
+  if (quotas.is_protected(acceptor.name) && quotas.is_overfull()) {
+    close_least_recently_used();
+  }
+  auto connection = std::make_unique<Connection>(*this, loop_, fd, std::move(info),
+                                                 limits_.request_bytes_max, recorder_);
+  Connection& accepted = *connection;
+  connections_.emplace(last_connection_id_, std::move(connection));
+  share_requests_in_flight();
+  accepted.start();
+  arm_idle(now_ms_ + quiet_check_ms());
+}
+
+void Server::close_least_recently_used() {
+  Connection* oldest = nullptr;
+  const auto age = [](Connection& one) { return std::pair(one.last_active_ms(), one.info().id); };
+  for (const auto& [id, connection] : connections_) {
+    const Caller& info = connection->info();
+    if (!info.is_controller_listener && !broker_quotas_.is_protected(info.listener) &&
+        (oldest == nullptr || age(*connection) < age(*oldest))) {
+      oldest = connection.get();
+    }
+  }
+  if (oldest != nullptr) {
+    oldest->close("max.connections is reached, and the listener between brokers needs its place");
+  }
+}
+
+// The socket is closed after the wait, not now: a client that connects again as soon as it is refused
+// would keep the broker busy.
+bool Server::exceeds_quota(const Acceptor& acceptor, const std::string& host, int fd) {
+  if (quotas_ == nullptr || !quotas_->has_connections() || acceptor.is_controller) {
+    return false;
+  }
+  const int32_t wait_ms = quotas_->connect(host, now_ms_);
+  if (wait_ms == 0) {
+    return false;
+  }
+  if (refused_.size() == refused_max) {
+    loop_.network().close(fd);
+    return true;
+  }
+  refused_.insert(fd);
+  timers_.run_at(now_ms_ + wait_ms, now_ms_, [this, fd] {
+    if (refused_.erase(fd) > 0) {
+      loop_.network().close(fd);
+    }
+  });
+  return true;
+}
+
+}  // namespace kafka
