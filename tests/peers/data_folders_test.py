@@ -29,13 +29,13 @@ def varint(number):
     return bytes(encoded)
 
 
-def batch(base_offset, values, epoch):
+def batch(base_offset, values, epoch, producer=(-1, -1, -1)):
     records = b""
     for delta, value in enumerate(values):
         record = b"\0\0" + varint(delta) + varint(-1) + varint(len(value)) + value + b"\0"
         records += varint(len(record)) + record
     stamp = 1_726_045_943_832
-    checked = struct.pack(">hiqqqhii", 0, len(values) - 1, stamp, stamp, -1, -1, -1, len(values)) + records
+    checked = struct.pack(">hiqqqhii", 0, len(values) - 1, stamp, stamp, *producer, len(values)) + records
     return struct.pack(">qiibI", base_offset, len(checked) + 9, epoch, 2, calc_crc32c(checked)) + checked
 
 
@@ -52,6 +52,10 @@ def metadata_log(first_offset, second_offset):
     return batch(first_offset, [feature], 1) + batch(second_offset, [topic, partition], 1)
 
 
+def partition_log(**fields):
+    return b"".join(batch(offset, [value.encode()], 0, **fields) for offset, value in enumerate(VALUES))
+
+
 def plain_folder():
     """By file name. It has no bootstrap.checkpoint, no quorum-state, no indexes and no checkpoints."""
     ids = f"cluster.id={nodes.CLUSTER_ID}\ndirectory.id={id_text(DIRECTORY_ID)}\n"
@@ -59,7 +63,7 @@ def plain_folder():
         "meta.properties": ids + "node.id=1\nversion=1\n",
         f"__cluster_metadata-0/{FIRST_SEGMENT}": metadata_log(0, 1),
         "__cluster_metadata-0/partition.metadata": "version: 0\ntopic_id: AAAAAAAAAAAAAAAAAAAAAQ",
-        f"made-0/{FIRST_SEGMENT}": b"".join(batch(at, [value.encode()], 0) for at, value in enumerate(VALUES)),
+        f"made-0/{FIRST_SEGMENT}": partition_log(),
         "made-0/partition.metadata": f"version: 0\ntopic_id: {id_text(TOPIC_ID)}",
     }
 
@@ -91,6 +95,8 @@ HABITS = {
     "checkpoints without rows": add({"recovery-point-offset-checkpoint": "0\n", "log-start-offset-checkpoint": ""}),
     "CRLF in a checkpoint": add({"replication-offset-checkpoint": "0\r\n1\r\nmade 0 2\r\n"}),
     "clean stop without checkpoints": add({".kafka_cleanshutdown": '{"version":0,"brokerEpoch":10}'}),
+    "one sequence number for all batches": add({f"made-0/{FIRST_SEGMENT}": partition_log(producer=(0, 0, 0))}),
+    "damaged index and snapshot": add({f"made-0/{0:020}.index": "x", f"made-0/{2:020}.snapshot": ""}),
     "stray files": add({".DS_Store": "x", "made-0/notes.txt": "x", "__cluster_metadata-0/README": "x"}),
 }
 

@@ -43,9 +43,6 @@ Result<std::vector<CheckpointRow>> parse_checkpoint_text(std::string_view text, 
     return fail(ErrorCode::KafkaStorageError,
                 fmt::format("{}: version '{}' is not 0", what, version));
   }
-  if (text.empty()) {
-    return rows;  // as in Apache Kafka, the version alone is a checkpoint without rows
-  }
   const auto count = parse_number<int64_t>(take_line(text));
   if (!count || *count < 0) {
     return fail(ErrorCode::KafkaStorageError,

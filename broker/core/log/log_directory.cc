@@ -284,6 +284,9 @@ Result<> LogDirectory::write_meta_properties(const MetaProperties& properties) {
 Result<OffsetCheckpoint> LogDirectory::read_checkpoint(CheckpointFile which) {
   const auto text = TRY(read_file(files_, file(name_of(which))));
   const std::string contents = text.value_or("");  // the rows point into it
+  if (trim(contents) == "0") {
+    return OffsetCheckpoint{};  // as in Apache Kafka, the version alone is a file without rows
+  }
   const auto rows = TRY(parse_checkpoint_text(contents, 3, name_of(which)));
   OffsetCheckpoint offsets;
   offsets.reserve(rows.size());

@@ -156,6 +156,8 @@ TEST_F(LogDirectoryTest, PartitionMetadataIsApacheKafkasByteForByte) {
             "version: 0\ntopic_id: AAAAAAAAAAAAAAAAAAAAAQ");
   EXPECT_EQ(value_of(read_partition_metadata(files_, "/var/kafka/orders-0")), (Uuid{0, 1}));
   put("orders-0/partition.metadata", "version: 7\ntopic_id: AAAAAAAAAAAAAAAAAAAAAQ");
+  EXPECT_EQ(value_of(read_partition_metadata(files_, "/var/kafka/orders-0")), (Uuid{0, 1}));
+  put("orders-0/partition.metadata", "version: x\ntopic_id: AAAAAAAAAAAAAAAAAAAAAQ");
   EXPECT_FALSE(read_partition_metadata(files_, "/var/kafka/orders-0").has_value());
 }
 
