@@ -33,15 +33,28 @@ struct Extreme {
   std::string label() const { return fmt::format("{}={}", name, is_largest ? "max" : "min"); }
 };
 
-// These values ask for it: a step of the workload cannot succeed, in Apache Kafka either.
+// These values ask for it: a step of the workload cannot succeed.
 constexpr std::string_view hindering[] = {
-    "message.max.bytes=min",
-};
+    // Nothing fits.
+    "max.connections=min", "max.message.bytes=min", "message.max.bytes=min",
+    "offset.metadata.max.bytes=min", "socket.request.max.bytes=min",
+    // A topic cannot be created.
+    "default.replication.factor=max", "default.replication.factor=min", "num.partitions=max",
+    "offsets.topic.num.partitions=max", "offsets.topic.replication.factor=max",
+    "offsets.topic.segment.bytes=min", "share.coordinator.state.topic.num.partitions=max",
+    "share.coordinator.state.topic.replication.factor=max",
+    "share.coordinator.state.topic.segment.bytes=min", "transaction.state.log.num.partitions=max",
+    "transaction.state.log.replication.factor=max", "transaction.state.log.segment.bytes=min",
+    // The client's own timeout or timestamp is out of bounds.
+    "group.max.session.timeout.ms=min", "group.min.session.timeout.ms=max",
+    "log.message.timestamp.before.max.ms=min", "message.timestamp.before.max.ms=min",
+    "transaction.max.timeout.ms=min",
+    // A wait lasts for weeks.
+    "controller.quorum.append.linger.ms=max", "group.coordinator.append.linger.ms=max",
+    "group.initial.rebalance.delay.ms=max", "share.coordinator.append.linger.ms=max"};
 
 // These values ask the broker to delete records at once.
-constexpr std::string_view deleting[] = {
-    "retention.ms=0",
-};
+constexpr std::string_view deleting[] = {"retention.ms=0"};
 
 std::string smallest_or_largest(const ConfigDef& def, bool largest) {
   const ConfigRule& rule = def.rule;
