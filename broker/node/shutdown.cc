@@ -109,7 +109,7 @@ void NodeParts::shut_down() {
     close_broker();
   }
   const Result<> closed =
-      alone ? metadata.kraft().finish_shutdown(now_ms) : metadata.kraft().close(now_ms);
+      alone ? metadata.kraft().finish_shutdown(now_ms) : metadata.kraft().close();
   if (!closed) {
     log_error(server_logger, "The metadata log was not closed cleanly: {}", closed.error().message);
     exit_code = 1;
@@ -129,7 +129,7 @@ void NodeParts::close_broker() {
       exit_code = 1;
     }
   }
-  if (const Result<> closed = storage.close(node->broker_epoch(), now_ms); !closed) {
+  if (const Result<> closed = storage.close(node->broker_epoch()); !closed) {
     log_error(broker_logger, "The logs were not closed cleanly: {}", closed.error().message);
     exit_code = 1;
   }

@@ -375,7 +375,7 @@ void Storage::flush_changed(TimeMs now_ms, Flushed which) {
         (which == Flushed::Due && !log.flush_is_due(now_ms))) {
       return;
     }
-    const Result<> written = log.checkpoint(now_ms);
+    const Result<> written = log.checkpoint();
     Result<FlushJob> job = written ? log.prepare_flush() : std::unexpected(written.error());
     if (job) {
       job->begun_ms = now_ms;
@@ -444,7 +444,7 @@ int64_t Storage::next_deletion_ms() const {
   return deletions_.next_due_ms().value_or(INT64_MAX);
 }
 
-Result<> Storage::close(int64_t broker_epoch, TimeMs now_ms) {
+Result<> Storage::close(int64_t broker_epoch) {
   Result<> outcome;
   std::vector<std::vector<Log*>> logs(directories_.size());
   const auto add = [&](Log& log) {
@@ -462,7 +462,7 @@ Result<> Storage::close(int64_t broker_epoch, TimeMs now_ms) {
     if (directories_[i].offline) {
       continue;
     }
-    Result<> closed = Log::close_all(files_, directories_[i].files->path(), logs[i], now_ms);
+    Result<> closed = Log::close_all(files_, directories_[i].files->path(), logs[i]);
     if (!closed && outcome) {
       outcome = std::move(closed);
     }

@@ -149,7 +149,7 @@ class Storage {
   int64_t next_deletion_ms() const;
 
   // Blocks. Nothing may be appended afterwards.
-  Result<> close(int64_t broker_epoch, TimeMs now_ms);
+  Result<> close(int64_t broker_epoch);
 
  private:
   Result<> open_directory(Directory& directory, const BrokerConfig& config);

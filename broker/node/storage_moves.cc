@@ -96,7 +96,7 @@ Result<> Storage::finish_move(Partition& partition, TimeMs now_ms) {
   CHECK(from != nullptr && to != nullptr, "{} moves from nowhere to {}", original.directory(),
         copy.directory());
   const std::string name = to_string(partition.name());
-  TRY(copy.take_over(original, now_ms));
+  TRY(copy.take_over(original));
   const Uuid unique{random_.next(), random_.next()};
   if (Result<> renamed = original.rename_directory(deleted_directory_name(name, unique));
       !renamed) {

@@ -171,7 +171,7 @@ int many(const std::string& directory, int count) {
     all.push_back(log.get());
     recovery_points.push_back(log->log_end_offset());
   }
-  value_of(Log::close_all(files, directory, all, {.steady = start_ms, .wall = start_ms}));
+  value_of(Log::close_all(files, directory, all));
   watch.lap("close");
   open_all(false, true);
   watch.lap("open after a clean stop");

@@ -110,7 +110,7 @@ class Kraft {
   // to elect the next leader.
   Result<> resign(TimeMs now_ms);
   bool handed_over() const { return raft_->handed_over(); }
-  Result<> close(TimeMs now_ms);  // the log is flushed and closed
+  Result<> close();  // the log is flushed and closed
 
   // -- The broker of this process, while this node is the active controller and the only voter.
   // Other brokers send requests for this. Each call blocks on fsync.

@@ -220,16 +220,16 @@ Result<> Kraft::finish_shutdown(TimeMs now_ms) {
   }
   TRY(flush_now(now_ms));
   TRY(resign(now_ms));
-  return close(now_ms);
+  return close();
 }
 
 Result<> Kraft::resign(TimeMs now_ms) {
   return step(raft_event::Resign{}, now_ms);
 }
 
-Result<> Kraft::close(TimeMs now_ms) {
+Result<> Kraft::close() {
   TRY(save_late_state());
-  return log_->close(now_ms);
+  return log_->close();
 }
 
 }  // namespace kafka

@@ -95,7 +95,7 @@ Result<> Log::check_tail() {
   return {};
 }
 
-Result<> Log::checkpoint(TimeMs /*now_ms*/) {
+Result<> Log::checkpoint() {
   if (!changed_) {
     return {};
   }
@@ -108,18 +108,18 @@ Result<> Log::checkpoint(TimeMs /*now_ms*/) {
 }
 
 // Everything that a clean open wants to find, without fsync.
-Result<> Log::write_out(TimeMs now_ms) {
+Result<> Log::write_out() {
   stop_cleaning();
   if (auto fit = fit_for_appending(); !fit || !changed_) {
     return fit;
   }
   TRY(segments_.back()->finish_indexes());
   TRY(write_missing_epochs());
-  return checkpoint(now_ms);
+  return checkpoint();
 }
 
-Result<> Log::close(TimeMs now_ms) {
-  if (auto written = write_out(now_ms); !written || !needs_close()) {
+Result<> Log::close() {
+  if (auto written = write_out(); !written || !needs_close()) {
     return written;
   }
   auto job = TRY(prepare_flush(true));
@@ -128,8 +128,8 @@ Result<> Log::close(TimeMs now_ms) {
   return done;
 }
 
-Result<> Log::close_all(Files& files, const std::string& log_directory, std::span<Log* const> logs,
-                        TimeMs now_ms) {
+Result<> Log::close_all(Files& files, const std::string& log_directory,
+                        std::span<Log* const> logs) {
   constexpr auto few = 32;  // an fsync each is cheaper up to about here
   const bool many = std::ranges::count_if(logs, &Log::needs_close) > few;
   Result<> outcome;
@@ -139,7 +139,7 @@ Result<> Log::close_all(Files& files, const std::string& log_directory, std::spa
     }
   };
   for (Log* log : logs) {
-    note(many ? log->write_out(now_ms) : log->close(now_ms));
+    note(many ? log->write_out() : log->close());
   }
   if (!many) {
     return outcome;

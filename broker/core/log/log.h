@@ -275,14 +275,14 @@ class Log {
   // Writes pending index entries and a producer snapshot at the log end, without
   // fsync. They make a recovery after kill -9 short. The caller must flush next, then
   // write recovery-point-offset-checkpoint.
-  Result<> checkpoint(TimeMs now_ms);
+  Result<> checkpoint();
   // Clean stop: writes everything and makes it durable.
   // Costs nothing for a log that has not changed.
-  Result<> close(TimeMs now_ms);
+  Result<> close();
   // The same for many logs of one directory, with one sync of the file system if that is cheaper.
   // After a failure it closes the rest, then returns the first failure.
   static Result<> close_all(Files& files, const std::string& log_directory,
-                            std::span<Log* const> logs, TimeMs now_ms);
+                            std::span<Log* const> logs);
 
   // -- The directory's name (rename.cc) ----------------------------------------------------------
 
@@ -292,7 +292,7 @@ class Log {
   Result<> rename_directory(const std::string& name);
   // This log is about to replace `original`, which has the same records. Takes over what the
   // records do not tell (producers, epochs), also on disk.
-  Result<> take_over(Log& original, TimeMs now_ms);
+  Result<> take_over(Log& original);
 
  private:
   friend class Cleaning;  // it replaces segments
@@ -376,7 +376,7 @@ class Log {
 
   // flush.cc
   bool needs_close() const { return changed_ || recovery_point_ < log_end_offset_; }
-  Result<> write_out(TimeMs now_ms);
+  Result<> write_out();
   Result<FlushJob> prepare_flush(bool with_active_indexes);
   Result<> sync_names(const std::string& directory, bool& unsynced, FlushJob& job);
 

@@ -36,7 +36,7 @@ Result<> Log::remove(const Uuid& unique, int64_t now_ms) {
 
 // The original may know producers whose batches are deleted by now, and epochs in which nothing was
 // written: neither can be learned from the records. Nor can what is missing (lost_records.cc).
-Result<> Log::take_over(Log& original, TimeMs now_ms) {
+Result<> Log::take_over(Log& original) {
   CHECK(log_end_offset_ == original.log_end_offset_, "{} ends at {}, {} at {}", directory_,
         log_end_offset_, original.directory_, original.log_end_offset_);
   const auto producers = original.producer_states();
@@ -62,7 +62,7 @@ Result<> Log::take_over(Log& original, TimeMs now_ms) {
   if (log_end_offset_ > segments_.front()->base_offset()) {
     TRY(write_snapshot(log_end_offset_));
   }
-  return write_out(now_ms);  // rename_directory() forgets what is pending
+  return write_out();  // rename_directory() forgets what is pending
 }
 
 }  // namespace kafka

@@ -85,7 +85,7 @@ class MetadataLog {
   }
   Result<> flush() { return log_->flush(); }
   Result<> run_deletions(int64_t now_ms) { return deletions_.run(files_, now_ms); }
-  Result<> close(TimeMs now_ms) { return log_->close(now_ms); }
+  Result<> close() { return log_->close(); }
 
  private:
   MetadataLog(Files& files, std::string directory);

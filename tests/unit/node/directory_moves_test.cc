@@ -133,7 +133,7 @@ TEST_F(DirectoryMovesTest, ARestartGoesOnWithTheCopyWhereItWas) {
   for (int i = 0; i < 20; ++i) {
     process->run_event();
   }
-  MovingBroker::must(process->storage().close(1, start_ms));
+  MovingBroker::must(process->storage().close(1));
   process.reset();
   process = start();
   ASSERT_NE(process->partition().future(), nullptr);

@@ -64,7 +64,7 @@ class CleaningBroker {
   LogCleaner& cleaner() { return cleaner_; }
   void check_retention() { storage_.apply_retention(now_ms_, Storage::Retained::NotCompacted); }
   int replaced() const { return replaced_; }
-  void close() { must(storage_.close(1, now_ms_)); }
+  void close() { must(storage_.close(1)); }
 
  private:
   template <class T>

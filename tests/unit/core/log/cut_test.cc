@@ -356,7 +356,7 @@ TEST_F(CutTest, AfterAFailedFsyncNothingIsAppendedAndTheRecoveryPointStays) {
   EXPECT_EQ(log_->recovery_point(), 1);
   EXPECT_EQ(append_error(padded()), ErrorCode::KafkaStorageError);
   EXPECT_FALSE(log_->flush().has_value());  // a second try must not pretend that all is well
-  EXPECT_FALSE(log_->close(now).has_value());
+  EXPECT_FALSE(log_->close().has_value());
 }
 
 TEST_F(CutTest, AFlushInTheBackgroundCoversWhatWasThereWhenItBegan) {

@@ -55,7 +55,7 @@ void LogTest::reopen(bool clean) {
 }
 
 void LogTest::close_and_reopen() {
-  value_of(log_->close(now));
+  value_of(log_->close());
   reopen(true);
 }
 

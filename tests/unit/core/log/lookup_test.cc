@@ -103,7 +103,7 @@ TEST_F(LookupTest, EveryIndexEntryIsTheOneThatApacheKafkaWouldWrite) {
     files_ = SimFiles();
     files_.put("/data/.keep", {});
     fill(random);
-    value_of(log_->close(now));
+    value_of(log_->close());
     std::map<int64_t, std::vector<OffsetIndexEntry>> expected;
     std::map<int64_t, int64_t> since;
     for (const Where& batch : walk()) {

@@ -27,7 +27,7 @@ class LostRecordsTest : public LogTest {
     }
   }
   void checkpoint() {
-    value_of(log_->checkpoint(now));
+    value_of(log_->checkpoint());
     value_of(log_->flush());
   }
   void cut(int64_t base_offset, size_t size) {
@@ -143,7 +143,7 @@ TEST_F(LostRecordsTest, ALogWithoutItsLastSegmentsGoesOnBehindThem) {
   for (const bool clean : {false, true}) {
     start_anew();
     create_with_segments(40);
-    value_of(log_->close(now));
+    value_of(log_->close());
     const std::vector<int64_t> bases = segment_bases();
     remove_segment(bases.back());
     remove_segment(bases[bases.size() - 2]);
@@ -210,7 +210,7 @@ TEST_F(LostRecordsTest, TheMetadataLogGoesOnWhereItsFileEnds) {
 TEST_F(LostRecordsTest, ALongerFileOfAnotherPartitionIsReadToItsEnd) {
   create();
   append_records(1);
-  value_of(log_->close(now));
+  value_of(log_->close());
   files_.put(file(0, ".log"), log_of_another_partition(8));
   reopen(true);
   EXPECT_EQ(offsets(), numbers(0, 8));
@@ -223,7 +223,7 @@ TEST_F(LostRecordsTest, AFileThatBeginsBelowItsNameDoesNotBecomeTwoSegmentsOfTha
   append_records(3);
   value_of(log_->roll(now));
   append_records(5);
-  value_of(log_->close(now));
+  value_of(log_->close());
   files_.put(file(3, ".log"), log_of_another_partition(9));
   reopen(true);
   for (const SegmentSize& segment : log_->segment_sizes()) {
@@ -239,7 +239,7 @@ TEST_F(LostRecordsTest, AShorterFileOfAnotherPartitionDoesNotFreeOffsets) {
     start_anew();
     create();
     append_records(8, 300);
-    value_of(log_->close(now));
+    value_of(log_->close());
     files_.put(file(0, ".log"), log_of_another_partition(3, value_bytes));
     reopen(true);
     EXPECT_EQ(offsets(), numbers(0, 3));
@@ -250,7 +250,7 @@ TEST_F(LostRecordsTest, AShorterFileOfAnotherPartitionDoesNotFreeOffsets) {
 // Of a segment with another base offset not even the first batch belongs here.
 TEST_F(LostRecordsTest, ASegmentWithOffsetsOfAnotherOneIsNotServed) {
   create_with_segments(40);
-  value_of(log_->close(now));
+  value_of(log_->close());
   const std::vector<int64_t> bases = segment_bases();
   files_.put(file(bases[2], ".log"), files_.contents(file(bases[0], ".log")));
   kill_and_reopen();
@@ -268,7 +268,7 @@ TEST_F(LostRecordsTest, MissingSegmentsAreNamedAndReadersGoOnBehindThem) {
     SCOPED_TRACE(missing);
     start_anew();
     create_with_segments(40);
-    value_of(log_->close(now));
+    value_of(log_->close());
     const std::vector<int64_t> bases = segment_bases();
     remove_segment(bases[missing]);
     log_.reset();
@@ -286,7 +286,7 @@ TEST_F(LostRecordsTest, MissingSegmentsAreNamedAndReadersGoOnBehindThem) {
 
 TEST_F(LostRecordsTest, ACutSegmentInTheMiddleIsReadToItsLastWholeBatch) {
   create_with_segments(40);
-  value_of(log_->close(now));
+  value_of(log_->close());
   const std::vector<int64_t> bases = segment_bases();
   cut(bases[1], files_.contents(file(bases[1], ".log")).size() - 5);
   kill_and_reopen();
@@ -311,7 +311,7 @@ TEST_F(LostRecordsTest, RetentionLeavesNothingToComplainOf) {
 // Apache Kafka's, which left a checkpoint.
 TEST_F(LostRecordsTest, WhereACleanerHasBeenNothingIsMissed) {
   create_with_segments(40);
-  value_of(log_->close(now));
+  value_of(log_->close());
   remove_segment(segment_bases()[1]);
   files_.put("/data/cleaner-offset-checkpoint", bytes_of("0\n1\norders 0 40\n"));
   kill_and_reopen();
@@ -321,7 +321,7 @@ TEST_F(LostRecordsTest, WhereACleanerHasBeenNothingIsMissed) {
 
 TEST_F(LostRecordsTest, ACleanedLogWithoutItsFirstSegmentIsFetchedAgain) {
   create_with_segments(40);
-  value_of(log_->close(now));
+  value_of(log_->close());
   const std::vector<int64_t> bases = segment_bases();
   remove_segment(bases[0]);
   files_.put("/data/cleaner-offset-checkpoint", bytes_of("0\n1\norders 0 40\n"));
@@ -332,7 +332,7 @@ TEST_F(LostRecordsTest, ACleanedLogWithoutItsFirstSegmentIsFetchedAgain) {
 
 TEST_F(LostRecordsTest, ABatchThatWasCutIsMissedWhereACleanerHasBeen) {
   create_with_segments(40);
-  value_of(log_->close(now));
+  value_of(log_->close());
   const std::vector<int64_t> bases = segment_bases();
   cut(bases[1], files_.contents(file(bases[1], ".log")).size() - 5);
   files_.put("/data/cleaner-offset-checkpoint", bytes_of("0\n1\norders 0 40\n"));
@@ -349,7 +349,7 @@ TEST_F(LostRecordsTest, GapsThatALeaderSentStayInsideOfSegments) {
     value_of(log_->append_as_follower(make_batch({.base_offset = offset, .leader_epoch = 0}), now));
   }
   ASSERT_GT(log_->segment_count(), 3u);
-  value_of(log_->close(now));
+  value_of(log_->close());
   const std::vector<int64_t> before = offsets();
   kill_and_reopen();
   EXPECT_TRUE(log_->gaps().empty());
@@ -422,7 +422,7 @@ class ForeignFilesTest : public LostRecordsTest {
                          .sequence = sequence++}),
              i < records_in_epoch_0 ? 0 : 5);
     }
-    value_of(log_->close(now));
+    value_of(log_->close());
   }
   void take(const std::string& name) {
     const std::string path = std::string(directory) + "/" + name;

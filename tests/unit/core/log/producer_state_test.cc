@@ -264,7 +264,7 @@ TEST_F(ProducerStateTest, ATornSnapshotFallsBackToTheBatches) {
   for (int32_t i = 0; i < 6; ++i) {
     produce(0, i);
   }
-  value_of(log_->close(now));
+  value_of(log_->close());
   Bytes torn = files_.contents(file(6, ".snapshot"));
   torn.resize(20);
   files_.put(file(6, ".snapshot"), torn);

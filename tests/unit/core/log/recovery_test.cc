@@ -134,7 +134,7 @@ TEST_F(RecoveryTest, AGapThatACleanerLeftIsKept) {
 TEST_F(RecoveryTest, NothingBelowTheRecoveryPointIsReadAgain) {
   create();
   append_some(2000);
-  value_of(log_->checkpoint(now));
+  value_of(log_->checkpoint());
   value_of(log_->flush());
   append_some(10);
   const int64_t size = log_->size_bytes();
@@ -149,10 +149,10 @@ TEST_F(RecoveryTest, NothingBelowTheRecoveryPointIsReadAgain) {
 TEST_F(RecoveryTest, IndexesAfterARecoveryAreThoseOfALogThatNeverStopped) {
   create();
   append_some(1500);
-  value_of(log_->checkpoint(now));
+  value_of(log_->checkpoint());
   value_of(log_->flush());
   append_some(700);
-  value_of(log_->close(now));
+  value_of(log_->close());
   const Bytes index = files_.contents(file(0, ".index"));
   const Bytes times = files_.contents(file(0, ".timeindex"));
   ASSERT_GT(index.size(), 100u);
@@ -161,7 +161,7 @@ TEST_F(RecoveryTest, IndexesAfterARecoveryAreThoseOfALogThatNeverStopped) {
     options_.recovery_point = recovery_point;
     log_.reset();
     kill_and_reopen();
-    value_of(log_->close(now));
+    value_of(log_->close());
     EXPECT_EQ(files_.contents(file(0, ".index")), index) << recovery_point;
     EXPECT_EQ(files_.contents(file(0, ".timeindex")), times) << recovery_point;
   }
@@ -170,7 +170,7 @@ TEST_F(RecoveryTest, IndexesAfterARecoveryAreThoseOfALogThatNeverStopped) {
 TEST_F(RecoveryTest, ACleanStopIsOpenedByItsLastHeaders) {
   create();
   append_some(500);
-  value_of(log_->close(now));
+  value_of(log_->close());
   const int64_t end = log_->log_end_offset();
   const int64_t reads = files_.count(FileOperation::Read);
   reopen(true);
@@ -219,7 +219,7 @@ TEST_F(RecoveryTest, AnUntouchedLogClosesWithoutWritingAFile) {
   close_and_reopen();
   const int64_t writes = files_.count(FileOperation::Write) + files_.count(FileOperation::Sync) +
                          files_.count(FileOperation::Create);
-  value_of(log_->close(now));
+  value_of(log_->close());
   EXPECT_EQ(files_.count(FileOperation::Write) + files_.count(FileOperation::Sync) +
                 files_.count(FileOperation::Create),
             writes);
@@ -240,7 +240,7 @@ TEST_F(RecoveryTest, ManyLogsAreClosedWithOneSync) {
     }
   }
   const int64_t syncs = files_.count(FileOperation::Sync);
-  value_of(Log::close_all(files_, "/data", all, now));
+  value_of(Log::close_all(files_, "/data", all));
   EXPECT_EQ(files_.count(FileOperation::Sync), syncs + 1);
   SeededRandom random(1);
   files_.power_loss(random);
@@ -259,7 +259,7 @@ TEST_F(RecoveryTest, WithoutItsSnapshotACleanLogFindsItsEndByIndexAndHeaders) {
   create();
   append_some(500);
   const int64_t end = log_->log_end_offset();
-  value_of(log_->close(now));
+  value_of(log_->close());
   value_of(files_.remove(file(end, ".snapshot")));
   reopen(true);
   EXPECT_EQ(log_->log_end_offset(), end);
@@ -270,7 +270,7 @@ TEST_F(RecoveryTest, AMarkerOfACleanStopThatLiesLosesNothing) {
   create();
   append_some(500);
   const int64_t end = log_->log_end_offset();
-  value_of(log_->close(now));
+  value_of(log_->close());
   Bytes torn = files_.contents(file(0, ".log"));
   torn.resize(torn.size() + 30, 'x');
   files_.put(file(0, ".log"), torn);
@@ -283,7 +283,7 @@ TEST_F(RecoveryTest, AMarkerOfACleanStopThatLiesLosesNothing) {
 TEST_F(RecoveryTest, PreallocatedIndexesOfZerosAreCutToTheirEntries) {
   create();
   append_some(1500);
-  value_of(log_->close(now));
+  value_of(log_->close());
   const Bytes index = files_.contents(file(0, ".index"));
   const Bytes times = files_.contents(file(0, ".timeindex"));
   Bytes padded = index;
@@ -295,7 +295,7 @@ TEST_F(RecoveryTest, PreallocatedIndexesOfZerosAreCutToTheirEntries) {
   reopen(true);
   EXPECT_GT(value_of(log_->read(700, 100, INT64_MAX, true)).records.position, 0);
   append_some(1);
-  value_of(log_->close(now));
+  value_of(log_->close());
   EXPECT_EQ(files_.contents(file(0, ".index")), index);
 }
 
@@ -303,7 +303,7 @@ TEST_F(RecoveryTest, MissingIndexesAreMadeAnew) {
   config_->segment_bytes = 20'000;
   create();
   append_some(1000);
-  value_of(log_->close(now));
+  value_of(log_->close());
   const Bytes index = files_.contents(file(0, ".index"));
   const Bytes all = read_all();
   for (const std::string& path : files_.paths_under(directory)) {
@@ -322,7 +322,7 @@ TEST_F(RecoveryTest, MissingIndexesAreMadeAnew) {
 TEST_F(RecoveryTest, AnIndexThatDoesNotFitItsFileIsMadeAnew) {
   create();
   append_some(1500);
-  value_of(log_->close(now));
+  value_of(log_->close());
   const Bytes index = files_.contents(file(0, ".index"));
   Bytes wrong = index;
   wrong[wrong.size() - 4] = 0x7f;  // far beyond the end
@@ -336,7 +336,7 @@ TEST_F(RecoveryTest, AnIndexThatDoesNotFitItsFileIsMadeAnew) {
 TEST_F(RecoveryTest, LeftoversOfDeletionAndCleaningAreRemoved) {
   create();
   append_some(5);
-  value_of(log_->close(now));
+  value_of(log_->close());
   files_.put(file(0, ".log.deleted"), {});
   files_.put(file(7, ".index.deleted"), {});
   files_.put(file(0, ".log.cleaned"), {});
@@ -355,7 +355,7 @@ TEST_F(RecoveryTest, AFinishedCleaningIsPutInPlaceOfWhatItCleaned) {
   create();
   append_some(12);
   const int64_t end = log_->log_end_offset();
-  value_of(log_->close(now));
+  value_of(log_->close());
   // A cleaner kept one record of the first segments: the last one before the active segment.
   const int64_t active = log_->active_segment_base();
   files_.put(file(0, ".log.swap"), make_batch({.base_offset = active - 1, .leader_epoch = 0}));
@@ -372,7 +372,7 @@ TEST_F(RecoveryTest, ACleaningThatDidNotFinishLeavesTheLogAsItWas) {
   create();
   append_some(12);
   const Bytes before = read_all();
-  value_of(log_->close(now));
+  value_of(log_->close());
   files_.put(file(4, ".log.cleaned"), {});
   files_.put(file(9, ".log.swap"), make_batch({.base_offset = 9}));
   files_.put(file(77, ".index"), {});  // its .log was deleted before it
@@ -387,7 +387,7 @@ TEST_F(RecoveryTest, ACleaningThatDidNotFinishLeavesTheLogAsItWas) {
 TEST_F(RecoveryTest, AnIndexThatWasNotYetSwappedGoesWithItsLog) {
   create();
   append_some(1000);
-  value_of(log_->close(now));
+  value_of(log_->close());
   const Bytes index = files_.contents(file(0, ".index"));
   Bytes stale = index;
   stale[3] ^= 1;
@@ -449,7 +449,7 @@ TEST_F(RecoveryTest, DamagedSideFilesCostTimeAndNotRecords) {
     options_.recovery_point = options_.log_start_offset = 0;
     create();
     append_some(static_cast<int>(200 + random.below(800)));
-    value_of(log_->close(now));
+    value_of(log_->close());
     const Bytes before = read_all();
     for (const std::string& path : files_.paths_under(directory)) {
       if (path.ends_with(".log") || random.below(2) == 0) {
@@ -484,7 +484,7 @@ TEST_F(RecoveryTest, DamagedSideFilesCostTimeAndNotRecords) {
     }
     value_of(log_->max_timestamp());
     append(make_batch({}));
-    value_of(log_->close(now));
+    value_of(log_->close());
   }
 }
 
@@ -505,7 +505,7 @@ TEST_F(RecoveryTest, APowerLossTakesNothingBelowTheRecoveryPoint) {
       for (uint64_t rounds = random.below(4) + 1; rounds > 0; --rounds) {
         append_some(static_cast<int>(random.below(60)) + 1, life);
         if (random.below(2) == 0) {
-          value_of(log_->checkpoint(now));
+          value_of(log_->checkpoint());
           value_of(log_->flush());
           durable = read_all();
         }

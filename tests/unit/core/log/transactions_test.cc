@@ -94,7 +94,7 @@ TEST_F(TransactionsTest, AnOpenTransactionHoldsTheLastStableOffsetAfterEveryKind
   for (const bool clean : {true, false, true}) {
     SCOPED_TRACE(clean);
     if (clean) {
-      value_of(log_->close(now));
+      value_of(log_->close());
     }
     reopen(clean);
     EXPECT_EQ(stable(), 2);
@@ -115,7 +115,7 @@ TEST_F(TransactionsTest, AMarkerThatMayBeLostStillCountsForNothingAfterARestart)
   commit(ann);  // 4
   for (const bool clean : {true, false}) {
     SCOPED_TRACE(clean);
-    value_of(clean ? log_->close(now) : log_->checkpoint(now));
+    value_of(clean ? log_->close() : log_->checkpoint(now));
     options_.high_watermark = 4;
     reopen(clean);
     EXPECT_EQ(stable(4), 2);
@@ -341,9 +341,9 @@ class TransactionsModel : public TransactionsTest, public testing::WithParamInte
   void restart(SeededRandom& random) {
     const uint64_t way = random.below(3);
     if (way == 0) {
-      value_of(log_->close(now));
+      value_of(log_->close());
     } else if (way == 1) {
-      value_of(log_->checkpoint(now));
+      value_of(log_->checkpoint());
     } else {
       files_.power_loss(random);
     }

@@ -188,7 +188,7 @@ TEST_F(FutureReplicaTest, ProducersAndEpochsComeAlong) {
   log_->begin_leader_epoch(5);
   begin();
   copy_all();
-  value_of(future_->log().take_over(*log_, now));
+  value_of(future_->log().take_over(*log_));
   value_of(future_->log().rename_directory("orders-0"));
   EXPECT_EQ(value_of(future_->log().end_of_epoch(4)), (OffsetAndEpoch{24, 1}));
   EXPECT_EQ(value_of(future_->log().producers()).size(), 1u);
