@@ -1,0 +1,105 @@
+"""The parts of the twin test that need no broker: histories, the comparison, and shortening."""
+
+import subprocess
+import sys
+
+import pytest
+
+from twin import search
+from twin.compare import MISSING, causes, differences
+from twin.generate import generate
+from twin.history import DAY_MS, History, Record, step
+from twin.session import Session
+from twin.shrink import Shrinker
+
+START_MS = 1_800_000_000_000
+
+
+def test_a_seed_gives_the_same_history_in_every_process(request):
+    command = [sys.executable, "-m", "twin.search", "--print", "--seed", "7"]
+    for hash_seed in ("1", "2"):
+        printed = subprocess.check_output(command, cwd=request.path.parents[1], env={"PYTHONHASHSEED": hash_seed})
+        assert printed.decode() == f"{generate(7)}\n"
+    assert generate(7).steps != generate(10).steps
+
+
+def test_a_few_seeds_reach_every_action_and_codec():
+    steps = [one for seed in range(12) for one in generate(seed).steps]
+    actions = "create alter add_partitions clean retain delete_records restart look pause"
+    actions += " init bump produce retry commit_offset end"
+    assert {one.action for one in steps} == set(actions.split())
+    assert {one.arguments.get("codec") for one in steps} == {None, "none", "gzip", "snappy", "lz4", "zstd"}
+
+
+def test_each_seed_is_played_once_with_others_that_need_the_same_brokers():
+    rounds = list(search.rounds(map(generate, range(200))))
+    assert sorted(history.seed for one in rounds for history in one) == list(range(200))
+    assert [len({(history.transaction_version, history.restarts) for history in one}) for one in rounds] == [1] * 9
+
+
+def test_differences_come_in_the_order_of_the_history():
+    same = {(1, "EndTxn", "answer"): {"error": 0, "epoch": 1}}
+    ours = same | {(9, "batch", "a-0 at 4"): {"records": []}, (3, "EndTxn", "answer"): {"error": 90, "epoch": 2}}
+    theirs = same | {(3, "EndTxn", "answer"): {"error": 0, "epoch": 2}, (5, "batch", "a-0 at 7"): {"records": []}}
+    assert differences(ours, ours) == []
+    assert [(one.step, one.signature, one.ours) for one in differences(ours, theirs)] == [
+        (3, "EndTxn: error 90 instead of 0", 90),
+        (5, "batch: only on Apache Kafka", MISSING),
+        (9, "batch: only on kraftlab", {"records": []}),
+    ]
+
+
+def test_two_plays_that_are_stuck_alike_do_not_pass():
+    stuck = {(2, "stuck", "the play"): {"reason": "no answer"}}
+    assert len(differences(stuck, stuck)) == 1
+
+
+@pytest.mark.parametrize(
+    ("ours", "count"), [("<a>-0 has 2 partitions, not 1", 0), ("<a>-0 has too many", 1), ("<b>-0: 1, 2", 1), (None, 1)]
+)
+def test_a_message_must_have_the_facts_but_not_the_words(ours, count):
+    def answer(message):
+        return {(0, "CreatePartitions", "answer"): {"error": 37, "message": message}}
+
+    assert len(differences(answer(ours), answer("1 is below 2 in <a>-0"))) == count
+
+
+def test_a_wrong_message_does_not_hide_the_next_cause():
+    def answers(*values):
+        return {(n, "Produce", "answer"): {"error": 87, field: value} for n, (field, value) in enumerate(values)}
+
+    found = differences(
+        answers(("message", "1"), ("message", "1"), ("offset", 1), ("log_start", 1)),
+        answers(("message", "2"), ("message", "2"), ("offset", 2), ("log_start", 2)),
+    )
+    assert [one.step for one in causes(found)] == [0, 2]
+
+
+def test_only_the_times_of_the_brokers_clock_are_blurred():
+    session = Session(None, "seed1.0.", START_MS)
+    times = (START_MS + 1, START_MS + 90_000, START_MS + DAY_MS + 5, START_MS - 59_999, START_MS - 59_998, -1)
+    assert [session.time(one) for one in times] == ["clock", "clock", "clock+1d", "-1m+1", "-1m+2", -1]
+    assert [session.producer(one) for one in (1007, 3, 1007, -1)] == ["P0", "P1", "P0", None]
+    assert session.message(f"producer 3 in seed1.0.a-0 at {START_MS}") == "producer <P1> in <a>-0 at <clock>"
+
+
+def test_a_history_is_shortened_to_the_steps_and_records_that_matter():
+    needle, hay = Record("needle", 1, "-1m"), Record("hay", 1, "-1m")
+    cause, effect = step("produce", topic="a", records=[hay, needle, hay]), step("clean", topic="a", merge=None)
+    steps = generate(3).steps
+    history = History(3, 0, (*steps[:20], cause, *steps[20:-20], effect, *steps[-20:]))
+
+    def difference(candidate):
+        if effect in candidate.steps and any(needle in one.arguments.get("records", ()) for one in candidate.steps):
+            return differences({(candidate.steps.index(effect), "batch", ""): {"count": 0}}, {})[0]
+        return None
+
+    short, there = Shrinker(history, difference(history), lambda many: list(map(difference, many)), 600).shrink()
+    assert short.steps == (step("produce", topic="a", records=[needle]), effect)
+    assert there.step == 1
+
+
+def test_shortening_ends_when_its_time_is_over():
+    history = generate(3)
+    [difference] = differences({(len(history.steps), "batch", ""): {"count": 0}}, {})
+    assert Shrinker(history, difference, lambda _: pytest.fail("it plays on"), 0).shrink() == (history, difference)

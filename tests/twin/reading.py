@@ -1,0 +1,57 @@
+"""Lets the stock clients read the logs that the histories have left."""
+
+from twin import observe
+from twin.clients import Read
+from twin.parallel import for_each
+from twin.session import EARLIEST, LATEST
+
+CLIENTS_AT_A_TIME = 2  # while one waits for a read that hangs, the other works
+
+
+def reads_of(player):
+    """{subject: Read}, from the start and from the middle. A read ends with the last record that it can see."""
+    session, reads = player.session, {}
+    for topic, partitions in player.topics.partitions.items():
+        for partition in range(partitions):
+            start, end = session.offset(topic, partition, EARLIEST), session.offset(topic, partition, LATEST)
+            for isolation, committed in (("read_uncommitted", False), ("read_committed", True)):
+                visible = observe.visible_offsets(observe.fetch_all(session, topic, partition, start, committed))
+                for offset in (start, (start + end) // 2):
+                    if visible and offset <= visible[-1]:
+                        read = Read(session.name(topic), partition, committed, offset, visible[-1])
+                        reads[f"{topic}-{partition} {isolation} from {offset}"] = read
+    session.close()
+    return reads
+
+
+def read_with(clients, client, tasks):
+    """A task is a subject, and a session and a Read for each broker. Returns both brokers' ends for each task."""
+
+    def read_on(side):
+        sessions, reads = zip(*(sides[side] for _, sides in tasks), strict=True)
+        outcomes = clients.read(client, sessions[0].node, reads)
+        for (subject, _), session, (records, end) in zip(tasks, sessions, outcomes, strict=True):
+            records = [(offset, session.time(timestamp), *rest) for offset, timestamp, *rest in records]
+            session.observe(client, subject, end=session.message(end), records=records)
+        return [end for _, end in outcomes]
+
+    return list(zip(*for_each(read_on, (0, 1)), strict=True)) if tasks else []
+
+
+def read_all(twins, clients):
+    """`twins`: the two players of each history. A read that only one broker offers is a difference already."""
+    tasks = []
+    for twin in twins:
+        if not any(player.stuck for player in twin):
+            ours, theirs = map(reads_of, twin)
+            both = [subject for subject in theirs if subject in ours]
+            tasks += [(one, ((twin[0].session, ours[one]), (twin[1].session, theirs[one]))) for one in both]
+
+    def read_twice(client):
+        """A busy machine looks like a hang, so reads that end differently are repeated, with few beside them."""
+        ends = read_with(clients, client, tasks)
+        if len(twins) > 1 and len(clients.names) > 1 and ends and all(theirs != "complete" for _, theirs in ends):
+            raise RuntimeError(f"{client} read nothing from Apache Kafka, so it shows nothing: {ends[0][1]}")
+        read_with(clients, client, [task for task, end in zip(tasks, ends, strict=True) if end[0] != end[1]])
+
+    for_each(read_twice, clients.names, CLIENTS_AT_A_TIME)

@@ -1,0 +1,151 @@
+"""The steps of an administrator. Each returns when the broker has done all that follows from it.
+
+The brokers' defaults hold back compaction and retention (pair.py). `clean` and `retain` lift that for one topic,
+wait for the result, and restore it. So both brokers clean the same log, the same number of times.
+"""
+
+import itertools
+import time
+
+from twin.batches import HEADER
+from twin.log_files import LogFiles
+from twin.session import EARLIEST, LATEST, wait
+
+TOPIC, SET, DELETE = 2, 0, 1
+STORING_S_MAX = 20
+
+
+class Topics:
+    """A step for a topic that no `create` has made is skipped: a shortened history may have such steps."""
+
+    def __init__(self, session):
+        self.session = session
+        self.partitions = {}  # topic: how many
+        self.settings = {}  # topic: {name: value}
+        self.log_changes = 0  # by cleaning, retention or DeleteRecords
+        self.changes = itertools.count(10**9)
+
+    def logs(self, topic):
+        name = self.session.name(topic)
+        return [LogFiles(self.session.node, name, partition) for partition in range(self.partitions[topic])]
+
+    def has_policy(self, topic, policy):
+        return policy in (self.settings[topic].get("cleanup.policy") or "delete")
+
+    def observe_result(self, api, result):
+        message = self.session.message(result["ErrorMessage"])
+        self.session.observe(api, "answer", error=result["ErrorCode"], message=message)
+        return result["ErrorCode"] == 0
+
+    def wait_for_leaders(self, topic):
+        for partition in range(self.partitions[topic]):
+            wait(lambda p=partition: self.session.offset(topic, p, LATEST) >= 0, f"{topic}-{partition} has a leader")
+
+    def wait_for_stored_starts(self):
+        """A broker stores a log start some time after DeleteRecords, and a crash before that brings records back.
+        If it does not store it at all, the comparison after the crash shows that."""
+        logs = [(topic, log) for topic in self.partitions for log in self.logs(topic)]
+        starts = {log: self.session.offset(topic, log.partition, EARLIEST) for topic, log in logs}
+        deadline = time.monotonic() + STORING_S_MAX
+
+        def stored():
+            return all(log.has_stored_start(start) for log, start in starts.items())
+
+        wait(lambda: stored() or time.monotonic() > deadline, "the log starts are stored", 0.3)
+
+    # ---- Settings ----
+
+    def send_settings(self, topic, settings):
+        configs = [
+            {"Name": name, "ConfigOperation": DELETE}
+            if value is None
+            else {"Name": name, "ConfigOperation": SET, "Value": str(value)}
+            for name, value in settings.items()
+        ]
+        resource = {"ResourceType": TOPIC, "ResourceName": self.session.name(topic), "Configs": configs}
+        return self.session.ask("IncrementalAlterConfigs", 1, Resources=[resource])["Responses"][0]
+
+    def wait_until_applied(self, topic):
+        """A broker describes a change a moment before its logs have it, but takes changes in order. So the logs have
+        a change when the broker describes one that was made after it had described another."""
+        resource = {"ResourceType": TOPIC, "ResourceName": self.session.name(topic)}
+        resource["ConfigurationKeys"] = ["flush.messages"]
+
+        def described():
+            return self.session.ask("DescribeConfigs", 4, Resources=[resource])["Results"][0]["Configs"][0]["Value"]
+
+        for change in itertools.islice(self.changes, 2):
+            self.send_settings(topic, {"flush.messages": change})
+            wait(lambda change=change: described() == str(change), "the broker has the new settings", 0.02)
+
+    def while_set(self, topic, settings, condition, what):
+        result = self.send_settings(topic, settings)
+        assert result["ErrorCode"] == 0, f"{settings} is refused: {result['ErrorMessage']}"
+        self.log_changes += 1
+        wait(condition, what, 0.1)
+        self.send_settings(topic, {name: self.settings[topic].get(name) for name in settings})
+        self.wait_until_applied(topic)
+
+    # ---- Steps ----
+
+    def create(self, topic, partitions, settings):
+        configs = [{"Name": name, "Value": str(value)} for name, value in settings.items()]
+        new = {
+            "Name": self.session.name(topic),
+            "NumPartitions": partitions,
+            "ReplicationFactor": 1,
+            "Configs": configs,
+        }
+        answer = self.session.ask("CreateTopics", 7, Topics=[new], timeoutMs=60_000)
+        if self.observe_result("CreateTopics", answer["Topics"][0]):
+            self.partitions[topic], self.settings[topic] = partitions, dict(settings)
+            self.wait_for_leaders(topic)
+
+    def alter(self, topic, settings):
+        if self.observe_result("IncrementalAlterConfigs", self.send_settings(topic, settings)):
+            self.settings[topic] |= settings
+            self.wait_until_applied(topic)
+
+    def add_partitions(self, topic, count):
+        wanted = [{"Name": self.session.name(topic), "Count": count}]
+        answer = self.session.ask("CreatePartitions", 3, Topics=wanted, TimeoutMs=60_000)
+        if self.observe_result("CreatePartitions", answer["Results"][0]):
+            self.partitions[topic] = count
+            self.wait_for_leaders(topic)
+
+    def delete_records(self, topic, partition, percent):
+        session = self.session
+        start, end = session.offset(topic, partition, EARLIEST), session.offset(topic, partition, LATEST)
+        offset = LATEST if percent == 100 else start + (end - start) * percent // 100
+        wanted = [{"Name": session.name(topic), "Partitions": [{"PartitionIndex": partition, "Offset": offset}]}]
+        result = session.ask("DeleteRecords", 2, Topics=wanted, TimeoutMs=60_000)["Topics"][0]["Partitions"][0]
+        session.observe("DeleteRecords", "answer", error=result["ErrorCode"], log_start=result["LowWatermark"])
+        if result["ErrorCode"] == 0:
+            self.log_changes += 1
+            log = self.logs(topic)[partition]
+            wait(lambda: log.has_nothing_below(result["LowWatermark"]), "segments below the log start go", 0.1)
+
+    def clean(self, topic, merge, lag_ms=0):
+        """One cleaning. It merges all segments or none: their sizes depend on the compressor, so no limit in between
+        would give the same groups."""
+        if not self.has_policy(topic, "compact"):
+            return
+        goals = {}
+        for log in self.logs(topic):
+            start = self.session.offset(topic, log.partition, EARLIEST)
+            stable = self.session.offset(topic, log.partition, LATEST, committed=True)
+            goals[log] = log.cleaning_goal(start, stable, lag_ms)
+        settings = {"min.compaction.lag.ms": lag_ms, "internal.segment.bytes": 2**30 if merge else HEADER.size}
+        if any(goals.values()):
+            self.while_set(
+                topic, settings, lambda: all(log.cleaned_to() >= goal for log, goal in goals.items()), "a cleaning"
+            )
+
+    def retain(self, topic, ms=None, size=None):
+        logs = self.logs(topic)
+
+        def done():
+            return not self.has_policy(topic, "delete") or all(log.is_within(ms, size) for log in logs)
+
+        if not done():
+            self.while_set(topic, {"retention.ms": ms, "retention.bytes": size}, done, "retention removes segments")
