@@ -8,7 +8,7 @@
 
 #include "broker/base/printable.h"
 #include "broker/evidence/format.h"
-#include "labs/common/rule.h"
+#include "labs/common/recorded_run.h"
 #include "labs/common/seal.h"
 #include "labs/common/text_file.h"
 
@@ -20,8 +20,8 @@ namespace fs = std::filesystem;
 constexpr int depth_max = 8;
 constexpr size_t entries_max = 20'000;       // of one learner's folder
 constexpr uintmax_t program_max = 1u << 20;  // nobody writes a longer program for a lab
-constexpr std::array verdicts_by_rank = {"PASS",      "FAIL",         "FORGED",
-                                         "CUT SHORT", "INCONCLUSIVE", "NOT RUN"};
+constexpr std::array verdicts_by_rank = {
+    "PASS", "PASSED EARLIER", "FAIL", "FORGED", "CUT SHORT", "INCONCLUSIVE", "NOT RUN"};
 
 bool is_plain_file(const fs::directory_entry& entry) {
   std::error_code error;
@@ -82,7 +82,8 @@ class Finder {
 };
 
 size_t rank_of(const HandedIn& row) {
-  return static_cast<size_t>(std::ranges::find(verdicts_by_rank, row.verdict) -
+  const std::string_view verdict = row.passed_earlier ? "PASSED EARLIER" : row.verdict.c_str();
+  return static_cast<size_t>(std::ranges::find(verdicts_by_rank, verdict) -
                              verdicts_by_rank.begin());
 }
 
@@ -153,17 +154,17 @@ HandedIn judge_evidence(const fs::path& file) {
     return refused(std::move(row), "CUT SHORT",
                    "the evidence file has no end: the copy or the run was interrupted");
   }
+  if (condition == Condition::Unsealed && !history) {
+    return refused(std::move(row), "INCONCLUSIVE", kafka::printable(history.error().message));
+  }
   if (condition == Condition::Edited || !history) {
     return refused(std::move(row), "FORGED",
                    "the evidence file was edited after its run: its seal does not match");
   }
-  if (!has_data_of_its_seed(history->run)) {
-    return refused(std::move(row), "FORGED",
-                   fmt::format("its data does not match seed {}: it was edited, or another version "
-                               "of the lab created it",
-                               row.seed));
+  const Verdict verdict = judge_recorded(*history, file, "");
+  if (origin_of(*history) == Origin::OtherData) {
+    return refused(std::move(row), "FORGED", verdict.trouble);
   }
-  const Verdict verdict = judge(*history, "");
   row.verdict = name(verdict.outcome);
   if (const Finding* finding = verdict.decisive(); finding != nullptr) {
     row.rule = finding->rule;
@@ -171,6 +172,10 @@ HandedIn judge_evidence(const fs::path& file) {
   if (!verdict.trouble.empty()) {
     row.notes.push_back(kafka::printable(verdict.trouble));
   }
+  if (condition == Condition::Unsealed && !verdict.has_other_data) {
+    row.notes.emplace_back(unsealed_note);
+  }
+  row.passed_earlier = verdict.recorded_outcome == name(Outcome::Pass);
   return row;
 }
 

@@ -36,6 +36,7 @@ struct HandedIn {
   std::filesystem::path solution;  // the folder with `run`; empty: not handed in
   Fingerprint program;             // of the code that the learner added to the starter
   std::string files;               // the same as text, to find copies of short programs
+  bool passed_earlier = false;     // by a version of the lab with another task
 };
 
 // `lab`: for programs whose folder does not name one; empty: they are ignored.

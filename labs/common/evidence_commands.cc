@@ -11,7 +11,7 @@
 #include "labs/common/check.h"
 #include "labs/common/command_kit.h"
 #include "labs/common/commands.h"
-#include "labs/common/rule.h"
+#include "labs/common/recorded_run.h"
 #include "labs/common/run_document.h"
 #include "labs/common/seal.h"
 #include "labs/common/story.h"
@@ -80,7 +80,7 @@ class EvidenceReader {
       telling_.insert(call.exchange->frame);
     }
     // A verdict can name a routine request, such as a Fetch that returned no records.
-    const Verdict verdict = judge(history, "");
+    const Verdict verdict = judge_recorded(history, {}, "");
     if (const Finding* finding = verdict.decisive()) {
       for (const uint64_t frame : frames_of(*finding)) {
         telling_.insert(frame);
@@ -156,7 +156,7 @@ class EvidenceReader {
 Verdict judge_file(const Places& places, const History& history, const fs::path& file,
                    const std::string& run) {
   const std::string folder = fs::absolute(file).parent_path().filename().string();
-  Verdict verdict = judge(history, file.filename() == "evidence" ? folder : run);
+  Verdict verdict = judge_recorded(history, file, file.filename() == "evidence" ? folder : run);
   if (auto lab = find(places, verdict.lab)) {
     verdict.title = lab->name;
   }
@@ -249,18 +249,21 @@ int verify_run(const Places& places, const std::string& file, const GradeOptions
   if (!history) {
     return refuse(history.error().message, options.json);
   }
-  if (condition_of(bytes) == Condition::Edited) {
+  const Condition condition = condition_of(bytes);
+  if (condition == Condition::Edited) {
     return refuse("the seal of the evidence file does not match: the file was edited after the run",
                   options.json);
   }
-  if (!has_data_of_its_seed(history->run)) {
-    return refuse(fmt::format("the file's data does not match lab {} with seed {}: it was edited, "
-                              "or another version of the lab created it",
-                              history->run.lab, history->run.seed),
-                  options.json);
+  const Origin origin = origin_of(*history);
+  if (origin == Origin::OtherData) {
+    return refuse(judge_recorded(*history, *evidence, "").trouble, options.json);
+  }
+  if (condition == Condition::Unsealed) {
+    fmt::print(stderr, "lab: {}\n", unsealed_note);
   }
   const int judged = replay_run(places, file, options.json);
-  if (!options.seed || judged == exit_status(Outcome::Inconclusive)) {
+  const bool is_same_task = origin == Origin::SameTask;
+  if (!options.seed || (is_same_task && judged == exit_status(Outcome::Inconclusive))) {
     return judged;
   }
   if (options.solution.empty()) {
@@ -271,7 +274,7 @@ int verify_run(const Places& places, const std::string& file, const GradeOptions
   same.sandbox = true;
   same.engine = history->run.engine.empty() ? options.engine : history->run.engine;
   const int again = grade_lab(places, history->run.lab, same);
-  return judged != 0 ? judged : again;
+  return is_same_task && judged != 0 ? judged : again;
 }
 
 }  // namespace kraftlab

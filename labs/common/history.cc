@@ -8,6 +8,7 @@
 
 #include "broker/evidence/format.h"
 #include "labs/common/run_entries.h"
+#include "labs/common/seal.h"
 #include "protocol/inspect.h"
 
 namespace kraftlab {
@@ -118,6 +119,7 @@ Result<History> read_history(const std::vector<evidence::Entry>& entries) {
     } else if (entry.type == evidence::Type::End) {
       auto end = TRY(parse_run_end(entry.text));
       history.end = std::move(end);
+      history.is_sealed = has_seal(entry.text);
     }
   }
   return history;

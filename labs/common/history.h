@@ -21,6 +21,7 @@ using kafka::evidence::ProgramState;
 struct History : kafka::evidence::History {
   RunData run;
   std::optional<RunEnd> end;  // none: the run was cut short
+  bool is_sealed = false;     // its end has a seal, as it has in all but the earliest versions
 
   // The exchange that set off the n-th planned fault; nullptr when it did not fire.
   const Exchange* fault(size_t n) const;

@@ -42,6 +42,12 @@ Passed Progress::first_pass(const std::string& lab) const {
   return {};
 }
 
+bool Progress::passed_with(const std::string& lab, const std::string& run_id) const {
+  return std::ranges::any_of(rows_, [&](const auto& row) {
+    return row.size() > 3 && row[0] == "passed" && row[1] == lab && row[3] == run_id;
+  });
+}
+
 int Progress::hints_read(const std::string& lab) const {
   int most = 0;
   for (const auto& row : rows_) {

@@ -27,6 +27,7 @@ class Progress {
 
   bool passed(const std::string& lab) const { return !first_pass(lab).at.empty(); }
   Passed first_pass(const std::string& lab) const;
+  bool passed_with(const std::string& lab, const std::string& run_id) const;
   int hints_read(const std::string& lab) const;
 
   // Both write the file at once; false when it cannot be written.

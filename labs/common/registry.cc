@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <stdexcept>
 
 #include "labs/01_first_message/rules.h"
 #include "labs/02_first_program/rules.h"
@@ -86,6 +87,16 @@ void note_cut_request(const History& history, Verdict& verdict) {
   }
 }
 
+// A file may lack what every real run has: an entry that another refers to, a part of a request.
+Finding finding_of(const Rule& rule, const History& history) {
+  try {
+    return rule.check(history);
+  } catch (const std::logic_error&) {  // at(), substr() and stoi()
+    return {.outcome = Outcome::Inconclusive,
+            .saw = fmt::format("the evidence lacks something that rule {} needs", rule.id)};
+  }
+}
+
 struct OddEnd {
   std::string text;
   bool is_crash = false;
@@ -125,7 +136,7 @@ OddEnd odd_end(const History& history) {
 bool is_settled(const History& history) {
   const LabCode* lab = find_lab(history.run.lab);
   for (size_t i = 0; lab != nullptr && i < lab->rules.size(); ++i) {
-    const Finding finding = lab->rules[i].check(history);
+    const Finding finding = finding_of(lab->rules[i], history);
     if (finding.outcome != Outcome::Pass) {
       return finding.final;
     }
@@ -160,7 +171,7 @@ Verdict judge(const History& history, std::string run_id) {
   } else {
     verdict.outcome = Outcome::Pass;
     for (const Rule& rule : lab->rules) {
-      Finding finding = rule.check(history);
+      Finding finding = finding_of(rule, history);
       finding.rule = rule.id;
       finding.sentence = rule.sentence;
       const bool decides = verdict.outcome == Outcome::Pass && finding.outcome != Outcome::Pass;

@@ -40,7 +40,8 @@ std::string to_json(const RunData& data) {
                         {"topics", topics},      {"faults", data.faults},
                         {"acts", data.acts},     {"together", data.together},
                         {"broker", data.broker}, {"compose", data.compose},
-                        {"engine", data.engine}, {"nodes", data.nodes}}
+                        {"engine", data.engine}, {"nodes", data.nodes},
+                        {"sealed", true}}  // so that nobody can remove the seal unnoticed
       .dump();
 }
 

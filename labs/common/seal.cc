@@ -5,7 +5,6 @@
 
 #include "broker/core/controller/sha2.h"
 #include "broker/evidence/format.h"
-#include "labs/common/rule.h"
 
 namespace kraftlab {
 namespace {
@@ -42,6 +41,13 @@ size_t last_entry(std::string_view file) {
   return next == file.size() ? last : std::string_view::npos;
 }
 
+// Only versions that seal their files write these keys into the first entry, the run's description.
+bool must_have_seal(std::string_view file) {
+  const size_t first = evidence::magic.size();
+  const std::string_view run = file.substr(first + length_bytes, length_at(file, first));
+  return run.contains(R"("sealed":)") || run.contains(R"("unbatched":)");
+}
+
 }  // namespace
 
 std::string sealed_end(std::string_view bytes, const RunEnd& end) {
@@ -54,6 +60,10 @@ std::string sealed_end(std::string_view bytes, const RunEnd& end) {
   return evidence::encode(entry);
 }
 
+bool has_seal(std::string_view end) {
+  return end.contains(seal_mark);
+}
+
 Condition condition_of(std::string_view file) {
   const size_t last = last_entry(file);
   if (last == std::string_view::npos ||
@@ -63,22 +73,12 @@ Condition condition_of(std::string_view file) {
   const std::string_view json = file.substr(last + length_bytes + 1);
   const size_t mark = json.rfind(seal_mark);
   if (mark == std::string_view::npos) {
-    return Condition::Edited;
+    return must_have_seal(file) ? Condition::Edited : Condition::Unsealed;
   }
   const std::string plain = std::string(json.substr(0, mark)) + "}";
   const std::string_view seal = json.substr(mark + seal_mark.size());
   return seal == seal_of(file.substr(0, last), plain) + "\"}" ? Condition::Whole
                                                               : Condition::Edited;
-}
-
-bool has_data_of_its_seed(const RunData& data) {
-  const LabCode* lab = find_lab(data.lab);
-  if (lab == nullptr) {
-    return true;
-  }
-  RunData made = lab->make_data(data.seed);
-  made.engine = data.engine;
-  return made == data;
 }
 
 }  // namespace kraftlab

@@ -14,15 +14,18 @@
 
 namespace kraftlab {
 
-enum class Condition { Whole, CutShort, Edited };
+// Unsealed: from a version that made no seals, so nothing shows whether it was edited.
+enum class Condition { Whole, Unsealed, CutShort, Edited };
+
+inline constexpr std::string_view unsealed_note =
+    "an earlier version recorded this run without a seal; to be sure, use --secret-seed";
 
 // The last entry for a file that so far has these bytes.
 std::string sealed_end(std::string_view bytes, const RunEnd& end);
 
-Condition condition_of(std::string_view evidence_file);
+// Of the text of an end entry.
+bool has_seal(std::string_view end);
 
-// True if this version of the lab creates the same data from the seed. Also true for an unknown lab,
-// which the verdict reports.
-bool has_data_of_its_seed(const RunData& data);
+Condition condition_of(std::string_view evidence_file);
 
 }  // namespace kraftlab

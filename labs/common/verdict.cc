@@ -120,6 +120,16 @@ std::string render_fail(const Verdict& verdict, const Finding& finding, const St
   return out;
 }
 
+std::string next_after_inconclusive(const Verdict& verdict) {
+  if (verdict.has_other_data) {
+    return fmt::format("./lab grade {} makes a new run; a lab that you have passed stays passed",
+                       verdict.lab);
+  }
+  return verdict.yours_to_mend
+             ? "change that, or the grader cannot see what your program does"
+             : "this is a problem in the grader, not in your solution; run the same command again";
+}
+
 nlohmann::json records_of(const Finding& finding) {
   nlohmann::json records = nlohmann::json::array();
   for (const FoundRecord& record : finding.records) {
@@ -202,11 +212,7 @@ std::string render(const Verdict& verdict, const Style& style,
   std::string out = fmt::format("{}INCONCLUSIVE{}  {} {}   seed {}\n", begin, end, verdict.lab,
                                 verdict.title, verdict.seed);
   add_line(out, style, word(style, "why"), finding != nullptr ? finding->saw : verdict.trouble);
-  add_line(out, style, word(style, "next"),
-           word(style, verdict.yours_to_mend
-                           ? "change that, or the grader cannot see what your program does"
-                           : "this is a problem in the grader, not in your solution; run the same "
-                             "command again"));
+  add_line(out, style, word(style, "next"), word(style, next_after_inconclusive(verdict)));
   add_more(out, style, more);
   return out;
 }
@@ -231,6 +237,7 @@ std::string to_json(const Verdict& verdict) {
                         {"seed", verdict.seed},
                         {"run", verdict.run_id},
                         {"outcome", name(verdict.outcome)},
+                        {"recorded_outcome", verdict.recorded_outcome},
                         {"trouble", verdict.trouble},
                         {"program", verdict.program},
                         {"findings", findings}}
