@@ -4,9 +4,9 @@ import pathlib
 import tarfile
 
 import pytest
-from twin import clients
 
 from kit import compacted_topics, nodes
+from twin import clients
 
 RELEASED = pathlib.Path(__file__).parents[1] / "released/fa9b8ab/compacted_logs.tar.xz"
 LAST_PRICE = 4999
