@@ -1,5 +1,5 @@
-# shellcheck shell=bash disable=SC2154  # the caller sets $root, $build and $state
-# Apache Kafka's jars and the Python clients, for tests/run and ./lab twin.
+# shellcheck shell=bash disable=SC2154  # tests/run sets $root, $build and $state
+# Apache Kafka's jars and the Python clients.
 
 source "$root/tests/kit/install.sh"
 
