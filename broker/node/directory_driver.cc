@@ -4,6 +4,7 @@
 
 #include "broker/core/controller/features.h"
 #include "broker/core/controller/image.h"
+#include "broker/core/controller/partition_change.h"
 #include "broker/core/replica/partition.h"
 #include "broker/node/node.h"
 #include "broker/node/to_controller.h"
@@ -19,7 +20,9 @@ const Storage::Directory* DirectoryDriver::announced(const Partition& replica) c
 
 void DirectoryDriver::on_assigned(const Partition& replica, const Uuid& assigned) {
   const Storage::Directory* directory = announced(replica);
-  if (storage_.directories().size() > 1 && directory != nullptr) {
+  // With one directory, the controller needs to hear only that it knows another id for it.
+  const bool may_differ = storage_.directories().size() > 1 || !is_reserved_directory(assigned);
+  if (may_differ && directory != nullptr) {
     reports_.note(replica.key(), directory->properties.directory_id, assigned);
   }
 }

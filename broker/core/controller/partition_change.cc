@@ -86,8 +86,13 @@ class Change {
     }
   }
 
+  // A replica that is found in another directory may lead at once. Apache Kafka's brokers report
+  // that while they are still fenced, so there the unfencing elects it.
   bool is_alive(int32_t id) const {
-    return contains(partition_.replicas, id) && rules_.can_lead(id, directory_of(partition_, id));
+    const auto found_in = target_.directories.find(id);
+    return contains(partition_.replicas, id) &&
+           (rules_.can_lead(id, directory_of(partition_, id)) ||
+            (found_in != target_.directories.end() && rules_.can_lead(id, found_in->second)));
   }
   bool is_valid(int32_t id) const {
     return (contains(isr_, id) || (isr_.empty() && contains(elr_, id))) && is_alive(id);
