@@ -220,15 +220,16 @@ def logs_of(broker, subjects, starts):
     """For each subject, its records in __transaction_state, and its batches and markers in the other logs."""
     by_id = {subject.id: subject for subject in subjects}
     logs = {subject.id: [] for subject in subjects}
-    last_value = {}
     for found in broker.client.batches(STATE_TOPIC, starts[STATE_TOPIC]):
         starts[STATE_TOPIC] = found.next_offset
         for record in found:
             name = record.key[4:].decode()
-            # This broker stores an unchanged state again before it judges an EndTxn by it (rules.cc).
-            if name in by_id and last_value.get(name) != record.value:
-                logs[name].append(stored_value(record.value, by_id[name]))
-            last_value[name] = record.value
+            if name not in by_id:
+                continue
+            # Repeats count once: this broker stores an unchanged state before it judges an EndTxn by it (rules.cc).
+            value = stored_value(record.value, by_id[name])
+            if logs[name][-1:] != [value]:
+                logs[name].append(value)
     by_producer = {producer_id: subject for subject in subjects for producer_id in subject.producer_ids}
     for topic in (TOPIC, OFFSETS_TOPIC):
         for found in broker.client.batches(topic, starts[topic]):
