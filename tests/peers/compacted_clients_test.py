@@ -29,7 +29,7 @@ def compacted(request, tmp_path_factory):
 
 def offsets_read_by(name, node, read):
     reader = clients.Clients({name: clients.prepare(name)})
-    records, end = reader.read(name, node, {"all": read})["all"]
+    [(records, end)] = reader.read(name, node, [read])
     assert end == "complete"
     return [record[0] for record in records]
 

@@ -43,14 +43,13 @@ void show_nodes(Cluster& cluster, std::vector<std::string>& story) {
       story.push_back(fmt::format("node {} is down", id));
       continue;
     }
-    machine.node->replicas().for_each([&, node = machine.node.get()](Partition& partition) {
+    machine.node->replicas().for_each([&](Partition& partition) {
       std::string line = fmt::format(
           "node {} {:<22} leader {} epoch {:<3} ISR {} high watermark {:<5} log end {:<5}", id,
           to_string(partition.name()), partition.leader(), partition.leader_epoch(),
           partition.isr().committed(), partition.high_watermark(),
           partition.log().log_end_offset());
-      const auto producers =
-          partition.log().producers(node->now_ms()).value_or(std::vector<ProducerInfo>{});
+      const auto producers = partition.log().producers().value_or(std::vector<ProducerInfo>{});
       for (const ProducerInfo& producer : producers) {
         line += fmt::format(" [producer {}: to {} ]", producer.producer_id, producer.last_sequence);
       }

@@ -124,7 +124,7 @@ TEST_P(KraftQuorum, ACleanStopHandsOverAtOnce) {
   EXPECT_FALSE(quorum.kraft(first).handed_over());
   ASSERT_TRUE(quorum.run_until([&] { return quorum.kraft(first).handed_over(); }));
   EXPECT_LT(quorum.now_ms_ - asked_ms, 200);
-  must(quorum.kraft(first).close(quorum.now_ms_));
+  must(quorum.kraft(first).close());
 }
 
 INSTANTIATE_TEST_SUITE_P(Voters, KraftQuorum, ::testing::Bool(),

@@ -154,7 +154,7 @@ TEST_F(ProducerStateTest, OnlyTheCheckForgetsAProducer) {
   produce(0, 0);
   const TimeMs later = now + 2 * config_->producer_id_expiration_ms;
   config_->retention_ms = -1;
-  EXPECT_TRUE(log_->checkpoint(later));
+  EXPECT_TRUE(log_->checkpoint());
   EXPECT_TRUE(log_->apply_retention(later, 1));
   EXPECT_EQ(value_of(log_->producers()).size(), 1u);
   EXPECT_TRUE(produce(0, 0).duplicate);

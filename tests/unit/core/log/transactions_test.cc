@@ -115,7 +115,7 @@ TEST_F(TransactionsTest, AMarkerThatMayBeLostStillCountsForNothingAfterARestart)
   commit(ann);  // 4
   for (const bool clean : {true, false}) {
     SCOPED_TRACE(clean);
-    value_of(clean ? log_->close() : log_->checkpoint(now));
+    value_of(clean ? log_->close() : log_->checkpoint());
     options_.high_watermark = 4;
     reopen(clean);
     EXPECT_EQ(stable(4), 2);

@@ -51,7 +51,7 @@ TEST_F(TwoSnapshots, SnapshotsCountTowardsTheSize) {
 }
 
 TEST_F(TwoSnapshots, ASnapshotBeforeTheFirstSegmentIsRemovedAtTheStart) {
-  ASSERT_TRUE(log_->close({}));
+  ASSERT_TRUE(log_->close());
   log_.reset();
   for (const char* name : {"00000000000000000000.log", "00000000000000000001.log"}) {
     ASSERT_TRUE(files_.remove(std::string("/data/log/") + name));
