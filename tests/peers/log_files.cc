@@ -82,7 +82,7 @@ int write(const std::string& directory, uint64_t seed) {
     time += static_cast<int64_t>(random.below(10)) - 2;
     append(*log, builder.build(), i / 200, time);
   }
-  value_of(log->close({.steady = time, .wall = time}));
+  value_of(log->close());
   fmt::print("end {}\n", log->log_end_offset());
   return 0;
 }
@@ -112,7 +112,7 @@ int cat(LogOptions options) {
 int close(LogOptions options) {
   PosixFiles files(64);
   const auto log = value_of(Log::open(files, std::move(options)));
-  value_of(log->close({.steady = start_ms, .wall = start_ms}));
+  value_of(log->close());
   return 0;
 }
 
