@@ -120,11 +120,12 @@ TEST_F(OffsetsTest, ProducersAreDescribed) {
   request.topics.push_back({"t", {0, 5}});
   const auto response = connect().ask<DescribeProducersResponse>(request, 0);
   const auto& partitions = response.topics.at(0).partitions;
-  // Producer 7's last record is from 1970: it has expired.
-  ASSERT_EQ(partitions.at(0).active_producers.size(), 1u);
-  EXPECT_EQ(partitions[0].active_producers[0].producer_id, 8);
-  EXPECT_EQ(partitions[0].active_producers[0].producer_epoch, 3);
-  EXPECT_EQ(partitions[0].active_producers[0].last_sequence, 11);
+  // Producer 7's last record is from 1970, but only the regular check forgets it.
+  ASSERT_EQ(partitions.at(0).active_producers.size(), 2u);
+  EXPECT_EQ(partitions[0].active_producers[0].producer_id, 7);
+  EXPECT_EQ(partitions[0].active_producers[1].producer_id, 8);
+  EXPECT_EQ(partitions[0].active_producers[1].producer_epoch, 3);
+  EXPECT_EQ(partitions[0].active_producers[1].last_sequence, 11);
   EXPECT_EQ(static_cast<ErrorCode>(partitions.at(1).error_code),
             ErrorCode::UnknownTopicOrPartition);
 }
