@@ -1,6 +1,6 @@
 // DirectoryDriver: tells the active controller in which log directories this broker's replicas are
 // (AssignReplicasToDirs). What is told is core/replica/directory_reports.h. A broker with one
-// directory has nothing to tell.
+// directory only corrects an id that is not that directory's.
 #pragma once
 
 #include <cstdint>

@@ -177,13 +177,17 @@ bool Workload::commit_transaction() {
 }
 
 std::string Workload::find_loss() {
-  const FetchRequest fetch{
+  FetchRequest fetch{
       .topics = {{.topic_id = topic_, .partitions = {{.partition_max_bytes = 1 << 20}}}}};
   std::set<std::string> keys;
+  // An answer ends with its segment, so the next request goes on from there.
+  const auto take = [&](const RecordView& record) {
+    keys.emplace(text_of(record.key.value_or(BytesView{})));
+    fetch.topics.at(0).partitions.at(0).fetch_offset = record.offset + 1;
+  };
   const auto has_all = [&](const FetchResponse& response) {
-    const auto read = for_each_record(
-        response.responses.at(0).partitions.at(0).records.bytes,
-        [&](const RecordView& record) { keys.emplace(text_of(record.key.value_or(BytesView{}))); });
+    const auto read =
+        for_each_record(response.responses.at(0).partitions.at(0).records.bytes, take);
     return read &&
            std::ranges::all_of(acknowledged_, [&](const auto& key) { return keys.contains(key); });
   };

@@ -152,6 +152,7 @@ SourceIndex index_of_broker() {
       index.add_code(text_of_file(entry.path()));
     }
   }
+  index.add_code(text_of_file(source_folder() / "protocol/batch_validator.cc"));
   return index;
 }
 
