@@ -79,7 +79,6 @@ find_package(fmt REQUIRED)
 find_package(spdlog REQUIRED)
 find_package(Boost 1.81 REQUIRED)  # Asio and Beast: headers only
 set(CMAKE_FIND_LIBRARY_SUFFIXES .so .a)
-pkg_check_modules(RDKAFKA REQUIRED IMPORTED_TARGET rdkafka)
 pkg_check_modules(RE2 REQUIRED IMPORTED_TARGET re2)
 pkg_check_modules(YAML REQUIRED IMPORTED_TARGET yaml-cpp)  # its CMake target's name changed in 0.8
 
@@ -205,19 +204,20 @@ target_link_libraries(kafka-server PRIVATE
 
 # The tools of a first message are a program of their own, too, which stands in until all are built.
 room_sources(FIRST_TOOL_SOURCES broker/tools/absent.cc broker/tools/first_tools.cc
-             broker/tools/server_stop.cc broker/tools/storage.cc broker/tools/common broker/tools/console)
+             broker/tools/server_stop.cc broker/tools/storage.cc broker/tools/common broker/tools/console
+             broker/tools/client broker/tools/consumer broker/tools/producer)
 list(FILTER FIRST_TOOL_SOURCES EXCLUDE REGEX
-     "/(camel_case|offsets_formatter|partition_filter|replica_assignment|table|time_text|topic_filter)\\.cc$")
+     "/(camel_case|java_regex|offsets_formatter|partition_filter|replica_assignment|table|topic_filter)\\.cc$")
 room_sources(TOOL_SOURCES broker/tools)
 list(REMOVE_ITEM TOOL_SOURCES ${FIRST_TOOL_SOURCES})
 list(FILTER TOOL_SOURCES EXCLUDE REGEX "broker/tools/(first/|main\\.cc$)")
 add_library(kafka_first_tools OBJECT ${FIRST_TOOL_SOURCES} broker/io/files.cc)
 compile_together(kafka_first_tools ALL)
-target_link_libraries(kafka_first_tools PUBLIC kafka_core PkgConfig::RDKAFKA Threads::Threads
-                      PRIVATE PkgConfig::RE2)
+target_link_libraries(kafka_first_tools PUBLIC kafka_core Threads::Threads
+                      PRIVATE PkgConfig::RE2 OpenSSL::SSL ${CMAKE_DL_LIBS})
 add_library(kafka_tools STATIC ${TOOL_SOURCES})
 compile_together(kafka_tools)
-target_link_libraries(kafka_tools PUBLIC kafka_first_tools)
+target_link_libraries(kafka_tools PUBLIC kafka_first_tools PRIVATE Boost::headers)
 add_executable(kafka-first-tools broker/tools/main.cc broker/tools/first/no_more_tools.cc)
 compile_together(kafka-first-tools ALL)
 target_link_libraries(kafka-first-tools PRIVATE kafka_first_tools)

@@ -7,38 +7,20 @@
 #include <chrono>
 #include <thread>
 
-#include "broker/base/versions.h"
 #include "broker/tools/common/console.h"
-#include "broker/tools/common/text.h"
 #include "protocol/api/03_metadata.h"
 #include "protocol/api/10_find_coordinator.h"
-#include "protocol/api/18_api_versions.h"
 #include "protocol/api/60_describe_cluster.h"
 
 namespace kafka {
 
 namespace {
 
-constexpr int64_t pause_max_ms = 1000;
-constexpr int64_t dial_ms_max = 10'000;
 constexpr int64_t election_ms_max = 5'000;  // what the controllers need to elect a leader, at most
-constexpr std::string_view software_name = "kraftlab-tools";
 constexpr int8_t controller_endpoints = 2;
 
 Error from(const ToolError& error) {
   return {error.code.value_or(ErrorCode::UnknownServerError), error.message};
-}
-
-// DescribeTopicPartitions -> DESCRIBE_TOPIC_PARTITIONS, as Kafka writes an API in its messages.
-std::string constant_name(ApiKey key) {
-  std::string out;
-  for (const char c : name(key)) {
-    if (c >= 'A' && c <= 'Z' && !out.empty()) {
-      out += '_';
-    }
-    out += c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
-  }
-  return out;
 }
 
 // Whether another try may find a different answer.
@@ -50,47 +32,29 @@ bool is_passing(ErrorCode code) {
 
 }  // namespace
 
-Patience::Patience(int64_t limit_ms) : deadline_ms_(steady_clock_ms() + limit_ms) {}
+Patience::Patience(int64_t limit_ms, Backoff backoff)
+    : deadline_ms_(add_sat(steady_clock_ms(), limit_ms)), backoff_(backoff) {}
 
 bool Patience::wait() {
   const int64_t left = deadline_ms_ - steady_clock_ms();
   if (left <= 0) {
     return false;
   }
-  std::this_thread::sleep_for(std::chrono::milliseconds(std::min(pause_ms_, left)));
-  pause_ms_ = std::min(pause_ms_ * 2, pause_max_ms);
+  std::this_thread::sleep_for(std::chrono::milliseconds(std::min(backoff_.after(waits_++), left)));
   return true;
 }
 
 ToolResult<AdminClient> AdminClient::make(std::string_view bootstrap,
                                           const ClientProperties& properties,
                                           EndpointKind endpoint) {
-  auto addresses = TRY(parse_bootstrap(bootstrap));
-  AdminClient client;
-  client.bootstrap_ = std::move(addresses);
-  client.endpoint_ = endpoint;
-  for (const auto& [key, value] : properties) {
-    const bool is_time = key == "request.timeout.ms" || key == "default.api.timeout.ms";
-    const auto number = parse_number(trim(value), 0, INT32_MAX);
-    if (is_time && !number) {
-      return tool_failure(
-          config_exception,
-          fmt::format("Invalid value {} for configuration {}: Not a number of type INT", value,
-                      key));
-    }
-    if (key == "request.timeout.ms") {
-      client.request_timeout_ms_ = static_cast<int32_t>(*number);
-    } else if (key == "default.api.timeout.ms") {
-      client.api_timeout_ms_ = *number;
-    } else if (key == "client.id") {
-      client.client_id_ = value;
-    } else if (key == "security.protocol" && value != "PLAINTEXT") {
-      return tool_failure(config_exception,
-                          fmt::format("security.protocol={}: this tool speaks PLAINTEXT only; use "
-                                      "a PLAINTEXT listener",
-                                      value));
-    }
+  const auto config = TRY(ClientConfig::make(ClientKind::Admin, properties));
+  auto network = TRY(NetworkConfig::make(config, bootstrap));
+  if (network.client_id.empty()) {
+    network.client_id = "adminclient-1";
   }
+  AdminClient client(std::move(network), config.number("default.api.timeout.ms"));
+  client.endpoint_ = endpoint;
+  client.retries_ = config.number("retries");
   return client;
 }
 
@@ -98,9 +62,10 @@ ToolResult<AdminClient> AdminClient::make(std::string_view bootstrap,
 
 ToolResult<> AdminClient::call(int32_t node, ApiKey key,
                                const std::function<Result<>(Link&)>& attempt) {
-  Patience patience(api_timeout_ms_);
+  Patience retrying(api_timeout_ms_, network_.retry_backoff);
+  Patience reconnecting(api_timeout_ms_, network_.reconnect_backoff);
   const int64_t began_ms = steady_clock_ms();
-  for (;;) {
+  for (int64_t retries = 0;;) {
     auto link = link_to(node);
     auto done = link ? attempt(**link) : Result<>(std::unexpected(link.error()));
     if (done) {
@@ -108,10 +73,10 @@ ToolResult<> AdminClient::call(int32_t node, ApiKey key,
     }
     const Error& error = done.error();
     if (!is_passing(error.code)) {
-      return std::unexpected(ToolError{exception_of(error.code), error.message, error.code});
+      return std::unexpected(client_error(error));
     }
     if (link) {
-      links_.erase(kafka::to_string((*link)->connection.address()));
+      links_.erase(kafka::to_string((*link)->connection().address()));
     } else if (node == controller_node && !nodes_.empty() &&
                steady_clock_ms() - began_ms >= election_ms_max) {
       return std::unexpected(no_leader(std::vector<ClusterNode>(nodes_)));
@@ -125,7 +90,7 @@ ToolResult<> AdminClient::call(int32_t node, ApiKey key,
                            error.message, api_timeout_ms_ / 1000),
                "org.apache.kafka.clients.NetworkClient");
     }
-    if (!patience.wait()) {
+    if (link ? retries++ >= retries_ || !retrying.wait() : !reconnecting.wait()) {
       return std::unexpected(give_up(key, error));
     }
   }
@@ -141,38 +106,13 @@ ToolError AdminClient::give_up(ApiKey key, const Error& last) const {
           ErrorCode::RequestTimedOut};
 }
 
-Result<AdminClient::Answer> AdminClient::exchange(Link& link, ApiKey key, VersionRange described,
-                                                  const Encoder& encode) {
-  const auto offered = link.versions.find(static_cast<int16_t>(key));
-  const VersionRange range = offered == link.versions.end() ? VersionRange{} : offered->second;
-  Answer answer;
-  answer.version = std::min(range.max, described.max);
-  if (answer.version < std::max(range.min, described.min)) {
-    return fail(ErrorCode::UnsupportedVersion, "The node does not support " + constant_name(key));
-  }
-  const int32_t correlation_id = next_correlation_id_++;
-  Writer out;
-  TRY(encode(answer.version, correlation_id, out));
-  auto frame = TRY(link.connection.exchange(out.bytes(), request_timeout_ms_));
-  answer.frame = std::move(frame);
-  auto response = TRY(decode_response_frame(answer.frame, key, answer.version));
-  if (response.correlation_id != correlation_id) {
-    return fail(ErrorCode::NetworkException,
-                fmt::format("{} answered request {} with the number {}",
-                            kafka::to_string(link.connection.address()), correlation_id,
-                            response.correlation_id));
-  }
-  answer.body = response.body;
-  return answer;
-}
-
 ToolResult<std::map<int16_t, VersionRange>> AdminClient::versions_of(int32_t node) {
   auto link = link_to(node);
   if (!link) {
     return std::unexpected(
         ToolError{exception_of(link.error().code), link.error().message, link.error().code});
   }
-  return (*link)->versions;
+  return (*link)->versions();
 }
 
 ToolResult<ClusterNode> AdminClient::coordinator(const std::string& key, CoordinatorType type) {
@@ -250,66 +190,33 @@ Result<AdminClient::Link*> AdminClient::link_to(int32_t node) {
 
 Result<AdminClient::Link*> AdminClient::link_to(const HostPort& address) {
   const std::string name = kafka::to_string(address);
-  if (const auto known = links_.find(name); known != links_.end()) {
+  if (const auto known = links_.find(name); known != links_.end() && !known->second.is_stale()) {
     return &known->second;
   }
-  auto link = TRY(dial(address));
+  links_.erase(name);
+  auto link = TRY(BrokerLink::open(
+      address, network_,
+      std::min<int64_t>(network_.request_timeout_ms, network_.setup_timeout.first_ms)));
   return &links_.emplace(name, std::move(link)).first->second;
-}
-
-Result<AdminClient::Link> AdminClient::dial(const HostPort& address) {
-  auto connection =
-      TRY(Connection::open(address, std::min<int64_t>(request_timeout_ms_, dial_ms_max)));
-  Link link{std::move(connection), {}};
-  TRY(learn_versions(link));
-  return link;
-}
-
-// The first question on a connection. A broker that does not know the version asked answers in
-// version 0, which then does not decode: it is asked again in that one.
-Result<> AdminClient::learn_versions(Link& link) {
-  constexpr auto key = static_cast<int16_t>(ApiKey::ApiVersions);
-  const ApiVersionsRequest request{std::string(software_name), std::string(kraftlab_version)};
-  link.versions[key] = {0, ApiVersionsRequest::max_version};
-  auto response = ask_on<ApiVersionsResponse>(link, request);
-  if (!response && !is_passing(response.error().code)) {
-    link.versions[key] = {0, 0};
-    response = ask_on<ApiVersionsResponse>(link, request);
-  }
-  if (!response) {
-    return std::unexpected(response.error());
-  }
-  if (response->error_code != 0) {
-    return std::unexpected(from(server_error(response->error_code)));
-  }
-  link.versions.clear();
-  for (const auto& offered : response->api_keys) {
-    link.versions[offered.api_key] = {offered.min_version, offered.max_version};
-  }
-  return {};
 }
 
 Result<> AdminClient::learn_nodes() {
   Error last{ErrorCode::NetworkException, "no bootstrap address"};
-  for (const HostPort& address : bootstrap_) {
+  for (const HostPort& address : network_.bootstrap) {
     const std::string name = kafka::to_string(address);
-    auto known = links_.find(name);
-    if (known == links_.end()) {
-      auto link = dial(address);
-      if (!link) {
-        last = link.error();
-        continue;
-      }
-      known = links_.emplace(name, std::move(*link)).first;
+    const auto link = link_to(address);
+    if (!link) {
+      last = link.error();
+      continue;
     }
-    auto learnt = endpoint_ == EndpointKind::Broker ? learn_brokers(known->second)
-                                                    : learn_controllers(known->second);
+    auto learnt =
+        endpoint_ == EndpointKind::Broker ? learn_brokers(**link) : learn_controllers(**link);
     if (learnt && !nodes_.empty()) {
       return {};
     }
     last = learnt ? Error{ErrorCode::BrokerNotAvailable, name + " knows no broker yet"}
                   : learnt.error();
-    links_.erase(known);
+    links_.erase(name);
   }
   return std::unexpected(last);
 }
@@ -318,7 +225,7 @@ Result<> AdminClient::learn_brokers(Link& link) {
   MetadataRequest request;
   request.topics = std::vector<MetadataRequest::MetadataRequestTopic>{};
   request.allow_auto_topic_creation = false;
-  auto response = TRY(ask_on<MetadataResponse>(link, request));
+  auto response = TRY(link.ask<MetadataResponse>(request, request_timeout_ms()));
   if (response.error_code != 0) {
     return std::unexpected(from(server_error(response.error_code)));
   }
@@ -334,7 +241,7 @@ Result<> AdminClient::learn_brokers(Link& link) {
 Result<> AdminClient::learn_controllers(Link& link) {
   DescribeClusterRequest request;
   request.endpoint_type = controller_endpoints;
-  auto response = TRY(ask_on<DescribeClusterResponse>(link, request));
+  auto response = TRY(link.ask<DescribeClusterResponse>(request, request_timeout_ms()));
   if (response.error_code != 0) {
     return std::unexpected(from(server_error(response.error_code, response.error_message)));
   }

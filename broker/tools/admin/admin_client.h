@@ -21,17 +21,16 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/tools/admin/connection.h"
+#include "broker/tools/client/broker_link.h"
+#include "broker/tools/client/coordinator_channel.h"
 #include "broker/tools/common/addresses.h"
 #include "broker/tools/common/tool_error.h"
 #include "protocol/api_keys.h"
-#include "protocol/frame.h"
 #include "protocol/message.h"
 
 namespace kafka {
 
 enum class EndpointKind { Broker, Controller };
-enum class CoordinatorType : int8_t { Group = 0, Transaction = 1 };
 
 // Whom to ask: a broker by its id, or one of these.
 inline constexpr int32_t any_node = -1;
@@ -44,16 +43,17 @@ struct ClusterNode {
   bool is_fenced = false;
 };
 
-// Waits between tries, longer and longer (100 ms to 1 s), until a time limit is over.
+// Waits between tries, longer and longer, until a time limit is over.
 class Patience {
  public:
-  explicit Patience(int64_t limit_ms);
+  explicit Patience(int64_t limit_ms, Backoff backoff = {100, 1000});
   // False, at once, when the limit is over.
   [[nodiscard]] bool wait();
 
  private:
   int64_t deadline_ms_;
-  int64_t pause_ms_ = 100;
+  Backoff backoff_;
+  int64_t waits_ = 0;
 };
 
 class AdminClient {
@@ -62,6 +62,9 @@ class AdminClient {
   [[nodiscard]] static ToolResult<AdminClient> make(std::string_view bootstrap,
                                                     const ClientProperties& properties,
                                                     EndpointKind endpoint = EndpointKind::Broker);
+  // For a client that has checked its properties itself.
+  AdminClient(NetworkConfig network, int64_t api_timeout_ms)
+      : network_(std::move(network)), api_timeout_ms_(api_timeout_ms) {}
 
   // Sends the request, waits for its answer. An error code inside of the answer is the caller's.
   // `highest_version` holds back where a later version says things in another way. Records in the
@@ -92,7 +95,7 @@ class AdminClient {
   [[nodiscard]] ToolResult<std::map<int16_t, VersionRange>> versions_of(int32_t node);
 
   [[nodiscard]] EndpointKind endpoint() const { return endpoint_; }
-  [[nodiscard]] int32_t request_timeout_ms() const { return request_timeout_ms_; }
+  [[nodiscard]] int32_t request_timeout_ms() const { return network_.request_timeout_ms; }
   [[nodiscard]] int64_t api_timeout_ms() const { return api_timeout_ms_; }
   void limit_api_time(int64_t ms) { api_timeout_ms_ = ms; }
   // Each request gets one try, without a warning.
@@ -102,44 +105,25 @@ class AdminClient {
   }
 
  private:
-  struct Link {
-    Connection connection;
-    std::map<int16_t, VersionRange> versions;
-  };
-  struct Answer {
-    Bytes frame;
-    int16_t version = 0;
-    std::span<const uint8_t> body;  // in frame
-  };
-  using Encoder = std::function<Result<>(int16_t version, int32_t correlation_id, Writer& out)>;
+  using Link = BrokerLink;
 
-  AdminClient() = default;
   // Runs `attempt` on a link to the node until it succeeds, fails for good, or the time is over.
   [[nodiscard]] ToolResult<> call(int32_t node, ApiKey key,
                                   const std::function<Result<>(Link&)>& attempt);
-  template <Message Response, Message Request>
-  [[nodiscard]] Result<Response> ask_on(Link& link, const Request& request,
-                                        int16_t highest_version = Request::max_version);
-  [[nodiscard]] Result<Answer> exchange(Link& link, ApiKey key, VersionRange described,
-                                        const Encoder& encode);
   [[nodiscard]] bool answers(const HostPort& address);
   [[nodiscard]] ToolError give_up(ApiKey key, const Error& last) const;
   [[nodiscard]] Result<Link*> link_to(int32_t node);
   [[nodiscard]] Result<Link*> link_to(const HostPort& address);
-  [[nodiscard]] Result<Link> dial(const HostPort& address);
-  [[nodiscard]] Result<> learn_versions(Link& link);
   [[nodiscard]] Result<> learn_nodes();
   [[nodiscard]] Result<> learn_brokers(Link& link);
   [[nodiscard]] Result<> learn_controllers(Link& link);
 
-  std::vector<HostPort> bootstrap_;
+  NetworkConfig network_;
   EndpointKind endpoint_ = EndpointKind::Broker;
-  std::string client_id_ = "adminclient-1";
-  int32_t request_timeout_ms_ = 30'000;
-  int64_t api_timeout_ms_ = 60'000;
-  int32_t next_correlation_id_ = 0;
+  int64_t api_timeout_ms_;
+  int64_t retries_ = INT32_MAX;
   bool warned_ = false;
-  Bytes last_frame_;
+  std::shared_ptr<const Bytes> last_frame_;
 
   std::vector<ClusterNode> nodes_;
   int32_t controller_id_ = -1;
@@ -152,7 +136,8 @@ ToolResult<Response> AdminClient::ask(int32_t node, const Request& request,
                                       int16_t highest_version) {
   Response response;
   auto done = call(node, Request::key, [&](Link& link) -> Result<> {
-    auto answer = TRY(ask_on<Response>(link, request, highest_version));
+    auto answer = TRY(link.ask<Response>(request, request_timeout_ms(), highest_version));
+    last_frame_ = link.last_frame();
     response = std::move(answer);
     return {};
   });
@@ -162,25 +147,9 @@ ToolResult<Response> AdminClient::ask(int32_t node, const Request& request,
   return response;
 }
 
-template <Message Response, Message Request>
-Result<Response> AdminClient::ask_on(Link& link, const Request& request, int16_t highest_version) {
-  static_assert(Response::key == Request::key);
-  auto answer = exchange(link, Request::key, {Request::min_version, highest_version},
-                         [&](int16_t version, int32_t correlation_id, Writer& out) {
-                           const RequestHeader header{static_cast<int16_t>(Request::key), version,
-                                                      correlation_id, client_id_};
-                           return encode_request_frame(header, request, out);
-                         });
-  if (!answer) {
-    return std::unexpected(std::move(answer.error()));
-  }
-  last_frame_ = std::move(answer->frame);
-  return decode<Response>(answer->body, answer->version);
-}
-
 template <Message Response, Message Request, class Again>
 ToolResult<Response> AdminClient::ask_again(int32_t node, const Request& request, Again again) {
-  Patience patience(api_timeout_ms_);
+  Patience patience(api_timeout_ms_, network_.retry_backoff);
   for (;;) {
     auto response = ask<Response>(node, request);
     if (!response || !again(*response) || !patience.wait()) {

@@ -1,8 +1,6 @@
 // What a tool says when the controllers have no leader.
 #include <fmt/core.h>
 
-#include <utility>
-
 #include "broker/tools/admin/admin_client.h"
 
 namespace kafka {
@@ -28,10 +26,7 @@ ToolError AdminClient::no_leader(const std::vector<ClusterNode>& voters) {
 
 bool AdminClient::answers(const HostPort& address) {
   constexpr int32_t look_ms_max = 1000;
-  const int32_t usual_ms = std::exchange(request_timeout_ms_, look_ms_max);
-  const bool found = dial(address).has_value();
-  request_timeout_ms_ = usual_ms;
-  return found;
+  return BrokerLink::open(address, network_, look_ms_max).has_value();
 }
 
 }  // namespace kafka

@@ -7,13 +7,9 @@
 
 #include "broker/base/types.h"
 #include "broker/tools/admin/admin_client.h"
+#include "broker/tools/client/timestamps.h"
 
 namespace kafka {
-
-// What ListOffsets takes for a timestamp.
-inline constexpr int64_t latest_offset = -1;
-inline constexpr int64_t earliest_offset = -2;
-inline constexpr int64_t max_timestamp_offset = -3;
 
 struct FoundOffset {
   int64_t offset = -1;  // -1: there is none (no record at or after that time)

@@ -2,13 +2,13 @@
 
 #include <fmt/core.h>
 
-#include <fstream>
-#include <iterator>
-
 #include "broker/config/properties.h"
 #include "broker/config/quotes.h"
 #include "broker/tools/common/console.h"
 #include "broker/tools/common/text.h"
+#include "protocol/wire.h"
+
+#include <algorithm>
 
 namespace kafka {
 
@@ -31,6 +31,35 @@ std::optional<HostPort> parse_address(std::string_view text) {
     return std::nullopt;
   }
   return HostPort{std::string(host), static_cast<int32_t>(*port)};
+}
+
+// Java reads properties as ISO 8859-1. A file that is valid UTF-8 was surely not meant that way.
+std::string decode_properties(const std::string& path, std::string bytes) {
+  constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
+  if (!is_utf8(bytes)) {
+    return to_utf8(bytes, "ISO-8859-1").value_or(bytes);
+  }
+  if (bytes.starts_with(byte_order_mark)) {
+    warn_about_config(path + " begins with a byte order mark. Apache Kafka's tools would take it "
+                             "for a part of the first line.");
+    bytes.erase(0, byte_order_mark.size());
+  }
+  return bytes;
+}
+
+// \uD83D\uDE00 is one character. parse_properties() encodes each half on its own.
+std::string join_surrogates(std::string text) {
+  const auto bits = [&](size_t at, unsigned mask) { return static_cast<uint8_t>(text[at]) & mask; };
+  for (size_t at = 0; at + 6 <= text.size(); ++at) {
+    if (text[at] == '\xED' && bits(at + 1, 0xF0) == 0xA0 && text[at + 3] == '\xED') {
+      const unsigned code = 0x10000 + (bits(at + 1, 0x0F) << 16 | bits(at + 2, 0x3F) << 10 |
+                                       bits(at + 4, 0x0F) << 6 | bits(at + 5, 0x3F));
+      const std::string utf32 = {0, static_cast<char>(code >> 16), static_cast<char>(code >> 8),
+                                 static_cast<char>(code)};
+      text.replace(at, 6, to_utf8(utf32, "UTF-32BE").value_or(""));
+    }
+  }
+  return text;
 }
 
 }  // namespace
@@ -57,12 +86,11 @@ ToolResult<std::vector<HostPort>> parse_bootstrap(std::string_view text) {
 }
 
 ToolResult<ClientProperties> read_client_properties(const std::string& path) {
-  std::ifstream file(path);
-  if (!file) {
+  auto bytes = read_text_file(path);
+  if (!bytes) {
     return tool_failure("java.nio.file.NoSuchFileException", path);
   }
-  const std::string text{std::istreambuf_iterator<char>(file), {}};
-  auto parsed = parse_properties(text);
+  auto parsed = parse_properties(decode_properties(path, std::move(*bytes)));
   if (!parsed) {
     return tool_failure(illegal_argument, path + ": " + parsed.error().message);
   }
@@ -75,9 +103,40 @@ ToolResult<ClientProperties> read_client_properties(const std::string& path) {
                            property.key, property.key, *without_quotes(property.value)),
                "org.apache.kafka.common.config.AbstractConfig");
     }
-    properties[property.key] = std::move(property.value);
+    properties[property.key] = join_surrogates(std::move(property.value));
   }
   return properties;
+}
+
+ClientProperties parse_key_values(const std::vector<std::string>& arguments) {
+  ClientProperties values;
+  for (const std::string& argument : arguments) {
+    const size_t equals = argument.find('=');
+    values[argument.substr(0, equals)] =
+        equals == std::string::npos ? "" : argument.substr(equals + 1);
+  }
+  return values;
+}
+
+std::string text_of(const ClientProperties& properties, std::string_view name,
+                    std::string_view otherwise) {
+  const auto found = properties.find(name);
+  return found == properties.end() ? std::string(otherwise) : found->second;
+}
+
+void warn_about_unknown(const ClientProperties& properties, const std::vector<std::string>& known,
+                        std::string_view owner) {
+  for (const auto& [name, value] : properties) {
+    if (std::ranges::find(known, name) == known.end()) {
+      const auto meant = closest_word(name, known);
+      warn_about_config(fmt::format("{} is not a property of {} and has no effect.{}", name, owner,
+                                    meant ? " Did you mean " + *meant + "?" : ""));
+    }
+  }
+}
+
+void warn_about_config(std::string_view text) {
+  log_line(LogLevel::Warn, text, "org.apache.kafka.common.config.AbstractConfig");
 }
 
 }  // namespace kafka

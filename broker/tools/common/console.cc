@@ -28,11 +28,15 @@ std::string_view name(LogLevel level) {
 }  // namespace
 
 void log_line(LogLevel level, std::string_view text, std::string_view logger) {
+  std::fflush(stdout);
+  log_from_worker(level, text, logger);
+}
+
+void log_from_worker(LogLevel level, std::string_view text, std::string_view logger) {
   const int64_t now = wall_clock_ms();
   const std::time_t seconds = now / 1000;
   std::tm local{};
   localtime_r(&seconds, &local);
-  std::fflush(stdout);
   print_error("[{:%Y-%m-%d %H:%M:%S},{:03}] {} {} ({})\n", local, now % 1000, name(level), text,
               logger);
 }

@@ -1,8 +1,17 @@
 #include "broker/tools/common/text.h"
 
+#include <iconv.h>
+
 #include <algorithm>
+#include <array>
+#include <cerrno>
 #include <charconv>
+#include <fstream>
 #include <numeric>
+#include <random>
+#include <sstream>
+
+#include "protocol/uuid.h"
 
 namespace kafka {
 
@@ -39,6 +48,48 @@ std::string lower_case(std::string_view text) {
     return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
   });
   return lower;
+}
+
+std::optional<std::string> to_utf8(std::string_view bytes, const std::string& encoding) {
+  const bool has_mark = bytes.starts_with("\xFE\xFF") || bytes.starts_with("\xFF\xFE");
+  const bool is_big_endian = lower_case(encoding) == "utf-16" && !has_mark;  // as in Java
+  iconv_t converter = ::iconv_open("UTF-8", is_big_endian ? "UTF-16BE" : encoding.c_str());
+  if (reinterpret_cast<intptr_t>(converter) == -1) {
+    return std::nullopt;
+  }
+  std::string input(bytes);
+  std::string text;
+  char* next = input.data();
+  for (size_t left = input.size(); left > 0;) {
+    std::array<char, 4096> buffer{};
+    char* end = buffer.data();
+    size_t room = buffer.size();
+    const bool is_invalid = ::iconv(converter, &next, &left, &end, &room) == SIZE_MAX && errno != E2BIG;
+    text.append(buffer.data(), end);
+    if (is_invalid) {
+      text += "\uFFFD";
+      ++next;
+      --left;
+    }
+  }
+  ::iconv_close(converter);
+  return text;
+}
+
+std::optional<std::string> read_text_file(const std::string& path) {
+  const std::ifstream file(path, std::ios::binary);
+  if (!file) {
+    return std::nullopt;
+  }
+  std::ostringstream text;
+  text << file.rdbuf();
+  return text.str();
+}
+
+std::string new_random_id() {
+  std::random_device random;
+  std::uniform_int_distribution<uint64_t> bits;
+  return Uuid{bits(random), bits(random)}.to_string();
 }
 
 std::vector<std::string> wrap(std::string_view text, size_t width, size_t indent) {

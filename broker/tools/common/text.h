@@ -1,4 +1,4 @@
-// Small things with text that the tools share. Pure.
+// Small things with text that the tools share.
 #pragma once
 
 #include <cstdint>
@@ -17,6 +17,15 @@ namespace kafka {
 // "a,b,,c" -> a, b, "", c. An empty text is one empty item.
 [[nodiscard]] std::vector<std::string> split(std::string_view text, char separator);
 [[nodiscard]] std::string lower_case(std::string_view text);
+
+// Nothing if the system does not know the encoding. Invalid bytes become U+FFFD.
+[[nodiscard]] std::optional<std::string> to_utf8(std::string_view bytes, const std::string& encoding);
+
+// Nothing if the file cannot be opened.
+[[nodiscard]] std::optional<std::string> read_text_file(const std::string& path);
+
+// 128 random bits in 22 characters, as Kafka writes ids.
+[[nodiscard]] std::string new_random_id();
 
 // Breaks at blanks; lines after the first are indented.
 [[nodiscard]] std::vector<std::string> wrap(std::string_view text, size_t width, size_t indent);

@@ -23,6 +23,15 @@ constexpr auto known_errors = std::to_array<KnownError>({
     {ErrorCode::RequestTimedOut, "TimeoutException", "The request timed out."},
     {ErrorCode::MessageTooLarge, "RecordTooLargeException", ""},
     {ErrorCode::RecordListTooLarge, "RecordBatchTooLargeException", ""},
+    {ErrorCode::NetworkException, "NetworkException", ""},
+    {ErrorCode::TopicAuthorizationFailed, "TopicAuthorizationException", ""},
+    {ErrorCode::GroupAuthorizationFailed, "GroupAuthorizationException", ""},
+    {ErrorCode::ClusterAuthorizationFailed, "ClusterAuthorizationException", ""},
+    {ErrorCode::TransactionalIdAuthorizationFailed, "TransactionalIdAuthorizationException", ""},
+    {ErrorCode::SaslAuthenticationFailed, "SaslAuthenticationException", ""},
+    {ErrorCode::InvalidTransactionTimeout, "InvalidTxnTimeoutException", ""},
+    {ErrorCode::InvalidProducerIdMapping, "InvalidPidMappingException", ""},
+    {ErrorCode::KafkaStorageError, "KafkaStorageException", ""},
     {ErrorCode::InvalidTopicException, "InvalidTopicException", ""},
     {ErrorCode::TopicAlreadyExists, "TopicExistsException", ""},
     {ErrorCode::InvalidConfig, "InvalidConfigurationException", ""},
@@ -65,6 +74,9 @@ std::string ToolError::to_string() const {
 }
 
 std::string exception_of(ErrorCode code) {
+  if (code == ErrorCode::InvalidRecord) {
+    return "org.apache.kafka.common.InvalidRecordException";
+  }
   const KnownError* known = find_known(code);
   const std::string name_of_class = known != nullptr && !known->exception.empty()
                                         ? std::string(known->exception)

@@ -28,6 +28,7 @@ template <class T = void>
 using ToolResult = std::expected<T, ToolError>;
 
 inline constexpr std::string_view illegal_argument = "java.lang.IllegalArgumentException";
+inline constexpr std::string_view kafka_exception = "org.apache.kafka.common.KafkaException";
 inline constexpr std::string_view config_exception =
     "org.apache.kafka.common.config.ConfigException";
 

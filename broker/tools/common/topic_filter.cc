@@ -1,33 +1,34 @@
 #include "broker/tools/common/topic_filter.h"
 
+#include "broker/tools/common/console.h"
+
 namespace kafka {
 
 ToolResult<TopicFilter> TopicFilter::parse(std::string_view text) {
-  TopicFilter filter;
+  std::string expression;
   for (const char c : text) {
     if (c == ' ') {
       continue;
     }
-    filter.expression_ += c == ',' ? '|' : c;
+    expression += c == ',' ? '|' : c;
   }
   const auto is_quote = [](char c) { return c == '"' || c == '\''; };
-  std::string& expression = filter.expression_;
   while (!expression.empty() && is_quote(expression.front())) {
     expression.erase(0, 1);
   }
   while (!expression.empty() && is_quote(expression.back())) {
     expression.pop_back();
   }
-  try {
-    filter.regex_ = std::regex(expression, std::regex::ECMAScript | std::regex::optimize);
-  } catch (const std::regex_error&) {
+  auto pattern = JavaPattern::parse(expression);
+  if (!pattern) {
+    log_line(LogLevel::Error, pattern.error().message, "org.apache.kafka.tools.filter.TopicFilter");
     return tool_failure("java.lang.RuntimeException", std::string(text) + " is an invalid regex.");
   }
-  return filter;
+  return TopicFilter(std::move(*pattern));
 }
 
 bool TopicFilter::matches(const std::string& topic) const {
-  return std::regex_match(topic, regex_);
+  return pattern_.matches(topic);
 }
 
 }  // namespace kafka

@@ -4,10 +4,11 @@
 // around the whole are dropped. A name must match as a whole.
 #pragma once
 
-#include <regex>
 #include <string>
 #include <string_view>
+#include <utility>
 
+#include "broker/tools/common/java_pattern.h"
 #include "broker/tools/common/tool_error.h"
 
 namespace kafka {
@@ -18,13 +19,11 @@ class TopicFilter {
   [[nodiscard]] static ToolResult<TopicFilter> parse(std::string_view text);
 
   [[nodiscard]] bool matches(const std::string& topic) const;
-  // The expression as clients send it: alternatives joined by '|'.
-  [[nodiscard]] const std::string& expression() const { return expression_; }
 
  private:
-  TopicFilter() = default;
-  std::string expression_;
-  std::regex regex_;
+  explicit TopicFilter(JavaPattern pattern) : pattern_(std::move(pattern)) {}
+
+  JavaPattern pattern_;
 };
 
 }  // namespace kafka

@@ -9,24 +9,21 @@
 #include <set>
 #include <utility>
 
+#include "broker/tools/client/timestamps.h"
 #include "broker/tools/common/text.h"
-#include "broker/tools/console/client_config.h"
 
 namespace kafka {
 
 namespace {
 
-constexpr int64_t earliest = -2;
-constexpr int64_t latest = -1;
-
 // nullopt: not an offset.
 std::optional<int64_t> parse_offset(std::string_view text) {
   const std::string lower = lower_case(text);
   if (lower == "earliest") {
-    return earliest;
+    return earliest_offset;
   }
   if (lower == "latest") {
-    return latest;
+    return latest_offset;
   }
   return parse_number(text, 0, INT64_MAX);
 }
@@ -98,8 +95,8 @@ OptionParser consumer_option_parser() {
       .value("isolation-level", "level", "read_uncommitted (default) or read_committed.")
       .value("formatter", "class",
              "DefaultMessageFormatter, LoggingMessageFormatter, "
-             "NoOpMessageFormatter, OffsetsMessageFormatter or "
-             "GroupMetadataMessageFormatter, with Kafka's package name.")
+             "NoOpMessageFormatter, OffsetsMessageFormatter, GroupMetadataMessageFormatter or "
+             "TransactionLogMessageFormatter, with Kafka's package name.")
       .repeated("formatter-property", "key=value",
                 "print.timestamp, print.key, print.offset, print.partition, print.headers, "
                 "print.epoch, print.delivery, print.value (true or false), key.separator, "
@@ -111,8 +108,8 @@ OptionParser consumer_option_parser() {
       .value("command-config", "file", "Properties of the consumer.")
       .repeated("consumer-property", "key=value", "Deprecated: --command-property.")
       .value("consumer.config", "file", "Deprecated: --command-config.")
-      .value("key-deserializer", "class", "Short-, Integer-, Long- or StringDeserializer.")
-      .value("value-deserializer", "class", "Short-, Integer-, Long- or StringDeserializer.")
+      .value("key-deserializer", "class", "One of Kafka's own, like LongDeserializer.")
+      .value("value-deserializer", "class", "One of Kafka's own, like LongDeserializer.")
       .flag("skip-message-on-error", "Skip a record that cannot be printed.")
       .flag("enable-systest-events", "Print when the consumer has shut down.")
       .help_and_version();
@@ -203,10 +200,9 @@ ToolResult<ConsumerPlan> plan_consumer(const Options& options) {
     plan.properties["group.id"] = random_group();
     plan.properties.try_emplace("enable.auto.commit", "false");
   }
-  plan.properties.try_emplace("allow.auto.create.topics", "true");
   if (const auto partition = options.number("partition")) {
     plan.partition = static_cast<int32_t>(*partition);
-    const int64_t otherwise = options.has("from-beginning") ? earliest : latest;
+    const int64_t otherwise = options.has("from-beginning") ? earliest_offset : latest_offset;
     plan.offset = parse_offset(options.text_or("offset", "")).value_or(otherwise);
   }
   return plan;
@@ -215,13 +211,12 @@ ToolResult<ConsumerPlan> plan_consumer(const Options& options) {
 ToolResult<ClientProperties> formatter_properties(const Options& options) {
   ClientProperties properties = parse_key_values(options.all("formatter-property"));
   properties.merge(parse_key_values(options.all("property")));
+  for (const std::string part : {"key", "value"}) {
+    if (const auto name = options.text(part + "-deserializer")) {
+      properties.try_emplace(part + ".deserializer", *name);
+    }
+  }
   TRY(add_file(properties, options.text("formatter-config")));
-  if (const auto name = options.text("key-deserializer")) {
-    properties["key.deserializer"] = *name;
-  }
-  if (const auto name = options.text("value-deserializer")) {
-    properties["value.deserializer"] = *name;
-  }
   return properties;
 }
 

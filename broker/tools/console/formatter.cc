@@ -5,7 +5,7 @@
 #include <array>
 
 #include "broker/tools/common/text.h"
-#include "broker/tools/console/client_config.h"
+#include "broker/tools/console/deserializers.h"
 #include "broker/tools/console/offsets_formatter.h"
 
 namespace kafka {
@@ -33,12 +33,23 @@ class DefaultFormatter {
     made.line_separator_ = text_of(properties, "line.separator", "\n");
     made.headers_separator_ = text_of(properties, "headers.separator", ",");
     made.null_literal_ = text_of(properties, "null.literal", "null");
-    for (auto [target, name] : {std::pair{&made.key_, "key.deserializer"},
-                                {&made.value_, "value.deserializer"},
-                                {&made.header_, "headers.deserializer"}}) {
-      auto found = TRY(make_deserializer(text_of(properties, name, "")));
-      *target = std::move(found);
+    std::vector<std::string> known = split(
+        "print.timestamp print.partition print.offset print.delivery print.epoch print.headers "
+        "print.key print.value key.separator line.separator headers.separator null.literal",
+        ' ');
+    for (auto [target, part] :
+         {std::pair{&made.key_, "key"}, {&made.value_, "value"}, {&made.header_, "headers"}}) {
+      // A deserializer gets the properties that begin with its own, without that prefix.
+      const std::string name = fmt::format("{}.deserializer", part);
+      const std::string general = name + ".deserializer.encoding";
+      const std::string special = fmt::format("{}.{}.deserializer.encoding", name,
+                                              target == &made.key_ ? "key" : "value");
+      known.insert(known.end(), {name, general, special});
+      *target = TRY(make_deserializer(
+          text_of(properties, name, ""),
+          text_of(properties, special, text_of(properties, general, "UTF-8"))));
     }
+    warn_about_unknown(properties, known, "the formatter");
     return made;
   }
 
@@ -115,43 +126,7 @@ class DefaultFormatter {
   Deserializer key_, value_, header_;
 };
 
-// Big-endian numbers of an exact size.
-template <class T>
-ToolResult<std::string> number_text(std::string_view bytes, std::string_view name) {
-  if (bytes.size() != sizeof(T)) {
-    return tool_failure("org.apache.kafka.common.errors.SerializationException",
-                        fmt::format("Size of data received by {} is not {}", name, sizeof(T)));
-  }
-  uint64_t value = 0;
-  for (const char c : bytes) {
-    value = value << 8 | static_cast<unsigned char>(c);
-  }
-  return std::to_string(static_cast<T>(value));
-}
-
 }  // namespace
-
-ToolResult<Deserializer> make_deserializer(std::string_view class_name) {
-  constexpr std::string_view package = "org.apache.kafka.common.serialization.";
-  const std::string_view name =
-      class_name.starts_with(package) ? class_name.substr(package.size()) : class_name;
-  if (name.empty() || name == "StringDeserializer" || name == "ByteArrayDeserializer" ||
-      name == "BytesDeserializer" || name == "ByteBufferDeserializer" ||
-      name == "UUIDDeserializer") {
-    return [](std::string_view bytes) -> ToolResult<std::string> { return std::string(bytes); };
-  }
-  if (name == "ShortDeserializer") {
-    return [](std::string_view bytes) { return number_text<int16_t>(bytes, "ShortDeserializer"); };
-  }
-  if (name == "IntegerDeserializer") {
-    return
-        [](std::string_view bytes) { return number_text<int32_t>(bytes, "IntegerDeserializer"); };
-  }
-  if (name == "LongDeserializer") {
-    return [](std::string_view bytes) { return number_text<int64_t>(bytes, "LongDeserializer"); };
-  }
-  return tool_failure("java.lang.ClassNotFoundException", std::string(class_name));
-}
 
 ToolResult<Formatter> make_formatter(std::string_view class_name,
                                      const ClientProperties& properties) {
@@ -170,6 +145,9 @@ ToolResult<Formatter> make_formatter(std::string_view class_name,
   }
   if (name == "GroupMetadataMessageFormatter") {
     return Formatter(format_group_metadata);
+  }
+  if (name == "TransactionLogMessageFormatter") {
+    return Formatter(format_transaction_state);
   }
   return tool_failure("java.lang.ClassNotFoundException", std::string(class_name));
 }

@@ -3,13 +3,10 @@
 #include <fmt/core.h>
 
 #include "broker/tools/common/text.h"
-#include "broker/tools/console/client_config.h"
 
 namespace kafka {
 
 namespace {
-
-constexpr std::string_view kafka_exception = "org.apache.kafka.common.KafkaException";
 
 bool is_true(const ClientProperties& properties, std::string_view name) {
   return lower_case(trim(text_of(properties, name, ""))) == "true";
@@ -60,13 +57,19 @@ ToolResult<LineReader> LineReader::make(const ClientProperties& properties) {
   if (clash) {
     return tool_failure(kafka_exception, *clash);
   }
+  made.between_headers_ = TRY(Separator::parse(made.headers_separator_, "headers.separator"));
+  warn_about_unknown(properties,
+                     split("topic parse.key parse.headers ignore.error key.separator null.marker "
+                           "headers.delimiter headers.separator headers.key.separator",
+                           ' '),
+                     "the line reader");
   return made;
 }
 
-ToolResult<LineRecord> LineReader::parse(std::string_view line) {
+ToolResult<ProducerRecord> LineReader::parse(std::string_view line) {
   line_ = line;
   ++line_number_;
-  LineRecord record;
+  ProducerRecord record;
   std::string_view rest = line;
   if (parse_headers_) {
     auto headers = TRY(take(rest, headers_delimiter_, "headers delimiter"));
@@ -100,12 +103,15 @@ ToolResult<std::optional<std::string_view>> LineReader::take(std::string_view& r
   return taken;
 }
 
-ToolResult<> LineReader::parse_headers(std::string_view text, LineRecord& record) const {
-  while (true) {
-    const size_t end =
-        headers_separator_.empty() ? std::string_view::npos : text.find(headers_separator_);
-    const std::string_view pair = text.substr(0, end);
+ToolResult<> LineReader::parse_headers(std::string_view text, ProducerRecord& record) const {
+  for (const std::string_view pair : between_headers_.split(text)) {
     const size_t at = pair.find(headers_key_separator_);
+    if (at != std::string_view::npos && !field(pair.substr(0, at))) {
+      return tool_failure(kafka_exception,
+                          fmt::format("Header keys should not be equal to the null marker '{}' as "
+                                      "they can't be null",
+                                      pair.substr(0, at)));
+    }
     if (at != std::string_view::npos) {
       record.headers.emplace_back(pair.substr(0, at),
                                   field(pair.substr(at + headers_key_separator_.size())));
@@ -117,11 +123,8 @@ ToolResult<> LineReader::parse_headers(std::string_view text, LineRecord& record
           fmt::format("No header key separator found in pair '{}' on line number {}", pair,
                       line_number_));
     }
-    if (end == std::string_view::npos || end + headers_separator_.size() == text.size()) {
-      return {};
-    }
-    text.remove_prefix(end + headers_separator_.size());
   }
+  return {};
 }
 
 LineReader::Field LineReader::field(std::string_view text) const {

@@ -5,26 +5,19 @@
 // All separators can be changed (key.separator, headers.delimiter, headers.separator,
 // headers.key.separator); a field equal to null.marker is null. A line that lacks a separator is
 // an error, unless ignore.error=true: then it is the value as it stands.
+// As in Java, headers.separator is a regular expression, and the others are plain text.
 #pragma once
 
 #include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
-#include <vector>
 
 #include "broker/tools/common/addresses.h"
+#include "broker/tools/common/java_pattern.h"
 #include "broker/tools/common/tool_error.h"
+#include "broker/tools/producer/accumulator.h"
 
 namespace kafka {
-
-struct LineRecord {
-  std::optional<std::string> key;
-  std::optional<std::string> value;
-  std::vector<std::pair<std::string, std::optional<std::string>>> headers;
-
-  friend bool operator==(const LineRecord&, const LineRecord&) = default;
-};
 
 class LineReader {
  public:
@@ -32,7 +25,7 @@ class LineReader {
   [[nodiscard]] static ToolResult<LineReader> make(const ClientProperties& properties);
 
   // Lines are counted from 1, for the error.
-  [[nodiscard]] ToolResult<LineRecord> parse(std::string_view line);
+  [[nodiscard]] ToolResult<ProducerRecord> parse(std::string_view line);
 
  private:
   using Field = std::optional<std::string>;
@@ -43,7 +36,7 @@ class LineReader {
   [[nodiscard]] ToolResult<std::optional<std::string_view>> take(std::string_view& rest,
                                                                  std::string_view separator,
                                                                  std::string_view what) const;
-  [[nodiscard]] ToolResult<> parse_headers(std::string_view text, LineRecord& record) const;
+  [[nodiscard]] ToolResult<> parse_headers(std::string_view text, ProducerRecord& record) const;
   [[nodiscard]] Field field(std::string_view text) const;
 
   bool parse_key_ = false;
@@ -52,6 +45,7 @@ class LineReader {
   std::string key_separator_ = "\t";
   std::string headers_delimiter_ = "\t";
   std::string headers_separator_ = ",";
+  Separator between_headers_;
   std::string headers_key_separator_ = ":";
   std::optional<std::string> null_marker_;
   std::string_view line_;

@@ -5,14 +5,11 @@
 
 #include "broker/tools/common/camel_case.h"
 #include "protocol/offset_records.h"
+#include "protocol/txn_records.h"
 
 namespace kafka {
 
 namespace {
-
-std::span<const uint8_t> bytes_of(std::string_view text) {
-  return {reinterpret_cast<const uint8_t*>(text.data()), text.size()};
-}
 
 template <Message Value>
 nlohmann::ordered_json value_json(std::span<const uint8_t> bytes) {
@@ -51,6 +48,10 @@ ToolResult<> format_committed_offset(const ConsumedRecord& record, std::string& 
 
 ToolResult<> format_group_metadata(const ConsumedRecord& record, std::string& out) {
   return format<GroupMetadataKey, GroupMetadataValue>(record, out);
+}
+
+ToolResult<> format_transaction_state(const ConsumedRecord& record, std::string& out) {
+  return format<TransactionLogKey, TransactionLogValue>(record, out);
 }
 
 }  // namespace kafka

@@ -5,8 +5,6 @@
 #include <array>
 #include <utility>
 
-#include "broker/tools/console/client_config.h"
-
 namespace kafka {
 
 namespace {
@@ -158,7 +156,6 @@ ToolResult<ClientProperties> producer_properties(const Options& options) {
       properties.try_emplace(property, row.value);
     }
   }
-  add_java_defaults(properties);
   return properties;
 }
 
@@ -169,6 +166,7 @@ ToolResult<ClientProperties> reader_properties(const Options& options) {
   }
   ClientProperties properties;
   TRY(merge_file(properties, options.text("reader-config")));
+  properties["topic"] = options.text_or("topic", "");
   merge(properties, parse_key_values(options.all("property")));
   merge(properties, parse_key_values(options.all("reader-property")));
   return properties;

@@ -7,6 +7,7 @@
 
 #include "broker/tools/common/table.h"
 #include "broker/tools/common/text.h"
+#include "broker/tools/groups/csv.h"
 
 namespace kafka {
 
@@ -226,7 +227,7 @@ std::string reset_csv(const std::map<std::string, NewOffsets>& groups, bool with
   std::string out;
   for (const auto& [group, offsets] : groups) {
     for (const auto& [partition, offset] : offsets) {
-      out += with_group ? group + "," : "";
+      out += with_group ? csv_cell(group) + "," : "";
       out += fmt::format("{},{},{}\n", partition.topic, partition.partition, offset);
     }
   }

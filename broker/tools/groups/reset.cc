@@ -10,6 +10,7 @@
 #include "broker/tools/common/console.h"
 #include "broker/tools/common/text.h"
 #include "broker/tools/common/time_text.h"
+#include "broker/tools/groups/csv.h"
 #include "broker/tools/topics/topic_admin.h"
 
 namespace kafka {
@@ -198,7 +199,7 @@ ToolResult<std::map<std::string, NewOffsets>> read_offsets_file(
     if (trim(line).empty()) {
       continue;
     }
-    std::vector<std::string> cells = split(trim(line), ',');
+    std::vector<std::string> cells = csv_cells(trim(line));
     if (cells.size() == 3 && groups.size() == 1) {
       cells.insert(cells.begin(), groups.front());
     }

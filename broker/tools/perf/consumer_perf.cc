@@ -7,9 +7,8 @@
 
 #include "broker/tools/common/console.h"
 #include "broker/tools/common/options.h"
-#include "broker/tools/console/client_config.h"
 #include "broker/tools/console/stop_signal.h"
-#include "broker/tools/perf/consumer_client.h"
+#include "broker/tools/consumer/consumer.h"
 #include "broker/tools/perf/date_format.h"
 #include "broker/tools/tools.h"
 
@@ -17,7 +16,6 @@ namespace kafka {
 
 namespace {
 
-constexpr size_t records_per_poll = 500;
 constexpr double megabyte = 1024.0 * 1024.0;
 constexpr std::string_view perf_logger = "org.apache.kafka.tools.ConsumerPerformance";
 
@@ -106,15 +104,16 @@ class ConsumerPerfTest {
         interval_ms_(options.number_or("reporting-interval", 5000)),
         detailed_(options.has("show-detailed-stats")) {}
 
-  ToolResult<> run(const ClientProperties& properties, const std::string& topic) {
+  ToolResult<> run(ConsumerConfig config, ConsumerSubscription subscription) {
     const int64_t start_ms = wall_clock_ms();
     const std::string started = TRY(format_date(date_format_, start_ms));
     join_start_ms_ = start_ms;
-    auto client = TRY(ConsumerClient::make(
-        properties, topic, [this](bool assigned, const auto&) { rebalanced(assigned); }));
-    TRY(read(client));
+    Consumer client(std::move(config), std::move(subscription),
+                    [this](bool assigned, const auto&) { rebalanced(assigned); });
+    const auto done = read(client);
     const int64_t end_ms = wall_clock_ms();
     client.close();
+    TRY(done);
     if (!detailed_) {
       const std::string ended = TRY(format_date(date_format_, end_ms));
       const int64_t fetch_ms = end_ms - start_ms - join_ms_;
@@ -138,11 +137,11 @@ class ConsumerPerfTest {
     }
   }
 
-  ToolResult<> read(ConsumerClient& client) {
+  ToolResult<> read(Consumer& client) {
     int64_t last_record_ms = wall_clock_ms();
     interval_start_ms_ = last_record_ms;
     while (all_.records < records_ && stop_signal() == 0) {
-      const auto records = TRY(client.poll(records_per_poll));
+      const auto records = TRY(client.poll(INT64_MAX));
       const int64_t now_ms = wall_clock_ms();
       if (!records.empty()) {
         last_record_ms = now_ms;
@@ -155,7 +154,7 @@ class ConsumerPerfTest {
       }
       for (const auto& record : records) {
         all_.records += 1;
-        all_.bytes += static_cast<int64_t>(record->key_len + record->len);
+        all_.bytes += std::ssize(record.key.value_or("")) + std::ssize(record.value.value_or(""));
       }
       if (!records.empty() && now_ms - interval_start_ms_ >= interval_ms_) {
         TRY(end_interval(now_ms));
@@ -207,9 +206,12 @@ ToolResult<> run_perf_test(const Options& options) {
         "fetch.time.ms, fetch.MB.sec, fetch.nMsg.sec\n",
         options.has("show-detailed-stats") ? "time, threadId" : "start.time, end.time");
   }
-  const auto include = options.text("include");
-  return ConsumerPerfTest(options).run(
-      properties, include ? "^(" + *include + ")$" : options.text_or("topic", ""));
+  auto config = TRY(ConsumerConfig::make(properties));
+  ConsumerSubscription subscription{options.text_or("topic", "")};
+  if (const auto include = options.text("include")) {
+    subscription.pattern = TRY(JavaPattern::parse(*include));
+  }
+  return ConsumerPerfTest(options).run(std::move(config), std::move(subscription));
 }
 
 }  // namespace

@@ -9,7 +9,7 @@
 
 namespace kafka {
 
-// Knows y, M, d, H, m, s, S and quoted text. An IllegalArgumentException for other letters.
+// Knows quoted text and the letters yMdDFEuaHkKhmsSzZX. An IllegalArgumentException for others.
 [[nodiscard]] ToolResult<std::string> format_date(std::string_view pattern, int64_t ms);
 
 }  // namespace kafka

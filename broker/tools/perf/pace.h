@@ -4,6 +4,10 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "broker/tools/client/worker.h"
+#include "broker/tools/common/console.h"
+#include "broker/tools/console/stop_signal.h"
+
 namespace kafka {
 
 class Pace {
@@ -20,6 +24,14 @@ class Pace {
     const double due_ms = static_cast<double>(sent) * 1000.0 / records_per_second_;
     const double left_ms = due_ms - static_cast<double>(now_ms - start_ms_);
     return static_cast<int64_t>(std::clamp(left_ms, 0.0, static_cast<double>(INT32_MAX)));
+  }
+
+  // A stop signal ends the wait.
+  void wait(int64_t sent) const {
+    if (const int64_t left_ms = wait_ms(sent, steady_clock_ms()); left_ms > 0) {
+      pollfd stop{stop_descriptor(), POLLIN, 0};
+      poll_until({&stop, 1}, steady_clock_ms() + left_ms);
+    }
   }
 
  private:

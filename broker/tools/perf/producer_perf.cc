@@ -1,25 +1,22 @@
 // kafka-producer-perf-test.sh: how many records a second a cluster takes, and how long each of them
 // waits for its acknowledgment.
-//
-// It prints what Apache Kafka's tool prints. The client is librdkafka, with its own defaults for
-// batches and buffers; --command-property sets others.
 #include <fmt/core.h>
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
-#include <iterator>
+#include <mutex>
 #include <optional>
 #include <random>
 
 #include "broker/tools/common/console.h"
+#include "broker/tools/common/java_pattern.h"
 #include "broker/tools/common/subcommands.h"
 #include "broker/tools/common/text.h"
-#include "broker/tools/console/client_config.h"
 #include "broker/tools/console/stop_signal.h"
 #include "broker/tools/perf/latency_stats.h"
+#include "broker/tools/perf/pace.h"
 #include "broker/tools/perf/perf_options.h"
-#include "broker/tools/perf/producer_client.h"
+#include "broker/tools/producer/producer.h"
 #include "broker/tools/tools.h"
 
 namespace kafka {
@@ -44,7 +41,7 @@ CommandParser producer_perf_parser() {
        payload("--record-size", "Random records of this many bytes."),
        payload("--payload-file", "Records from the lines of this file, chosen at random."),
        payload("--payload-monotonic", "Records that count from 0.", false),
-       value_option("--payload-delimiter", "What separates records in --payload-file (\\n)."),
+       value_option("--payload-delimiter", "A regular expression between those records (\\n)."),
        value_option("--bootstrap-server", "host:port,... of brokers."),
        perf_properties("--command-property", "Properties of the producer: linger.ms=10 acks=1"),
        value_option("--command-config", "A file of such properties."),
@@ -69,23 +66,19 @@ struct PerfPlan {
   std::optional<int64_t> transaction_ms;  // in transactions of this length
 };
 
-ToolResult<std::vector<std::string>> read_payloads(const std::string& path, std::string delimiter) {
+ToolResult<std::vector<std::string>> read_payloads(const std::string& path, const std::string& delimiter) {
   fmt::print("Reading payloads from: {}\n", std::filesystem::absolute(path).string());
-  std::ifstream file(path, std::ios::binary);
-  std::string text{std::istreambuf_iterator<char>(file), {}};
+  const std::string text = read_text_file(path).value_or("");
   if (text.empty()) {
     return tool_failure(illegal_argument, "File does not exist or empty file provided.");
   }
-  delimiter = delimiter == "\\n" ? "\n" : delimiter;
-  while (text.ends_with(delimiter)) {
-    text.erase(text.size() - delimiter.size());
+  const auto separator = TRY(Separator::parse(delimiter, "--payload-delimiter"));
+  const auto pieces = separator.split(text);
+  if (pieces.empty()) {
+    return tool_failure(illegal_argument, "The payload file holds nothing but delimiters.");
   }
-  std::vector<std::string> payloads;
-  for (size_t begin = 0; begin <= text.size();) {
-    const size_t end = std::min(text.find(delimiter, begin), text.size());
-    payloads.push_back(text.substr(begin, end - begin));
-    begin = end + delimiter.size();
-  }
+  // Java's Scanner skips a delimiter at the start.
+  std::vector<std::string> payloads(pieces.begin() + (pieces.front().empty() ? 1 : 0), pieces.end());
   fmt::print("Number of records read: {}\n", payloads.size());
   return payloads;
 }
@@ -138,8 +131,9 @@ class PerfTest {
       : plan_(plan), stats_(plan.records, plan.interval_ms, steady_clock_ms()) {}
 
   ToolResult<> run() {
-    auto client = TRY(ProducerClient::make(plan_.properties, plan_.topic,
-                                           [this](const Delivery& delivery) { count(delivery); }));
+    auto config = TRY(ProducerConfig::make(plan_.properties));
+    Producer client(std::move(config), plan_.topic,
+                    [this](const auto& record, const auto& delivery) { count(record, delivery); });
     if (plan_.transaction_ms) {
       TRY(client.init_transactions());
     }
@@ -160,24 +154,24 @@ class PerfTest {
   }
 
  private:
-  ToolResult<> send_all(ProducerClient& client) {
+  ToolResult<> send_all(Producer& client) {
     const Pace pace(plan_.records_per_second, steady_clock_ms());
     std::optional<int64_t> transaction_began_ms;
     for (int64_t i = 0; i < plan_.records && stop_signal() == 0; ++i) {
       if (plan_.transaction_ms && !transaction_began_ms) {
-        TRY(client.begin_transaction());
         transaction_began_ms = steady_clock_ms();
       }
       if (plan_.warmup_records > 0 && i == plan_.warmup_records) {
+        const std::scoped_lock lock(mutex_);
         steady_state_.emplace(plan_.records - i, plan_.interval_ms, steady_clock_ms());
       }
       const int64_t now_ms = steady_clock_ms();
-      client.send({.key = {}, .value = payload(i), .sent_ms = now_ms});
+      client.send({.value = payload(i)});
       if (transaction_began_ms && now_ms - *transaction_began_ms >= *plan_.transaction_ms) {
         TRY(client.commit_transaction());
         transaction_began_ms.reset();
       }
-      client.keep(pace, i + 1);
+      pace.wait(i + 1);
     }
     return transaction_began_ms ? client.commit_transaction() : ToolResult<>();
   }
@@ -194,14 +188,15 @@ class PerfTest {
     return bytes;
   }
 
-  void count(const Delivery& delivery) {
+  void count(const ProducerRecord& record, const Delivery& delivery) {
     if (delivery.error) {
       print_error("{}\n", delivery.error->to_string());
       return;
     }
     const int64_t now_ms = steady_clock_ms();
-    const int64_t latency_ms = now_ms - delivery.sent_ms;
-    const auto bytes = static_cast<int64_t>(delivery.value.size());
+    const int64_t latency_ms = now_ms - record.sent_ms;
+    const auto bytes = static_cast<int64_t>(record.value->size());
+    const std::scoped_lock lock(mutex_);
     std::string line = stats_.record(latency_ms, bytes, now_ms);
     if (steady_state_) {
       const bool first = steady_state_->count() == 0;
@@ -212,6 +207,7 @@ class PerfTest {
   }
 
   const PerfPlan& plan_;
+  std::mutex mutex_;  // the producer's threads count
   LatencyStats stats_;
   std::optional<LatencyStats> steady_state_;  // without the warm-up
   std::minstd_rand random_{1};                // the same records in every test

@@ -2,12 +2,11 @@
 // is assigned, reads and commits.
 #include <fmt/core.h>
 
-#include <algorithm>
-
 #include "broker/tools/common/console.h"
 #include "broker/tools/common/subcommands.h"
+#include "broker/tools/common/text.h"
 #include "broker/tools/console/stop_signal.h"
-#include "broker/tools/perf/consumer_client.h"
+#include "broker/tools/consumer/consumer.h"
 #include "broker/tools/perf/events.h"
 #include "broker/tools/perf/perf_options.h"
 #include "broker/tools/tools.h"
@@ -15,8 +14,6 @@
 namespace kafka {
 
 namespace {
-
-constexpr size_t records_reported = 500;  // in one event
 
 ArgumentSpec verifiable_flag(std::string name, std::string doc) {
   ArgumentSpec spec = value_option(std::move(name), std::move(doc));
@@ -31,10 +28,10 @@ CommandParser verifiable_consumer_parser() {
        value_option("--bootstrap-server", "host:port,... of brokers.", true),
        value_option("--group-id", "The consumer group.", true),
        value_option("--group-instance-id", "Be a static member, with this id."),
-       value_option("--group-protocol", "classic (the default); no other protocol is supported."),
+       value_option("--group-protocol", "classic (the default) or consumer."),
        value_option("--group-remote-assignor", "Only for --group-protocol consumer."),
        value_option("--max-messages", "How many records; -1: until the tool is stopped (-1)."),
-       value_option("--session-timeout", "The session timeout in milliseconds (30000)."),
+       value_option("--session-timeout", "The session timeout in milliseconds (45000)."),
        verifiable_flag("--verbose", "Report each record."),
        verifiable_flag("--enable-autocommit", "Commit offsets automatically."),
        value_option("--reset-policy", "earliest (the default), latest or none."),
@@ -46,18 +43,26 @@ CommandParser verifiable_consumer_parser() {
 
 ToolResult<ClientProperties> member_properties(const ParsedCommand& command) {
   auto properties = TRY(perf_client_properties(command, "consumer"));
-  const auto set = [&](std::string_view name, const std::string& option, std::string_view other) {
-    properties[std::string(name)] = command.text(option).value_or(std::string(other));
-  };
-  set("group.id", "--group-id", "");
-  set("auto.offset.reset", "--reset-policy", "earliest");
-  set("session.timeout.ms", "--session-timeout", "30000");
-  set("group.protocol", "--group-protocol", "classic");
-  set("partition.assignment.strategy", "--assignment-strategy",
-      "org.apache.kafka.clients.consumer.RangeAssignor");
-  if (command.has("--group-instance-id")) {
-    set("group.instance.id", "--group-instance-id", "");
+  for (const auto& [name, option] : {std::pair{"group.id", "--group-id"},
+                                     {"group.instance.id", "--group-instance-id"},
+                                     {"group.protocol", "--group-protocol"},
+                                     {"session.timeout.ms", "--session-timeout"}}) {
+    if (const auto value = command.text(option)) {
+      properties[name] = *value;
+    }
   }
+  const bool is_classic = lower_case(text_of(properties, "group.protocol", "")) != "consumer";
+  const std::string option = is_classic ? "--assignment-strategy" : "--group-remote-assignor";
+  const std::string other = is_classic ? "--group-remote-assignor" : "--assignment-strategy";
+  if (const auto name = command.text(option)) {
+    properties[is_classic ? "partition.assignment.strategy" : "group.remote.assignor"] = *name;
+  } else if (is_classic) {
+    properties.try_emplace("partition.assignment.strategy", "range");
+  }
+  if (command.has(other)) {
+    warn_about_config(other + " has no effect with this group protocol.");
+  }
+  properties["auto.offset.reset"] = command.text("--reset-policy").value_or("earliest");
   properties["enable.auto.commit"] = command.has("--enable-autocommit") ? "true" : "false";
   return properties;
 }
@@ -66,7 +71,7 @@ EventFields fields_of(const TopicPartition& partition) {
   return {{"topic", partition.topic}, {"partition", partition.partition}};
 }
 
-void report_rebalance(bool assigned, const std::vector<TopicPartition>& partitions) {
+void report_rebalance(bool assigned, const PartitionSet& partitions) {
   EventFields list = EventFields::array();
   for (const TopicPartition& partition : partitions) {
     list.push_back(fields_of(partition));
@@ -74,43 +79,30 @@ void report_rebalance(bool assigned, const std::vector<TopicPartition>& partitio
   print_event(assigned ? "partitions_assigned" : "partitions_revoked", {{"partitions", list}});
 }
 
-void report_record(const rd_kafka_message_t& record) {
-  const auto text = [](const void* bytes, size_t size) {
-    return bytes == nullptr ? EventFields(nullptr)
-                            : EventFields(std::string_view(static_cast<const char*>(bytes), size));
-  };
-  print_event("record_data", {{"key", text(record.key, record.key_len)},
-                              {"value", text(record.payload, record.len)},
-                              {"topic", rd_kafka_topic_name(record.rkt)},
+void report_record(const ConsumedRecord& record) {
+  print_event("record_data", {{"key", text_or_null(record.key)},
+                              {"value", text_or_null(record.value)},
+                              {"topic", record.topic},
                               {"partition", record.partition},
                               {"offset", record.offset}});
 }
 
-struct ReadRange {
-  int64_t count = 0;
-  int64_t first = 0;
-  int64_t last = 0;
-};
-using ReadRanges = std::map<TopicPartition, ReadRange>;
-
-void report_consumed(size_t count, const ReadRanges& ranges) {
-  EventFields list = EventFields::array();
-  for (const auto& [partition, range] : ranges) {
-    EventFields& item = list.emplace_back(fields_of(partition));
-    item.update({{"count", range.count}, {"minOffset", range.first}, {"maxOffset", range.last}});
-  }
-  print_event("records_consumed", {{"count", count}, {"partitions", list}});
+// `records` are of one partition.
+void report_consumed(std::span<const ConsumedRecord> records) {
+  const ConsumedRecord& last = records.back();
+  EventFields range = fields_of({std::string(last.topic), last.partition});
+  range.update({{"count", records.size()},
+                {"minOffset", records.front().offset},
+                {"maxOffset", last.offset}});
+  print_event("records_consumed",
+              {{"count", records.size()}, {"partitions", EventFields::array({range})}});
 }
 
-void commit_and_report(ConsumerClient& client, const ReadRanges& ranges) {
-  std::map<TopicPartition, int64_t> offsets;
-  EventFields list = EventFields::array();
-  for (const auto& [partition, range] : ranges) {
-    offsets[partition] = range.last + 1;
-    list.emplace_back(fields_of(partition)).push_back({"offset", range.last + 1});
-  }
-  const auto done = client.commit(offsets);
-  EventFields event = {{"offsets", list}};
+void commit_and_report(Consumer& client, const ConsumedRecord& last) {
+  EventFields offset = fields_of({std::string(last.topic), last.partition});
+  offset["offset"] = last.offset + 1;
+  const auto done = client.commit_after(last);
+  EventFields event = {{"offsets", EventFields::array({offset})}};
   if (!done) {
     event["error"] = done.error().message;
   }
@@ -118,35 +110,35 @@ void commit_and_report(ConsumerClient& client, const ReadRanges& ranges) {
   print_event("offsets_committed", event);
 }
 
-ToolResult<> consume_verifiably(const ParsedCommand& command) {
-  const auto limit = TRY(perf_number(command, "--max-messages", -1));
-  const auto properties = TRY(member_properties(command));
-  auto client =
-      TRY(ConsumerClient::make(properties, command.text("--topic").value_or(""), report_rebalance));
-  print_event("startup_complete");
-  auto left = limit.value_or(-1) < 0 ? INT64_MAX : *limit;
+ToolResult<> report_records(Consumer& client, const ParsedCommand& command, int64_t left) {
   while (left > 0 && stop_signal() == 0) {
-    const auto most = std::min<int64_t>(left, records_reported);
-    const auto records = TRY(client.poll(static_cast<size_t>(most)));
+    const auto records = TRY(client.poll(left));
     if (records.empty()) {
       continue;
     }
-    ReadRanges ranges;
-    for (const auto& record : records) {
-      ReadRange& range = ranges[{rd_kafka_topic_name(record->rkt), record->partition}];
-      range = {range.count + 1, range.count == 0 ? record->offset : range.first, record->offset};
-      if (command.has("--verbose")) {
-        report_record(*record);
+    if (command.has("--verbose")) {
+      for (const ConsumedRecord& record : records) {
+        report_record(record);
       }
     }
-    left -= static_cast<int64_t>(records.size());
-    report_consumed(records.size(), ranges);
+    left -= std::ssize(records);
+    report_consumed(records);
     if (!command.has("--enable-autocommit")) {
-      commit_and_report(client, ranges);
+      commit_and_report(client, records.back());
     }
   }
-  client.close();
   return {};
+}
+
+ToolResult<> consume_verifiably(const ParsedCommand& command) {
+  const auto limit = TRY(perf_number(command, "--max-messages", -1));
+  const auto properties = TRY(member_properties(command));
+  auto config = TRY(ConsumerConfig::make(properties));
+  Consumer client(std::move(config), {command.text("--topic").value_or("")}, report_rebalance);
+  print_event("startup_complete");
+  auto done = report_records(client, command, limit.value_or(-1) < 0 ? INT64_MAX : *limit);
+  client.close();
+  return done;
 }
 
 }  // namespace

@@ -7,8 +7,9 @@
 #include "broker/tools/common/subcommands.h"
 #include "broker/tools/console/stop_signal.h"
 #include "broker/tools/perf/events.h"
+#include "broker/tools/perf/pace.h"
 #include "broker/tools/perf/perf_options.h"
-#include "broker/tools/perf/producer_client.h"
+#include "broker/tools/producer/producer.h"
 #include "broker/tools/tools.h"
 
 namespace kafka {
@@ -65,14 +66,16 @@ class VerifiableProducer {
   explicit VerifiableProducer(const NumbersPlan& plan) : plan_(plan) {}
 
   ToolResult<> run() {
-    auto client = TRY(ProducerClient::make(plan_.properties, plan_.topic,
-                                           [this](const Delivery& delivery) { report(delivery); }));
+    auto config = TRY(ProducerConfig::make(plan_.properties));
+    TRY(refuse_transactions(config));
+    Producer client(std::move(config), plan_.topic,
+                    [this](const auto& record, const auto& delivery) { report(record, delivery); });
     const int64_t start_ms = steady_clock_ms();
     print_event("startup_complete");
     const Pace pace(plan_.records_per_second, start_ms);
     while ((plan_.numbers < 0 || sent_ < plan_.numbers) && stop_signal() == 0) {
       client.send(next_record(steady_clock_ms() - start_ms));
-      client.keep(pace, sent_);
+      pace.wait(sent_);
     }
     client.flush();
     print_event("shutdown_complete");
@@ -86,8 +89,8 @@ class VerifiableProducer {
   }
 
  private:
-  SentRecord next_record(int64_t since_start_ms) {
-    SentRecord record;
+  ProducerRecord next_record(int64_t since_start_ms) {
+    ProducerRecord record;
     record.value =
         plan_.prefix ? fmt::format("{}.{}", *plan_.prefix, sent_) : std::to_string(sent_);
     if (plan_.keys) {
@@ -100,23 +103,21 @@ class VerifiableProducer {
     return record;
   }
 
-  void report(const Delivery& delivery) {
-    const EventFields key = text_or_null(delivery.key);
+  void report(const ProducerRecord& record, const Delivery& delivery) {
+    const EventFields key = text_or_null(record.key);
+    const EventFields value = text_or_null(record.value);
     if (delivery.error) {
-      const bool invalid_topic = delivery.error->code == ErrorCode::InvalidTopicException;
-      print_event("producer_send_error",
-                  {{"topic", delivery.topic},
-                   {"key", key},
-                   {"value", delivery.value},
-                   {"exception", "class " + delivery.error->exception},
-                   {"message", invalid_topic ? fmt::format("Invalid topics: [{}]", delivery.topic)
-                                             : delivery.error->message}});
+      print_event("producer_send_error", {{"topic", plan_.topic},
+                                          {"key", key},
+                                          {"value", value},
+                                          {"exception", "class " + delivery.error->exception},
+                                          {"message", delivery.error->message}});
       return;
     }
     acknowledged_ += 1;
     print_event("producer_send_success", {{"key", key},
-                                          {"value", delivery.value},
-                                          {"topic", delivery.topic},
+                                          {"value", value},
+                                          {"topic", plan_.topic},
                                           {"partition", delivery.partition},
                                           {"offset", delivery.offset}});
   }

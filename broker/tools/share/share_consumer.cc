@@ -9,7 +9,6 @@
 #include <csignal>
 
 #include "broker/tools/common/console.h"
-#include "broker/tools/console/client_config.h"
 #include "broker/tools/console/consumer_options.h"
 #include "broker/tools/console/stop_signal.h"
 #include "broker/tools/share/share_reader.h"
@@ -44,8 +43,8 @@ OptionParser share_consumer_parser() {
       .value("command-config", "file", "Properties of the consumer.")
       .repeated("consumer-property", "key=value", "Deprecated: --command-property.")
       .value("consumer-config", "file", "Deprecated: --command-config.")
-      .value("key-deserializer", "class", "Short-, Integer-, Long- or StringDeserializer.")
-      .value("value-deserializer", "class", "Short-, Integer-, Long- or StringDeserializer.")
+      .value("key-deserializer", "class", "One of Kafka's own, like LongDeserializer.")
+      .value("value-deserializer", "class", "One of Kafka's own, like LongDeserializer.")
       .flag("enable-systest-events", "Print when the consumer has shut down.")
       .help_and_version();
   return parser;

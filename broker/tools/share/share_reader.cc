@@ -5,12 +5,10 @@
 #include <poll.h>
 
 #include <algorithm>
-#include <random>
 
 #include "broker/tools/admin/ask_coordinator.h"
 #include "broker/tools/common/console.h"
 #include "broker/tools/common/text.h"
-#include "broker/tools/console/client_config.h"
 #include "broker/tools/console/stop_signal.h"
 #include "protocol/api/03_metadata.h"
 
@@ -41,42 +39,19 @@ ToolResult<> refuse_consumer_properties(const ClientProperties& properties) {
                                                     fmt::join(names, ", ")));
 }
 
-std::unexpected<ToolError> invalid_value(std::string_view name, std::string_view value,
-                                         std::string_view wanted) {
-  return tool_failure(
-      config_exception,
-      fmt::format("Invalid value {} for configuration {}: Value must be {}", value, name, wanted));
-}
-
-ToolResult<int32_t> number_property(const ClientProperties& properties, std::string_view name,
-                                    int32_t otherwise, int32_t least) {
-  const std::string text = text_of(properties, name, std::to_string(otherwise));
-  if (const auto number = parse_number(trim(text), least, INT32_MAX)) {
-    return static_cast<int32_t>(*number);
-  }
-  return invalid_value(name, text, fmt::format("at least {}", least));
-}
-
-std::string random_member_id() {
-  std::random_device random;
-  std::uniform_int_distribution<uint64_t> bits;
-  return Uuid{bits(random), bits(random)}.to_string();
-}
-
-ToolResult<ShareFetchRequest> fetch_request_of(const ClientProperties& properties) {
+ToolResult<ShareFetchRequest> fetch_request_of(const ClientConfig& config) {
   constexpr int32_t wait_ms_max = 200;  // heartbeats and signals wait for a fetch
-  const int32_t wait_ms = TRY(number_property(properties, "fetch.max.wait.ms", wait_ms_max, 0));
-  const std::string mode = lower_case(text_of(properties, "share.acquire.mode", "batch_optimized"));
+  const std::string mode = lower_case(config.text("share.acquire.mode"));
   if (mode != "batch_optimized" && mode != "record_limit") {
-    return invalid_value("share.acquire.mode", mode, "batch_optimized or record_limit");
+    return config.invalid("share.acquire.mode", "Value must be batch_optimized or record_limit");
   }
   ShareFetchRequest request;
-  request.group_id = text_of(properties, "group.id", "");
-  request.member_id = random_member_id();
-  request.max_wait_ms = std::min(wait_ms, wait_ms_max);
-  request.min_bytes = TRY(number_property(properties, "fetch.min.bytes", 1, 0));
-  request.max_bytes = TRY(number_property(properties, "fetch.max.bytes", 50 << 20, 0));
-  request.max_records = TRY(number_property(properties, "max.poll.records", 500, 1));
+  request.group_id = config.text("group.id");
+  request.member_id = new_random_id();
+  request.max_wait_ms = std::min(config.int32("fetch.max.wait.ms"), wait_ms_max);
+  request.min_bytes = config.int32("fetch.min.bytes");
+  request.max_bytes = config.int32("fetch.max.bytes");
+  request.max_records = config.int32("max.poll.records");
   request.batch_size = request.max_records;
   request.share_acquire_mode = mode == "record_limit" ? 1 : 0;
   return request;
@@ -103,13 +78,17 @@ bool is_assigned(const ShareGroupHeartbeatResponse::Assignment& assignment, cons
 
 ToolResult<ShareReader> ShareReader::make(std::string topic, const ClientProperties& properties) {
   TRY(refuse_consumer_properties(properties));
-  auto client = TRY(AdminClient::make(text_of(properties, "bootstrap.servers", ""), properties));
+  const auto config = TRY(ClientConfig::make(ClientKind::Consumer, properties));
+  auto network = TRY(NetworkConfig::make(config, config.text("bootstrap.servers")));
+  AdminClient client(std::move(network), config.number("default.api.timeout.ms"));
   client.leave_retries_to_caller();
   ShareReader reader(std::move(client));
   reader.topic_ = std::move(topic);
-  reader.may_create_topic_ =
-      lower_case(text_of(properties, "allow.auto.create.topics", "true")) == "true";
-  reader.fetch_ = TRY(fetch_request_of(properties));
+  reader.may_create_topic_ = config.flag("allow.auto.create.topics");
+  if (!config.text("client.rack").empty()) {
+    reader.rack_ = config.text("client.rack");
+  }
+  reader.fetch_ = TRY(fetch_request_of(config));
   return reader;
 }
 
@@ -141,7 +120,7 @@ ToolResult<> ShareReader::step(const RecordTaker& take) {
 }
 
 ToolResult<ShareGroupHeartbeatResponse> ShareReader::send_heartbeat() {
-  ShareGroupHeartbeatRequest request{*fetch_.group_id, *fetch_.member_id, member_epoch_, {}, {}};
+  ShareGroupHeartbeatRequest request{*fetch_.group_id, *fetch_.member_id, member_epoch_, rack_, {}};
   if (member_epoch_ == 0) {
     request.subscribed_topic_names = std::vector{topic_};
   }

@@ -39,6 +39,7 @@ class ShareReader {
 
   AdminClient client_;
   std::string topic_;
+  std::optional<std::string> rack_;
   bool may_create_topic_ = true;
   ShareFetchRequest fetch_;
 

@@ -11,24 +11,6 @@ namespace {
 
 constexpr int32_t closing_epoch = -1;
 
-FieldView field_of(const std::optional<BytesView>& bytes) {
-  return bytes ? FieldView(text_of(*bytes)) : std::nullopt;
-}
-
-ConsumedRecord consumed(const BatchView& batch, const RecordView& record) {
-  using enum ConsumedRecord::TimestampType;
-  ConsumedRecord made;
-  made.offset = record.offset;
-  made.timestamp_type = batch.has_log_append_time() ? LogAppendTime : CreateTime;
-  made.timestamp = record.timestamp;
-  made.key = field_of(record.key);
-  made.value = field_of(record.value);
-  for (const RecordHeader& header : record.headers.to_vector()) {
-    made.headers.emplace_back(header.key, field_of(header.value));
-  }
-  return made;
-}
-
 // Goes through the acquired offsets in their order, and notes a fate for each.
 class AcquiredOffsets {
  public:
@@ -92,7 +74,7 @@ Result<> take_acquired(std::string_view topic, const ShareFetchResponse::Partiti
       return fail(ErrorCode::CorruptMessage, "the checksum of a record batch does not match");
     }
     const auto offer = [&](const RecordView& view) {
-      ConsumedRecord record = consumed(batch, view);
+      ConsumedRecord record = consumed_record(batch, view);
       record.topic = topic;
       record.partition = data.partition_index;
       record.delivery_count = acquired.skip_to(view.offset);

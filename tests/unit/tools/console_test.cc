@@ -4,7 +4,6 @@
 
 #include <cstdio>
 
-#include "broker/tools/console/client_config.h"
 #include "broker/tools/console/formatter.h"
 #include "broker/tools/console/input_lines.h"
 #include "broker/tools/console/line_reader.h"
@@ -20,13 +19,13 @@ LineReader reader_with(const ClientProperties& properties) {
 
 TEST(LineReader, WholeLineIsTheValue) {
   auto reader = reader_with({});
-  EXPECT_EQ(reader.parse("a\tb"), (LineRecord{{}, "a\tb", {}}));
-  EXPECT_EQ(reader.parse(""), (LineRecord{{}, "", {}}));
+  EXPECT_EQ(reader.parse("a\tb"), (ProducerRecord{{}, "a\tb", {}}));
+  EXPECT_EQ(reader.parse(""), (ProducerRecord{{}, "", {}}));
 }
 
 TEST(LineReader, KeyStandsBeforeTheSeparator) {
   auto reader = reader_with({{"parse.key", "true"}, {"key.separator", "::"}});
-  EXPECT_EQ(reader.parse("k::v::w"), (LineRecord{"k", "v::w", {}}));
+  EXPECT_EQ(reader.parse("k::v::w"), (ProducerRecord{"k", "v::w", {}}));
   const auto missing = reader.parse("no key");
   ASSERT_FALSE(missing);
   EXPECT_EQ(missing.error().to_string(),
@@ -37,14 +36,14 @@ TEST(LineReader, KeyStandsBeforeTheSeparator) {
 TEST(LineReader, ForgivenLineIsAValue) {
   auto reader =
       reader_with({{"parse.key", "true"}, {"parse.headers", "true"}, {"ignore.error", "true"}});
-  EXPECT_EQ(reader.parse("plain"), (LineRecord{{}, "plain", {}}));
-  EXPECT_EQ(reader.parse("h:1\tvalue"), (LineRecord{{}, "value", {{"h", "1"}}}));
-  EXPECT_EQ(reader.parse("h:1,x\tk\tv"), (LineRecord{"k", "v", {{"h", "1"}, {"x", std::nullopt}}}));
+  EXPECT_EQ(reader.parse("plain"), (ProducerRecord{{}, "plain", {}}));
+  EXPECT_EQ(reader.parse("h:1\tvalue"), (ProducerRecord{{}, "value", {{"h", "1"}}}));
+  EXPECT_EQ(reader.parse("h:1,x\tk\tv"), (ProducerRecord{"k", "v", {{"h", "1"}, {"x", std::nullopt}}}));
 }
 
 TEST(LineReader, HeadersAreAList) {
   auto reader = reader_with({{"parse.headers", "true"}});
-  EXPECT_EQ(reader.parse("a:1,b:2:3,\tv"), (LineRecord{{}, "v", {{"a", "1"}, {"b", "2:3"}}}));
+  EXPECT_EQ(reader.parse("a:1,b:2:3,\tv"), (ProducerRecord{{}, "v", {{"a", "1"}, {"b", "2:3"}}}));
   EXPECT_EQ(reader.parse("a\tv").error().message,
             "No header key separator found in pair 'a' on line number 2");
   EXPECT_EQ(reader.parse("v").error().message, "No headers delimiter found on line number 3: 'v'");
@@ -53,8 +52,8 @@ TEST(LineReader, HeadersAreAList) {
 TEST(LineReader, MarkerIsNull) {
   auto reader =
       reader_with({{"parse.key", "true"}, {"parse.headers", "true"}, {"null.marker", "NULL"}});
-  EXPECT_EQ(reader.parse("NULL\tNULL\tNULL"), (LineRecord{{}, {}, {}}));
-  EXPECT_EQ(reader.parse("h:NULL\tk\tv"), (LineRecord{"k", "v", {{"h", std::nullopt}}}));
+  EXPECT_EQ(reader.parse("NULL\tNULL\tNULL"), (ProducerRecord{{}, {}, {}}));
+  EXPECT_EQ(reader.parse("h:NULL\tk\tv"), (ProducerRecord{"k", "v", {{"h", std::nullopt}}}));
 }
 
 TEST(LineReader, EqualSeparatorsAreRefused) {
@@ -157,28 +156,6 @@ TEST(Formatter, DeserializersAreChecked) {
   EXPECT_EQ((*formatter)(record(), out).error().message,
             "Size of data received by LongDeserializer is not 8");
   EXPECT_FALSE(make_formatter("kafka.tools.DefaultMessageFormatter", {}));
-}
-
-TEST(ClientConfig, TakesJavasNames) {
-  std::vector<std::string> ignored;
-  const auto conf = make_client_conf(
-      {{"acks", "all"}, {"max.request.size", "2000000"}, {"key.serializer", "x"}, {"nope", "x"}},
-      &ignored);
-  ASSERT_TRUE(conf);
-  EXPECT_EQ(ignored, std::vector<std::string>{"nope"});
-  std::string value(32, '\0');
-  size_t size = value.size();
-  ASSERT_EQ(rd_kafka_conf_get(conf->get(), "message.max.bytes", value.data(), &size),
-            RD_KAFKA_CONF_OK);
-  EXPECT_EQ(value.substr(0, size - 1), "2000000");
-}
-
-TEST(ClientConfig, RefusesWhatJavaRefuses) {
-  EXPECT_EQ(make_client_conf({{"acks", "5"}}).error().to_string(),
-            "org.apache.kafka.common.config.ConfigException: Invalid value 5 for configuration "
-            "acks: String must be one of: all, -1, 0, 1");
-  EXPECT_EQ(make_client_conf({{"fetch.min.bytes", "x"}}).error().message,
-            "Invalid value x for configuration fetch.min.bytes: Not a number of type INT");
 }
 
 }  // namespace

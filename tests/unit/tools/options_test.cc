@@ -6,6 +6,7 @@
 #include "broker/tools/console/consumer_options.h"
 #include "broker/tools/console/producer_options.h"
 #include "broker/tools/groups/group_options.h"
+#include "broker/tools/producer/producer_config.h"
 #include "broker/tools/topics/topic_options.h"
 
 namespace kafka {
@@ -170,8 +171,10 @@ TEST(ProducerOptions, DefaultsAreJavas) {
   ASSERT_TRUE(properties);
   EXPECT_EQ(properties->at("acks"), "-1");
   EXPECT_EQ(properties->at("linger.ms"), "1000");
-  EXPECT_EQ(properties->at("enable.idempotence"), "true");
-  EXPECT_EQ(properties->at("partitioner"), "murmur2_random");
+  const auto config = ProducerConfig::make(*properties);
+  ASSERT_TRUE(config);
+  EXPECT_TRUE(config->is_idempotent);
+  EXPECT_EQ(config->partitioner.hash, KeyHash::Murmur2);
 }
 
 TEST(ProducerOptions, PropertyOfTheUserWins) {
@@ -184,7 +187,7 @@ TEST(ProducerOptions, PropertyOfTheUserWins) {
   EXPECT_EQ(properties->at("acks"), "1");
   EXPECT_EQ(properties->at("batch.size"), "5");
   EXPECT_EQ(properties->at("compression.type"), "gzip");
-  EXPECT_FALSE(properties->contains("enable.idempotence"));
+  EXPECT_FALSE(ProducerConfig::make(*properties)->is_idempotent);
 }
 
 std::string group_complaint(const std::vector<std::string>& words) {

@@ -1,0 +1,19 @@
+// librdkafka's names for properties and values. The tools take them beside Java's, so one file of
+// properties serves kcat and the tools. Pure.
+#pragma once
+
+#include <span>
+
+#include "broker/tools/client/property_table.h"
+#include "broker/tools/common/addresses.h"
+
+namespace kafka {
+
+// Renames what Java has another name for. If both names are given, librdkafka's wins: the tools
+// fill in their own defaults under Java's.
+[[nodiscard]] ClientProperties with_java_names(ClientProperties properties);
+
+// What the tools honor although Java has no name for it.
+[[nodiscard]] std::span<const ClientProperty> librdkafka_properties();
+
+}  // namespace kafka

@@ -1,0 +1,43 @@
+// How a client connects and retries: what the producer, the consumer and the admin client share.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "broker/tools/client/client_config.h"
+#include "broker/tools/client/sasl.h"
+#include "broker/tools/client/tls.h"
+
+namespace kafka {
+
+// A time that doubles with each failure, up to a limit.
+struct Backoff {
+  int64_t first_ms = 0;
+  int64_t max_ms = 0;
+
+  [[nodiscard]] int64_t after(int64_t earlier_failures) const;
+};
+
+struct NetworkConfig {
+  std::vector<HostPort> bootstrap;
+  std::string client_id;
+  int32_t request_timeout_ms = 0;
+  int64_t idle_max_ms = 0;
+  int64_t metadata_age_max_ms = 0;
+  bool rebootstraps = true;
+  Backoff retry_backoff;
+  Backoff reconnect_backoff;
+  Backoff setup_timeout;
+  int32_t send_buffer_bytes = 0;  // 0 or less: the system chooses
+  int32_t receive_buffer_bytes = 0;
+  int address_family = 0;
+  std::optional<TlsContext> tls;
+  std::optional<SaslLogin> sasl;
+
+  [[nodiscard]] static ToolResult<NetworkConfig> make(const ClientConfig& config,
+                                                      std::string_view bootstrap);
+};
+
+}  // namespace kafka

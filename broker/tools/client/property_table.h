@@ -1,0 +1,34 @@
+// The properties of Apache Kafka's producer, consumer and admin client, and what the tools do with
+// each. tests/peers/tools_properties_test.py compares the table with Apache Kafka's own, and with
+// notes/manual/tools.md.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+
+namespace kafka {
+
+enum class ClientKind : char { Producer = 'P', Consumer = 'C', Admin = 'A' };
+
+struct ClientProperty {
+  enum class Type : uint8_t { Boolean, Short, Int, Long, Double, String, Password, List, Class };
+  enum class Support : uint8_t {
+    Honored,
+    Replaced,        // Apache Kafka's tools replace the value with their own
+    WithoutMeaning,  // accepted with a warning
+    Refused,         // unless it has its default value
+  };
+
+  std::string_view name;
+  std::string_view clients;  // the letters of ClientKind
+  Type type;
+  std::string_view default_value;  // empty also stands for null
+  Support support;
+  // "0.." or "1..17" for numbers, "a, b" for words. Words in capitals match in any case.
+  std::string_view allowed = {};
+};
+
+[[nodiscard]] std::span<const ClientProperty> java_client_properties();
+
+}  // namespace kafka
