@@ -228,7 +228,7 @@ foreach(tools kafka_first_tools kafka_tools kafka-first-tools kafka-tools)
 endforeach()
 
 # What the labs and the console say about messages.
-set(SHOWN_SOURCES labs/common/live_watch.cc labs/common/message_json.cc labs/common/murmur2.cc
+set(SHOWN_SOURCES labs/common/live_watch.cc labs/common/message_json.cc
     labs/common/packer.cc labs/common/run_document.cc labs/common/run_entries.cc)
 add_library(kraftlab_shown STATIC ${SHOWN_SOURCES} protocol/inspect.cc)
 set_source_files_properties(protocol/inspect.cc PROPERTIES COMPILE_OPTIONS -O0)  # large, not hot

@@ -6,9 +6,11 @@
 #include <cstdint>
 #include <string_view>
 
+#include "broker/base/murmur2.h"
+
 namespace kraftlab {
 
-uint32_t murmur2(std::string_view key);
+using kafka::murmur2;
 
 inline int32_t partition_of(std::string_view key, int32_t partitions) {
   return static_cast<int32_t>((murmur2(key) & 0x7fffffffu) % static_cast<uint32_t>(partitions));
