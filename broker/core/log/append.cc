@@ -220,7 +220,7 @@ Result<> Log::make_room(int64_t bytes, int64_t max_timestamp, int64_t last_offse
   if (!first_timestamp || !full) {
     return std::unexpected(full ? first_timestamp.error() : full.error());
   }
-  const bool by_record_time = *first_timestamp >= 0 && max_timestamp >= 0;
+  const bool by_record_time = *first_timestamp >= 0;
   const int64_t age_ms =
       by_record_time ? max_timestamp - *first_timestamp : now_ms - active.created_ms();
   if (offsets_fit && !*full && active.size() + bytes <= config_->segment_bytes &&

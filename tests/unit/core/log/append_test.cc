@@ -56,6 +56,15 @@ TEST_F(AppendTest, LogAppendTimeIsTheWallClocks) {
             now.wall - 3'600'000);
 }
 
+TEST_F(AppendTest, ABatchWithoutTimestampRollsNoSegmentThatHasOne) {
+  config_->segment_ms = 1000;
+  create();
+  append(make_batch({.timestamp = now}));
+  Bytes batch = make_batch({.timestamp = -1});
+  value_of(log_->append_as_leader(batch, 0, now + 5000));
+  EXPECT_EQ(log_->segment_count(), 1u);
+}
+
 TEST_F(AppendTest, ASegmentWithoutTimestampsAgesByTheSteadyClock) {
   config_->segment_ms = 1000;
   create();
