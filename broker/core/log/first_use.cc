@@ -44,7 +44,7 @@ Result<bool> Log::load_epochs() {
 Result<bool> Log::epochs_fit() {
   Epochs known = *epochs_;
   known.truncate_from_end(log_end_offset_);
-  if (known.empty() || may_be_compacted() || log_start_offset_ == log_end_offset_) {
+  if (known.empty() || config_->compact || log_start_offset_ == log_end_offset_) {
     return true;
   }
   const int64_t begin = std::max(known.entries().back().start_offset, log_start_offset_);
@@ -58,7 +58,8 @@ Result<bool> Log::epochs_fit() {
                  ? Result<bool>(std::unexpected(batch.error()))
                  : Result<bool>(true);  // damage, and no reason to doubt the checkpoint
     }
-    if (batch->has_value() && (*batch)->leader_epoch != known.epoch_of_offset(offset)) {
+    const bool holds_offset = batch->has_value() && (*batch)->base_offset <= offset;
+    if (holds_offset && (*batch)->leader_epoch != known.epoch_of_offset(offset)) {
       return false;
     }
   }

@@ -144,7 +144,7 @@ TEST_F(CleanedLogTest, AHorizonThatOverflowedInAnEarlierReleaseRemovesNoTombston
   BatchBuilder builder;
   builder.add(-1, bytes_of("pear"), std::nullopt);
   const Bytes tombstone = builder.build();
-  const RecordView record{.timestamp = -1, .key = bytes_of("pear")};
+  const RecordView record{.offset = 0, .timestamp = -1, .key = bytes_of("pear")};
   Bytes overflowed;
   BatchReducer().append(value_of(BatchView::at_front_of(tombstone)), {&record, 1}, INT64_MIN + now,
                         overflowed);
