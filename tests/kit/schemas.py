@@ -104,7 +104,12 @@ class Codec:
         return value
 
 
+@functools.cache
+def codecs(api, version):
+    return Codec(api + "Request", version), Codec(api + "Response", version)
+
+
 def ask(wire, api, version, **fields):
-    request, response = Codec(api + "Request", version), Codec(api + "Response", version)
+    request, response = codecs(api, version)
     body = wire.ask_bytes(request.schema["apiKey"], version, request.encode(request.schema, api, fields))
     return response.decode(response.schema, api, Reader(body))

@@ -28,7 +28,6 @@ class Topic:
     compacts: bool
     recompresses: bool
     large: bool  # segments of a megabyte, and values to fill them
-    small_index: bool = False  # Apache Kafka cannot recover such a log once index.interval.bytes is lowered
 
 
 class Generator:
@@ -76,8 +75,7 @@ class Generator:
         elif not topic.large:
             choices["internal.segment.bytes"] = (400, 700, 1500, 5000)
             choices["max.message.bytes"] = (300, 1_000_000, 1_000_000)
-            if not topic.small_index:
-                choices["index.interval.bytes"] = (0, 200, 4096)
+            choices["index.interval.bytes"] = (0, 200, 4096)
         return {name: self.pick(*values) for name, values in choices.items()}
 
     def create_topic(self):
@@ -88,9 +86,6 @@ class Generator:
         settings = {name: value for name, value in self.settings(topic).items() if name in always or self.chance(0.15)}
         if topic.compacts:
             settings["cleanup.policy"] = self.pick(*POLICIES[:2])
-        elif size == "small" and self.chance(0.3):
-            topic.small_index = True
-            settings |= {"segment.index.bytes": self.pick(36, 64), "index.interval.bytes": 100}
         if topic.recompresses:
             settings["segment.ms"] = HOUR_MS
         if topic.large:

@@ -18,9 +18,9 @@ SPECIAL_TIMESTAMPS = {
 FETCH_BYTES_MAX = 50 << 20
 
 
-def fetch(session, topic, partition, offset, committed):
+def fetch(session, topic, partition, offset, committed, **fields):
     wanted = {"Partition": partition, "FetchOffset": offset, "PartitionMaxBytes": FETCH_BYTES_MAX}
-    wanted |= {"CurrentLeaderEpoch": -1, "LastFetchedEpoch": -1, "LogStartOffset": -1}
+    wanted |= {"CurrentLeaderEpoch": -1, "LastFetchedEpoch": -1, "LogStartOffset": -1} | fields
     topics = [{"Topic": session.name(topic), "Partitions": [wanted]}]
     answer = session.ask(
         "Fetch", 12, ReplicaId=-1, MaxBytes=FETCH_BYTES_MAX, IsolationLevel=committed, SessionEpoch=-1, Topics=topics
@@ -91,6 +91,8 @@ def observe_fetch(session, subject, answer):
         log_start=answer["LogStartOffset"],
         batches=[batch.base_offset for batch in answer["Batches"]],
         aborted=[(session.producer(one["ProducerId"]), one["FirstOffset"]) for one in answer["AbortedTransactions"]],
+        diverging_epoch=answer.get("DivergingEpoch"),
+        current_leader=answer.get("CurrentLeader"),
     )
 
 
@@ -106,6 +108,14 @@ def observe_batches(session, topic, partition):
     middle = fetch(session, topic, partition, (start + end) // 2, committed=True)
     for answer in [*fetch_all(session, topic, partition, start, committed=True), middle]:
         observe_fetch(session, f"{log} read_committed", answer)
+
+
+def observe_special_fetches(session, topic, partition):
+    """Of a consumer with little room, and of one that has missed a change of the leader."""
+    start, end = session.offset(topic, partition, EARLIEST), session.offset(topic, partition, LATEST)
+    for name, value in (("PartitionMaxBytes", 1), ("CurrentLeaderEpoch", 1), ("LastFetchedEpoch", 0)):
+        answer = fetch(session, topic, partition, (start + 2 * end) // 3, False, **{name: value})
+        observe_fetch(session, f"{topic}-{partition} {name}={value}", answer)
 
 
 def observe_offsets(session, topic, partition):
@@ -151,7 +161,7 @@ def observe_producers(session, topic, partition):
 
 def observe_topic(session, topic, partitions):
     for partition in range(partitions):
-        for observe in (observe_batches, observe_offsets, observe_epochs, observe_producers):
+        for observe in (observe_batches, observe_special_fetches, observe_offsets, observe_epochs, observe_producers):
             observe(session, topic, partition)
 
 

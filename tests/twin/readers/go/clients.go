@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/IBM/sarama"
@@ -11,6 +12,9 @@ import (
 
 // Closing a client waits for its last fetch, so each one closes in the background.
 const fetchWait = 500 * time.Millisecond
+
+// A reader that fetches this often without a record is in a loop: no log has so many segments.
+const idleFetchesMax = 200
 
 func readWithKafkaGo(ctx context.Context, bootstrap string, r *read) error {
 	config := kafkago.ReaderConfig{
@@ -24,12 +28,23 @@ func readWithKafkaGo(ctx context.Context, bootstrap string, r *read) error {
 	if err := reader.SetOffset(r.Start); err != nil {
 		return err
 	}
-	for {
-		m, err := reader.FetchMessage(ctx)
-		if err != nil || r.add(m.Offset, m.Time, m.Key, m.Value, len(m.Headers)) {
+	for idleFetches := int64(0); idleFetches < idleFetchesMax; {
+		moment, cancel := context.WithTimeout(ctx, fetchWait)
+		m, err := reader.FetchMessage(moment)
+		cancel()
+		if stats := reader.Stats(); err == nil || stats.QueueLength > 0 {
+			idleFetches = 0
+		} else {
+			idleFetches += stats.Fetches
+		}
+		if err == nil && r.add(m.Offset, m.Time, m.Key, m.Value, len(m.Headers)) {
+			return nil
+		}
+		if err != nil && (ctx.Err() != nil || !errors.Is(err, context.DeadlineExceeded)) {
 			return err
 		}
 	}
+	return errHangs
 }
 
 func readWithFranzGo(ctx context.Context, bootstrap string, r *read) error {

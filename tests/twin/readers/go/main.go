@@ -6,6 +6,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"hash/crc32"
 	"log"
@@ -49,6 +50,8 @@ func (r *read) add(offset int64, at time.Time, key, value []byte, headers int) b
 // A client returns nil when the read is complete, and returns soon after the context ends.
 type client func(ctx context.Context, bootstrap string, r *read) error
 
+var errHangs = errors.New("the client fetches in a loop")
+
 var clients = map[string]client{
 	"kafka-go": readWithKafkaGo,
 	"franz-go": readWithFranzGo,
@@ -67,7 +70,7 @@ func outcome(p plan, with client, r *read) (end string) {
 	switch err := with(ctx, p.Bootstrap, r); {
 	case err == nil:
 		return "complete"
-	case ctx.Err() != nil:
+	case ctx.Err() != nil || errors.Is(err, errHangs):
 		return "hangs"
 	default:
 		return "raises " + err.Error()
