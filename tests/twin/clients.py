@@ -22,7 +22,7 @@ PYTHON_CLIENTS = ("librdkafka", "kafka-python", "aiokafka")
 GO_CLIENTS = ("kafka-go", "franz-go", "sarama")
 NAMES = ("java", *PYTHON_CLIENTS, "kafkajs", *GO_CLIENTS)
 PATIENCE_MS = 20_000
-CONCURRENCY = 16
+CONCURRENCY = 8
 
 
 class MissingClientError(Exception):

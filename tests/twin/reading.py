@@ -6,6 +6,7 @@ from twin.parallel import for_each
 from twin.session import EARLIEST, LATEST
 
 CLIENTS_AT_A_TIME = 2  # while one waits for a read that hangs, the other works
+READS_OF_A_SAMPLE = 20  # some logs stop some clients on Apache Kafka, too, but never so many
 
 
 def reads_of(player):
@@ -25,15 +26,17 @@ def reads_of(player):
 
 
 def read_with(clients, client, tasks):
-    """A task is a subject, and a session and a Read for each broker. Returns both brokers' ends for each task."""
+    """A task is a subject, and a session and a Read for each broker. Returns both outcomes of each task."""
 
     def read_on(side):
         sessions, reads = zip(*(sides[side] for _, sides in tasks), strict=True)
         outcomes = clients.read(client, sessions[0].node, reads)
+        named = []
         for (subject, _), session, (records, end) in zip(tasks, sessions, outcomes, strict=True):
             records = [(offset, session.time(timestamp), *rest) for offset, timestamp, *rest in records]
-            session.observe(client, subject, end=session.message(end), records=records)
-        return [end for _, end in outcomes]
+            named.append({"end": session.message(end), "records": records})
+            session.observe(client, subject, **named[-1])
+        return named
 
     return list(zip(*for_each(read_on, (0, 1)), strict=True)) if tasks else []
 
@@ -48,10 +51,12 @@ def read_all(twins, clients):
             tasks += [(one, ((twin[0].session, ours[one]), (twin[1].session, theirs[one]))) for one in both]
 
     def read_twice(client):
-        """A busy machine looks like a hang, so reads that end differently are repeated, with few beside them."""
-        ends = read_with(clients, client, tasks)
-        if len(twins) > 1 and len(clients.names) > 1 and ends and all(theirs != "complete" for _, theirs in ends):
-            raise RuntimeError(f"{client} read nothing from Apache Kafka, so it shows nothing: {ends[0][1]}")
-        read_with(clients, client, [task for task, end in zip(tasks, ends, strict=True) if end[0] != end[1]])
+        """A busy machine looks like a hang, so reads that differ are repeated, with few beside them."""
+        outcomes = read_with(clients, client, tasks)
+        ends = {theirs["end"] for _, theirs in outcomes}
+        if len(clients.names) > 1 and len(tasks) >= READS_OF_A_SAMPLE and "complete" not in ends:
+            raise RuntimeError(f"{client} completed no read on Apache Kafka, so it shows nothing: {ends}")
+        different = [task for task, (ours, theirs) in zip(tasks, outcomes, strict=True) if ours != theirs]
+        read_with(clients, client, different)
 
     for_each(read_twice, clients.names, CLIENTS_AT_A_TIME)

@@ -8,8 +8,25 @@ const fzstd = require("fzstd");
 const { AssignerProtocol, CompressionCodecs, CompressionTypes, Kafka, logLevel } = require("kafkajs");
 const lz4 = require("lz4js");
 
+// lz4js misreads a frame with block checksums, so it gets the frame without them.
+function decompressLz4(frame) {
+  const [blockChecksums, contentSize] = [0x10, 0x08];
+  if (!(frame[4] & blockChecksums)) {
+    return lz4.decompress(frame);
+  }
+  let position = frame[4] & contentSize ? 15 : 7;
+  const parts = [Buffer.from(frame.subarray(0, position))];
+  parts[0][4] ^= blockChecksums;
+  while (frame.readUInt32LE(position) !== 0) {
+    const end = position + 4 + (frame.readUInt32LE(position) & 0x7fffffff);
+    parts.push(frame.subarray(position, end));
+    position = end + 4;
+  }
+  return lz4.decompress(Buffer.concat([...parts, frame.subarray(position)]));
+}
+
 CompressionCodecs[CompressionTypes.Snappy] = require("kafkajs-snappy");
-CompressionCodecs[CompressionTypes.LZ4] = () => ({ decompress: (data) => Buffer.from(lz4.decompress(data)) });
+CompressionCodecs[CompressionTypes.LZ4] = () => ({ decompress: (data) => Buffer.from(decompressLz4(data)) });
 CompressionCodecs[CompressionTypes.ZSTD] = () => ({ decompress: (data) => Buffer.from(fzstd.decompress(data)) });
 
 // A consumer that fetches this often without moving on will not move on.
@@ -58,7 +75,8 @@ function consume(consumer, read, records, end) {
 }
 
 async function outcome(plan, read) {
-  const consumer = new Kafka({ brokers: [plan.bootstrap], logLevel: logLevel.NOTHING, connectionTimeout: 20000 }).consumer({
+  const kafka = new Kafka({ brokers: [plan.bootstrap], logLevel: logLevel.NOTHING, connectionTimeout: plan.patience_ms });
+  const consumer = kafka.consumer({
     groupId: randomUUID(),
     partitionAssigners: [assignorFor(read)],
     readUncommitted: !read.committed,
