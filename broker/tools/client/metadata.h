@@ -1,7 +1,7 @@
 // Metadata: a worker that keeps a client's view of brokers and leaders up to date.
 //
 // It asks again after metadata.max.age.ms, when the client reports an error, and while a topic is
-// missing or a partition has no leader. If no known broker answers, it tries the bootstrap addresses.
+// missing or a partition has no leader. If no known broker answers, it bootstraps again.
 #pragma once
 
 #include <functional>

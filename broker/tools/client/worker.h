@@ -26,7 +26,7 @@ class Worker {
 
   // Calls `step` again and again, until stop().
   void start(std::function<void()> step);
-  // Cancels the thread's waits and joins it. Afterwards the caller may use the thread's connections.
+  // Cancels the thread's waits and joins it. The caller may then use its connections.
   void stop();
   // Ends the current or the next wait_until().
   void wake() const;

@@ -64,7 +64,8 @@ std::optional<std::string> to_utf8(std::string_view bytes, const std::string& en
     std::array<char, 4096> buffer{};
     char* end = buffer.data();
     size_t room = buffer.size();
-    const bool is_invalid = ::iconv(converter, &next, &left, &end, &room) == SIZE_MAX && errno != E2BIG;
+    const bool is_invalid =
+        ::iconv(converter, &next, &left, &end, &room) == SIZE_MAX && errno != E2BIG;
     text.append(buffer.data(), end);
     if (is_invalid) {
       text += "\uFFFD";

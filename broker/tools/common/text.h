@@ -19,7 +19,8 @@ namespace kafka {
 [[nodiscard]] std::string lower_case(std::string_view text);
 
 // Nothing if the system does not know the encoding. Invalid bytes become U+FFFD.
-[[nodiscard]] std::optional<std::string> to_utf8(std::string_view bytes, const std::string& encoding);
+[[nodiscard]] std::optional<std::string> to_utf8(std::string_view bytes,
+                                                 const std::string& encoding);
 
 // Nothing if the file cannot be opened.
 [[nodiscard]] std::optional<std::string> read_text_file(const std::string& path);

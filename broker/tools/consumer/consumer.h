@@ -2,8 +2,8 @@
 //
 //   Metadata --> GroupWorker (membership, offsets) --> one Fetcher for each broker --> poll()
 //
-// One thread calls its functions. Records count as processed, and may be committed, once that thread
-// calls poll() again or close().
+// One thread calls its functions. Records count as processed, and may be committed, once that
+// thread calls poll() again or close().
 #pragma once
 
 #include <functional>
@@ -29,7 +29,7 @@ class Consumer {
   // Records of one partition, valid until the next call; none if none arrive within a moment.
   // At most `records_max` and max.poll.records. An error is one that a retry does not mend.
   [[nodiscard]] ToolResult<std::span<const ConsumedRecord>> poll(int64_t records_max);
-  // This record of the last poll(), and those after it, were not processed. Only close() may follow.
+  // The last poll()'s records from this one on were not processed. Only close() may follow.
   void give_back(const ConsumedRecord& record);
 
   // Commits the offset after this record, and waits for the answer.

@@ -107,7 +107,8 @@ ToolResult<std::string> format_date(std::string_view pattern, int64_t ms) {
     const size_t width = std::min(pattern.find_first_not_of(c, at), pattern.size()) - at;
     const auto value = field_text(c, width, time);
     if (!value) {
-      return tool_failure(illegal_argument, fmt::format("Illegal or unsupported pattern character '{}'", c));
+      return tool_failure(illegal_argument,
+                          fmt::format("Illegal or unsupported pattern character '{}'", c));
     }
     out += *value;
     at += width;

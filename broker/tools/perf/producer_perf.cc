@@ -66,7 +66,8 @@ struct PerfPlan {
   std::optional<int64_t> transaction_ms;  // in transactions of this length
 };
 
-ToolResult<std::vector<std::string>> read_payloads(const std::string& path, const std::string& delimiter) {
+ToolResult<std::vector<std::string>> read_payloads(const std::string& path,
+                                                   const std::string& delimiter) {
   fmt::print("Reading payloads from: {}\n", std::filesystem::absolute(path).string());
   const std::string text = read_text_file(path).value_or("");
   if (text.empty()) {
@@ -78,7 +79,8 @@ ToolResult<std::vector<std::string>> read_payloads(const std::string& path, cons
     return tool_failure(illegal_argument, "The payload file holds nothing but delimiters.");
   }
   // Java's Scanner skips a delimiter at the start.
-  std::vector<std::string> payloads(pieces.begin() + (pieces.front().empty() ? 1 : 0), pieces.end());
+  std::vector<std::string> payloads(pieces.begin() + (pieces.front().empty() ? 1 : 0),
+                                    pieces.end());
   fmt::print("Number of records read: {}\n", payloads.size());
   return payloads;
 }
