@@ -63,6 +63,8 @@ Result<> Log::load(const LogOptions& options) {
   const auto fit = trusted ? Result<bool>(true) : epochs_fit();
   if (fit && !*fit) {
     epochs_.reset();  // they are learned from the batches at the first use
+  } else if (epochs_) {
+    epochs_->truncate_from_start(log_start_offset_);  // recovery read the deleted records, too
   }
   return fit ? Result<>{} : std::unexpected(fit.error());
 }

@@ -530,5 +530,15 @@ TEST_F(RecoveryTest, APowerLossTakesNothingBelowTheRecoveryPoint) {
   }
 }
 
+TEST_F(RecoveryTest, EpochsBelowTheLogStartDoNotComeBack) {
+  create();
+  for (const int32_t epoch : {0, 0, 1, 1, 1}) {
+    append(make_batch({}), epoch);
+  }
+  value_of(log_->delete_records_before(4, 5));
+  kill_and_reopen();
+  EXPECT_EQ(value_of(log_->end_of_epoch(0)), (OffsetAndEpoch{4, 0}));
+}
+
 }  // namespace
 }  // namespace kafka
