@@ -9,6 +9,8 @@ from typing import NamedTuple
 
 from twin.compare import Difference
 
+OUT_OF_ORDER_SEQUENCE = 45
+
 
 class Known(NamedTuple):
     name: str
@@ -16,7 +18,21 @@ class Known(NamedTuple):
     matches: Callable[[Difference], bool]
 
 
-KNOWN = ()
+def is_recognized_retry(difference):
+    if (difference.kind, difference.subject) != ("Produce", "retry after a restart"):
+        return False
+    return (difference.our_fields.get("error"), difference.their_fields.get("error")) == (0, OUT_OF_ORDER_SEQUENCE)
+
+
+KNOWN = (
+    Known(
+        "a retry of an older batch after a restart",
+        "A producer snapshot holds only the last of the five batches that may be retried. Apache Kafka refuses a "
+        "retry of the others as out of order. kraftlab's broker reads them from the log, and answers with their "
+        "offsets. Neither appends the batch again.",
+        is_recognized_retry,
+    ),
+)
 
 
 def entry_for(difference):

@@ -71,5 +71,9 @@ class LogFiles:
             return not segments[0].is_older_than(ms)
         return sum(segment.size for segment in segments[1:]) < size
 
-    def has_stored_start(self, log_start):
-        return max(self.segments()[0].base_offset, self.checkpoint("log-start-offset-checkpoint")) >= log_start
+    def has_checkpoints(self, log_start):
+        """Whether a recovery would know the log start, and read the active segment only."""
+        segments = self.segments()
+        stored_start = max(segments[0].base_offset, self.checkpoint("log-start-offset-checkpoint"))
+        recovery_point = max(segments[0].base_offset, self.checkpoint("recovery-point-offset-checkpoint"))
+        return stored_start >= log_start and recovery_point >= segments[-1].base_offset

@@ -1,6 +1,7 @@
 """Two brokers that play the same histories, many at a time. Restarts are common to all of them."""
 
 import itertools
+import threading
 import time
 
 from kit import nodes
@@ -23,11 +24,11 @@ SETTINGS = {
     "log.retention.ms": -1,
     "log.retention.check.interval.ms": 200,
     "log.initial.task.delay.ms": 0,
+    "log.flush.offset.checkpoint.interval.ms": 1000,
     "log.flush.start.offset.checkpoint.interval.ms": 1000,
     "transaction.abort.timed.out.transaction.cleanup.interval.ms": 200,
     "transaction.max.timeout.ms": HOUR_MS,
-    # No other timer changes a log or its recovery during a play.
-    "log.flush.offset.checkpoint.interval.ms": NEVER_MS,
+    # No other timer changes a log during a play.
     "producer.id.expiration.check.interval.ms": NEVER_MS,
     "auto.leader.rebalance.enable": "false",
     # After a crash, Apache Kafka waits this long. A broker that stalls this long gets new leader epochs.
@@ -57,6 +58,7 @@ class Pair:
         options = ("--feature", f"transaction.version={transaction_version}")
         kinds = {"ours": ours, "theirs": Reference}
         self.nodes = [kind(folder / name, SETTINGS, format_options=options) for name, kind in kinds.items()]
+        self.verifying = {node: threading.Lock() for node in self.nodes}
         self.plays = itertools.count()
 
     def __enter__(self):
@@ -108,7 +110,7 @@ class Pair:
         start_ms = int(time.time() * 1000)
         prefixes = [f"seed{history.seed}.{next(self.plays)}." for history in histories]
         twins = [
-            [Player(history, node, prefix, start_ms, timeout_ms) for node in self.nodes]
+            [Player(history, Session(node, prefix, start_ms), timeout_ms, self.verifying[node]) for node in self.nodes]
             for history, prefix in zip(histories, prefixes, strict=True)
         ]
         valid = list(twins)

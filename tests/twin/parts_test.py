@@ -5,7 +5,7 @@ import sys
 
 import pytest
 
-from twin import search
+from twin import known, search
 from twin.compare import MISSING, causes, differences
 from twin.generate import generate
 from twin.history import DAY_MS, History, Record, step
@@ -73,6 +73,15 @@ def test_a_wrong_message_does_not_hide_the_next_cause():
         answers(("message", "2"), ("message", "2"), ("offset", 2), ("log_start", 2)),
     )
     assert [one.step for one in causes(found)] == [0, 2]
+
+
+@pytest.mark.parametrize(
+    ("subject", "ours", "theirs", "listed"),
+    [("retry after a restart", 0, 45, True), ("retry after a restart", 45, 0, False), ("retry", 0, 45, False)],
+)
+def test_the_list_excuses_no_more_than_it_names(subject, ours, theirs, listed):
+    [found] = differences(*({(0, "Produce", subject): {"error": error}} for error in (ours, theirs)))
+    assert (known.entry_for(found) is not None) == listed
 
 
 def test_only_the_times_of_the_brokers_clock_are_blurred():

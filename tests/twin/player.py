@@ -4,15 +4,14 @@ import time
 
 from twin import observe
 from twin.producers import Producers
-from twin.session import Session
 from twin.topics import Topics
 
 
 class Player:
-    def __init__(self, history, node, prefix, start_ms, short_timeout_ms):
+    def __init__(self, history, session, short_timeout_ms, verifying):
         self.steps = history.steps
-        self.session = Session(node, prefix, start_ms)
-        self.topics, self.producers = Topics(self.session), Producers(self.session, short_timeout_ms)
+        self.session = session
+        self.topics, self.producers = Topics(session), Producers(session, short_timeout_ms, verifying)
         self.hurried = None  # the producer whose short timeout may be running, and since when
         self.at_restart = self.stuck = False
 
@@ -31,6 +30,7 @@ class Player:
     def play_steps(self):
         session = self.session
         if self.at_restart:
+            self.producers.restarts += 1
             for topic in self.topics.partitions:
                 self.topics.wait_for_leaders(topic)
             self.look()
@@ -43,7 +43,7 @@ class Player:
         if not self.at_restart:
             self.look()
         elif self.steps[session.step].arguments["how"] == "hard":
-            self.topics.wait_for_stored_starts()
+            self.topics.wait_for_checkpoints()
 
     def play(self, step):
         producer, topic = step.arguments.get("producer"), step.arguments.get("topic")

@@ -1,5 +1,6 @@
 """The steps of producers: what a client would send, and the mistakes that a broken one makes."""
 
+import contextlib
 import dataclasses
 import time
 
@@ -30,7 +31,7 @@ class Producer:
     epoch: int = -1
     epoch_at_last_end: int = -1
     sequences: dict = dataclasses.field(default_factory=dict)  # (topic, partition): the next one
-    sent: list = dataclasses.field(default_factory=list)  # (topic, partition, batch)
+    sent: list = dataclasses.field(default_factory=list)  # (topic, partition, batch, restarts before it)
 
     def take(self, producer_id, epoch):
         if (producer_id, epoch) != (self.id, self.epoch):
@@ -40,10 +41,13 @@ class Producer:
 class Producers:
     """A step of a producer that no `init` has started does nothing: a shortened history may have such steps."""
 
-    def __init__(self, session, short_timeout_ms):
-        self.session, self.short_timeout_ms = session, short_timeout_ms
+    def __init__(self, session, short_timeout_ms, verifying):
+        """`verifying` is a lock of all histories on this broker. Apache Kafka verifies concurrent transactional
+        writes in one request, and then picks the error codes for all of them by the version of the first."""
+        self.session, self.short_timeout_ms, self.verifying = session, short_timeout_ms, verifying
         self.by_name = {None: Producer()}
         self.groups = set()
+        self.restarts = 0
         self.timeouts_ms = {}  # transactional id: as the broker last described it
 
     def transactional_ids(self):
@@ -51,7 +55,8 @@ class Producers:
 
     def ask(self, producer, api, **fields):
         name = producer.transactional_id and self.session.name(producer.transactional_id)
-        return self.session.ask(api, VERSIONS[producer.protocol][api], TransactionalId=name, **fields)
+        with self.verifying if name and api in ("Produce", "TxnOffsetCommit") else contextlib.nullcontext():
+            return self.session.ask(api, VERSIONS[producer.protocol][api], TransactionalId=name, **fields)
 
     def describe(self, transactional_id):
         answer = self.session.ask("DescribeTransactions", 0, TransactionalIds=[self.session.name(transactional_id)])
@@ -119,16 +124,17 @@ class Producers:
         epoch = max(one.epoch - (mistake == "old epoch"), 0)
         header = (one.id, epoch, sequence) if one.id >= 0 else batches.NO_PRODUCER
         batch = batches.build(records, codec, self.session.start_ms, header, transactional)
-        one.sent.append((topic, partition, batch))
+        one.sent.append((topic, partition, batch, self.restarts))
         if self.send(one, topic, partition, batch) == 0:
             one.sequences[topic, partition] = sequence + len(records)
 
     def retry(self, producer, back):
         one = self.by_name[producer]
         if one.sent:
-            self.send(one, *one.sent[-min(back, len(one.sent))])
+            *sent, restarts = one.sent[-min(back, len(one.sent))]
+            self.send(one, *sent, subject="retry" if restarts == self.restarts else "retry after a restart")
 
-    def send(self, producer, topic, partition, batch):
+    def send(self, producer, topic, partition, batch, subject="answer"):
         session = self.session
         data = [{"Name": session.name(topic), "PartitionData": [{"Index": partition, "Records": batch}]}]
         answer = self.ask(producer, "Produce", Acks=-1, TimeoutMs=60_000, TopicData=data)
@@ -137,7 +143,7 @@ class Producers:
         message = " ".join(one["BatchIndexErrorMessage"] or "" for one in refused) or result["ErrorMessage"]
         session.observe(
             "Produce",
-            "answer",
+            subject,
             error=result["ErrorCode"],
             offset=result["BaseOffset"],
             append_time=session.time(result["LogAppendTimeMs"]),

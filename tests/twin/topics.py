@@ -4,15 +4,14 @@ The brokers' defaults hold back compaction and retention (pair.py). `clean` and 
 wait for the result, and restore it. So both brokers clean the same log, the same number of times.
 """
 
+import functools
 import itertools
-import time
 
 from twin.batches import HEADER
 from twin.log_files import LogFiles
 from twin.session import EARLIEST, LATEST, wait
 
 TOPIC, SET, DELETE = 2, 0, 1
-STORING_S_MAX = 20
 
 
 class Topics:
@@ -41,17 +40,13 @@ class Topics:
         for partition in range(self.partitions[topic]):
             wait(lambda p=partition: self.session.offset(topic, p, LATEST) >= 0, f"{topic}-{partition} has a leader")
 
-    def wait_for_stored_starts(self):
-        """A broker stores a log start some time after DeleteRecords, and a crash before that brings records back.
-        If it does not store it at all, the comparison after the crash shows that."""
-        logs = [(topic, log) for topic in self.partitions for log in self.logs(topic)]
-        starts = {log: self.session.offset(topic, log.partition, EARLIEST) for topic, log in logs}
-        deadline = time.monotonic() + STORING_S_MAX
-
-        def stored():
-            return all(log.has_stored_start(start) for log, start in starts.items())
-
-        wait(lambda: stored() or time.monotonic() > deadline, "the log starts are stored", 0.3)
+    def wait_for_checkpoints(self):
+        """What a crash leaves depends on the last checkpoints: without them, deleted records come back, and Apache
+        Kafka derives producers and aborted transactions anew from segments that it has compacted since."""
+        for topic in self.partitions:
+            for log in self.logs(topic):
+                start = self.session.offset(topic, log.partition, EARLIEST)
+                wait(functools.partial(log.has_checkpoints, start), "the checkpoints are written", 0.3)
 
     # ---- Settings ----
 
