@@ -216,6 +216,11 @@ Result<> check_log_times(const BrokerConfig& config) {
 }
 
 Result<> check_directories(const BrokerConfig& config) {
+  if (config.metadata_log_segment_bytes < 1) {
+    return invalid_config(fmt::format(
+        "internal.metadata.log.segment.bytes={} leaves no room for a record. Raise or remove it",
+        config.metadata_log_segment_bytes));
+  }
   for (const std::string& dir : config.cordoned_log_dirs) {
     if (dir != "*" && std::ranges::find(config.log_dirs, dir) == config.log_dirs.end()) {
       return invalid_config(fmt::format(
@@ -303,6 +308,15 @@ std::vector<std::string> broker_config_warnings(const BrokerConfig& config) {
   if (split_list(config.text("log.dirs").value_or("")).size() > config.log_dirs.size()) {
     warnings.push_back(fmt::format("log.dirs names a directory more than once. It is used once: {}",
                                    join_with(",", config.log_dirs)));
+  }
+  for (std::string_view kind : {"consumer", "share", "streams"}) {
+    const std::string heartbeat = fmt::format("group.{}.heartbeat.interval.ms", kind);
+    const std::string session = fmt::format("group.{}.session.timeout.ms", kind);
+    if (number(config, heartbeat) >= number(config, session)) {
+      warnings.push_back(fmt::format(
+          "{}={} should be less than {}={}: members would time out between two heartbeats",
+          heartbeat, number(config, heartbeat), session, number(config, session)));
+    }
   }
   if (!codec_with_id(config.share_coordinator_state_topic_compression_codec)) {
     warnings.push_back(fmt::format(

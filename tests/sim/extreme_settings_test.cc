@@ -36,8 +36,8 @@ struct Extreme {
 // These values ask for it: a step of the workload cannot succeed.
 constexpr std::string_view hindering[] = {
     // Nothing fits.
-    "max.connections=min", "max.message.bytes=min", "message.max.bytes=min",
-    "offset.metadata.max.bytes=min", "socket.request.max.bytes=min",
+    "internal.segment.bytes=min", "max.connections=min", "max.message.bytes=min",
+    "message.max.bytes=min", "socket.request.max.bytes=min",
     // A topic cannot be created.
     "default.replication.factor=max", "default.replication.factor=min", "num.partitions=max",
     "offsets.topic.num.partitions=max", "offsets.topic.replication.factor=max",
@@ -49,12 +49,19 @@ constexpr std::string_view hindering[] = {
     "group.max.session.timeout.ms=min", "group.min.session.timeout.ms=max",
     "log.message.timestamp.before.max.ms=min", "message.timestamp.before.max.ms=min",
     "transaction.max.timeout.ms=min",
+    // No answer comes in time.
+    "broker.session.timeout.ms=min", "controller.quorum.election.timeout.ms=min",
+    "controller.quorum.fetch.timeout.ms=min", "controller.quorum.request.timeout.ms=min",
+    "initial.broker.registration.timeout.ms=min", "offsets.commit.timeout.ms=min",
+    "request.timeout.ms=min", "server.max.startup.time.ms=min",
+    "share.coordinator.write.timeout.ms=min",
+    // A session ends between two heartbeats. The node warns, and groups cannot be configured.
+    "group.consumer.heartbeat.interval.ms=max", "group.consumer.session.timeout.ms=min",
+    "group.share.heartbeat.interval.ms=max", "group.share.session.timeout.ms=min",
+    "group.streams.heartbeat.interval.ms=max", "group.streams.session.timeout.ms=min",
     // A wait lasts for weeks.
     "controller.quorum.append.linger.ms=max", "group.coordinator.append.linger.ms=max",
     "group.initial.rebalance.delay.ms=max", "share.coordinator.append.linger.ms=max"};
-
-// These values ask the broker to delete records at once.
-constexpr std::string_view deleting[] = {"retention.ms=0"};
 
 std::string smallest_or_largest(const ConfigDef& def, bool largest) {
   const ConfigRule& rule = def.rule;
@@ -166,10 +173,11 @@ void check_extreme(const Shape& shape, const Extreme& extreme, uint64_t usual_ev
   const Findings findings = run(shape, extreme);
   if (std::ranges::count(hindering, extreme.label()) == 0) {
     EXPECT_EQ(findings.failed_step, "");
+  } else if (shape.name == three_nodes.name && !extreme.name.contains("quorum.append.linger")) {
+    // That linger hinders one node only: two followers commit without their leader's sync.
+    EXPECT_NE(findings.failed_step, "") << "remove it from the list of values that hinder";
   }
-  if (std::ranges::count(deleting, extreme.label()) == 0) {
-    EXPECT_EQ(findings.lost, "");
-  }
+  EXPECT_EQ(findings.lost, "");
   if (extreme.is_largest && findings.failed_step.empty()) {
     EXPECT_LT(findings.events_at_rest, 2 * usual_events + 200) << "an overflow makes a node poll";
   }

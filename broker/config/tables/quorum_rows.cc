@@ -27,7 +27,7 @@ constexpr ConfigDef quorum_rows_table[] = {
      "The pause before a failed request to another quorum member is repeated."},
     {"controller.quorum.append.linger.ms", Int, "25", at_least(0), ReadOnly,
      "How long the leader gathers metadata records before it syncs them together. If it is not "
-     "set, this broker does not wait."},
+     "set, this broker does not wait. A majority of followers may commit the records earlier."},
     {"controller.quorum.fetch.max.bytes", Int, "1048576", at_least(1), ReadOnly,
      "How much of the metadata log one fetch asks for. A single larger batch is still sent whole."},
     {"controller.quorum.fetch.snapshot.max.bytes", Int, "1048576", at_least(1), ReadOnly,

@@ -115,6 +115,14 @@ TEST(BrokerConfig, UnknownKeysAreWarnedOf) {
                   .empty());
 }
 
+TEST(BrokerConfig, ASessionThatEndsBetweenTwoHeartbeatsGetsAWarning) {
+  const auto parsed =
+      parse_broker_config(node_properties({{"group.share.min.session.timeout.ms", "5000"},
+                                           {"group.share.session.timeout.ms", "5000"}}));
+  ASSERT_EQ(parsed.value().warnings.size(), 1U);
+  EXPECT_TRUE(parsed->warnings[0].starts_with("group.share.heartbeat.interval.ms=5000 should"));
+}
+
 TEST(BrokerConfig, DynamicValuesWinOverStaticOnes) {
   BrokerConfig config = node_config({{"max.connections", "1000"}});
   BrokerConfig cluster = *config.with_dynamic({{"max.connections", "2000"}}, {});
