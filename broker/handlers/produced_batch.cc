@@ -66,9 +66,10 @@ void add_record_errors(const Error& error, const BatchValidator& validator,
       (!lack_keys && error.code != ErrorCode::InvalidTimestamp)) {
     return;
   }
-  const std::string place = lack_keys ? " in topic partition " + to_string(partition) : "";
   std::vector<std::string> quoted;
   for (const RecordError& record : validator.record_errors()) {
+    const bool lacks_key = record.message.starts_with("Compacted topic");
+    const std::string place = lacks_key ? " in topic partition " + to_string(partition) : "";
     answer.record_errors.push_back({record.index, record.message + place});
     if (quoted.size() < quoted_max) {
       quoted.push_back(fmt::format("RecordError(batchIndex={}, message='{}{}')", record.index,
