@@ -133,8 +133,8 @@ void Log::expire_producers(TimeMs now_ms) {
   verifications_.expire(now_ms.wall, config_->producer_id_expiration_ms);
 }
 
-// Reads the newest snapshot at or below `offset_max`. Returns the offset up to which it tells; the log
-// start without one.
+// Reads the newest snapshot at or below `offset_max`. Returns the offset up to which it tells; without
+// one, the base of the segment in which the records start.
 Result<int64_t> Log::load_snapshot(int64_t offset_max, ProducerStates& states) {
   states = {};
   for (size_t left = snapshots_.size(); left > 0; --left) {
@@ -151,7 +151,8 @@ Result<int64_t> Log::load_snapshot(int64_t offset_max, ProducerStates& states) {
     }
     TRY(remove_snapshot(offset));  // torn: an older one will do
   }
-  return log_start_offset_;
+  const bool is_empty = log_start_offset_ == log_end_offset_;
+  return is_empty ? log_start_offset_ : segments_[segment_of(log_start_offset_)]->base_offset();
 }
 
 // Brings `states`, which hold for `covered`, up to the log end. False when the batches from `from` on

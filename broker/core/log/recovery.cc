@@ -56,6 +56,12 @@ Result<> Log::load(const LogOptions& options) {
   recovery_point_ = std::max(recovery_point_, log_start_offset_);
   TRY(lower_cleaned_mark(log_end_offset_));
   TRY(remove_snapshots_above(std::min(log_end_offset_, changed_from)));
+  // Apache Kafka drops a snapshot at or below the log start, and after a crash also those inside the
+  // active segment. So it forgets the producers of deleted records, and their retries are new batches.
+  const int64_t snapshots_end = trusted ? log_end_offset_ : active_segment_base();
+  if (log_start_offset_ > 0 && snapshots_end <= log_start_offset_) {
+    TRY(remove_snapshots_above(no_offset));
+  }
   if (log_start_offset_ > log_end_offset_) {
     TRY(truncate_fully_and_start_at(log_start_offset_));
   }

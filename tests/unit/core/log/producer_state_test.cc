@@ -149,6 +149,37 @@ TEST_F(ProducerStateTest, IdleProducersAreForgotten) {
   EXPECT_EQ(produce(0, 77).first_offset, 1);  // unknown by now
 }
 
+TEST_F(ProducerStateTest, AStartForgetsTheProducersOfAnEmptiedLog) {
+  for (const bool clean : {true, false}) {
+    SCOPED_TRACE(clean);
+    log_.reset();
+    files_ = SimFiles();
+    files_.put("/data/.keep", {});
+    options_.recovery_point = options_.log_start_offset = 0;
+    create();
+    produce(0, 0);
+    value_of(log_->delete_records_before(1, 1));
+    value_of(clean ? log_->close() : log_->checkpoint());
+    EXPECT_EQ(value_of(log_->producers()).size(), 1u);
+    reopen(clean);
+    EXPECT_EQ(value_of(log_->producers()).size(), 0u);
+  }
+}
+
+TEST_F(ProducerStateTest, AfterACrashTheOnlySegmentTellsAllProducers) {
+  create();
+  append(idempotent_batch(7, 0, 0));
+  value_of(log_->roll(now));
+  append(idempotent_batch(8, 0, 0));
+  append(idempotent_batch(9, 0, 0));
+  value_of(log_->delete_records_before(2, 3));
+  value_of(log_->checkpoint());
+  kill_and_reopen();
+  const auto producers = value_of(log_->producers());
+  ASSERT_EQ(producers.size(), 2u);
+  EXPECT_EQ(producers[0].producer_id, 8);
+}
+
 TEST_F(ProducerStateTest, OnlyTheCheckForgetsAProducer) {
   create();
   produce(0, 0);
