@@ -100,7 +100,18 @@ class Clients:
         plan["reads"] = [{"id": number, **read._asdict()} for number, read in enumerate(reads)]
         timeout_s = 300 + len(reads) / CONCURRENCY * PATIENCE_MS / 1000 * 2
         done = nodes.run(self.commands[name], stdin=json.dumps(plan), timeout=timeout_s)
-        results = sorted(map(json.loads, done.stdout.splitlines()), key=lambda result: result["id"])
-        if len(results) != len(reads):
+        results = {result["id"]: result for result in map(json.loads, done.stdout.splitlines())}
+        outcomes = {
+            number: (one["records"], re.sub(r"127\.0\.0\.1:\d+", "ADDRESS", one["end"]))
+            for number, one in results.items()
+        }
+        missing = [number for number in range(len(reads)) if number not in results]
+        if missing and not done.stderr.startswith("panic:"):
             raise RuntimeError(f"{name} ended with status {done.returncode} on {node.name}:\n{done.stderr[-3000:]}")
-        return [(one["records"], re.sub(r"127\.0\.0\.1:\d+", "ADDRESS", one["end"])) for one in results]
+        if missing and len(reads) == 1:
+            return [([], "raises " + done.stderr.splitlines()[0])]
+        # A panic in a Go client's own goroutine ends all reads. Halving finds the one that caused it.
+        for half in (missing[: len(missing) // 2], missing[len(missing) // 2 :]):
+            if half:
+                outcomes |= zip(half, self.read(name, node, [reads[number] for number in half]), strict=True)
+        return [outcomes[number] for number in range(len(reads))]

@@ -2,10 +2,11 @@
 
 import subprocess
 import sys
+import types
 
 import pytest
 
-from twin import known, search
+from twin import clients, known, search
 from twin.compare import MISSING, causes, differences
 from twin.generate import generate
 from twin.history import DAY_MS, History, Record, step
@@ -112,3 +113,18 @@ def test_shortening_ends_when_its_time_is_over():
     history = generate(3)
     [difference] = differences({(len(history.steps), "batch", ""): {"count": 0}}, {})
     assert Shrinker(history, difference, lambda _: pytest.fail("it plays on"), 0).shrink() == (history, difference)
+
+
+def test_a_panic_of_a_client_is_the_outcome_of_one_read():
+    program = """
+import json, sys
+for read in json.load(sys.stdin)["reads"]:
+    if read["topic"] == "bad":
+        sys.exit("panic: negative count")
+    print(json.dumps({"id": read["id"], "records": [[read["last"]]], "end": "complete"}), flush=True)
+"""
+    reads = [clients.Read(topic, 0, False, 0, last) for last, topic in enumerate(("a", "bad", "b", "c"))]
+    node = types.SimpleNamespace(bootstrap="", name="kraftlab")
+    outcomes = clients.Clients({"go": [sys.executable, "-c", program]}).read("go", node, reads)
+    assert [end for _, end in outcomes] == ["complete", "raises panic: negative count", "complete", "complete"]
+    assert [records for records, _ in outcomes] == [[[0]], [], [[2]], [[3]]]

@@ -34,6 +34,8 @@ def read_with(clients, client, tasks):
         named = []
         for (subject, _), session, (records, end) in zip(tasks, sessions, outcomes, strict=True):
             records = [(offset, session.time(timestamp), *rest) for offset, timestamp, *rest in records]
+            if end == "hangs":  # a client that loops delivers the same records until its time is over
+                records = list(dict.fromkeys(records))
             named.append({"end": session.message(end), "records": records})
             session.observe(client, subject, **named[-1])
         return named
