@@ -151,10 +151,10 @@ TEST_F(TransactionsTest, RecordsOfAnOpenTransactionMayBeDeleted) {
   EXPECT_EQ(stable(), 5);
   append(make_batch({.records = 2}));
   EXPECT_EQ(stable(), 5);
-  kill_and_reopen();  // nothing is left of it
-  EXPECT_EQ(stable(), 7);
+  kill_and_reopen();  // its batch is still in the active segment, where Apache Kafka finds it, too
+  EXPECT_EQ(stable(), 5);
   write(ann);
-  EXPECT_EQ(stable(), 7);
+  EXPECT_EQ(stable(), 5);
   abort(ann);
   EXPECT_EQ(stable(), 9);
 }

@@ -197,6 +197,8 @@ TEST_F(FutureReplicaTest, ProducersAndEpochsComeAlong) {
   options.directory = "/other/orders-0";
   options.config = config_;
   options.log_start_offset = 18;
+  options.recovery_point = 24;
+  options.clean_shutdown = true;  // after a crash, only the batches of the only segment count
   options.now_ms = now;
   const auto reopened = value_of(Log::open(files_, options));
   EXPECT_EQ(value_of(reopened->producers()).size(), 1u);
