@@ -56,9 +56,11 @@ Result<> Log::load(const LogOptions& options) {
   recovery_point_ = std::max(recovery_point_, log_start_offset_);
   TRY(lower_cleaned_mark(log_end_offset_));
   TRY(remove_snapshots_above(std::min(log_end_offset_, changed_from)));
-  // Apache Kafka drops a snapshot at or below the log start, and after a crash also those inside the
-  // active segment. So it forgets the producers of deleted records, and their retries are new batches.
-  const int64_t snapshots_end = trusted ? log_end_offset_ : active_segment_base();
+  // Apache Kafka drops a snapshot at or below the log start, and so forgets the producers of deleted
+  // records. After a crash it goes back to the snapshot at the active segment's base. That one
+  // counts as deleted only if DeleteRecords has moved the start beyond the first segment's base.
+  const bool starts_inside = log_start_offset_ > segments_.front()->base_offset();
+  const int64_t snapshots_end = !trusted && starts_inside ? active_segment_base() : log_end_offset_;
   if (log_start_offset_ > 0 && snapshots_end <= log_start_offset_) {
     TRY(remove_snapshots_above(no_offset));
   }

@@ -180,6 +180,17 @@ TEST_F(ProducerStateTest, AfterACrashTheOnlySegmentTellsAllProducers) {
   EXPECT_EQ(producers[0].producer_id, 8);
 }
 
+TEST_F(ProducerStateTest, RetentionAndACrashForgetNoProducer) {
+  create();
+  append(idempotent_batch(7, 0, 0));
+  value_of(log_->roll(now));
+  append(idempotent_batch(8, 0, 0));
+  EXPECT_EQ(value_of(log_->apply_retention(now, 1)).count(), 1);
+  value_of(log_->checkpoint());
+  kill_and_reopen();
+  EXPECT_EQ(value_of(log_->producers()).size(), 2u);
+}
+
 TEST_F(ProducerStateTest, OnlyTheCheckForgetsAProducer) {
   create();
   produce(0, 0);
