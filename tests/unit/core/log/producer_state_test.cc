@@ -181,6 +181,7 @@ TEST_F(ProducerStateTest, AfterACrashTheOnlySegmentTellsAllProducers) {
 }
 
 TEST_F(ProducerStateTest, RetentionAndACrashForgetNoProducer) {
+  config_->retention_bytes = 0;
   create();
   append(idempotent_batch(7, 0, 0));
   value_of(log_->roll(now));
