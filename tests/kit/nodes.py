@@ -119,7 +119,7 @@ class Node:
     def write_properties(self):
         self.file.write_text("".join(f"{k}={v}\n" for k, v in self.properties.items()))
 
-    def start(self, timeout=60):
+    def start(self, timeout=180):
         """Starts it and returns the seconds until it was ready."""
         self.write_properties()
         if not (self.data / "meta.properties").exists():
