@@ -24,6 +24,11 @@ def is_recognized_retry(difference):
     return (difference.our_fields.get("error"), difference.their_fields.get("error")) == (0, OUT_OF_ORDER_SEQUENCE)
 
 
+def is_time_of_marker(difference):
+    place = (difference.kind, difference.subject, difference.field)
+    return place == ("Produce", "retry after a restart", "append_time") and difference.theirs == "clock"
+
+
 KNOWN = (
     Known(
         "a retry of an older batch after a restart",
@@ -31,6 +36,13 @@ KNOWN = (
         "retry of the others as out of order. kraftlab's broker reads them from the log, and answers with their "
         "offsets. Neither appends the batch again.",
         is_recognized_retry,
+    ),
+    Known(
+        "the time in the answer to a retry after a restart",
+        "Both brokers answer a retry with the first batch's timestamp. A producer snapshot has one timestamp for "
+        "each producer, so after a restart Apache Kafka answers with that of the transaction's marker. No client "
+        "retries a batch after its transaction has ended.",
+        is_time_of_marker,
     ),
 )
 
