@@ -124,7 +124,8 @@ bool Workload::join_consumer_group() {
 bool Workload::join_streams_group() {
   StreamsGroupHeartbeatRequest request{
       .group_id = "streams", .member_id = member_id, .rebalance_timeout_ms = client_timeout_ms};
-  request.topology.emplace().subtopologies.push_back(
+  request.topology = StreamsGroupHeartbeatRequest::Topology{};
+  request.topology->subtopologies.push_back(
       {.subtopology_id = "0", .source_topics = {topic_name}});
   request.active_tasks.emplace();
   request.standby_tasks.emplace();

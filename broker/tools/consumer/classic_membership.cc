@@ -11,6 +11,21 @@
 
 namespace kafka {
 
+// The user data of Java's StickyAssignor, whose members own nothing while they join.
+struct StickyUserData {
+  static constexpr int16_t min_version = 0;
+  static constexpr int16_t max_version = 0;
+  static constexpr int16_t flexible_since = never_flexible;
+
+  std::vector<ConsumerProtocolSubscription::TopicPartition> previous;
+  int32_t generation = -1;
+
+  static constexpr void wire(auto& m, auto& w) {
+    w("previous", m.previous);
+    w("generation", m.generation);
+  }
+};
+
 namespace {
 
 template <class T>
@@ -31,21 +46,6 @@ PartitionSet partitions_in(const std::vector<Entry>& entries) {
   }
   return partitions;
 }
-
-// The user data of Java's StickyAssignor, whose members own nothing while they join.
-struct StickyUserData {
-  static constexpr int16_t min_version = 0;
-  static constexpr int16_t max_version = 0;
-  static constexpr int16_t flexible_since = never_flexible;
-
-  std::vector<ConsumerProtocolSubscription::TopicPartition> previous;
-  int32_t generation = -1;
-
-  static constexpr void wire(auto& m, auto& w) {
-    w("previous", m.previous);
-    w("generation", m.generation);
-  }
-};
 
 Result<Subscriber> subscriber_of(const JoinGroupResponse::JoinGroupResponseMember& member,
                                  Assignor assignor) {
