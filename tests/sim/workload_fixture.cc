@@ -125,8 +125,7 @@ bool Workload::join_streams_group() {
   StreamsGroupHeartbeatRequest request{
       .group_id = "streams", .member_id = member_id, .rebalance_timeout_ms = client_timeout_ms};
   request.topology = StreamsGroupHeartbeatRequest::Topology{};
-  request.topology->subtopologies.push_back(
-      {.subtopology_id = "0", .source_topics = {topic_name}});
+  request.topology->subtopologies.push_back({.subtopology_id = "0", .source_topics = {topic_name}});
   request.active_tasks.emplace();
   request.standby_tasks.emplace();
   request.warmup_tasks.emplace();
