@@ -37,6 +37,7 @@ def write(bootstrap):
                              timestamp=1_700_000_000_000 + number, headers=[("number", str(number))])
             producer.poll(0)
             if in_transactions and number % 100 == 99:
+                assert producer.flush(60) == 0  # else an abort may overtake the start of its transaction
                 (producer.abort_transaction if number % 300 == 299 else producer.commit_transaction)(60)
         assert producer.flush(60) == 0
 
