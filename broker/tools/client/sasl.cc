@@ -2,11 +2,11 @@
 
 #include <fmt/core.h>
 #include <openssl/evp.h>
-#include <openssl/hmac.h>
 #include <re2/re2.h>
 
 #include <algorithm>
 
+#include "broker/core/controller/sha2.h"
 #include "broker/tools/client/kerberos.h"
 #include "broker/tools/common/console.h"
 #include "broker/tools/common/text.h"
@@ -45,13 +45,6 @@ std::string replace_all(std::string text, const char* pattern, const char* repla
 
 // --- SCRAM ---------------------------------------------------------------------------------------
 
-std::string hmac(const EVP_MD* hash, const std::string& key, std::string_view text) {
-  std::string out(static_cast<size_t>(EVP_MD_get_size(hash)), '\0');
-  HMAC(hash, key.data(), static_cast<int>(key.size()), bytes_of(text).data(), text.size(),
-       writable(out), nullptr);
-  return out;
-}
-
 std::string scram_attribute(const std::string& message, std::string_view prefix) {
   for (const std::string& attribute : split(message, ',')) {
     if (attribute.starts_with(prefix)) {
@@ -62,7 +55,7 @@ std::string scram_attribute(const std::string& message, std::string_view prefix)
 }
 
 Result<> authenticate_scram(const SaslLogin& login, const SaslExchange& exchange) {
-  const EVP_MD* hash = login.mechanism.ends_with("512") ? EVP_sha512() : EVP_sha256();
+  const Sha2 kind = login.mechanism.ends_with("512") ? Sha2::Sha512 : Sha2::Sha256;
   const std::string nonce = new_random_id();
   const std::string user =
       replace_all(replace_all(login.option("username"), "=", "=3D"), ",", "=2C");
@@ -76,20 +69,19 @@ Result<> authenticate_scram(const SaslLogin& login, const SaslExchange& exchange
     return fail(ErrorCode::SaslAuthenticationFailed, "The broker's SCRAM challenge is invalid.");
   }
   const std::string password = login.option("password");
-  std::string salted(static_cast<size_t>(EVP_MD_get_size(hash)), '\0');
+  const EVP_MD* hash = kind == Sha2::Sha512 ? EVP_sha512() : EVP_sha256();
+  Bytes salted(static_cast<size_t>(EVP_MD_get_size(hash)));
   PKCS5_PBKDF2_HMAC(password.data(), static_cast<int>(password.size()), bytes_of(salt).data(),
                     static_cast<int>(salt.size()), static_cast<int>(*iterations), hash,
-                    static_cast<int>(salted.size()), writable(salted));
+                    static_cast<int>(salted.size()), salted.data());
   const std::string last = "c=biws,r=" + scram_attribute(challenge, "r=");
   const std::string transcript = fmt::format("{},{},{}", first, challenge, last);
-  std::string proof = hmac(hash, salted, "Client Key");
-  std::string stored_key = proof;
-  EVP_Digest(proof.data(), proof.size(), writable(stored_key), nullptr, hash, nullptr);
-  std::ranges::transform(proof, hmac(hash, stored_key, transcript), proof.begin(),
-                         std::bit_xor<char>());
-  const std::string outcome = TRY(exchange(last + ",p=" + to_base64(proof)));
-  if (scram_attribute(outcome, "v=") !=
-      to_base64(hmac(hash, hmac(hash, salted, "Server Key"), transcript))) {
+  Bytes proof = hmac(kind, salted, "Client Key");
+  const Bytes signature = hmac(kind, sha2(kind, proof), transcript);
+  std::ranges::transform(proof, signature, proof.begin(), std::bit_xor<uint8_t>());
+  const std::string outcome = TRY(exchange(last + ",p=" + to_base64(text_of(proof))));
+  const Bytes server_signature = hmac(kind, hmac(kind, salted, "Server Key"), transcript);
+  if (scram_attribute(outcome, "v=") != to_base64(text_of(server_signature))) {
     return fail(ErrorCode::SaslAuthenticationFailed, "The broker's SCRAM signature is invalid.");
   }
   return {};
