@@ -208,9 +208,8 @@ class Log {
   void on_high_watermark(int64_t high_watermark);
   // The aborted transactions that have offsets in [first, end), by the offsets of their markers.
   Result<std::vector<AbortedTransaction>> aborted_transactions(int64_t first, int64_t end);
-  // The same for what was read from `offset` on, below `max_offset`.
-  Result<std::vector<AbortedTransaction>> aborted_in(const LogRead& read, int64_t offset,
-                                                     int64_t max_offset);
+  // The same for what was read from `offset` on, up to the next index entry.
+  Result<std::vector<AbortedTransaction>> aborted_in(const LogRead& read, int64_t offset);
   // Before a transactional batch is appended: the id for AppendTerms, once the coordinator has
   // confirmed the partition. 0: the transaction is already open here, and needs no verification.
   Result<uint64_t> begin_verification(int64_t producer_id,

@@ -49,15 +49,14 @@ Result<std::vector<AbortedTransaction>> Log::aborted_transactions(int64_t first,
   return found;
 }
 
-Result<std::vector<AbortedTransaction>> Log::aborted_in(const LogRead& read, int64_t offset,
-                                                        int64_t max_offset) {
+Result<std::vector<AbortedTransaction>> Log::aborted_in(const LogRead& read, int64_t offset) {
   if (read.records.length == 0) {
     return std::vector<AbortedTransaction>{};
   }
   const size_t segment = segment_of(read.segment_base);
   const auto behind =
       TRY(segments_[segment]->offset_behind(read.records.position + read.records.length));
-  return aborted_transactions(offset, std::min({behind, max_offset, base_after(segment)}));
+  return aborted_transactions(offset, std::min({behind, log_end_offset_, base_after(segment)}));
 }
 
 // After an unclean stop, index entries at or above `from` may describe lost batches, and other

@@ -128,7 +128,7 @@ Result<PartitionData> Partition::read_below(const PartitionFetch& fetch, int64_t
   }
   auto read = TRY(log_->read(fetch.offset, fetch.max_bytes, bound, fetch.min_one_batch));
   if (fetch.isolation == Isolation::ReadCommitted) {
-    auto aborted = TRY(log_->aborted_in(read, fetch.offset, log_->log_end_offset()));
+    auto aborted = TRY(log_->aborted_in(read, fetch.offset));
     data.aborted = std::move(aborted);
   }
   if (!read.first_batch_too_large) {

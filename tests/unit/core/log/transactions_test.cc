@@ -213,7 +213,7 @@ TEST_F(TransactionsTest, AReadThatEndsInsideOfAnAbortedTransactionNamesIt) {
   abort(ann);
   for (const int64_t offset : {0, 3, 20, 52}) {
     const LogRead read = value_of(log_->read(offset, 200, INT64_MAX, true));
-    const auto found = value_of(log_->aborted_in(read, offset, log_->log_end_offset()));
+    const auto found = value_of(log_->aborted_in(read, offset));
     EXPECT_EQ(found.size(), 1u) << offset;
   }
   // The end of a read is known as exactly as the index is dense.
@@ -222,7 +222,7 @@ TEST_F(TransactionsTest, AReadThatEndsInsideOfAnAbortedTransactionNamesIt) {
   write(bob);
   abort(bob);
   const LogRead read = value_of(log_->read(54, 100, INT64_MAX, true));
-  EXPECT_TRUE(value_of(log_->aborted_in(read, 54, log_->log_end_offset())).empty());
+  EXPECT_TRUE(value_of(log_->aborted_in(read, 54)).empty());
 }
 
 TEST_F(TransactionsTest, TheIndexHasApacheKafkasBytes) {
