@@ -314,7 +314,7 @@ Result<int64_t> BatchValidator::walk(const BatchView& batch, Codec codec, const 
 void BatchValidator::refuse(int32_t index, ErrorCode code, std::string message,
                             ErrorCode& refusal) {
   if (record_errors_.size() < record_errors_max) {
-    record_errors_.push_back({index, std::move(message)});
+    record_errors_.push_back({index, code, std::move(message)});
   }
   if (refusal != ErrorCode::InvalidTimestamp) {  // a wrong time outweighs a missing key
     refusal = code;

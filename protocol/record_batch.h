@@ -227,6 +227,7 @@ struct ValidBatch {
 // A record that caused its batch to be refused (Produce v8+ tells the client).
 struct RecordError {
   int32_t index = 0;
+  ErrorCode code = ErrorCode::None;  // INVALID_RECORD: it has no key; else INVALID_TIMESTAMP
   std::string message;
 };
 

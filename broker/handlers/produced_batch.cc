@@ -68,7 +68,7 @@ void add_record_errors(const Error& error, const BatchValidator& validator,
   }
   std::vector<std::string> quoted;
   for (const RecordError& record : validator.record_errors()) {
-    const bool lacks_key = record.message.starts_with("Compacted topic");
+    const bool lacks_key = record.code == ErrorCode::InvalidRecord;
     const std::string place = lacks_key ? " in topic partition " + to_string(partition) : "";
     answer.record_errors.push_back({record.index, record.message + place});
     if (quoted.size() < quoted_max) {
