@@ -204,7 +204,7 @@ void Follower::take(Partition& partition, State& state, const FetchResponse::Par
                      *cut < high_watermark ? ", below what was committed here" : ""));
     return;
   }
-  Epochs epochs;
+  std::optional<Epochs> epochs;
   if (hides_epochs(partition.log(), data.records.bytes)) {
     const EpochSearch& search =
         state.epochs ? *state.epochs : state.epochs.emplace(state.leader_epoch);
@@ -214,7 +214,8 @@ void Follower::take(Partition& partition, State& state, const FetchResponse::Par
     }
     epochs = search.epochs();
   }
-  if (const Result<> appended = partition.append_from_leader(data.records.bytes, now_ms, &epochs);
+  if (const Result<> appended =
+          partition.append_from_leader(data.records.bytes, now_ms, epochs ? &*epochs : nullptr);
       !appended) {
     if (appended.error().code == ErrorCode::CorruptMessage) {
       note(true, fmt::format("{}: {}; the follower retries the fetch", to_string(partition.name()),
