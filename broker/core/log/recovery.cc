@@ -57,12 +57,18 @@ Result<> Log::load(const LogOptions& options) {
   TRY(lower_cleaned_mark(log_end_offset_));
   TRY(remove_snapshots_above(std::min(log_end_offset_, changed_from)));
   // Apache Kafka drops a snapshot at or below the log start, and so forgets the producers of deleted
-  // records. After a crash it goes back to the snapshot at the active segment's base. That one
-  // counts as deleted only if DeleteRecords has moved the start beyond the first segment's base.
+  // records. After a crash it goes back to the snapshot at the active segment's base. That one is
+  // gone if DeleteRecords has moved the start beyond it, or if an earlier start has dropped it.
   const bool starts_inside = log_start_offset_ > segments_.front()->base_offset();
-  const int64_t snapshots_end = !trusted && starts_inside ? active_segment_base() : log_end_offset_;
+  const bool is_gone = starts_inside || !std::ranges::binary_search(snapshots_, log_start_offset_);
+  const int64_t snapshots_end = !trusted && is_gone ? active_segment_base() : log_end_offset_;
   if (log_start_offset_ > 0 && snapshots_end <= log_start_offset_) {
     TRY(remove_snapshots_above(no_offset));
+  }
+  // The first use may need it in place of a snapshot beyond the high watermark (first_use.cc).
+  if (!snapshots_.empty() && snapshots_.back() > log_start_offset_ &&
+      snapshots_.back() <= options.high_watermark) {
+    TRY(remove_snapshot(log_start_offset_));
   }
   if (log_start_offset_ > log_end_offset_) {
     TRY(truncate_fully_and_start_at(log_start_offset_));

@@ -192,6 +192,21 @@ TEST_F(ProducerStateTest, RetentionAndACrashForgetNoProducer) {
   EXPECT_EQ(value_of(log_->producers()).size(), 2u);
 }
 
+TEST_F(ProducerStateTest, AfterRetentionAndAStartACrashForgetsTheProducersOfDeletedRecords) {
+  create();
+  append(idempotent_batch(7, 0, 0));
+  value_of(log_->roll(now));
+  append(idempotent_batch(8, 0, 0));
+  EXPECT_EQ(value_of(log_->apply_retention(now, 1)).count(), 1);
+  options_.high_watermark = 2;
+  close_and_reopen();
+  EXPECT_EQ(value_of(log_->producers()).size(), 2u);
+  kill_and_reopen();
+  const auto producers = value_of(log_->producers());
+  ASSERT_EQ(producers.size(), 1u);
+  EXPECT_EQ(producers[0].producer_id, 8);
+}
+
 TEST_F(ProducerStateTest, OnlyTheCheckForgetsAProducer) {
   create();
   produce(0, 0);
