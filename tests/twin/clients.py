@@ -94,11 +94,11 @@ class Clients:
     def only(self, *names):
         return Clients({name: command for name, command in self.commands.items() if name in names})
 
-    def read(self, name, node, reads):
+    def read(self, name, node, reads, patience_ms=PATIENCE_MS):
         """The records and the end of each Read."""
-        plan = {"bootstrap": node.bootstrap, "patience_ms": PATIENCE_MS, "concurrency": CONCURRENCY}
+        plan = {"bootstrap": node.bootstrap, "patience_ms": patience_ms, "concurrency": CONCURRENCY}
         plan["reads"] = [{"id": number, **read._asdict()} for number, read in enumerate(reads)]
-        timeout_s = 300 + len(reads) / CONCURRENCY * PATIENCE_MS / 1000 * 2
+        timeout_s = 300 + len(reads) / CONCURRENCY * patience_ms / 1000 * 2
         done = nodes.run(self.commands[name], stdin=json.dumps(plan), timeout=timeout_s)
         results = {result["id"]: result for result in map(json.loads, done.stdout.splitlines())}
         outcomes = {
@@ -113,5 +113,6 @@ class Clients:
         # A panic in a Go client's own goroutine ends all reads. Halving finds the one that caused it.
         for half in (missing[: len(missing) // 2], missing[len(missing) // 2 :]):
             if half:
-                outcomes |= zip(half, self.read(name, node, [reads[number] for number in half]), strict=True)
+                again = self.read(name, node, [reads[number] for number in half], patience_ms)
+                outcomes |= zip(half, again, strict=True)
         return [outcomes[number] for number in range(len(reads))]

@@ -1,7 +1,7 @@
 """Lets the stock clients read the logs that the histories have left."""
 
 from twin import observe
-from twin.clients import Read
+from twin.clients import PATIENCE_MS, Read
 from twin.parallel import for_each
 from twin.session import EARLIEST, LATEST
 
@@ -25,12 +25,12 @@ def reads_of(player):
     return reads
 
 
-def read_with(clients, client, tasks):
+def read_with(clients, client, tasks, patience_ms=PATIENCE_MS):
     """A task is a subject, and a session and a Read for each broker. Returns both outcomes of each task."""
 
     def read_on(side):
         sessions, reads = zip(*(sides[side] for _, sides in tasks), strict=True)
-        outcomes = clients.read(client, sessions[0].node, reads)
+        outcomes = clients.read(client, sessions[0].node, reads, patience_ms)
         named = []
         for (subject, _), session, (records, end) in zip(tasks, sessions, outcomes, strict=True):
             records = [(offset, session.time(timestamp), *rest) for offset, timestamp, *rest in records]
@@ -52,13 +52,15 @@ def read_all(twins, clients):
             both = [subject for subject in theirs if subject in ours]
             tasks += [(one, ((twin[0].session, ours[one]), (twin[1].session, theirs[one]))) for one in both]
 
-    def read_twice(client):
-        """A busy machine looks like a hang, so reads that differ are repeated, with few beside them."""
+    def read_patiently(client):
+        """A busy machine looks like a hang, so reads that differ are repeated, the second time for longer."""
         outcomes = read_with(clients, client, tasks)
         ends = {theirs["end"] for _, theirs in outcomes}
         if len(clients.names) > 1 and len(tasks) >= READS_OF_A_SAMPLE and "complete" not in ends:
             raise RuntimeError(f"{client} completed no read on Apache Kafka, so it shows nothing: {ends}")
-        different = [task for task, (ours, theirs) in zip(tasks, outcomes, strict=True) if ours != theirs]
-        read_with(clients, client, different)
+        different = tasks
+        for patience_ms in (PATIENCE_MS, 4 * PATIENCE_MS):
+            different = [task for task, (ours, theirs) in zip(different, outcomes, strict=True) if ours != theirs]
+            outcomes = read_with(clients, client, different, patience_ms)
 
-    for_each(read_twice, clients.names, CLIENTS_AT_A_TIME)
+    for_each(read_patiently, clients.names, CLIENTS_AT_A_TIME)
