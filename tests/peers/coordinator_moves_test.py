@@ -21,11 +21,13 @@ PROPERTIES = {"offsets.topic.num.partitions": "1", "group.consumer.heartbeat.int
 
 
 def coordinator(cluster):
-    """The leader of the groups' partition, when all its replicas are in sync."""
+    """The leader of the groups' partition, when all replicas of all topics are in sync: then a broker may die."""
     def settled():
-        partition = metadata(cluster.bootstrap).topics[OFFSETS].partitions[0]
-        return partition.leader >= 0 and len(partition.isrs) == len(partition.replicas) and partition.leader
-    return wait_until(settled, f"all replicas of {OFFSETS} are in sync")
+        topics = metadata(cluster.bootstrap).topics
+        in_sync = all(partition.leader >= 0 and len(partition.isrs) == len(partition.replicas)
+                      for topic in topics.values() for partition in topic.partitions.values())
+        return in_sync and topics[OFFSETS].partitions[0].leader
+    return wait_until(settled, "all replicas are in sync")
 
 
 def epochs(cluster, group):
