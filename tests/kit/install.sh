@@ -34,7 +34,14 @@ install_node_packages() {
 # install_jars POM FOLDER
 install_jars() {
   cmp -s "$1" "$2/pom.xml" && return
+  rm -f "$2/classes.jsa"
   mkdir -p "$2" &&
     with_retry "$2.log" mvn -q -B -U -f "$1" dependency:copy-dependencies -DoutputDirectory="$2" &&
     cp "$1" "$2/pom.xml"
+}
+
+# archive_classes TESTS VENV: of the jars in KRAFTLAB_KAFKA_LIBS.
+archive_classes() {
+  PYTHONPATH=$1 "$2/bin/python" -m kit.class_archive ||
+    echo "Apache Kafka's classes could not be archived, so its nodes start slowly"
 }

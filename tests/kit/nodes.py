@@ -20,6 +20,7 @@ import time
 
 READY = "Kafka Server started"
 CLUSTER_ID = "5L6g3nShT-eMCtK--X86sw"
+CLASS_ARCHIVE = "classes.jsa"  # kit/class_archive.py
 
 
 def libs():
@@ -213,8 +214,11 @@ def java(main, *arguments, classes=""):
     or, for the server, stdout."""
     log = ["-Dorg.slf4j.simpleLogger.logFile=System.out"] if main == "kafka.Kafka" else [
         "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"]
-    return ["java", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", *log,
-            "-cp", f"{libs()}/*:{classes}", main, *map(str, arguments)]
+    quick = ["-XX:TieredStopAtLevel=1", "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"]
+    if libs() and (libs() / CLASS_ARCHIVE).exists():
+        quick += [f"-XX:SharedArchiveFile={libs() / CLASS_ARCHIVE}", "-Xlog:cds=off"]
+    return ["java", "-Xmx512m", "-XX:+UseSerialGC", *quick, *log,
+            "-cp", f"{libs()}/*:{classes}".removesuffix(":"), main, *map(str, arguments)]
 
 
 def run(command, stdin=None, timeout=120, check=False):

@@ -27,7 +27,7 @@ class Project:
         self.script("lab", 'echo "$*" >>lab-calls; echo 1')
         self.script("bin/ninja", "")
         self.script("tests/fuzz/run", "")
-        self.script("bin/mvn", 'for last; do :; done; touch "${last#*=}/kafka.jar"')
+        self.script("bin/mvn", 'for last; do :; done; touch "${last#*=}/kafka.jar" "${last#*=}/classes.jsa"')
         # One process: starting four workers takes longer than all the rest.
         self.script(".lab/venv/bin/python", f'exec {sys.executable} "$@" -n 0')
         for name in ("tests/peers/pom.xml", "tests/client/requirements.txt", ".lab/venv/requirements.txt"):

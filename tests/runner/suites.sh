@@ -44,7 +44,10 @@ fetch_peers() {
   export_folders
   # Outside CI, each test that needs the jars skips itself.
   if ! fetch_apache_kafka && [[ ${CI:-} == true ]]; then record failed "Apache Kafka's jars could not be fetched"; fi
-  fetch_python_clients && return
+  if fetch_python_clients; then
+    if [[ -n ${KRAFTLAB_KAFKA_LIBS:-} ]]; then archive_classes "$root/tests" "$state/venv"; fi
+    return
+  fi
   if [[ ${CI:-} == true ]]; then
     record failed "the Python clients could not be fetched"
     return 1

@@ -46,9 +46,8 @@ SETTINGS = {
 
 class Reference(nodes.ApacheKafka):
     def start_command(self):
-        """Its jars need no verification, and a play starts it three times."""
         java, *arguments = super().start_command()
-        return [java, "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote", "-Xms256m", *arguments]
+        return [java, "-Xms256m", *arguments]
 
 
 class Pair:
