@@ -172,10 +172,13 @@ HandedIn judge_evidence(const fs::path& file) {
   if (!verdict.trouble.empty()) {
     row.notes.push_back(kafka::printable(verdict.trouble));
   }
-  if (condition == Condition::Unsealed && !verdict.has_other_data) {
+  if (condition == Condition::Unsealed && !verdict.is_of_other_task) {
     row.notes.emplace_back(unsealed_note);
   }
-  row.passed_earlier = verdict.recorded_outcome == name(Outcome::Pass);
+  if (const std::string note = correction_of(verdict); !note.empty()) {
+    row.notes.push_back(note);
+  }
+  row.passed_earlier = verdict.is_of_other_task && verdict.recorded_outcome == name(Outcome::Pass);
   return row;
 }
 

@@ -235,7 +235,7 @@ int replay_run(const Places& places, const std::string& run, bool json) {
   if (!json) {
     fmt::print("{}\n", tell_run(*history, verdict));
   }
-  show_verdict(places, verdict, json);
+  show_verdict(places, verdict, json, {{"earlier", translation_of(places)(correction_of(verdict))}});
   return exit_status(verdict.outcome);
 }
 

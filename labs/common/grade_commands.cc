@@ -14,6 +14,7 @@
 #include "labs/common/first_answers.h"
 #include "labs/common/folder_watch.h"
 #include "labs/common/mistake.h"
+#include "labs/common/recorded_run.h"
 #include "labs/common/rule.h"
 #include "labs/common/run.h"
 #include "labs/common/run_kit.h"
@@ -39,6 +40,16 @@ bool is_of(const History& history, const LabCode& code, const RunPlan& plan) {
   RunData data = code.make_data(plan.seed);
   data.engine = history.run.engine;
   return history.run == data;
+}
+
+// In the evidence, which then tells its verdict after the lab's task has changed.
+void keep_outcome(const Places& places, const RunEnd& end, Verdict& verdict) {
+  const auto kept =
+      record_outcome(evidence_path(places.runs(), verdict.run_id), end, verdict.outcome);
+  if (!kept) {
+    fmt::print(stderr, "lab: the evidence will not have this verdict: {}\n", kept.error().message);
+  }
+  verdict.recorded_outcome = name(verdict.outcome);
 }
 
 // Beside the evidence: the console lists runs by it.
@@ -88,6 +99,9 @@ Judged run_and_judge(const Places& places, const LabCode& code, const RunPlan& p
     verdict.run_id = *id;
   } else {
     verdict = judge(*history, *id);
+    if (history->end) {
+      keep_outcome(places, *history->end, verdict);
+    }
     judged.history = std::move(*history);
   }
   verdict.lab = code.id;

@@ -40,8 +40,8 @@ std::string to_json(const RunData& data) {
                         {"topics", topics},      {"faults", data.faults},
                         {"acts", data.acts},     {"together", data.together},
                         {"broker", data.broker}, {"compose", data.compose},
-                        {"engine", data.engine}, {"nodes", data.nodes},
-                        {"sealed", true}}  // so that nobody can remove the seal unnoticed
+                        {"engine", data.engine}, {"lab_version", data.lab_version},
+                        {"nodes", data.nodes}}
       .dump();
 }
 
@@ -59,6 +59,7 @@ std::string to_json(const RunEnd& end) {
                         {"timed_out", end.timed_out},
                         {"duration_ms", end.duration_ms},
                         {"began_us", end.began_us},
+                        {"outcome", end.outcome},
                         {"starts", starts}}
       .dump();
 }
@@ -69,6 +70,7 @@ Result<RunData> parse_run_data(std::string_view json) {
     RunData data;
     data.lab = object.at("lab").get<std::string>();
     data.seed = object.at("seed").get<uint64_t>();
+    data.lab_version = object.value("lab_version", 0);
     data.lists = object.at("lists").get<decltype(data.lists)>();
     for (const auto& topic : object.value("topics", nlohmann::json::array())) {
       data.topics.push_back({topic.at("name").get<std::string>(), topic.at("partitions").get<int>(),
@@ -94,6 +96,7 @@ Result<RunEnd> parse_run_end(std::string_view json) {
     end.timed_out = object.at("timed_out").get<bool>();
     end.duration_ms = object.at("duration_ms").get<int64_t>();
     end.began_us = object.value("began_us", end.began_us);
+    end.outcome = object.value("outcome", "");
     for (const auto& start : object.value("starts", nlohmann::json::array())) {
       end.starts.push_back({start.at("act").get<int>(), start.at("exit_code").get<int>(),
                             start.at("timed_out").get<bool>(), start.at("killed").get<bool>(),

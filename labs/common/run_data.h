@@ -34,6 +34,8 @@ using Environment = std::map<std::string, std::string>;
 struct RunData {
   std::string lab;  // "01"
   uint64_t seed = 0;
+  // A lab's make_data raises it when the task or a seed's data changes. 0: the evidence names none.
+  int lab_version = 1;
   // "cities" -> LAB_DATA/cities.txt. A list whose name begins with a dot is for the grader alone.
   std::map<std::string, std::vector<std::string>> lists;
   std::vector<TopicPlan> topics;
@@ -69,6 +71,7 @@ struct RunEnd {
   int64_t duration_ms = 0;  // of all
   int64_t began_us = 0;     // when the first was started: what came before is the grader's own
   std::vector<Start> starts;
+  std::string outcome;  // of the verdict that the run got: "PASS"; empty: not recorded
 };
 
 std::string to_json(const RunData& data);

@@ -45,7 +45,7 @@ size_t last_entry(std::string_view file) {
 bool must_have_seal(std::string_view file) {
   const size_t first = evidence::magic.size();
   const std::string_view run = file.substr(first + length_bytes, length_at(file, first));
-  return run.contains(R"("sealed":)") || run.contains(R"("unbatched":)");
+  return run.contains(R"("lab_version":)") || run.contains(R"("unbatched":)");
 }
 
 }  // namespace
@@ -58,6 +58,11 @@ std::string sealed_end(std::string_view bytes, const RunEnd& end) {
   entry.type = evidence::Type::End;
   entry.text = fmt::format("{}{}{}\"}}", json, seal_mark, seal);
   return evidence::encode(entry);
+}
+
+std::string with_end(std::string_view file, const RunEnd& end) {
+  const std::string_view before = file.substr(0, last_entry(file));
+  return std::string(before) + sealed_end(before, end);
 }
 
 bool has_seal(std::string_view end) {

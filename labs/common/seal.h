@@ -23,6 +23,9 @@ inline constexpr std::string_view unsealed_note =
 // The last entry for a file that so far has these bytes.
 std::string sealed_end(std::string_view bytes, const RunEnd& end);
 
+// A whole file with this end in the place of its own.
+std::string with_end(std::string_view evidence_file, const RunEnd& end);
+
 // Of the text of an end entry.
 bool has_seal(std::string_view end);
 

@@ -121,7 +121,7 @@ std::string render_fail(const Verdict& verdict, const Finding& finding, const St
 }
 
 std::string next_after_inconclusive(const Verdict& verdict) {
-  if (verdict.has_other_data) {
+  if (verdict.is_of_other_task) {
     return fmt::format("./lab grade {} makes a new run; a lab that you have passed stays passed",
                        verdict.lab);
   }

@@ -50,8 +50,8 @@ struct Verdict {
   bool yours_to_mend = false;     // this says, something that the program has to do otherwise
   std::string program;            // how it ended, or what it was refused; empty: as it should be
   bool crashed = false;           // `program` is about a non-zero status or a signal
-  bool has_other_data = false;    // than this version of the lab makes, so no rule was asked
-  std::string recorded_outcome;   // then: the outcome that the run got; empty: not known
+  bool is_of_other_task = false;  // than this version of the lab has, so no rule was asked
+  std::string recorded_outcome;   // the outcome that the run got when it was graded, if known
 
   // The first finding that decides the outcome; nullptr when everything passed.
   const Finding* decisive() const;

@@ -35,13 +35,6 @@ std::vector<std::string> ids_in(const fs::path& runs) {
   return ids;
 }
 
-// What the grader wrote last; an object without fields if the run was cut short.
-json verdict_of(const fs::path& run) {
-  std::ifstream in(run / "verdict.json");
-  const json verdict = json::parse(in, nullptr, false);
-  return verdict.is_object() ? verdict : json::object();
-}
-
 json describe_lab(const json& lab) {
   const std::string state = lab.value("state", "");
   return {{"id", lab.value("lab", "")},
@@ -51,11 +44,10 @@ json describe_lab(const json& lab) {
                                      : state}};
 }
 
-json describe_run(const fs::path& run) {
+json describe_run(const fs::path& run, const json& verdict) {
   std::error_code error;  // deleted a moment ago: 1970
   const auto written = fs::last_write_time(run / "evidence", error);
   const auto time = std::chrono::file_clock::to_sys(written).time_since_epoch();
-  const json verdict = verdict_of(run);
   const std::string id = run.filename().string();
   return {{"id", id},
           {"lab", verdict.value("lab", id.substr(0, lab_letters))},
@@ -124,7 +116,27 @@ void Runs::require_program() const {
   }
 }
 
-asio::awaitable<json> Runs::list() const {
+// The grader writes verdict.json last. A run that was cut short has none, nor has one of an early
+// version. An object without fields if there is no verdict.
+asio::awaitable<json> Runs::verdict_of(fs::path run) {
+  std::ifstream in(run / "verdict.json");
+  if (json kept = json::parse(in, nullptr, false); kept.is_object()) {
+    co_return kept;
+  }
+  std::error_code error;  // without evidence, the replay gives no verdict
+  const auto written = fs::last_write_time(run / "evidence", error);
+  const std::string id = run.filename().string();
+  if (!replayed_.contains(id) || replayed_[id].written != written) {
+    const std::vector<std::string> words = {program_.string(), "replay", "--json", "--",
+                                            (run / "evidence").string()};
+    const ProgramEnd end = co_await run_program(words, Errors::Left);
+    const json verdict = json::parse(end.output, nullptr, false);
+    replayed_[id] = {written, verdict.is_object() ? verdict : json::object()};
+  }
+  co_return replayed_[id].verdict;
+}
+
+asio::awaitable<json> Runs::list() {
   require_program();
   const std::vector<std::string> words = {program_.string(), "list", "--json"};
   const ProgramEnd end = co_await run_program(words, Errors::Left);
@@ -138,8 +150,12 @@ asio::awaitable<json> Runs::list() const {
   }
   auto ids = ids_in(state_ / "runs");
   ids.resize(std::min(ids.size(), listed_max));
+  std::erase_if(replayed_,
+                [&](const auto& run) { return std::ranges::find(ids, run.first) == ids.end(); });
   for (const std::string& id : ids) {
-    answer["runs"].push_back(describe_run(state_ / "runs" / id));
+    const fs::path run = state_ / "runs" / id;
+    const json verdict = co_await verdict_of(run);
+    answer["runs"].push_back(describe_run(run, verdict));
   }
   co_return answer;
 }

@@ -1,4 +1,4 @@
-// Topics as a browser sees them: JSON out of what brokers answer. README.md describes each shape.
+// Topics as a browser sees them: JSON out of what brokers answer (notes/manual/console.md).
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
