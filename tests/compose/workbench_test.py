@@ -21,7 +21,7 @@ def test_it_has_what_the_build_needs():
     installed = (WORKBENCH / "Dockerfile").read_text().split()
     missing = [line.split(":")[0] for line in wanted.group(1).splitlines()
                if line.split(":")[0] not in installed]
-    assert not missing
+    assert "cmake" in wanted.group(1) and not missing
 
 
 @pytest.mark.timeout(1800)

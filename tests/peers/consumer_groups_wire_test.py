@@ -211,6 +211,7 @@ def test_the_tools_show_every_state(shared_node, apache_kafka, java_tools):
                 answers[f"{whose}, {node.name}"] = shown(
                     node, *run(tool, "--bootstrap-server", node.bootstrap, *arguments))
         right = answers["their tool, kafka"]
+        assert right[0] == 0 and right[1], (tool, arguments, right)
         differing += [(tool, *arguments, who, answer, right) for who, answer in answers.items() if answer != right]
     for wire in wires:
         wire.close()

@@ -50,4 +50,4 @@ def test_the_manual_lists_every_property():
         for name, *_, support in rows(TABLE)
         if not any(fnmatch.fnmatch(name, pattern) for pattern in listed[HEADINGS.get(support, support)])
     ]
-    assert missing == []
+    assert rows(TABLE) and missing == []
