@@ -31,7 +31,7 @@ _kraftlab_words() {  # what may stand behind a command
             return
           fi ;;
       esac
-      if ((COMP_CWORD == 2)); then printf '%s\n' status watch kill pause cut heal restart logs stop reset; fi ;;
+      if ((COMP_CWORD == 2)); then printf '%s\n' status watch kill pause cut partition heal restart logs stop reset; fi ;;
     console) echo stop ;;
     class) if ((COMP_CWORD == 2)); then echo new; fi ;;
     completion) printf '%s\n' bash zsh ;;

@@ -1,19 +1,18 @@
-"""Evidence files in the form that commit fa72465 wrote, and files that lack something.
+"""Evidence files that name another version of their lab, or that lack something."""
 
-They are made from today's runs. That commit wrote no seal and fewer keys, and its lab 01 had one list and no topic.
-"""
-
-import csv
+import hashlib
 import json
+import os
+import random
 import struct
 
 import pytest
 
-from client.labs_test import LABS, grade, kraftlab
+from released.interface import Checkout
 
-EARLIER = "an earlier version of the lab recorded this run"
 MAGIC = b"KLEVID01"
 RUN, REQUEST, END = 1, 3, 6
+RANDOM_LOSSES = 100 if os.environ.get("KRAFTLAB_LONG") else 4
 
 
 def entries_of(file):
@@ -26,8 +25,12 @@ def entries_of(file):
     return entries
 
 
+def encoded(entries):
+    return MAGIC + b"".join(struct.pack(">I", len(entry)) + entry for entry in entries)
+
+
 def write(file, entries):
-    file.write_bytes(MAGIC + b"".join(struct.pack(">I", len(entry)) + entry for entry in entries))
+    file.write_bytes(encoded(entries))
     return file
 
 
@@ -36,90 +39,56 @@ def changed(entry, without="", **values):
     return entry[:1] + json.dumps(described, separators=(",", ":")).encode()
 
 
-def as_in_fa72465(entries, **values):
-    run, *middle, end = entries
-    keys = ("name", "partitions", "fill", "keyed", "replicas")
-    topics = [{key: topic[key] for key in keys} for topic in json.loads(run[1:])["topics"]]
-    return [changed(run, without="sealed", **{"topics": topics} | values), *middle, changed(end, without="seal")]
+def sealed(entries):
+    """With the seal that the grader would have given these entries."""
+    *rest, end = entries
+    end = changed(end, without="seal")
+    return [*rest, changed(end, seal=hashlib.sha256(encoded(rest) + end[1:]).hexdigest())]
 
 
 @pytest.fixture(scope="module")
-def passed_run(tmp_path_factory):
-    """The entries of a run of a lab's reference solution; in Python, if there is one: it needs no compiler."""
-    state, runs = tmp_path_factory.mktemp("state"), {}
-
-    def of(lab):
-        if lab not in runs:
-            [(folder, solutions)] = [(folder, each["solutions"]) for folder, each in LABS if each["id"] == lab]
-            references = [each for each in solutions if each["expect"] == "pass"]
-            reference = min(references, key=lambda each: not each.get("needs", "").startswith("python:"))
-            status, verdict = grade(state, lab, folder / reference["path"])
-            assert status == 0, verdict
-            runs[lab] = entries_of(state / "runs" / verdict["run"] / "evidence")
-        return runs[lab]
-
-    return of
+def failed_run(tmp_path_factory):
+    """The entries of a run that today's grader made."""
+    checkout = Checkout(tmp_path_factory.mktemp("state"))
+    solution = checkout.root / "labs/01_first_message/author/wrong_auto_created"
+    verdict = json.loads(checkout.lab("grade", "01", "--json", "--solution", solution).stdout)
+    assert verdict["outcome"] == "FAIL"
+    return entries_of(checkout.state / "runs" / verdict["run"] / "evidence")
 
 
-@pytest.fixture
-def old_run(passed_run, tmp_path):
-    """The id of a run of lab 01 with its earlier task."""
-    entries = passed_run("01")
-    cities = json.loads(entries[0][1:])["lists"]["cities"]
-    folder = tmp_path / "runs/01-20261121-201500-5"
-    folder.mkdir(parents=True)
-    write(folder / "evidence", as_in_fa72465(entries, lists={"cities": cities}, topics=[]))
-    return folder.name
-
-
-def class_rows(state, folder):
-    done = kraftlab(state, "verify", str(folder), "--csv", str(state / "class.csv"))
-    assert done.returncode == 0, done
-    return list(csv.DictReader((state / "class.csv").read_text().splitlines()))
-
-
-def test_a_run_of_an_earlier_task_opens_and_is_inconclusive(old_run, tmp_path):
+@pytest.mark.parametrize("step, words", [(-2, "an earlier version"), (1, "a later version")])
+def test_evidence_names_its_version_and_keeps_its_verdict(step, words, failed_run, tmp_path):
+    run, *rest = failed_run
+    version = json.loads(run[1:])["lab_version"]
+    file = write(tmp_path / "run.evidence", sealed([changed(run, lab_version=version + step), *rest]))
     for command in ("replay", "verify"):
-        done = kraftlab(tmp_path, command, old_run)
-        assert done.returncode == 2 and EARLIER in " ".join(done.stdout.split()), done
-        assert "./lab grade 01" in done.stdout and "edited" not in done.stderr
-    shown = kraftlab(tmp_path, "evidence", old_run)
-    assert shown.returncode == 0 and "record  cities-0  offset 0" in shown.stdout
-    verdict = json.loads(kraftlab(tmp_path, "evidence", old_run, "--document").stdout)["verdict"]
-    assert (verdict["outcome"], verdict["recorded_outcome"]) == ("INCONCLUSIVE", "")
+        done = Checkout(tmp_path).lab(command, file, "--json")
+        trouble = json.loads(done.stdout)["trouble"]
+        assert done.returncode == 2 and trouble.startswith(words) and trouble.endswith("its verdict was FAIL")
 
 
-def test_a_run_that_passed_then_says_so(old_run, tmp_path):
-    (tmp_path / "progress.tsv").write_text(f"# kraftlab progress 1\npassed\t01\t2026-11-21T20:15:00Z\t{old_run}\n")
-    verdict = json.loads(kraftlab(tmp_path, "replay", old_run, "--json").stdout)
-    assert verdict["trouble"].endswith("its verdict was PASS") and verdict["recorded_outcome"] == "PASS"
-    assert json.loads(kraftlab(tmp_path, "export").stdout)["labs"][0]["state"] == "passed"
-    shown = " ".join(kraftlab(tmp_path, "replay", old_run, "--lang", "ru").stdout.split())
-    assert all(words in shown for words in ("прежняя версия", "вердикт был PASS", "остаётся пройденной")), shown
-
-    learner = tmp_path / "class/anna/.lab"
-    learner.mkdir(parents=True)
-    for name in ("runs", "progress.tsv"):
-        (tmp_path / name).rename(learner / name)
-    [row] = class_rows(tmp_path, tmp_path / "class")
-    assert row["verdict"] == "INCONCLUSIVE" and row["notes"].endswith("its verdict was PASS"), row
+def test_a_corrected_verdict_names_the_earlier_one(failed_run, tmp_path):
+    *rest, end = failed_run
+    earlier = "when this run was graded, its verdict was PASS"
+    assert earlier not in Checkout(tmp_path).lab("replay", write(tmp_path / "run.evidence", failed_run)).stdout
+    file = write(tmp_path / "run.evidence", sealed([*rest, changed(end, outcome="PASS")]))
+    done = Checkout(tmp_path).lab("verify", file)
+    assert done.returncode == 1 and "FAIL" in done.stdout and earlier in done.stdout, done
+    assert "вердикт был PASS" in Checkout(tmp_path).lab("replay", file, "--lang", "ru").stdout
 
 
-def test_a_run_from_before_the_seals_is_judged_with_a_note(passed_run, tmp_path):
-    (tmp_path / "class").mkdir()
-    file = write(tmp_path / "class/anna.evidence", as_in_fa72465(passed_run("07")))
-    done = kraftlab(tmp_path, "verify", str(file))
-    assert done.returncode == 0 and "without a seal" in done.stderr, done
-    [row] = class_rows(tmp_path, file.parent)
-    assert row["verdict"] == "PASS" and "without a seal" in row["notes"], row
+def test_other_data_in_the_same_version_is_an_edit(failed_run, tmp_path):
+    run, *rest = failed_run
+    file = write(tmp_path / "run.evidence", sealed([changed(run, lists={}), *rest]))
+    done = Checkout(tmp_path).lab("verify", file)
+    assert done.returncode == 1 and "does not match lab 01 with seed" in done.stderr, done
 
 
-def test_removing_the_seal_is_an_edit(passed_run, tmp_path):
-    run, *middle, end = passed_run("07")
-    # Commit fa9b8ab made seals, but did not say so in the run's description.
-    for description in (changed(run, topics=[]), changed(run, without="sealed")):
-        file = write(tmp_path / "run.evidence", [description, *middle, changed(end, without="seal")])
-        done = kraftlab(tmp_path, "verify", str(file))
+def test_removing_the_seal_is_an_edit(failed_run, unpack, tmp_path):
+    release = unpack("fa9b8ab")
+    for *rest, end in (failed_run, entries_of(release.evidence(min(release.verdicts)))):
+        file = write(tmp_path / "run.evidence", [*rest, changed(end, without="seal")])
+        done = release.checkout.lab("verify", file)
         assert done.returncode == 1 and "was edited after the run" in done.stderr
 
 
@@ -137,15 +106,24 @@ def with_something_missing(entries):
         yield f"no requests of API {api.hex()}", [run, *kept, end]
     yield "no first half", [run, *middle[len(middle) // 2 :], end]
     yield "no second half", [run, *middle[: len(middle) // 2], end]
-    yield "every third entry is missing", [run, *(entry for at, entry in enumerate(middle) if at % 3), end]
+    yield "nothing but its description and its end", [run, end]
+    for seed in range(RANDOM_LOSSES):
+        chance = random.Random(seed)
+        share = chance.choice((0.02, 0.1, 0.3, 0.7))
+        yield f"random loss {seed}", [run, *(entry for entry in middle if chance.random() > share), end]
 
 
-@pytest.mark.parametrize(
-    "lab",
-    [pytest.param(lab["id"], marks=[] if lab["id"] in ("01", "07") else [pytest.mark.long]) for _, lab in LABS],
-)
-def test_no_rule_crashes_whatever_a_file_lacks(lab, passed_run, tmp_path):
-    for what, entries in with_something_missing(passed_run(lab)):
-        done = kraftlab(tmp_path, "replay", str(write(tmp_path / "run.evidence", entries)))
-        verdict = {0: "PASS", 1: "FAIL", 2: "INCONCLUSIVE"}.get(done.returncode)
-        assert verdict and verdict in done.stdout, f"{what}: {done}"
+@pytest.mark.timeout(300 + 30 * RANDOM_LOSSES)
+@pytest.mark.parametrize("outcome", ["PASS", pytest.param("FAIL", marks=pytest.mark.long)])
+def test_no_rule_crashes_whatever_a_file_lacks(outcome, unpack, tmp_path):
+    release = unpack("fa9b8ab")  # it has a run of each lab
+    runs = [run for run, verdict in release.verdicts.items() if verdict["outcome"] == outcome]
+    assert len(runs) == 18
+    crashes = []
+    for run in runs:
+        for what, entries in with_something_missing(entries_of(release.evidence(run))):
+            done = release.checkout.lab("replay", write(tmp_path / "run.evidence", entries))
+            verdict = {0: "PASS", 1: "FAIL", 2: "INCONCLUSIVE"}.get(done.returncode)
+            if not verdict or verdict not in done.stdout:
+                crashes.append(f"{run}, {what}: status {done.returncode}, {done.stderr[-300:]}")
+    assert not crashes, "\n".join(crashes)

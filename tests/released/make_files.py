@@ -1,0 +1,142 @@
+"""Makes tests/released/COMMIT with the programs of that commit. Build it in a checkout of its own, then:
+
+    cd tests && KRAFTLAB_ROOT=CHECKOUT ../.lab/venv/bin/python -m released.make_files COMMIT
+
+COMMIT/interface.txt    its commands, flags, settings, JSON fields and the console's routes
+COMMIT/files.tar.xz     data/            a broker's data folder
+                        live/            its live recording, if the commit makes one
+                        state/           a learner's progress, and of each lab a run that passed and one that failed
+                        class/learner/   what the learner hands in
+                        verdicts.json    the outcome and the failed rule that each run got
+"""
+
+import json
+import os
+import shutil
+import sys
+import tarfile
+import tempfile
+import tomllib
+from pathlib import Path
+
+from confluent_kafka import Consumer, Producer, TopicPartition
+
+from kit import nodes
+from kit.traffic import QUIET, create_topic
+from released.interface import Checkout, has_console, interface
+
+RECORDS = [(f"key {number}".encode(), f"value {number}".encode()) for number in range(20)]
+PAYMENTS = {b"first": True, b"second": False, b"third": True}  # whether its transaction commits
+FIRST_RELEASE = "fa72465"  # it has no transactions, no console and no live recordings
+COMMITTED_OFFSET = 7
+RETENTION_MS = "-1"  # the records stay, however old the release is
+BROKER = {"offsets.topic.num.partitions": "1", "offsets.retention.minutes": str(2**31 - 1)}
+BROKER |= {"transaction.state.log.num.partitions": "1"}
+
+
+def broker_in(folder):
+    live = {"kraftlab.live.path": str(folder / "live")} if has_console() else {}
+    return nodes.Kraftlab(folder, BROKER | live)
+
+
+def fill(node):
+    create_topic(node.bootstrap, "orders", retention_ms=RETENTION_MS)
+    producer = Producer({"bootstrap.servers": node.bootstrap, "enable.idempotence": True, **QUIET})
+    for key, value in RECORDS:
+        producer.produce("orders", value, key)
+        assert producer.flush(60) == 0
+    consumer = Consumer({"bootstrap.servers": node.bootstrap, "group.id": "readers", **QUIET})
+    consumer.commit(offsets=[TopicPartition("orders", 0, COMMITTED_OFFSET)], asynchronous=False)
+    consumer.close()
+
+
+def fill_with_transactions(node):
+    create_topic(node.bootstrap, "payments", retention_ms=RETENTION_MS)
+    producer = Producer({"bootstrap.servers": node.bootstrap, "transactional.id": "till", **QUIET})
+    producer.init_transactions(60)
+    for value, is_committed in PAYMENTS.items():
+        producer.begin_transaction()
+        producer.produce("payments", value)
+        assert producer.flush(60) == 0
+        (producer.commit_transaction if is_committed else producer.abort_transaction)(60)
+
+
+def grade_labs(checkout):
+    """A solution that passes is graded as the learner's own, so that the progress has it."""
+    verdicts = {}
+    for toml in sorted(checkout.root.glob("labs/[0-9]*/lab.toml")):
+        lab = tomllib.loads(toml.read_text())
+        solutions = [each for each in lab["solutions"] if each["path"].startswith("author/")]
+        passes, fails = (
+            toml.parent / next(each["path"] for each in solutions if each["expect"] == expected)
+            for expected in ("pass", "fail")
+        )
+        shutil.copytree(passes, checkout.state / "work" / f"{lab['id']}-{lab['name']}")
+        for expected, options in (("PASS", []), ("FAIL", ["--solution", fails])):
+            verdict = json.loads(checkout.lab("grade", lab["id"], "--json", *options).stdout)
+            assert verdict["outcome"] == expected, verdict
+            verdicts[verdict["run"]] = summary_of(verdict)
+            print(verdict["run"], expected, flush=True)
+    return verdicts
+
+
+def summary_of(verdict):
+    failed = [finding["rule"] for finding in verdict["findings"] if finding["outcome"] == "FAIL"]
+    return {"outcome": verdict["outcome"], "rule": failed[0] if failed else ""}
+
+
+def failed_run_of_lab_08(verdicts):
+    """Its verdict has every field, and the lab has the same task in every release."""
+    return next(run for run, verdict in verdicts.items() if run.startswith("08-") and verdict["rule"])
+
+
+def hand_in(checkout, folder, verdicts):
+    if checkout.lab("export", "--to", folder).returncode == 0:
+        return
+    folder.mkdir(parents=True)  # before `export --to`, a learner handed in the files themselves
+    for run, verdict in verdicts.items():
+        if verdict["outcome"] == "PASS":
+            [work] = checkout.state.glob(f"work/{run[:2]}-*")
+            shutil.copy(checkout.state / "runs" / run / "evidence", folder / f"{work.name}.evidence")
+
+
+def without_owner(entry):
+    entry.uid = entry.gid = 0
+    entry.uname = entry.gname = ""
+    return entry
+
+
+def pack(folder, archive):
+    """Without the logs and the programs, which are large and name the machine's folders."""
+    patterns = "data/**/* live/* verdicts.json class/*/*.evidence state/progress.tsv state/runs/*/evidence"
+    files = [file for pattern in [*patterns.split(), "state/runs/*/verdict.json"] for file in folder.glob(pattern)]
+    with tarfile.open(archive, "w:xz", preset=9) as packed:
+        for file in sorted(filter(Path.is_file, files)):
+            packed.add(file, file.relative_to(folder), filter=without_owner)
+
+
+def main(commit):
+    os.environ.setdefault("KRAFTLAB_BUILD", os.environ["KRAFTLAB_ROOT"] + "/build")
+    os.environ.setdefault("KRAFTLAB_DIST", os.environ["KRAFTLAB_BUILD"] + "/kafka")
+    release = Path(__file__).with_name(commit)
+    release.mkdir(exist_ok=True)
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        folder.chmod(0o755)  # lab 16's database runs as another user
+        checkout = Checkout(folder / "state")
+        verdicts = grade_labs(checkout)
+        assert checkout.lab("hint", "01").returncode == 0
+        (folder / "verdicts.json").write_text(json.dumps(verdicts, indent=1))
+        hand_in(checkout, folder / "class/learner", verdicts)
+        with broker_in(folder) as node:
+            fill(node)
+            if commit != FIRST_RELEASE:
+                fill_with_transactions(node)
+        pack(folder, release / "files.tar.xz")
+        with node:
+            lines = interface(checkout, failed_run_of_lab_08(verdicts), node)
+        (release / "interface.txt").write_text("".join(f"{line}\n" for line in sorted(lines)))
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])
