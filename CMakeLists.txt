@@ -147,6 +147,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
     set(LARGE_UNIT --param=ggc-min-heapsize=1900000)  # it never has to tidy up
   endif()
 endif()
+if(KRAFTLAB_SANITIZE)
+  set(LARGE_UNIT -O0)  # instrumented and optimized, one unit takes more than ten minutes
+endif()
 room_sources(COLD_SOURCES broker/config broker/core/controller broker/core/coordinator broker/core/group
              broker/core/raft broker/core/share broker/core/txn broker/core/log/clean_shutdown.cc)
 add_library(kafka_cold OBJECT ${COLD_SOURCES})
