@@ -23,6 +23,7 @@ class FakeConsole:
     def __init__(self, page):
         self.page = page
         self.trouble = []    # what the browser complains about
+        self.missing = set() # paths whose 404 is expected, whenever chromium reports it
         self.asked = []      # (method, path with query, body)
         self.sockets = []
         self.answers = {
@@ -31,10 +32,14 @@ class FakeConsole:
             "/api/live/history": {"run": None, "end": None, "verdict": None, "entries": []},
         }
         page.on("pageerror", lambda error: self.trouble.append(str(error)))
-        page.on("console", lambda message: message.type == "error" and
-                self.trouble.append(message.text))
+        page.on("console", self.note)
         page.route("**/*", self.answer)
         page.route_web_socket("**/api/**", self.sockets.append)
+
+    def note(self, message):
+        is_expected = "404" in message.text and urllib.parse.urlsplit(message.location["url"]).path in self.missing
+        if message.type == "error" and not is_expected:
+            self.trouble.append(message.text)
 
     def open(self, path):
         self.page.goto(HOST + path)

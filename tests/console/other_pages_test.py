@@ -81,12 +81,12 @@ def test_button_kills_a_node_and_names_the_command(console):
 
 
 def test_page_recovers_when_the_cluster_answers_again(console):
+    console.missing.add("/api/cluster")
     console.open("/cluster")
     expect(console.page.get_by_role("alert")).to_contain_text("there is no /api/cluster")
     console.answers["/api/cluster"] = CLUSTER
     expect(console.page.get_by_role("heading", name="Quorum")).to_be_visible()
     expect(console.page.get_by_role("alert")).to_have_count(0)
-    console.trouble.clear()  # chromium reports the 404
 
 
 def test_labs_show_the_readers_progress(console):

@@ -161,6 +161,6 @@ def test_broker_with_the_id_0_is_drawn(console):
 def test_console_without_a_recording_says_how_to_get_one(console):
     console.answers["/api/console"]["live"] = False
     console.answers["/api/live/history"] = None
+    console.missing.add("/api/live/history")
     console.open("/")
     expect(console.page.get_by_text("./lab tap HOST:PORT")).to_be_visible()
-    console.trouble.clear()  # chromium reports the 404
