@@ -193,6 +193,7 @@ TEST_F(ProducerStateTest, RetentionAndACrashForgetNoProducer) {
 }
 
 TEST_F(ProducerStateTest, AfterRetentionAndAStartACrashForgetsTheProducersOfDeletedRecords) {
+  config_->retention_bytes = 0;
   create();
   append(idempotent_batch(7, 0, 0));
   value_of(log_->roll(now));
