@@ -93,6 +93,12 @@ def test_a_timing_test_must_pass_its_second_try(second_try, project):
     assert status == 1 and "FAILED: client.some_test::test_flaky\n" in summary
 
 
+def test_a_finding_of_the_fuzzers_fails_the_run(project):
+    project.script("tests/fuzz/run", "exit 1")
+    status, summary = project.run("--all")
+    assert status == 1 and "FAILED: fuzzing\n" in summary
+
+
 def test_a_suite_that_ends_without_a_report_fails(project):
     project.python_tests("def test_exit(): os._exit(0)")
     status, summary = project.run("--all")

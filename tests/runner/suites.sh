@@ -28,14 +28,21 @@ run_ctest() {
   record_report "${PIPESTATUS[0]}" "$report"
 }
 
-run_fuzzers() {
+# In the background: they need one processor, and the downloads need none.
+start_fuzzers() {
+  "$root/tests/fuzz/run" "$state/fuzz" >"$reports/fuzzing.log" 2>&1 &
+  fuzzers=$!
+}
+
+await_fuzzers() {
   heading "fuzzing (one minute)"
-  "$root/tests/fuzz/run" "$state/fuzz"
+  wait "$fuzzers"
   case $? in
     0) record passed fuzzing ;;
     77) record skipped fuzzing "no clang here has libFuzzer and std::expected" ;;
     *) record failed fuzzing ;;
   esac
+  cat "$reports/fuzzing.log"
 }
 
 # Returns 1 if the tests in Python cannot run.
@@ -93,13 +100,15 @@ run_timing_tests() {
 }
 
 run_suites() {
-  local suites
+  local suites fuzzers='' has_peers=0
   build_everything
   heading "unit, golden, socket and simulation tests"
   run_ctest ctest "$build" ${pattern:+-R "$pattern"}
   ((all)) || return 0
-  if [[ -z $pattern || fuzzing == *"$pattern"* ]]; then run_fuzzers; fi
-  fetch_peers || return 0
+  if [[ -z $pattern || fuzzing == *"$pattern"* ]]; then start_fuzzers; fi
+  if fetch_peers; then has_peers=1; fi
+  if [[ -n $fuzzers ]]; then await_fuzzers; fi
+  ((has_peers)) || return 0
   mapfile -t suites < <(python_suites)
   heading "the suites in Python: ${suites[*]}"
   run_parallel_tests pytest "${suites[@]}"
