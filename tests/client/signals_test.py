@@ -138,7 +138,7 @@ def test_a_group_gets_an_offset_for_every_partition(node, admin, ending):
     topic, group = f"wide{ending}", f"group{ending}"
     create_topic(node.bootstrap, topic, partitions=4)
     produce(node, topic, b"".join(b"%d\n" % i for i in range(15)))  # one batch: into one partition
-    options = {"--max-messages": ["--max-messages", "2"], "--timeout-ms": ["--timeout-ms", "1500"], "signal": []}[ending]
+    options = {"--max-messages": ["--max-messages", "2"], "--timeout-ms": ["--timeout-ms", "6000"], "signal": []}[ending]
     reset = [] if ending == "--timeout-ms" else ["--from-beginning"]
     consumer = console(node, "consumer", topic, "--group", group, *reset, *options, stdout=subprocess.PIPE,
                        stderr=subprocess.DEVNULL)
