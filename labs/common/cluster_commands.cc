@@ -11,13 +11,13 @@
 #include <sstream>
 
 #include "broker/base/text.h"
+#include "broker/core/controller/uuids.h"
 #include "labs/common/cluster.h"
 #include "labs/common/cluster_watch.h"
 #include "labs/common/command_kit.h"
 #include "labs/common/commands.h"
 #include "labs/common/run_kit.h"
 #include "labs/common/text_file.h"
-#include "protocol/uuid.h"
 
 namespace kraftlab {
 namespace {
@@ -49,9 +49,9 @@ std::string owner_of(const Places& places, uint16_t port) {
 }
 
 std::string new_cluster_id() {
-  std::random_device device;
-  std::uniform_int_distribution<uint64_t> any(2);  // the first two ids have a meaning
-  return kafka::Uuid{any(device), any(device)}.to_string();
+  std::random_device entropy;
+  kafka::SeededRandom random((uint64_t{entropy()} << 32) | entropy());
+  return kafka::random_uuid(random).to_string();
 }
 
 std::string settings_of(const Places& places, int nodes) {

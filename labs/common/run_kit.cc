@@ -93,8 +93,9 @@ std::string tools_path(const fs::path& dist) {
 Result<> format_storage(const fs::path& dist, const fs::path& properties,
                         const std::string& cluster_id) {
   const fs::path log = properties.parent_path() / "format.log";
-  const Command command{.arguments = {(dist / "bin/kafka-storage.sh").string(), "format", "-t",
-                                      cluster_id, "-c", properties.string()},
+  // One word, because an id may begin with '-'.
+  const Command command{.arguments = {(dist / "bin/kafka-storage.sh").string(), "format",
+                                      "--cluster-id=" + cluster_id, "-c", properties.string()},
                         .environment = {},
                         .folder = {},
                         .output = log};

@@ -15,12 +15,14 @@ from kit.consoles import Requests
 
 
 class LabCluster:
-    def __init__(self, folder, size):
+    def __init__(self, folder, size, cluster_id=None):
         self.environment = {**os.environ, "KRAFTLAB_STATE": str(folder), "CI": "true",
                             "KRAFTLAB_CONSOLE_PORT": "0"}
         self.state = folder
         (folder / "cluster").mkdir()
         (folder / "cluster/extra.properties").write_text("broker.session.timeout.ms=3000\n")
+        if cluster_id:
+            (folder / "cluster/cluster.id").write_text(cluster_id + "\n")
         self.port = nodes.free_block(size)
         self.lab(size, "--port", self.port)
         self.bootstrap = ",".join(f"127.0.0.1:{self.port + i}" for i in range(size))
@@ -177,6 +179,14 @@ def test_status_says_what_is_cut(whole):
 def test_wrong_words_are_answered(whole):
     for words in (["kill", 9], ["kill", "x"], ["kill"], ["cut", 1, 1], ["heal", 1, 2], ["nonsense"], [3]):
         whole.lab(*words, code=1)
+
+
+def test_a_cluster_whose_id_begins_with_a_dash_starts(tmp_path):
+    cluster = LabCluster(tmp_path, 1, cluster_id="-L6g3nShT-eMCtK--X86sw")
+    try:
+        assert "cluster.id=-L6g3nShT-eMCtK--X86sw" in (tmp_path / "cluster/1/data/meta.properties").read_text()
+    finally:
+        cluster.lab("reset")
 
 
 def test_the_console_shows_and_does_the_same(whole):

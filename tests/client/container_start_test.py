@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import socket
 import subprocess
 
 import pytest
@@ -42,3 +43,13 @@ def test_quotes_that_belong_to_a_variable_are_named(start):
                     KAFKA_CONTROLLER_QUORUM_VOTERS="1@localhost:9093", KAFKA_LISTENERS="PLAINTEXT://:9092,CONTROLLER://:9093")
     assert "The quotes are part of the value. Remove them: node.id=1" in message
     assert "KAFKA_NODE_ID" in message
+
+
+def test_a_cluster_id_may_begin_with_a_dash(start, tmp_path):
+    with socket.create_server(("127.0.0.1", 0)) as taken:  # the broker ends after the folder is formatted
+        port, [controller] = taken.getsockname()[1], nodes.free_ports(1)
+        start(CLUSTER_ID="-L6g3nShT-eMCtK--X86sw", KAFKA_NODE_ID="1", KAFKA_PROCESS_ROLES="broker,controller",
+              KAFKA_CONTROLLER_LISTENER_NAMES="CONTROLLER", KAFKA_CONTROLLER_QUORUM_VOTERS=f"1@127.0.0.1:{controller}",
+              KAFKA_LISTENERS=f"PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller}",
+              KAFKA_LOG_DIRS=str(tmp_path / "data"))
+    assert "cluster.id=-L6g3nShT-eMCtK--X86sw" in (tmp_path / "data/meta.properties").read_text()
