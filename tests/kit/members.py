@@ -6,6 +6,7 @@ import threading
 import time
 
 import confluent_kafka
+import kafka
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic
 
 UUID = re.compile(r"[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}|"
@@ -101,3 +102,13 @@ def group_interval(node, group, interval_ms):
                         incremental_operation=AlterConfigOpType.SET)
     resource = ConfigResource(ConfigResource.Type.GROUP, group, incremental_configs=[entry])
     admin.incremental_alter_configs([resource])[resource].result(30)
+
+
+def kafka_python_member(bootstrap, topic, **options):
+    """A kafka-python consumer of a topic that exists, which knows the partitions before its first poll.
+
+    Otherwise it may assign itself nothing and join again. If a poll ends during that second join,
+    kafka-python 3.0 never takes the assignment that it receives."""
+    consumer = kafka.KafkaConsumer(topic, bootstrap_servers=bootstrap, auto_offset_reset="earliest", **options)
+    wait_for(lambda: consumer.partitions_for_topic(topic), f"the partitions of {topic}")
+    return consumer

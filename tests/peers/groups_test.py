@@ -11,7 +11,7 @@ import pytest
 from confluent_kafka.admin import AdminClient
 
 from kit import nodes
-from kit.members import Member, Tool, create, fill, shared, wait_for
+from kit.members import Member, Tool, create, fill, kafka_python_member, shared, wait_for
 
 COUNT = 40
 
@@ -96,9 +96,8 @@ def test_members_come_and_go(either):
 
 def test_a_member_that_vanishes_is_replaced_after_its_session(either):
     create(either, "t", 2)
-    silent = kafka.KafkaConsumer(
-        "t", bootstrap_servers=either.bootstrap, group_id="g", session_timeout_ms=6000,
-        heartbeat_interval_ms=500, max_poll_interval_ms=7000, auto_offset_reset="earliest")
+    silent = kafka_python_member(either.bootstrap, "t", group_id="g", session_timeout_ms=6000,
+                                 heartbeat_interval_ms=500, max_poll_interval_ms=7000)
     wait_for(lambda: silent.poll(100) is not None and len(silent.assignment()) == 2, "it is alone")
     other = Member(either, "g", "t", "other")
     # It polls no more: after max.poll.interval it stops heartbeating, or leaves.
@@ -116,8 +115,7 @@ def test_kafka_python_members_share(either):
     # last longer than a rebalance: a member of kafka-python 3.0 whose poll ends in the middle of one
     # can stay without the assignment that it has received.
     def consume(i):
-        consumer = kafka.KafkaConsumer("t", bootstrap_servers=either.bootstrap, group_id="g",
-                                       auto_offset_reset="earliest", heartbeat_interval_ms=300,
+        consumer = kafka_python_member(either.bootstrap, "t", group_id="g", heartbeat_interval_ms=300,
                                        enable_auto_commit=False)
         while not done.is_set():
             for records in consumer.poll(3000).values():

@@ -12,6 +12,8 @@ consumer = KafkaConsumer(source, bootstrap_servers=bootstrap, group_id=worker,
                          group_instance_id=worker, auto_offset_reset="earliest",
                          enable_auto_commit=False, isolation_level="read_committed",
                          max_poll_records=5)
+# Without the topic's partitions it joins its group twice, and may hang after the second time.
+consumer.partitions_for_topic(source)
 while True:  # the grader stops the program; an error ends it, too
     for partition, records in consumer.poll(timeout_ms=1000).items():
         producer.begin_transaction()

@@ -10,6 +10,8 @@ records, totals = collections.Counter(), collections.Counter()
 producer = KafkaProducer(bootstrap_servers=os.environ["BOOTSTRAP"])
 consumer = KafkaConsumer("usage", bootstrap_servers=os.environ["BOOTSTRAP"], group_id=os.environ["GROUP"],
                          auto_offset_reset="earliest", enable_auto_commit=False)
+# Without the topic's partitions it joins its group twice, and may hang after the second time.
+consumer.partitions_for_topic("usage")
 
 
 def handle(record):
