@@ -175,8 +175,9 @@ target_link_libraries(kafka_evidence PUBLIC kafka_core)
 set(BUSY_PARTS
     io/connection io/disk_thread io/event_loop io/files io/frame_reader io/host io/network io/outbox
     io/peer_connection io/peers io/request_memory io/server io/timers io/unsent_answers
-    node/dispatch node/each_event node/isr_driver node/node node/replica_fetcher
-    node/slow_events node/storage node/turns
+    node/dispatch node/each_event node/node node/replication/isr_driver
+    node/replication/replica_fetcher node/scheduling/slow_events node/scheduling/turns
+    node/storage/storage
     handlers/00_produce handlers/01_fetch handlers/authorization handlers/fetch_job
     handlers/partition_lookup handlers/produced_batch handlers/registry)
 list(TRANSFORM BUSY_PARTS REPLACE "(.+)" "broker/\\1.cc")

@@ -18,7 +18,7 @@
 //
 // The first batch of a transaction waits for the transaction's coordinator: produced_transaction.h.
 // Small batches are checked and appended at once. A worker thread compresses and decompresses
-// large ones, and requests with many partitions take turns (node/turns.h). Meanwhile the
+// large ones, and requests with many partitions take turns (node/scheduling/turns.h). Meanwhile the
 // connection's next request waits, so its batches are appended in the order of arrival. If a
 // request names a partition twice, both batches are appended. (Apache Kafka keeps the last one and
 // drops the other.)
@@ -37,9 +37,9 @@
 #include "broker/handlers/produced_batch.h"
 #include "broker/handlers/produced_transaction.h"
 #include "broker/io/log_format.h"
-#include "broker/node/client_throttle.h"
+#include "broker/node/clients/client_throttle.h"
 #include "broker/node/node.h"
-#include "broker/node/turns.h"
+#include "broker/node/scheduling/turns.h"
 #include "protocol/record_batch.h"
 
 namespace kafka {

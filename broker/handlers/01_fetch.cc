@@ -60,9 +60,9 @@
 #include "broker/handlers/partition_lookup.h"
 #include "broker/handlers/topic_portions.h"
 #include "broker/io/log_format.h"
-#include "broker/node/client_throttle.h"
+#include "broker/node/clients/client_throttle.h"
 #include "broker/node/node.h"
-#include "broker/node/turns.h"
+#include "broker/node/scheduling/turns.h"
 
 namespace kafka {
 
@@ -197,7 +197,7 @@ bool look_again(Node& node, FetchJob& job, FetchItem& item, int64_t& waiting_byt
   return state.answer_now;
 }
 
-// Requests of more partitions take turns (node/turns.h); the others save the allocation.
+// Requests of more partitions take turns (node/scheduling/turns.h); the others save the allocation.
 constexpr size_t fetched_at_once_max = 100;
 
 Task answer_in_turns(Node& node, std::shared_ptr<FetchJob> job) {

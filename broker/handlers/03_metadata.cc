@@ -25,9 +25,9 @@
 #include "broker/core/replica/departures.h"
 #include "broker/handlers/authorization.h"
 #include "broker/handlers/partition_lookup.h"
-#include "broker/node/auto_create.h"
+#include "broker/node/metadata/auto_create.h"
 #include "broker/node/node.h"
-#include "broker/node/turns.h"
+#include "broker/node/scheduling/turns.h"
 
 namespace kafka {
 namespace {

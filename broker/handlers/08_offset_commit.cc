@@ -21,7 +21,7 @@
 #include "broker/handlers/group_client.h"
 #include "broker/handlers/topic_portions.h"
 #include "broker/node/node.h"
-#include "broker/node/turns.h"
+#include "broker/node/scheduling/turns.h"
 
 namespace kafka {
 

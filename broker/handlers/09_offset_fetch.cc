@@ -16,7 +16,7 @@
 #include "broker/core/controller/image.h"
 #include "broker/core/group/coordinator.h"
 #include "broker/node/node.h"
-#include "broker/node/turns.h"
+#include "broker/node/scheduling/turns.h"
 
 namespace kafka {
 

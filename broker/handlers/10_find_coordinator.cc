@@ -17,10 +17,10 @@
 #include "broker/core/replica/replica_table.h"
 #include "broker/core/share/state.h"
 #include "broker/core/txn/records.h"
-#include "broker/node/ask_broker.h"
-#include "broker/node/auto_create.h"
+#include "broker/node/metadata/auto_create.h"
 #include "broker/node/node.h"
-#include "broker/node/turns.h"
+#include "broker/node/rpc/ask_broker.h"
+#include "broker/node/scheduling/turns.h"
 
 namespace kafka {
 

@@ -19,7 +19,7 @@
 #include "broker/core/controller/controller.h"
 #include "broker/handlers/decide_in_turns.h"
 #include "broker/node/node.h"
-#include "broker/node/turns.h"
+#include "broker/node/scheduling/turns.h"
 
 namespace kafka {
 namespace {

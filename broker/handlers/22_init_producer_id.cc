@@ -11,8 +11,8 @@
 #include "protocol/api/22_init_producer_id.h"
 
 #include "broker/core/txn/coordinator.h"
+#include "broker/node/metadata/producer_ids.h"
 #include "broker/node/node.h"
-#include "broker/node/producer_ids.h"
 
 namespace kafka {
 

@@ -17,7 +17,7 @@
 #include "broker/core/controller/image.h"
 #include "broker/core/txn/coordinator.h"
 #include "broker/node/node.h"
-#include "broker/node/turns.h"
+#include "broker/node/scheduling/turns.h"
 
 namespace kafka {
 

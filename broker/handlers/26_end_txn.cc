@@ -1,5 +1,5 @@
 // EndTxn: commits or aborts a transaction. The answer leaves when the decision is stored. The markers
-// follow (node/transaction_markers.h); until they are written, the next transaction is told
+// follow (node/coordinators/transaction_markers.h); until they are written, the next transaction is told
 // CONCURRENT_TRANSACTIONS.
 //
 //   v2  PRODUCER_FENCED    v3  flexible    v4  TRANSACTION_ABORTABLE

@@ -19,7 +19,7 @@
 #include "broker/handlers/park.h"
 #include "broker/handlers/partition_lookup.h"
 #include "broker/node/node.h"
-#include "broker/node/turns.h"
+#include "broker/node/scheduling/turns.h"
 
 namespace kafka {
 

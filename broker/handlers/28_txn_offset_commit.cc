@@ -15,8 +15,8 @@
 #include "broker/core/group/coordinator.h"
 #include "broker/handlers/08_offset_commit.h"
 #include "broker/handlers/partition_lookup.h"
+#include "broker/node/coordinators/transaction_verification.h"
 #include "broker/node/node.h"
-#include "broker/node/transaction_verification.h"
 
 namespace kafka {
 

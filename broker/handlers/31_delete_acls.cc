@@ -13,7 +13,7 @@
 #include "broker/handlers/authorization.h"
 #include "broker/handlers/controller_decision.h"
 #include "broker/node/node.h"
-#include "broker/node/turns.h"
+#include "broker/node/scheduling/turns.h"
 
 namespace kafka {
 namespace {

@@ -23,7 +23,7 @@
 #include "broker/handlers/config_resources.h"
 #include "broker/io/log_format.h"
 #include "broker/node/node.h"
-#include "broker/node/turns.h"
+#include "broker/node/scheduling/turns.h"
 
 namespace kafka {
 namespace {

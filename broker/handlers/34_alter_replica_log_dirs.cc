@@ -19,9 +19,9 @@
 #include "broker/base/loggers.h"
 #include "broker/core/controller/image.h"
 #include "broker/io/log_format.h"
-#include "broker/node/directory_moves.h"
 #include "broker/node/node.h"
-#include "broker/node/turns.h"
+#include "broker/node/scheduling/turns.h"
+#include "broker/node/storage/directory_moves.h"
 
 namespace kafka {
 

@@ -18,8 +18,8 @@
 
 #include "broker/core/replica/replica_table.h"
 #include "broker/node/node.h"
-#include "broker/node/storage.h"
-#include "broker/node/turns.h"
+#include "broker/node/scheduling/turns.h"
+#include "broker/node/storage/storage.h"
 
 namespace kafka {
 

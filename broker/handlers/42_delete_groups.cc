@@ -15,10 +15,10 @@
 #include "broker/core/group/coordinator.h"
 #include "broker/core/group/limits.h"
 #include "broker/handlers/topic_portions.h"
-#include "broker/node/answers.h"
-#include "broker/node/ask_broker.h"
 #include "broker/node/node.h"
-#include "broker/node/turns.h"
+#include "broker/node/rpc/ask_broker.h"
+#include "broker/node/scheduling/answers.h"
+#include "broker/node/scheduling/turns.h"
 
 namespace kafka {
 

@@ -4,7 +4,7 @@
 
 #include "broker/core/controller/reassignment.h"
 #include "broker/handlers/controller_decision.h"
-#include "broker/node/turns.h"
+#include "broker/node/scheduling/turns.h"
 
 namespace kafka {
 namespace {

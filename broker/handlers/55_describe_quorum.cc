@@ -17,7 +17,7 @@
 #include "broker/core/controller/kraft.h"
 #include "broker/core/controller/topic_name.h"
 #include "broker/node/node.h"
-#include "broker/node/turns.h"
+#include "broker/node/scheduling/turns.h"
 
 namespace kafka {
 namespace {

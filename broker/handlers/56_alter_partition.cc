@@ -15,7 +15,7 @@
 
 #include "broker/handlers/controller_decision.h"
 #include "broker/handlers/topic_portions.h"
-#include "broker/node/turns.h"
+#include "broker/node/scheduling/turns.h"
 
 namespace kafka {
 

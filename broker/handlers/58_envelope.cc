@@ -28,7 +28,7 @@
 #include "broker/io/listen_socket.h"
 #include "broker/io/log_format.h"
 #include "broker/node/node.h"
-#include "broker/node/to_controller.h"
+#include "broker/node/rpc/to_controller.h"
 #include "protocol/api/58_envelope.h"
 #include "protocol/record_batch.h"
 

@@ -9,7 +9,7 @@
 #include "broker/core/controller/topic_name.h"
 #include "broker/handlers/partition_lookup.h"
 #include "broker/node/node.h"
-#include "broker/node/turns.h"
+#include "broker/node/scheduling/turns.h"
 
 namespace kafka {
 

@@ -16,8 +16,8 @@
 
 #include "broker/core/controller/kraft.h"
 #include "broker/handlers/controller_decision.h"
-#include "broker/node/broker_failures.h"
-#include "broker/node/storage.h"
+#include "broker/node/metadata/broker_failures.h"
+#include "broker/node/storage/storage.h"
 
 namespace kafka {
 namespace {

@@ -8,7 +8,7 @@
 #include "protocol/api/63_broker_heartbeat.h"
 
 #include "broker/handlers/controller_decision.h"
-#include "broker/node/broker_failures.h"
+#include "broker/node/metadata/broker_failures.h"
 
 namespace kafka {
 

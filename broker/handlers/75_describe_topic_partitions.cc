@@ -18,7 +18,7 @@
 #include "broker/handlers/partition_lookup.h"
 #include "broker/handlers/partition_view.h"
 #include "broker/node/node.h"
-#include "broker/node/turns.h"
+#include "broker/node/scheduling/turns.h"
 
 namespace kafka {
 namespace {

@@ -18,8 +18,8 @@
 #include "broker/core/purgatory.h"
 #include "broker/core/quota/quotas.h"
 #include "broker/handlers/share_requests.h"
-#include "broker/node/answers.h"
-#include "broker/node/client_throttle.h"
+#include "broker/node/clients/client_throttle.h"
+#include "broker/node/scheduling/answers.h"
 
 namespace kafka {
 

@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "broker/handlers/share_requests.h"
-#include "broker/node/answers.h"
+#include "broker/node/scheduling/answers.h"
 
 namespace kafka {
 

@@ -9,9 +9,9 @@
 #include "broker/core/group/coordinator.h"
 #include "broker/core/group/limits.h"
 #include "broker/handlers/share_requests.h"
-#include "broker/node/answers.h"
-#include "broker/node/ask_broker.h"
-#include "broker/node/share_state_calls.h"
+#include "broker/node/coordinators/share_state_calls.h"
+#include "broker/node/rpc/ask_broker.h"
+#include "broker/node/scheduling/answers.h"
 #include "protocol/api/02_list_offsets.h"
 
 namespace kafka {

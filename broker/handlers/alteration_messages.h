@@ -9,7 +9,7 @@
 
 #include "broker/handlers/config_resources.h"
 #include "broker/node/node.h"
-#include "broker/node/turns.h"
+#include "broker/node/scheduling/turns.h"
 
 namespace kafka {
 

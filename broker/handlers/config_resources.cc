@@ -15,8 +15,8 @@
 #include "broker/handlers/topic_portions.h"
 #include "broker/io/log_format.h"
 #include "broker/node/node.h"
-#include "broker/node/to_controller.h"
-#include "broker/node/turns.h"
+#include "broker/node/rpc/to_controller.h"
+#include "broker/node/scheduling/turns.h"
 #include "protocol/api/33_alter_configs.h"
 #include "protocol/api/44_incremental_alter_configs.h"
 

@@ -2,7 +2,7 @@
 //
 // The controller decides a list at once: against one state, with one batch of records. For hundreds
 // of thousands of entries, all other clients would wait. So the handler first looks at a long list
-// in turns (node/turns.h). Most entries are refused or change nothing, and get their answer there.
+// in turns (node/scheduling/turns.h). Most entries are refused or change nothing, and get their answer there.
 // The others are decided together at the end. If they need more than one batch, the whole request
 // is refused, as in Apache Kafka.
 //
@@ -28,7 +28,7 @@
 #include "broker/handlers/mutation_quota.h"
 #include "broker/handlers/topic_portions.h"
 #include "broker/node/node.h"
-#include "broker/node/turns.h"
+#include "broker/node/scheduling/turns.h"
 
 namespace kafka {
 

@@ -6,7 +6,7 @@
 #include "broker/core/group/coordinator.h"
 #include "broker/handlers/authorization.h"
 #include "broker/node/node.h"
-#include "broker/node/turns.h"
+#include "broker/node/scheduling/turns.h"
 
 namespace kafka {
 

@@ -5,7 +5,7 @@
 
 #include "broker/core/controller/image.h"
 #include "broker/core/quota/quotas.h"
-#include "broker/node/client_throttle.h"
+#include "broker/node/clients/client_throttle.h"
 #include "broker/node/node.h"
 
 namespace kafka {

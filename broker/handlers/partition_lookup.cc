@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "broker/base/types.h"
-#include "broker/node/storage.h"
+#include "broker/node/storage/storage.h"
 
 namespace kafka {
 

@@ -9,7 +9,7 @@
 
 #include "broker/config/broker_config.h"
 #include "broker/handlers/partition_lookup.h"
-#include "broker/node/transaction_verification.h"
+#include "broker/node/coordinators/transaction_verification.h"
 #include "protocol/record_batch.h"
 
 namespace kafka {

@@ -9,7 +9,7 @@
 #include "broker/core/group/output.h"
 #include "broker/core/share/limits.h"
 #include "broker/handlers/partition_lookup.h"
-#include "broker/node/share_partitions.h"
+#include "broker/node/coordinators/share_partitions.h"
 
 namespace kafka {
 

@@ -8,8 +8,8 @@
 
 #include "broker/core/share/limits.h"
 #include "broker/core/share/state_shard.h"
-#include "broker/node/answers.h"
-#include "broker/node/ask_broker.h"
+#include "broker/node/rpc/ask_broker.h"
+#include "broker/node/scheduling/answers.h"
 
 namespace kafka {
 

@@ -1,5 +1,5 @@
 // Divides a long list of topics and partitions into portions. Between two portions other clients
-// have their turns (node/turns.h).
+// have their turns (node/scheduling/turns.h).
 #pragma once
 
 #include <algorithm>

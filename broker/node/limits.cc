@@ -26,7 +26,7 @@
 #include "broker/io/request_memory.h"
 #include "broker/io/server.h"
 #include "broker/io/unsent_answers.h"
-#include "broker/node/auto_create.h"
+#include "broker/node/metadata/auto_create.h"
 
 namespace kafka {
 

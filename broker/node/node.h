@@ -29,7 +29,7 @@
 #include "broker/core/raft/raft_messages.h"
 #include "broker/core/reply_to.h"
 #include "broker/io/request.h"
-#include "broker/node/on_committed.h"
+#include "broker/node/metadata/on_committed.h"
 #include "protocol/cluster_records.h"
 #include "protocol/frame.h"
 #include "protocol/message.h"
@@ -139,7 +139,7 @@ class Node {
   // controller is dead, unknown or no longer active, it tries again until `timeout_ms` have passed.
   // Then, or after an error that a retry cannot fix, `done` gets the error. It takes a
   // Result<Response>, and runs on the core thread, exactly once and never inside this call. The caller
-  // must check errors inside the response. Defined in node/to_controller.h.
+  // must check errors inside the response. Defined in node/rpc/to_controller.h.
   template <Message Request, Message Response>
   void to_controller(const Request& request, auto done,
                      int64_t timeout_ms = to_controller_timeout_ms,
@@ -156,7 +156,7 @@ class Node {
   void call_here(Caller& from, std::span<uint8_t> frame, LocalDone done);
 
   // Topics that were requested from the controller for clients, with the callbacks that wait for
-  // each (node/auto_create.h).
+  // each (node/metadata/auto_create.h).
   std::map<std::string, std::vector<std::function<void(Result<>)>>>& topics_on_demand();
 
   // The time by both clocks; it does not change during an event.
@@ -178,7 +178,7 @@ class Node {
   void ask_raft(const ReplyTo& to, RaftRequest request);
 
   // Runs the work of a request that may be large: now, and in later events if it takes long.
-  // Between two parts the work calls `co_await node.turns().pause()` (node/turns.h).
+  // Between two parts the work calls `co_await node.turns().pause()` (node/scheduling/turns.h).
   void in_turns(const ReplyTo& to, Task work);
   Turns& turns();
   // Runs `job` on a worker thread, then `done` on the core thread.

@@ -11,10 +11,10 @@
 #include "broker/core/share/state_shard.h"
 #include "broker/core/txn/coordinator.h"
 #include "broker/io/log_format.h"
-#include "broker/node/coordinator_driver.h"
+#include "broker/node/coordinators/coordinator_driver.h"
+#include "broker/node/coordinators/share_partitions.h"
 #include "broker/node/network_settings.h"
 #include "broker/node/node.h"
-#include "broker/node/share_partitions.h"
 
 namespace kafka {
 

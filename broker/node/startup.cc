@@ -28,14 +28,14 @@
 #include "broker/evidence/group_changes.h"
 #include "broker/io/host_name.h"
 #include "broker/io/log_format.h"
-#include "broker/node/coordinator_driver.h"
-#include "broker/node/coordinator_settings.h"
+#include "broker/node/coordinators/coordinator_driver.h"
+#include "broker/node/coordinators/coordinator_settings.h"
+#include "broker/node/coordinators/share_partitions.h"
+#include "broker/node/coordinators/share_state_calls.h"
 #include "broker/node/network_settings.h"
 #include "broker/node/node.h"
 #include "broker/node/parts.h"
-#include "broker/node/producer_expiry.h"
-#include "broker/node/share_partitions.h"
-#include "broker/node/share_state_calls.h"
+#include "broker/node/storage/producer_expiry.h"
 
 namespace kafka {
 

@@ -262,7 +262,7 @@ constexpr Rule lab_rules[] = {
      "So a misspelled name becomes a new topic, and nobody has decided how many\n"
      "partitions and replicas it has. This rule looks for a CreateTopics request (API\n"
      "key 19) for `cities` that was answered without an error.\n"
-     "Read on: broker/handlers/19_create_topics.cc, broker/node/auto_create.h",
+     "Read on: broker/handlers/19_create_topics.cc, broker/node/metadata/auto_create.h",
      topic_was_created},
     {"01.2", "every city of the file is written once, in order",
      "A record is written when the broker has answered its Produce request (API key 0)\n"

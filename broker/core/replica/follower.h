@@ -1,5 +1,5 @@
 // Follower: fetches the partitions that this broker follows from one leader. Pure: it returns what
-// to send and takes the answers; node/replica_fetcher.h transports them.
+// to send and takes the answers; node/replication/replica_fetcher.h transports them.
 //
 //                      follow(epoch)
 //                           |

@@ -7,7 +7,7 @@
 //
 // A leader gets one request at a time: markers that are decided meanwhile go into the next one.
 //
-// Pure; node/transaction_markers.h sends. Note: notes/transactions.md
+// Pure; node/coordinators/transaction_markers.h sends. Note: notes/transactions.md
 #pragma once
 
 #include <cstddef>

@@ -51,7 +51,7 @@ struct ParkedTransactionReply {
 
 // What the shards of one broker share.
 struct TransactionLedger {
-  std::vector<DecidedTransaction> decided;  // node/transaction_markers.h takes them
+  std::vector<DecidedTransaction> decided;  // node/coordinators/transaction_markers.h takes them
   std::map<uint64_t, ParkedTransactionReply> parked;
   uint64_t last_parked_id = 0;
   size_t bytes = 0;  // of all transactional ids

@@ -94,7 +94,7 @@ struct Exception {
 const std::vector<Exception> exceptions = {
     {"broker/node/dispatch.cc", "broker/handlers/", "calls the handler of each request"},
     {"broker/node/limits.cc", "broker/handlers/", "lists the limits of all rooms"},
-    {"broker/node/failed_directories.cc", "broker/handlers/controller_decision.h",
+    {"broker/node/storage/failed_directories.cc", "broker/handlers/controller_decision.h",
      "asks the controller of its own process, as a request would"},
     {"broker/tools/storage.cc", "broker/io/files.h", "formats directories on a real disk"},
     {"labs/proxy/", "broker/io/", "records what comes and goes, as a broker does"},

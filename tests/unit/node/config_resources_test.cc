@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "broker/node/auto_create.h"
+#include "broker/node/metadata/auto_create.h"
 #include "tests/sim/sim_files.h"
 #include "tests/unit/core/config/node_properties.h"
 

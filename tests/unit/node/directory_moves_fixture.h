@@ -12,7 +12,7 @@
 #include "broker/config/topic_config.h"
 #include "broker/core/controller/format.h"
 #include "broker/io/log_format.h"
-#include "broker/node/directory_moves.h"
+#include "broker/node/storage/directory_moves.h"
 #include "protocol/record_batch.h"
 #include "tests/sim/sim_files.h"
 #include "tests/unit/node/stepwise_disk.h"

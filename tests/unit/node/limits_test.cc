@@ -23,7 +23,7 @@
 #include "broker/io/request_memory.h"
 #include "broker/io/server.h"
 #include "broker/io/unsent_answers.h"
-#include "broker/node/auto_create.h"
+#include "broker/node/metadata/auto_create.h"
 #include "protocol/api/03_metadata.h"
 #include "protocol/api/08_offset_commit.h"
 #include "protocol/api/10_find_coordinator.h"

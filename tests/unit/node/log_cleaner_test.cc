@@ -1,5 +1,5 @@
 // The log cleaner: which log it takes, how fast, what it remembers, and __consumer_offsets.
-#include "broker/node/log_cleaner.h"
+#include "broker/node/storage/log_cleaner.h"
 
 #include <filesystem>
 

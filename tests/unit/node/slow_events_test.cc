@@ -1,4 +1,4 @@
-#include "broker/node/slow_events.h"
+#include "broker/node/scheduling/slow_events.h"
 
 #include <gtest/gtest.h>
 

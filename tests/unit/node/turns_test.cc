@@ -1,5 +1,5 @@
 // Turns, with a clock that the work itself moves and a loop that runs when the test says so.
-#include "broker/node/turns.h"
+#include "broker/node/scheduling/turns.h"
 
 #include <gtest/gtest.h>
 
