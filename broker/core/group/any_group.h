@@ -16,8 +16,8 @@
 #include <variant>
 #include <vector>
 
+#include "broker/core/group/classic/group.h"
 #include "broker/core/group/consumer/consumer_group.h"
-#include "broker/core/group/group.h"
 #include "broker/core/group/share/share_group.h"
 #include "broker/core/group/streams/streams_group.h"
 

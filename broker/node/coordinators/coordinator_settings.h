@@ -2,7 +2,7 @@
 #pragma once
 
 #include "broker/config/broker_config.h"
-#include "broker/core/group/group.h"
+#include "broker/core/group/classic/group.h"
 #include "broker/core/share/settings.h"
 #include "broker/core/share/state_shard.h"
 #include "broker/core/txn/coordinator.h"

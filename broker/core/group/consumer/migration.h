@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
+#include "broker/core/group/classic/group.h"
 #include "broker/core/group/consumer/consumer_group.h"
-#include "broker/core/group/group.h"
 #include "protocol/result.h"
 
 namespace kafka {

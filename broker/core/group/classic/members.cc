@@ -1,4 +1,4 @@
-#include "broker/core/group/members.h"
+#include "broker/core/group/classic/members.h"
 
 #include <algorithm>
 #include <utility>

@@ -2,7 +2,7 @@
 //
 // Version 3 brought many members in one request, named by member id or, for static members, by
 // group.instance.id alone (KIP-345); the coordinator turns older requests into that form.
-#include "broker/core/group/group.h"
+#include "broker/core/group/classic/group.h"
 
 namespace kafka {
 

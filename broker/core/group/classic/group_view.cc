@@ -1,7 +1,7 @@
 // What others may ask about a group: its record, its description, what it subscribes to, whether
 // it may be deleted and when its offsets age.
 #include "broker/base/check.h"
-#include "broker/core/group/group.h"
+#include "broker/core/group/classic/group.h"
 
 namespace kafka {
 

@@ -1,4 +1,4 @@
-#include "broker/core/group/group.h"
+#include "broker/core/group/classic/group.h"
 
 #include <algorithm>
 #include <array>

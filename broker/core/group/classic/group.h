@@ -37,8 +37,8 @@
 #include <vector>
 
 #include "broker/base/time_ms.h"
+#include "broker/core/group/classic/members.h"
 #include "broker/core/group/consumer/settings.h"
-#include "broker/core/group/members.h"
 #include "broker/core/group/output.h"
 #include "broker/core/group/share/settings.h"
 #include "broker/core/group/streams/settings.h"

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "broker/base/check.h"
-#include "broker/core/group/group.h"
+#include "broker/core/group/classic/group.h"
 #include "broker/core/group/limits.h"
 
 namespace kafka {
