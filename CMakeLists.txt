@@ -113,6 +113,7 @@ function(compile_together library)
       continue()
     endif()
     cmake_path(GET folder PARENT_PATH folder)
+    string(REGEX REPLACE "^labs/grader/[a-z]+$" labs/grader folder ${folder})  # ten small rooms
     if(ALL IN_LIST ARGN)
       set(folder ${library})
     endif()
@@ -232,28 +233,28 @@ foreach(tools kafka_first_tools kafka_tools kafka-first-tools kafka-tools)
 endforeach()
 
 # What the labs and the console say about messages.
-set(SHOWN_SOURCES labs/common/live_watch.cc labs/common/message_json.cc
-    labs/common/packer.cc labs/common/run_document.cc labs/common/run_entries.cc)
+set(SHOWN_SOURCES labs/grader/story/live_watch.cc labs/grader/story/message_json.cc
+    labs/grader/story/packer.cc labs/grader/story/run_document.cc labs/grader/story/run_entries.cc)
 add_library(kraftlab_shown STATIC ${SHOWN_SOURCES} protocol/inspect.cc)
 set_source_files_properties(protocol/inspect.cc PROPERTIES COMPILE_OPTIONS -O0)  # large, not hot
 target_link_libraries(kraftlab_shown PUBLIC kafka_evidence fmt::fmt)
 
 room_sources(LAB_SOURCES labs)
-list(FILTER LAB_SOURCES EXCLUDE REGEX "labs/common/main\\.cc$|/(app|author|preload)/|labs/proxy/|labs/console/|labs/links/main\\.cc$")
+list(FILTER LAB_SOURCES EXCLUDE REGEX "/main\\.cc$|/(app|author|preload)/|labs/proxy/|labs/console/")
 list(TRANSFORM SHOWN_SOURCES PREPEND ${CMAKE_SOURCE_DIR}/)
 list(REMOVE_ITEM LAB_SOURCES ${SHOWN_SOURCES})
 add_library(kraftlab_labs STATIC ${LAB_SOURCES})
 target_compile_options(kraftlab_labs PRIVATE -Og)
 compile_together(kraftlab_labs)
 target_link_libraries(kraftlab_labs PUBLIC kraftlab_shown PRIVATE PkgConfig::YAML)
-add_executable(kraftlab labs/common/main.cc)
+add_executable(kraftlab labs/grader/cli/main.cc)
 target_link_libraries(kraftlab PRIVATE kraftlab_labs)
-add_library(kraftlab-names SHARED labs/common/preload/names.cc)  # loaded before lab 03's programs
+add_library(kraftlab-names SHARED labs/grader/compose/preload/names.cc)  # loaded before lab 03's programs
 target_link_libraries(kraftlab-names PRIVATE ${CMAKE_DL_LIBS})
 target_link_options(kraftlab-names PRIVATE -static-libstdc++ -static-libgcc)  # those programs have their own
 add_dependencies(kraftlab kraftlab-names)
 
-add_executable(kraftlab-links labs/links/main.cc)
+add_executable(kraftlab-links labs/grader/cluster/links/main.cc)
 target_link_libraries(kraftlab-links PRIVATE kraftlab_labs)
 add_dependencies(kraftlab kraftlab-links)
 

@@ -16,8 +16,8 @@
 #include <string>
 #include <vector>
 
-#include "labs/common/check.h"
-#include "labs/common/topic_view.h"
+#include "labs/grader/model/topic_view.h"
+#include "labs/grader/verdict/check.h"
 #include "protocol/api/00_produce.h"
 #include "protocol/api/01_fetch.h"
 #include "protocol/api/19_create_topics.h"

@@ -10,7 +10,7 @@
 #include <algorithm>
 #include <set>
 
-#include "labs/common/check.h"
+#include "labs/grader/verdict/check.h"
 #include "protocol/api/03_metadata.h"
 
 namespace kraftlab {

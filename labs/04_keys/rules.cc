@@ -12,8 +12,8 @@
 #include <algorithm>
 #include <set>
 
-#include "labs/common/check.h"
-#include "labs/common/murmur2.h"
+#include "labs/grader/model/murmur2.h"
+#include "labs/grader/verdict/check.h"
 
 namespace kraftlab {
 namespace {
@@ -299,7 +299,7 @@ constexpr Rule lab_rules[] = {
      "hashes. Java uses murmur2. If two services write the same keys with different\n"
      "hashes, one customer's orders end up in two partitions. This rule checks the\n"
      "partition of each key against its murmur2 hash.\n"
-     "Read on: labs/common/murmur2.h",
+     "Read on: labs/grader/model/murmur2.h",
      partition_is_murmur2},
     {"04.5", "a customer's orders keep their order",
      "The records of one partition are in the order in which the broker appended them.\n"

@@ -8,8 +8,8 @@
 
 #include <algorithm>
 
-#include "labs/common/check.h"
-#include "labs/common/tool_shelf.h"
+#include "labs/grader/course/tool_shelf.h"
+#include "labs/grader/verdict/check.h"
 #include "protocol/record_batch.h"
 
 namespace kraftlab {

@@ -1,5 +1,5 @@
 // Lab 06, the rules: a topic that forgets after a week, and one that keeps the last record of each
-// customer. The lab moves the broker's clock (labs/common/calendar.h), so the run sees days 1, 4, 7
+// customer. The lab moves the broker's clock (labs/grader/run/calendar.h), so the run sees days 1, 4, 7
 // and 9.
 //
 // The note they teach: labs/06_retention/README.md.
@@ -11,8 +11,8 @@
 #include <map>
 #include <optional>
 
-#include "labs/common/calendar.h"
-#include "labs/common/check.h"
+#include "labs/grader/run/calendar.h"
+#include "labs/grader/verdict/check.h"
 
 namespace kraftlab {
 namespace {

@@ -8,7 +8,7 @@
 
 #include <algorithm>
 
-#include "labs/common/check.h"
+#include "labs/grader/verdict/check.h"
 
 namespace kraftlab {
 namespace {

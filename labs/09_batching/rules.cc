@@ -10,7 +10,7 @@
 #include <optional>
 #include <set>
 
-#include "labs/common/check.h"
+#include "labs/grader/verdict/check.h"
 
 namespace kraftlab {
 namespace {

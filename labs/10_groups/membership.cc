@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <map>
 
-#include "labs/common/group_view.h"
-#include "labs/common/topic_view.h"
+#include "labs/grader/model/group_view.h"
+#include "labs/grader/model/topic_view.h"
 #include "protocol/api/11_join_group.h"
 #include "protocol/api/12_heartbeat.h"
 #include "protocol/api/13_leave_group.h"

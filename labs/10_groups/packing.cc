@@ -6,8 +6,8 @@
 #include <string_view>
 #include <utility>
 
-#include "labs/common/murmur2.h"
-#include "labs/common/topic_view.h"
+#include "labs/grader/model/murmur2.h"
+#include "labs/grader/model/topic_view.h"
 #include "protocol/api/01_fetch.h"
 #include "protocol/record_batch.h"
 

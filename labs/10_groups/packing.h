@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "labs/common/history.h"
+#include "labs/grader/model/history.h"
 
 namespace kraftlab {
 

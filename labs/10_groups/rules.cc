@@ -11,9 +11,9 @@
 
 #include "labs/10_groups/membership.h"
 #include "labs/10_groups/packing.h"
-#include "labs/common/check.h"
-#include "labs/common/group_view.h"
-#include "labs/common/murmur2.h"
+#include "labs/grader/model/group_view.h"
+#include "labs/grader/model/murmur2.h"
+#include "labs/grader/verdict/check.h"
 
 namespace kraftlab {
 namespace {

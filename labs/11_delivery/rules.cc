@@ -15,8 +15,8 @@
 
 #include <algorithm>
 
-#include "labs/common/check.h"
-#include "labs/common/group_view.h"
+#include "labs/grader/model/group_view.h"
+#include "labs/grader/verdict/check.h"
 
 namespace kraftlab {
 namespace {

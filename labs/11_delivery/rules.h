@@ -1,7 +1,7 @@
 // Lab 11: the run's data and the rules it is judged by.
 #pragma once
 
-#include "labs/common/rule.h"
+#include "labs/grader/verdict/rule.h"
 
 namespace kraftlab {
 

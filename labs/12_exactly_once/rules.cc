@@ -12,7 +12,7 @@
 #include <set>
 
 #include "labs/12_exactly_once/transactions.h"
-#include "labs/common/check.h"
+#include "labs/grader/verdict/check.h"
 
 namespace kraftlab {
 namespace {

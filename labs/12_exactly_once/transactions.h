@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "labs/common/topic_view.h"
+#include "labs/grader/model/topic_view.h"
 
 namespace kraftlab {
 

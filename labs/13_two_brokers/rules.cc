@@ -10,9 +10,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "labs/common/check.h"
-#include "labs/common/cluster_run.h"
-#include "labs/common/replica_view.h"
+#include "labs/grader/model/replica_view.h"
+#include "labs/grader/run/cluster_run.h"
+#include "labs/grader/verdict/check.h"
 #include "protocol/api/03_metadata.h"
 
 namespace kraftlab {

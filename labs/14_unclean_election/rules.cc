@@ -11,9 +11,9 @@
 
 #include "broker/evidence/format.h"
 #include "labs/14_unclean_election/policy.h"
-#include "labs/common/check.h"
-#include "labs/common/cluster_run.h"
-#include "labs/common/replica_view.h"
+#include "labs/grader/model/replica_view.h"
+#include "labs/grader/run/cluster_run.h"
+#include "labs/grader/verdict/check.h"
 #include "protocol/api/01_fetch.h"
 
 namespace kraftlab {

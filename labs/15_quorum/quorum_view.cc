@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "labs/common/replica_view.h"
-#include "labs/common/topic_view.h"
+#include "labs/grader/model/replica_view.h"
+#include "labs/grader/model/topic_view.h"
 #include "protocol/api/01_fetch.h"
 #include "protocol/api/19_create_topics.h"
 #include "protocol/api/53_begin_quorum_epoch.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "labs/common/history.h"
+#include "labs/grader/model/history.h"
 #include "protocol/api/52_vote.h"
 
 namespace kraftlab {

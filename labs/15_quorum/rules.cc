@@ -11,9 +11,9 @@
 #include <utility>
 
 #include "labs/15_quorum/quorum_view.h"
-#include "labs/common/check.h"
-#include "labs/common/cluster_run.h"
-#include "labs/common/replica_view.h"
+#include "labs/grader/model/replica_view.h"
+#include "labs/grader/run/cluster_run.h"
+#include "labs/grader/verdict/check.h"
 #include "protocol/api/52_vote.h"
 #include "protocol/api/55_describe_quorum.h"
 

@@ -12,7 +12,7 @@
 #include <map>
 #include <sstream>
 
-#include "labs/common/check.h"
+#include "labs/grader/verdict/check.h"
 
 namespace kraftlab {
 namespace {

@@ -11,9 +11,9 @@
 #include <map>
 #include <optional>
 
-#include "labs/common/check.h"
-#include "labs/common/group_view.h"
-#include "labs/common/murmur2.h"
+#include "labs/grader/model/group_view.h"
+#include "labs/grader/model/murmur2.h"
+#include "labs/grader/verdict/check.h"
 #include "protocol/api/01_fetch.h"
 #include "protocol/api/49_alter_client_quotas.h"
 

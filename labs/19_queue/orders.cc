@@ -7,7 +7,7 @@
 #include <set>
 #include <sstream>
 
-#include "labs/common/check.h"
+#include "labs/grader/verdict/check.h"
 
 namespace kraftlab {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "labs/common/share_view.h"
+#include "labs/grader/model/share_view.h"
 
 namespace kraftlab {
 

@@ -9,8 +9,8 @@
 #include <algorithm>
 
 #include "labs/19_queue/orders.h"
-#include "labs/common/check.h"
-#include "labs/common/group_view.h"
+#include "labs/grader/model/group_view.h"
+#include "labs/grader/verdict/check.h"
 #include "protocol/api/76_share_group_heartbeat.h"
 
 namespace kraftlab {

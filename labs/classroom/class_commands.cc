@@ -8,11 +8,11 @@
 #include "labs/classroom/class_runs.h"
 #include "labs/classroom/class_table.h"
 #include "labs/classroom/handed_in.h"
-#include "labs/common/check.h"
-#include "labs/common/command_kit.h"
-#include "labs/common/commands.h"
-#include "labs/common/run.h"
-#include "labs/common/run_kit.h"
+#include "labs/grader/cli/command_kit.h"
+#include "labs/grader/cli/commands.h"
+#include "labs/grader/run/run.h"
+#include "labs/grader/run/run_kit.h"
+#include "labs/grader/verdict/check.h"
 
 namespace kraftlab {
 namespace {

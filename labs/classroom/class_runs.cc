@@ -11,8 +11,8 @@
 #include <utility>
 
 #include "broker/base/printable.h"
-#include "labs/common/process.h"
-#include "labs/common/text_file.h"
+#include "labs/grader/os/process.h"
+#include "labs/grader/os/text_file.h"
 #include "labs/sandbox/sandbox.h"
 
 namespace kraftlab {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "labs/classroom/handed_in.h"
-#include "labs/common/commands.h"
+#include "labs/grader/cli/commands.h"
 
 namespace kraftlab {
 

@@ -8,8 +8,8 @@
 #include <map>
 #include <set>
 
-#include "labs/common/check.h"
-#include "labs/common/text_columns.h"
+#include "labs/grader/os/text_columns.h"
+#include "labs/grader/verdict/check.h"
 
 namespace kraftlab {
 namespace {

@@ -8,9 +8,9 @@
 
 #include "broker/base/printable.h"
 #include "broker/evidence/format.h"
-#include "labs/common/recorded_run.h"
-#include "labs/common/seal.h"
-#include "labs/common/text_file.h"
+#include "labs/grader/model/seal.h"
+#include "labs/grader/os/text_file.h"
+#include "labs/grader/verdict/recorded_run.h"
 
 namespace kraftlab {
 namespace {

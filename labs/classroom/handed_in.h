@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "labs/classroom/fingerprint.h"
-#include "labs/common/catalog.h"
+#include "labs/grader/course/catalog.h"
 
 namespace kraftlab {
 

@@ -13,8 +13,8 @@
 #include <iterator>
 #include <set>
 
-#include "labs/common/live_watch.h"
-#include "labs/common/run_entries.h"
+#include "labs/grader/story/live_watch.h"
+#include "labs/grader/story/run_entries.h"
 #include "protocol/api_keys.h"
 
 namespace kraftlab::console {

@@ -1,6 +1,6 @@
 // LiveFeed: a live recording for the browsers that follow it. Each gets messages like these:
 //
-//   {"entries": [...], "skipped": 0}    entries as labs/common/run_entries.h describes them
+//   {"entries": [...], "skipped": 0}    entries as labs/grader/story/run_entries.h describes them
 //   {"entries": [...], "skipped": 40}   so many more came, which this browser does not get
 //
 // A busy broker writes more than a person can look at, and a browser can be slow. Both cost entries,

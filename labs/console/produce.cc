@@ -3,9 +3,9 @@
 
 #include <chrono>
 
-#include "labs/common/murmur2.h"
 #include "labs/console/preview.h"
 #include "labs/console/records.h"
+#include "labs/grader/model/murmur2.h"
 #include "protocol/api/00_produce.h"
 
 namespace kraftlab::console {

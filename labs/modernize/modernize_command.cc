@@ -5,9 +5,9 @@
 #include <iostream>
 #include <iterator>
 
-#include "labs/common/command_kit.h"
-#include "labs/common/commands.h"
-#include "labs/common/text_file.h"
+#include "labs/grader/cli/command_kit.h"
+#include "labs/grader/cli/commands.h"
+#include "labs/grader/os/text_file.h"
 #include "labs/modernize/modernize.h"
 
 namespace kraftlab {

@@ -10,7 +10,7 @@
 
 #include "broker/config/config_table.h"
 #include "broker/config/legacy.h"
-#include "labs/common/check.h"
+#include "labs/grader/verdict/check.h"
 
 namespace kraftlab {
 namespace {

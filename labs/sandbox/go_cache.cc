@@ -1,8 +1,8 @@
 #include <fmt/format.h>
 
-#include "labs/common/command_kit.h"
-#include "labs/common/process.h"
-#include "labs/common/text_file.h"
+#include "labs/grader/cli/command_kit.h"
+#include "labs/grader/os/process.h"
+#include "labs/grader/os/text_file.h"
 #include "labs/sandbox/sandbox.h"
 
 namespace kraftlab {
@@ -35,7 +35,7 @@ Result<> prepare_go(const std::filesystem::path& solution, const std::filesystem
   // Share groups need a newer franz-go and a newer Go. Only the labs' own modules are ever fetched.
   const std::filesystem::path newer = labs / "19_queue/app/go";
   const bool is_newer = is_copy_of(solution / "go.mod", newer / "go.mod");
-  const std::filesystem::path modules = is_newer ? newer : labs / "common/go";
+  const std::filesystem::path modules = is_newer ? newer : labs / "runtime/go";
   const std::filesystem::path ready = folder / (is_newer ? "ready-newer" : "ready");
   if (!std::filesystem::exists(solution / "main.go", error) || !on_path("go") ||
       std::filesystem::exists(ready, error)) {

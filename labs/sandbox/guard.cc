@@ -18,7 +18,7 @@
 #include <optional>
 #include <sstream>
 
-#include "labs/common/text_file.h"
+#include "labs/grader/os/text_file.h"
 #include "labs/sandbox/sandbox.h"
 #include "labs/sandbox/sockets.h"
 
@@ -94,7 +94,7 @@ Usage usage_of(pid_t first) {
   return usage;
 }
 
-// What the program can fill: its home, and the database of its run (labs/common/database.h).
+// What the program can fill: its home, and the database of its run (labs/grader/run/database.h).
 std::vector<fs::path> writable_folders(const fs::path& home) {
   const char* socket = std::getenv("PGHOST");
   return socket == nullptr || *socket != '/'

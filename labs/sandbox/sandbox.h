@@ -18,7 +18,7 @@
 #include <string>
 #include <vector>
 
-#include "labs/common/run_data.h"
+#include "labs/grader/model/run_data.h"
 
 namespace kraftlab {
 

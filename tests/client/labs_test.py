@@ -299,7 +299,7 @@ def test_a_notebook_says_which_cell_went_wrong(tmp_path):
                                   ("code", ["%matplotlib inline\n", "print(x * 7)"]),
                                   ("code", ["x / 0"]))]
     (tmp_path / "it.ipynb").write_text(json.dumps({"cells": cells, "nbformat": 4}))
-    done = subprocess.run([ROOT / "labs/common/bin/lab-notebook", "it.ipynb"], cwd=tmp_path,
+    done = subprocess.run([ROOT / "labs/runtime/bin/lab-notebook", "it.ipynb"], cwd=tmp_path,
                           text=True, capture_output=True,
                           env=dict(os.environ, LAB_PYTHON=sys.executable))
     assert (done.returncode, done.stdout) == (1, "42\n")

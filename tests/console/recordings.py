@@ -1,4 +1,4 @@
-"""Small recordings in the shape of labs/common/run_document.h, for the tests of the console's page.
+"""Small recordings in the shape of labs/grader/story/run_document.h, for the tests of the console's page.
 
     made = Recording()
     made.produce(["a", "b"])                  # stored, answered

@@ -57,7 +57,7 @@ def go_vet(workspace: Workspace, files: list[str]) -> str:
         folder = workspace.root / name
         modules = [each for each in (folder, *folder.parents) if (each / "go.mod").exists()]
         package = sorted(folder.glob("*.go"))
-        module = modules[0] if modules else PROJECT / "labs/common/go"  # which the labs share
+        module = modules[0] if modules else PROJECT / "labs/runtime/go"  # which the labs share
         output = workspace.findings("go", "vet", *package, folder=module)
         exempt = {file.name for file in package} - {os.path.basename(each) for each in new}
         findings += without_exempt(output, r"^(?:\S*/)?(\w+\.go):\d+.*\n", exempt.__contains__)

@@ -4,8 +4,8 @@
 #include "broker/evidence/format.h"
 #include "labs/classroom/class_table.h"
 #include "labs/classroom/fingerprint.h"
-#include "labs/common/rule.h"
-#include "labs/common/seal.h"
+#include "labs/grader/model/seal.h"
+#include "labs/grader/verdict/rule.h"
 #include "tests/unit/labs/folder_fixture.h"
 
 namespace kraftlab {

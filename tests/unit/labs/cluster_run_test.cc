@@ -1,9 +1,9 @@
 // What a learner's cluster.properties may say: what is refused stands in the evidence, and no
 // cluster is started for it.
-#include "labs/common/cluster_run.h"
+#include "labs/grader/run/cluster_run.h"
 
-#include "labs/common/run_kit.h"
-#include "labs/common/text_file.h"
+#include "labs/grader/os/text_file.h"
+#include "labs/grader/run/run_kit.h"
 #include "tests/unit/labs/folder_fixture.h"
 
 namespace kraftlab {

@@ -1,10 +1,10 @@
 // What a lab reads of a compose file: one service's environment and ports, and which line is wrong.
-#include "labs/common/compose_file.h"
+#include "labs/grader/compose/compose_file.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "labs/common/container.h"
+#include "labs/grader/compose/container.h"
 
 namespace kraftlab {
 namespace {

@@ -1,8 +1,8 @@
 // Lab 01's rules on histories made by hand: each rule fails for its own reason, and only for it.
 #include <gtest/gtest.h>
 
-#include "labs/common/rule.h"
-#include "labs/common/story.h"
+#include "labs/grader/story/story.h"
+#include "labs/grader/verdict/rule.h"
 #include "protocol/api/00_produce.h"
 #include "protocol/api/01_fetch.h"
 #include "protocol/api/19_create_topics.h"

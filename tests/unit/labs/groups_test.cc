@@ -1,6 +1,6 @@
 // Lab 10 on histories made by hand: who was put out and who left,
 // and what a verdict says of commits.
-#include "labs/common/murmur2.h"
+#include "labs/grader/model/murmur2.h"
 #include "protocol/api/01_fetch.h"
 #include "protocol/api/11_join_group.h"
 #include "protocol/api/12_heartbeat.h"

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "broker/evidence/format.h"
-#include "labs/common/rule.h"
+#include "labs/grader/verdict/rule.h"
 #include "protocol/api/00_produce.h"
 #include "protocol/api/08_offset_commit.h"
 #include "protocol/error.h"

@@ -1,5 +1,5 @@
 // A history as JSON lines.
-#include "labs/common/history.h"
+#include "labs/grader/model/history.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "labs/common/language.h"
+#include "labs/grader/language/language.h"
 
 #include "tests/unit/labs/folder_fixture.h"
 

@@ -1,6 +1,6 @@
 // The console's view of a live recording: what was written appears once, in order, and goes on over
 // the end of a part and over a restart.
-#include "labs/common/live_watch.h"
+#include "labs/grader/story/live_watch.h"
 
 #include <gtest/gtest.h>
 #include <poll.h>

@@ -1,5 +1,5 @@
 // murmur2 against values that Java's clients give.
-#include "labs/common/murmur2.h"
+#include "labs/grader/model/murmur2.h"
 
 #include <gtest/gtest.h>
 

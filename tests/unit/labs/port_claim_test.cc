@@ -1,8 +1,8 @@
-#include "labs/common/port_claim.h"
+#include "labs/grader/os/port_claim.h"
 
 #include <gtest/gtest.h>
 
-#include "labs/common/process.h"
+#include "labs/grader/os/process.h"
 
 namespace kraftlab {
 namespace {

@@ -1,4 +1,4 @@
-#include "labs/common/process.h"
+#include "labs/grader/os/process.h"
 
 #include <gtest/gtest.h>
 

@@ -4,7 +4,7 @@
 
 #include "broker/evidence/faults.h"
 #include "broker/evidence/format.h"
-#include "labs/common/rule.h"
+#include "labs/grader/verdict/rule.h"
 
 namespace kraftlab {
 namespace {

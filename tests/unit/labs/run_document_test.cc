@@ -1,12 +1,12 @@
 // The run document: what the console's page reads of a recorded run.
-#include "labs/common/run_document.h"
+#include "labs/grader/story/run_document.h"
 
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>
 #include <vector>
 
-#include "labs/common/run_entries.h"
+#include "labs/grader/story/run_entries.h"
 #include "protocol/api/00_produce.h"
 #include "protocol/frame.h"
 #include "protocol/record_batch.h"

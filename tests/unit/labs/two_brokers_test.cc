@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "broker/evidence/format.h"
-#include "labs/common/rule.h"
+#include "labs/grader/verdict/rule.h"
 #include "protocol/api/00_produce.h"
 #include "protocol/api/01_fetch.h"
 #include "protocol/api/03_metadata.h"

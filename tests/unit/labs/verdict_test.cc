@@ -1,12 +1,12 @@
 // How a verdict is written: what fits a terminal, which line comes last, and whose names it uses.
-#include "labs/common/verdict.h"
+#include "labs/grader/verdict/verdict.h"
 
 #include <gtest/gtest.h>
 
-#include "labs/common/client_names.h"
-#include "labs/common/first_answers.h"
-#include "labs/common/text_columns.h"
-#include "labs/common/words.h"
+#include "labs/grader/course/first_answers.h"
+#include "labs/grader/os/text_columns.h"
+#include "labs/grader/os/words.h"
+#include "labs/grader/verdict/client_names.h"
 #include "protocol/api/18_api_versions.h"
 #include "tests/unit/labs/folder_fixture.h"
 #include "tests/unit/labs/history_fixture.h"

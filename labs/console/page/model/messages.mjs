@@ -1,5 +1,5 @@
 // What a recorded request and its answer say, in the words of the page. An exchange is an entry of
-// kind "exchange" (labs/common/run_entries.h).
+// kind "exchange" (labs/grader/story/run_entries.h).
 
 const nobody = { error_code: 0 };
 const topicOf = (topic) => topic.name || topic.topic || topic.topic_id || '?';

@@ -1,4 +1,4 @@
-// Unpack: the packed entries of a run (labs/common/packer.h) become the objects that the model reads.
+// Unpack: the packed entries of a run (labs/grader/story/packer.h) become the objects that the model reads.
 // An exchange that `is_brief` has little of its messages, and what messages.mjs would read in them.
 import { placeOf } from './messages.mjs';
 

@@ -1,0 +1,209 @@
+#include "labs/grader/cli/command_kit.h"
+
+#include <fmt/format.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <cstdlib>
+#include <nlohmann/json.hpp>
+#include <sstream>
+#include <utility>
+
+#include "broker/base/text.h"
+#include "labs/grader/os/text_file.h"
+#include "labs/grader/run/run.h"
+#include "labs/grader/run/run_kit.h"
+
+namespace kraftlab {
+
+namespace fs = std::filesystem;
+
+namespace {
+
+// Of "http://127.0.0.1:8088"; 0: none.
+uint16_t port_in(const std::string& url) {
+  const size_t colon = url.rfind(':');
+  return colon == url.npos ? uint16_t{0} : static_cast<uint16_t>(std::atoi(&url[colon + 1]));
+}
+
+// An id begins with the lab and the second in which the run began. Within one second, the time of
+// the evidence file decides.
+Result<fs::path> latest_evidence_of(const Places& places, const LabFiles& lab) {
+  constexpr size_t dated_size = std::string_view("01-20261121-201500").size();
+  fs::path latest;
+  std::pair<std::string, fs::file_time_type> latest_time;
+  std::error_code error;
+  for (const auto& entry : fs::directory_iterator(places.runs(), error)) {
+    const std::string id = entry.path().filename().string();
+    const fs::path file = evidence_path(places.runs(), id);
+    if (!id.starts_with(lab.id + "-") || !fs::is_regular_file(file, error)) {
+      continue;
+    }
+    const std::pair when(id.substr(0, dated_size), fs::last_write_time(file, error));
+    if (when > latest_time) {
+      latest = file;
+      latest_time = when;
+    }
+  }
+  if (latest.empty()) {
+    return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                       translation_of(places)(fmt::format(
+                           "lab {0} has no runs yet; run ./lab grade {0} first", lab.id)));
+  }
+  return latest;
+}
+
+}  // namespace
+
+int refuse(const std::string& message, bool json) {
+  fmt::print(stderr, "lab: {}\n", message);
+  if (json) {
+    fmt::print("{}\n", nlohmann::json{{"version", 1}, {"error", message}}.dump(
+                           2, ' ', false, nlohmann::json::error_handler_t::replace));
+  }
+  return 1;
+}
+
+Style style_of_output() {
+  const auto value = [](const char* name) {
+    const char* said = std::getenv(name);
+    return std::string(said != nullptr ? said : "");
+  };
+  const std::string terminal = value("TERM");
+  return {.colour = isatty(STDOUT_FILENO) == 1 && value("NO_COLOR").empty() && !terminal.empty() &&
+                    terminal != "dumb",
+          .words = {}};
+}
+
+void show_verdict(const Places& places, const Verdict& verdict, bool json,
+                  const std::vector<VerdictLine>& more) {
+  if (json) {
+    fmt::print("{}\n", to_json(verdict));
+  } else {
+    const auto lab = find(places, verdict.lab);
+    const Translation words = translation_of(places, lab ? &*lab : nullptr);
+    Style style = style_of_output();
+    style.words = words;
+    style.columns = columns_of_output();
+    fmt::print("{}", render(words(verdict), style, more));
+  }
+  std::fflush(stdout);
+}
+
+std::string console_url(const Places& places) {
+  const std::string url(kafka::trim(read_file(places.state / "console/url")));
+  const uint16_t port = port_in(url);
+  return port == 0 || is_free(port) ? "" : url;  // a console that was killed left its address
+}
+
+VerdictLine link_to(const Places& places, const Verdict& verdict) {
+  const std::string url = console_url(places);
+  const Finding* finding = verdict.decisive();
+  const auto frames = finding != nullptr ? frames_of(*finding) : std::vector<uint64_t>{};
+  const std::string frame = frames.empty() ? "" : fmt::format("#f{}", frames.front());
+  const std::string link = url.empty() ? fmt::format("./lab replay {}", verdict.run_id)
+                                       : fmt::format("{}/run/{}{}", url, verdict.run_id, frame);
+  return {"see it", link};
+}
+
+size_t columns_of_output() {
+  constexpr size_t usual_columns = 80;
+  const char* said = std::getenv("COLUMNS");
+  if (const size_t columns = said != nullptr ? std::strtoul(said, nullptr, 10) : 0; columns > 0) {
+    return columns;
+  }
+  winsize size{};
+  return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col
+                                                                         : usual_columns;
+}
+
+bool on_path(const std::string& program) {
+  const char* path = std::getenv("PATH");
+  std::istringstream folders(path != nullptr ? path : "/usr/bin:/bin");
+  for (std::string folder; std::getline(folders, folder, ':');) {
+    if (access((fs::path(folder) / program).c_str(), X_OK) == 0) {
+      return true;
+    }
+  }
+  return false;
+}
+
+Translation translation_of(const Places& places, const LabFiles* lab) {
+  Translation translation;
+  if (places.language == "en") {
+    return translation;
+  }
+  std::vector<fs::path> files = {places.labs() / "grader/language" /
+                                 ("words." + places.language + ".toml")};
+  if (lab != nullptr) {
+    files.push_back(lab->folder / ("lab." + places.language + ".toml"));
+  }
+  for (const fs::path& file : files) {
+    if (auto added = translation.add(file); !added) {
+      fmt::print(stderr, "lab: {}\n", added.error().message);
+    }
+  }
+  return translation;
+}
+
+Result<LabFiles> find(const Places& places, const std::string& wanted) {
+  auto catalog = TRY(load_catalog(places.labs()));
+  const LabFiles* lab = find_by_name(catalog, wanted);
+  if (lab == nullptr) {
+    return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                       fmt::format("there is no lab '{}'; ./lab list shows them", wanted));
+  }
+  return *lab;
+}
+
+Progress progress_of(const Places& places) {
+  return Progress(places.state / "progress.tsv");
+}
+
+Result<fs::path> find_evidence(const Places& places, const std::string& run) {
+  std::error_code error;  // what cannot be looked at, as a name that is too long, is not there
+  if (fs::is_regular_file(run, error)) {
+    return fs::path(run);
+  }
+  const fs::path exact = evidence_path(places.runs(), run);
+  if (!run.empty() && fs::is_regular_file(exact, error)) {
+    return exact;
+  }
+  const auto lab = find(places, run);
+  if (lab && run == lab->id) {  // "11" is lab 11, even if a run has the seed 11
+    return latest_evidence_of(places, *lab);
+  }
+  fs::path newest;  // ids hold the time, so that the greatest of a seed is the last
+  for (const auto& entry : fs::directory_iterator(places.runs(), error)) {
+    const std::string id = entry.path().filename().string();
+    if (id.size() > 3 && id.ends_with("-" + run) &&
+        fs::is_regular_file(entry.path() / "evidence") &&
+        id.substr(3) > newest.parent_path().filename().string().substr(newest.empty() ? 0 : 3)) {
+      newest = entry.path() / "evidence";
+    }
+  }
+  if (newest.empty() && lab) {
+    return latest_evidence_of(places, *lab);
+  }
+  if (newest.empty()) {
+    return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                       fmt::format("there is no run '{}'; each run is a folder in {}", run,
+                                   places.runs().string()));
+  }
+  return newest;
+}
+
+Result<History> load_run(const Places& places, const std::string& run) {
+  auto file = TRY(find_evidence(places, run));
+  return read_history(read_file(file));
+}
+
+std::string short_path(const Places& places, const fs::path& path) {
+  const fs::path relative = fs::absolute(path).lexically_relative(fs::absolute(places.root));
+  return relative.empty() || relative.string().starts_with("..") ? path.string()
+                                                                 : relative.string();
+}
+
+}  // namespace kraftlab

@@ -1,0 +1,304 @@
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <map>
+#include <optional>
+#include <random>
+
+#include "labs/grader/cli/command_kit.h"
+#include "labs/grader/cli/commands.h"
+#include "labs/grader/course/first_answers.h"
+#include "labs/grader/course/mistake.h"
+#include "labs/grader/course/startable.h"
+#include "labs/grader/os/folder_watch.h"
+#include "labs/grader/os/text_columns.h"
+#include "labs/grader/os/text_file.h"
+#include "labs/grader/run/cluster_run.h"
+#include "labs/grader/run/run.h"
+#include "labs/grader/run/run_kit.h"
+#include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/recorded_run.h"
+#include "labs/grader/verdict/rule.h"
+#include "labs/sandbox/sandbox.h"
+
+namespace kraftlab {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr int settle_ms = 150;  // an editor writes a file in several steps
+
+struct Judged {
+  Verdict verdict;
+  std::optional<History> history;
+};
+
+// A program that puts an earlier run's evidence in the place of its own has shown nothing.
+bool is_of(const History& history, const LabCode& code, const RunPlan& plan) {
+  RunData data = code.make_data(plan.seed);
+  data.engine = history.run.engine;
+  return history.run == data;
+}
+
+// In the evidence, which then tells its verdict after the lab's task has changed.
+void keep_outcome(const Places& places, const RunEnd& end, Verdict& verdict) {
+  const auto kept =
+      record_outcome(evidence_path(places.runs(), verdict.run_id), end, verdict.outcome);
+  if (!kept) {
+    fmt::print(stderr, "lab: the evidence will not have this verdict: {}\n", kept.error().message);
+  }
+  verdict.recorded_outcome = name(verdict.outcome);
+}
+
+// Beside the evidence: the console lists runs by it.
+void keep_verdict(const Places& places, const Verdict& verdict) {
+  if (verdict.run_id.empty()) {
+    return;  // nothing was run
+  }
+  const auto kept =
+      write_run_file(places.runs() / verdict.run_id / "verdict.json", to_json(verdict));
+  if (!kept) {
+    fmt::print(stderr, "lab: the console will not show this verdict: {}\n", kept.error().message);
+  }
+}
+
+// Puts a copy of the program into a scratch home, so that it runs in the sandbox.
+Result<std::optional<ScratchHome>> enclose(const Places& places, const LabCode& code,
+                                           RunPlan& plan) {
+  if (!code.make_data(0).compose.empty()) {
+    return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                       fmt::format("lab {} starts a broker from the learner's own file, and that "
+                                   "does not run in the sandbox; judge the evidence instead",
+                                   code.id));
+  }
+  TRY(sandbox_works());
+  const fs::path homes = fs::absolute(places.state) / "sandbox";
+  TRY(prepare_go(plan.solution, homes / "go", fs::absolute(places.labs())));
+  const fs::path common = plan.helpers.parent_path();
+  auto home = TRY(ScratchHome::make(plan.solution, homes / fmt::format("{}-{}", code.id, getpid()),
+                                    {plan.dist, plan.helpers, common / "go", common / "notebook.py",
+                                     fs::absolute(places.state) / "venv"}));
+  plan.solution = home.solution();
+  return home;
+}
+
+// One run, its evidence judged. Trouble of ours becomes an Inconclusive verdict.
+Judged run_and_judge(const Places& places, const LabCode& code, const RunPlan& plan) {
+  auto id = run_solution(code, plan);
+  Judged judged;
+  Verdict& verdict = judged.verdict;
+  if (!id) {
+    verdict.trouble = id.error().message;
+  } else if (auto history = load_run(places, *id); !history) {
+    verdict.trouble = history.error().message;
+    verdict.run_id = *id;
+  } else if (!is_of(*history, code, plan)) {
+    verdict.trouble = "the evidence is from another run: something overwrote it during this run";
+    verdict.run_id = *id;
+  } else {
+    verdict = judge(*history, *id);
+    if (history->end) {
+      keep_outcome(places, *history->end, verdict);
+    }
+    judged.history = std::move(*history);
+  }
+  verdict.lab = code.id;
+  verdict.seed = plan.seed;
+  return judged;
+}
+
+struct Graded {
+  LabFiles lab;
+  const LabCode* code;
+  RunPlan plan;
+};
+
+Result<Graded> plan_of(const Places& places, const std::string& wanted,
+                       const GradeOptions& options) {
+  auto lab = TRY(find(places, wanted));
+  const LabCode* code = find_lab(lab.id);
+  if (code == nullptr) {
+    return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                       fmt::format("lab {} cannot be graded by this version", lab.id));
+  }
+  RunPlan plan{.dist = fs::absolute(places.dist),
+               .runs = places.runs(),
+               .solution = options.solution.empty() ? places.work() / lab.work_name()
+                                                    : fs::path(options.solution),
+               .helpers = fs::absolute(places.labs() / "runtime/bin"),
+               .cache = fs::absolute(places.state / "compiled"),
+               .hidden_tools = lab.hides,
+               .time_limit_s = lab.time_limit_s,
+               .seed = 0,
+               .quiet = options.json || options.runs > 1 || options.sandbox};
+  if (options.engine == "kafka") {
+    if (!code->make_data(0).nodes.empty()) {
+      return kafka::fail(
+          kafka::ErrorCode::InvalidRequest,
+          fmt::format("lab {} runs on a cluster, which --engine kafka does not start", lab.id));
+    }
+    auto kafka = TRY(find_kafka(fs::absolute(places.state)));
+    plan.kafka = std::move(kafka);
+  }
+  if (is_mistake(plan.solution)) {
+    auto made = TRY(make_mistake(plan.solution, places.state / "mistakes" / lab.id));
+    plan.solution = std::move(made);
+  }
+  if (!fs::exists(plan.solution / "run")) {
+    return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                       fmt::format("{}/run does not exist; begin with ./lab start {}",
+                                   short_path(places, plan.solution), lab.id));
+  }
+  TRY(is_startable(plan.solution / "run"));
+  return Graded{std::move(lab), code, std::move(plan)};
+}
+
+uint64_t seed_of_run(const GradeOptions& options, int run) {
+  static std::random_device device;
+  return options.seed ? *options.seed + static_cast<uint64_t>(run) : device() % 1'000'000;
+}
+
+VerdictLine next_after(const Places& places, const Graded& graded) {
+  return {"next", fmt::format("./lab solution {}: {}   ·   ./lab list", graded.lab.id,
+                              translation_of(places)("reference solutions"))};
+}
+
+using Files = std::map<fs::path, std::string>;
+
+// The files of a folder with what is in them.
+Files files_in(const fs::path& folder) {
+  constexpr uintmax_t size_max = 1 << 20;
+  Files files;
+  std::error_code error;
+  for (const auto& entry : fs::directory_iterator(folder, error)) {
+    if (entry.is_regular_file(error) && entry.file_size(error) <= size_max) {
+      files[entry.path()] = read_file(entry.path());
+    }
+  }
+  return files;
+}
+
+// Whether one that was there is another now.
+bool differ(const Files& before, const Files& after) {
+  return std::ranges::any_of(before, [&](const auto& file) {
+    const auto found = after.find(file.first);
+    return found != after.end() && found->second != file.second;
+  });
+}
+
+}  // namespace
+
+int grade_lab(const Places& places, const std::string& wanted, const GradeOptions& options) {
+  auto graded = plan_of(places, wanted, options);
+  if (!graded) {
+    return refuse(graded.error().message, options.json);
+  }
+  auto home = options.sandbox ? enclose(places, *graded->code, graded->plan)
+                              : Result<std::optional<ScratchHome>>(std::nullopt);
+  if (!home) {
+    return refuse(home.error().message, options.json);
+  }
+  Outcome worst = Outcome::Pass;
+  for (int run = 0; run < options.runs; ++run) {
+    graded->plan.seed = seed_of_run(options, run);
+    if (!graded->plan.quiet && !graded->lab.notice.empty()) {
+      const Translation words = translation_of(places, &graded->lab);
+      fmt::print("{}\n\n", folded(words(graded->lab.notice), columns_of_output(), 0));
+      std::fflush(stdout);
+    }
+    auto [verdict, history] = run_and_judge(places, *graded->code, graded->plan);
+    if (!graded->plan.quiet) {
+      fmt::print("\n");  // above it is what the program printed
+    }
+    verdict.title = graded->lab.name;
+    keep_verdict(places, verdict);
+    std::vector<VerdictLine> more;
+    if (history) {
+      more.push_back(link_to(places, verdict));
+      if (options.solution.empty()) {
+        more.push_back(
+            {"at first", remember_answers(places.state / "first-answers" / graded->lab.id,
+                                          answers_of(*history))});
+      }
+    }
+    if (verdict.outcome == Outcome::Pass && options.runs == 1) {
+      more.push_back(next_after(places, *graded));
+    }
+    show_verdict(places, verdict, options.json, more);
+    worst = verdict.outcome == Outcome::Pass || worst == Outcome::Fail ? worst : verdict.outcome;
+    if (verdict.outcome != Outcome::Pass) {
+      continue;
+    }
+    if (options.solution.empty() &&
+        !progress_of(places).note_passed(graded->lab.id, verdict.run_id)) {
+      fmt::print(stderr, "lab: your progress could not be written to {}\n", places.state.string());
+    }
+  }
+  return exit_status(worst);
+}
+
+int watch_lab(const Places& places, const std::string& wanted, const GradeOptions& options) {
+  auto graded = plan_of(places, wanted, options);
+  if (!graded) {
+    return refuse(graded.error().message);
+  }
+  const auto watch = FolderWatch::start(graded->plan.solution);
+  if (!watch) {
+    return refuse(watch.error().message);
+  }
+  if (const std::string url = console_url(places); !url.empty()) {
+    fmt::print("{}\n\n", translation_of(places)(fmt::format(
+                             "This page always shows the newest run: {}/run/latest", url)));
+  }
+  bool saved_meanwhile = false;
+  while (true) {
+    const auto before = files_in(graded->plan.solution);
+    grade_lab(places, wanted, options);
+    (*watch)->wait_ms(0);  // what the program itself wrote into its folder
+    // Once only: what differs each time is written by the program, and not saved.
+    saved_meanwhile = !saved_meanwhile && differ(before, files_in(graded->plan.solution));
+    if (saved_meanwhile) {
+      continue;
+    }
+    fmt::print("\n{}\n", translation_of(places)(fmt::format(
+                             "Watching {}: save a file to grade it again; Ctrl-C quits.",
+                             short_path(places, graded->plan.solution))));
+    std::fflush(stdout);
+    (*watch)->wait_ms(-1);
+    while ((*watch)->wait_ms(settle_ms)) {
+    }
+  }
+}
+
+int explain_rule(const Places& places, const std::string& wanted) {
+  const Rule* rule = find_rule(wanted);
+  const auto lab = find(places, wanted.substr(0, wanted.find('.')));
+  const Translation words = translation_of(places, lab ? &*lab : nullptr);
+  auto print = [&](const Rule& each) {
+    const std::string id(each.id);
+    fmt::print("{}: {}\n\n{}\n", id, words.sentence(id, each.sentence),
+               words.explanation(id, each.explanation));
+  };
+  if (rule != nullptr) {
+    print(*rule);
+    return 0;
+  }
+  const LabCode* code = lab ? find_lab(lab->id) : nullptr;
+  if (code != nullptr && wanted.contains('.')) {
+    return refuse(fmt::format("there is no rule '{}'; lab {} has {} to {}", wanted, lab->id,
+                              code->rules.front().id, code->rules.back().id));
+  }
+  if (code == nullptr) {
+    return refuse(
+        fmt::format("there is no rule '{}'; use the number from a verdict, like 01.2", wanted));
+  }
+  for (const Rule& each : code->rules) {
+    print(each);
+    fmt::print("\n");
+  }
+  return 0;
+}
+
+}  // namespace kraftlab

@@ -1,0 +1,118 @@
+// What can be done to a cluster: the words of cluster.h.
+#include <fmt/format.h>
+#include <signal.h>
+
+#include <algorithm>
+#include <array>
+#include <iterator>
+#include <sstream>
+
+#include "labs/grader/cluster/cluster.h"
+#include "labs/grader/run/run_kit.h"
+
+namespace kraftlab {
+namespace {
+
+using std::chrono::steady_clock;
+
+Result<> refuse_order(std::string why) {
+  return kafka::fail(kafka::ErrorCode::InvalidRequest, std::move(why));
+}
+
+}  // namespace
+
+Result<int> Cluster::number_of(const std::string& word) const {
+  const auto found = std::ranges::find_if(
+      nodes_, [&](const auto& entry) { return std::to_string(entry.first) == word; });
+  return found != nodes_.end()
+             ? Result<int>(found->first)
+             : kafka::fail(
+                   kafka::ErrorCode::InvalidRequest,
+                   fmt::format("there is no node '{}'; the nodes are 1 to {}", word, size()));
+}
+
+Result<> Cluster::obey(const std::string& order) {
+  struct Word {
+    std::string_view name;
+    Result<> (Cluster::*act)(int node, int other);
+    size_t nodes_min;
+    size_t nodes_max;
+  };
+  static constexpr std::array known = {
+      Word{"kill", &Cluster::kill, 1, 1},
+      Word{"pause", &Cluster::pause, 1, 1},
+      Word{"cut", &Cluster::cut, 1, 2},
+      Word{"partition", &Cluster::cut, 1, 2},  // its name before, in `./lab cluster`
+      Word{"heal", &Cluster::heal, 0, 1},
+      Word{"restart", &Cluster::restart, 1, 1},
+  };
+  std::istringstream text(order);
+  const std::vector<std::string> words{std::istream_iterator<std::string>(text), {}};
+  const auto word = std::ranges::find(known, words.empty() ? "" : words[0], &Word::name);
+  if (word == known.end()) {
+    return refuse_order(fmt::format("unknown cluster command '{}'", order));
+  }
+  const size_t count = words.size() - 1;
+  if (count < word->nodes_min || count > word->nodes_max) {
+    return refuse_order(fmt::format("'{}' takes {} of the nodes 1 to {}", word->name,
+                                    word->nodes_max == 1 ? "one" : "one or two", size()));
+  }
+  std::array<int, 2> numbers = {0, 0};
+  for (size_t i = 0; i < count; ++i) {
+    numbers.at(i) = TRY(number_of(words[i + 1]));
+  }
+  return (this->*word->act)(numbers[0], numbers[1]);
+}
+
+Result<> Cluster::kill(int id, int) {
+  const auto& process = nodes_.at(id).process;
+  if (!process) {
+    return refuse_order(fmt::format("node {0} is not running; restart {0} starts it", id));
+  }
+  process->signal_group(SIGKILL);
+  end_node(id, steady_clock::now() + broker_stop_max);
+  return {};
+}
+
+Result<> Cluster::pause(int id, int) {
+  const auto& process = nodes_.at(id).process;
+  if (!process) {
+    return refuse_order(fmt::format("node {0} is not running; restart {0} starts it", id));
+  }
+  process->signal_group(SIGSTOP);
+  return {};
+}
+
+Result<> Cluster::cut(int id, int other) {
+  if (id == other) {
+    return refuse_order("a node cannot be cut off from itself");
+  }
+  for (const auto& [each, node] : nodes_) {
+    if (each != id && (other == 0 || each == other)) {
+      TRY(ask_links(fmt::format("cut {} {}", id, each)));
+    }
+  }
+  return {};
+}
+
+Result<> Cluster::heal(int id, int) {
+  TRY(ask_links(id == 0 ? "heal" : fmt::format("heal {}", id)));
+  for (const auto& [each, node] : nodes_) {
+    if (node.process && (id == 0 || each == id)) {
+      node.process->signal_group(SIGCONT);
+    }
+  }
+  return {};
+}
+
+Result<> Cluster::restart(int id, int) {
+  TRY(cuts());  // without the relay it would find no other node
+  if (const auto& process = nodes_.at(id).process) {
+    process->signal_group(SIGCONT);
+    process->signal_group(SIGTERM);
+    end_node(id, steady_clock::now() + broker_stop_max);
+  }
+  return launch(id);
+}
+
+}  // namespace kraftlab

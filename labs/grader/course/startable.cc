@@ -1,0 +1,56 @@
+#include "labs/grader/course/startable.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <fstream>
+#include <string>
+
+namespace kraftlab {
+namespace {
+
+constexpr size_t first_line_max = 256;
+
+Result<> cannot_start(const std::filesystem::path& run, std::string_view why) {
+  return kafka::fail(kafka::ErrorCode::InvalidRequest, fmt::format("{} {}", run.string(), why));
+}
+
+std::string beginning(const std::filesystem::path& file) {
+  std::ifstream in(file, std::ios::binary);
+  std::string text(first_line_max, '\0');
+  in.read(text.data(), static_cast<std::streamsize>(text.size()));
+  text.resize(static_cast<size_t>(in.gcount()));
+  return text;
+}
+
+}  // namespace
+
+Result<> is_startable(const std::filesystem::path& run) {
+  if (std::filesystem::is_directory(run)) {
+    return cannot_start(run, "is a folder, not a program");
+  }
+  if (access(run.c_str(), X_OK) != 0) {
+    return cannot_start(run, "is missing or not executable (chmod +x run)");
+  }
+  const std::string text = beginning(run);
+  if (text.starts_with("\x7f"
+                       "ELF")) {
+    return {};
+  }
+  if (!text.starts_with("#!")) {
+    return cannot_start(run, "must name its interpreter in the first line: #!/bin/sh");
+  }
+  const std::string line = text.substr(0, text.find('\n'));
+  if (line.ends_with('\r')) {
+    return cannot_start(run, "has Windows line endings: sed -i 's/\\r$//' run");
+  }
+  const size_t begin = std::min(line.find_first_not_of(" \t", 2), line.size());
+  const std::string reader = line.substr(begin, line.find_first_of(" \t", begin) - begin);
+  if (access(reader.c_str(), X_OK) != 0) {
+    return cannot_start(run, fmt::format("begins with {}, but that program does not exist", line));
+  }
+  return {};
+}
+
+}  // namespace kraftlab

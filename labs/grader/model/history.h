@@ -1,0 +1,67 @@
+// History: all that a lab's rule can see of a run: what the brokers saw
+// (broker/evidence/history.h), and what the grader wrote about the run.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "broker/evidence/history.h"
+#include "labs/grader/model/run_data.h"
+
+namespace kraftlab {
+
+using kafka::evidence::decode_body;
+using kafka::evidence::Deed;
+using kafka::evidence::Event;
+using kafka::evidence::Exchange;
+using kafka::evidence::for_each;
+using kafka::evidence::ProgramState;
+
+struct History : kafka::evidence::History {
+  RunData run;
+  std::optional<RunEnd> end;  // none: the run was cut short
+  bool is_sealed = false;     // its end has a seal, as it has in all but the earliest versions
+
+  // The exchange that set off the n-th planned fault; nullptr when it did not fire.
+  const Exchange* fault(size_t n) const;
+  // "the answer to frame 118 (Produce) was lost after the broker handled it (fired)";
+  // empty if it did not.
+  std::string fault_line(size_t n) const;
+};
+
+// nullopt if the exchange is of another API, or `body` cannot be read.
+template <class M>
+std::optional<M> message_in(const Exchange& exchange, const std::string& body) {
+  if (exchange.header.api_key != static_cast<int16_t>(M::key)) {
+    return std::nullopt;
+  }
+  auto message = decode_body<M>(body, exchange.header.api_version);
+  return message ? std::optional(std::move(*message)) : std::nullopt;
+}
+template <class M>
+std::optional<M> request_in(const Exchange& exchange) {
+  return message_in<M>(exchange, exchange.request);
+}
+template <class M>
+std::optional<M> response_in(const Exchange& exchange) {
+  return exchange.response ? message_in<M>(exchange, *exchange.response) : std::nullopt;
+}
+
+// When this first happened to a program of the run; nullptr if it did not.
+const Event* find_program(const History& history, int program, ProgramState::Is is);
+
+// Reads an evidence file's content. Fails when it is not one, or says nothing of its run.
+Result<History> read_history(std::string_view evidence);
+Result<History> read_history(const std::vector<kafka::evidence::Entry>& entries);
+
+// One line for people: "frame 12  connection 3 (kcat)  Produce v9 -> ...".
+std::string describe(const Exchange& exchange);
+std::string describe(const Event& event);
+
+// The same exchange with both messages in full, as one line of JSON.
+std::string describe_json(const Exchange& exchange);
+std::string describe_json(const Deed& deed);
+std::string describe_json(const Event& event);
+
+}  // namespace kraftlab

@@ -1,0 +1,118 @@
+#include "labs/grader/model/share_view.h"
+
+#include <array>
+#include <utility>
+
+#include "protocol/api/78_share_fetch.h"
+#include "protocol/api/79_share_acknowledge.h"
+
+namespace kraftlab {
+namespace {
+
+using kafka::ShareFetchRequest;
+using kafka::ShareFetchResponse;
+
+int16_t acknowledge_error_in(const auto& response, const SharedRange& range) {
+  for (const auto& topic : response.responses) {
+    for (const auto& partition : topic.partitions) {
+      if (topic.topic_id != range.topic || partition.partition_index != range.partition) {
+        continue;
+      }
+      if constexpr (requires { partition.acknowledge_error_code; }) {
+        return partition.acknowledge_error_code;
+      } else {
+        return partition.error_code;
+      }
+    }
+  }
+  return response.error_code;
+}
+
+// A batch has one type for all of its offsets, or one for each. The broker refuses any other.
+void add_batch(std::vector<Acknowledgement>& all, Acknowledgement one, const auto& batch) {
+  one.first = batch.first_offset;
+  one.last = batch.last_offset;
+  const std::vector<int8_t>& types = batch.acknowledge_types;
+  if (one.first < 0 || one.first > one.last || one.last == INT64_MAX ||
+      (types.size() != 1 && std::cmp_not_equal(types.size(), one.size()))) {
+    return;
+  }
+  for (size_t i = 0; i < types.size(); ++i) {
+    const bool is_last = i + 1 == types.size();
+    if (is_last || types[i] != types[i + 1]) {
+      one.type = static_cast<AcknowledgeType>(types[i]);
+      one.last = is_last ? batch.last_offset : batch.first_offset + static_cast<int64_t>(i);
+      all.push_back(one);
+      one.first = one.last + 1;
+    }
+  }
+}
+
+template <class Request, class Response>
+void add_acknowledgements(std::vector<Acknowledgement>& all, const Exchange& exchange) {
+  const auto request = request_in<Request>(exchange);
+  if (!request) {
+    return;
+  }
+  const auto response = response_in<Response>(exchange);
+  for (const auto& topic : request->topics) {
+    for (const auto& partition : topic.partitions) {
+      const SharedRange range{&exchange, request->member_id.value_or(""), topic.topic_id,
+                              partition.partition_index};
+      const auto error =
+          response ? std::optional(acknowledge_error_in(*response, range)) : std::nullopt;
+      for (const auto& batch : partition.acknowledgement_batches) {
+        add_batch(all, {range, {}, error}, batch);
+      }
+    }
+  }
+}
+
+}  // namespace
+
+const char* verb_of(AcknowledgeType type) {
+  constexpr std::array verbs = {"Skip", "Accept", "Release", "Reject", "Renew"};
+  const auto index = static_cast<size_t>(type);
+  return index < verbs.size() ? verbs[index] : "Acknowledge";
+}
+
+std::vector<Acquisition> acquisitions_in(const Exchange& exchange) {
+  const auto request = request_in<ShareFetchRequest>(exchange);
+  const auto response = response_in<ShareFetchResponse>(exchange);
+  if (!request || !response) {
+    return {};
+  }
+  std::vector<Acquisition> all;
+  for (const auto& topic : response->responses) {
+    for (const auto& partition : topic.partitions) {
+      for (const auto& range : partition.acquired_records) {
+        all.push_back({{&exchange, request->member_id.value_or(""), topic.topic_id,
+                        partition.partition_index, range.first_offset, range.last_offset},
+                       range.delivery_count});
+      }
+    }
+  }
+  return all;
+}
+
+std::vector<Acknowledgement> acknowledgements_in(const Exchange& exchange) {
+  std::vector<Acknowledgement> all;
+  add_acknowledgements<ShareFetchRequest, ShareFetchResponse>(all, exchange);
+  add_acknowledgements<kafka::ShareAcknowledgeRequest, kafka::ShareAcknowledgeResponse>(all,
+                                                                                        exchange);
+  return all;
+}
+
+int16_t share_fetch_error(const Exchange& exchange) {
+  const auto response = response_in<ShareFetchResponse>(exchange).value_or(ShareFetchResponse{});
+  for (const auto& topic : response.responses) {
+    for (const auto& partition : topic.partitions) {
+      if (partition.error_code != 0) {
+        return partition.error_code;
+      }
+    }
+  }
+  return response.error_code;
+}
+
+}  // namespace kraftlab

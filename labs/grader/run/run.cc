@@ -1,0 +1,287 @@
+#include "labs/grader/run/run.h"
+
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "labs/grader/course/startable.h"
+#include "labs/grader/course/tool_shelf.h"
+#include "labs/grader/model/seal.h"
+#include "labs/grader/run/calendar.h"
+#include "labs/grader/run/cluster_run.h"
+#include "labs/grader/run/composed_run.h"
+#include "labs/grader/run/crew.h"
+#include "labs/grader/run/database.h"
+#include "labs/grader/run/evidence_watch.h"
+#include "labs/grader/run/run_kit.h"
+#include "labs/sandbox/sandbox.h"
+
+namespace kraftlab {
+namespace {
+
+namespace fs = std::filesystem;
+using std::chrono::steady_clock;
+
+constexpr int port_tries = 5;
+constexpr const char* secret_folder = "secret";  // gone before the learner's program starts
+constexpr const char* keyed_reader =
+    "--reader-property parse.key=true --reader-property key.separator=: ";
+
+std::string properties(const fs::path& folder, const RunData& data, uint16_t port,
+                       uint16_t controller_port) {
+  const std::string faults = fmt::format("{}", fmt::join(data.faults, "; "));
+  std::string more;
+  for (const auto& [name, value] : data.broker) {
+    more += fmt::format("{}={}\n", name, value);
+  }
+  return fmt::format(
+      "process.roles=broker,controller\n"
+      "node.id=1\n"
+      "listeners=PLAINTEXT://127.0.0.1:{0},CONTROLLER://127.0.0.1:{1}\n"
+      "controller.listener.names=CONTROLLER\n"
+      "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT\n"
+      "controller.quorum.voters=1@127.0.0.1:{1}\n"
+      "log.dirs={2}\n"
+      "offsets.topic.replication.factor=1\n"
+      "transaction.state.log.replication.factor=1\n"
+      "transaction.state.log.min.isr=1\n"
+      "group.initial.rebalance.delay.ms=0\n"
+      "kraftlab.evidence.path={3}\n"
+      "{4}{5}\n{6}",
+      port, controller_port, (folder / "data").string(), (folder / "evidence").string(),
+      faults.empty() ? "" : "kraftlab.faults=", faults, more);
+}
+
+struct Broker {
+  Process process;
+  std::string bootstrap;
+  std::optional<Process> behind = std::nullopt;  // Apache Kafka, when `process` is its proxy
+};
+
+Result<Broker> start_broker(const RunPlan& plan, const RunData& data, const fs::path& folder) {
+  std::string reason;
+  for (int attempt = 0; attempt < port_tries; ++attempt) {
+    const uint16_t port = free_port();
+    const uint16_t controller_port = free_port(port);
+    auto written = write_run_file(folder / "server.properties",
+                                  properties(folder, data, port, controller_port));
+    if (written && attempt == 0) {
+      written = format_storage(plan.dist, folder / "server.properties");
+    }
+    if (!written) {
+      return std::unexpected(written.error());
+    }
+    if (plan.kafka) {
+      auto kafka = start_kafka({*plan.kafka, folder, port, tools_path(plan.dist)}, data);
+      return kafka ? Result<Broker>(Broker{std::move(kafka->proxy), std::move(kafka->bootstrap),
+                                           std::move(kafka->kafka)})
+                   : std::unexpected(kafka.error());
+    }
+    const fs::path log = folder / "broker.log";
+    auto process = TRY(launch_broker(plan.dist, folder / "server.properties", log));
+    const auto ready = await_broker(process, log);
+    if (ready) {
+      return Broker{std::move(process), fmt::format("127.0.0.1:{}", port)};
+    }
+    reason = ready.error().message;
+  }
+  return kafka::fail(kafka::ErrorCode::BrokerNotAvailable,
+                     "the run's broker did not start: " + reason);
+}
+
+// The topics of the plan, made and filled with the stock tools: one shell for all of it. A list
+// named `.quotas` (consumer_byte_rate=3000) applies to every user. The groups in `.share-groups` start
+// from the earliest offset.
+Result<> prepare_topics(const RunPlan& plan, const RunData& data, const fs::path& folder,
+                        const std::string& bootstrap) {
+  std::string script = "set -e\n";
+  for (const TopicPlan& topic : data.topics) {
+    script += fmt::format(
+        "kafka-topics.sh --bootstrap-server {} --create --topic {} "
+        "--partitions {} --replication-factor 1\n",
+        bootstrap, topic.name, topic.partitions);
+    if (!topic.fill.empty()) {
+      script += fmt::format(
+          "kafka-console-producer.sh --bootstrap-server {} --topic {} {}{}"
+          "< {}/{}.txt\n",
+          bootstrap, topic.name, topic.keyed ? keyed_reader : "", topic.unbatched ? "--sync " : "",
+          topic.secret ? secret_folder : "lab-data", topic.fill);
+    }
+  }
+  for (const std::string& quota : data.list(".quotas")) {
+    script += fmt::format(
+        "kafka-configs.sh --bootstrap-server {} --alter --add-config {} --entity-type users "
+        "--entity-default\n",
+        bootstrap, quota);
+  }
+  for (const std::string& group : data.list(".share-groups")) {
+    script += fmt::format(
+        "kafka-configs.sh --bootstrap-server {} --alter --entity-type groups --entity-name {} "
+        "--add-config share.auto.offset.reset=earliest\n",
+        bootstrap, group);
+  }
+  TRY(data.topics.empty() ? Result<>{} : run_tools(plan.dist, folder, script));
+  std::error_code error;  // without it the topics are full all the same
+  fs::remove_all(folder / secret_folder, error);
+  return {};
+}
+
+bool is_secret(const RunData& data, const std::string& list) {
+  return std::ranges::any_of(
+      data.topics, [&](const TopicPlan& topic) { return topic.secret && topic.fill == list; });
+}
+
+Result<> write_lists(const fs::path& folder, const RunData& data, bool secret) {
+  std::error_code error;  // the write tells
+  fs::create_directories(folder, error);
+  for (const auto& [name, lines] : data.lists) {
+    if (name.starts_with('.') || is_secret(data, name) != secret) {
+      continue;
+    }
+    std::string text;
+    for (const std::string& line : lines) {
+      text += line + "\n";
+    }
+    TRY(write_run_file(folder / (name + ".txt"), text));
+  }
+  return {};
+}
+
+Result<> write_binary_files(const fs::path& folder, const BinaryFiles& files) {
+  for (const auto& [name, bytes] : files) {
+    std::error_code error;  // the write tells
+    fs::create_directories((folder / name).parent_path(), error);
+    TRY(write_run_file(folder / name, bytes));
+  }
+  return {};
+}
+
+// The run's folder with its data and the head of its evidence.
+Result<fs::path> prepare(const RunPlan& plan, const LabCode& lab, const RunData& data,
+                         const std::string& id) {
+  const fs::path folder = fs::absolute(plan.runs) / id;
+  std::error_code error;
+  fs::create_directories(folder / "lab-data", error);
+  if (error) {
+    return kafka::fail(kafka::ErrorCode::KafkaStorageError,
+                       fmt::format("cannot create {}: {}", folder.string(), error.message()));
+  }
+  TRY(write_lists(folder / "lab-data", data, false));
+  auto written = std::ranges::any_of(data.topics, &TopicPlan::secret)
+                     ? write_lists(folder / secret_folder, data, true)
+                     : Result<>{};
+  if (written && !plan.hidden_tools.empty()) {
+    written = fill_shelf(folder / shelf_folder, plan.dist, plan.hidden_tools);
+  }
+  if (written && lab.make_files != nullptr) {
+    written = write_binary_files(folder / "lab-data", lab.make_files(plan.seed));
+  }
+  if (written) {
+    written = write_run_file(folder / "evidence",
+                             std::string(kafka::evidence::magic) +
+                                 entry_text(kafka::evidence::Type::Run, to_json(data)));
+  }
+  if (!written) {
+    return std::unexpected(written.error());
+  }
+  return folder;
+}
+
+std::string new_run_id(const LabCode& lab, uint64_t seed) {
+  return fmt::format("{}-{:%Y%m%d-%H%M%S}-{}", lab.id, fmt::localtime(std::time(nullptr)), seed);
+}
+
+// Makes the run's folder, under another id if there is one already: two grades of the same seed may
+// begin at the same time.
+Result<std::string> claim_run_id(const fs::path& runs, const std::string& id) {
+  std::error_code error;
+  fs::create_directories(runs, error);
+  std::string candidate = id;
+  for (int i = 2; !error && !fs::create_directory(runs / candidate, error) && !error; ++i) {
+    candidate = fmt::format("{}-{}", id, i);
+  }
+  if (error) {
+    return kafka::fail(
+        kafka::ErrorCode::KafkaStorageError,
+        fmt::format("cannot create {}: {}", (runs / candidate).string(), error.message()));
+  }
+  return candidate;
+}
+
+// Several files of evidence become one, the end behind all.
+Result<> finish_evidence(const fs::path& folder, const RunEnd& end) {
+  auto whole = TRY(EvidenceWatch(folder / "evidence").read());
+  return write_run_file(folder / "evidence", whole + sealed_end(whole, end));
+}
+
+// A deed of the grader's: "sql STATEMENT".
+Result<> run_sql(const Database& database, const std::string& deed) {
+  TRY(database.query(deed.substr(deed.find(' ') + 1)));
+  return {};
+}
+
+// One broker, and the program beside it.
+Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const RunData& data,
+                                 const fs::path& folder) {
+  auto broker = TRY(start_broker(plan, data, folder));
+  TRY(prepare_topics(plan, data, folder, broker.bootstrap));
+  const int64_t began_us = realtime_us();
+  ProgramPlan program = program_plan(plan, folder, broker.bootstrap);
+  std::unique_ptr<Database> database;
+  if (!data.list(".database").empty()) {
+    const int niceness = needs_sandbox(fs::absolute(plan.solution)) ? sandbox_niceness : 0;
+    database = TRY(Database::start(data.list(".database"), folder, niceness));
+    database->announce_in(program.environment);
+  }
+  const auto night = [&](size_t act) {
+    return pass_night(plan, data, act, {broker.process, broker.bootstrap, folder / "broker.log"});
+  };
+  CrewPlan crew{.program = program, .in_turn = !data.together};
+  if (data.together) {
+    crew.settled = is_settled;
+    crew.cue = lab.cue;
+    crew.idle_limit_s = lab.idle_limit_s;
+  } else if (has_calendar(data)) {
+    crew.before = night;
+  }
+  if (database) {
+    crew.before_look = [&] { return database->note_rows(); };
+    crew.deed = [&](const std::string& deed) { return run_sql(*database, deed); };
+  }
+  auto end = run_crew(crew, data);
+  if (database) {
+    TRY(database->note_rows(true));
+  }
+  if (end) {
+    end->began_us = began_us;
+  }
+  for (const std::string& tool : called_in_vain(folder / shelf_folder)) {
+    TRY(add_deed(folder, std::string(hidden_tool_deed) + tool));
+  }
+  TRY(stop_broker(broker.process));
+  return end;
+}
+
+}  // namespace
+
+fs::path evidence_path(const fs::path& runs, const std::string& id) {
+  return runs / id / "evidence";
+}
+
+Result<std::string> run_solution(const LabCode& lab, const RunPlan& plan) {
+  TRY(is_startable(plan.solution / "run"));
+  RunData data = lab.make_data(plan.seed);
+  data.engine = plan.kafka ? "kafka" : "";
+  const auto id = TRY(claim_run_id(plan.runs, new_run_id(lab, plan.seed)));
+  auto folder = TRY(prepare(plan, lab, data, id));
+  auto end = TRY(!data.nodes.empty()     ? run_beside_cluster(plan, lab, data, folder)
+                 : !data.compose.empty() ? run_composed(plan, data, folder)
+                                         : run_beside_broker(plan, lab, data, folder));
+  TRY(finish_evidence(folder, end));
+  fs::remove_all(folder / "data");  // the evidence is enough
+  return id;
+}
+
+}  // namespace kraftlab

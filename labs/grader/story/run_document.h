@@ -1,0 +1,31 @@
+// A recorded run as the JSON document that the console's page draws:
+//
+//   run      what the run was about (run_data.h), without long lists; null for a recording that is
+//            of no lab
+//   end      how the learner's program ended; null: the run was cut short, or still goes on
+//   verdict  as `./lab replay --json` prints it; null without a lab. Each finding has the frames that
+//            it names; the first one decided it
+//   entries  what the brokers recorded, in its order: run_entries.h says what each kind holds
+//
+// The page reads the packed form (packer.h), and asks for a whole exchange when it shows one.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+
+#include "broker/evidence/format.h"
+#include "labs/grader/verdict/verdict.h"
+
+namespace kraftlab {
+
+enum class EntryForm { Whole, Packed };
+
+// `verdict`: null if there is none.
+std::string run_document(std::span<const kafka::evidence::Entry> entries, const Verdict* verdict,
+                         EntryForm form = EntryForm::Whole);
+
+// One exchange of that document, whole. Empty if the run has no such frame.
+std::string exchange_document(std::span<const kafka::evidence::Entry> entries, uint64_t frame);
+
+}  // namespace kraftlab

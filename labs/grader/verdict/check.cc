@@ -1,0 +1,139 @@
+#include "labs/grader/verdict/check.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <ranges>
+
+#include "broker/base/text.h"
+
+namespace kraftlab {
+namespace {
+
+std::string visible(char c) {
+  switch (c) {
+    case '\n':
+      return "\\n";
+    case '\r':
+      return "\\r";
+    case '\t':
+      return "\\t";
+    default:
+      return c >= 0x20 && c < 0x7f ? std::string(1, c)
+                                   : fmt::format("\\x{:02x}", static_cast<uint8_t>(c));
+  }
+}
+
+}  // namespace
+
+FoundRecord as_found(const SentRecord& record) {
+  return {.partition = record.partition,
+          .offset = record.offset,
+          .frame = record.frame,
+          .value = record.value.value_or("")};
+}
+
+std::string shown(const std::string& value) {
+  constexpr size_t longest = 60;
+  std::string text;
+  size_t taken = 0;
+  for (; taken < value.size() && text.size() < longest; ++taken) {
+    text += visible(value[taken]);
+  }
+  return fmt::format("\"{}{}\"", text, taken < value.size() ? "..." : "");
+}
+
+std::string unseen_difference(const std::string& value, const std::vector<std::string>& wanted) {
+  const std::string_view text = kafka::trim(value);
+  if (std::ranges::find(wanted, text) == wanted.end() || text == value) {
+    return {};
+  }
+  const auto at = static_cast<size_t>(text.data() - value.data());
+  const bool at_end = at + text.size() < value.size();
+  const char first = at_end ? value[at + text.size()] : value.front();
+  const std::string name = first == '\n'   ? "a newline (\\n)"
+                           : first == '\r' ? "a carriage return (\\r)"
+                           : first == '\t' ? "a tab (\\t)"
+                                           : "a space";
+  return fmt::format("it is a line of the file with {} at its {}", name,
+                     at_end ? "end" : "beginning");
+}
+
+std::string told(std::string text) {
+  std::ranges::replace_if(text, [](unsigned char c) { return c < 0x20 || c == 0x7f; }, ' ');
+  text.resize(text.find_last_not_of(' ') + 1);
+  return text;
+}
+
+std::string counted(size_t count, const std::string& noun) {
+  return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
+}
+
+std::map<std::string, std::vector<StoredRecord>> by_value(const std::vector<StoredRecord>& stored) {
+  std::map<std::string, std::vector<StoredRecord>> places;
+  for (const StoredRecord& record : stored) {
+    places[record.value.value_or("")].push_back(record);
+  }
+  return places;
+}
+
+std::vector<std::string> missing_from(const std::vector<StoredRecord>& stored,
+                                      const std::vector<std::string>& wanted) {
+  const auto places = by_value(stored);
+  std::vector<std::string> missing;
+  std::ranges::copy_if(wanted, std::back_inserter(missing),
+                       [&](const std::string& value) { return !places.contains(value); });
+  return missing;
+}
+
+const SentRecord* last_sent(const std::vector<SentRecord>& sent, const std::string& value) {
+  for (const SentRecord& record : sent | std::views::reverse) {
+    if (record.value == value) {
+      return &record;
+    }
+  }
+  return nullptr;
+}
+
+std::string fate_of(const std::vector<SentRecord>& sent, const std::string& value) {
+  const SentRecord* last = last_sent(sent, value);
+  if (last == nullptr) {
+    return "no Produce request carried it";
+  }
+  if (last->acks == 0) {
+    return fmt::format("frame {} carried it with acks = 0: the client gets no confirmation",
+                       last->frame);
+  }
+  if (last->error < 0) {
+    return fmt::format("frame {} carried it and got no answer", last->frame);
+  }
+  return fmt::format("frame {} carried it and got {}; the client did not retry", last->frame,
+                     kafka::name(static_cast<kafka::ErrorCode>(last->error)));
+}
+
+std::string missing_line(const std::vector<std::string>& missing, size_t wanted,
+                         const std::vector<SentRecord>& sent) {
+  return fmt::format("{} of {} are missing; the first is {}: {}", missing.size(), wanted,
+                     shown(missing.front()), fate_of(sent, missing.front()));
+}
+
+uint64_t WordMaker::number(uint64_t low, uint64_t high) {
+  return low + random_() % (high - low + 1);
+}
+
+std::string WordMaker::word(size_t letters) {
+  static constexpr std::string_view consonants = "bdfgklmnprstvz";
+  static constexpr std::string_view vowels = "aeiou";
+  while (true) {
+    std::string word;
+    for (size_t i = 0; i < letters; ++i) {
+      const std::string_view from = i % 2 == 0 ? consonants : vowels;
+      word += from[random_() % from.size()];
+    }
+    if (given_.insert(word).second) {
+      return word;
+    }
+  }
+}
+
+}  // namespace kraftlab

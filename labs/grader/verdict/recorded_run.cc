@@ -1,0 +1,135 @@
+#include "labs/grader/verdict/recorded_run.h"
+
+#include <fmt/format.h>
+
+#include <nlohmann/json.hpp>
+
+#include "labs/grader/course/progress.h"
+#include "labs/grader/model/seal.h"
+#include "labs/grader/os/text_file.h"
+#include "labs/grader/run/run_kit.h"
+#include "labs/grader/verdict/rule.h"
+
+namespace kraftlab {
+namespace {
+
+namespace fs = std::filesystem;
+
+// A learner may have handed it in: no link, no pipe, and no file that fills the memory.
+bool is_small_plain_file(const fs::path& path) {
+  constexpr uintmax_t bytes_max = 16U << 20;
+  std::error_code error;
+  return fs::is_regular_file(fs::symlink_status(path, error)) &&
+         fs::file_size(path, error) <= bytes_max;
+}
+
+// Earlier versions wrote STATE/runs/ID/verdict.json, or only named a pass in STATE/progress.tsv.
+std::string outcome_beside(const fs::path& file, const std::string& lab) {
+  if (file.filename() != "evidence") {
+    return "";  // not in STATE/runs/ID
+  }
+  const fs::path run = fs::absolute(file).parent_path();
+  if (is_small_plain_file(run / "verdict.json")) {
+    const auto verdict = nlohmann::json::parse(read_file(run / "verdict.json"), nullptr, false);
+    if (verdict.contains("outcome") && verdict["outcome"].is_string()) {
+      return verdict["outcome"].get<std::string>();
+    }
+  }
+  const fs::path progress = run.parent_path().parent_path() / "progress.tsv";
+  const bool passed =
+      is_small_plain_file(progress) && Progress(progress).passed_with(lab, run.filename());
+  return passed ? "PASS" : "";
+}
+
+// Empty if it is not known. Any text may be in a file, so only the three outcomes count.
+std::string recorded_outcome(const History& history, const fs::path& file) {
+  std::string kept = history.end && !history.end->outcome.empty()
+                         ? history.end->outcome
+                         : outcome_beside(file, history.run.lab);
+  for (const Outcome outcome : {Outcome::Pass, Outcome::Fail, Outcome::Inconclusive}) {
+    if (kept == name(outcome)) {
+      return kept;
+    }
+  }
+  return "";
+}
+
+// Evidence that names no version is of version 1 if it has a seal, and else of version 0.
+int lab_version_of(const History& history) {
+  return history.run.lab_version == 0 && history.is_sealed ? 1 : history.run.lab_version;
+}
+
+std::string why_not_judged(Origin origin, const RunData& run, const std::string& outcome) {
+  if (origin == Origin::OtherData) {
+    return fmt::format("the file's data does not match lab {} with seed {}: it was edited", run.lab,
+                       run.seed);
+  }
+  const std::string why =
+      origin == Origin::EarlierVersion
+          ? "an earlier version of the lab recorded this run, and the task has changed since"
+          : "a later version of the lab recorded this run: update kraftlab to judge it";
+  return outcome.empty() ? why : fmt::format("{}; its verdict was {}", why, outcome);
+}
+
+}  // namespace
+
+Origin origin_of(const History& history) {
+  const LabCode* lab = find_lab(history.run.lab);
+  if (lab == nullptr || !history.end) {
+    return Origin::SameTask;
+  }
+  RunData made = lab->make_data(history.run.seed);
+  const int today = made.lab_version;
+  const int recorded = lab_version_of(history);
+  made.engine = history.run.engine;
+  made.lab_version = history.run.lab_version;
+  const bool has_same_data = made == history.run;
+  if (recorded == today) {
+    return has_same_data ? Origin::SameTask : Origin::OtherData;
+  }
+  if (recorded > today) {
+    return Origin::LaterVersion;
+  }
+  // From version 0 to 1, a lab that kept its data kept its task.
+  return recorded == 0 && today == 1 && has_same_data ? Origin::SameTask : Origin::EarlierVersion;
+}
+
+Verdict judge_recorded(const History& history, const fs::path& file, std::string run_id) {
+  const Origin origin = origin_of(history);
+  const std::string outcome = origin == Origin::OtherData ? "" : recorded_outcome(history, file);
+  if (origin == Origin::SameTask) {
+    Verdict verdict = judge(history, std::move(run_id));
+    verdict.recorded_outcome = outcome;
+    return verdict;
+  }
+  return {.lab = history.run.lab,
+          .seed = history.run.seed,
+          .run_id = std::move(run_id),
+          .outcome = Outcome::Inconclusive,
+          .trouble = why_not_judged(origin, history.run, outcome),
+          .is_of_other_task = true,
+          .recorded_outcome = outcome};
+}
+
+std::string correction_of(const Verdict& verdict) {
+  if (verdict.is_of_other_task || verdict.recorded_outcome.empty() ||
+      verdict.recorded_outcome == name(verdict.outcome)) {
+    return "";
+  }
+  return fmt::format("when this run was graded, its verdict was {}", verdict.recorded_outcome);
+}
+
+Result<> record_outcome(const fs::path& file, RunEnd end, Outcome outcome) {
+  end.outcome = name(outcome);
+  const fs::path written = fs::path(file).concat(".new");
+  TRY(write_run_file(written, with_end(read_file(file), end)));
+  std::error_code error;
+  fs::rename(written, file, error);
+  if (error) {
+    return kafka::fail(kafka::ErrorCode::KafkaStorageError,
+                       fmt::format("cannot replace {}: {}", file.string(), error.message()));
+  }
+  return {};
+}
+
+}  // namespace kraftlab

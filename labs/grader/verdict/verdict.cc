@@ -1,0 +1,247 @@
+#include "labs/grader/verdict/verdict.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <nlohmann/json.hpp>
+
+#include "labs/grader/os/text_columns.h"
+
+namespace kraftlab {
+namespace {
+
+struct Paint {
+  const char* begin;
+  const char* end;
+};
+
+Paint paint(Outcome outcome, const Style& style) {
+  if (!style.colour) {
+    return {"", ""};
+  }
+  switch (outcome) {
+    case Outcome::Pass:
+      return {"\x1b[1;32m", "\x1b[0m"};
+    case Outcome::Fail:
+      return {"\x1b[1;31m", "\x1b[0m"};
+    case Outcome::Inconclusive:
+      break;
+  }
+  return {"\x1b[1;33m", "\x1b[0m"};
+}
+
+std::string word(const Style& style, std::string_view english) {
+  return style.words ? style.words(english) : std::string(english);
+}
+
+constexpr size_t label_columns = 10;
+
+void add_line(std::string& out, const Style& style, const std::string& label,
+              const std::string& text) {
+  if (!text.empty()) {
+    const size_t gap = label_columns - std::min(label_columns - 1, columns_in(label));
+    out += label + std::string(gap, ' ') + folded(text, style.columns, label_columns) + "\n";
+  }
+}
+
+void add_more(std::string& out, const Style& style, const std::vector<VerdictLine>& more) {
+  for (const VerdictLine& line : more) {
+    add_line(out, style, word(style, line.label), line.text);
+  }
+}
+
+std::string render_pass(const Verdict& verdict, const Style& style,
+                        const std::vector<VerdictLine>& more) {
+  constexpr size_t indent = 7;
+  const auto [begin, end] = paint(Outcome::Pass, style);
+  std::string out;
+  for (const Finding& finding : verdict.findings) {
+    out += fmt::format("{}  {}\n", finding.rule, folded(finding.sentence, style.columns, indent));
+    if (!finding.saw.empty()) {
+      out += std::string(indent, ' ') + folded(finding.saw, style.columns, indent) + "\n";
+    }
+  }
+  add_line(out, style, word(style, "program"), verdict.program);
+  add_line(out, style, word(style, "evidence"), fmt::format("./lab evidence {}", verdict.run_id));
+  add_more(out, style, more);
+  return out + fmt::format("{}PASS{}  {} {}   seed {}\n", begin, end, verdict.lab, verdict.title,
+                           verdict.seed);
+}
+
+// What follows the word FAIL. The seed moves to the next line as a whole.
+std::string fail_heading(const Verdict& verdict, const Finding& finding, const Style& style) {
+  constexpr size_t indent = 4;  // the width of FAIL
+  const std::string number = finding.rule.substr(finding.rule.find('.') + 1);
+  const std::string head = folded(fmt::format("  {} {} · {} {}: {}", verdict.lab, verdict.title,
+                                              word(style, "rule"), number, finding.sentence),
+                                  style.columns, indent);
+  const size_t newline = head.rfind('\n');
+  const size_t used =
+      newline == head.npos ? indent + columns_in(head) : columns_in(head.substr(newline + 1));
+  const std::string gap = "   ";
+  const std::string seed = fmt::format("seed {}", verdict.seed);
+  const bool fits = style.columns == 0 || used + gap.size() + seed.size() <= style.columns;
+  return head + (fits ? gap : "\n" + std::string(indent, ' ')) + seed;
+}
+
+// The text about a status already ends with this advice; the text about a signal does not.
+std::string crash_advice(const Verdict& verdict, const Style& style) {
+  const std::string advice = word(style, "read its error messages first");
+  return verdict.program.ends_with(advice) ? verdict.program : verdict.program + "; " + advice;
+}
+
+std::string render_fail(const Verdict& verdict, const Finding& finding, const Style& style,
+                        const std::vector<VerdictLine>& more) {
+  const auto [begin, end] = paint(Outcome::Fail, style);
+  std::string out = fmt::format("{}FAIL{}{}\n", begin, end, fail_heading(verdict, finding, style));
+  if (verdict.crashed) {  // the rule may have failed only because of the crash
+    add_line(out, style, word(style, "program"), crash_advice(verdict, style));
+  }
+  add_line(out, style, word(style, "fault"), finding.fault);
+  add_line(out, style, word(style, "expected"), finding.expected);
+  add_line(out, style, word(style, "saw"), finding.saw);
+  add_line(out, style, word(style, "program"), verdict.crashed ? "" : verdict.program);
+  add_line(out, style, word(style, "look at"), finding.advice);
+  add_line(out, style, "", finding.names);
+  for (const Finding& other : verdict.findings) {
+    const bool is_wrong_too = finding.is_prediction && other.is_prediction && &other != &finding &&
+                              other.outcome == Outcome::Fail;
+    add_line(out, style, word(style, "also"),
+             is_wrong_too ? fmt::format("{}: {}", other.rule, other.saw) : "");
+  }
+  add_line(out, style, word(style, "next"),
+           fmt::format("./lab explain {}   ·   ./lab hint {}", finding.rule, verdict.lab));
+  add_line(out, style, word(style, "evidence"), fmt::format("./lab evidence {}", verdict.run_id));
+  add_line(out, style, word(style, "again"),
+           fmt::format("./lab grade {} --seed {}   {}", verdict.lab, verdict.seed,
+                       word(style, "the same data and faults")));
+  add_more(out, style, more);
+  return out;
+}
+
+std::string next_after_inconclusive(const Verdict& verdict) {
+  if (verdict.is_of_other_task) {
+    return fmt::format("./lab grade {} makes a new run; a lab that you have passed stays passed",
+                       verdict.lab);
+  }
+  return verdict.yours_to_mend
+             ? "change that, or the grader cannot see what your program does"
+             : "this is a problem in the grader, not in your solution; run the same command again";
+}
+
+nlohmann::json records_of(const Finding& finding) {
+  nlohmann::json records = nlohmann::json::array();
+  for (const FoundRecord& record : finding.records) {
+    records.push_back({{"partition", record.partition},
+                       {"offset", record.offset},
+                       {"frame", record.frame},
+                       {"value", record.value}});
+  }
+  return records;
+}
+
+}  // namespace
+
+std::string_view name(Outcome outcome) {
+  switch (outcome) {
+    case Outcome::Pass:
+      return "PASS";
+    case Outcome::Fail:
+      return "FAIL";
+    case Outcome::Inconclusive:
+      break;
+  }
+  return "INCONCLUSIVE";
+}
+
+int exit_status(Outcome outcome) {
+  switch (outcome) {
+    case Outcome::Pass:
+      return 0;
+    case Outcome::Fail:
+      return 1;
+    case Outcome::Inconclusive:
+      break;
+  }
+  return 2;
+}
+
+const Finding* Verdict::decisive() const {
+  for (const Finding& finding : findings) {
+    if (finding.outcome == outcome && outcome != Outcome::Pass) {
+      return &finding;
+    }
+  }
+  return nullptr;
+}
+
+std::vector<uint64_t> frames_of(const Finding& finding) {
+  constexpr std::string_view word = "frame ";
+  std::vector<uint64_t> frames;
+  for (const std::string& said : {finding.saw, finding.fault}) {
+    const std::string_view text = said;
+    for (size_t at = text.find(word); at != text.npos; at = text.find(word, at + 1)) {
+      uint64_t frame = 0;
+      const char* const begin = text.data() + at + word.size();
+      const bool is_number =
+          std::from_chars(begin, text.data() + text.size(), frame).ec == std::errc{};
+      if (is_number && std::ranges::find(frames, frame) == frames.end()) {
+        frames.push_back(frame);
+      }
+    }
+  }
+  for (const FoundRecord& record : finding.records) {
+    if (record.frame != 0 && std::ranges::find(frames, record.frame) == frames.end()) {
+      frames.push_back(record.frame);
+    }
+  }
+  return frames;
+}
+
+std::string render(const Verdict& verdict, const Style& style,
+                   const std::vector<VerdictLine>& more) {
+  if (verdict.outcome == Outcome::Pass) {
+    return render_pass(verdict, style, more);
+  }
+  const Finding* finding = verdict.decisive();
+  if (verdict.outcome == Outcome::Fail && finding != nullptr) {
+    return render_fail(verdict, *finding, style, more);
+  }
+  const auto [begin, end] = paint(Outcome::Inconclusive, style);
+  std::string out = fmt::format("{}INCONCLUSIVE{}  {} {}   seed {}\n", begin, end, verdict.lab,
+                                verdict.title, verdict.seed);
+  add_line(out, style, word(style, "why"), finding != nullptr ? finding->saw : verdict.trouble);
+  add_line(out, style, word(style, "next"), word(style, next_after_inconclusive(verdict)));
+  add_more(out, style, more);
+  return out;
+}
+
+std::string to_json(const Verdict& verdict) {
+  nlohmann::json findings = nlohmann::json::array();
+  for (const Finding& finding : verdict.findings) {
+    findings.push_back({{"rule", finding.rule},
+                        {"sentence", finding.sentence},
+                        {"outcome", name(finding.outcome)},
+                        {"fault", finding.fault},
+                        {"expected", finding.expected},
+                        {"saw", finding.saw},
+                        {"advice", finding.advice},
+                        {"names", finding.names},
+                        {"frames", frames_of(finding)},
+                        {"records", records_of(finding)}});
+  }
+  return nlohmann::json{{"version", 1},
+                        {"lab", verdict.lab},
+                        {"title", verdict.title},
+                        {"seed", verdict.seed},
+                        {"run", verdict.run_id},
+                        {"outcome", name(verdict.outcome)},
+                        {"recorded_outcome", verdict.recorded_outcome},
+                        {"trouble", verdict.trouble},
+                        {"program", verdict.program},
+                        {"findings", findings}}
+      .dump(2, ' ', false, nlohmann::json::error_handler_t::replace);  // a value may be any bytes
+}
+
+}  // namespace kraftlab
