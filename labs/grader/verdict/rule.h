@@ -40,7 +40,7 @@ struct LabCode {
   int idle_limit_s = 0;
 };
 
-// Every lab that has code, in order. A lab without an entry here cannot be graded.
+// Every lab that has code, in order (labs/registry.cc). A lab that is not there cannot be graded.
 std::span<const LabCode> all_labs();
 const LabCode* find_lab(std::string_view id);
 const Rule* find_rule(std::string_view rule_id);
