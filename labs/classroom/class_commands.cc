@@ -10,8 +10,8 @@
 #include "labs/classroom/handed_in.h"
 #include "labs/grader/cli/command_kit.h"
 #include "labs/grader/cli/commands.h"
+#include "labs/grader/os/text_file.h"
 #include "labs/grader/run/run.h"
-#include "labs/grader/run/run_kit.h"
 #include "labs/grader/verdict/check.h"
 
 namespace kraftlab {

@@ -1,6 +1,5 @@
 #include <fmt/format.h>
 
-#include "labs/grader/cli/command_kit.h"
 #include "labs/grader/os/process.h"
 #include "labs/grader/os/text_file.h"
 #include "labs/sandbox/sandbox.h"

@@ -8,11 +8,9 @@
 #include <sstream>
 #include <utility>
 
-#include "labs/grader/cli/command_kit.h"
 #include "labs/grader/course/tool_shelf.h"
 #include "labs/grader/os/process.h"
 #include "labs/grader/os/text_file.h"
-#include "labs/grader/run/run_kit.h"
 
 namespace kraftlab {
 namespace {

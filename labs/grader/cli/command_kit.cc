@@ -12,9 +12,9 @@
 #include <utility>
 
 #include "broker/base/text.h"
+#include "labs/grader/os/process.h"
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/run/run.h"
-#include "labs/grader/run/run_kit.h"
 
 namespace kraftlab {
 
@@ -117,17 +117,6 @@ size_t columns_of_output() {
   winsize size{};
   return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col
                                                                          : usual_columns;
-}
-
-bool on_path(const std::string& program) {
-  const char* path = std::getenv("PATH");
-  std::istringstream folders(path != nullptr ? path : "/usr/bin:/bin");
-  for (std::string folder; std::getline(folders, folder, ':');) {
-    if (access((fs::path(folder) / program).c_str(), X_OK) == 0) {
-      return true;
-    }
-  }
-  return false;
 }
 
 Translation translation_of(const Places& places, const LabFiles* lab) {

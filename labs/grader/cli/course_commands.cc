@@ -9,6 +9,7 @@
 
 #include "labs/grader/cli/command_kit.h"
 #include "labs/grader/cli/commands.h"
+#include "labs/grader/os/process.h"
 #include "labs/grader/os/text_columns.h"
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/run/run.h"

@@ -6,6 +6,7 @@
 
 #include "labs/grader/cli/command_kit.h"
 #include "labs/grader/cli/commands.h"
+#include "labs/grader/os/process.h"
 
 namespace kraftlab {
 namespace {

@@ -15,6 +15,7 @@
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/os/words.h"
 #include "labs/grader/story/calls.h"
+#include "labs/grader/story/describe.h"
 #include "labs/grader/story/run_document.h"
 #include "labs/grader/story/story.h"
 #include "labs/grader/verdict/check.h"

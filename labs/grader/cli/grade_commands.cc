@@ -17,7 +17,6 @@
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/run/cluster_run.h"
 #include "labs/grader/run/run.h"
-#include "labs/grader/run/run_kit.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/recorded_run.h"
 #include "labs/grader/verdict/rule.h"

@@ -8,8 +8,9 @@
 #include <random>
 
 #include "broker/base/text.h"
+#include "labs/grader/cluster/broker_process.h"
+#include "labs/grader/os/process.h"
 #include "labs/grader/os/text_file.h"
-#include "labs/grader/run/run_kit.h"
 
 namespace kraftlab {
 namespace {

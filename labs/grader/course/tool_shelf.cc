@@ -7,7 +7,6 @@
 #include <sstream>
 
 #include "labs/grader/os/text_file.h"
-#include "labs/grader/run/run_kit.h"
 
 namespace kraftlab {
 namespace {

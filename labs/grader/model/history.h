@@ -55,13 +55,4 @@ const Event* find_program(const History& history, int program, ProgramState::Is 
 Result<History> read_history(std::string_view evidence);
 Result<History> read_history(const std::vector<kafka::evidence::Entry>& entries);
 
-// One line for people: "frame 12  connection 3 (kcat)  Produce v9 -> ...".
-std::string describe(const Exchange& exchange);
-std::string describe(const Event& event);
-
-// The same exchange with both messages in full, as one line of JSON.
-std::string describe_json(const Exchange& exchange);
-std::string describe_json(const Deed& deed);
-std::string describe_json(const Event& event);
-
 }  // namespace kraftlab

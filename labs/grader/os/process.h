@@ -77,4 +77,9 @@ std::string last_lines(const std::filesystem::path& file);
 // It is never `except`: the kernel may offer the same port twice in a row.
 uint16_t free_port(uint16_t except = 0);
 
+// True when nobody listens there now.
+bool is_free(uint16_t port);
+
+bool on_path(const std::string& program);
+
 }  // namespace kraftlab

@@ -1,5 +1,7 @@
 #include "labs/grader/os/text_file.h"
 
+#include <fmt/format.h>
+
 #include <fstream>
 #include <sstream>
 
@@ -10,6 +12,17 @@ std::string read_file(const std::filesystem::path& path) {
   std::ostringstream text;
   text << in.rdbuf();
   return std::move(text).str();
+}
+
+Result<> write_run_file(const std::filesystem::path& path, std::string_view content, bool append) {
+  std::ofstream out(path, std::ios::binary | (append ? std::ios::app : std::ios::trunc));
+  out << content << std::flush;
+  if (!out) {
+    return kafka::fail(
+        kafka::ErrorCode::KafkaStorageError,
+        fmt::format("cannot write {}: is the disk full or the folder read-only?", path.string()));
+  }
+  return {};
 }
 
 }  // namespace kraftlab

@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "broker/config/config_table.h"
+#include "labs/grader/cluster/broker_process.h"
 #include "labs/grader/cluster/cluster.h"
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/run/crew.h"

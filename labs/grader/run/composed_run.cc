@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "broker/config/properties.h"
+#include "labs/grader/cluster/broker_process.h"
 #include "labs/grader/compose/compose_file.h"
 #include "labs/grader/compose/container.h"
 #include "labs/grader/os/text_file.h"

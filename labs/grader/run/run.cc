@@ -6,9 +6,11 @@
 
 #include <algorithm>
 
+#include "labs/grader/cluster/broker_process.h"
 #include "labs/grader/course/startable.h"
 #include "labs/grader/course/tool_shelf.h"
 #include "labs/grader/model/seal.h"
+#include "labs/grader/os/text_file.h"
 #include "labs/grader/run/calendar.h"
 #include "labs/grader/run/cluster_run.h"
 #include "labs/grader/run/composed_run.h"

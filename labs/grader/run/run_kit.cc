@@ -1,16 +1,9 @@
 #include "labs/grader/run/run_kit.h"
 
-#include <arpa/inet.h>
-#include <fmt/format.h>
-#include <netinet/in.h>
-#include <signal.h>
-#include <sys/socket.h>
-#include <unistd.h>
-
-#include <fstream>
-
 #include "broker/evidence/live.h"
+#include "labs/grader/cluster/broker_process.h"
 #include "labs/grader/course/tool_shelf.h"
+#include "labs/grader/os/text_file.h"
 
 namespace kraftlab {
 
@@ -32,30 +25,6 @@ std::string deed_now(const std::string& text) {
 }
 
 }  // namespace
-
-Result<> write_run_file(const fs::path& path, std::string_view content, bool append) {
-  std::ofstream out(path, std::ios::binary | (append ? std::ios::app : std::ios::trunc));
-  out << content << std::flush;
-  if (!out) {
-    return kafka::fail(
-        kafka::ErrorCode::KafkaStorageError,
-        fmt::format("cannot write {}: is the disk full or the folder read-only?", path.string()));
-  }
-  return {};
-}
-
-bool is_free(uint16_t port) {
-  const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(port);
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  const int yes = 1;  // connections that have ended (TIME_WAIT) hold no port, as for a broker
-  setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
-  const bool free = bind(fd, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0;
-  close(fd);
-  return free;
-}
 
 int64_t realtime_us() {
   return std::chrono::duration_cast<std::chrono::microseconds>(
@@ -88,47 +57,6 @@ Result<> add_live_deed(const fs::path& live, const std::string& text) {
 std::string tools_path(const fs::path& dist) {
   const char* path = std::getenv("PATH");
   return (dist / "bin").string() + ":" + (path != nullptr ? path : "/usr/bin:/bin");
-}
-
-Result<> format_storage(const fs::path& dist, const fs::path& properties,
-                        const std::string& cluster_id) {
-  const fs::path log = properties.parent_path() / "format.log";
-  // One word, because an id may begin with '-'.
-  const Command command{.arguments = {(dist / "bin/kafka-storage.sh").string(), "format",
-                                      "--cluster-id=" + cluster_id, "-c", properties.string()},
-                        .environment = {},
-                        .folder = {},
-                        .output = log};
-  auto process = TRY(Process::start(command));
-  if (!process.wait_until(steady_clock::now() + broker_start_max) || process.exit_code() != 0) {
-    return kafka::fail(kafka::ErrorCode::KafkaStorageError,
-                       "the broker could not format its data folder: " + last_lines(log));
-  }
-  return {};
-}
-
-Result<Process> launch_broker(const fs::path& dist, const fs::path& properties,
-                              const fs::path& log) {
-  TRY(write_run_file(log, ""));
-  return Process::start(
-      {.arguments = {(dist / "bin/kafka-server-start.sh").string(), properties.string()},
-       .environment = {},
-       .folder = {},
-       .output = log});
-}
-
-Result<> await_broker(Process& broker, const fs::path& log) {
-  if (wait_for_text(log, "Kafka Server started", broker, steady_clock::now() + broker_start_max)) {
-    return {};
-  }
-  return kafka::fail(kafka::ErrorCode::BrokerNotAvailable, last_lines(log));
-}
-
-Result<> stop_broker(Process& broker) {
-  broker.signal_group(SIGTERM);
-  return broker.wait_until(steady_clock::now() + broker_stop_max)
-             ? Result<>{}
-             : kafka::fail(kafka::ErrorCode::UnknownServerError, "the run's broker did not stop");
 }
 
 Result<> run_tools(const fs::path& dist, const fs::path& folder, const std::string& command) {

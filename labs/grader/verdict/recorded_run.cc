@@ -7,7 +7,6 @@
 #include "labs/grader/course/progress.h"
 #include "labs/grader/model/seal.h"
 #include "labs/grader/os/text_file.h"
-#include "labs/grader/run/run_kit.h"
 #include "labs/grader/verdict/rule.h"
 
 namespace kraftlab {

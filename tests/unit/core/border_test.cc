@@ -86,6 +86,24 @@ const std::vector<Room> rooms = {
     {"labs", {"protocol", "broker/base", "broker/config", "broker/core", "broker/evidence"}},
 };
 
+// Inside labs/, a folder includes only those before it. The labs themselves come after all of them:
+// they include no other lab, and only labs/registry.cc includes them.
+constexpr std::array<std::string_view, 15> lab_rooms = {
+    "labs/grader/os/",      "labs/grader/course/",  "labs/grader/model/",
+    "labs/grader/verdict/", "labs/grader/story/",   "labs/grader/language/",
+    "labs/grader/compose/", "labs/grader/cluster/", "labs/sandbox/",
+    "labs/grader/run/",     "labs/grader/cli/",     "labs/classroom/",
+    "labs/modernize/",      "labs/proxy/",          "labs/console/"};
+
+bool may_include_in_labs(std::string_view file, std::string_view included) {
+  const auto room = [](std::string_view path) {
+    return std::ranges::find_if(lab_rooms, [&](auto folder) { return path.starts_with(folder); });
+  };
+  const auto folder = [](std::string_view path) { return path.substr(0, path.rfind('/')); };
+  return file == "labs/registry.cc" || folder(file) == folder(included) ||
+         (room(included) != lab_rooms.end() && room(included) <= room(file));
+}
+
 struct Exception {
   std::string_view file;  // or the folder
   std::string_view include;
@@ -107,6 +125,9 @@ const Room* room_of(std::string_view path) {
 }
 
 bool may_include(std::string_view file, std::string_view included) {
+  if (file.starts_with("labs/") && included.starts_with("labs/")) {
+    return may_include_in_labs(file, included);
+  }
   const Room* from = room_of(file);
   const Room* to = room_of(included);
   if (from == nullptr || to == nullptr || from == to ||
@@ -137,6 +158,9 @@ TEST(Border, IncludesGoOneWay) {
   EXPECT_GT(includes, 2000u);
   EXPECT_FALSE(may_include("broker/core/log/log.cc", "broker/io/files.h"));
   EXPECT_FALSE(may_include("broker/io/server.cc", "broker/node/node.h"));
+  EXPECT_FALSE(may_include("labs/grader/model/history.cc", "labs/grader/run/run.h"));
+  EXPECT_FALSE(may_include("labs/grader/cli/main.cc", "labs/04_keys/rules.h"));
+  EXPECT_FALSE(may_include("labs/05_segments/rules.cc", "labs/04_keys/rules.h"));
 }
 
 TEST(Border, AnOffenceIsSeen) {

@@ -1,5 +1,6 @@
 // A history as JSON lines.
 #include "labs/grader/model/history.h"
+#include "labs/grader/story/describe.h"
 
 #include <gtest/gtest.h>
 
