@@ -130,6 +130,14 @@ def test_doctor_finds_this_machine_fit(tmp_path):
     assert done.returncode == 0, done.stdout
 
 
+def test_doctor_finds_python_from_a_folder_with_an_apostrophe(tmp_path):
+    (tmp_path / "learner's labs").symlink_to(ROOT)
+    environment = dict(environment_of(tmp_path), KRAFTLAB_ROOT=str(tmp_path / "learner's labs"))
+    done = subprocess.run([BUILD / "kraftlab", "doctor"], env=environment, text=True, capture_output=True, timeout=120)
+    assert "confluent-kafka, for solutions in Python" in done.stdout
+    assert "pip install confluent-kafka" not in done.stdout
+
+
 def test_watch_grades_again_on_saving(tmp_path, compiled):
     (tmp_path / "compiled").symlink_to(compiled)
     assert kraftlab(tmp_path, "start", "01").returncode == 0

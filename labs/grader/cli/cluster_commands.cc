@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include <array>
-#include <cstdio>
 #include <cstdlib>
 #include <nlohmann/json.hpp>
 #include <random>
@@ -17,6 +16,7 @@
 #include "labs/grader/cli/commands.h"
 #include "labs/grader/cluster/broker_process.h"
 #include "labs/grader/cluster/cluster.h"
+#include "labs/grader/os/process.h"
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/run/run_kit.h"
 
@@ -38,15 +38,17 @@ fs::path folder_of(const Places& places) {
 
 // " by nginx (pid 12)", or nothing when nobody can tell.
 std::string owner_of(const Places& places, uint16_t port) {
-  const std::string command = fmt::format("bash -c '. \"$0\"; who_listens \"$1\"' '{}' {}",
-                                          (places.labs() / "ports.sh").string(), port);
-  std::string said;
-  if (FILE* answer = popen(command.c_str(), "r")) {
-    std::array<char, 1024> buffer;
-    said.assign(buffer.data(), fread(buffer.data(), 1, buffer.size(), answer));
-    pclose(answer);
+  const auto answer =
+      output_of({.arguments = {"/usr/bin/env", "bash", "-c", R"(. "$0"; who_listens "$1")",
+                               (places.labs() / "ports.sh").string(), std::to_string(port)}},
+                steady_clock::now() + stop_patience);
+  std::istringstream lines(answer ? answer->text : "");
+  for (std::string line; std::getline(lines, line);) {
+    if (line.starts_with(" by ")) {  // bash may warn about the locale first
+      return line;
+    }
   }
-  return said.substr(0, said.find('\n'));
+  return "";
 }
 
 std::string new_cluster_id() {

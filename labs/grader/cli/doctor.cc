@@ -2,11 +2,11 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include <cstdlib>
-
 #include "labs/grader/cli/command_kit.h"
 #include "labs/grader/cli/commands.h"
 #include "labs/grader/os/process.h"
+
+#include <chrono>
 
 namespace kraftlab {
 namespace {
@@ -38,9 +38,9 @@ bool writable(const fs::path& folder) {
 
 bool python_has(const Places& places, const std::string& module) {
   const fs::path python = places.labs() / "runtime/bin/lab-python";
-  const std::string command =
-      fmt::format("'{}' -c 'import {}' >/dev/null 2>&1", python.string(), module);
-  return std::system(command.c_str()) == 0;
+  const auto ended = output_of({.arguments = {python.string(), "-c", "import " + module}},
+                               std::chrono::steady_clock::now() + std::chrono::minutes(1));
+  return ended && ended->exit_code == 0;
 }
 
 }  // namespace

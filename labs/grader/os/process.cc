@@ -7,6 +7,7 @@
 #include <poll.h>
 #include <signal.h>
 #include <sys/inotify.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
@@ -296,6 +297,19 @@ bool on_path(const std::string& program) {
     }
   }
   return false;
+}
+
+Result<ProgramOutput> output_of(Command command, Deadline deadline) {
+  const int memory = memfd_create("output", MFD_CLOEXEC);
+  command.output = fmt::format("/proc/self/fd/{}", memory);  // of -1, start() says what is wrong
+  const auto collect = [&]() -> Result<ProgramOutput> {
+    auto process = TRY(Process::start(command));
+    process.wait_until(deadline);
+    return ProgramOutput{process.exit_code(), read_file(command.output)};
+  };
+  auto ended = collect();
+  close(memory);
+  return ended;
 }
 
 }  // namespace kraftlab

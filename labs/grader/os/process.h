@@ -82,4 +82,12 @@ bool is_free(uint16_t port);
 
 bool on_path(const std::string& program);
 
+struct ProgramOutput {
+  int exit_code = -1;  // -1: it was killed at the deadline
+  std::string text;    // stdout and stderr
+};
+
+// Runs a program to its end, and collects what it prints instead of `command.output`.
+Result<ProgramOutput> output_of(Command command, Deadline deadline);
+
 }  // namespace kraftlab

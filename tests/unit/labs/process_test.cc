@@ -13,5 +13,14 @@ TEST(FreePort, IsNeverTheExceptedOne) {
   }
 }
 
+TEST(OutputOf, GivesArgumentsAsTheyAreAndCollectsBothStreams) {
+  const auto ended =
+      output_of({.arguments = {"/bin/sh", "-c", R"(echo "$0"; echo oops >&2; exit 3)", "it's $x"}},
+                std::chrono::steady_clock::now() + std::chrono::minutes(1));
+  ASSERT_TRUE(ended);
+  EXPECT_EQ(ended->text, "it's $x\noops\n");
+  EXPECT_EQ(ended->exit_code, 3);
+}
+
 }  // namespace
 }  // namespace kraftlab
