@@ -3,6 +3,8 @@
 #include <charconv>
 #include <cmath>
 
+#include "protocol/base64.h"
+
 namespace kafka::detail {
 namespace {
 
@@ -21,21 +23,6 @@ void append_escaped(std::string& text, std::string_view value) {
           {'\\', 'u', '0', '0', hex[static_cast<size_t>(c >> 4)], hex[static_cast<size_t>(c & 15)]};
     } else {
       text += c;
-    }
-  }
-}
-
-void append_base64(std::string& text, const Bytes& bytes) {
-  constexpr std::string_view alphabet =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  for (size_t i = 0; i < bytes.size(); i += 3) {
-    const size_t n = std::min<size_t>(3, bytes.size() - i);
-    uint32_t group = 0;
-    for (size_t j = 0; j < 3; ++j) {
-      group = group << 8 | (j < n ? bytes[i + j] : 0);
-    }
-    for (size_t j = 0; j < 4; ++j) {
-      text += j <= n ? alphabet[group >> (18 - 6 * j) & 63] : '=';
     }
   }
 }
@@ -91,7 +78,7 @@ void Printer::string(std::string_view value) {
 
 void Printer::bytes(const Bytes& value) {
   text_ += '"';
-  append_base64(text_, value);
+  text_ += to_base64(value);
   text_ += '"';
 }
 

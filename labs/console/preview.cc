@@ -5,11 +5,10 @@
 #include <algorithm>
 #include <array>
 
+#include "protocol/base64.h"
+
 namespace kraftlab::console {
 namespace {
-
-constexpr std::string_view base64_letters =
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
 // A text that was cut inside of a character, without that beginning.
 std::string_view without_torn_end(std::string_view text) {
@@ -33,45 +32,6 @@ bool contains(std::optional<kafka::BytesView> bytes, std::string_view text) {
 
 }  // namespace
 
-std::string base64_of(kafka::BytesView bytes) {
-  std::string out;
-  out.reserve((bytes.size() + 2) / 3 * 4);
-  for (size_t i = 0; i < bytes.size(); i += 3) {
-    const size_t left = std::min<size_t>(3, bytes.size() - i);
-    uint32_t group = static_cast<uint32_t>(bytes[i]) << 16;
-    group |= left > 1 ? static_cast<uint32_t>(bytes[i + 1]) << 8 : 0;
-    group |= left > 2 ? bytes[i + 2] : 0;
-    for (size_t letter = 0; letter < 4; ++letter) {
-      out += letter <= left ? base64_letters[group >> (18 - 6 * letter) & 63] : '=';
-    }
-  }
-  return out;
-}
-
-std::optional<std::string> bytes_of_base64(std::string_view text) {
-  if (text.size() % 4 != 0) {
-    return std::nullopt;
-  }
-  const size_t padding = text.ends_with("==") ? 2 : text.ends_with('=') ? 1 : 0;
-  std::string out;
-  uint32_t group = 0;
-  for (size_t i = 0; i < text.size(); ++i) {
-    const bool pads = i >= text.size() - padding;
-    const size_t value = pads ? 0 : base64_letters.find(text[i]);
-    if (value == std::string_view::npos) {
-      return std::nullopt;
-    }
-    group = group << 6 | static_cast<uint32_t>(value);
-    if (i % 4 == 3) {
-      out +=
-          {static_cast<char>(group >> 16), static_cast<char>(group >> 8), static_cast<char>(group)};
-      group = 0;
-    }
-  }
-  out.resize(out.size() - padding);
-  return out;
-}
-
 json preview_of(std::optional<kafka::BytesView> bytes, size_t most) {
   if (!bytes) {
     return nullptr;
@@ -85,7 +45,7 @@ json preview_of(std::optional<kafka::BytesView> bytes, size_t most) {
   if (kafka::is_utf8(text)) {
     preview["text"] = text;
   } else {
-    preview["base64"] = base64_of(front);
+    preview["base64"] = kafka::to_base64(front);
   }
   if (front.size() < bytes->size()) {
     preview["cut"] = true;
@@ -114,7 +74,7 @@ std::optional<std::string> bytes_in(const json& value, std::string_view what) {
     return value.get<std::string>();
   }
   if (value.is_object() && value.contains("base64") && value["base64"].is_string()) {
-    if (auto bytes = bytes_of_base64(value["base64"].get_ref<const std::string&>())) {
+    if (auto bytes = kafka::from_base64(value["base64"].get_ref<const std::string&>())) {
       return bytes;
     }
   }

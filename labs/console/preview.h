@@ -21,9 +21,6 @@ inline constexpr size_t preview_bytes = 1024;
 json preview_of(std::optional<kafka::BytesView> bytes, size_t most = preview_bytes);
 json preview_of(const kafka::RecordView& record, int32_t partition);
 
-std::string base64_of(kafka::BytesView bytes);
-std::optional<std::string> bytes_of_base64(std::string_view text);
-
 // "null", "text" and {"base64": "..."} in what a browser sends.
 std::optional<std::string> bytes_in(const json& value, std::string_view what);
 

@@ -10,6 +10,7 @@
 #include "broker/tools/client/kerberos.h"
 #include "broker/tools/common/console.h"
 #include "broker/tools/common/text.h"
+#include "protocol/base64.h"
 #include "protocol/record_batch.h"
 
 namespace kafka {
@@ -18,25 +19,6 @@ namespace {
 
 constexpr int64_t scram_iterations_min = 4096;
 constexpr int64_t scram_iterations_max = 1'000'000;
-
-uint8_t* writable(std::string& text) {
-  return reinterpret_cast<uint8_t*>(text.data());
-}
-
-std::string to_base64(std::string_view bytes) {
-  std::string text((bytes.size() + 2) / 3 * 4, '\0');
-  EVP_EncodeBlock(writable(text), bytes_of(bytes).data(), static_cast<int>(bytes.size()));
-  return text;
-}
-
-// Empty if the text is not base64.
-std::string from_base64(std::string_view text) {
-  std::string bytes(text.size(), '\0');
-  const int size =
-      EVP_DecodeBlock(writable(bytes), bytes_of(text).data(), static_cast<int>(text.size()));
-  bytes.resize(static_cast<size_t>(std::max<int64_t>(0, size - std::ranges::count(text, '='))));
-  return bytes;
-}
 
 std::string replace_all(std::string text, const char* pattern, const char* replacement) {
   RE2::GlobalReplace(&text, RE2(pattern, RE2::Latin1), replacement);
@@ -62,7 +44,7 @@ Result<> authenticate_scram(const SaslLogin& login, const SaslExchange& exchange
   const std::string first = fmt::format(
       "n={},r={}{}", user, nonce, login.option("tokenauth") == "true" ? ",tokenauth=true" : "");
   const std::string challenge = TRY(exchange("n,," + first));
-  const std::string salt = from_base64(scram_attribute(challenge, "s="));
+  const std::string salt = from_base64(scram_attribute(challenge, "s=")).value_or("");
   const auto iterations =
       parse_number(scram_attribute(challenge, "i="), scram_iterations_min, scram_iterations_max);
   if (!scram_attribute(challenge, "r=").starts_with(nonce) || salt.empty() || !iterations) {
@@ -79,9 +61,9 @@ Result<> authenticate_scram(const SaslLogin& login, const SaslExchange& exchange
   Bytes proof = hmac(kind, salted, "Client Key");
   const Bytes signature = hmac(kind, sha2(kind, proof), transcript);
   std::ranges::transform(proof, signature, proof.begin(), std::bit_xor<uint8_t>());
-  const std::string outcome = TRY(exchange(last + ",p=" + to_base64(text_of(proof))));
+  const std::string outcome = TRY(exchange(last + ",p=" + to_base64(proof)));
   const Bytes server_signature = hmac(kind, hmac(kind, salted, "Server Key"), transcript);
-  if (scram_attribute(outcome, "v=") != to_base64(text_of(server_signature))) {
+  if (scram_attribute(outcome, "v=") != to_base64(server_signature)) {
     return fail(ErrorCode::SaslAuthenticationFailed, "The broker's SCRAM signature is invalid.");
   }
   return {};
@@ -94,7 +76,7 @@ std::string json_text(const std::string& text) {
 }
 
 std::string to_base64url(std::string_view bytes) {
-  std::string text = to_base64(bytes);
+  std::string text = to_base64(bytes_of(bytes));
   std::erase(text, '=');
   std::ranges::replace(text, '+', '-');
   std::ranges::replace(text, '/', '_');

@@ -37,17 +37,6 @@ TEST(ConsolePreview, OtherBytesAreBase64) {
   EXPECT_EQ(preview("\xff\x01\x02\x03", 3), (json{{"base64", "/wEC"}, {"size", 4}, {"cut", true}}));
 }
 
-TEST(ConsolePreview, Base64ReadsWhatItWrites) {
-  const std::string all("\x00\xff\x10\x80 text", 9);
-  for (size_t size = 0; size <= all.size(); ++size) {
-    const std::string bytes = all.substr(0, size);
-    EXPECT_EQ(bytes_of_base64(base64_of(kafka::bytes_of(bytes))), bytes) << size;
-  }
-  for (const char* text : {"a", "ab=", "a=b=", "====", "ab c", "ab\n="}) {
-    EXPECT_EQ(bytes_of_base64(text), std::nullopt) << text;
-  }
-}
-
 TEST(ConsolePreview, ARecordToWriteHasNullTextOrBytes) {
   EXPECT_EQ(bytes_in(nullptr, "key"), std::nullopt);
   EXPECT_EQ(bytes_in("", "key"), "");
