@@ -61,7 +61,8 @@ struct History {
 // A deed in the words of today: evidence of earlier versions says "revive 1" for "restart 1".
 std::string todays_words(const std::string& deed);
 
-// Leaves out what the grader wrote about the run (Type::Run, Type::End): labs/grader/model/history.h adds it.
+// Leaves out what the grader wrote about the run (Type::Run, Type::End):
+// labs/grader/model/history.h adds it.
 Result<History> history_of(const std::vector<Entry>& entries);
 
 // The body of an exchange as a message; an Error when the bytes are not one.

@@ -97,8 +97,8 @@ struct GroupMember {
   bool operator==(const GroupMember&) const = default;
 };
 
-// Why a group rebalanced. What: "joined", "left" and others of broker/core/group/classic/group.h; in consumer
-// groups also "resubscribed", and "topics" for topics that changed.
+// Why a group rebalanced. What: "joined", "left" and others of broker/core/group/classic/group.h;
+// in consumer groups also "resubscribed", and "topics" for topics that changed.
 struct GroupCause {
   std::string what;
   std::string member;

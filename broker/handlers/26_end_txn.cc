@@ -1,6 +1,6 @@
 // EndTxn: commits or aborts a transaction. The answer leaves when the decision is stored. The markers
-// follow (node/coordinators/transaction_markers.h); until they are written, the next transaction is told
-// CONCURRENT_TRANSACTIONS.
+// follow (node/coordinators/transaction_markers.h); until they are written, the next transaction is
+// told CONCURRENT_TRANSACTIONS.
 //
 //   v2  PRODUCER_FENCED    v3  flexible    v4  TRANSACTION_ABORTABLE
 //   v5  the epoch grows with each transaction, and the answer says it; the producer gets a new id when

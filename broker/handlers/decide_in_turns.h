@@ -2,7 +2,8 @@
 //
 // The controller decides a list at once: against one state, with one batch of records. For hundreds
 // of thousands of entries, all other clients would wait. So the handler first looks at a long list
-// in turns (node/scheduling/turns.h). Most entries are refused or change nothing, and get their answer there.
+// in turns (node/scheduling/turns.h). Most entries are refused or change nothing, and get their
+// answer there.
 // The others are decided together at the end. If they need more than one batch, the whole request
 // is refused, as in Apache Kafka.
 //

@@ -78,8 +78,8 @@ class Server : public ConnectionOwner {
   void reply(uint64_t connection_id, uint64_t sequence, Writer&& response);
   void reply_nothing(uint64_t connection_id, uint64_t sequence);
   void close(uint64_t connection_id, std::string_view reason);
-  // For a request that takes more than one event (node/scheduling/turns.h): its connection's next frames wait.
-  // look_after() closes the connection if the client has left meanwhile.
+  // For a request that takes more than one event (node/scheduling/turns.h): its connection's next
+  // frames wait. look_after() closes the connection if the client has left meanwhile.
   void hold(uint64_t connection_id);
   void release(uint64_t connection_id);
   void look_after(uint64_t connection_id);

@@ -1,6 +1,6 @@
 // Lab 06, the rules: a topic that forgets after a week, and one that keeps the last record of each
-// customer. The lab moves the broker's clock (labs/grader/run/calendar.h), so the run sees days 1, 4, 7
-// and 9.
+// customer. The lab moves the broker's clock (labs/grader/run/calendar.h), so the run sees days 1,
+// 4, 7 and 9.
 //
 // The note they teach: labs/06_retention/README.md.
 #include "labs/06_retention/rules.h"

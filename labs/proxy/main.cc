@@ -1,6 +1,6 @@
 // kraftlab-proxy: a recording proxy before Apache Kafka, in the foreground, until a signal.
 //
-//   before one broker, with planned faults    ./lab grade --engine kafka starts it (labs/grader/run/engine.h)
+//   before one broker, with planned faults    ./lab grade --engine kafka (grader/run/engine.h)
 //   before a whole cluster, for the console   ./lab tap starts it (tap.h)
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>

@@ -18,7 +18,8 @@
 // watermark. Apache Kafka's CoordinatorRuntime applies records before they are committed, and goes
 // back to a snapshot if they are lost.
 //
-// Pure: node/coordinators/coordinator_driver.h appends, sends and keeps the time. Thread: the core thread.
+// Pure: node/coordinators/coordinator_driver.h appends, sends and keeps the time. Thread: the core
+// thread.
 // Note: notes/coordinators.md
 #pragma once
 

@@ -28,9 +28,9 @@
 //    retry of an older batch as out of order (ProducerStateManager, ProducerStateEntry).
 //
 // A producer expires when the timestamp of its last batch is producer.id.expiration.ms old. It is
-// forgotten at the next check (node/storage/producer_expiry.h), and only then: a backfill's batches are that
-// old when they arrive, and their retries must still be recognized. Above producers_max the longest
-// idle producers are forgotten first (Apache Kafka has no such limit).
+// forgotten at the next check (node/storage/producer_expiry.h), and only then: a backfill's batches
+// are that old when they arrive, and their retries must still be recognized. Above producers_max
+// the longest idle producers are forgotten first (Apache Kafka has no such limit).
 #pragma once
 
 #include <array>

@@ -9,8 +9,8 @@
 //   connection_creation_rate   new connections of an address             closed after a while
 //
 // A client that has to wait is told so (throttle_time_ms), and the broker does not read from its
-// connection until the time is over (KIP-219; node/clients/client_throttle.h). Each broker enforces the limit by
-// itself: a client that writes to three brokers may write three times as much.
+// connection until the time is over (KIP-219; node/clients/client_throttle.h). Each broker enforces
+// the limit by itself: a client that writes to three brokers may write three times as much.
 //
 // A kind of quota that is not set is not measured. Pure: the caller passes the time.
 // Note: notes/quotas.md

@@ -10,7 +10,8 @@
 //   - the copy is a prefix of the original, with the same log start, and
 //   - next() returns the next records, and append() appends them.
 //
-// Pure. node/storage/directory_moves.h decides who reads and when; node/storage/storage_moves.cc names the files.
+// Pure. node/storage/directory_moves.h decides who reads and when; node/storage/storage_moves.cc
+// names the files.
 #pragma once
 
 #include <cstdint>

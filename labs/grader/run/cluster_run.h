@@ -1,5 +1,5 @@
-// Runs on a cluster of their own (labs/grader/cluster/cluster.h). The learner's folder may hold, besides
-// the program:
+// Runs on a cluster of their own (labs/grader/cluster/cluster.h). The learner's folder may hold,
+// besides the program:
 //
 //   cluster.properties   settings for all nodes, NAME=VALUE a line
 //   answers.txt          predictions, NAME=VALUE a line; they go into the evidence as they are

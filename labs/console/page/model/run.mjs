@@ -1,6 +1,6 @@
-// Run: a recording, read. In goes the document of labs/grader/story/run_document.h; out come the steps,
-// the beats, and the state at any moment. Pure: no browser, no clock. Long lists are walked with
-// forEach: in code that runs once, for...of makes an object for each element.
+// Run: a recording, read. In goes the document of labs/grader/story/run_document.h; out come the
+// steps, the beats, and the state at any moment. Pure: no browser, no clock. Long lists are walked
+// with forEach: in code that runs once, for...of makes an object for each element.
 import { beatsOf } from './beats.mjs';
 import { Cast, controllersOf, livesOf, livesOfNodes } from './cast.mjs';
 import { Steps } from './steps.mjs';

@@ -1,4 +1,5 @@
-// Unpack: the packed entries of a run (labs/grader/story/packer.h) become the objects that the model reads.
+// Unpack: the packed entries of a run (labs/grader/story/packer.h) become the objects that the
+// model reads.
 // An exchange that `is_brief` has little of its messages, and what messages.mjs would read in them.
 import { placeOf } from './messages.mjs';
 
