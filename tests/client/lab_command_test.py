@@ -13,8 +13,8 @@ import tomllib
 import pytest
 
 from client import labs_test
-from client.labs_test import (BUILD, LABS, ROOT, environment_of, kraftlab, languages_of,
-                              skip_without)
+from client.labs_test import BUILD, LABS, ROOT, kraftlab, languages_of, skip_without
+from kit.learner import environment_of
 
 compiled = labs_test.compiled
 

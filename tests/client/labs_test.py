@@ -23,6 +23,7 @@ import pytest
 
 from kit import postgres
 from kit.fixed_ports import fixed_ports
+from kit.learner import environment_of
 
 ROOT = pathlib.Path(os.environ["KRAFTLAB_ROOT"])
 BUILD = pathlib.Path(os.environ["KRAFTLAB_BUILD"])
@@ -67,11 +68,6 @@ def why_no_sandbox():
 def skip_without_sandbox():
     if why_no_sandbox():
         pytest.skip(why_no_sandbox())
-
-
-def environment_of(state):
-    return dict(os.environ, KRAFTLAB_STATE=str(state), KRAFTLAB_DIST=str(DIST),
-                KRAFTLAB_WORK=str(state / "work"), LAB_PYTHON=sys.executable)
 
 
 def kraftlab(state, *arguments, timeout=180):

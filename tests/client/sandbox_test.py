@@ -11,7 +11,8 @@ import subprocess
 
 import pytest
 
-from client.labs_test import BUILD, ROOT, environment_of, kraftlab, why_no_sandbox
+from client.labs_test import BUILD, ROOT, kraftlab, why_no_sandbox
+from kit.learner import environment_of
 
 needs_sandbox = pytest.mark.skipif(bool(why_no_sandbox()), reason=why_no_sandbox())
 GIVES_UP = "kafka-topics.sh --bootstrap-server $BOOTSTRAP --list\n"  # it reaches the broker, and no more

@@ -10,6 +10,7 @@ import pytest
 
 from client import labs_test
 from client.labs_test import grade
+from kit.learner import environment_of
 
 compiled = labs_test.compiled
 
@@ -306,5 +307,5 @@ def test_a_port_that_somebody_else_has_is_no_fault_of_the_compose_file(tmp_path)
         done = subprocess.run(
             [labs_test.BUILD / "kraftlab", "grade", "03", "--solution",
              str(labs_test.ROOT / "labs/03_listeners/author/reference_cpp")],
-            env=labs_test.environment_of(tmp_path), text=True, capture_output=True)
+            env=environment_of(tmp_path), text=True, capture_output=True)
     assert done.returncode == 2 and "port 9093 is already in use" in done.stdout, done

@@ -6,8 +6,9 @@ import subprocess
 
 import pytest
 
-from client.labs_test import BUILD, DIST, ROOT, environment_of
+from client.labs_test import BUILD, DIST, ROOT
 from kit import nodes
+from kit.learner import environment_of
 
 
 @pytest.fixture

@@ -10,7 +10,8 @@ import tomllib
 import pytest
 from playwright.sync_api import expect
 
-from real_console import LABS as PROGRAM, RealConsole, environment_of, grade
+from kit.learner import environment_of
+from real_console import LABS as PROGRAM, RealConsole, grade
 
 FOLDER = pathlib.Path(os.environ["KRAFTLAB_ROOT"]) / "labs"
 LABS = sorted(toml.parent for toml in FOLDER.glob("[0-9]*/lab.toml"))

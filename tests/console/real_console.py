@@ -11,9 +11,9 @@ import json
 import os
 import pathlib
 import subprocess
-import sys
 
 from kit import nodes
+from kit.learner import environment_of
 
 PAGE = ["--page", os.environ["KRAFTLAB_PAGE"]] if os.environ.get("KRAFTLAB_PAGE") else []
 LABS = pathlib.Path(os.environ["KRAFTLAB_BUILD"]) / "kraftlab"
@@ -36,11 +36,6 @@ class RealConsole:
         self.process.terminate()
         self.process.wait()
         self.process.stdout.close()
-
-
-def environment_of(folder):
-    return dict(os.environ, KRAFTLAB_STATE=str(folder), KRAFTLAB_DIST=str(nodes.dist()),
-                KRAFTLAB_WORK=str(folder / "work"), LAB_PYTHON=sys.executable)
 
 
 def lab_command(folder, *words):

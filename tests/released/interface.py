@@ -7,11 +7,11 @@ import json
 import os
 import re
 import subprocess
-import sys
 from pathlib import Path
 
 from kit import nodes
 from kit.consoles import Console
+from kit.learner import environment_of
 
 FLAG = re.compile(r"(?<![\w-])--[a-z][\w.-]*\w")
 ROUTES = [
@@ -44,13 +44,11 @@ class Checkout:
         self.root = Path(os.environ["KRAFTLAB_ROOT"])
         self.program = Path(os.environ["KRAFTLAB_BUILD"]) / "kraftlab"
         self.state = state
-        self.variables = {"KRAFTLAB_STATE": str(state), "KRAFTLAB_WORK": str(state / "work"), "LC_ALL": "C"}
-        self.variables["LAB_PYTHON"] = sys.executable
+        self.environment = environment_of(state) | {"LC_ALL": "C"}
 
     def run(self, *command):
-        environment = os.environ | self.variables
         return subprocess.run(
-            command, env=environment, text=True, errors="replace", capture_output=True, stdin=subprocess.DEVNULL
+            command, env=self.environment, text=True, errors="replace", capture_output=True, stdin=subprocess.DEVNULL
         )
 
     def lab(self, *words):
@@ -58,7 +56,7 @@ class Checkout:
 
     def console(self, bootstrap, *options):
         return Console(
-            "--state", self.state, "--labs", self.program, *options, bootstrap=bootstrap, environment=self.variables
+            "--state", self.state, "--labs", self.program, *options, bootstrap=bootstrap, environment=self.environment
         )
 
 
