@@ -7,11 +7,11 @@ import pathlib
 import subprocess
 
 import confluent_kafka
-import kafka
 import pytest
 from confluent_kafka.admin import AdminClient, NewTopic
 
 from kit import clusters, nodes
+from kit.members import kafka_python_member
 
 BUILD = pathlib.Path(os.environ["KRAFTLAB_BUILD"])
 
@@ -86,8 +86,7 @@ def test_a_rebalance_and_all_records_are_in_the_recordings(tapped):
     first = confluent_kafka.Consumer({**settings, "bootstrap.servers": tap.bootstrap, "client.id": "packer-1"})
     first.subscribe(["orders"])
     clusters.wait_until(lambda: first.poll(0.1) and len(first.assignment()) == 6, "the first member", 60)
-    second = kafka.KafkaConsumer("orders", group_id="packers", auto_offset_reset="earliest",
-                                 client_id="packer-2", bootstrap_servers=tap.bootstrap)
+    second = kafka_python_member(tap.bootstrap, "orders", group_id="packers", client_id="packer-2")
     clusters.wait_until(lambda: [first.poll(0.05), second.poll(50)] and second.assignment()
                         and len(first.assignment()) + len(second.assignment()) == 6, "a rebalance", 60)
     second.close()
