@@ -108,14 +108,17 @@ def test_a_rebalance_and_all_records_are_in_the_recordings(tapped):
 def test_a_java_client_stays_on_the_tap_as_well(tapped):
     _, tap = tapped
     producer = confluent_kafka.Producer({"bootstrap.servers": tap.bootstrap, "client.id": "cafe"})
+    ends = {}
     for number in range(12):
-        producer.produce("orders", f"cup {number}", partition=number % 6)
+        producer.produce("orders", f"cup {number}", partition=number % 6,
+                         on_delivery=lambda _, record: ends.update({record.partition(): record.offset() + 1}))
     assert producer.flush(60) == 0
+    count = sum(ends.values())  # the whole topic: a part of it may come from one broker alone
     read = nodes.run(nodes.java(
         "org.apache.kafka.tools.consumer.ConsoleConsumer", "--bootstrap-server", tap.bootstrap,
-        "--topic", "orders", "--from-beginning", "--max-messages", 12, "--timeout-ms", 60_000,
+        "--topic", "orders", "--from-beginning", "--max-messages", count, "--timeout-ms", 60_000,
         "--command-property", "client.id=java-reader"), check=True)
-    assert len(read.stdout.splitlines()) == 12
+    assert len(read.stdout.splitlines()) == count >= 12
     fetched = [node for node, said in tap.exchanges().items()
                if any(e["client_id"] == "java-reader" and e["api"] == "Fetch" for e in said)]
     assert len(fetched) == 3
