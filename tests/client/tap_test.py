@@ -12,6 +12,7 @@ from confluent_kafka.admin import AdminClient, NewTopic
 
 from kit import clusters, nodes
 from kit.members import kafka_python_member
+from kit.traffic import metadata
 
 BUILD = pathlib.Path(os.environ["KRAFTLAB_BUILD"])
 
@@ -60,6 +61,8 @@ def tapped(request, tmp_path_factory):
     folder = tmp_path_factory.mktemp("tapped")
     parts = {node: clusters.combined(request.param) for node in (1, 2, 3)}
     with clusters.Cluster(folder, parts, properties={"group.initial.rebalance.delay.ms": "0"}) as cluster:
+        clusters.wait_until(lambda: all(len(metadata(node.bootstrap).brokers) == 3 for node in cluster.brokers),
+                            "each broker knows the others", 60)
         with Tap(folder, cluster[2].bootstrap) as tap:
             topic = NewTopic("orders", num_partitions=6, replication_factor=1)
             admin = AdminClient({"bootstrap.servers": tap.bootstrap})  # its futures end with it
