@@ -124,7 +124,8 @@ def test_a_consumer_whose_terminal_is_closed_leaves_its_group(node, admin):
                "--group", "readers", "--from-beginning"]
     consumer = subprocess.Popen(command, stdin=terminal, stdout=terminal, stderr=terminal, preexec_fn=take_terminal)
     os.close(terminal)
-    assert os.read(server, 5) == b"one\r\n"
+    with open(server, "rb", closefd=False) as screen:  # a terminal passes a line and its end on separately
+        assert screen.read(5) == b"one\r\n"
     assert members(admin, "readers") == 1
     os.close(server)
     assert consumer.wait(20) in (0, 128 + signal.SIGHUP)  # 0: it saw first that nobody takes its output
