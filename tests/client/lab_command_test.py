@@ -176,7 +176,8 @@ def test_watch_goes_on_after_a_reset(tmp_path):
 
 
 def test_watch_sees_what_was_saved_while_it_graded(tmp_path):
-    run = started(tmp_path, "#!/bin/sh\necho begun\nsleep 2\n")
+    may_end = tmp_path / "may-end"
+    run = started(tmp_path, f"#!/bin/sh\necho begun\nuntil [ -e {may_end} ]; do sleep 0.05; done\n")
     reference = (ROOT / "labs/01_first_message/author/reference_console/run").read_text()
     with subprocess.Popen([BUILD / "kraftlab", "watch", "01"], env=environment_of(tmp_path),
                           stdout=subprocess.PIPE, text=True) as watch:
@@ -186,6 +187,7 @@ def test_watch_sees_what_was_saved_while_it_graded(tmp_path):
             saved.write_text(reference)
             saved.chmod(0o755)
             saved.rename(run)
+            may_end.touch()
             seen = lines_until(watch.stdout, "Watching")
             assert [line[:4] for line in seen if line[:4] in ("PASS", "FAIL")] == ["FAIL", "PASS"]
         finally:
