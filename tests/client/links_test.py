@@ -9,6 +9,7 @@ import sys
 import pytest
 
 from kit import nodes
+from kit.clusters import wait_until
 
 LINKS = pathlib.Path(os.environ["KRAFTLAB_BUILD"]) / "kraftlab-links"
 
@@ -148,11 +149,7 @@ def test_a_dead_node_refuses(network):
     assert network.dial(1, 2) == "ok"
     network.nodes[2].kill()
     assert network.say(1, 2) in ("heard 0", "ConnectionResetError", "BrokenPipeError")
-    for _ in range(1000):
-        answer = network.dial(1, 2)
-        if answer == "ConnectionRefusedError":
-            break
-    assert answer == "ConnectionRefusedError"
+    wait_until(lambda: network.dial(1, 2) == "ConnectionRefusedError", "the link of the dead node refuses")
     network.start(2)
     assert network.dial(1, 2) == "ok"
     assert network.say(1, 2) == "heard 5"
