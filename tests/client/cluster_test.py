@@ -113,6 +113,7 @@ class Stream:
 
 def test_watch_tells_leaders_and_the_quorum_as_they_change(whole):
     whole.tool("kafka-topics.sh", "--create", "--topic", "a-watched", "--replica-assignment", "1:2:3")
+    whole.until(lambda: "a-watched" in metadata(f"127.0.0.1:{whole.port}").topics, "node 1 knows the topic")
     command = [os.path.join(os.environ["KRAFTLAB_ROOT"], "lab"), "cluster", "watch"]
     with subprocess.Popen(command, env=whole.environment, stdout=subprocess.PIPE, text=True) as watch:
         try:
@@ -132,7 +133,7 @@ def test_a_leader_that_is_killed_is_replaced(whole):
     victim = whole.leaders("killed")[0]
     whole.lab("kill", victim)
     stream.send(100)
-    assert victim not in whole.leaders("killed")
+    whole.until(lambda: victim not in whole.leaders("killed"), "other leaders")
     whole.lab("restart", victim)
     whole.until(lambda: whole.in_sync("killed", 3), "three replicas in sync")
     assert sorted(stream.read()) == sorted(stream.sent)
