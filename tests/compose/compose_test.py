@@ -288,7 +288,8 @@ def test_two_brokers_of_which_either_dies(engine, cluster):
         stream.send(200)
         assert sorted(receive(bootstrap, "orders", len(stream.sent))) == sorted(stream.sent)
         engine.docker("start", victim)
-        await_in_sync(engine, other, "orders", 2, 5)
+        for topic in ("orders", "__consumer_offsets"):  # the next reader needs its group's coordinator, too
+            await_in_sync(engine, other, topic, 2, 5)
     stream.send(200)
     assert sorted(receive(bootstrap, "orders", len(stream.sent))) == sorted(stream.sent)
     for name in ("kafka1", "kafka2"):  # health checks and clients that came all arrived
