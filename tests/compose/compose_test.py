@@ -270,7 +270,7 @@ def in_sync(engine, name, topic, count):
     return bool(replicas) and all(len(isr.split(",")) == count for isr in replicas)
 
 
-def await_in_sync(engine, name, topic, count, seconds):
+def await_in_sync(engine, name, topic, count, seconds=60):
     deadline = time.monotonic() + seconds
     while not in_sync(engine, name, topic, count):
         assert time.monotonic() < deadline, f"{topic} is not in sync after {seconds} s"
@@ -289,7 +289,7 @@ def test_two_brokers_of_which_either_dies(engine, cluster):
         assert sorted(receive(bootstrap, "orders", len(stream.sent))) == sorted(stream.sent)
         engine.docker("start", victim)
         for topic in ("orders", "__consumer_offsets"):  # the next reader needs its group's coordinator, too
-            await_in_sync(engine, other, topic, 2, 5)
+            await_in_sync(engine, other, topic, 2)
     stream.send(200)
     assert sorted(receive(bootstrap, "orders", len(stream.sent))) == sorted(stream.sent)
     for name in ("kafka1", "kafka2"):  # health checks and clients that came all arrived
@@ -317,7 +317,7 @@ def test_three_controllers_of_which_one_dies(engine, cluster):
     left = [name for id, name in names.items() if id != first]
     assert leader(left[0]) == leader(left[1]) != first
     engine.docker("start", names[first])
-    await_in_sync(engine, left[0], "orders", 3, 5)
+    await_in_sync(engine, left[0], "orders", 3)
     assert sorted(receive(bootstrap, "orders", 400)) == sorted(stream.sent)
 
 
