@@ -80,7 +80,9 @@ def test_record_links_to_the_request_that_wrote_it(console):
     console.answers["/api/live/history"]["entries"] = made.entries
     console.open("/#w=orders/0/1")
     expect(console.page.locator(".beat.here")).to_contain_text("stored at 0–1")
-    console.open("/runs")
+    console.answers["/api/runs"] = {"labs": [], "runs": []}
+    with console.page.expect_response("**/api/runs"):
+        console.open("/runs")
     console.open("/#w=orders/0/99")
     expect(console.page.get_by_role("alert")).to_contain_text(
         "The recording does not have the request that wrote offset 99 of orders")
