@@ -94,6 +94,17 @@ def test_message_that_comes_appears_at_the_top(console):
     expect(row_of(console.page, 1)).to_contain_text("second")
 
 
+def test_search_box_keeps_its_text_when_a_message_comes(console):
+    records = [(None, "first")]
+    Topic("orders", [records]).serve(console)
+    console.open("/t/orders")
+    expect(row_of(console.page, 0)).to_be_visible()
+    console.page.get_by_role("searchbox").fill("app")
+    records.append((None, "second"))
+    expect(row_of(console.page, 1)).to_contain_text("second")
+    expect(console.page.get_by_role("searchbox")).to_have_value("app")
+
+
 def test_markup_stays_text(console):
     Topic("orders", [[(MARKUP, MARKUP, {"headers": [
         {"key": MARKUP, "value": {"text": MARKUP, "size": 40}}]})]]).serve(console)

@@ -139,7 +139,8 @@ export default class TopicPlace {
       h('form', { onsubmit: goTo('time') }, h('label', null, 'time ',
         h('input', { name: 'time', type: 'datetime-local', step: 1 }))),
       h('form', { onsubmit: goTo('find') }, h('input', {
-        type: 'search', name: 'find', value: this.find, placeholder: 'text, or $.customer.id = 7',
+        type: 'search', name: 'find', placeholder: 'text, or $.customer.id = 7',
+        value: this.typed ?? this.find, oninput: ({ target }) => { this.typed = target.value; },
         'aria-label': 'Find messages by text or by a JSON path', size: 26 })),
       h('label', { title: 'What a consumer with isolation.level=read_committed gets' },
         h('input', { type: 'checkbox', checked: committed, onchange: () => this.app.go(
