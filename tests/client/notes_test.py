@@ -43,7 +43,8 @@ def commands_of(note):
 
 NOTES = {note.stem: commands_of(note) for note in sorted((ROOT / "notes").glob("*.md"))}
 NOTES = {name: commands for name, commands in NOTES.items() if commands}
-AGAINST_THE_CLOCK = {"rebalance", "retention"}  # they show what holds for only a few seconds
+# They show what holds for only a few seconds.
+AGAINST_THE_CLOCK = {"compaction", "high_watermark", "isr", "rebalance", "retention"}
 assert AGAINST_THE_CLOCK < NOTES.keys(), 'no commands were found under "## See it"'
 
 
@@ -102,8 +103,12 @@ def skip_without_tools(commands):
             pytest.skip(f"{tool} is not installed")
 
 
-@pytest.mark.parametrize("name", [pytest.param(name, marks=[pytest.mark.timing] if name in AGAINST_THE_CLOCK else [])
-                                  for name, typed in NOTES.items() if not needs_cluster(typed)])
+def notes(on_a_cluster):
+    return [pytest.param(name, marks=[pytest.mark.timing] if name in AGAINST_THE_CLOCK else [])
+            for name, commands in NOTES.items() if needs_cluster(commands) == on_a_cluster]
+
+
+@pytest.mark.parametrize("name", notes(on_a_cluster=False))
 def test_a_note_shows_what_one_broker_does(name, tmp_path):
     skip_without_tools(NOTES[name])
     with nodes.Kraftlab(tmp_path / "broker", {"log.retention.check.interval.ms": 500,
@@ -115,7 +120,7 @@ def test_a_note_shows_what_one_broker_does(name, tmp_path):
         compare(name, NOTES[name], typed(NOTES[name], environment, folder))
 
 
-@pytest.mark.parametrize("name", [name for name, typed in NOTES.items() if needs_cluster(typed)])
+@pytest.mark.parametrize("name", notes(on_a_cluster=True))
 def test_a_note_shows_what_three_nodes_do(name, tmp_path):
     skip_without_tools(NOTES[name])
     port = nodes.free_block(3)
