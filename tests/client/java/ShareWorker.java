@@ -1,5 +1,6 @@
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
@@ -20,11 +21,12 @@ public class ShareWorker {
             "share.acknowledgement.mode", "explicit", "max.poll.records", 20, "share.acquire.mode", "record_limit"),
         new StringDeserializer(), new StringDeserializer());
     consumer.subscribe(List.of(arguments[2]));
+    var released = new HashSet<List<Long>>();  // not by delivery count: a restart may lose the first delivery
     while (true) {
       var accepted = new ArrayList<long[]>();
       for (var record : consumer.poll(Duration.ofSeconds(1))) {
         System.out.println("got " + record.partition() + " " + record.offset());
-        boolean fails = record.offset() % 10 == 0 && record.deliveryCount().orElseThrow() == 1;
+        boolean fails = record.offset() % 10 == 0 && released.add(List.of((long) record.partition(), record.offset()));
         consumer.acknowledge(record, fails ? AcknowledgeType.RELEASE : AcknowledgeType.ACCEPT);
         if (!fails) {
           accepted.add(new long[] {record.partition(), record.offset()});
