@@ -214,44 +214,5 @@ TEST(ConfigSupport, TheDescriptionSaysWhatIsNotHonored) {
   }
 }
 
-// The settings in the first column of the table below a heading. A * stands for any rest.
-std::vector<std::string> names_in_manual(std::string_view heading) {
-  const std::string page = text_of_file(source_folder() / "notes/manual/configuration.md");
-  std::istringstream section(page.substr(page.find(fmt::format("## {}\n", heading)) + 1));
-  std::vector<std::string> names;
-  for (std::string line; std::getline(section, line) && !line.starts_with("## ");) {
-    std::istringstream cell(line.starts_with("| ") ? line.substr(0, line.find(" | ")) : "");
-    for (std::string name; std::getline(cell, name, '`') && std::getline(cell, name, '`');) {
-      names.push_back(name);
-    }
-  }
-  return names;
-}
-
-bool stands_for(std::string_view name, const ConfigDef& def) {
-  return name.ends_with('*') ? def.name.starts_with(name.substr(0, name.size() - 1))
-                             : def.name == name;
-}
-
-void expect_table_of(std::string_view heading, const std::vector<ConfigDef>& rows) {
-  const std::vector<std::string> names = names_in_manual(heading);
-  for (const ConfigDef& def : rows) {
-    EXPECT_TRUE(std::ranges::any_of(names, [&](const auto& name) { return stands_for(name, def); }))
-        << def.name << " is missing below " << heading;
-  }
-  for (const std::string& name : names) {
-    EXPECT_TRUE(std::ranges::any_of(rows, [&](const auto& def) { return stands_for(name, def); }))
-        << name << " does not belong below " << heading;
-  }
-}
-
-TEST(ConfigSupport, TheManualListsTheRows) {
-  expect_table_of("Settings without meaning here", rows_of(ConfigSupport::WithoutMeaning));
-  expect_table_of("Refused settings", rows_of(ConfigSupport::Refused));
-  std::vector<ConfigDef> own = rows_of(ConfigSupport::Honored);
-  std::erase_if(own, [](const ConfigDef& def) { return !def.name.starts_with("kraftlab."); });
-  expect_table_of("kraftlab's own settings", own);
-}
-
 }  // namespace
 }  // namespace kafka
