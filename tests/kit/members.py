@@ -13,6 +13,9 @@ UUID = re.compile(r"[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}
                   r"(?<![\w+/-])[\w+/-]{22}(?![\w+/-])")
 # Groups of the consumer protocol are configured at the broker.
 CLASSIC = {"session.timeout.ms": 6000, "heartbeat.interval.ms": 200}
+COORDINATOR_NOT_READY = (confluent_kafka.KafkaError.COORDINATOR_LOAD_IN_PROGRESS,
+                         confluent_kafka.KafkaError.COORDINATOR_NOT_AVAILABLE,
+                         confluent_kafka.KafkaError.NOT_COORDINATOR)
 
 
 def create(node, topic, partitions):
@@ -52,10 +55,20 @@ class Member:
             if message is None:
                 continue
             if not message.error():
-                self.consumer.commit(message, asynchronous=False)
+                wait_for(lambda: self.commit(message), "a coordinator that takes the commit")
                 self.got.append(message.value().decode())  # a test that has seen it may kill the broker
             elif message.error().code() == confluent_kafka.KafkaError._FATAL:
                 self.fatal = message.error().str()
+
+    def commit(self, message):
+        """False while the coordinator moves or loads: librdkafka gives up on that after a few tries."""
+        try:
+            self.consumer.commit(message, asynchronous=False)
+        except confluent_kafka.KafkaException as refused:
+            if refused.args[0].code() not in COORDINATOR_NOT_READY:
+                raise
+            return False
+        return True
 
     def close(self):
         self.closing.set()
