@@ -21,6 +21,7 @@ COORDINATOR_NOT_READY = (confluent_kafka.KafkaError.COORDINATOR_LOAD_IN_PROGRESS
 def create(node, topic, partitions):
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
     admin.create_topics([NewTopic(topic, partitions, 1)])[topic].result(30)
+    wait_for(lambda: topic in admin.list_topics(timeout=30).topics, f"the broker knows {topic}")
 
 
 def fill(node, topic, partitions, per_partition):
