@@ -11,7 +11,7 @@ pytest.importorskip("kafka.protocol.schemas", reason="needs kafka-python 3")
 from kit import nodes  # noqa: E402
 from kit.clusters import wait_until  # noqa: E402
 from kit.heartbeats import RawMember, coordinator_of, heartbeat  # noqa: E402
-from kit.members import create, group_interval  # noqa: E402
+from kit.members import catch_up, create, group_interval  # noqa: E402
 
 
 class Scene:
@@ -117,6 +117,7 @@ def test_the_same_answers(play, shared_node, apache_kafka):
         scene = Scene(node)
         create(node, scene.topic, 2)
         group_interval(node, scene.group, 0)  # a new assignment at once
+        catch_up(node)
         play(scene)
         told.append(scene.lines)
     assert differences(*told) == []
@@ -135,6 +136,7 @@ def test_the_feature_can_be_turned_off(java_tools, tmp_path):
                     done = tool("kafka-features", "--bootstrap-server", node.bootstrap, change,
                                 "--feature", f"group.version={version}")
                     scene.lines.append((change, done[:2]))
+                    catch_up(node)
                 scene.ask(f"joins with version {version}", rebalance_ms=1000, topics=["t"], owned={})
             told.append(scene.lines)
     assert differences(*told) == []
