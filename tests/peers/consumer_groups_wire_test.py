@@ -13,6 +13,21 @@ from kit.clusters import wait_until  # noqa: E402
 from kit.heartbeats import RawMember, coordinator_of, heartbeat  # noqa: E402
 from kit.members import catch_up, create, group_interval  # noqa: E402
 
+# Raw members send no heartbeats while a test looks at their groups.
+LONG_SESSIONS = {"group.consumer.session.timeout.ms": "600000", "group.consumer.max.session.timeout.ms": "600000"}
+
+
+@pytest.fixture(scope="module")
+def shared_node(tmp_path_factory):
+    with nodes.Kraftlab(tmp_path_factory.mktemp("kraftlab"), LONG_SESSIONS) as started:
+        yield started
+
+
+@pytest.fixture(scope="module")
+def apache_kafka(kafka_libs, tmp_path_factory):
+    with nodes.ApacheKafka(tmp_path_factory.mktemp("kafka"), LONG_SESSIONS) as started:
+        yield started
+
 
 class Scene:
     """A node, and what it answered."""

@@ -17,7 +17,8 @@ OFFSETS = "__consumer_offsets"
 PROPERTIES = {"offsets.topic.num.partitions": "1", "group.consumer.heartbeat.interval.ms": "500",
               "group.consumer.min.heartbeat.interval.ms": "500", "broker.session.timeout.ms": "6000",
               "group.streams.initial.rebalance.delay.ms": "0", "group.streams.assignment.interval.ms": "0",
-              "group.streams.num.standby.replicas": "1", "group.streams.session.timeout.ms": "60000"}
+              "group.streams.num.standby.replicas": "1", "group.streams.session.timeout.ms": "600000",
+              "group.streams.max.session.timeout.ms": "600000"}
 
 
 def coordinator(cluster):
