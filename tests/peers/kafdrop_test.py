@@ -74,7 +74,8 @@ def in_sync(cluster):
 def told(kind, folder, classes):
     """{state: what Kafdrop would show}"""
     shown = {}
-    properties = {"broker.session.timeout.ms": "3000", "offsets.topic.num.partitions": "2"}
+    properties = {"broker.session.timeout.ms": "3000", "broker.heartbeat.interval.ms": "300",
+                  "offsets.topic.num.partitions": "2"}
     with Cluster(folder, {1: controller(kind), 2: broker(kind), 3: broker(kind)}, properties=properties) as cluster:
         fill(cluster.bootstrap)
         wait_until(lambda: in_sync(cluster), "all in sync")
