@@ -11,6 +11,7 @@ from confluent_kafka.admin import AdminClient, NewTopic
 from kit import nodes
 from kit.clusters import Cluster, broker, controller, wait_until
 from kit.nodes import ApacheKafka, Kraftlab
+from kit.producers import GROUP_KEY, RawProducer
 from kit.traffic import QUIET, metadata
 
 ASSIGNMENT = {"orders": [[2, 3], [3, 2]], "audit": [[2], [3]]}
@@ -46,7 +47,14 @@ def classes(kafka_libs, tmp_path_factory):
     return folder
 
 
-def fill(bootstrap):
+def await_coordinator(cluster):
+    """librdkafka gives up a commit after a few tries while the coordinator loads."""
+    found = RawProducer(cluster[2]).ask("FindCoordinator", 6, KeyType=GROUP_KEY, CoordinatorKeys=[GROUP])
+    RawProducer(cluster[found["Coordinators"][0]["NodeId"]]).ask("OffsetFetch", 7, GroupId=GROUP, Topics=[])
+
+
+def fill(cluster):
+    bootstrap = cluster.bootstrap
     admin = AdminClient({"bootstrap.servers": bootstrap, **QUIET})
     topics = [NewTopic(name, len(placed), replica_assignment=placed,
                        config={"retention.ms": "7200000"} if name == "orders" else {})
@@ -57,6 +65,7 @@ def fill(bootstrap):
     for number in range(100):
         producer.produce("orders", str(number).encode(), partition=number % len(ASSIGNMENT["orders"]))
     assert producer.flush(30) == 0
+    await_coordinator(cluster)
     consumer = Consumer({"bootstrap.servers": bootstrap, "group.id": GROUP, **QUIET})
     consumer.commit(offsets=[TopicPartition("orders", partition, 7 * partition) for partition in (0, 1)],
                     asynchronous=False)
@@ -64,7 +73,9 @@ def fill(bootstrap):
 
 
 def partitions(cluster):
-    return [p for topic in metadata(cluster.bootstrap).topics.values() for p in topic.partitions.values()]
+    """As each broker sees them: Kafdrop asks any."""
+    return [p for node in cluster.brokers for topic in metadata(node.bootstrap).topics.values()
+            for p in topic.partitions.values()]
 
 
 def in_sync(cluster):
@@ -77,7 +88,7 @@ def told(kind, folder, classes):
     properties = {"broker.session.timeout.ms": "3000", "broker.heartbeat.interval.ms": "300",
                   "offsets.topic.num.partitions": "2"}
     with Cluster(folder, {1: controller(kind), 2: broker(kind), 3: broker(kind)}, properties=properties) as cluster:
-        fill(cluster.bootstrap)
+        fill(cluster)
         wait_until(lambda: in_sync(cluster), "all in sync")
         kafdrop = Kafdrop(classes, cluster.bootstrap)
         shown["whole"] = kafdrop.ask()
