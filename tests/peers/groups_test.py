@@ -108,7 +108,7 @@ def test_a_member_that_vanishes_is_replaced_after_its_session(either):
 def test_kafka_python_members_share(either):
     create(either, "t", 4)
     fill(either, "t", 4, 5)
-    done = threading.Event()
+    done, committed = threading.Event(), threading.Barrier(2)
     got, held = [collections.Counter(), collections.Counter()], [0, 0]
 
     # Each in a thread of its own, so that a member that joins waits for no other. And each poll may
@@ -117,11 +117,12 @@ def test_kafka_python_members_share(either):
     def consume(i):
         consumer = kafka_python_member(either.bootstrap, "t", group_id="g", heartbeat_interval_ms=300,
                                        enable_auto_commit=False)
-        while not done.is_set():
+        while not done.is_set() or any(consumer.position(p) != 5 for p in consumer.assignment()):
             for records in consumer.poll(3000).values():
                 got[i].update(r.value for r in records)
             held[i] = len(consumer.assignment())
         consumer.commit()
+        committed.wait(60)  # a member that leaves starts a rebalance, in which the other cannot commit
         consumer.close()
 
     members = [threading.Thread(target=consume, args=(i,), daemon=True) for i in range(2)]
