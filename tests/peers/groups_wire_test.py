@@ -19,6 +19,7 @@ from kafka.protocol.consumer import group, offsets  # noqa: F401,E402
 from kafka.protocol.metadata import FindCoordinatorRequest, MetadataRequest  # noqa: E402
 from kit import nodes  # noqa: E402
 
+from kit.clusters import wait_until  # noqa: E402
 from kit.wire import Wire  # noqa: E402
 
 UUID = re.compile(r"[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}")
@@ -346,6 +347,8 @@ def describing_and_listing(scene):
     scene.main.ask(scene.commit_request(topic, {0: 1}, name="simple"), 9)
     scene.stable_member(name="stable")
     scene.main.ask(scene.join_request(name="pending"), 9)
+    pending = groups.DescribeGroupsRequest(groups=[scene.group("pending")])
+    wait_until(lambda: scene.main.ask(pending, 5).groups[0].group_state != "Dead", "the new group is committed")
     for version in range(0, 7):
         for name in ("simple", "stable", "pending", "none"):
             scene.ask(name, groups.DescribeGroupsRequest(
