@@ -11,6 +11,7 @@ import time
 import pytest
 
 from kit import nodes
+from kit.clusters import wait_until
 
 STANDALONE = ["--standalone"]
 QUORUMS = {"static": [], "standalone": STANDALONE}
@@ -198,7 +199,8 @@ def test_transactions_that_apache_kafka_left(relay):
     relay.tool("kafka-producer-perf-test", "--topic", "txn", "--num-records", "500", "--record-size", "20",
                "--throughput", "-1", "--transactional-id", "t1", "--transaction-duration-ms", "50")
     read = ["-C", "-t", "txn", "-o", "beginning", "-e", "-f", "%o %s\n"]
-    expected = kcat(relay.node, *read)
+    expected = wait_until(lambda: (text := kcat(relay.node, *read)).count("\n") >= 500 and text,
+                          "the marker of the last transaction is written")
     assert len(expected.splitlines()) == 500
     relay.leave("clean")
     relay.take(nodes.Kraftlab)
