@@ -13,6 +13,7 @@ import confluent_kafka
 import pytest
 
 from kit import nodes
+from kit.producers import RawProducer
 
 RECORD = re.compile(r"^\| offset: (\d+) \w+: (-?\d+) keySize: (-?\d+) valueSize: (-?\d+)")
 BATCH = re.compile(r"^baseOffset: (\d+) lastOffset: (\d+) .*isvalid: true")
@@ -102,6 +103,7 @@ def recovery_point(data, topic):
 def test_our_log_reads_what_apache_kafka_wrote(java_tools, dump, log_files, tmp_path):
     properties = {"log.segment.bytes": "1048576", "num.partitions": "1"}
     with nodes.ApacheKafka(tmp_path / "kafka", properties) as kafka:
+        RawProducer(kafka).create("orders")
         for codec in ("none", "zstd", "lz4", "snappy", "gzip"):
             produce(java_tools, kafka, "orders", codec, 600)
         kafka.kill()
