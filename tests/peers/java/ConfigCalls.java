@@ -37,7 +37,6 @@ public class ConfigCalls {
   static final ObjectMapper JSON = new ObjectMapper();
   static Admin admin;
   static String address;
-  static int markers = 0;
 
   public static void main(String[] args) throws Exception {
     address = args[0];
@@ -124,6 +123,9 @@ public class ConfigCalls {
     admin.incrementalAlterConfigs(Map.of(resource, ops), options).all().get();
     System.out.println("  done");
     settle();
+    if (resource.type() == ConfigResource.Type.BROKER) {
+      settle();  // a batch is visible before the broker's own settings follow it
+    }
   }
 
   static void replace(String resource, String values) throws Exception {
@@ -143,10 +145,11 @@ public class ConfigCalls {
 
   static void settle() throws Exception {
     ConfigResource marker = new ConfigResource(ConfigResource.Type.CLIENT_METRICS, "marker");
-    String value = String.valueOf(1000 + ++markers);
+    // Not the value that an earlier run left: that one is visible at once.
+    Config seen = admin.describeConfigs(List.of(marker)).all().get().get(marker);
+    String value = String.valueOf(Integer.parseInt(seen.get("interval.ms").value()) + 1);
     AlterConfigOp set = new AlterConfigOp(new ConfigEntry("interval.ms", value), OpType.SET);
     admin.incrementalAlterConfigs(Map.of(marker, List.of(set))).all().get();
-    Config seen;
     do {
       seen = admin.describeConfigs(List.of(marker)).all().get().get(marker);
     } while (!seen.get("interval.ms").value().equals(value));
