@@ -23,10 +23,12 @@ from typing import NamedTuple
 import pytest
 
 from kit import nodes
+from kit.catching_up import catch_up
 from kit.java_tools import MAIN, Ended
 
 CASES = pathlib.Path(__file__).parent / "tools/cases.txt"
 MARKS = "?~#!wk"
+CHANGES = {"--create", "--alter", "--delete", "--execute"}
 # Names of one length, so that columns have one width. (tools, broker)
 COLUMNS = {("java", "kafka"): "jak", ("ours", "kafka"): "ouk",
            ("java", "kraftlab"): "jar", ("ours", "kraftlab"): "our"}
@@ -133,6 +135,8 @@ def run_sequence(run, node, cases, name, folder):
         line = line.replace("@C", node.bootstrap_controller).replace("@D", str(folder))
         tool, *arguments = shlex.split(line)
         ended = run(tool, *arguments, stdin=case.stdin)
+        if node.name == "kafka" and ended.code == 0 and CHANGES.intersection(arguments):
+            catch_up(node)
         same, began = 1, time.monotonic()
         while "!" in case.marks and (same < 3 or time.monotonic() < began + 0.7):
             before, ended = ended, run(tool, *arguments, stdin=case.stdin)
