@@ -89,7 +89,8 @@ def options_for(ports, keys, tmp_path):
 def test_produce_consume_and_list(options_for, name):
     options = (*options_for(ACCEPTED[name]), "--topic", name)
     line = name * 10000 + "\n"  # several TLS records
-    check("kafka-console-producer", *options, "--request-timeout-ms", 30000, stdin=line)
+    patience = ("--request-timeout-ms", 30000, "--message-send-max-retries", 100)  # while the broker creates the log
+    check("kafka-console-producer", *options, *patience, stdin=line)
     limits = ("--max-messages", 1, "--timeout-ms", 60000)
     assert check("kafka-console-consumer", *options, "--from-beginning", *limits) == line
     assert check("kafka-topics", *options, "--list") == name + "\n"
