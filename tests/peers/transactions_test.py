@@ -37,18 +37,20 @@ def java_hash(text):
     return abs(value - (1 << 32) if value >> 31 else value)
 
 
-def committed(cluster):
-    """Everything in the topic, as a reader of committed records sees it."""
+def committed(cluster, at_least):
+    """Everything in the topic, as a reader of committed records sees it. A commit is acknowledged before its
+    markers are written, so a partition may seem to end early."""
     consumer = Consumer({"bootstrap.servers": cluster.bootstrap, "group.id": "reader", **QUIET,
                          "isolation.level": "read_committed", "enable.partition.eof": True})
     consumer.assign([TopicPartition("ledger", p, 0) for p in range(PARTITIONS)])
     values, ended = [], set()
-    while len(ended) < PARTITIONS:
+    while len(ended) < PARTITIONS or len(values) < at_least:
         message = consumer.poll(60)
-        assert message is not None, f"partitions {ended} were read, the others do not end"
+        assert message is not None, f"{len(values)} of {at_least} records were read; partitions {ended} have ended"
         if message.error():
             ended.add(message.partition())
         else:
+            ended.discard(message.partition())
             values.append(message.value().decode())
     consumer.close()
     return values
@@ -67,7 +69,7 @@ def test_old_clients_commit_on_both(cluster):
                 expected += [value] if commits else []
             (producer.commit_transaction if commits else producer.abort_transaction)(60)
     assert coordinators(cluster) == {2, 3}
-    assert sorted(committed(cluster)) == sorted(expected)
+    assert sorted(committed(cluster, len(expected))) == sorted(expected)
 
 
 def test_new_clients_commit_on_both(cluster):
@@ -78,4 +80,4 @@ def test_new_clients_commit_on_both(cluster):
                         "--transactional-id", transactional_id, "--transaction-duration-ms", "20"))
         assert "200 records sent" in done.stdout, done.stdout + done.stderr
     assert coordinators(cluster) == {2, 3}
-    assert len(committed(cluster)) == 200 * len(IDS)
+    assert len(committed(cluster, 200 * len(IDS))) == 200 * len(IDS)
