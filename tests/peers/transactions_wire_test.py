@@ -10,7 +10,8 @@ from kit.nodes import ApacheKafka, Kraftlab
 from kit.wire import Wire
 
 FIND_COORDINATOR, INIT_PRODUCER_ID, LIST_TRANSACTIONS = 10, 22, 66
-NOT_YET = (14, 15, 16, 51)  # the coordinator loads or has no topic yet; the last step is not over
+LOADING = 14
+NOT_YET = (LOADING, 15, 16, 51)  # the coordinator loads or has no topic yet; the last step is not over
 IN_DEVELOPMENT = {"unstable.api.versions.enable": "true", "transaction.two.phase.commit.enable": "true"}
 PATTERNS = (None, "", "orders-.", "orders", ".*s", "(?i)ORDERS-1", "pay|orders-1", r"\d", r"\p{L}+", "(", r"(a)\1", "(?=a)",
             "a{2000}")
@@ -40,8 +41,12 @@ def init_producer(wire, transactional_id, timeout_ms=60_000, two_phase=False, ke
 
 
 def listed(wire, pattern):
-    """The error, and the ids that match."""
-    answer = wire.ask_bytes(LIST_TRANSACTIONS, 2, b"\1\1" + struct.pack(">q", -1) + text(pattern) + b"\0")
+    """The error, and the ids that match, once every partition of the coordinator is loaded."""
+    def loaded():
+        answer = wire.ask_bytes(LIST_TRANSACTIONS, 2, b"\1\1" + struct.pack(">q", -1) + text(pattern) + b"\0")
+        return struct.unpack_from(">ih", answer)[1] != LOADING and answer
+
+    answer = wait_until(loaded, "the coordinator has loaded", timeout=60)
     _, error, unknown_states, count = struct.unpack_from(">ihBB", answer)
     ids, rest = [], answer[8:]
     for _ in range(count - 1):
