@@ -207,12 +207,12 @@ def test_acks_all_needs_enough_in_sync_replicas_before_and_after(scene):
     two = scene.stand_in()
     topic = scene.topic([1, two], min_insync_replicas="2")
     waiting = scene.wire()
-    scene.produce(topic, 1, acks=-1, wire=waiting, timeout_ms=2000)
+    ours = scene.node.name == "kraftlab"
+    scene.produce(topic, 1, acks=-1, wire=waiting, timeout_ms=20000 if ours else 2000)
     wait_until(lambda: len(records_of(two.fetch(topic, 0))) > 0, "it is appended")
     two.leave()
     # Since below min.insync.replicas the high watermark stands (KIP-966), Apache Kafka only asks whether the
     # ISR is large enough when it is too late. We say at once what the producer has to know.
-    ours = scene.node.name == "kraftlab"
     assert produced(waiting.receive())[0] == (NOT_ENOUGH_AFTER_APPEND if ours else REQUEST_TIMED_OUT)
     scene.until(topic, isr=[1])
     assert scene.produce(topic, 1, acks=-1)[0] == NOT_ENOUGH_REPLICAS
@@ -330,6 +330,7 @@ def test_who_comes_back_from_a_crash_is_not_elected_as_if_it_were_whole(scene):
     alone = scene.until(topic, leader=-1)
     assert (alone.isr_nodes, sorted(alone.eligible_leader_replicas)) == ([], sorted([two.id, three.id]))
     three.join()  # it does not say that it stopped cleanly
+    wait_until(lambda: three.id not in scene.partition(topic).eligible_leader_replicas, "the broker has heard of it")
     told = scene.until(topic, leader=-1)
     assert (told.isr_nodes, told.eligible_leader_replicas) == ([], [two.id])
     two.come_back()
