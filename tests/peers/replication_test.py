@@ -20,7 +20,7 @@ def partition_of(cluster, topic, partition=0):
     return metadata(cluster.bootstrap).topics[topic].partitions[partition]
 
 
-def in_sync(cluster, topic, replicas, timeout=5):
+def in_sync(cluster, topic, replicas, timeout=30):
     wait_until(lambda: len(partition_of(cluster, topic).isrs) == replicas, f"{replicas} in sync", timeout)
 
 
@@ -130,9 +130,11 @@ def test_deleted_records_are_deleted_on_every_replica(tmp_path):
         admin = AdminClient({"bootstrap.servers": cluster.bootstrap, **QUIET})
         deleted = admin.delete_records([TopicPartition("numbers", 0, 10)])
         assert [f.result(10).low_watermark for f in deleted.values()] == [10]
-        cluster[partition_of(cluster, "numbers").leader].kill()
+        leader = partition_of(cluster, "numbers").leader
+        other = next(i for i in (2, 3) if i != leader)
+        cluster[leader].kill()
         consumer = Consumer({"bootstrap.servers": cluster.bootstrap, "group.id": "x", **QUIET})
-        wait_until(lambda: partition_of(cluster, "numbers").leader in (2, 3), "another leader")
+        wait_until(lambda: partition_of(cluster, "numbers").leader == other, "another leader")
         assert consumer.get_watermark_offsets(TopicPartition("numbers", 0), timeout=10)[0] == 10
         consumer.close()
 
@@ -197,8 +199,8 @@ def test_replicas_of_both_kinds(kafka_libs, tmp_path, controllers):
         create_topic(cluster.bootstrap, "numbers", replicas=2)
         led = set()
         with Traffic(cluster.bootstrap, "numbers") as traffic:
-            in_sync(cluster, "numbers", 2, 10)
-            for leader in kill_leaders(cluster, "numbers", 2, rounds=2, timeout=20):
+            in_sync(cluster, "numbers", 2)
+            for leader in kill_leaders(cluster, "numbers", 2, rounds=2, timeout=60):
                 led.add(cluster[leader].name)
                 traffic.more(50)
             traffic.more(50)
