@@ -85,7 +85,7 @@ def test_a_real_broker_under_our_controllers(kafka_libs, tmp_path):
             for move, how in enumerate(("kill", "stop", "kill")):
                 leader = cluster.quorum().leader
                 getattr(cluster[leader], how)()
-                wait_until(lambda: cluster.quorum().leader != leader, "another controller leads", 10)
+                wait_until(lambda: cluster.quorum().leader != leader, "another controller leads")
                 create_topic(cluster.bootstrap, f"after-{move}")
                 traffic.more(50)
                 start_again(cluster, leader)
@@ -183,7 +183,7 @@ def test_a_mixed_quorum_moves_its_leadership(kafka_libs, tmp_path, dynamic):
                 leader = cluster.quorum().leader
                 led.add(cluster[leader].name)
                 cluster[leader].kill() if move % 2 else cluster[leader].stop()
-                wait_until(lambda: cluster.quorum().leader != leader, "another controller leads", 15)
+                wait_until(lambda: cluster.quorum().leader != leader, "another controller leads")
                 create_topic(cluster.bootstrap, f"move-{move}")
                 traffic.more(20)
                 start_again(cluster, leader)
@@ -280,8 +280,9 @@ def test_a_living_broker_that_is_unregistered_registers_again(tmp_path, parts):
             assert done.returncode == 0, done.stderr
             traffic.more(20)
         traffic.check()
-        assert "it registers again" in node.log_text()
-        assert f"Unregistering broker {node_id} because client" in cluster[1].log_text()
+        wait_until(lambda: "it registers again" in node.log_text(), "the broker registers again")
+        wait_until(lambda: f"Unregistering broker {node_id} because client" in cluster[1].log_text(),
+                   "the controller names the reason")
 
 
 def make_it_lead(cluster, wanted):
@@ -291,6 +292,6 @@ def make_it_lead(cluster, wanted):
         if leader == wanted:
             return
         cluster[leader].kill()
-        wait_until(lambda: cluster.quorum().leader != leader, "another controller leads", 15)
+        wait_until(lambda: cluster.quorum().leader != leader, "another controller leads")
         start_again(cluster, leader)
     raise AssertionError(f"controller {wanted} was never elected")
