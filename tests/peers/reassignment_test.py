@@ -40,6 +40,12 @@ def partition_of(cluster, topic):
     return metadata(cluster.bootstrap).topics[topic].partitions[0]
 
 
+def on_every_broker(cluster, holds, what):
+    """Each broker learns of a change by itself, and a client asks any of them."""
+    for node in cluster.brokers:
+        wait_until(lambda: holds(metadata(node.bootstrap).topics), what)
+
+
 class Reassignment:
     """What kafka-reassign-partitions is told about partition 0 of a topic."""
 
@@ -58,6 +64,7 @@ class Reassignment:
 
 def test_a_partition_moves_under_traffic(tools, cluster, tmp_path):
     create_topic(cluster.bootstrap, "numbers", replicas=2, min_insync_replicas="1")
+    on_every_broker(cluster, lambda topics: "numbers" in topics, "the topic is known")
     before = partition_of(cluster, "numbers").replicas
     new = next(i for i in (2, 3, 4) if i not in before)
     moved = [new, before[1]]
@@ -67,6 +74,7 @@ def test_a_partition_moves_under_traffic(tools, cluster, tmp_path):
         assert "Successfully started partition reassignment for numbers-0" in reassignment.tell("--execute")
         wait_until(reassignment.verified, "the partition has moved")
         traffic.more(100)
+        on_every_broker(cluster, lambda topics: topics["numbers"].partitions[0].replicas == moved, "the move is known")
         found = partition_of(cluster, "numbers")
         assert (found.replicas, sorted(found.isrs)) == (moved, sorted(moved))
         wait_until(lambda: not (pathlib.Path(cluster[before[0]].data) / "numbers-0").exists(), "the old copy is gone")
@@ -105,6 +113,7 @@ def verify_replicas(cluster, topic):
 @pytest.mark.parametrize("tools", ["java", pytest.param("ours", marks=pytest.mark.long)], indirect=True)
 def test_a_throttle_slows_a_move_down_and_is_taken_away(tools, cluster, tmp_path):
     create_topic(cluster.bootstrap, "heavy")
+    on_every_broker(cluster, lambda topics: "heavy" in topics, "the topic is known")
     producer = Producer({"bootstrap.servers": cluster.bootstrap, **QUIET})
     for _ in range(40):
         producer.produce("heavy", bytes(100_000), partition=0)
@@ -123,6 +132,6 @@ def test_a_throttle_slows_a_move_down_and_is_taken_away(tools, cluster, tmp_path
     verified = reassignment.tell("--verify")
     assert "Clearing broker-level throttles on brokers" in verified, verified
     assert "Clearing topic-level throttles on topic heavy" in verified, verified
-    configs = tools.check("kafka-configs", "--bootstrap-server", cluster.bootstrap, "--describe",
-                               "--entity-type", "topics", "--entity-name", "heavy")
-    assert "throttled" not in configs, configs
+    describe = ["kafka-configs", "--bootstrap-server", cluster.bootstrap, "--describe",
+                "--entity-type", "topics", "--entity-name", "heavy"]
+    wait_until(lambda: "throttled" not in tools.check(*describe), "the topic's throttles are gone")
