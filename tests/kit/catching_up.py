@@ -2,6 +2,8 @@
 
 import contextlib
 
+from confluent_kafka.admin import AlterConfigOpType
+from kafka.protocol.admin import DescribeConfigsRequest, IncrementalAlterConfigsRequest
 from kafka.protocol.metadata import ApiVersionsRequest
 
 from kit.clusters import describe_quorum, wait_until
@@ -39,3 +41,25 @@ def serves_all(wire):
     ]
     answer = ask(wire, "ListOffsets", 7, ReplicaId=-1, Topics=topics)
     return all(one["ErrorCode"] != NOT_LEADER_OR_FOLLOWER for topic in answer["Topics"] for one in topic["Partitions"])
+
+
+def await_applied(node):
+    """Like catch_up, for settings and coordinators; it leaves a subscription behind that tools would list.
+
+    Apache Kafka shows a batch of metadata before it hands it to its logs, settings and coordinators. It is done
+    with that once it shows a later batch: so a marker is written and awaited twice."""
+    wire, key = Wire(node), "interval.ms"
+    marker = {"resource_type": 16, "resource_name": "caught-up"}  # a subscription to no client metrics
+
+    def shown():
+        asked = DescribeConfigsRequest.DescribeConfigsResource(**marker, configuration_keys=[key])
+        request = DescribeConfigsRequest(resources=[asked], include_synonyms=False, include_documentation=False)
+        return int(wire.ask(request, 4).results[0].configs[0].value)
+
+    for _ in range(2):
+        value, resource = shown() + 1, IncrementalAlterConfigsRequest.AlterConfigsResource
+        change = resource.AlterableConfig(name=key, config_operation=AlterConfigOpType.SET.value, value=str(value))
+        request = IncrementalAlterConfigsRequest(resources=[resource(**marker, configs=[change])], validate_only=False)
+        assert wire.ask(request, 1).responses[0].error_code == 0
+        wait_until(lambda value=value: shown() == value, "the broker shows the marker", PATIENCE_S)
+    wire.close()

@@ -8,9 +8,6 @@ import time
 import confluent_kafka
 import kafka
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic
-from kafka.protocol.admin import DescribeConfigsRequest, IncrementalAlterConfigsRequest
-
-from kit.wire import Wire
 
 UUID = re.compile(r"[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}|"
                   r"(?<![\w+/-])[\w+/-]{22}(?![\w+/-])")
@@ -119,28 +116,6 @@ def group_interval(node, group, interval_ms):
                         incremental_operation=AlterConfigOpType.SET)
     resource = ConfigResource(ConfigResource.Type.GROUP, group, incremental_configs=[entry])
     admin.incremental_alter_configs([resource])[resource].result(30)
-
-
-def catch_up(node):
-    """Waits until the broker has applied all that the controller has acknowledged so far.
-
-    Apache Kafka shows a batch of metadata before it hands it to its logs, settings and coordinators. It is done
-    with that once it shows a later batch: so a marker is written and awaited twice."""
-    wire, key = Wire(node), "interval.ms"
-    marker = {"resource_type": 16, "resource_name": "caught-up"}  # a subscription to no client metrics
-
-    def shown():
-        asked = DescribeConfigsRequest.DescribeConfigsResource(**marker, configuration_keys=[key])
-        request = DescribeConfigsRequest(resources=[asked], include_synonyms=False, include_documentation=False)
-        return int(wire.ask(request, 4).results[0].configs[0].value)
-
-    for _ in range(2):
-        value, resource = shown() + 1, IncrementalAlterConfigsRequest.AlterConfigsResource
-        change = resource.AlterableConfig(name=key, config_operation=AlterConfigOpType.SET.value, value=str(value))
-        request = IncrementalAlterConfigsRequest(resources=[resource(**marker, configs=[change])], validate_only=False)
-        assert wire.ask(request, 1).responses[0].error_code == 0
-        wait_for(lambda: shown() == value, "the broker shows the marker")
-    wire.close()
 
 
 def kafka_python_member(bootstrap, topic, **options):

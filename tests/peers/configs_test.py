@@ -11,7 +11,7 @@ import re
 import pytest
 
 from kit import nodes
-from kit.members import catch_up
+from kit.catching_up import await_applied
 
 CALLS = pathlib.Path(__file__).parent / "java" / "ConfigCalls.java"
 
@@ -364,7 +364,7 @@ def test_what_differs_does_so_as_intended(both, call, answer, reason):
 def run_tool(java_tools, tool, node, *arguments):
     ended = java_tools.run(tool, "--bootstrap-server", node.bootstrap, *arguments)
     if "--alter" in arguments:
-        catch_up(node)
+        await_applied(node)
     text = re.sub(r"TopicId: \S+", "TopicId: id", ended.out)
     return ended.code, sorted(normal_line(line, node) for line in text.splitlines())
 

@@ -9,9 +9,10 @@ import pytest
 pytest.importorskip("kafka.protocol.schemas", reason="needs kafka-python 3")
 
 from kit import nodes  # noqa: E402
+from kit.catching_up import await_applied  # noqa: E402
 from kit.clusters import wait_until  # noqa: E402
 from kit.heartbeats import RawMember, coordinator_of, heartbeat  # noqa: E402
-from kit.members import catch_up, create, group_interval  # noqa: E402
+from kit.members import create, group_interval  # noqa: E402
 
 # Raw members send no heartbeats while a test looks at their groups.
 LONG_SESSIONS = {"group.consumer.session.timeout.ms": "600000", "group.consumer.max.session.timeout.ms": "600000"}
@@ -132,7 +133,7 @@ def test_the_same_answers(play, shared_node, apache_kafka):
         scene = Scene(node)
         create(node, scene.topic, 2)
         group_interval(node, scene.group, 0)  # a new assignment at once
-        catch_up(node)
+        await_applied(node)
         play(scene)
         told.append(scene.lines)
     assert differences(*told) == []
@@ -151,7 +152,7 @@ def test_the_feature_can_be_turned_off(java_tools, tmp_path):
                     done = tool("kafka-features", "--bootstrap-server", node.bootstrap, change,
                                 "--feature", f"group.version={version}")
                     scene.lines.append((change, done[:2]))
-                    catch_up(node)
+                    await_applied(node)
                 scene.ask(f"joins with version {version}", rebalance_ms=1000, topics=["t"], owned={})
             told.append(scene.lines)
     assert differences(*told) == []
