@@ -15,6 +15,7 @@ BROKER = {
     "transaction.state.log.num.partitions": "1",
 }
 TOPIC = {"cleanup_policy": "compact", "segment_bytes": "1048576", "min_cleanable_dirty_ratio": "0"}
+NOT_YET = {"min_compaction_lag_ms": 1 << 40}  # until allow_cleaning
 LARGE = b"x" * 600_000  # two of them do not fit into one segment
 KEYS = 50
 ROUNDS = 5
@@ -29,15 +30,20 @@ def wait_until_compacted(node, topic):
     wait_until(is_compacted, f"{topic} is compacted up to its active segment", timeout=120)
 
 
+def allow_cleaning(node, topic):
+    """Of a topic that was created with NOT_YET."""
+    config = ("--entity-type", "topics", "--entity-name", topic, "--delete-config", "min.compaction.lag.ms")
+    tool("kafka-configs.sh", "--bootstrap-server", node.bootstrap, "--alter", *config, check=True)
+
+
 def fill_prices(node):
     """5 MB with 50 keys, compacted in one cleaning. It leaves nothing of the first segments."""
-    create_topic(node.bootstrap, "prices", **TOPIC, min_compaction_lag_ms=1 << 40)
+    create_topic(node.bootstrap, "prices", **TOPIC, **NOT_YET)
     producer = confluent_kafka.Producer({"bootstrap.servers": node.bootstrap, "batch.num.messages": 20, **QUIET})
     for number in range(5000):
         producer.produce("prices", key=str(number % KEYS), value=b"%1000d" % number)
     assert producer.flush(60) == 0
-    config = ("--entity-type", "topics", "--entity-name", "prices", "--delete-config", "min.compaction.lag.ms")
-    tool("kafka-configs.sh", "--bootstrap-server", node.bootstrap, "--alter", *config, check=True)
+    allow_cleaning(node, "prices")
     wait_until_compacted(node, "prices")
 
 

@@ -9,19 +9,13 @@ import pytest
 
 from kit import nodes
 from kit.clusters import wait_until
-from kit.compacted_topics import BROKER, LARGE, TOPIC, wait_until_compacted
+from kit.compacted_topics import BROKER, LARGE, NOT_YET, TOPIC, allow_cleaning, wait_until_compacted
 from kit.traffic import QUIET, create_topic
 
-NOT_YET = {"min_compaction_lag_ms": 1 << 40}
 
 
 def producer_for(node):
     return confluent_kafka.Producer({"bootstrap.servers": node.bootstrap, **QUIET})
-
-
-def allow_cleaning(node, topic):
-    config = ("--entity-type", "topics", "--entity-name", topic, "--add-config", "min.compaction.lag.ms=0")
-    nodes.tool("kafka-configs.sh", "--bootstrap-server", node.bootstrap, "--alter", *config, check=True)
 
 
 def offset_at(node, topic, when):
