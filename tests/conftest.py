@@ -67,7 +67,8 @@ def either(request, tmp_path):
         if nodes.libs() is None:
             pytest.skip("Apache Kafka's jars are not here (KRAFTLAB_KAFKA_LIBS)")
         # After kill -9 it waits until the session of its own old registration is over.
-        made = nodes.ApacheKafka(tmp_path / "kafka", {"broker.session.timeout.ms": "4000"})
+        made = nodes.ApacheKafka(tmp_path / "kafka", {"broker.session.timeout.ms": "4000",
+                                                      "broker.heartbeat.interval.ms": "500"})
     else:
         made = nodes.Kraftlab(tmp_path / "kraftlab")
     with made as started:
