@@ -13,7 +13,6 @@ from kit.compacted_topics import BROKER, LARGE, NOT_YET, TOPIC, allow_cleaning, 
 from kit.traffic import QUIET, create_topic
 
 
-
 def producer_for(node):
     return confluent_kafka.Producer({"bootstrap.servers": node.bootstrap, **QUIET})
 
