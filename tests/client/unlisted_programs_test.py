@@ -3,6 +3,8 @@ that are made otherwise, and wrong ones whose result looks right."""
 
 import json
 import pathlib
+import re
+import shutil
 import socket
 import subprocess
 
@@ -164,13 +166,23 @@ def test_what_cannot_be_started_is_refused_with_the_reason(run, said, tmp_path):
     assert not (tmp_path / "runs").exists()
 
 
+def course_with_time_limit(root, lab, seconds):
+    """A copy of the labs in which one has another time limit."""
+    shutil.copytree(labs_test.ROOT / "labs", root / "labs", symlinks=True)
+    [toml] = (root / "labs").glob(f"{lab}_*/lab.toml")
+    toml.write_text(re.sub(r"time_limit_s = \d+", f"time_limit_s = {seconds}", toml.read_text()))
+    return root
+
+
 @pytest.mark.parametrize("lab, run, said", [
     ("01", "kill -SEGV $$", "SIGSEGV"),
     ("01", "exit 3", "status 3"),
     ("01", "exit 0", ""),
     ("03", "sleep 60", "time limit"),
 ])
-def test_a_verdict_says_how_the_program_ended(lab, run, said, tmp_path):
+def test_a_verdict_says_how_the_program_ended(lab, run, said, tmp_path, monkeypatch):
+    if said == "time limit":
+        monkeypatch.setenv("KRAFTLAB_ROOT", str(course_with_time_limit(tmp_path / "course", lab, 2)))
     compose = (labs_test.ROOT / "labs/03_listeners/author/reference_cpp/compose.yml").read_text()
     verdict = judged(tmp_path, lab, f"#!/bin/sh\n{run}\n", [("compose.yml", compose)])
     assert verdict["outcome"] == "FAIL"
