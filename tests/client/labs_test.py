@@ -112,6 +112,13 @@ def check_verdict(verdict, solution):
     assert failed["saw"] and failed["expected"] and failed["advice"], detail
 
 
+def compile_go(solution, cache):
+    """Before the lab's time runs: the first program in Go needs most of a minute on a busy machine."""
+    if (solution / "main.go").exists():
+        subprocess.run([ROOT / "labs/runtime/bin/lab-go", "main.go"], cwd=solution, check=True,
+                       env=dict(os.environ, LAB_CACHE=str(cache)))
+
+
 @pytest.mark.timeout(300 + 20 * RUNS)
 @pytest.mark.parametrize("lab, folder, solution", list(solutions()))
 def test_solution_is_judged_as_its_lab_says(lab, folder, solution, tmp_path, compiled):
@@ -119,6 +126,7 @@ def test_solution_is_judged_as_its_lab_says(lab, folder, solution, tmp_path, com
     skip_without(solution.get("needs", ""))
     runs = RUNS if solution["expect"] == "pass" else max(1, RUNS // 5)
     (tmp_path / "compiled").symlink_to(compiled)
+    compile_go(folder / solution["path"], compiled)
     done = kraftlab(tmp_path, "grade", lab, "--json", "--runs", str(runs), "--solution",
                     str(folder / solution["path"]), timeout=240 + 20 * runs)
     verdicts = list(verdicts_in(done.stdout))
