@@ -5,6 +5,10 @@ include(GoogleTest)
 add_library(source_folder STATIC kit/source_folder.cc)
 target_compile_definitions(source_folder PRIVATE KRAFTLAB_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 
+add_library(transcript STATIC kit/transcript.cc)
+target_link_libraries(transcript PRIVATE source_folder GTest::gtest)
+target_compile_options(transcript PRIVATE -O0)
+
 function(room_tests name library)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${ARGN}/*_test.cc
        ${CMAKE_CURRENT_SOURCE_DIR}/${ARGN}/*_fixture.cc)
@@ -55,6 +59,9 @@ target_sources(unit_evidence PRIVATE unit/core/group/transcript_fixture.cc
                unit/core/group/streams_transcript_fixture.cc
                unit/core/group/share_transcript_fixture.cc
                unit/core/group/consumer_transcript_fixture.cc)
+foreach(tests unit_core unit_evidence)
+  target_link_libraries(${tests} PRIVATE transcript)
+endforeach()
 room_tests(unit_node kafka_node unit/node)
 room_tests(unit_tools kafka_tools unit/tools)
 foreach(tests unit_core unit_node unit_tools)

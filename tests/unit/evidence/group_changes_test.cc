@@ -1,17 +1,12 @@
 // What the evidence says about groups while they live. Every transcript in transcripts/ must play as it
-// is written there; its requests are those of tests/unit/core/group/transcript_fixture.h. To write down
-// what happens now, run with KRAFTLAB_REWRITE=1 and read the difference.
+// is written there; its requests are those of tests/unit/core/group/transcript_fixture.h.
 #include "broker/evidence/group_changes.h"
 
 #include <gtest/gtest.h>
 
-#include <cstdlib>
-#include <filesystem>
-#include <fstream>
 #include <regex>
-#include <sstream>
 
-#include "tests/kit/source_folder.h"
+#include "tests/kit/transcript.h"
 #include "tests/unit/core/group/transcript_fixture.h"
 
 namespace kafka {
@@ -36,21 +31,14 @@ std::vector<std::string> events_of(const GroupAppend& append, const GroupCoordin
 }
 
 TEST(GroupChanges, PlayAsWritten) {
-  const auto folder = source_folder() / "tests/unit/evidence/transcripts";
-  size_t files = 0;
-  for (const auto& file : std::filesystem::directory_iterator(folder)) {
-    std::ostringstream written;
-    written << std::ifstream(file.path()).rdbuf();
-    test::GroupTranscript transcript;
-    transcript.watch = events_of;
-    const std::string played = transcript.play(written.str());
-    if (std::getenv("KRAFTLAB_REWRITE") != nullptr) {
-      std::ofstream(file.path()) << played;
-    }
-    EXPECT_EQ(written.str(), played) << file.path();
-    ++files;
+  const std::string folder = "tests/unit/evidence/transcripts";
+  const std::vector<std::string> names = test::transcripts_in(folder);
+  for (const std::string& name : names) {
+    test::GroupTranscript subject;
+    subject.watch = events_of;
+    test::play_transcript(folder, name, [&](const auto& line) { return subject.play(line); });
   }
-  EXPECT_GT(files, 2u);
+  EXPECT_GT(names.size(), 2u);
 }
 
 }  // namespace

@@ -4,20 +4,14 @@
 //     PartitionChange t-0 isr 2,3 leader 2      the records that it decides on; "--" begins a batch
 //     BrokerRegistrationChange 1 fenced
 //     # a remark, kept as it stands
-//
-// A script that differs fails with what it should read. KRAFTLAB_REWRITE_SCRIPTS=1 writes that
-// down, for `git diff` to judge.
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdlib>
-#include <filesystem>
-#include <fstream>
 #include <sstream>
 
 #include "broker/core/controller/features.h"
 #include "protocol/error.h"
-#include "tests/kit/source_folder.h"
+#include "tests/kit/transcript.h"
 #include "tests/unit/core/controller/controller_fixture.h"
 
 namespace kafka {
@@ -347,52 +341,19 @@ class Script : public ControllerTest {
   uint64_t incarnations_ = 0;
 };
 
-std::vector<std::string> scripts() {
-  std::vector<std::string> paths;
-  for (const auto& entry : std::filesystem::directory_iterator(source_folder() / "tests/scripts")) {
-    if (entry.path().filename().string().starts_with("controller_")) {
-      paths.push_back(entry.path().string());
-    }
-  }
-  std::ranges::sort(paths);
-  return paths;
-}
-
-// The script as it should read.
-std::string replayed(const std::string& script) {
-  Script run;
-  std::string out;
-  std::stringstream lines(script);
-  for (std::string line; std::getline(lines, line);) {
-    if (line.starts_with("  ") && line.find_first_not_of(' ') != line.find('#')) {
-      continue;  // what was written the last time
-    }
-    out += line + "\n";
-    if (line.starts_with("> ")) {
-      for (const std::string& result : run.run(line.substr(2))) {
-        out += "  " + result + "\n";
-      }
-    }
-  }
-  return out;
-}
+const std::string script_folder = "tests/scripts";
 
 class ControllerScript : public ::testing::TestWithParam<std::string> {};
 
 TEST_P(ControllerScript, ReadsAsItRuns) {
-  std::stringstream script;
-  script << std::ifstream(GetParam()).rdbuf();
-  const std::string now = replayed(script.str());
-  if (std::getenv("KRAFTLAB_REWRITE_SCRIPTS") != nullptr) {
-    std::ofstream(GetParam()) << now;
-  }
-  EXPECT_EQ(script.str(), now) << GetParam();
+  Script script;
+  test::play_transcript(script_folder, GetParam(),
+                        [&](const auto& event) { return script.run(event); });
 }
 
-INSTANTIATE_TEST_SUITE_P(Scripts, ControllerScript, ::testing::ValuesIn(scripts()),
-                         [](const auto& script) {
-                           return std::filesystem::path(script.param).stem().string();
-                         });
+INSTANTIATE_TEST_SUITE_P(Scripts, ControllerScript,
+                         ::testing::ValuesIn(test::transcripts_in(script_folder, "controller_")),
+                         [](const auto& script) { return script.param; });
 
 }  // namespace
 }  // namespace kafka

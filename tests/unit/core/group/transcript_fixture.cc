@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <sstream>
+#include <utility>
 
 #include "broker/core/coordinator/loader.h"
 #include "protocol/consumer_protocol.h"
@@ -90,32 +91,6 @@ auto& wanted_topic(Topics& topics, const std::string& name) {
 
 }  // namespace
 
-std::string GroupTranscript::Command::option(const std::string& key,
-                                             const std::string& otherwise) const {
-  const auto at = options.find(key);
-  return at == options.end() ? otherwise : at->second;
-}
-
-int64_t GroupTranscript::Command::number(const std::string& key, int64_t otherwise) const {
-  const auto at = options.find(key);
-  return at == options.end() ? otherwise : std::stoll(at->second);
-}
-
-GroupTranscript::Command GroupTranscript::parse(const std::string& line) {
-  Command command;
-  for (const std::string& word : split(line, ' ')) {
-    const size_t equals = word.find('=');
-    if (equals != std::string::npos) {
-      command.options[word.substr(0, equals)] = word.substr(equals + 1);
-    } else if (command.verb.empty()) {
-      command.verb = word;
-    } else if (!word.empty()) {
-      command.words.push_back(word);
-    }
-  }
-  return command;
-}
-
 GroupTranscript::GroupTranscript() : random_(std::make_unique<SeededRandom>(1)) {
   settings.image = [this]() -> const MetadataImage& { return image_; };
 }
@@ -131,18 +106,9 @@ void GroupTranscript::start() {
   coordinator_->finish_loading(0, now_ms_);
 }
 
-std::string GroupTranscript::play(const std::string& text) {
-  out_.clear();
-  for (const std::string& line : split(text, '\n')) {
-    if (line.starts_with("  ")) {
-      continue;  // an expectation: said anew below
-    }
-    out_ += line + "\n";
-    if (line.starts_with("> ")) {
-      run(parse(line.substr(2)));
-    }
-  }
-  return out_;
+std::vector<std::string> GroupTranscript::play(const std::string& line) {
+  run(Command(line));
+  return std::exchange(out_, {});
 }
 
 void GroupTranscript::run(Command command) {
@@ -505,7 +471,7 @@ void GroupTranscript::list(const Command& command) {
 // ---- what is shown
 
 void GroupTranscript::say(const std::string& line) {
-  out_ += "  " + line + "\n";
+  out_.push_back(line);
 }
 
 void GroupTranscript::note_member_id(const std::string& who, const std::string& member_id) {

@@ -44,6 +44,7 @@
 #include <vector>
 
 #include "broker/core/group/coordinator.h"
+#include "tests/kit/transcript.h"
 #include "tests/unit/core/group/streams_model.h"
 #include "tests/unit/core/test_time.h"
 
@@ -53,8 +54,8 @@ class GroupTranscript {
  public:
   GroupTranscript();
 
-  // The text with every expectation replaced by what really happened.
-  std::string play(const std::string& text);
+  // Runs one command and returns what came out of it.
+  std::vector<std::string> play(const std::string& line);
 
   GroupSettings settings;  // changed by a line "settings key=value ..." before the first request
   // What to say of the records of an append, instead of showing each.
@@ -63,14 +64,7 @@ class GroupTranscript {
       watch;
 
  private:
-  struct Command {
-    std::string verb;
-    std::vector<std::string> words;  // without options
-    std::map<std::string, std::string> options;
-
-    std::string option(const std::string& key, const std::string& otherwise) const;
-    int64_t number(const std::string& key, int64_t otherwise) const;
-  };
+  using Command = TranscriptCommand;
   struct Client {
     std::string member_id;
     int32_t generation = -1;  // in consumer groups, its epoch
@@ -78,7 +72,6 @@ class GroupTranscript {
     std::string instance_id = {};
   };
 
-  static Command parse(const std::string& line);
   void start();
   void run(Command command);
   void run_request(const Command& command);
@@ -162,7 +155,7 @@ class GroupTranscript {
   std::map<std::string, int> ids_given_;
   std::map<uint64_t, std::string> asked_;  // ReplyTo::sequence -> who
   uint64_t next_sequence_ = 1;
-  std::string out_;
+  std::vector<std::string> out_;
 };
 
 }  // namespace kafka::test

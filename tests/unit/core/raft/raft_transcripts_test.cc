@@ -1,5 +1,5 @@
 // Every transcript in transcripts/ must play as it is written there: a quorum in a few lines, and
-// what its nodes say. To write down what happens now, run with KRAFTLAB_REWRITE=1.
+// what its nodes say.
 //
 //   > cluster 3                    voters; options seed= observers= static join (observers do)
 //   > run 500                      milliseconds
@@ -14,58 +14,38 @@
 //   > voters                       who votes and where, as the leader's log has it
 #include <gtest/gtest.h>
 
-#include <algorithm>
-#include <cstdlib>
-#include <filesystem>
-#include <fstream>
 #include <sstream>
+#include <utility>
 
-#include "tests/kit/source_folder.h"
+#include "tests/kit/transcript.h"
 #include "tests/unit/core/raft/raft_cluster_fixture.h"
 
 namespace kafka::test {
 namespace {
 
-const std::filesystem::path folder = source_folder() / "tests/unit/core/raft/transcripts";
+const std::string folder = "tests/unit/core/raft/transcripts";
 
 class Transcript {
  public:
-  std::string play(const std::string& text) {
-    std::istringstream lines(text);
-    std::string line;
-    while (std::getline(lines, line)) {
-      if (line.starts_with("> ")) {
-        played_ += line + "\n";
-        run(line.substr(2));
-        say_what_happened();
-      } else if (line.starts_with("#") || line.empty()) {
-        played_ += line + "\n";
-      }
-    }
-    return played_;
+  std::vector<std::string> play(const std::string& line) {
+    run(TranscriptCommand(line));
+    say_what_happened();
+    return std::exchange(played_, {});
   }
 
  private:
-  void run(const std::string& command) {
-    std::istringstream words(command);
-    std::string verb;
-    words >> verb;
-    std::vector<std::string> rest;
-    for (std::string word; words >> word;) {
-      rest.push_back(word);
-    }
+  void run(const TranscriptCommand& command) {
+    const std::string& verb = command.verb;
+    const std::vector<std::string>& rest = command.words;
     if (verb == "cluster") {
       RaftCluster::Options options;
       options.voters = std::stoi(rest.at(0));
       for (const std::string& option : rest) {
         options.dynamic = options.dynamic && option != "static";
         options.auto_join = options.auto_join || option == "join";
-        if (option.starts_with("seed=")) {
-          options.seed = std::stoull(option.substr(5));
-        } else if (option.starts_with("observers=")) {
-          options.observers = std::stoi(option.substr(10));
-        }
       }
+      options.seed = std::stoull(command.option("seed", std::to_string(options.seed)));
+      options.observers = static_cast<int>(command.number("observers", options.observers));
       cluster_ = std::make_unique<RaftCluster>(options);
     } else if (verb == "run") {
       cluster_->run(std::stoll(rest.at(0)));
@@ -88,13 +68,13 @@ class Transcript {
     } else if (verb == "voters") {
       for (const auto& [id, voter] : cluster_->raft(cluster_->leader()).voters()) {
         const VoterEndpoint& endpoint = voter.endpoints.front();
-        played_ += "  " + std::to_string(id) + " at " + endpoint.host + ":" +
-                   std::to_string(endpoint.port) + "\n";
+        played_.push_back(std::to_string(id) + " at " + endpoint.host + ":" +
+                          std::to_string(endpoint.port));
       }
     } else if (verb == "status") {
       std::istringstream status(cluster_->status());
       for (std::string line; std::getline(status, line);) {
-        played_ += "  " + line + "\n";
+        played_.push_back(line);
       }
     } else {
       run_at(verb, rest.at(0) == "leader" ? cluster_->leader() : std::stoi(rest.at(0)));
@@ -137,38 +117,23 @@ class Transcript {
 
   void say_what_happened() {
     for (; said_ < cluster_->trace.size(); ++said_) {
-      played_ += "  " + cluster_->trace[said_] + "\n";
+      played_.push_back(cluster_->trace[said_]);
     }
   }
 
   std::unique_ptr<RaftCluster> cluster_;
   size_t said_ = 0;
-  std::string played_;
+  std::vector<std::string> played_;
 };
-
-std::vector<std::string> transcripts() {
-  std::vector<std::string> names;
-  for (const auto& file : std::filesystem::directory_iterator(folder)) {
-    names.push_back(file.path().stem().string());
-  }
-  std::ranges::sort(names);
-  return names;
-}
 
 class RaftTranscripts : public testing::TestWithParam<std::string> {};
 
 TEST_P(RaftTranscripts, PlaysAsWritten) {
-  const auto path = folder / (GetParam() + ".txt");
-  std::ostringstream written;
-  written << std::ifstream(path).rdbuf();
-  const std::string played = Transcript().play(written.str());
-  if (std::getenv("KRAFTLAB_REWRITE") != nullptr) {
-    std::ofstream(path) << played;
-  }
-  EXPECT_EQ(written.str(), played) << path;
+  Transcript subject;
+  play_transcript(folder, GetParam(), [&](const auto& line) { return subject.play(line); });
 }
 
-INSTANTIATE_TEST_SUITE_P(All, RaftTranscripts, testing::ValuesIn(transcripts()),
+INSTANTIATE_TEST_SUITE_P(All, RaftTranscripts, testing::ValuesIn(transcripts_in(folder)),
                          [](const auto& transcript) { return transcript.param; });
 
 }  // namespace

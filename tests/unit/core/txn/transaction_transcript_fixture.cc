@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <sstream>
+#include <utility>
 
 #include "broker/core/coordinator/loader.h"
 #include "protocol/record_batch.h"
@@ -67,50 +68,13 @@ ProducerIdentity producer_called(const std::string& text) {
 
 // ---- the text
 
-std::string TransactionTranscript::Command::option(const std::string& key,
-                                                   const std::string& otherwise) const {
-  const auto at = options.find(key);
-  return at == options.end() ? otherwise : at->second;
-}
-
-int64_t TransactionTranscript::Command::number(const std::string& key, int64_t otherwise) const {
-  const auto at = options.find(key);
-  return at == options.end() ? otherwise : std::stoll(at->second);
-}
-
-TransactionTranscript::Command TransactionTranscript::parse(const std::string& line) {
-  Command command;
-  std::istringstream words(line);
-  for (std::string word; words >> word;) {
-    const size_t equals = word.find('=');
-    if (equals != std::string::npos) {
-      command.options[word.substr(0, equals)] = word.substr(equals + 1);
-    } else if (command.verb.empty()) {
-      command.verb = word;
-    } else {
-      command.words.push_back(word);
-    }
-  }
-  return command;
-}
-
-std::string TransactionTranscript::play(const std::string& text) {
-  out_.clear();
-  std::istringstream lines(text);
-  for (std::string line; std::getline(lines, line);) {
-    if (line.starts_with("  ")) {
-      continue;  // an expectation: said anew below
-    }
-    out_ += line + "\n";
-    if (line.starts_with("> ")) {
-      run(parse(line.substr(2)));
-    }
-  }
-  return out_;
+std::vector<std::string> TransactionTranscript::play(const std::string& line) {
+  run(Command(line));
+  return std::exchange(out_, {});
 }
 
 void TransactionTranscript::say(const std::string& line) {
-  out_ += "  " + line + "\n";
+  out_.push_back(line);
 }
 
 void TransactionTranscript::show(const TransactionReply& reply) {

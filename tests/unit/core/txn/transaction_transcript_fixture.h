@@ -37,6 +37,7 @@
 
 #include "broker/core/txn/coordinator.h"
 #include "broker/core/txn/marker_queue.h"
+#include "tests/kit/transcript.h"
 #include "tests/unit/core/test_time.h"
 
 namespace kafka::test {
@@ -45,25 +46,16 @@ class TransactionTranscript {
  public:
   TransactionTranscript();
 
-  // The text with every expectation replaced by what really happened.
-  std::string play(const std::string& text);
+  // Runs one command and returns what came out of it.
+  std::vector<std::string> play(const std::string& line);
 
  private:
-  struct Command {
-    std::string verb;
-    std::vector<std::string> words;  // without options
-    std::map<std::string, std::string> options;
-
-    std::string option(const std::string& key, const std::string& otherwise) const;
-    int64_t number(const std::string& key, int64_t otherwise) const;
-    const std::string& word(size_t index) const { return words.at(index); }
-  };
+  using Command = TranscriptCommand;
   struct Client {
     std::string transactional_id = "app";
     ProducerIdentity producer = {};
   };
 
-  static Command parse(const std::string& line);
   void start();
   void run(const Command& command);
   bool run_request(const Command& command);
@@ -105,7 +97,7 @@ class TransactionTranscript {
   std::map<std::string, Client> clients_;
   std::map<uint64_t, std::string> asked_;  // ReplyTo::sequence -> who
   uint64_t last_sequence_ = 0;
-  std::string out_;
+  std::vector<std::string> out_;
 };
 
 }  // namespace kafka::test

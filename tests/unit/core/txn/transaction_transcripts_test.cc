@@ -1,44 +1,22 @@
-// Every transcript in transcripts/ must play as it is written there. To write down what happens
-// now, run with KRAFTLAB_REWRITE=1 and read the difference.
+// Every transcript in transcripts/ must play as it is written there.
 #include <gtest/gtest.h>
 
-#include <algorithm>
-#include <cstdlib>
-#include <filesystem>
-#include <fstream>
-#include <sstream>
-
-#include "tests/kit/source_folder.h"
+#include "tests/kit/transcript.h"
 #include "tests/unit/core/txn/transaction_transcript_fixture.h"
 
 namespace kafka::test {
 namespace {
 
-const std::filesystem::path folder = source_folder() / "tests/unit/core/txn/transcripts";
-
-std::vector<std::string> transcripts() {
-  std::vector<std::string> names;
-  for (const auto& file : std::filesystem::directory_iterator(folder)) {
-    names.push_back(file.path().stem().string());
-  }
-  std::ranges::sort(names);
-  return names;
-}
+const std::string folder = "tests/unit/core/txn/transcripts";
 
 class TransactionTranscripts : public testing::TestWithParam<std::string> {};
 
 TEST_P(TransactionTranscripts, PlaysAsWritten) {
-  const auto path = folder / (GetParam() + ".txt");
-  std::ostringstream written;
-  written << std::ifstream(path).rdbuf();
-  const std::string played = TransactionTranscript().play(written.str());
-  if (std::getenv("KRAFTLAB_REWRITE") != nullptr) {
-    std::ofstream(path) << played;
-  }
-  EXPECT_EQ(written.str(), played) << path;
+  TransactionTranscript subject;
+  play_transcript(folder, GetParam(), [&](const auto& line) { return subject.play(line); });
 }
 
-INSTANTIATE_TEST_SUITE_P(All, TransactionTranscripts, testing::ValuesIn(transcripts()),
+INSTANTIATE_TEST_SUITE_P(All, TransactionTranscripts, testing::ValuesIn(transcripts_in(folder)),
                          [](const auto& transcript) { return transcript.param; });
 
 }  // namespace
