@@ -40,13 +40,13 @@ std::string assignment_text(const Bytes& raw) {
     return text_of_bytes(raw);
   }
   const ConsumerProtocolAssignment assignment = decode_assignment(raw).value();
-  std::vector<std::string> partitions;
+  std::vector<std::string> names;
   for (const auto& topic : assignment.assigned_partitions) {
     for (const int32_t partition : topic.partitions) {
-      partitions.push_back(fmt::format("{}-{}", topic.topic, partition));
+      names.push_back(fmt::format("{}-{}", topic.topic, partition));
     }
   }
-  return fmt::format("{}", fmt::join(partitions, " "));
+  return fmt::format("{}", fmt::join(names, " "));
 }
 
 std::string error_name(int16_t code) {
