@@ -114,8 +114,8 @@ def check_verdict(verdict, solution):
 
 def compile_go(solution, cache):
     """Before the lab's time runs: the first program in Go needs most of a minute on a busy machine."""
-    if (solution / "main.go").exists():
-        subprocess.run([ROOT / "labs/runtime/bin/lab-go", "main.go"], cwd=solution, check=True,
+    if sources := sorted(source.name for source in solution.glob("*.go")):
+        subprocess.run([ROOT / "labs/runtime/bin/lab-go", *sources], cwd=solution, check=True,
                        env=dict(os.environ, LAB_CACHE=str(cache)))
 
 
