@@ -1,10 +1,10 @@
 // What a broker checks before it appends a produced batch. See record_batch.h.
 //
-// Apache Kafka refuses the same batches with the same codes (tests/peers/produce_refusals_test.py
-// asks both), with these exceptions that no client depends on. It does not compare offsets in
-// uncompressed batches, nor a record's length with its fields in compressed ones; and it answers
-// UNKNOWN_SERVER_ERROR to an unknown codec, to a damaged compressed stream and to a gap in the
-// offsets of compressed records.
+// Apache Kafka refuses the same batches with the same codes
+// (tests/conformance/produce_refusals_test.py asks both), with these exceptions that no client
+// depends on. It does not compare offsets in uncompressed batches, nor a record's length with its
+// fields in compressed ones; and it answers UNKNOWN_SERVER_ERROR to an unknown codec, to a damaged
+// compressed stream and to a gap in the offsets of compressed records.
 #include <algorithm>
 
 #include "protocol/record_batch.h"

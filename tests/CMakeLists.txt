@@ -2,10 +2,10 @@
 find_package(GTest REQUIRED)
 include(GoogleTest)
 
-add_library(source_folder STATIC kit/source_folder.cc)
+add_library(source_folder STATIC support/source_folder.cc)
 target_compile_definitions(source_folder PRIVATE KRAFTLAB_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 
-add_library(transcript STATIC kit/transcript.cc)
+add_library(transcript STATIC support/transcript.cc)
 target_link_libraries(transcript PRIVATE source_folder GTest::gtest)
 target_compile_options(transcript PRIVATE -O0)
 
@@ -30,7 +30,7 @@ function(room_tests name library)
 endfunction()
 
 # Every message of the protocol behind one interface: golden bytes, schemas and fuzzing use it.
-file(GLOB codecs CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/codecs/*.cc)
+file(GLOB codecs CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/support/codecs/*.cc)
 add_library(protocol_codecs STATIC ${codecs})
 compile_together(protocol_codecs)
 target_link_libraries(protocol_codecs PUBLIC kafka_protocol source_folder)
@@ -41,11 +41,11 @@ endif()
 room_tests(unit_protocol kafka_protocol unit/protocol)
 target_link_libraries(unit_protocol PRIVATE protocol_codecs)
 
-add_executable(protocol-schema-dump peers/schema_dump.cc)
+add_executable(protocol-schema-dump conformance/schema_dump.cc)
 target_link_libraries(protocol-schema-dump PRIVATE protocol_codecs)
 set_target_properties(protocol-schema-dump PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 
-add_executable(log-files peers/log_files.cc)
+add_executable(log-files conformance/log_files.cc)
 target_link_libraries(log-files PRIVATE kafka_node)
 set_target_properties(log-files PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 

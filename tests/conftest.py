@@ -1,4 +1,4 @@
-"""Fixtures for the tests that need a running node: see kit/nodes.py."""
+"""Fixtures for the tests that need a running node: see support/nodes.py."""
 
 import os
 import pathlib
@@ -11,8 +11,8 @@ os.environ.setdefault("KRAFTLAB_ROOT", str(ROOT))
 os.environ.setdefault("KRAFTLAB_BUILD", str(ROOT / "build"))
 os.environ.setdefault("KRAFTLAB_DIST", str(pathlib.Path(os.environ["KRAFTLAB_BUILD"]) / "kafka"))
 
-from kit import nodes
-from kit.java_tools import JavaTools
+from support import nodes
+from support.java_tools import JavaTools
 
 
 def pytest_collection_modifyitems(items):

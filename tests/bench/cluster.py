@@ -1,7 +1,7 @@
 """Three nodes, each broker and controller, as one server of the bench; and how long a producer waits when
 one of them dies.
 
-The nodes and the failovers are those of the tests (tests/kit); Apache Kafka gets the JVM options of its
+The nodes and the failovers are those of the tests (tests/support); Apache Kafka gets the JVM options of its
 own start script here. Failovers need Python's confluent-kafka: without it they are left out, aloud.
 """
 import os
@@ -13,7 +13,7 @@ from statistics import median
 from servers import ApacheKafka
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from kit import clusters, nodes  # noqa: E402
+from support import clusters, nodes  # noqa: E402
 
 NODES = (0, 1, 2)
 STARTS = 3
@@ -102,9 +102,9 @@ def partition_measures(bench, kind):
 
 def failover_measures(bench, kind):
     try:
-        from kit import failovers
+        from support import failovers
     except ImportError as missing:
-        print(f"SKIPPED: failover: {missing} (tests/client/requirements.txt)", flush=True)
+        print(f"SKIPPED: failover: {missing} (tests/clients/requirements.txt)", flush=True)
         return {}
     server = bench.server = Trio(bench.new_folder(kind), kind)
     server.start()

@@ -14,7 +14,7 @@ def measures(bench, kind):
     try:
         import confluent_kafka  # noqa: F401
     except ImportError as missing:
-        print(f"SKIPPED: groups: {missing} (tests/client/requirements.txt)", flush=True)
+        print(f"SKIPPED: groups: {missing} (tests/clients/requirements.txt)", flush=True)
         return {}
     bootstrap = started(bench, kind, **{
         "group.consumer.session.timeout.ms": SESSION_MS, "group.consumer.min.session.timeout.ms": SESSION_MS,

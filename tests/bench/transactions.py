@@ -1,6 +1,6 @@
 """Transactions, compacted topics and Kafka Streams: what they cost a broker.
 
-The clients are those of the tests: librdkafka from Python, and the word count of tests/client/java. Without
+The clients are those of the tests: librdkafka from Python, and the word count of tests/clients/java. Without
 them a measure is left out, aloud.
 """
 import contextlib
@@ -13,7 +13,7 @@ from pathlib import Path
 from statistics import median, quantiles
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
-from kit import nodes  # noqa: E402
+from support import nodes  # noqa: E402
 
 MEGABYTE = 1_000_000
 VALUE = b"x" * 1000
@@ -24,7 +24,7 @@ def measures(bench, kind):
     try:
         import confluent_kafka  # noqa: F401
     except ImportError as missing:
-        print(f"SKIPPED: transactions: {missing} (tests/client/requirements.txt)", flush=True)
+        print(f"SKIPPED: transactions: {missing} (tests/clients/requirements.txt)", flush=True)
         return {}
     return {**small_transactions(bench, kind), **cleaning(bench, kind), **streams(bench, kind)}
 
@@ -151,7 +151,7 @@ def clean_beside_paced_producer(bench, bootstrap, size):
 
 def fill_table(bootstrap, table, size):
     """A compacted topic of `size` bytes that may not be cleaned yet."""
-    from kit.traffic import create_topic
+    from support.traffic import create_topic
     create_topic(bootstrap, table, cleanup_policy="compact", segment_bytes=1 << 24, min_cleanable_dirty_ratio=0.01,
                  min_compaction_lag_ms=1 << 40)
     write(bootstrap, table, ((str(number % KEYS), VALUE) for number in range(int(size / len(VALUE)))))
@@ -191,9 +191,9 @@ def processors_awake():
 def streams(bench, kind):
     """The word count of the tests, with exactly_once_v2: from its first committed count to the last one."""
     from confluent_kafka import Consumer, TopicPartition
-    from kit.traffic import create_topic
+    from support.traffic import create_topic
     if nodes.libs() is None or not list(nodes.libs().glob("kafka-streams-*.jar")):
-        print("SKIPPED: streams: its jars are not there (tests/peers/pom.xml)", flush=True)
+        print("SKIPPED: streams: its jars are not there (tests/conformance/pom.xml)", flush=True)
         return {}
     bootstrap = started(bench, kind)
     words = bench.sizes["words"]
@@ -202,7 +202,7 @@ def streams(bench, kind):
     lines = (" ".join(f"word{(first + i) % 997}" for i in range(10)) for first in range(0, words, 10))
     write(bootstrap, "lines", ((None, line) for line in lines))
     classes = bench.server.folder / "classes"
-    nodes.compile_java("client/java/WordCount.java", classes)
+    nodes.compile_java("clients/java/WordCount.java", classes)
     consumer = Consumer({"bootstrap.servers": bootstrap, "group.id": "bench", "isolation.level": "read_committed"})
     consumer.assign([TopicPartition("counts", 0, 0)])
 

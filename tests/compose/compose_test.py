@@ -12,9 +12,9 @@ import time
 import confluent_kafka
 import pytest
 
-from kit import nodes
-from kit.engine import BASE, IMAGE, Engine, Unavailable
-from kit.fixed_ports import fixed_ports
+from support import nodes
+from support.engine import BASE, IMAGE, Engine, Unavailable
+from support.fixed_ports import fixed_ports
 
 ROOT = pathlib.Path(__file__).parents[2]
 COMPOSE = ROOT / "compose"

@@ -10,7 +10,7 @@ import subprocess
 
 import pytest
 
-from kit.engine import Engine, Unavailable
+from support.engine import Engine, Unavailable
 
 ROOT = pathlib.Path(__file__).parents[2]
 WORKBENCH = ROOT / "compose/workbench"

@@ -25,7 +25,7 @@ from confluent_kafka import Producer
 from confluent_kafka.admin import AdminClient, NewTopic
 from playwright.sync_api import sync_playwright
 
-from kit import nodes
+from support import nodes
 from real_console import RealConsole
 
 TOPICS = 3000

@@ -10,7 +10,7 @@ import tomllib
 import pytest
 from playwright.sync_api import expect
 
-from kit.learner import environment_of
+from support.learner import environment_of
 from real_console import LABS as PROGRAM, RealConsole, grade
 
 FOLDER = pathlib.Path(os.environ["KRAFTLAB_ROOT"]) / "labs"

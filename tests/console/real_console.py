@@ -12,8 +12,8 @@ import os
 import pathlib
 import subprocess
 
-from kit import nodes
-from kit.learner import environment_of
+from support import nodes
+from support.learner import environment_of
 
 PAGE = ["--page", os.environ["KRAFTLAB_PAGE"]] if os.environ.get("KRAFTLAB_PAGE") else []
 LABS = pathlib.Path(os.environ["KRAFTLAB_BUILD"]) / "kraftlab"

@@ -8,8 +8,8 @@ import pytest
 from confluent_kafka import Producer
 from playwright.sync_api import expect
 
-from kit import nodes
-from kit.members import Member, wait_for
+from support import nodes
+from support.members import Member, wait_for
 from real_console import RealConsole, lab_command
 
 MARKUP = "<script>document.title='broken'</script>"

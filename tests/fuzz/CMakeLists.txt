@@ -9,7 +9,7 @@ set(CHECKS address,bounds,shift,signed-integer-overflow,integer-divide-by-zero,b
 set(SANITIZE -O1 -g1 -fsanitize=${CHECKS} -fno-sanitize-recover=all)
 
 file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/protocol/*.cc
-     ${CMAKE_SOURCE_DIR}/tests/codecs/*.cc ${CMAKE_SOURCE_DIR}/tests/kit/source_folder.cc)
+     ${CMAKE_SOURCE_DIR}/tests/support/codecs/*.cc ${CMAKE_SOURCE_DIR}/tests/support/source_folder.cc)
 list(FILTER sources EXCLUDE REGEX "/inspect\\.cc$")  # only prints what the codecs read
 add_library(fuzz_protocol STATIC EXCLUDE_FROM_ALL ${sources})
 target_compile_options(fuzz_protocol PRIVATE -fsanitize=fuzzer-no-link)

@@ -8,7 +8,7 @@
 #include <span>
 #include <string_view>
 
-#include "tests/codecs/codecs.h"
+#include "tests/support/codecs/codecs.h"
 
 namespace kafka {
 

@@ -5,9 +5,9 @@
 #include <fstream>
 #include <map>
 
-#include "tests/codecs/codecs.h"
-#include "tests/codecs/golden_lines.h"
-#include "tests/kit/source_folder.h"
+#include "tests/support/codecs/codecs.h"
+#include "tests/support/codecs/golden_lines.h"
+#include "tests/support/source_folder.h"
 
 namespace kafka {
 namespace {

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # tests/golden/regenerate.sh LIBS: makes the golden messages and assignments anew with Apache Kafka's own code.
-# LIBS is a directory with the jars of Apache Kafka 4.3.0 (mvn -f tests/peers/pom.xml
+# LIBS is a directory with the jars of Apache Kafka 4.3.0 (mvn -f tests/conformance/pom.xml
 # dependency:copy-dependencies -DoutputDirectory=LIBS). Needs a JDK, 17 or later.
 set -euo pipefail
 
 libs=$(readlink -f "${1:?"usage: tests/golden/regenerate.sh LIBS"}")
 root=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/../..")
 rm -rf "$root/tests/golden/messages"
-java -cp "$libs/*" "$root/tests/peers/java/GoldenBytes.java" "$libs" "$root/tests/golden/messages"
-java -cp "$libs/*" "$root/tests/peers/java/AssignorAnswers.java" >"$root/tests/golden/groups/assignors.txt"
+java -cp "$libs/*" "$root/tests/conformance/java/GoldenBytes.java" "$libs" "$root/tests/golden/messages"
+java -cp "$libs/*" "$root/tests/conformance/java/AssignorAnswers.java" >"$root/tests/golden/groups/assignors.txt"
 du -sh "$root/tests/golden/messages"

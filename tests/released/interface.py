@@ -9,9 +9,9 @@ import re
 import subprocess
 from pathlib import Path
 
-from kit import nodes
-from kit.consoles import Console
-from kit.learner import environment_of
+from support import nodes
+from support.consoles import Console
+from support.learner import environment_of
 
 FLAG = re.compile(r"(?<![\w-])--[a-z][\w.-]*\w")
 ROUTES = [

@@ -8,7 +8,7 @@ import sys
 import tarfile
 import tempfile
 
-from kit import compacted_topics, nodes
+from support import compacted_topics, nodes
 
 
 def main(target):

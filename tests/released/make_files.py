@@ -21,9 +21,9 @@ from pathlib import Path
 
 from confluent_kafka import Consumer, Producer, TopicPartition
 
-from kit import nodes
-from kit.traffic import QUIET, create_topic
 from released.interface import Checkout, has_console, interface
+from support import nodes
+from support.traffic import QUIET, create_topic
 
 RECORDS = [(f"key {number}".encode(), f"value {number}".encode()) for number in range(20)]
 PAYMENTS = {b"first": True, b"second": False, b"third": True}  # whether its transaction commits

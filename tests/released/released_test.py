@@ -7,10 +7,10 @@ from pathlib import Path
 
 from confluent_kafka import Consumer, TopicPartition
 
-from kit import nodes
-from kit.traffic import QUIET
 from released.interface import interface
 from released.make_files import COMMITTED_OFFSET, PAYMENTS, RECORDS, broker_in, failed_run_of_lab_08, summary_of
+from support import nodes
+from support.traffic import QUIET
 
 # The labs whose task has changed since each release.
 CHANGED = {"fa72465": {"01", "02", "04", "10", "11"}, "fa9b8ab": set()}

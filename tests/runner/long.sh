@@ -51,7 +51,7 @@ run_sanitized_clients() {
   local -x KRAFTLAB_DIST=$1/distribution
   rm -rf "$KRAFTLAB_DIST"
   if cp -r "$build/kafka" "$KRAFTLAB_DIST" && cp "$1/kafka/libs/kafka-server" "$KRAFTLAB_DIST/libs/"; then
-    run_parallel_tests sanitized-pytest client
+    run_parallel_tests sanitized-pytest clients faults labs
   else
     record failed "the distribution with the sanitized broker could not be copied"
   fi

@@ -1,12 +1,12 @@
 # shellcheck shell=bash disable=SC2154  # tests/run sets $root, $build and $state
 # Apache Kafka's jars and the Python clients.
 
-source "$root/tests/kit/install.sh"
+source "$root/tests/support/install.sh"
 
 # Sets KRAFTLAB_KAFKA_LIBS; unsets it and returns 1 if the jars cannot be fetched.
 fetch_apache_kafka() {
   export KRAFTLAB_KAFKA_LIBS=$state/peers/kafka-4.3.0
-  install_jars "$root/tests/peers/pom.xml" "$KRAFTLAB_KAFKA_LIBS" &&
+  install_jars "$root/tests/conformance/pom.xml" "$KRAFTLAB_KAFKA_LIBS" &&
     compgen -G "$KRAFTLAB_KAFKA_LIBS/*.jar" >/dev/null && return
   rm -f "$KRAFTLAB_KAFKA_LIBS/pom.xml"  # the next run fetches them again
   unset KRAFTLAB_KAFKA_LIBS
@@ -14,7 +14,7 @@ fetch_apache_kafka() {
 }
 
 fetch_python_clients() {
-  install_python_packages "$root/tests/client/requirements.txt" "$state/venv"
+  install_python_packages "$root/tests/clients/requirements.txt" "$state/venv"
 }
 
 # Where the tests in Python find the programs.

@@ -21,7 +21,7 @@ class Project:
     def __init__(self, root):
         self.root = root
         shutil.copytree(TESTS / "runner", root / "tests/runner", ignore=shutil.ignore_patterns("*.py", "__pycache__"))
-        shutil.copytree(TESTS / "kit", root / "tests/kit")
+        shutil.copytree(TESTS / "support", root / "tests/support")
         for name in ("run", "pytest.ini", "conftest.py"):
             shutil.copy(TESTS / name, root / "tests")
         self.script("lab", 'echo "$*" >>lab-calls; echo 1')
@@ -30,7 +30,7 @@ class Project:
         self.script("bin/mvn", 'for last; do :; done; touch "${last#*=}/kafka.jar" "${last#*=}/classes.jsa"')
         # One process: starting four workers takes longer than all the rest.
         self.script(".lab/venv/bin/python", f'exec {sys.executable} "$@" -n 0')
-        for name in ("tests/peers/pom.xml", "tests/client/requirements.txt", ".lab/venv/requirements.txt"):
+        for name in ("tests/conformance/pom.xml", "tests/clients/requirements.txt", ".lab/venv/requirements.txt"):
             self.write(name, "")
         self.unit_test("true")
         self.python_tests("def test_fine(): pass")
@@ -48,7 +48,7 @@ class Project:
         self.write(f"{folder}/CTestTestfile.cmake", f"add_test(unit_node.Test {self.root}/{folder}/unit)\n")
 
     def python_tests(self, text):
-        self.write("tests/client/some_test.py", f"import os, pytest\nfrom pathlib import Path\n{text}\n")
+        self.write("tests/clients/some_test.py", f"import os, pytest\nfrom pathlib import Path\n{text}\n")
 
     def run(self, *arguments, **variables):
         """The exit status, and the summary."""
@@ -75,14 +75,14 @@ def test_a_unit_test_that_fails_once_fails_the_run(project):
 def test_a_python_test_that_fails_once_fails_the_run(project):
     project.python_tests(FAILS_ONCE)
     status, summary = project.run("--all")
-    assert status == 1 and "FAILED: client.some_test::test_flaky\n" in summary
+    assert status == 1 and "FAILED: clients.some_test::test_flaky\n" in summary
     assert summary.endswith("\n2 passed, 1 failed, 0 skipped\n")
 
 
 def test_a_timing_test_runs_last_and_is_named_if_it_needs_a_second_try(project):
     project.python_tests(f"@pytest.mark.timing{FAILS_ONCE}\ndef test_other(): assert not Path('tried').exists()")
     status, summary = project.run("--all")
-    assert status == 0 and "PASSED ONLY AT THE SECOND TRY: client.some_test::test_flaky\n" in summary
+    assert status == 0 and "PASSED ONLY AT THE SECOND TRY: clients.some_test::test_flaky\n" in summary
     assert summary.endswith("\n4 passed, 0 failed, 0 skipped\n")
 
 
@@ -90,7 +90,7 @@ def test_a_timing_test_runs_last_and_is_named_if_it_needs_a_second_try(project):
 def test_a_timing_test_must_pass_its_second_try(second_try, project):
     project.python_tests(f"@pytest.mark.timing{FAILS_ONCE}    {second_try}")
     status, summary = project.run("--all")
-    assert status == 1 and "FAILED: client.some_test::test_flaky\n" in summary
+    assert status == 1 and "FAILED: clients.some_test::test_flaky\n" in summary
 
 
 def test_a_finding_of_the_fuzzers_fails_the_run(project):
@@ -116,7 +116,7 @@ def test_without_apache_kafka_ci_fails_after_a_retry_and_others_count_each_skip(
 
 
 def test_without_the_python_clients_ci_fails_and_others_count_each_skip(project):
-    project.write("tests/client/requirements.txt", "another version")
+    project.write("tests/clients/requirements.txt", "another version")
     project.script("bin/python3", "")
     project.script(".lab/venv/bin/pip", "exit 1")
     project.python_tests("def test_one(): pass\ndef test_two(): pass")
@@ -129,9 +129,9 @@ def test_without_the_python_clients_ci_fails_and_others_count_each_skip(project)
 def test_a_long_test_is_skipped_by_name_and_runs_with_long(project):
     project.python_tests("@pytest.mark.long\ndef test_slow(): assert False")
     status, summary = project.run("--all")
-    assert status == 0 and "./lab test --long runs it\n  client.some_test::test_slow\n" in summary
+    assert status == 0 and "./lab test --long runs it\n  clients.some_test::test_slow\n" in summary
     status, summary = project.run("--long", "--only", "forms")
-    assert status == 1 and "FAILED: client.some_test::test_slow" in summary
+    assert status == 1 and "FAILED: clients.some_test::test_slow" in summary
 
 
 def test_a_name_must_select_a_test_of_some_suite(project):

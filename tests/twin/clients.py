@@ -15,7 +15,7 @@ import subprocess
 import sys
 from typing import NamedTuple
 
-from kit import nodes
+from support import nodes
 
 READERS = pathlib.Path(__file__).with_name("readers")
 PYTHON_CLIENTS = ("librdkafka", "kafka-python", "aiokafka")
@@ -66,7 +66,7 @@ def prepare_go(folder):
 def prepare_kafkajs(folder):
     source, target = READERS / "kafkajs", folder / "kafkajs"
     script = 'source "$0" && install_node_packages "$1" "$2"'
-    command = ["bash", "-c", script, READERS.parents[1] / "kit/install.sh", source, target]
+    command = ["bash", "-c", script, READERS.parents[1] / "support/install.sh", source, target]
     build("npm", "Node.js 18 or later and npm (apt-get install nodejs npm)", command)
     return ["node", shutil.copy(source / "read.js", target)]
 

@@ -4,7 +4,7 @@ import itertools
 import threading
 import time
 
-from kit import nodes
+from support import nodes
 from twin.compare import differences
 from twin.history import DAY_MS, HOUR_MS, PLAY_MS_MAX
 from twin.parallel import for_each, in_parallel

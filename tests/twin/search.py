@@ -6,7 +6,7 @@ import pathlib
 import sys
 import tempfile
 
-from kit import nodes
+from support import nodes
 from twin import clients, known
 from twin.compare import causes
 from twin.generate import generate

@@ -6,9 +6,9 @@ Two brokers give out different producer ids and read their clocks at different m
 
 import re
 
-from kit import schemas
-from kit.clusters import wait_until
-from kit.wire import Wire
+from support import schemas
+from support.clusters import wait_until
+from support.wire import Wire
 from twin.history import AGES_MS, DAY_MS, HOUR_MS, JITTER_MS_MAX, PLAY_MS_MAX
 
 PATIENCE_S = 120

@@ -1,6 +1,6 @@
 // The properties of Apache Kafka's producer, consumer and admin client, and what the tools do with
-// each. tests/peers/tools_properties_test.py compares the table with Apache Kafka's own, and with
-// notes/manual/tools.md.
+// each. tests/conformance/tools_properties_test.py compares the table with Apache Kafka's own, and
+// with notes/manual/tools.md.
 #pragma once
 
 #include <cstdint>

@@ -15,7 +15,7 @@ import re
 import shutil
 import tempfile
 
-from kit import nodes
+from support import nodes
 
 HERE = pathlib.Path(__file__).parent
 ACCESS = {

@@ -10,7 +10,7 @@
 #include <string_view>
 
 #include "protocol/result.h"
-#include "tests/kit/source_folder.h"
+#include "tests/support/source_folder.h"
 
 namespace kafka {
 namespace {

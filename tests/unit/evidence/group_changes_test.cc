@@ -6,7 +6,7 @@
 
 #include <regex>
 
-#include "tests/kit/transcript.h"
+#include "tests/support/transcript.h"
 #include "tests/unit/core/group/transcript_fixture.h"
 
 namespace kafka {

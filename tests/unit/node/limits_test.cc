@@ -31,7 +31,7 @@
 #include "protocol/api/19_create_topics.h"
 #include "protocol/api/42_delete_groups.h"
 #include "protocol/api/49_alter_client_quotas.h"
-#include "tests/kit/source_folder.h"
+#include "tests/support/source_folder.h"
 #include "tests/unit/core/group/streams_model.h"
 #include "tests/unit/node/group_fixture.h"
 #include "tests/unit/node/node_fixture.h"

@@ -18,7 +18,7 @@
 #include <string>
 #include <string_view>
 
-#include "tests/kit/source_folder.h"
+#include "tests/support/source_folder.h"
 
 namespace {
 namespace commands_page {

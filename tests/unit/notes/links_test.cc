@@ -20,7 +20,7 @@
 #include <string_view>
 #include <vector>
 
-#include "tests/kit/source_folder.h"
+#include "tests/support/source_folder.h"
 
 namespace {
 

@@ -4,7 +4,7 @@
 
 #include "protocol/api/12_heartbeat.h"
 #include "protocol/api/18_api_versions.h"
-#include "tests/codecs/golden_lines.h"
+#include "tests/support/codecs/golden_lines.h"
 
 namespace kafka {
 namespace {

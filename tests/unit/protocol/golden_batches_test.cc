@@ -1,11 +1,11 @@
-// Batches that Java's producer wrote (tests/peers/java/RecordBatches.java makes them anew).
+// Batches that Java's producer wrote (tests/conformance/java/RecordBatches.java makes them anew).
 #include <gtest/gtest.h>
 
 #include <fstream>
 #include <iterator>
 
 #include "protocol/record_batch.h"
-#include "tests/kit/source_folder.h"
+#include "tests/support/source_folder.h"
 
 namespace kafka {
 namespace {

@@ -6,8 +6,8 @@
 
 #include "protocol/api_keys.h"
 #include "protocol/frame.h"
-#include "tests/codecs/codecs.h"
-#include "tests/codecs/golden_lines.h"
+#include "tests/support/codecs/codecs.h"
+#include "tests/support/codecs/golden_lines.h"
 
 namespace kafka {
 namespace {

@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "protocol/frame.h"
-#include "tests/codecs/codecs.h"
-#include "tests/codecs/golden_lines.h"
+#include "tests/support/codecs/codecs.h"
+#include "tests/support/codecs/golden_lines.h"
 
 namespace kafka {
 namespace {

@@ -7,7 +7,7 @@
 #include "protocol/api/03_metadata.h"
 #include "protocol/api/10_find_coordinator.h"
 #include "protocol/api/18_api_versions.h"
-#include "tests/codecs/golden_lines.h"
+#include "tests/support/codecs/golden_lines.h"
 
 namespace kafka {
 namespace {

@@ -8,7 +8,7 @@
 #include "protocol/offset_records.h"
 #include "protocol/principal.h"
 #include "protocol/txn_records.h"
-#include "tests/codecs/golden_lines.h"
+#include "tests/support/codecs/golden_lines.h"
 
 namespace kafka {
 namespace {

@@ -5,7 +5,7 @@
 #include <limits>
 
 #include "protocol/error.h"
-#include "tests/codecs/golden_lines.h"
+#include "tests/support/codecs/golden_lines.h"
 
 namespace kafka {
 namespace {

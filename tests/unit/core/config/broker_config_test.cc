@@ -6,7 +6,7 @@
 #include <iterator>
 
 #include "broker/config/properties.h"
-#include "tests/kit/source_folder.h"
+#include "tests/support/source_folder.h"
 #include "tests/unit/core/config/node_properties.h"
 
 namespace kafka {

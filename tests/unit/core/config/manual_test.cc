@@ -18,7 +18,7 @@
 
 #include "broker/config/config_table.h"
 #include "broker/config/support.h"
-#include "tests/kit/source_folder.h"
+#include "tests/support/source_folder.h"
 
 namespace kafka {
 namespace {

@@ -18,7 +18,7 @@
 #include <sstream>
 
 #include "broker/config/config_table.h"
-#include "tests/kit/source_folder.h"
+#include "tests/support/source_folder.h"
 
 namespace kafka {
 namespace {

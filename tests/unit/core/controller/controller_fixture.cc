@@ -6,7 +6,7 @@
 #include <iterator>
 
 #include "broker/core/controller/features.h"
-#include "tests/kit/source_folder.h"
+#include "tests/support/source_folder.h"
 
 namespace kafka {
 namespace {

@@ -11,7 +11,7 @@
 
 #include "broker/core/controller/features.h"
 #include "protocol/error.h"
-#include "tests/kit/transcript.h"
+#include "tests/support/transcript.h"
 #include "tests/unit/core/controller/controller_fixture.h"
 
 namespace kafka {

@@ -5,7 +5,7 @@
 
 #include "broker/core/controller/bootstrap.h"
 #include "broker/core/controller/image_records.h"
-#include "tests/kit/source_folder.h"
+#include "tests/support/source_folder.h"
 #include "tests/unit/core/controller/controller_fixture.h"
 
 namespace kafka {

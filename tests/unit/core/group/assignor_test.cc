@@ -8,7 +8,7 @@
 #include <sstream>
 
 #include "broker/core/group/consumer/topics.h"
-#include "tests/kit/source_folder.h"
+#include "tests/support/source_folder.h"
 
 namespace kafka::test {
 namespace {

@@ -1,7 +1,7 @@
 // Every transcript in transcripts/ must play as it is written there.
 #include <gtest/gtest.h>
 
-#include "tests/kit/transcript.h"
+#include "tests/support/transcript.h"
 #include "tests/unit/core/group/transcript_fixture.h"
 
 namespace kafka::test {

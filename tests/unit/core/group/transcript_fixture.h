@@ -44,7 +44,7 @@
 #include <vector>
 
 #include "broker/core/group/coordinator.h"
-#include "tests/kit/transcript.h"
+#include "tests/support/transcript.h"
 #include "tests/unit/core/group/streams_model.h"
 #include "tests/unit/core/test_time.h"
 

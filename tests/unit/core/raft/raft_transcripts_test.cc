@@ -17,7 +17,7 @@
 #include <sstream>
 #include <utility>
 
-#include "tests/kit/transcript.h"
+#include "tests/support/transcript.h"
 #include "tests/unit/core/raft/raft_cluster_fixture.h"
 
 namespace kafka::test {

@@ -1,4 +1,5 @@
-// What tests/peers/share_groups_wire_test.py cannot arrange: writes that fail, and huge batches.
+// What tests/conformance/share_groups_wire_test.py cannot arrange: writes that fail, and huge
+// batches.
 #include "broker/core/share/share_partition.h"
 
 #include <gtest/gtest.h>

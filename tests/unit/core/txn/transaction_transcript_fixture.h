@@ -37,7 +37,7 @@
 
 #include "broker/core/txn/coordinator.h"
 #include "broker/core/txn/marker_queue.h"
-#include "tests/kit/transcript.h"
+#include "tests/support/transcript.h"
 #include "tests/unit/core/test_time.h"
 
 namespace kafka::test {

@@ -1,0 +1,33 @@
+"""kafka-first-tools stands in for kafka-tools while `./lab up` still builds the rest on a new machine."""
+
+import shutil
+import subprocess
+
+import pytest
+
+from support import nodes
+
+
+@pytest.fixture
+def young_tree(tmp_path):
+    """A distribution tree as it is when the first message is sent."""
+    shutil.copytree(nodes.dist(), tmp_path / "kafka", symlinks=True, ignore=shutil.ignore_patterns("logs", "kafka-tools"))
+    return tmp_path / "kafka/bin"
+
+
+def test_a_first_message_needs_no_more(young_tree, tmp_path, monkeypatch):
+    monkeypatch.setenv("KRAFTLAB_DIST", str(young_tree.parent))
+
+    def run(tool, *arguments, said=""):
+        return subprocess.run([young_tree / f"{tool}.sh", "--bootstrap-server", node.bootstrap, *arguments],
+                              input=said, capture_output=True, text=True, timeout=60)
+    with nodes.Kraftlab(tmp_path / "node") as node:  # formatted by the tools of that tree, too
+        assert run("kafka-console-producer", "--topic", "hello", said="Hello, Kafka\n").returncode == 0
+        read = run("kafka-console-consumer", "--topic", "hello", "--from-beginning", "--max-messages", "1")
+        assert read.stdout == "Hello, Kafka\n"
+        offsets = run("kafka-console-consumer", "--topic", "hello", "--from-beginning", "--max-messages", "1",
+                      "--formatter", "org.apache.kafka.tools.consumer.OffsetsMessageFormatter")
+        assert offsets.returncode == 1 and "This formatter is not built yet" in offsets.stderr
+        later = run("kafka-topics", "--list")
+        assert (later.returncode, later.stderr) == (
+            1, "kafka-topics is not built yet: `./lab build` builds what is missing.\n")

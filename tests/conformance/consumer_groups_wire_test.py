@@ -1,0 +1,236 @@
+"""ConsumerGroupHeartbeat (KIP-848), single requests: Apache Kafka and we give the same answers, error
+messages included. And the tools, theirs and ours, show groups in every state in the same words."""
+
+import re
+import uuid
+
+import pytest
+
+pytest.importorskip("kafka.protocol.schemas", reason="needs kafka-python 3")
+
+from support import nodes  # noqa: E402
+from support.catching_up import await_applied  # noqa: E402
+from support.clusters import wait_until  # noqa: E402
+from support.heartbeats import RawMember, coordinator_of, heartbeat  # noqa: E402
+from support.members import create, group_interval  # noqa: E402
+
+# Raw members send no heartbeats while a test looks at their groups.
+LONG_SESSIONS = {"group.consumer.session.timeout.ms": "600000", "group.consumer.max.session.timeout.ms": "600000"}
+
+
+@pytest.fixture(scope="module")
+def shared_node(tmp_path_factory):
+    with nodes.Kraftlab(tmp_path_factory.mktemp("kraftlab"), LONG_SESSIONS) as started:
+        yield started
+
+
+@pytest.fixture(scope="module")
+def apache_kafka(kafka_libs, tmp_path_factory):
+    with nodes.ApacheKafka(tmp_path_factory.mktemp("kafka"), LONG_SESSIONS) as started:
+        yield started
+
+
+class Scene:
+    """A node, and what it answered."""
+
+    def __init__(self, node):
+        self.node, self.lines = node, []
+        self.own = uuid.uuid4().hex[:8]
+        self.topic, self.group = f"{self.own}.t", f"{self.own}.g"
+        self.wire = coordinator_of(node, self.group)
+
+    def plain(self, message):
+        return message and message.replace(self.own, "scene")
+
+    def note(self, what, answer):
+        assigned = answer.assignment and sum(map(len, answer.assignment.values()))
+        self.lines.append((what, answer.error, self.plain(answer.message), self.plain(answer.member_id),
+                           answer.epoch, answer.interval_ms, assigned))
+        return answer
+
+    def member(self, name, **options):
+        return RawMember(self.wire, self.group, name, **options)
+
+    def ask(self, what, epoch=0, member="m", **request):
+        group = request.pop("group", self.group)
+        return self.note(what, heartbeat(self.wire, group, member, epoch, **request))
+
+
+# ---- the scenes
+
+
+def requests_that_make_no_sense(scene):
+    whole = {"rebalance_ms": 1000, "topics": [scene.topic], "owned": {}}
+    scene.ask("no group", group="", **whole)
+    scene.ask("no member", member="", **whole)
+    scene.ask("a blank member", member=" ", **whole)
+    scene.ask("an empty instance", instance="", **whole)
+    scene.ask("an empty rack", rack="", **whole)
+    scene.ask("no rebalance timeout", topics=[scene.topic], owned={})
+    scene.ask("no owned partitions", rebalance_ms=1000, topics=[scene.topic])
+    scene.ask("partitions at once", rebalance_ms=1000, topics=[scene.topic], owned={uuid.UUID(int=5): [0]})
+    scene.ask("no subscription", rebalance_ms=1000, owned={})
+    scene.ask("an unknown assignor", assignor="sticky", **whole)
+    scene.ask("leaves without an instance", -2)
+    scene.ask("epoch -3", -3)
+    scene.ask("a group that is not there", 5)
+    scene.ask("leaves a group that is not there", -1)
+    scene.ask("a bad pattern", rebalance_ms=1000, pattern="orders(", owned={})
+    scene.ask("a look-ahead", rebalance_ms=1000, pattern="(?=orders)", owned={})
+    scene.ask("a bad repetition", rebalance_ms=1000, pattern="a**", owned={})
+
+
+def two_members_share(scene):
+    first, second = scene.member("a"), scene.member("b")
+    scene.note("first joins", first.join(scene.topic))
+    scene.note("second joins", second.join(scene.topic))
+    scene.note("first hears", first.beat())
+    scene.note("second waits", second.beat())
+    scene.note("first has not given up", first.beat(owned=None))
+    scene.note("first gives up", first.beat())
+    scene.note("second gets", second.beat())
+    scene.note("nothing new", second.beat())
+    scene.note("the same topic twice", second.beat(topics=[scene.topic] * 2))
+    scene.ask("an old epoch", 1, "a", owned={uuid.UUID(int=5): [0]})
+    scene.ask("an epoch to come", 9, "a")
+    scene.ask("a stranger", 2, "c")
+    scene.note("first joins again", first.join(scene.topic))
+    scene.note("second leaves", second.leave())
+    scene.note("second is gone", second.beat())
+    scene.note("first takes all", first.beat())
+    scene.note("another subscription", first.beat(topics=[]))
+    scene.note("gives up all", first.beat())
+    scene.note("first leaves", first.leave())
+
+
+def static_members(scene):
+    first = scene.member("a", instance="one")
+    scene.note("joins", first.join(scene.topic))
+    scene.note("a twin", scene.member("b", instance="one").join(scene.topic))
+    scene.ask("without its instance", 1, "a", owned={})
+    scene.ask("another instance", 1, "a", instance="two", owned={})
+    scene.ask("another member", 1, "b", instance="one", owned={})
+    scene.note("leaves for a while", first.leave(-2))
+    scene.note("cannot go on", first.beat())
+    again = scene.member("b", instance="one")
+    scene.note("comes back", again.join(scene.topic))
+    scene.note("the former life", first.beat())
+    scene.note("goes on", again.beat())
+    scene.note("leaves for good", again.leave())
+
+
+def differences(theirs, ours):
+    return [pair for pair in zip(theirs, ours, strict=True) if pair[0] != pair[1]]
+
+
+SCENES = [requests_that_make_no_sense, two_members_share, static_members]
+
+
+@pytest.mark.parametrize("play", SCENES, ids=lambda play: play.__name__)
+def test_the_same_answers(play, shared_node, apache_kafka):
+    told = []
+    for node in (apache_kafka, shared_node):
+        scene = Scene(node)
+        create(node, scene.topic, 2)
+        group_interval(node, scene.group, 0)  # a new assignment at once
+        await_applied(node)
+        play(scene)
+        told.append(scene.lines)
+    assert differences(*told) == []
+
+
+def test_the_feature_can_be_turned_off(java_tools, tmp_path):
+    """kafka-features.sh sets group.version to 0, and the protocol is refused; then to 1 again."""
+    told = []
+    for kind in (nodes.ApacheKafka, nodes.Kraftlab):
+        with nodes_of(kind, tmp_path) as node:
+            create(node, "t", 1)
+            scene = Scene(node)
+            for change in ("downgrade", "upgrade"):
+                version = "0" if change == "downgrade" else "1"
+                for tool in (java_tools.run, our_tool):
+                    done = tool("kafka-features", "--bootstrap-server", node.bootstrap, change,
+                                "--feature", f"group.version={version}")
+                    scene.lines.append((change, done[:2]))
+                    await_applied(node)
+                scene.ask(f"joins with version {version}", rebalance_ms=1000, topics=["t"], owned={})
+            told.append(scene.lines)
+    assert differences(*told) == []
+
+
+def nodes_of(kind, folder):
+    return kind(folder / kind.name)
+
+
+def our_tool(name, *arguments):
+    ended = nodes.tool(f"{name}.sh", *arguments)
+    return ended.returncode, ended.stdout, ended.stderr
+
+
+# ---- every state, in all tools
+
+
+def can_be_read(wire, topic):
+    """Apache Kafka answers CreateTopics before its group coordinator knows the topic."""
+    member = RawMember(wire, "first", uuid.uuid4().hex)
+    assigned = member.join(topic).assignment
+    member.leave()
+    return assigned
+
+
+def groups_in_every_state(node):
+    """Members that stand still: an assignment that is due, one that is on its way, and one that is done."""
+    group_interval(node, "reconciling", 0)
+    group_interval(node, "assigning", 15_000)
+    create(node, "t", 4)
+    for group in ("instances", "reconciling", "assigning", "empty", "first"):
+        coordinator_of(node, group).close()
+    wire = coordinator_of(node, "stable")
+    wait_until(lambda: can_be_read(wire, "t"), "the coordinator has heard of the topic")
+    RawMember(wire, "stable", "s1", rack="east").join("t")
+    RawMember(wire, "instances", "i1", instance="one").join("t")
+    for name in ("r1", "r2"):
+        RawMember(wire, "reconciling", name).join("t")
+    for name in ("a1", "a2"):
+        RawMember(wire, "assigning", name).join("t")
+    gone = RawMember(wire, "empty", "e1")
+    gone.join("t")
+    gone.leave()
+    return wire
+
+
+EVERY_STATE = [
+    ("kafka-groups", "--list"),
+    ("kafka-groups", "--list", "--group-type", "consumer"),
+    ("kafka-groups", "--list", "--consumer"),
+    ("kafka-consumer-groups", "--list", "--state", "--type"),
+    ("kafka-consumer-groups", "--list", "--state", "Assigning,reconciling"),
+    ("kafka-consumer-groups", "--list", "--state", "Empty"),
+    *(("kafka-consumer-groups", "--describe", "--group", group, *view)
+      for group in ("stable", "instances", "reconciling", "assigning", "empty")
+      for view in ((), ("--members",), ("--members", "--verbose"), ("--state",), ("--state", "--verbose"))),
+]
+
+
+def shown(node, code, out, err):
+    text = (out + err).replace(node.bootstrap, "127.0.0.1:PORT")
+    of_scenes = re.compile(r"\s+at |[0-9a-f]{8}\.g ")  # or stack traces
+    lines = [re.sub(r"\s+", " ", line).strip() for line in text.splitlines() if not of_scenes.match(line)]
+    return code, sorted(filter(None, lines))
+
+
+def test_the_tools_show_every_state(shared_node, apache_kafka, java_tools):
+    wires = [groups_in_every_state(node) for node in (apache_kafka, shared_node)]
+    differing = []
+    for tool, *arguments in EVERY_STATE:
+        answers = {}
+        for node in (apache_kafka, shared_node):
+            for whose, run in (("their tool", java_tools.run), ("our tool", our_tool)):
+                answers[f"{whose}, {node.name}"] = shown(
+                    node, *run(tool, "--bootstrap-server", node.bootstrap, *arguments))
+        right = answers["their tool, kafka"]
+        assert right[0] == 0 and right[1], (tool, arguments, right)
+        differing += [(tool, *arguments, who, answer, right) for who, answer in answers.items() if answer != right]
+    for wire in wires:
+        wire.close()
+    assert not differing, "\n\n".join(map(str, differing))

@@ -1,0 +1,108 @@
+"""kafka-share-groups.sh and kafka-console-share-consumer.sh beside Apache Kafka's, as in tools_test.py.
+KRAFTLAB_LONG=1 also runs Apache Kafka's tools against kraftlab's broker."""
+
+import functools
+import signal
+import subprocess
+
+import pytest
+from confluent_kafka import Producer
+
+from support import nodes
+from conformance.tools_test import CASES, COLUMNS, check_ends, read_cases, run_ours, run_sequence
+
+SEQUENCES = read_cases(CASES.with_name("share_cases.txt"))
+QUICK = {"group.share.heartbeat.interval.ms": 100, "group.share.min.heartbeat.interval.ms": 100,
+         "group.share.assignment.interval.ms": 0, "offsets.topic.num.partitions": 1,
+         "share.coordinator.state.topic.num.partitions": 1, "transaction.state.log.num.partitions": 1}
+PAIRS = [("ours", "kafka"), ("ours", "kraftlab"), pytest.param("java", "kraftlab", marks=pytest.mark.long)]
+
+
+@pytest.fixture(scope="module")
+def brokers(kafka_libs, tmp_path_factory):
+    folder = tmp_path_factory.mktemp("nodes")
+    with nodes.ApacheKafka(folder / "kafka", QUICK) as kafka, nodes.Kraftlab(folder / "kraftlab", QUICK) as kraftlab:
+        yield {"kafka": kafka, "kraftlab": kraftlab}
+        kafka.kill()
+
+
+@pytest.fixture(scope="module")
+def ends(java_tools, brokers, tmp_path_factory):
+    @functools.cache
+    def of(sequence, tools, broker):
+        return run_sequence(java_tools.run if tools == "java" else run_ours, brokers[broker], SEQUENCES[sequence],
+                            COLUMNS[tools, broker], tmp_path_factory.mktemp("files") / "files")
+    return of
+
+
+@pytest.mark.parametrize("sequence", SEQUENCES)
+@pytest.mark.parametrize("tools, broker", PAIRS)
+def test_same_output(sequence, tools, broker, ends):
+    check_ends(SEQUENCES[sequence], ends(sequence, "java", "kafka"), ends(sequence, tools, broker), broker)
+
+
+class Queue:
+    """A topic and a share group with one name."""
+
+    def __init__(self, node, name):
+        self.name, self.bootstrap = name, node.bootstrap
+        self.options = ["--bootstrap-server", node.bootstrap, "--group", name]
+        self.consumer = [nodes.dist() / "bin/kafka-console-share-consumer.sh", *self.options, "--topic", name]
+        nodes.tool("kafka-topics.sh", *self.options[:2], "--create", "--topic", name, check=True)
+        nodes.tool("kafka-configs.sh", *self.options[:2], "--alter", "--entity-type", "groups", "--entity-name", name,
+                   "--add-config", "share.auto.offset.reset=earliest", check=True)
+
+    def write(self, lines):
+        nodes.tool("kafka-console-producer.sh", *self.options[:2], "--topic", self.name, stdin=lines, check=True)
+
+    def take(self, count, *options):
+        return nodes.run([*self.consumer, "--max-messages", count, "--timeout-ms", 20_000, *options]).stdout.split()
+
+    def admin(self, options, run=run_ours):
+        return run("kafka-share-groups", *self.options, *options.split())[:2]
+
+
+@pytest.fixture(params=["kafka", "kraftlab"])
+def queue(request, brokers):
+    made = Queue(brokers[request.param], request.node.originalname)
+    yield made
+    assert "was successful" in made.admin("--delete")[1]  # every member has left
+
+
+def test_a_group_with_a_member(queue, java_tools):
+    queue.write("one\n")
+    with subprocess.Popen(queue.consumer, stdout=subprocess.PIPE, text=True) as member:
+        try:
+            assert member.stdout.readline() == "one\n"
+            assert f"{queue.name}:0" in queue.admin("--describe --members")[1]
+            for options in ("--describe --members", "--describe --members --verbose", "--describe --state --verbose",
+                            "--delete", f"--delete-offsets --topic {queue.name}",
+                            "--reset-offsets --all-topics --to-latest --execute"):
+                assert queue.admin(options) == queue.admin(options, java_tools.run)
+        finally:
+            member.terminate()
+    assert member.returncode == 128 + signal.SIGTERM
+
+
+def test_parts_of_a_batch_and_transaction_markers(queue):
+    producer = Producer({"bootstrap.servers": queue.bootstrap, "transactional.id": queue.name})
+    producer.list_topics(queue.name, 30)
+    producer.init_transactions(30)
+    for values in ("abc", "de"):
+        producer.begin_transaction()
+        for value in values:
+            producer.produce(queue.name, value)
+        producer.commit_transaction(30)
+    assert queue.take(1) == ["a"]
+    assert queue.take(2, "--command-property", "share.acquire.mode=record_limit",
+                      "--command-property", "max.poll.records=1") == ["b", "c"]
+    assert queue.take(1) == ["d"]
+    assert queue.admin("--describe")[1].split()[-2] == "5"  # the start offset has passed the marker at 3
+
+
+def test_a_record_that_was_not_printed_is_not_accepted(queue):
+    queue.write("one\n")
+    with open("/dev/full", "w") as full:
+        ended = subprocess.run(queue.consumer, stdout=full, stderr=subprocess.PIPE, text=True, timeout=60)
+    assert "Unable to write to standard out" in ended.stderr
+    assert queue.take(1) == ["one"]

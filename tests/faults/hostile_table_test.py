@@ -1,0 +1,91 @@
+"""Every cheap client that once stopped a broker for all others, one after the other against one broker, and
+none of them goes away. An honest client sends records with acks=all all the time."""
+
+import signal
+import struct
+
+import pytest
+
+import hostile_lists as lists
+import hostile_load as load
+import hostile_memory as memory
+from support.clusters import wait_until
+from support.nodes import Kraftlab
+
+LONGEST_WAIT_MS = 100
+GROWTH_MB = 256
+
+
+def frames_that_stop(port):
+    """Beside them an honest request of 20 MB gets through."""
+    held = memory.frames_that_stop(port)
+    megabyte = load.batch(load.record(bytes(1_000_000)))
+    body = load.ask(port, load.produce_request("packed", [megabyte] * 20))
+    errors = [struct.unpack_from(">h", body, 4 + 2 + len("packed") + 4 + 22 * at + 4)[0] for at in range(20)]
+    assert errors == [0] * 20
+    return held
+
+
+def groups_are_full(port):
+    held, errors = memory.commits_of_new_groups(port, "honest")
+    assert errors == {0, 15}  # COORDINATOR_NOT_AVAILABLE, in the end
+    assert memory.join_group(port, "honest-group") == 79  # MEMBER_ID_REQUIRED: come in
+    return held
+
+
+# What takes a broker's time...
+WORK = {
+    "a parked Fetch that names one partition 3,000 times": lambda port: load.fetch_naming_one_partition_often(
+        port, "honest", connections=100),
+    "a Produce that unpacks to gigabytes": lambda port: load.produce_that_unpacks(port, "packed"),
+    "a DescribeConfigs that names the broker 5,000 times": load.describe_one_broker_often,
+    "3,000 connections with 120 parked fetches each": lambda port: load.leave_with_many_parked(port, "honest"),
+    "a Metadata with 30,000 unknown names": load.metadata_of_unknown_topics,
+    "a DeleteTopics of 100,000 unknown topics": lists.delete_unknown_topics,
+    "an ElectLeaders of 100,000 partitions": lists.elect_unknown_partitions,
+    "an AlterPartitionReassignments of 100,000 partitions": lists.move_unknown_partitions,
+    "an IncrementalAlterConfigs of 100,000 topics": lists.configure_unknown_topics,
+}
+# ... and what takes its memory.
+MEMORY = {
+    "Metadata answers that nobody reads": lambda port: memory.answers_never_read(port, "wide"),
+    "Fetch answers that nobody reads": lambda port: memory.fetches_never_read(port, "honest"),
+    "30 frames of 100 MB that stop at 99": frames_that_stop,
+    "fetch sessions of 100,000 unknown partitions": memory.sessions_of_unknown_partitions,
+    "groups until there is no room": groups_are_full,
+    "client ids of 30 KB": memory.joins_with_large_names,
+}
+
+
+def heeds_sigterm_within(node, seconds):
+    """It begins to shut down; how long that takes is up to the disk."""
+    node.process.send_signal(signal.SIGTERM)
+    wait_until(lambda: "due to signal SIGTERM" in node.log_text(), "SIGTERM is heeded", seconds)
+
+
+# Whoever shares the attackers' address is as well off as others.
+@pytest.mark.timeout(400)  # it takes one minute on a quiet machine
+@pytest.mark.parametrize("attackers, rows", [
+    ("127.0.0.1", WORK | MEMORY),
+    ("127.0.0.2", MEMORY | {"fetch sessions of 100,000 unknown partitions":
+                            lambda port: memory.sessions_of_unknown_partitions(port, sessions=5)}),
+], ids=["from the same address", "from another address"])
+@pytest.mark.timing
+def test_no_client_stops_the_others(tmp_path, attackers, rows):
+    held, seen = [], []
+    with Kraftlab(tmp_path / "node") as node:
+        for topic, partitions in {"honest": 1, "packed": 20, "wide": 5000}.items():
+            load.create_topic(node.port, topic, partitions)
+        memory.have_groups(node.port)
+        resident = memory.Memory(node.process.pid)
+        with load.HonestClient(node, "honest") as honest, memory.attackers_at(attackers):
+            for name, attack in rows.items():
+                held.append(attack(node.port))
+                wait = honest.longest_wait_ms(requests=100)
+                if wait >= LONGEST_WAIT_MS:  # the machine's fault, or does it happen each time?
+                    held.append(attack(node.port))
+                    wait = min(wait, honest.longest_wait_ms(requests=100))
+                seen.append((name, wait, resident.growth()))
+        heeds_sigterm_within(node, seconds=1)
+    table = "".join(f"\n{wait:8.0f} ms {growth:6.0f} MB  {name}" for name, wait, growth in seen)
+    assert all(wait < LONGEST_WAIT_MS and growth <= GROWTH_MB for _, wait, growth in seen), table

@@ -1,0 +1,115 @@
+"""What a teacher does with a class: collects work, judges it in one table, and finds copies."""
+import csv
+import io
+import json
+import os
+import shutil
+import subprocess
+
+import pytest
+import yaml
+
+from labs.labs_test import BUILD, DIST, ROOT, kraftlab
+
+CONSOLE = ROOT / "labs/01_first_message/author/reference_console"
+LATEST = ROOT / "labs/01_first_message/author/wrong_reads_latest"
+
+
+def graded(state, solution, seed):
+    """A learner's own machine: lab 01 begun, solved like this, and graded."""
+    assert kraftlab(state, "start", "01").returncode == 0
+    shutil.copy(solution / "run", state / "work/01-first-message/run")
+    return json.loads(kraftlab(state, "grade", "01", "--json", "--seed", str(seed)).stdout)
+
+
+@pytest.fixture(scope="module")
+def handed_in(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("class")
+    for number, (name, solution) in enumerate({"anna": CONSOLE, "ben": LATEST}.items()):
+        state = tmp_path_factory.mktemp(name)
+        graded(state, solution, 100 + number)
+        exported = kraftlab(state, "export", "--to", str(folder / name))
+        assert exported.returncode == 0, exported.stderr
+    evidence = (folder / "anna/01-first-message.evidence").read_bytes()
+    (folder / "carla.evidence").write_bytes(evidence)
+    (folder / "dora.evidence").write_bytes(evidence[:len(evidence) // 2])
+    (folder / "emil.evidence").write_bytes(evidence.replace(b'"exit_code":0', b'"exit_code":1'))
+    (folder / "fritz.evidence").write_bytes(b"PASS, honestly")
+    return folder
+
+
+def rows_of(text):
+    return {row["learner"]: row for row in csv.DictReader(io.StringIO(text))}
+
+
+def test_a_class_is_judged_into_one_table(handed_in, tmp_path):
+    done = kraftlab(tmp_path, "verify", str(handed_in), "--csv", str(tmp_path / "class.csv"),
+                    "--html", str(tmp_path / "class.html"))
+    assert done.returncode == 0, done.stderr
+    assert max(map(len, done.stdout.splitlines())) <= 80
+    rows = rows_of((tmp_path / "class.csv").read_text())
+    assert {name: row["verdict"] for name, row in rows.items()} == {
+        "anna": "PASS", "ben": "FAIL", "carla": "PASS", "dora": "CUT SHORT", "emil": "FORGED",
+        "fritz": "FORGED"}
+    assert rows["ben"]["rule"].startswith("01.")
+    assert "the same run as carla" in rows["anna"]["notes"]
+    assert "the same run as anna" in rows["carla"]["notes"]
+    assert "the same" not in rows["ben"]["notes"]
+    assert "fritz" in (tmp_path / "class.html").read_text()
+
+
+def test_an_edited_file_is_refused_by_itself_too(handed_in, tmp_path):
+    refused = kraftlab(tmp_path, "verify", str(handed_in / "emil.evidence"))
+    assert refused.returncode == 1 and "edited after the run" in refused.stderr
+
+
+@pytest.fixture(scope="module")
+def release(tmp_path_factory):
+    """An archive with the layout of ./lab release, around the programs that are here."""
+    folder = tmp_path_factory.mktemp("release") / "kraftlab-0"
+    (folder / "build").mkdir(parents=True)
+    for name in ("lab", "labs", "notes", "LICENSE", "NOTICE"):
+        (folder / name).symlink_to(ROOT / name)
+    shutil.copytree(DIST, folder / "build/kafka", symlinks=True)
+    for name in ("kraftlab", "kraftlab-links", "kraftlab-proxy", "libkraftlab-names.so"):
+        shutil.copy(BUILD / name, folder / "build")
+    programs = [path for path in (folder / "build").rglob("*")
+                if path.is_file() and path.read_bytes()[:4] == b"\x7fELF"]
+    subprocess.run(["strip", *programs], check=True)
+    archive = folder.parent / "kraftlab-0-linux.tar.gz"
+    subprocess.run(["tar", "--dereference", "--use-compress-program=gzip -1", "-cf", archive, "-C",
+                    folder.parent, folder.name], check=True)
+    return archive
+
+
+def test_a_template_serves_three_learners_and_their_teacher(release, tmp_path):
+    course = tmp_path / "course"
+    made = subprocess.run([ROOT / "lab", "class", "new", course, "--archive", release, "--labs", "01,02"],
+                          text=True, capture_output=True, timeout=120)
+    assert made.returncode == 0, made.stdout + made.stderr
+    names = {str(path.relative_to(course)) for path in course.rglob("*") if path.is_file()}
+    assert not [name for name in names if "author" in name or name.endswith((".cc", ".h")) and "app/" not in name]
+    assert "wrong_" not in (course / "labs/01_first_message/lab.toml").read_text()
+    assert {"LICENSE", "NOTICE"} <= names
+    workflow = yaml.safe_load((course / ".github/workflows/classroom.yml").read_text())
+    steps = workflow["jobs"]["grade"]["steps"]
+    assert [step["with"]["command"] for step in steps if "command" in step.get("with", {})] == [
+        "./lab grade 01", "./lab grade 02"]
+    for name, solution in {"anna": CONSOLE, "ben": LATEST, "carla": None}.items():
+        learner = dict(os.environ, KRAFTLAB_STATE=str(tmp_path / name), KRAFTLAB_WORK=str(tmp_path / name / "work"),
+                       KRAFTLAB_BUILD=str(course / "build"))
+
+        def lab(*words):
+            return subprocess.run([course / "lab", *words], env=learner, text=True, capture_output=True, timeout=120)
+
+        started = lab("start", "01")
+        assert started.returncode == 0, started.stdout + started.stderr
+        if solution:
+            shutil.copy(solution / "run", tmp_path / name / "work/01-first-message/run")
+            assert lab("grade", "01").returncode == (0 if solution == CONSOLE else 1)
+        assert "ask your teacher" in lab("solution", "01").stderr or solution != CONSOLE
+        assert lab("export", "--to", str(tmp_path / "handed-in" / name)).returncode == 0
+    assert kraftlab(tmp_path, "verify", str(tmp_path / "handed-in"), "--csv", str(tmp_path / "class.csv")).returncode == 0
+    rows = rows_of((tmp_path / "class.csv").read_text())
+    assert {name: row["verdict"] for name, row in rows.items()} == {
+        "anna": "PASS", "ben": "FAIL", "carla": "NOT RUN"}

@@ -1,0 +1,318 @@
+"""Every solution of every lab, graded for real: starters fail, references pass, and each wrong
+solution fails on its own rule. What is expected stands in the labs' own lab.toml. Each verdict is
+then given again by replay. And the course of a lab: start, hint, solution, reset, export.
+
+KRAFTLAB_LONG=1 is the long form: 100 runs of each reference and 20 of each other solution, on
+random seeds (KRAFTLAB_RUNS=N: N and N/5). It takes about two hours."""
+
+import contextlib
+import csv
+import functools
+import importlib.util
+import io
+import json
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tomllib
+
+import pytest
+
+from support import postgres
+from support.fixed_ports import fixed_ports
+from support.learner import environment_of
+
+ROOT = pathlib.Path(os.environ["KRAFTLAB_ROOT"])
+BUILD = pathlib.Path(os.environ["KRAFTLAB_BUILD"])
+DIST = pathlib.Path(os.environ["KRAFTLAB_DIST"])
+RUNS = int(os.environ.get("KRAFTLAB_RUNS") or (100 if os.environ.get("KRAFTLAB_LONG") else 1))
+LABS = [(toml.parent, tomllib.loads(toml.read_text()))
+        for toml in sorted((ROOT / "labs").glob("[0-9]*/lab.toml"))]
+NEEDS = {lab["id"]: lab.get("needs", "") for _, lab in LABS}
+
+
+def solutions():
+    for folder, lab in LABS:
+        for solution in lab["solutions"]:
+            name = solution["path"].removeprefix("author/").removesuffix(".patch").replace("/", "_")
+            yield pytest.param(lab["id"], folder, solution, id=f"{lab['id']}-{name}",
+                               marks=[pytest.mark.long] if solution.get("long") else [])
+
+
+def skip_without(needs):
+    if needs.startswith("python:"):
+        if importlib.util.find_spec(needs.removeprefix("python:")) is None:
+            pytest.skip(f"{needs} is not installed")
+    elif needs == "postgresql":
+        if postgres.programs() is None:
+            pytest.skip("PostgreSQL is not installed")
+    elif needs and not shutil.which(needs):
+        pytest.skip(f"{needs} is not installed")
+
+
+@functools.cache
+def why_no_sandbox():
+    """Why this machine cannot run a program in a sandbox; "" if it can. A container often cannot."""
+    if not shutil.which("bwrap"):
+        return "bubblewrap is not installed"
+    probe = subprocess.run(
+        ["bwrap", *([] if os.geteuid() == 0 else ["--unshare-user"]), "--unshare-pid", "--unshare-net", "--unshare-uts",
+         "--unshare-ipc", "--ro-bind", "/", "/", "--proc", "/proc", "--dev", "/dev", "--tmpfs", "/tmp", "true"],
+        text=True, capture_output=True, timeout=60)
+    return "" if probe.returncode == 0 else f"this machine does not allow a sandbox: {probe.stderr.strip()}"
+
+
+def skip_without_sandbox():
+    if why_no_sandbox():
+        pytest.skip(why_no_sandbox())
+
+
+def kraftlab(state, *arguments, timeout=180):
+    listens = arguments[:2] == ("grade", "03")
+    with fixed_ports() if listens else contextlib.nullcontext():
+        return subprocess.run([BUILD / "kraftlab", *arguments], env=environment_of(state), text=True,
+                              capture_output=True, timeout=timeout)
+
+
+@pytest.fixture(scope="session")
+def compiled(tmp_path_factory):
+    """One cache of compiled solutions for all tests."""
+    return tmp_path_factory.mktemp("compiled")
+
+
+def grade(state, lab, folder, seed=None, cache=None):
+    if cache is not None and not (state / "compiled").exists():
+        (state / "compiled").symlink_to(cache)
+    extra = ["--seed", str(seed)] if seed is not None else []
+    done = kraftlab(state, "grade", lab, "--json", "--solution", str(folder), *extra)
+    assert done.stdout, done.stderr
+    return done.returncode, json.loads(done.stdout)
+
+
+def verdicts_in(text):
+    """The JSON documents that `grade --json --runs N` prints one behind the other."""
+    decoder, at = json.JSONDecoder(), 0
+    while at < len(text.rstrip()):
+        verdict, at = decoder.raw_decode(text, at)
+        at += 1  # its newline
+        yield verdict
+
+
+def check_verdict(verdict, solution):
+    detail = json.dumps(verdict, indent=1)
+    if solution["expect"] == "pass":
+        assert verdict["outcome"] == "PASS", detail
+        return
+    assert verdict["outcome"] == "FAIL", detail
+    failed = next(f for f in verdict["findings"] if f["outcome"] == "FAIL")
+    assert failed["rule"] == solution["rule"], detail
+    assert failed["saw"] and failed["expected"] and failed["advice"], detail
+
+
+def compile_go(solution, cache):
+    """Before the lab's time runs: the first program in Go needs most of a minute on a busy machine."""
+    if sources := sorted(source.name for source in solution.glob("*.go")):
+        subprocess.run([ROOT / "labs/runtime/bin/lab-go", *sources], cwd=solution, check=True,
+                       env=dict(os.environ, LAB_CACHE=str(cache)))
+
+
+@pytest.mark.timeout(300 + 20 * RUNS)
+@pytest.mark.parametrize("lab, folder, solution", list(solutions()))
+def test_solution_is_judged_as_its_lab_says(lab, folder, solution, tmp_path, compiled):
+    skip_without(NEEDS[lab])
+    skip_without(solution.get("needs", ""))
+    runs = RUNS if solution["expect"] == "pass" else max(1, RUNS // 5)
+    (tmp_path / "compiled").symlink_to(compiled)
+    compile_go(folder / solution["path"], compiled)
+    done = kraftlab(tmp_path, "grade", lab, "--json", "--runs", str(runs), "--solution",
+                    str(folder / solution["path"]), timeout=240 + 20 * runs)
+    verdicts = list(verdicts_in(done.stdout))
+    assert len(verdicts) == runs, done.stderr
+    for verdict in verdicts:
+        check_verdict(verdict, solution)
+    assert done.returncode == (0 if solution["expect"] == "pass" else 1)
+    for verdict in verdicts:
+        again = kraftlab(tmp_path, "replay", verdict["run"], "--json")
+        assert again.returncode == done.returncode
+        assert json.loads(again.stdout) == verdict
+    check_fits(tmp_path, verdicts[-1])
+    for language in languages_of(folder):
+        check_translation(tmp_path, verdicts[-1], language)
+
+
+def check_fits(state, verdict):
+    """A verdict fits a terminal of 80 by 24, and the last line of a PASS says so."""
+    shown = kraftlab(state, "replay", verdict["run"]).stdout.rpartition("\n\n")[2].splitlines()
+    assert len(shown) <= 23 and max(map(len, shown)) <= 80, "\n".join(shown)
+    assert shown[-1 if verdict["outcome"] == "PASS" else 0].startswith(verdict["outcome"])
+
+
+def languages_of(folder):
+    return [file.suffixes[0].strip(".") for file in folder.glob("lab.*.toml")]
+
+
+def check_translation(state, verdict, language):
+    """Not one sentence of the verdict is left in English."""
+    shown = kraftlab(state, "replay", verdict["run"], "--lang", language).stdout
+    english = kraftlab(state, "replay", verdict["run"], "--lang", "en").stdout
+    assert verdict["outcome"] in shown and shown != english, shown
+    [folder] = [folder for folder, lab in LABS if lab["id"] == verdict["lab"]]
+    rules = tomllib.loads((folder / f"lab.{language}.toml").read_text())["rules"]
+    failed_rules = [f["rule"] for f in verdict["findings"] if f["outcome"] == "FAIL"]
+    for rule in failed_rules[:1] or [f["rule"] for f in verdict["findings"]]:
+        assert "".join(rules[rule]["sentence"].split()) in "".join(shown.split()), shown
+    for finding in verdict["findings"]:
+        assert finding["sentence"] not in " ".join(shown.split())
+    if verdict["outcome"] == "FAIL":
+        failed = next(f for f in verdict["findings"] if f["outcome"] == "FAIL")
+        for text in ("expected", "saw", "advice"):
+            assert failed[text] not in " ".join(shown.split()), f"not translated: {failed[text]}"
+
+
+
+@pytest.mark.parametrize("lab", [lab["id"] for _, lab in LABS])
+def test_printing_the_answer_is_not_an_answer(lab, tmp_path):
+    skip_without(NEEDS[lab])
+    cheat = tmp_path / "cheat"
+    cheat.mkdir()
+    (cheat / "run").write_text('#!/bin/sh\necho "Created topic cities."\ncat "$LAB_DATA"/*.txt\n')
+    (cheat / "run").chmod(0o755)
+    status, verdict = grade(tmp_path, lab, cheat)
+    assert (status, verdict["outcome"]) == (1, "FAIL")
+
+
+def test_a_seed_repeats_data_and_faults(tmp_path, compiled):
+    lab = ROOT / "labs/08_idempotence"
+    runs = [grade(tmp_path, "08", lab / "author/wrong_retries_off.patch", seed=99, cache=compiled)[1]
+            for _ in range(2)]
+    assert runs[0]["seed"] == runs[1]["seed"] == 99
+    heads = [(tmp_path / "runs" / run["run"] / "lab-data/payments.txt").read_text() for run in runs]
+    assert heads[0] == heads[1]
+
+
+def test_a_message_says_fault_expectation_and_next_command(tmp_path, compiled):
+    (tmp_path / "compiled").symlink_to(compiled)
+    done = kraftlab(tmp_path, "grade", "08", "--seed", "4", "--solution",
+                    str(ROOT / "labs/08_idempotence/author/wrong_plain_retry"))
+    assert done.returncode == 1
+    for words in ("FAIL", "rule 3", "seed 4", "(fired)", "producer_id = -1", "./lab explain 08.3"):
+        assert words in done.stdout, done.stdout
+
+
+def test_a_broker_that_does_not_start_is_heard_out(tmp_path):
+    mine = tmp_path / "mine"
+    shutil.copytree(ROOT / "labs/03_listeners/author/reference_cpp", mine)
+    compose = mine / "compose.yml"
+    compose.write_text(compose.read_text().replace("PLAINTEXT_HOST:PLAINTEXT,", ""))
+    status, verdict = grade(tmp_path, "03", mine)
+    assert status == 1
+    finding = next(f for f in verdict["findings"] if f["outcome"] == "FAIL")
+    assert finding["rule"] == "03.1"
+    assert "add PLAINTEXT_HOST:PLAINTEXT to listener.security.protocol.map" in finding["saw"]
+    assert "PLAINTEXT_HOST://:9094" in finding["saw"] and "://127." not in finding["saw"]
+
+
+def test_the_course_of_a_lab(tmp_path, compiled):
+    """start, nothing overwritten, hints in steps, solution only after PASS, progress, reset."""
+    (tmp_path / "compiled").symlink_to(compiled)
+    work = tmp_path / "work/01-first-message"
+    assert kraftlab(tmp_path, "start", "01").returncode == 0
+    (work / "mine.txt").write_text("mine")
+    assert "nothing in it was touched" in kraftlab(tmp_path, "start", "first-message").stdout
+    assert kraftlab(tmp_path, "solution", "01").returncode == 1
+    first, second = (kraftlab(tmp_path, "hint", "01").stdout for _ in range(2))
+    assert first.startswith("Hint 1 of") and second.startswith("Hint 2 of")
+    assert kraftlab(tmp_path, "grade", "01").returncode == 1
+    shutil.copy(ROOT / "labs/01_first_message/author/reference_console/run", work / "run")
+    passed = kraftlab(tmp_path, "grade", "01")
+    assert passed.returncode == 0
+    check_story(tmp_path, re.search(r"^see it +\./lab (replay) (\S+)$", passed.stdout, re.M).groups())
+    run = re.search(r"./lab evidence (\S+)", passed.stdout).group(1)
+    evidence = kraftlab(tmp_path, "evidence", run).stdout
+    assert "record  cities-0  offset 0  key null  value" in evidence
+    assert "ApiVersions v" not in evidence and "1 ApiVersions" in evidence  # routine is counted
+    assert "ApiVersions v" in kraftlab(tmp_path, "evidence", run, "--all").stdout
+    assert "now  cities-0: leader 1, epoch 0, in sync 1" in evidence
+    assert re.search(r"now  cities-0: log end (\d+), high watermark \1\n", evidence)
+    assert "reference_kcat" in kraftlab(tmp_path, "solution", "01").stdout
+    exported = json.loads(kraftlab(tmp_path, "export").stdout)["labs"][0]
+    assert (exported["state"], exported["hints_read"]) == ("passed", 2)
+    rows = list(csv.DictReader(io.StringIO(kraftlab(tmp_path, "export", "--format", "csv").stdout)))
+    assert rows[0]["run"] == exported["run"]
+    assert kraftlab(tmp_path, "verify", exported["run"]).returncode == 0
+    handed_in = (tmp_path / "runs" / exported["run"] / "evidence").read_bytes()
+    city = (tmp_path / "runs" / exported["run"] / "lab-data/cities.txt").read_bytes().split()[0]
+    (tmp_path / "edited").write_bytes(handed_in.replace(city, city[::-1]))
+    edited = kraftlab(tmp_path, "verify", str(tmp_path / "edited"))
+    assert edited.returncode == 1 and "was edited" in edited.stderr
+    assert kraftlab(tmp_path, "reset", "01", "--yes").returncode == 0
+    assert not (work / "mine.txt").exists()
+    assert list((tmp_path / "before-reset").glob("*/mine.txt"))
+
+
+def check_story(state, command):
+    """It fits into 80 columns, tells what the program did, and the verdict is below it."""
+    told = kraftlab(state, *command)
+    assert told.returncode == 0
+    story, verdict = told.stdout.split("PASS", 1)
+    assert verdict.splitlines()[0].startswith("  01 first-message") and len(verdict.splitlines()) == 1
+    assert max(len(line) for line in story.splitlines()) <= 80
+    assert re.search(r"Create cities +created", story)
+    assert re.search(r"Fetch more-cities\[0\] · 12 records +got 0–11", story)
+
+
+def test_a_starter_comes_in_the_language_asked_for(tmp_path):
+    assert kraftlab(tmp_path, "start", "02", "--in", "python").returncode == 0
+    assert (tmp_path / "work/02-first-program/main.py").exists()
+    assert kraftlab(tmp_path, "start", "01").returncode == 0  # the console tools
+    assert "kafka-topics.sh" in (tmp_path / "work/01-first-message/run").read_text()
+    assert kraftlab(tmp_path, "start", "19").returncode == 0  # it has none in C++
+    assert (tmp_path / "work/19-queue/main.py").exists()
+    refused = kraftlab(tmp_path, "start", "04", "--in", "notebook")
+    assert refused.returncode == 1 and "cpp, go, python" in refused.stderr
+
+
+@pytest.mark.parametrize("folder", [folder for folder, _ in LABS], ids=lambda f: f.name)
+def test_every_lab_has_a_starter_in_python_and_go(folder):
+    listed = {solution["path"] for lab_folder, lab in LABS if lab_folder == folder for solution in lab["solutions"]}
+    for language in ("python", "go"):
+        assert (folder / "app" / language / "run").exists()
+        assert f"app/{language}" in listed  # and the matrix runs it
+
+
+def test_a_starter_in_go_brings_its_modules_or_says_what_is_missing(tmp_path):
+    without = subprocess.run([BUILD / "kraftlab", "start", "02", "--in", "go"], text=True,
+                             env=dict(environment_of(tmp_path), PATH="/nonexistent"),
+                             capture_output=True)
+    assert without.returncode == 1 and "apt-get install golang" in without.stderr
+    assert not (tmp_path / "work").exists()
+    skip_without("go")
+    assert kraftlab(tmp_path, "start", "02", "--in", "go").returncode == 0
+    work = tmp_path / "work/02-first-program"
+    assert all((work / name).exists() for name in ("main.go", "go.mod", "go.sum", "run"))
+    assert kraftlab(tmp_path, "start", "19", "--in", "go").returncode == 0
+    assert (tmp_path / "work/19-queue/go.mod").read_text() == (ROOT / "labs/19_queue/app/go/go.mod").read_text()
+
+
+def test_a_notebook_says_which_cell_went_wrong(tmp_path):
+    cells = [{"cell_type": kind, "source": source}
+             for kind, source in (("markdown", ["# words"]), ("code", ["x = 6\n", "x"]),
+                                  ("code", ["%matplotlib inline\n", "print(x * 7)"]),
+                                  ("code", ["x / 0"]))]
+    (tmp_path / "it.ipynb").write_text(json.dumps({"cells": cells, "nbformat": 4}))
+    done = subprocess.run([ROOT / "labs/runtime/bin/lab-notebook", "it.ipynb"], cwd=tmp_path,
+                          text=True, capture_output=True,
+                          env=dict(os.environ, LAB_PYTHON=sys.executable))
+    assert (done.returncode, done.stdout) == (1, "42\n")
+    assert "it.ipynb, cell 3" in done.stderr and "ZeroDivisionError" in done.stderr
+
+
+@pytest.mark.parametrize("columns, language", [(60, "en"), (80, "en"), (100, "ru")])
+def test_the_list_fits_the_terminal(columns, language, tmp_path, monkeypatch):
+    monkeypatch.setenv("COLUMNS", str(columns))
+    listed = kraftlab(tmp_path, "list", "--lang", language).stdout
+    assert all(lab["id"] in listed and lab["name"] in listed for _, lab in LABS)
+    assert max(map(len, listed.splitlines())) <= columns

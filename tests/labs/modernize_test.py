@@ -1,0 +1,151 @@
+"""`./lab modernize` translates old compose files, properties and commands: brokers start with the files, and the
+tools accept the commands."""
+import pathlib
+import re
+import subprocess
+
+import pytest
+import yaml
+
+from labs.lab_command_test import wait_until
+from labs.labs_test import BUILD, DIST, ROOT, kraftlab
+from support import nodes
+
+OLD = ROOT / "tests/old_files"
+IMAGE = "apache/kafka:4.3.0"
+
+
+def modernize(state, *words, stdin=""):
+    done = subprocess.run([BUILD / "kraftlab", "modernize", *map(str, words)], input=stdin, text=True,
+                          capture_output=True, timeout=60, env={"KRAFTLAB_ROOT": str(ROOT), "PATH": "/usr/bin:/bin"})
+    assert done.returncode == 0, done.stderr
+    return done.stdout
+
+
+def brokers_of(compose):
+    return {name: service for name, service in compose["services"].items()
+            if service.get("image") == IMAGE and "environment" in service}
+
+
+def with_ports_of_this_machine(name, text, ports):
+    """Hosts of the compose file's network become this machine, each port a free one."""
+    def port_of(host, port):
+        key = (host if host in ports["hosts"] else name, port)
+        return ports.setdefault(key, nodes.free_ports(1)[0])
+
+    text = re.sub(r"://([^:,\n]*):(\d+)", lambda m: f"://127.0.0.1:{port_of(m[1], m[2])}", text)
+    return re.sub(r"(@|servers=)([^:,\n]*):(\d+)", lambda m: f"{m[1]}127.0.0.1:{port_of(m[2], m[3])}", text)
+
+
+def properties_of(folder, name, service, ports):
+    """What the image makes of the variables."""
+    variables = {key: re.sub(r"\$\{\w+:-([^}]*)\}", r"\1", str(value))  # as Docker Compose puts them in
+                 for key, value in service["environment"].items()}
+    file = folder / "server.properties"
+    subprocess.run(["sh", ROOT / "compose/image/configure", file], check=True,
+                   env={"PATH": "/usr/bin:/bin", **variables})
+    text = with_ports_of_this_machine(name, file.read_text(), ports)
+    assert "kraft" not in text or "log.dirs" in text
+    file.write_text(re.sub(r"(?m)^log\.dirs=.*\n", "", text) + f"log.dirs={folder}/data\n")
+    return file
+
+
+@pytest.mark.parametrize("old", sorted(file.name for file in OLD.glob("*.yml")))
+def test_the_brokers_of_an_old_compose_file_start(old, tmp_path, java_tools):
+    text = modernize(tmp_path, OLD / old)
+    compose = yaml.safe_load(text)
+    brokers = brokers_of(compose)
+    assert brokers, text
+    assert not any("zookeeper" in line.lower() for line in text.splitlines()
+                   if not line.strip().startswith("#") and "#" not in line), text
+    ports = {"hosts": set(brokers)}
+    started = []
+    try:
+        for name, service in brokers.items():
+            (tmp_path / name).mkdir()
+            file = properties_of(tmp_path / name, name, service, ports)
+            java_tools.check("kafka-storage", "format", "-t", nodes.CLUSTER_ID, "-c", file)
+            log = open(tmp_path / name / "log", "w+")
+            started.append((subprocess.Popen([DIST / "bin/kafka-server-start.sh", file], stdout=log,
+                                             stderr=subprocess.STDOUT), log))
+        for process, log in started:
+            await_start(process, pathlib.Path(log.name))
+    finally:
+        for process, log in started:
+            process.kill()
+            process.wait()
+            log.close()
+
+
+def await_start(process, log):
+    def is_up():
+        assert process.poll() is None, log.read_text()
+        return nodes.READY in log.read_text()
+
+    wait_until(is_up, seconds=60)
+
+
+def test_an_old_server_properties_starts_a_broker(tmp_path, java_tools):
+    text = modernize(tmp_path, OLD / "server.properties")
+    assert "# broker.id is called node.id now\nnode.id=0\n" in text
+    assert "num.network.threads=3\n" in text
+    text = with_ports_of_this_machine("", text, {"hosts": set()})
+    file = tmp_path / "server.properties"
+    file.write_text(text.replace("log.dirs=/tmp/kafka-logs-kraft", f"log.dirs={tmp_path}/data"))
+    java_tools.check("kafka-storage", "format", "--standalone", "-t", nodes.CLUSTER_ID, "-c", file)
+    with open(tmp_path / "log", "w") as log, subprocess.Popen(
+            [DIST / "bin/kafka-server-start.sh", file], stdout=log, stderr=subprocess.STDOUT) as process:
+        try:
+            await_start(process, tmp_path / "log")
+        finally:
+            process.kill()
+
+
+COMMANDS = """\
+$ bin/kafka-topics.sh --create --zookeeper localhost:2181 --replication-factor 1 --partitions 2 --topic old
+kafka-topics.sh --zookeeper localhost:2181 --alter --topic old --config retention.ms=1000
+kafka-configs.sh --zookeeper localhost:2181 --entity-type topics --entity-name old --describe
+echo 'it works' | kafka-console-producer.sh --broker-list localhost:9092 --topic old
+kafka-console-consumer.sh --zookeeper=localhost:2181 --new-consumer --topic old \\
+  --from-beginning --max-messages 1
+kafka-run-class.sh kafka.tools.GetOffsetShell --broker-list localhost:9092 --topic old --time -1
+"""
+
+
+def test_old_commands_run(shared_node, tmp_path):
+    script = modernize(tmp_path, stdin=COMMANDS).replace("localhost:9092", shared_node.bootstrap)
+    done = subprocess.run(["bash", "-e", "-c", script.replace("bin/", "")], text=True, capture_output=True,
+                          timeout=60, env={"PATH": f"{DIST}/bin:/usr/bin:/bin"})
+    assert done.returncode == 0, script + done.stdout + done.stderr
+    for text in ("Created topic old", "retention.ms=1000", "it works", "old:"):
+        assert text in done.stdout, script + done.stdout
+
+
+def test_a_command_without_a_replacement_says_so(tmp_path):
+    done = kraftlab(tmp_path, "modernize", "zookeeper-shell.sh", "localhost:2181", "ls", "/brokers/ids")
+    assert done.returncode == 0 and "# NOT TRANSLATED" in done.stdout and "NOT TRANSLATED" in done.stderr
+
+
+@pytest.mark.parametrize("old, new", [
+    (r"C:\kafka\bin\windows\kafka-topics.bat --list --zookeeper localhost:2181",
+     r"C:\kafka\bin\windows\kafka-topics.bat --list --bootstrap-server localhost:9092"),
+    ("kafka-reassign-partitions.sh --zookeeper zoo --broker-list 1,2 --generate",
+     "kafka-reassign-partitions.sh --bootstrap-server localhost:9092 --broker-list 1,2 --generate"),
+    ("kafka-consumer-offset-checker.sh --zookeeper zoo --group g --topic t",
+     "kafka-consumer-groups.sh --describe --bootstrap-server localhost:9092 --group g"),
+    ("bin/zookeeper-server-start.sh zookeeper.properties & bin/kafka-server-start.sh server.properties",
+     "bin/kafka-storage.sh format --ignore-formatted --standalone -t $(bin/kafka-storage.sh random-uuid) "
+     "-c config/server.properties && bin/kafka-server-start.sh server.properties"),
+])
+def test_a_command_is_translated(old, new, tmp_path):
+    assert modernize(tmp_path, stdin=old).splitlines()[-1] == new
+
+
+def test_a_command_is_taken_as_it_was_typed(tmp_path):
+    done = kraftlab(tmp_path, "modernize", "kafka-topics", "--zookeeper", "zoo:2181", "--describe", "--topic", "a b")
+    assert done.stdout.splitlines()[-1] == "kafka-topics --bootstrap-server localhost:9092 --describe --topic 'a b'"
+
+
+def test_a_file_for_kafka_4_is_refused(tmp_path):
+    refused = kraftlab(tmp_path, "modernize", str(ROOT / "compose/one-broker/docker-compose.yml"))
+    assert refused.returncode == 1 and "nothing was changed" in refused.stderr

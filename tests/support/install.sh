@@ -1,0 +1,47 @@
+# shellcheck shell=bash
+# Installs what the tests and the linters take from package registries. Each function does nothing
+# if its list of versions is the one that it installed last, and returns 1 if it cannot install.
+
+# with_retry LOG COMMAND...: a registry that fails once often answers a moment later.
+with_retry() {
+  local log=$1
+  shift
+  timeout 600 "$@" >"$log" 2>&1 && return
+  echo "$1 failed; trying once more"
+  sleep "${KRAFTLAB_RETRY_SECONDS:-10}"
+  timeout 600 "$@" >>"$log" 2>&1 && return
+  tail -5 "$log"
+  echo "the whole log: $log"
+  return 1
+}
+
+# install_python_packages REQUIREMENTS VENV
+install_python_packages() {
+  cmp -s "$1" "$2/requirements.txt" && return
+  python3 -m venv "$2" &&
+    with_retry "$2/pip.log" "$2/bin/pip" -q --disable-pip-version-check install -r "$1" &&
+    cp "$1" "$2/requirements.txt"
+}
+
+# install_node_packages FOLDER_OF_THE_LOCK_FILE FOLDER
+install_node_packages() {
+  cmp -s "$1/package-lock.json" "$2/installed.json" && return
+  mkdir -p "$2" && cp "$1/package.json" "$1/package-lock.json" "$2/" &&
+    with_retry "$2/npm.log" npm ci --prefix "$2" --ignore-scripts --no-audit --no-fund --no-update-notifier &&
+    cp "$1/package-lock.json" "$2/installed.json"
+}
+
+# install_jars POM FOLDER
+install_jars() {
+  cmp -s "$1" "$2/pom.xml" && return
+  rm -f "$2/classes.jsa"
+  mkdir -p "$2" &&
+    with_retry "$2.log" mvn -q -B -U -f "$1" dependency:copy-dependencies -DoutputDirectory="$2" &&
+    cp "$1" "$2/pom.xml"
+}
+
+# archive_classes TESTS VENV: of the jars in KRAFTLAB_KAFKA_LIBS.
+archive_classes() {
+  PYTHONPATH=$1 "$2/bin/python" -m support.class_archive ||
+    echo "Apache Kafka's classes could not be archived, so its nodes start slowly"
+}
