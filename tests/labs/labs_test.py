@@ -112,13 +112,6 @@ def check_verdict(verdict, solution):
     assert failed["saw"] and failed["expected"] and failed["advice"], detail
 
 
-def compile_go(solution, cache):
-    """Before the lab's time runs: the first program in Go needs most of a minute on a busy machine."""
-    if sources := sorted(source.name for source in solution.glob("*.go")):
-        subprocess.run([ROOT / "labs/runtime/bin/lab-go", *sources], cwd=solution, check=True,
-                       env=dict(os.environ, LAB_CACHE=str(cache)))
-
-
 @pytest.mark.timeout(300 + 20 * RUNS)
 @pytest.mark.parametrize("lab, folder, solution", list(solutions()))
 def test_solution_is_judged_as_its_lab_says(lab, folder, solution, tmp_path, compiled):
@@ -126,7 +119,6 @@ def test_solution_is_judged_as_its_lab_says(lab, folder, solution, tmp_path, com
     skip_without(solution.get("needs", ""))
     runs = RUNS if solution["expect"] == "pass" else max(1, RUNS // 5)
     (tmp_path / "compiled").symlink_to(compiled)
-    compile_go(folder / solution["path"], compiled)
     done = kraftlab(tmp_path, "grade", lab, "--json", "--runs", str(runs), "--solution",
                     str(folder / solution["path"]), timeout=240 + 20 * runs)
     verdicts = list(verdicts_in(done.stdout))
@@ -281,6 +273,21 @@ def test_every_lab_has_a_starter_in_python_and_go(folder):
     for language in ("python", "go"):
         assert (folder / "app" / language / "run").exists()
         assert f"app/{language}" in listed  # and the matrix runs it
+
+
+def test_go_is_compiled_before_the_time_of_the_lab_runs(tmp_path, monkeypatch):
+    """With a go that notes whether the run's broker is there when it builds."""
+    reference = ROOT / "labs/01_first_message/author/reference_console/run"
+    (tmp_path / "go").write_text(f"""#!/bin/sh
+[ "$1" = build ] || exit 0
+echo "${{BOOTSTRAP:-before the run}}" >> {tmp_path}/builds
+cp {reference} program
+""")
+    (tmp_path / "go").chmod(0o755)
+    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
+    _, verdict = grade(tmp_path, "01", ROOT / "labs/01_first_message/app/go")
+    assert verdict["outcome"] == "PASS", verdict
+    assert (tmp_path / "builds").read_text() == "before the run\n"
 
 
 def test_a_starter_in_go_brings_its_modules_or_says_what_is_missing(tmp_path):

@@ -17,6 +17,7 @@
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/run/cluster_run.h"
 #include "labs/grader/run/run.h"
+#include "labs/grader/run/run_kit.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/recorded_run.h"
 #include "labs/grader/verdict/rule.h"
@@ -198,6 +199,9 @@ int grade_lab(const Places& places, const std::string& wanted, const GradeOption
                               : Result<std::optional<ScratchHome>>(std::nullopt);
   if (!home) {
     return refuse(home.error().message, options.json);
+  }
+  if (!options.sandbox) {
+    compile_go_ahead(graded->plan);
   }
   Outcome worst = Outcome::Pass;
   for (int run = 0; run < options.runs; ++run) {

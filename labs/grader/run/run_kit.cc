@@ -1,5 +1,8 @@
 #include "labs/grader/run/run_kit.h"
 
+#include <algorithm>
+#include <tuple>
+
 #include "broker/evidence/live.h"
 #include "labs/grader/cluster/broker_process.h"
 #include "labs/grader/course/tool_shelf.h"
@@ -70,6 +73,24 @@ Result<> run_tools(const fs::path& dist, const fs::path& folder, const std::stri
         "the run's topics could not be prepared: " + last_lines(folder / "prepare.log"));
   }
   return {};
+}
+
+void compile_go_ahead(const RunPlan& plan) {
+  constexpr std::chrono::minutes first_build_max{5};
+  std::vector<std::string> arguments = {(plan.helpers / "lab-go").string()};
+  std::error_code error;
+  for (const auto& file : fs::directory_iterator(plan.solution, error)) {
+    if (file.path().extension() == ".go") {
+      arguments.push_back(file.path().filename().string());
+    }
+  }
+  if (arguments.size() > 1) {
+    std::sort(arguments.begin() + 1, arguments.end());
+    std::ignore = output_of({.arguments = arguments,
+                             .environment = {{"LAB_CACHE", plan.cache.string()}},
+                             .folder = plan.solution},
+                            steady_clock::now() + first_build_max);
+  }
 }
 
 ProgramPlan program_plan(const RunPlan& plan, const fs::path& folder,

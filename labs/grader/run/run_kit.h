@@ -32,6 +32,10 @@ std::string tools_path(const std::filesystem::path& dist);
 Result<> run_tools(const std::filesystem::path& dist, const std::filesystem::path& folder,
                    const std::string& command);
 
+// Compiles a solution in Go before the lab's time runs: the first build fetches modules, and may
+// take minutes. Not for a program that needs the sandbox. If it fails, the run says why.
+void compile_go_ahead(const RunPlan& plan);
+
 // How the learner's program is started, but for what its acts add.
 ProgramPlan program_plan(const RunPlan& plan, const std::filesystem::path& folder,
                          const std::string& bootstrap);
