@@ -27,7 +27,8 @@ def hand_in(folder, script):
 
 def graded(state, solution, lab="01"):
     """The verdict, and what the program printed."""
-    done = kraftlab(state, "grade", lab, "--sandbox", "--json", "--seed", "7", "--solution", str(solution))
+    done = kraftlab(state, "grade", lab, "--sandbox", "--json", "--seed", "7", "--solution", str(solution),
+                    timeout=480)  # the first program in Go may compile for five minutes
     assert done.stdout, done.stderr
     verdict = json.loads(done.stdout)
     assert verdict.get("run"), verdict
@@ -39,7 +40,8 @@ def graded(state, solution, lab="01"):
     ("01", "labs/01_first_message/author/reference_console"),
     ("01", "labs/01_first_message/author/reference_python"),
     pytest.param("01", "labs/01_first_message/author/reference_go", marks=[
-        pytest.mark.long, pytest.mark.skipif(not shutil.which("go"), reason="go is not installed")]),
+        pytest.mark.long, pytest.mark.timeout(500),
+        pytest.mark.skipif(not shutil.which("go"), reason="go is not installed")]),
     ("13", "labs/13_two_brokers/author/reference_cpp")])
 def test_an_honest_program_passes(lab, solution, tmp_path):
     verdict, log = graded(tmp_path, ROOT / solution, lab)
