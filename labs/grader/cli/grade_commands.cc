@@ -200,7 +200,7 @@ int grade_lab(const Places& places, const std::string& wanted, const GradeOption
   if (!home) {
     return refuse(home.error().message, options.json);
   }
-  if (!options.sandbox) {
+  if (!needs_sandbox(graded->plan.solution)) {
     compile_go_ahead(graded->plan);
   }
   Outcome worst = Outcome::Pass;
