@@ -135,8 +135,7 @@ Result<std::vector<QuorumVoter>> parse_voters(std::string_view value) {
   std::vector<QuorumVoter> voters;
   for (const std::string& entry : split_list(value)) {
     size_t at = entry.find('@');
-    std::optional<int32_t> id =
-        at == std::string::npos ? std::nullopt : parse_number(entry.substr(0, at));
+    std::optional<int32_t> id = parse_number(entry.substr(0, at));
     std::optional<HostPort> address =
         at == std::string::npos ? std::nullopt : parse_host_port(entry.substr(at + 1));
     if (!id || *id < 0 || !address || address->host.empty()) {
