@@ -26,7 +26,7 @@ MEBI = 1 << 20
 pytestmark = pytest.mark.timeout(300, func_only=True)
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def engine(tmp_path_factory):
     try:
         with contextlib.closing(Engine()) as made:

@@ -6,6 +6,7 @@
 What is made by hand stands in .lab/docker, so that a second run starts at once.
 """
 
+import fcntl
 import json
 import os
 import pathlib
@@ -28,7 +29,7 @@ def state():
 
 class Engine:
     def __init__(self):
-        self.daemon = None
+        self.daemon = self.lock = None
         self.host = self.running() or self.started()
         self.compose_command = self.find_compose()
 
@@ -48,6 +49,8 @@ class Engine:
             raise Unavailable("no Docker engine answers, and only root can start one")
         folder = state()
         folder.mkdir(parents=True, exist_ok=True)
+        self.lock = open(folder / "lock", "w")  # one engine at a time: whoever started it stops it
+        fcntl.flock(self.lock, fcntl.LOCK_EX)
         socket = f"unix://{folder}/sock"
         self.log = open(folder / "dockerd.log", "w")
         self.daemon = subprocess.Popen(
@@ -141,3 +144,4 @@ class Engine:
                 self.daemon.kill()
                 self.daemon.wait()
             self.daemon = None
+            self.lock.close()
