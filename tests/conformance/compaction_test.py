@@ -8,23 +8,24 @@ import pytest
 
 from support.clusters import wait_until
 from support.nodes import ApacheKafka, Kraftlab, free_ports
-from support.traffic import QUIET, create_topic
+from support.producers import RawProducer
+from support.traffic import QUIET
 
 NEVER, AT_ONCE = ({"log.cleaner.min.cleanable.ratio": ratio, "log.cleaner.backoff.ms": "100",
                    "log.cleaner.delete.retention.ms": "86400000"} for ratio in ("1.0", "0.0"))
 KEYS, RECORDS = 300, 12000
 
 
-def write(bootstrap):
+def write(node):
     """Seven segments of 1 MB: values and tombstones, in batches of every codec, of producers with and without ids, and
     of transactions that are committed or aborted."""
-    create_topic(bootstrap, "prices", cleanup_policy="compact", segment_bytes="1048576")
+    RawProducer(node).create("prices", cleanup_policy="compact", segment_bytes="1048576")
     chance = random.Random(1)
     codecs = ("none", "gzip", "snappy", "lz4", "zstd")
     for part in range(10):
         in_transactions = part % 3 == 1
         producer = confluent_kafka.Producer({
-            "bootstrap.servers": bootstrap, "compression.type": codecs[part % 5], "linger.ms": 5,
+            "bootstrap.servers": node.bootstrap, "compression.type": codecs[part % 5], "linger.ms": 5,
             "batch.num.messages": 20 + part, **QUIET,
             **({"transactional.id": f"part {part}"} if in_transactions else {"enable.idempotence": part % 2 == 0})})
         if in_transactions:
@@ -73,7 +74,7 @@ def test_the_same_records_stay_and_each_reads_the_others_files(tmp_path):
     ports = free_ports(2)
     theirs, ours = tmp_path / "theirs", tmp_path / "ours"
     with ApacheKafka(theirs, NEVER, ports) as node:
-        write(node.bootstrap)
+        write(node)
         whole = read(node.bootstrap, "read_uncommitted")
     shutil.copytree(theirs, ours)
 
