@@ -8,10 +8,11 @@ import pathlib
 import signal
 
 import pytest
-from confluent_kafka import Consumer, TopicPartition
+from confluent_kafka import Consumer, KafkaException, TopicPartition
 from confluent_kafka.admin import AdminClient
 
 from support.clusters import Cluster, broker, controller, wait_until
+from support.members import COORDINATOR_NOT_READY
 from support.nodes import ApacheKafka, Kraftlab
 from support.traffic import QUIET, Traffic, create_topic, metadata
 
@@ -139,6 +140,16 @@ def test_deleted_records_are_deleted_on_every_replica(tmp_path):
         consumer.close()
 
 
+def committed_offset(consumer, topic):
+    """None while the coordinator moves or loads."""
+    try:
+        return consumer.committed([TopicPartition(topic, 0)], timeout=30)[0].offset
+    except KafkaException as refused:
+        if refused.args[0].code() not in COORDINATOR_NOT_READY:
+            raise
+        return None
+
+
 def test_a_group_moves_with_its_partition(tmp_path):
     parts = {1: controller(Kraftlab), 2: broker(Kraftlab), 3: broker(Kraftlab)}
     with Cluster(tmp_path, parts, properties={"offsets.topic.num.partitions": "1"}) as cluster:
@@ -152,8 +163,7 @@ def test_a_group_moves_with_its_partition(tmp_path):
             committed = consumer.commit(asynchronous=False)[0].offset
             in_sync(cluster, "__consumer_offsets", 2)
             cluster[partition_of(cluster, "__consumer_offsets").leader].kill()
-            wait_until(lambda: consumer.committed([TopicPartition("numbers", 0)], timeout=10)[0].offset == committed,
-                       "the other broker knows the offset")
+            wait_until(lambda: committed_offset(consumer, "numbers") == committed, "the other broker knows the offset")
             wait_until(lambda: consumer.consume(5, 1), "records from the next coordinator's group")
             assert consumer.commit(asynchronous=False)[0].offset > committed
             consumer.close()
