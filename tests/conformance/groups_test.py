@@ -11,6 +11,7 @@ import pytest
 from confluent_kafka.admin import AdminClient
 
 from support import nodes
+from support.heartbeats import coordinator_of
 from support.members import Member, Tool, create, fill, kafka_python_member, shared, wait_for
 
 COUNT = 40
@@ -29,6 +30,7 @@ def administer(java_tools, node):
     members = [Member(node, "readers", "orders", name, **{"group.instance.id": name})
                for name in ("one", "two")]
     wait_for(lambda: shared(members, 3) and sum(len(m.got) for m in members) == 30, "30 records")
+    coordinator_of(node, "offsets-only").close()  # its partition may load later than that of the readers
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
     admin.alter_consumer_group_offsets([confluent_kafka.ConsumerGroupTopicPartitions(
         "offsets-only", [confluent_kafka.TopicPartition("other", 0, 3)])])["offsets-only"].result(30)
