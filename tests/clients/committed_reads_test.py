@@ -12,7 +12,8 @@ SEGMENT = 1 << 20  # the smallest that Apache Kafka allows
 
 
 def transactional(node, name):
-    producer = Producer({"bootstrap.servers": node.bootstrap, "transactional.id": name, "linger.ms": 0, **QUIET})
+    producer = Producer({"bootstrap.servers": node.bootstrap, "transactional.id": name, "linger.ms": 0,
+                         "transaction.timeout.ms": 600_000, **QUIET})  # some stay open across restarts
     producer.init_transactions(60)
     return producer
 
