@@ -118,6 +118,7 @@ def test_each_next_leader_knows_what_is_open_and_what_was_aborted(tmp_path):
     with Cluster(tmp_path, {i: combined(nodes.Kraftlab) for i in (1, 2, 3)}, properties=replicated) as cluster:
         create_topic(cluster.bootstrap, "ledger", replicas=3)
         kept = overlapping_transactions(cluster)
+        assert committed(cluster, until=48) == kept  # the last markers are written
         late = transactional(cluster, "late")
         late.begin_transaction()
         write(late, "open", "open")
