@@ -44,7 +44,8 @@ def write_input(bootstrap, records):
     assert producer.flush(60) == 0
 
 
-def read_committed(bootstrap):
+def read_committed(bootstrap, at_least):
+    """A commit is acknowledged before its marker is written, so the topic may seem to end early."""
     consumer = confluent_kafka.Consumer({"bootstrap.servers": bootstrap, "group.id": "audit",
                                          "enable.auto.commit": False, "enable.partition.eof": True,
                                          "isolation.level": "read_committed"})
@@ -52,9 +53,11 @@ def read_committed(bootstrap):
     numbers = []
     while True:
         message = consumer.poll(60)
-        assert message is not None, "the broker went silent while the copy was read"
+        assert message is not None, f"nothing comes after {len(numbers)} of {at_least} records"
         if message.error():
             assert message.error().code() == confluent_kafka.KafkaError._PARTITION_EOF, message.error()
+            if len(numbers) < at_least:
+                continue
             consumer.close()
             return numbers
         numbers.append(int(message.value()))
@@ -80,7 +83,7 @@ def copy_under_kills(node, program, size):
             node.start()
     subprocess.run(command, check=True, timeout=120, stdout=subprocess.DEVNULL)
     print(f"{size.records} records and {size.kills} kills took {time.monotonic() - began:.0f} s")
-    assert read_committed(node.bootstrap) == list(range(size.records))
+    assert read_committed(node.bootstrap, size.records) == list(range(size.records))
 
 
 @pytest.mark.timeout(900)
