@@ -15,7 +15,7 @@ from support.nodes import ApacheKafka, Kraftlab
 from support.traffic import QUIET, create_topic
 
 QUICK = {"log.flush.offset.checkpoint.interval.ms": "100", "log.initial.task.delay.ms": "100",
-         "broker.session.timeout.ms": "1000", "broker.heartbeat.interval.ms": "200"}
+         "broker.session.timeout.ms": "4000", "broker.heartbeat.interval.ms": "500"}
 
 
 def produce(node, topic, count, size=10):
