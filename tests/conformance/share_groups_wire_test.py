@@ -65,7 +65,7 @@ def test_failing_records_come_in_smaller_portions_and_are_archived(broker):
 
 
 def test_a_lock_expires_unless_it_is_renewed(broker):
-    queue = Queue(broker, record_lock_duration_ms=2000)
+    queue = Queue(broker, record_lock_duration_ms=4000)
     queue.write(2)
     a, b = queue.worker("a"), queue.worker("b")
     assert a.take() == [(0, 1, 1)]
@@ -76,7 +76,7 @@ def test_a_lock_expires_unless_it_is_renewed(broker):
     assert wait_until(renew_and_poll, "a lock expires") == [(0, 0, 2)]
     assert a.acknowledge((0, 1, ACCEPT)) == INVALID_RECORD_STATE
     assert a.acknowledge((1, 1, ACCEPT)) == 0
-    assert a.fetch()["AcquisitionLockTimeoutMs"] == 2000
+    assert a.fetch()["AcquisitionLockTimeoutMs"] == 4000
 
 
 def test_the_end_of_a_session_releases_its_records(broker):
