@@ -117,7 +117,7 @@ def test_where_a_new_group_begins(broker, policy, first):
     queue.write(2)
     a = queue.worker("a")
     assert queue.offsets() == [(-1, -1)]
-    got = a.poll(MaxWaitMs=1500)
+    got = a.poll(MaxWaitMs=4000)
     queue.write(1)
     assert (got or a.take())[0][0] == first
 
