@@ -24,6 +24,16 @@ void set(RdKafka::Conf& conf, const std::string& name, const std::string& value)
   }
 }
 
+// Asks who leads the topic. Otherwise the first reading may wait a second for librdkafka's timer.
+void know_topic(RdKafka::Producer& producer) {
+  std::string why;
+  std::unique_ptr<RdKafka::Topic> topic(
+      RdKafka::Topic::create(&producer, "readings", nullptr, why));
+  RdKafka::Metadata* answer = nullptr;
+  producer.metadata(false, topic.get(), &answer, 10000);
+  delete answer;
+}
+
 }  // namespace
 
 int main() {
@@ -33,6 +43,7 @@ int main() {
   set(*conf, "linger.ms", "250");
   set(*conf, "compression.type", "lz4");
   std::unique_ptr<RdKafka::Producer> producer(RdKafka::Producer::create(conf.get(), why));
+  know_topic(*producer);
 
   const auto gap = std::chrono::milliseconds(std::stoi(environment("GAP_MS")));
   std::ifstream readings(environment("LAB_DATA") + "/readings.txt");
