@@ -2,7 +2,7 @@
 partition is free when that is over. Acts on one message at a time, and commits each."""
 import os
 
-from confluent_kafka import Consumer, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 
 bootstrap, source, sink = (os.environ[name] for name in ("BOOTSTRAP", "SOURCE", "SINK"))
 count = int(os.environ["COUNT"])
@@ -33,8 +33,12 @@ position = 0
 consumer.subscribe([source], on_assign=start)
 while position < count:
     message = consumer.poll(0.2)
-    if message is not None and not message.error():
+    if message is None or message.error() or message.offset() != position:
+        continue
+    try:
         for step in steps:
             step(message)
-        position = message.offset() + 1
+        position += 1
+    except KafkaException as refused:  # its session is over: it joins again, and reads from the last commit
+        print(refused)
 consumer.close()

@@ -3,7 +3,7 @@ record was not stored."""
 import os
 
 from kafka import KafkaConsumer, KafkaProducer, TopicPartition
-from kafka.errors import KafkaError
+from kafka.errors import CommitFailedError, KafkaError, RebalanceInProgressError
 
 bootstrap, source, sink = (os.environ[name] for name in ("BOOTSTRAP", "SOURCE", "SINK"))
 count = int(os.environ["COUNT"])
@@ -12,15 +12,15 @@ producer = KafkaProducer(bootstrap_servers=bootstrap, acks="all", retries=0)
 consumer = KafkaConsumer(source, bootstrap_servers=bootstrap, group_id="workers-" + source,
                          auto_offset_reset="earliest", enable_auto_commit=False, max_poll_records=3,
                          session_timeout_ms=1000, heartbeat_interval_ms=200)
+stored = set()  # offsets: after a refused commit, their messages come again
 
 
 def act(messages):
     for message in messages:
-        stored = False
-        while not stored:
+        while message.offset not in stored:
             try:
                 producer.send(sink, message.value).get(timeout=10)
-                stored = True
+                stored.add(message.offset)
             except KafkaError as error:
                 print("again:", error)
 
@@ -36,7 +36,12 @@ position = consumer.committed(place) or 0
 while position < count:
     messages = consumer.poll(timeout_ms=200).get(place, [])
     if messages:
-        for step in steps:
-            step(messages)
-        position = messages[-1].offset + 1
+        try:
+            for step in steps:
+                step(messages)
+            position = messages[-1].offset + 1
+        except (CommitFailedError, RebalanceInProgressError) as refused:  # its session is over; poll() joins again
+            print(refused)
+            if place in consumer.assignment():
+                consumer.seek(place, position)
 consumer.close()
