@@ -90,10 +90,12 @@ def test_it_deletes_its_own_copy_only(tmp_path):
 
 @needs_sandbox
 @pytest.mark.parametrize("name, script, said", [
-    ("processes", "for i in {1..400}; do sleep 20 & done; echo; jobs -p | wc -l", "fork"),
+    ("processes", "[ $(ulimit -Hu) = 256 ] || exit; for i in {1..400}; do sleep 60 & done; echo; echo all",
+     "more than 256 processes"),
     ("output", "head -c 50000000 /dev/zero | tr '\\0' y; echo", ""),
     ("files", "for i in {1..20}; do head -c 30000000 /dev/zero > ~/$i || exit; done; sleep 5; echo all", "256 MB"),
-    ("memory", "for i in {1..3}; do head -c 500000000 /dev/zero | tail -c 500000000 | (sleep 4; wc -c) & done; wait; echo all",
+    # Nobody reads what tail prints, so each one keeps its 500 MB until the others have theirs.
+    ("memory", "for i in {1..3}; do head -c 500000000 /dev/zero | tail -c 500000000 | sleep 60 & done; wait; echo all",
      "memory"),
 ])
 def test_a_greedy_program_is_held_back(name, script, said, tmp_path):
