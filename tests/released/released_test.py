@@ -10,6 +10,7 @@ from confluent_kafka import Consumer, TopicPartition
 from released.interface import interface
 from released.make_files import COMMITTED_OFFSET, PAYMENTS, RECORDS, broker_in, failed_run_of_lab_08, summary_of
 from support import nodes
+from support.heartbeats import coordinator_of
 from support.traffic import QUIET
 
 # The labs whose task has changed since each release.
@@ -25,6 +26,7 @@ def expected_today(release, run):
 
 def test_the_data_folder_has_its_records_and_offsets(release):
     with broker_in(release.folder) as node:
+        coordinator_of(node, "readers").close()
         consumer = Consumer({"bootstrap.servers": node.bootstrap, "group.id": "readers", **QUIET})
         [committed] = consumer.committed([TopicPartition("orders", 0)], timeout=60)
         consumer.assign([TopicPartition("orders", 0, 0)])
