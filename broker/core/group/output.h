@@ -2,6 +2,7 @@
 // that must reach __consumer_offsets first (core/coordinator/result.h).
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <string>
 #include <string_view>
