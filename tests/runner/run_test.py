@@ -151,9 +151,11 @@ def test_the_long_run_has_every_part_and_a_sanitizers_report_fails_it(project):
         "    broker = Path(os.environ['KRAFTLAB_DIST'], 'libs/kafka-server').read_text()\n"
         "    assert broker == ('sanitized' if 'ASAN_OPTIONS' in os.environ else 'usual')"
     )
+    for folder in ("faults", "labs"):
+        project.write(f"tests/{folder}/{folder}_test.py", (project.root / "tests/clients/some_test.py").read_text())
     status, summary = project.run("--long")
     assert status == 1 and "FAILED: the sanitizers' reports" in summary
-    assert summary.endswith("\n8 passed, 1 failed, 0 skipped\n")
+    assert summary.endswith("\n12 passed, 1 failed, 0 skipped\n")
     calls = (project.root / "lab-calls").read_text()
     for call in ("sim --bugs", "-DKRAFTLAB_JUMBO=OFF -DKRAFTLAB_WERROR=ON", "-DKRAFTLAB_SANITIZE=ON"):
         assert call in calls
