@@ -2,7 +2,9 @@
 partition is free when that is over. Acts on one message at a time, and commits each."""
 import os
 
-from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
+
+SESSION_IS_OVER = (KafkaError.UNKNOWN_MEMBER_ID, KafkaError.FENCED_MEMBER_EPOCH, KafkaError._ASSIGNMENT_LOST)
 
 bootstrap, source, sink = (os.environ[name] for name in ("BOOTSTRAP", "SOURCE", "SINK"))
 count = int(os.environ["COUNT"])
@@ -39,6 +41,8 @@ while position < count:
         for step in steps:
             step(message)
         position += 1
-    except KafkaException as refused:  # its session is over: it joins again, and reads from the last commit
-        print(refused)
+    except KafkaException as refused:
+        if refused.args[0].code() not in SESSION_IS_OVER:
+            raise
+        print(refused)  # poll() joins again, and reads from the last commit
 consumer.close()
