@@ -8,11 +8,11 @@ import pathlib
 import signal
 
 import pytest
-from confluent_kafka import Consumer, KafkaException, TopicPartition
+from confluent_kafka import Consumer, TopicPartition
 from confluent_kafka.admin import AdminClient
 
 from support.clusters import Cluster, broker, controller, wait_until
-from support.members import COORDINATOR_NOT_READY
+from support.members import ask_coordinator
 from support.nodes import ApacheKafka, Kraftlab
 from support.traffic import QUIET, Traffic, create_topic, metadata
 
@@ -141,13 +141,8 @@ def test_deleted_records_are_deleted_on_every_replica(tmp_path):
 
 
 def committed_offset(consumer, topic):
-    """None while the coordinator moves or loads."""
-    try:
-        return consumer.committed([TopicPartition(topic, 0)], timeout=30)[0].offset
-    except KafkaException as refused:
-        if refused.args[0].code() not in COORDINATOR_NOT_READY:
-            raise
-        return None
+    found = ask_coordinator(consumer.committed, [TopicPartition(topic, 0)], timeout=30)
+    return found and found[0].offset
 
 
 def test_a_group_moves_with_its_partition(tmp_path):

@@ -32,6 +32,16 @@ def fill(node, topic, partitions, per_partition):
     assert producer.flush(60) == 0
 
 
+def ask_coordinator(call, *arguments, **options):
+    """The call's result, or None while the coordinator moves or loads: librdkafka gives up after a few tries."""
+    try:
+        return call(*arguments, **options)
+    except confluent_kafka.KafkaException as refused:
+        if refused.args[0].code() not in COORDINATOR_NOT_READY:
+            raise
+        return None
+
+
 class Member:
     """A librdkafka consumer that polls on a thread of its own until it is closed."""
 
@@ -56,20 +66,11 @@ class Member:
             if message is None:
                 continue
             if not message.error():
-                wait_for(lambda: self.commit(message), "a coordinator that takes the commit")
+                wait_for(lambda: ask_coordinator(self.consumer.commit, message, asynchronous=False),
+                         "a coordinator that takes the commit")
                 self.got.append(message.value().decode())  # a test that has seen it may kill the broker
             elif message.error().code() == confluent_kafka.KafkaError._FATAL:
                 self.fatal = message.error().str()
-
-    def commit(self, message):
-        """False while the coordinator moves or loads: librdkafka gives up on that after a few tries."""
-        try:
-            self.consumer.commit(message, asynchronous=False)
-        except confluent_kafka.KafkaException as refused:
-            if refused.args[0].code() not in COORDINATOR_NOT_READY:
-                raise
-            return False
-        return True
 
     def close(self):
         self.closing.set()
