@@ -8,14 +8,12 @@ endif()
 set(CHECKS address,bounds,shift,signed-integer-overflow,integer-divide-by-zero,bool,enum,unreachable)
 set(SANITIZE -O1 -g1 -fsanitize=${CHECKS} -fno-sanitize-recover=all)
 
-file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/protocol/*.cc
-     ${CMAKE_SOURCE_DIR}/tests/support/codecs/*.cc ${CMAKE_SOURCE_DIR}/tests/support/source_folder.cc)
-list(FILTER sources EXCLUDE REGEX "/inspect\\.cc$")  # only prints what the codecs read
-add_library(fuzz_protocol STATIC EXCLUDE_FROM_ALL ${sources})
+get_target_property(protocol kafka_protocol SOURCES)
+get_target_property(codecs protocol_codecs SOURCES)
+add_library(fuzz_protocol STATIC EXCLUDE_FROM_ALL ${protocol} ${codecs} ../support/source_folder.cc)
 target_compile_options(fuzz_protocol PRIVATE -fsanitize=fuzzer-no-link)
 target_compile_options(fuzz_protocol PUBLIC ${SANITIZE} -Wno-undefined-var-template)
-list(FILTER sources INCLUDE REGEX "/codecs/|/cluster_records")
-set_source_files_properties(${sources} PROPERTIES COMPILE_OPTIONS -O0)
+set_source_files_properties(${codecs} ${CMAKE_SOURCE_DIR}/protocol/cluster_records.cc PROPERTIES COMPILE_OPTIONS -O0)
 target_compile_definitions(fuzz_protocol PUBLIC KRAFTLAB_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 target_link_options(fuzz_protocol PUBLIC ${SANITIZE})
 target_link_libraries(fuzz_protocol PUBLIC ZLIB::ZLIB PkgConfig::CODECS ${SNAPPY_LIBRARY})

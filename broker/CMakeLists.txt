@@ -1,0 +1,7 @@
+# Each room links only those before it; node and handlers call each other.
+foreach(room base config core evidence io node handlers tools)
+  add_subdirectory(${room})
+endforeach()
+
+add_executable(kafka-server main.cc)
+target_link_libraries(kafka-server PRIVATE kafka_node)

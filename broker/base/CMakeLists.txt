@@ -1,0 +1,2 @@
+add_room(kafka_base)
+target_link_libraries(kafka_base PUBLIC kafka_protocol fmt::fmt)

@@ -1,0 +1,2 @@
+add_room(kafka_config)
+target_link_libraries(kafka_config PUBLIC kafka_base)

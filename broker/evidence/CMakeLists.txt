@@ -1,0 +1,2 @@
+add_room(kafka_evidence)
+target_link_libraries(kafka_evidence PUBLIC kafka_core)

@@ -1,0 +1,15 @@
+# Each room links only those before it.
+foreach(room grader/os grader/course grader/model grader/verdict grader/story grader/language grader/compose
+        grader/cluster sandbox grader/run grader/cli classroom modernize proxy console)
+  add_subdirectory(${room})
+endforeach()
+
+# The rules of every lab. The files in a lab's app/ and author/ are a learner's programs.
+file(GLOB sources CONFIGURE_DEPENDS [0-9]*/*.cc)
+add_library(kraftlab_labs OBJECT registry.cc ${sources})
+compile_together(kraftlab_labs)
+target_link_libraries(kraftlab_labs PUBLIC kraftlab_classroom kraftlab_modernize)
+
+add_executable(kraftlab grader/cli/main.cc)
+target_link_libraries(kraftlab PRIVATE kraftlab_labs)
+add_dependencies(kraftlab kraftlab-names kraftlab-links kraftlab-proxy kraftlab-console)

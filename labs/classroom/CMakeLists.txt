@@ -1,0 +1,2 @@
+add_room(kraftlab_classroom)
+target_link_libraries(kraftlab_classroom PUBLIC kraftlab_cli)

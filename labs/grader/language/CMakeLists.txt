@@ -1,0 +1,2 @@
+add_room(kraftlab_language)
+target_link_libraries(kraftlab_language PUBLIC kraftlab_verdict)

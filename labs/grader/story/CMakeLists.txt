@@ -1,0 +1,2 @@
+add_room(kraftlab_story)
+target_link_libraries(kraftlab_story PUBLIC kraftlab_verdict kafka_inspect)

@@ -1,0 +1,2 @@
+add_room(kraftlab_verdict)
+target_link_libraries(kraftlab_verdict PUBLIC kraftlab_model)

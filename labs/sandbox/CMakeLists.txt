@@ -1,0 +1,2 @@
+add_room(kraftlab_sandbox)
+target_link_libraries(kraftlab_sandbox PUBLIC kraftlab_cluster)
