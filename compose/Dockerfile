@@ -17,9 +17,7 @@ RUN set -eu; \
     if [ -z "$TREE" ]; then \
       apt-get update; \
       DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-        g++ cmake ninja-build pkg-config libfmt-dev libspdlog-dev nlohmann-json3-dev libcli11-dev \
-        libtomlplusplus-dev libyaml-cpp-dev zlib1g-dev liblz4-dev libzstd-dev libsnappy-dev \
-        libre2-dev libxxhash-dev libssl-dev libboost1.81-dev; \
+        $(awk '/^[^#]/ && $2 ~ /build/ { print $1 }' labs/packages.txt); \
       cmake -S . -B /build -G Ninja -DCMAKE_BUILD_TYPE=Release -DKRAFTLAB_JUMBO=ON -DCMAKE_EXE_LINKER_FLAGS=-s \
         -DKRAFTLAB_TESTS=OFF -DKRAFTLAB_BENCH=OFF; \
       cmake --build /build --target distribution; \
@@ -34,11 +32,12 @@ RUN set -eu; \
     chmod 755 /image/etc/kafka/docker/run /image/etc/kafka/docker/configure
 
 FROM debian:bookworm-slim
+COPY labs/packages.txt /tmp/
 RUN set -eu; \
     apt-get update; \
     DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-      libfmt9 libspdlog1.10 libsnappy1v5 libre2-9 libssl3; \
-    rm -rf /var/lib/apt/lists/* /var/cache/apt/* /var/log/apt /var/log/dpkg.log; \
+      $(awk '/^[^#]/ && $2 ~ /image/ { print $1 }' /tmp/packages.txt); \
+    rm -rf /tmp/packages.txt /var/lib/apt/lists/* /var/cache/apt/* /var/log/apt /var/log/dpkg.log; \
     useradd --create-home --uid 1000 --shell /bin/bash appuser
 COPY --from=build --chown=appuser:root /image/ /
 

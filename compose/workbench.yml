@@ -10,7 +10,8 @@ services:
     image: kraftlab-workbench:latest
     pull_policy: never  # it is built here and stands in no registry
     build:
-      context: workbench
+      context: ..
+      dockerfile: compose/workbench/Dockerfile
     init: true
     stdin_open: true
     tty: true

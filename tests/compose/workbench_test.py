@@ -17,11 +17,11 @@ WORKBENCH = ROOT / "compose/workbench"
 
 
 def test_it_has_what_the_build_needs():
-    wanted = re.search(r'^build_packages="(.*?)"', (ROOT / "lab").read_text(), re.MULTILINE | re.DOTALL)
-    installed = (WORKBENCH / "Dockerfile").read_text().split()
-    missing = [line.split(":")[0] for line in wanted.group(1).splitlines()
-               if line.split(":")[0] not in installed]
-    assert "cmake" in wanted.group(1) and not missing
+    [query] = re.findall(r"\$\(awk '(.*)' /tmp/packages.txt\)", (WORKBENCH / "Dockerfile").read_text())
+    packages = ROOT / "labs/packages.txt"
+    installed = subprocess.run(["awk", query, packages], text=True, capture_output=True, check=True).stdout.split()
+    wanted = re.findall(r"(?m)^([^#\s]+) +(?:build|checkout) ", packages.read_text())
+    assert {"cmake", "librdkafka-dev"} <= set(wanted) < set(installed) and "chromium" not in installed
 
 
 @pytest.mark.timeout(1800)

@@ -128,6 +128,8 @@ class Engine:
                             ignore=shutil.ignore_patterns("logs", "kafka-first-tools"))
             for program in (context / "build/kafka/libs").iterdir():
                 subprocess.run(["strip", program], check=True)
+            (context / "labs").mkdir()
+            shutil.copy(root / "labs/packages.txt", context / "labs")
             arguments = ["--build-arg", "TREE=build/kafka"]
         else:
             for part in ("CMakeLists.txt", "broker", "labs", "protocol"):
