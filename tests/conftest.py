@@ -1,15 +1,8 @@
 """Fixtures for the tests that need a running node: see support/nodes.py."""
 
 import os
-import pathlib
 
 import pytest
-
-# Where things are: tests/run says it; who starts pytest by hand means this checkout.
-ROOT = pathlib.Path(__file__).resolve().parents[1]
-os.environ.setdefault("KRAFTLAB_ROOT", str(ROOT))
-os.environ.setdefault("KRAFTLAB_BUILD", str(ROOT / "build"))
-os.environ.setdefault("KRAFTLAB_DIST", str(pathlib.Path(os.environ["KRAFTLAB_BUILD"]) / "kafka"))
 
 from support import nodes
 from support.java_tools import JavaTools
@@ -35,6 +28,15 @@ def shared_node(tmp_path_factory):
     """A node of ours for all tests of a file: they keep to topics of their own."""
     with nodes.Kraftlab(tmp_path_factory.mktemp("kraftlab")) as started:
         yield started
+
+
+@pytest.fixture(scope="session")
+def compiled(tmp_path_factory, worker_id):
+    """One cache of compiled solutions for all tests, whichever worker runs them."""
+    own = tmp_path_factory.getbasetemp()
+    folder = (own if worker_id == "master" else own.parent) / "compiled"
+    folder.mkdir(exist_ok=True)
+    return folder
 
 
 @pytest.fixture(scope="session")

@@ -8,14 +8,12 @@
 import collections
 import subprocess
 
-import pytest
-from streams_test import PARTITIONS, SOON, STREAMS, WORDS, Application, Counts, write_lines
-
 from support import nodes
 from support.clusters import Cluster, broker, combined, controller, wait_until
 from support.members import Member, shared
 from support.share_groups import QUICK, configure_group
 from support.traffic import create_topic, metadata
+from support.word_count import PARTITIONS, SOON, STREAMS, WORDS, Application, Counts, write_lines
 
 LINES = 100  # at a time
 

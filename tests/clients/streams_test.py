@@ -7,74 +7,15 @@ By default on one broker; KRAFTLAB_LONG=1: also on three, with more kills."""
 
 import collections
 import random
-import subprocess
 
 import pytest
-from confluent_kafka import Consumer, Producer, TopicPartition
 
 from support import nodes
 from support.clusters import Cluster, combined, wait_until
-from support.traffic import QUIET, create_topic
+from support.traffic import create_topic
+from support.word_count import CLASSIC, PARTITIONS, SOON, STREAMS, WORDS, Application, Counts, write_lines
 
-PARTITIONS = 2
-WORDS = "log offset leader epoch replica marker".split()
-CLASSIC = ("group.instance.id=only", "num.stream.threads=1")
-STREAMS = ("group.protocol=streams", "num.stream.threads=2", "application.server=localhost:7070")
 BOTH_PROTOCOLS = pytest.mark.parametrize("properties", [CLASSIC, STREAMS], ids=["classic", "streams"])
-
-
-class Application:
-    """The word count. Each start is a new process, which knows nothing of the last one."""
-
-    def __init__(self, folder, bootstrap, properties=CLASSIC):
-        nodes.compile_java("clients/java/WordCount.java", folder)
-        self.folder = folder
-        self.command = nodes.java(
-            "WordCount", bootstrap, f"state.dir={folder}/state", "commit.interval.ms=100",
-            "producer.transaction.timeout.ms=3000", *properties, classes=folder)
-        self.process = None
-
-    def __enter__(self):
-        self.start()
-        return self
-
-    def start(self):
-        with open(self.folder / "log", "ab") as log:
-            self.process = subprocess.Popen(self.command, stdout=log, stderr=log)
-
-    def kill(self):
-        self.process.kill()
-        self.process.wait()
-
-    def __exit__(self, *_):
-        self.kill()
-
-
-class Counts:
-    """The committed counts so far, by word."""
-
-    def __init__(self, bootstrap):
-        self.consumer = Consumer({"bootstrap.servers": bootstrap, "group.id": "audit", "enable.auto.commit": False,
-                                  "isolation.level": "read_committed", **QUIET})
-        self.consumer.assign([TopicPartition("counts", partition, 0) for partition in range(PARTITIONS)])
-        self.by_word = collections.defaultdict(list)
-        self.total = 0
-
-    def read(self, total):
-        """Waits until so many are there."""
-        while self.total < total:
-            message = self.consumer.poll(120)
-            assert message is not None, f"no count came after {self.total} of {total}"
-            if not message.error():
-                self.by_word[message.key().decode()].append(int(message.value()))
-                self.total += 1
-
-
-def write_lines(bootstrap, lines):
-    producer = Producer({"bootstrap.servers": bootstrap, "enable.idempotence": True, **QUIET})
-    for number, line in enumerate(lines):
-        producer.produce("lines", " ".join(line), partition=number % PARTITIONS)
-    assert producer.flush(120) == 0
 
 
 def count_words(folder, servers, bootstrap, properties, rounds, replicas=1):
@@ -101,13 +42,6 @@ def count_words(folder, servers, bootstrap, properties, rounds, replicas=1):
                 server.start()
         counts.read(written.total())
     assert dict(counts.by_word) == {word: list(range(1, count + 1)) for word, count in written.items()}
-
-
-# A killed application has no id that survives it: its open transaction ends when its time is up.
-SOON = {"transaction.abort.timed.out.transaction.cleanup.interval.ms": "500",
-        "group.streams.session.timeout.ms": "2000", "group.streams.min.session.timeout.ms": "2000",
-        "group.streams.heartbeat.interval.ms": "200", "group.streams.min.heartbeat.interval.ms": "200",
-        "group.streams.initial.rebalance.delay.ms": "0", "group.streams.assignment.interval.ms": "0"}
 
 
 @BOTH_PROTOCOLS

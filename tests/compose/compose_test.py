@@ -4,7 +4,6 @@ Kafdrop's image is not started: it is not ours, and needs the network."""
 
 import contextlib
 import os
-import pathlib
 import re
 import subprocess
 import time
@@ -13,10 +12,11 @@ import confluent_kafka
 import pytest
 
 from support import nodes
+from support.clusters import wait_until
 from support.engine import BASE, IMAGE, Engine, Unavailable
 from support.fixed_ports import fixed_ports
+from support.folders import ROOT
 
-ROOT = pathlib.Path(__file__).parents[2]
 COMPOSE = ROOT / "compose"
 TOOLS = "/opt/kafka/bin"
 RUNNING = "Transitioning from RECOVERY to RUNNING"
@@ -271,9 +271,7 @@ def in_sync(engine, name, topic, count):
 
 
 def await_in_sync(engine, name, topic, count, seconds=60):
-    deadline = time.monotonic() + seconds
-    while not in_sync(engine, name, topic, count):
-        assert time.monotonic() < deadline, f"{topic} is not in sync after {seconds} s"
+    wait_until(lambda: in_sync(engine, name, topic, count), f"{topic} is in sync", seconds)
 
 
 def test_two_brokers_of_which_either_dies(engine, cluster):

@@ -11,8 +11,8 @@ import subprocess
 import pytest
 
 from support.engine import Engine, Unavailable
+from support.folders import ROOT
 
-ROOT = pathlib.Path(__file__).parents[2]
 WORKBENCH = ROOT / "compose/workbench"
 
 

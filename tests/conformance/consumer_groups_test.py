@@ -7,7 +7,8 @@ import pytest
 from confluent_kafka.admin import AdminClient
 
 from support import nodes
-from support.members import Member, Tool, create, fill, shared, wait_for
+from support.clusters import wait_until
+from support.members import Member, Tool, create, fill, shared
 
 CONSUMER = {"group.protocol": "consumer"}
 # Members learn of changes with their heartbeats, which come every 5 s unless a broker says otherwise.
@@ -44,13 +45,13 @@ def test_partitions_move_one_by_one(quick):
     create(quick, "t", 4)
     fill(quick, "t", 4, 10)
     first, = members_of(quick, "g", "t", ["first"])
-    wait_for(lambda: shared([first], 4) and len(first.got) == 40, "all records at one member")
+    wait_until(lambda: shared([first], 4) and len(first.got) == 40, "all records at one member")
     second, = members_of(quick, "g", "t", ["second"])
-    wait_for(lambda: shared([first, second], 4), "two members share")
+    wait_until(lambda: shared([first, second], 4), "two members share")
     fill(quick, "t", 4, 5)
-    wait_for(lambda: len(first.got) + len(second.got) == 60, "the new records")
+    wait_until(lambda: len(first.got) + len(second.got) == 60, "the new records")
     second.close()
-    wait_for(lambda: shared([first], 4), "one member has all again")
+    wait_until(lambda: shared([first], 4), "one member has all again")
     first.close()
     assert max(counted([first, second]).values()) == 2, "nothing twice but what was produced twice"
 
@@ -60,10 +61,10 @@ def test_new_topics_join_a_pattern(quick):
     fill(quick, "orders-eu", 1, 3)
     reader, = members_of(quick, "g", "^orders-.*", ["reader"],
                          **{"topic.metadata.refresh.interval.ms": 500})
-    wait_for(lambda: len(reader.got) == 3, "what is there")
+    wait_until(lambda: len(reader.got) == 3, "what is there")
     create(quick, "orders-us", 1)
     fill(quick, "orders-us", 1, 4)
-    wait_for(lambda: len(reader.got) == 7, "the records of a topic that came later")
+    wait_until(lambda: len(reader.got) == 7, "the records of a topic that came later")
     reader.close()
 
 
@@ -71,12 +72,12 @@ def test_a_static_member_restarts_unnoticed(quick):
     create(quick, "t", 2)
     stays, leaves = (members_of(quick, "g", "t", [name], **{"group.instance.id": name})[0]
                      for name in ("stays", "leaves"))
-    wait_for(lambda: shared([stays, leaves], 2), "both have a partition")
+    wait_until(lambda: shared([stays, leaves], 2), "both have a partition")
     rebalances = len(stays.assignments)
     held = leaves.assigned
     leaves.close()
     again, = members_of(quick, "g", "t", ["leaves"], **{"group.instance.id": "leaves"})
-    wait_for(lambda: again.assigned == held, "its partition waits for it")
+    wait_until(lambda: again.assigned == held, "its partition waits for it")
     assert len(stays.assignments) == rebalances, "nobody else noticed"
     for member in (again, stays):
         member.close()
@@ -88,16 +89,16 @@ def test_a_group_changes_its_protocol_while_it_reads(quick):
     fill(quick, "t", 4, 10)
     old = [Member(quick, "g", "t", name, **{"partition.assignment.strategy": "range"})
            for name in ("old-1", "old-2")]
-    wait_for(lambda: shared(old, 4) and len(counted(old)) == 40, "the classic group reads")
+    wait_until(lambda: shared(old, 4) and len(counted(old)) == 40, "the classic group reads")
     new = members_of(quick, "g", "t", ["new-1"])
-    wait_for(lambda: shared(old + new, 4), "three members of two protocols share")
+    wait_until(lambda: shared(old + new, 4), "three members of two protocols share")
     old.pop().close()
     new += members_of(quick, "g", "t", ["new-2"])
-    wait_for(lambda: shared(old + new, 4), "one classic member is left")
+    wait_until(lambda: shared(old + new, 4), "one classic member is left")
     assert type_of_group(quick) == ["CONSUMER"]
     for member in new:
         member.close()
-    wait_for(lambda: shared(old, 4), "the last classic member has all")
+    wait_until(lambda: shared(old, 4), "the last classic member has all")
     assert type_of_group(quick) == ["CLASSIC"]
     old.pop().close()
 
@@ -106,13 +107,13 @@ def test_members_go_on_after_the_broker_was_killed(node):
     create(node, "t", 2)
     fill(node, "t", 2, 10)
     pair = members_of(node, "g", "t", ["one", "two"])
-    wait_for(lambda: shared(pair, 2) and len(counted(pair)) == 20, "20 records")
+    wait_until(lambda: shared(pair, 2) and len(counted(pair)) == 20, "20 records")
     held = [member.assigned for member in pair]
     rebalances = [len(member.assignments) for member in pair]
     node.kill()
     node.start()
     fill(node, "t", 2, 11)
-    wait_for(lambda: len(counted(pair)) == 22, "the new records")
+    wait_until(lambda: len(counted(pair)) == 22, "the new records")
     assert [member.assigned for member in pair] == held
     assert [len(member.assignments) for member in pair] == rebalances, "nobody noticed"
     for member in pair:
@@ -124,7 +125,7 @@ def administer(java_tools, node):
     fill(node, "orders", 3, 10)
     groups = Tool(java_tools, node)
     pair = members_of(node, "readers", "orders", ["reader", "reader"])  # who gets what is chance
-    wait_for(lambda: shared(pair, 3) and len(counted(pair)) == 30, "30 records")
+    wait_until(lambda: shared(pair, 3) and len(counted(pair)) == 30, "30 records")
     groups("--list", "--state")
     groups("--list", "--type", "consumer")
     groups("--describe", "--group", "readers")

@@ -8,7 +8,7 @@ import pytest
 from support import nodes
 from support.clusters import Cluster, broker, controller, wait_until
 from support.heartbeats import coordinator_of
-from support.members import Member, fill, shared, wait_for
+from support.members import Member, fill, shared
 from support.nodes import ApacheKafka, Kraftlab
 from support.stream_threads import RawThread, settle, word_count
 from support.traffic import create_topic, metadata
@@ -65,7 +65,7 @@ def test_nobody_rebalances_when_the_coordinator_moves(kinds, tmp_path):
     with cluster:
         create_topic(cluster.bootstrap, "t", partitions=4, replicas=2)
         members = [Member(cluster, "g", "t", name, **{"group.protocol": "consumer"}) for name in ("a", "b")]
-        wait_for(lambda: shared(members, 4), "both have partitions")
+        wait_until(lambda: shared(members, 4), "both have partitions")
         before = wait_until(lambda: (found := epochs(cluster, "g"))[0] == "Stable" and found, "the group is stable")
         held = [member.assigned for member in members]
         rebalances = [len(member.assignments) for member in members]
@@ -75,8 +75,8 @@ def test_nobody_rebalances_when_the_coordinator_moves(kinds, tmp_path):
             led.append(coordinator(cluster))
             cluster[led[-1]].kill()
             fill(cluster, "t", 4, count)
-            wait_for(lambda: len({value for m in members for value in m.got}) == 4 * count,
-                     "they read and commit with the next coordinator")
+            wait_until(lambda: len({value for m in members for value in m.got}) == 4 * count,
+                       "they read and commit with the next coordinator")
             assert epochs(cluster, "g") == before
             streams_go_on(next(node for node in cluster.brokers if node is not cluster[led[-1]]), threads)
             cluster[led[-1]].start()

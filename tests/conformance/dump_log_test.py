@@ -3,7 +3,6 @@
 The program log-files (tests/conformance/log_files.cc) stands for our side.
 """
 
-import os
 import pathlib
 import re
 import shutil
@@ -13,6 +12,7 @@ import confluent_kafka
 import pytest
 
 from support import nodes
+from support.folders import BUILD
 from support.producers import RawProducer
 
 RECORD = re.compile(r"^\| offset: (\d+) \w+: (-?\d+) keySize: (-?\d+) valueSize: (-?\d+)")
@@ -21,7 +21,7 @@ BATCH = re.compile(r"^baseOffset: (\d+) lastOffset: (\d+) .*isvalid: true")
 
 @pytest.fixture
 def log_files():
-    program = pathlib.Path(os.environ["KRAFTLAB_BUILD"]) / "log-files"
+    program = BUILD / "log-files"
     assert program.exists(), f"{program} is not built"
     return program
 

@@ -11,8 +11,9 @@ import pytest
 from confluent_kafka.admin import AdminClient
 
 from support import nodes
+from support.clusters import wait_until
 from support.heartbeats import coordinator_of
-from support.members import Member, Tool, create, fill, kafka_python_member, shared, wait_for
+from support.members import Member, Tool, create, fill, kafka_python_member, shared
 
 COUNT = 40
 
@@ -29,7 +30,7 @@ def administer(java_tools, node):
     tool("--list")
     members = [Member(node, "readers", "orders", name, **{"group.instance.id": name})
                for name in ("one", "two")]
-    wait_for(lambda: shared(members, 3) and sum(len(m.got) for m in members) == 30, "30 records")
+    wait_until(lambda: shared(members, 3) and sum(len(m.got) for m in members) == 30, "30 records")
     coordinator_of(node, "offsets-only").close()  # its partition may load later than that of the readers
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
     admin.alter_consumer_group_offsets([confluent_kafka.ConsumerGroupTopicPartitions(
@@ -83,14 +84,14 @@ def test_members_come_and_go(either):
     create(either, "t", 4)
     fill(either, "t", 4, COUNT // 4)
     first = Member(either, "g", "t", "first")
-    wait_for(lambda: shared([first], 4) and len(first.got) == COUNT, "all records at one member")
+    wait_until(lambda: shared([first], 4) and len(first.got) == COUNT, "all records at one member")
     second = Member(either, "g", "t", "second")
-    wait_for(lambda: shared([first, second], 4), "two members share")
+    wait_until(lambda: shared([first, second], 4), "two members share")
     fill(either, "t", 4, 5)
-    wait_for(lambda: len(first.got) + len(second.got) == COUNT + 20, "the new records")
+    wait_until(lambda: len(first.got) + len(second.got) == COUNT + 20, "the new records")
     second.close()  # says so: nobody waits for its session to end
     began = time.monotonic()
-    wait_for(lambda: shared([first], 4), "one member has all again")
+    wait_until(lambda: shared([first], 4), "one member has all again")
     assert time.monotonic() - began < 5.5, "a member that leaves is not waited for"
     assert len(set(first.got + second.got)) == COUNT, "nothing twice but what was produced twice"
     first.close()
@@ -100,10 +101,10 @@ def test_a_member_that_vanishes_is_replaced_after_its_session(either):
     create(either, "t", 2)
     silent = kafka_python_member(either.bootstrap, "t", group_id="g", session_timeout_ms=6000,
                                  heartbeat_interval_ms=500, max_poll_interval_ms=7000)
-    wait_for(lambda: silent.poll(100) is not None and len(silent.assignment()) == 2, "it is alone")
+    wait_until(lambda: silent.poll(100) is not None and len(silent.assignment()) == 2, "it is alone")
     other = Member(either, "g", "t", "other")
     # It polls no more: after max.poll.interval it stops heartbeating, or leaves.
-    wait_for(lambda: shared([other], 2), "the other takes over")
+    wait_until(lambda: shared([other], 2), "the other takes over")
     other.close()
 
 
@@ -130,8 +131,8 @@ def test_kafka_python_members_share(either):
     members = [threading.Thread(target=consume, args=(i,), daemon=True) for i in range(2)]
     for member in members:
         member.start()
-    wait_for(lambda: held == [2, 2] and len(got[0] + got[1]) == 20,
-             "two members with two partitions each, and 20 records")
+    wait_until(lambda: held == [2, 2] and len(got[0] + got[1]) == 20,
+               "two members with two partitions each, and 20 records")
     done.set()
     for member in members:
         member.join(30)
@@ -145,16 +146,16 @@ def test_a_static_member_restarts_unnoticed(either):
     options = {"session.timeout.ms": 30000}
     stays = Member(either, "g", "t", "stays", **options, **{"group.instance.id": "stays"})
     leaves = Member(either, "g", "t", "leaves", **options, **{"group.instance.id": "leaves"})
-    wait_for(lambda: shared([stays, leaves], 2), "both have a partition")
+    wait_until(lambda: shared([stays, leaves], 2), "both have a partition")
     rebalances = len(stays.assignments)
     leaves.close()  # a static member leaves without a word
     again = Member(either, "g", "t", "leaves", **options, **{"group.instance.id": "leaves"})
-    wait_for(lambda: again.assigned == leaves.assigned, "its partition waits for it")
+    wait_until(lambda: again.assigned == leaves.assigned, "its partition waits for it")
     assert len(stays.assignments) == rebalances, "nobody else noticed"
     twin = Member(either, "g", "t", "twin", **options, **{"group.instance.id": "stays"})
-    wait_for(lambda: stays.fatal is not None, "the former life is fenced")
+    wait_until(lambda: stays.fatal is not None, "the former life is fenced")
     assert "fenced" in stays.fatal.lower()
-    wait_for(lambda: shared([twin, again], 2), "the twin has its place")
+    wait_until(lambda: shared([twin, again], 2), "the twin has its place")
     for member in (twin, again, stays):
         member.close()
 
@@ -163,17 +164,17 @@ def test_positions_survive_restarts_of_broker_and_consumer(either):
     create(either, "t", 2)
     fill(either, "t", 2, 10)
     reader = Member(either, "g", "t", "reader")
-    wait_for(lambda: len(reader.got) == 20, "20 records")
+    wait_until(lambda: len(reader.got) == 20, "20 records")
     reader.close()
     either.restart()
     fill(either, "t", 2, 3)
     again = Member(either, "g", "t", "reader")
-    wait_for(lambda: len(again.got) == 6, "the 6 new records")
+    wait_until(lambda: len(again.got) == 6, "the 6 new records")
     assert sorted(again.got) == sorted(f"{p}-{i}" for p in range(2) for i in range(3))
     either.kill()  # the member lives on, and finds its group again
     either.start()
     fill(either, "t", 2, 1)
-    wait_for(lambda: len(again.got) == 8, "2 more after kill -9 of the broker")
+    wait_until(lambda: len(again.got) == 8, "2 more after kill -9 of the broker")
     again.close()
 
 
@@ -181,7 +182,7 @@ def test_offsets_go_with_their_topic(either):
     create(either, "t", 1)
     fill(either, "t", 1, 5)
     reader = Member(either, "g", "t", "reader")
-    wait_for(lambda: len(reader.got) == 5, "5 records")
+    wait_until(lambda: len(reader.got) == 5, "5 records")
     reader.close()
     admin = AdminClient({"bootstrap.servers": either.bootstrap})
     admin.delete_topics(["t"])["t"].result(30)
@@ -191,7 +192,7 @@ def test_offsets_go_with_their_topic(either):
             [confluent_kafka.ConsumerGroupTopicPartitions("g")])["g"].result(30)
         return not listed.topic_partitions
 
-    wait_for(gone, "no offsets of a topic that is gone")
+    wait_until(gone, "no offsets of a topic that is gone")
 
 
 def described(java_tools, node, *groups):

@@ -73,7 +73,7 @@ def test_a_lock_expires_unless_it_is_renewed(broker):
     def renew_and_poll():
         assert a.acknowledge((1, 1, RENEW), IsRenewAck=True) == 0
         return b.poll()
-    assert wait_until(renew_and_poll, "a lock expires") == [(0, 0, 2)]
+    assert wait_until(renew_and_poll, "a lock expires", 30) == [(0, 0, 2)]
     assert a.acknowledge((0, 1, ACCEPT)) == INVALID_RECORD_STATE
     assert a.acknowledge((1, 1, ACCEPT)) == 0
     assert a.fetch()["AcquisitionLockTimeoutMs"] == 4000

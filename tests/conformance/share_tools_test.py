@@ -9,7 +9,8 @@ import pytest
 from confluent_kafka import Producer
 
 from support import nodes
-from conformance.tools_test import CASES, COLUMNS, check_ends, read_cases, run_ours, run_sequence
+from support.own_tools import run as run_ours
+from support.tool_cases import CASES, COLUMNS, check_ends, read_cases, run_sequence
 
 SEQUENCES = read_cases(CASES.with_name("share_cases.txt"))
 QUICK = {"group.share.heartbeat.interval.ms": 100, "group.share.min.heartbeat.interval.ms": 100,

@@ -1,12 +1,11 @@
 """The tools' table of client properties agrees with Apache Kafka's clients, with the code and with the manual."""
 
 import fnmatch
-import pathlib
 import re
 
 from support import nodes
+from support.folders import ROOT
 
-ROOT = pathlib.Path(__file__).parents[2]
 TABLE = ROOT / "broker/tools/client/property_table.cc"
 LIBRDKAFKA_TABLE = ROOT / "broker/tools/client/librdkafka_names.cc"
 ROW = re.compile(r'\{"([\w.]+)",\s+"([PCA]+)",\s+(\w+),\s+"([^"]*)",\s+(\w+)')

@@ -7,11 +7,11 @@ nowhere; the browser's requests are answered here.
 """
 
 import json
-import os
-import pathlib
 import urllib.parse
 
-PAGE = pathlib.Path(os.environ["KRAFTLAB_ROOT"]) / "labs/console/page"
+from support.folders import ROOT
+
+PAGE = ROOT / "labs/console/page"
 TYPES = {".html": "text/html; charset=utf-8", ".mjs": "text/javascript", ".css": "text/css"}
 HOST = "http://console.test"
 # As the real console sends it: what the policy forbids must not be needed.

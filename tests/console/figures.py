@@ -7,7 +7,6 @@ what the browser's main thread worked, which a busy machine changes little.
 """
 
 import gzip
-import os
 import pathlib
 import statistics
 import subprocess
@@ -15,11 +14,7 @@ import sys
 import tempfile
 import time
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-os.environ.setdefault("KRAFTLAB_ROOT", str(ROOT))
-os.environ.setdefault("KRAFTLAB_BUILD", str(ROOT / "build"))
-os.environ.setdefault("KRAFTLAB_DIST", str(pathlib.Path(os.environ["KRAFTLAB_BUILD"]) / "kafka"))
-sys.path.insert(0, str(ROOT / "tests"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
 from confluent_kafka import Producer
 from confluent_kafka.admin import AdminClient, NewTopic

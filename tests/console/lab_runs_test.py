@@ -2,19 +2,18 @@
 solution of every lab. With KRAFTLAB_PICTURES=FOLDER there is a picture of each page."""
 
 import os
-import pathlib
 import re
 import subprocess
-import tomllib
 
 import pytest
 from playwright.sync_api import expect
 
+from support.folders import ROOT
+from support.grading import LABS, grade
 from support.learner import environment_of
-from real_console import LABS as PROGRAM, RealConsole, grade
+from real_console import LABS as PROGRAM, RealConsole
 
-FOLDER = pathlib.Path(os.environ["KRAFTLAB_ROOT"]) / "labs"
-LABS = sorted(toml.parent for toml in FOLDER.glob("[0-9]*/lab.toml"))
+FOLDER = ROOT / "labs"
 
 # What the model makes of a document: each step's words, and the logs at the end.
 TOLD = """async (text) => {
@@ -29,8 +28,7 @@ TOLD = """async (text) => {
 
 def solutions():
     """Of each lab one that passes and one that fails; in Python, if there is one: it needs no compiler."""
-    for folder in LABS:
-        lab = tomllib.loads((folder / "lab.toml").read_text())
+    for folder, lab in LABS:
         for expected in ("pass", "fail"):
             judged = [each for each in lab["solutions"] if each["expect"] == expected and
                       each["path"].startswith("author/") and each.get("needs") != "go"]
@@ -51,7 +49,7 @@ def test_run_opens_at_what_decided_it(lab, solution, expected, console, new_page
     page = new_page()
     trouble = []
     page.on("pageerror", lambda error: trouble.append(str(error)))
-    verdict = grade(console.folder, lab, solution)
+    _, verdict = grade(console.folder, lab, solution)
     assert verdict["outcome"] == expected.upper(), verdict
     page.goto(f"{console.address}/runs")
     page.get_by_role("link", name=verdict["run"]).click()
@@ -81,7 +79,7 @@ def document_of(console, run, *options):
 @pytest.mark.parametrize("is_handed_in", [False, True], ids=["graded", "handed-in"])
 def test_whole_request_is_fetched_when_its_json_is_opened(is_handed_in, console, new_page):
     page = new_page()
-    run = grade(console.folder, "08", FOLDER / "08_idempotence/author/wrong_plain_retry")["run"]
+    run = grade(console.folder, "08", FOLDER / "08_idempotence/author/wrong_plain_retry")[1]["run"]
     page.goto(f"{console.address}/runs")
     if is_handed_in:
         page.get_by_label("Open an evidence file").set_input_files(console.folder / "runs" / run / "evidence")

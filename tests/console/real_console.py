@@ -3,20 +3,20 @@
     with RealConsole(folder, "--bootstrap", node.bootstrap) as console:
         page.goto(console.address)
 
-Graded runs in `folder` are shown at /runs: grade() makes one. KRAFTLAB_PAGE=labs/console/page takes
-the page's files from there, not those that were compiled in.
+Graded runs in `folder` are shown at /runs: support/grading.py makes one. KRAFTLAB_PAGE=labs/console/page
+takes the page's files from there, not those that were compiled in.
 """
 
-import json
 import os
 import pathlib
 import subprocess
 
 from support import nodes
+from support.folders import BUILD
 from support.learner import environment_of
 
 PAGE = ["--page", os.environ["KRAFTLAB_PAGE"]] if os.environ.get("KRAFTLAB_PAGE") else []
-LABS = pathlib.Path(os.environ["KRAFTLAB_BUILD"]) / "kraftlab"
+LABS = BUILD / "kraftlab"
 
 
 class RealConsole:
@@ -41,11 +41,3 @@ class RealConsole:
 def lab_command(folder, *words):
     subprocess.run([LABS, *map(str, words)], env=environment_of(folder), check=True, timeout=240,
                    stdin=subprocess.DEVNULL)
-
-
-def grade(folder, lab, solution):
-    """Grades a solution; returns its verdict, with the id of the run."""
-    done = subprocess.run([LABS, "grade", lab, "--json", "--solution", str(solution)],
-                          env=environment_of(folder), capture_output=True, text=True, timeout=240)
-    assert done.stdout, done.stderr
-    return json.loads(done.stdout)

@@ -9,7 +9,8 @@ from confluent_kafka import Producer
 from playwright.sync_api import expect
 
 from support import nodes
-from support.members import Member, wait_for
+from support.clusters import wait_until
+from support.members import Member
 from real_console import RealConsole, lab_command
 
 MARKUP = "<script>document.title='broken'</script>"
@@ -126,7 +127,7 @@ def press_until_focused(page, target):
 def test_classic_group_shows_its_generation(broker, console, page):
     write(broker, "letters", None, "a")
     member = Member(broker, "readers", "letters", "reader")
-    wait_for(lambda: member.got, "the member reads")
+    wait_until(lambda: member.got, "the member reads")
     page.goto(f"{console.address}/groups/readers")
     expect(page.locator("h1")).to_contain_text("generation 1")
     member.close()

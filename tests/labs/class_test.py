@@ -9,7 +9,8 @@ import subprocess
 import pytest
 import yaml
 
-from labs.labs_test import BUILD, DIST, ROOT, kraftlab
+from support.folders import BUILD, DIST, ROOT
+from support.grading import kraftlab
 
 CONSOLE = ROOT / "labs/01_first_message/author/reference_console"
 LATEST = ROOT / "labs/01_first_message/author/wrong_reads_latest"

@@ -1,16 +1,15 @@
 """The console's server, asked as its page asks it: labs/console."""
 
 import json
-import os
 import pathlib
 import urllib.parse
 
 import pytest
 
-from labs import labs_test
-from labs.labs_test import ROOT
 from support import nodes
 from support.consoles import UPGRADE, Console
+from support.folders import BUILD, ROOT
+from support.grading import kraftlab
 
 
 @pytest.fixture(scope="module")
@@ -189,14 +188,13 @@ def test_requests_are_seen_while_they_happen(tmp_path):
 
 
 def test_a_graded_run_is_listed_and_shown(tmp_path):
-    build = pathlib.Path(os.environ["KRAFTLAB_BUILD"])
-    console = Console("--state", str(tmp_path), "--labs", str(build / "kraftlab"),
+    console = Console("--state", str(tmp_path), "--labs", str(BUILD / "kraftlab"),
                       environment={"KRAFTLAB_STATE": str(tmp_path)})
     with console:
         judged = console.listen("/api/runs/latest")
         assert next(judged) is None  # connected
         solution = ROOT / "labs/01_first_message/author/reference_console"
-        graded = labs_test.kraftlab(tmp_path, "grade", "01", "--solution", str(solution))
+        graded = kraftlab(tmp_path, "grade", "01", "--solution", str(solution))
         assert graded.returncode == 0, graded.stdout
         listed = console.json("GET", "/api/runs")
         run, = listed["runs"]

@@ -2,15 +2,13 @@
 wrong solution fails on the same rule as on our broker. All share one Kafka, which is emptied before
 each run; but for lab 03, whose Kafka is what the learner's compose file says."""
 
-
 import pytest
-from labs import labs_test
-from support import nodes
+
+from support import grading, nodes
 
 NEEDS_OUR_CLOCK = "06"
-ONE_NODE = [(folder, lab) for folder, lab in labs_test.LABS
+ONE_NODE = [(folder, lab) for folder, lab in grading.LABS
             if lab["id"] <= "12" and lab["id"] != NEEDS_OUR_CLOCK]
-compiled = labs_test.compiled
 
 pytestmark = pytest.mark.skipif(nodes.libs() is None, reason="needs Apache Kafka")
 
@@ -28,7 +26,7 @@ def first(folder, lab, expect):
     for solution in lab["solutions"]:
         if solution["path"].startswith("author/") and solution["expect"] == expect:
             try:
-                labs_test.skip_without(solution.get("needs", ""))
+                grading.skip_without(solution.get("needs", ""))
             except pytest.skip.Exception:
                 continue
             return solution
@@ -42,35 +40,35 @@ def test_a_lab_judges_alike_on_apache_kafka(folder, lab, expect, scratch, tmp_pa
     solution = first(folder, lab, expect)
     monkeypatch.setenv("KRAFTLAB_KAFKA_SCRATCH", scratch)
     (tmp_path / "compiled").symlink_to(compiled)
-    done = labs_test.kraftlab(tmp_path, "grade", lab["id"], "--json", "--engine", "kafka",
-                              "--solution", str(folder / solution["path"]))
-    [verdict] = labs_test.verdicts_in(done.stdout)
-    labs_test.check_verdict(verdict, solution)
+    done = grading.kraftlab(tmp_path, "grade", lab["id"], "--json", "--engine", "kafka",
+                            "--solution", str(folder / solution["path"]))
+    [verdict] = grading.verdicts_in(done.stdout)
+    grading.check_verdict(verdict, solution)
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("lab, folder, solution", [each for each in labs_test.solutions() if each.values[0] == "19"])
+@pytest.mark.parametrize("lab, folder, solution", [each for each in grading.solutions() if each.values[0] == "19"])
 def test_the_queue_judges_alike_on_apache_kafka(lab, folder, solution, tmp_path, compiled):
     """Its short locks are properties of the broker."""
-    labs_test.skip_without(solution["needs"])
+    grading.skip_without(solution["needs"])
     (tmp_path / "compiled").symlink_to(compiled)
-    done = labs_test.kraftlab(tmp_path, "grade", lab, "--json", "--engine", "kafka",
-                              "--solution", str(folder / solution["path"]))
-    [verdict] = labs_test.verdicts_in(done.stdout)
-    labs_test.check_verdict(verdict, solution)
+    done = grading.kraftlab(tmp_path, "grade", lab, "--json", "--engine", "kafka",
+                            "--solution", str(folder / solution["path"]))
+    [verdict] = grading.verdicts_in(done.stdout)
+    grading.check_verdict(verdict, solution)
 
 
 def test_verify_runs_again_where_the_run_was_made(scratch, tmp_path, compiled, monkeypatch):
-    labs_test.skip_without_sandbox()
+    grading.skip_without_sandbox()
     folder, lab = ONE_NODE[0]
     solution = str(folder / first(folder, lab, "pass")["path"])
     monkeypatch.setenv("KRAFTLAB_KAFKA_SCRATCH", scratch)
     (tmp_path / "compiled").symlink_to(compiled)
-    done = labs_test.kraftlab(tmp_path, "grade", lab["id"], "--json", "--engine", "kafka",
-                              "--solution", solution)
-    [verdict] = labs_test.verdicts_in(done.stdout)
-    again = labs_test.kraftlab(tmp_path, "verify", verdict["run"], "--secret-seed", "4711",
-                               "--solution", solution)
+    done = grading.kraftlab(tmp_path, "grade", lab["id"], "--json", "--engine", "kafka",
+                            "--solution", solution)
+    [verdict] = grading.verdicts_in(done.stdout)
+    again = grading.kraftlab(tmp_path, "verify", verdict["run"], "--secret-seed", "4711",
+                             "--solution", solution)
     assert again.returncode == 0, again.stdout
     assert len(list((tmp_path / "runs").glob("*/proxy.log"))) == 2
 
@@ -79,6 +77,6 @@ def test_without_apache_kafka_it_says_how_to_get_it(tmp_path, monkeypatch):
     monkeypatch.delenv("KRAFTLAB_KAFKA_SCRATCH", raising=False)
     monkeypatch.setenv("KRAFTLAB_KAFKA_LIBS", str(tmp_path / "nowhere"))
     (tmp_path / "run").write_text("#!/bin/sh\n")
-    done = labs_test.kraftlab(tmp_path, "grade", "01", "--engine", "kafka", "--solution",
-                              str(tmp_path))
+    done = grading.kraftlab(tmp_path, "grade", "01", "--engine", "kafka", "--solution",
+                            str(tmp_path))
     assert done.returncode == 1 and "./lab test --all fetches them" in done.stderr

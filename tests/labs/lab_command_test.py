@@ -7,16 +7,14 @@ import re
 import shutil
 import signal
 import subprocess
-import time
 import tomllib
 
 import pytest
 
-from labs import labs_test
-from labs.labs_test import BUILD, LABS, ROOT, kraftlab, languages_of, skip_without
+from support.clusters import wait_until
+from support.folders import BUILD, ROOT
+from support.grading import LABS, kraftlab, languages_of, skip_without
 from support.learner import environment_of
-
-compiled = labs_test.compiled
 
 
 def started(tmp_path, text):
@@ -65,20 +63,13 @@ def test_an_interrupted_grade_leaves_no_process_behind(name, tmp_path):
                           stdout=subprocess.DEVNULL,
                           preexec_fn=lambda: [signal.signal(one, signal.SIG_DFL) for one in heard]
                           ) as grading:
-        wait_until(lambda: any(str(child) in words for words in left_behind(tmp_path)))
+        wait_until(lambda: any(str(child) in words for words in left_behind(tmp_path)), "the program runs")
         assert any("server.properties" in words for words in left_behind(tmp_path))
         grading.send_signal(number)
         assert grading.wait(timeout=10) == -number
-    wait_until(lambda: not left_behind(tmp_path))
+    wait_until(lambda: not left_behind(tmp_path), "every process has ended", timeout=20)
     run = next((tmp_path / "runs").iterdir()).name
     assert kraftlab(tmp_path, "replay", run).returncode == 2
-
-
-def wait_until(holds, seconds=20):
-    until = time.monotonic() + seconds
-    while not holds():
-        assert time.monotonic() < until
-        time.sleep(0.05)
 
 
 @pytest.mark.parametrize("arguments", [

@@ -5,14 +5,10 @@ then given again by replay. And the course of a lab: start, hint, solution, rese
 KRAFTLAB_LONG=1 is the long form: 100 runs of each reference and 20 of each other solution, on
 random seeds (KRAFTLAB_RUNS=N: N and N/5). It takes about two hours."""
 
-import contextlib
 import csv
-import functools
-import importlib.util
 import io
 import json
 import os
-import pathlib
 import re
 import shutil
 import subprocess
@@ -21,95 +17,12 @@ import tomllib
 
 import pytest
 
-from support import postgres
-from support.fixed_ports import fixed_ports
+from support.folders import BUILD, ROOT
+from support.grading import LABS, check_verdict, grade, kraftlab, languages_of, skip_without, solutions, verdicts_in
 from support.learner import environment_of
 
-ROOT = pathlib.Path(os.environ["KRAFTLAB_ROOT"])
-BUILD = pathlib.Path(os.environ["KRAFTLAB_BUILD"])
-DIST = pathlib.Path(os.environ["KRAFTLAB_DIST"])
 RUNS = int(os.environ.get("KRAFTLAB_RUNS") or (100 if os.environ.get("KRAFTLAB_LONG") else 1))
-LABS = [(toml.parent, tomllib.loads(toml.read_text()))
-        for toml in sorted((ROOT / "labs").glob("[0-9]*/lab.toml"))]
 NEEDS = {lab["id"]: lab.get("needs", "") for _, lab in LABS}
-
-
-def solutions():
-    for folder, lab in LABS:
-        for solution in lab["solutions"]:
-            name = solution["path"].removeprefix("author/").removesuffix(".patch").replace("/", "_")
-            yield pytest.param(lab["id"], folder, solution, id=f"{lab['id']}-{name}",
-                               marks=[pytest.mark.long] if solution.get("long") else [])
-
-
-def skip_without(needs):
-    if needs.startswith("python:"):
-        if importlib.util.find_spec(needs.removeprefix("python:")) is None:
-            pytest.skip(f"{needs} is not installed")
-    elif needs == "postgresql":
-        if postgres.programs() is None:
-            pytest.skip("PostgreSQL is not installed")
-    elif needs and not shutil.which(needs):
-        pytest.skip(f"{needs} is not installed")
-
-
-@functools.cache
-def why_no_sandbox():
-    """Why this machine cannot run a program in a sandbox; "" if it can. A container often cannot."""
-    if not shutil.which("bwrap"):
-        return "bubblewrap is not installed"
-    probe = subprocess.run(
-        ["bwrap", *([] if os.geteuid() == 0 else ["--unshare-user"]), "--unshare-pid", "--unshare-net", "--unshare-uts",
-         "--unshare-ipc", "--ro-bind", "/", "/", "--proc", "/proc", "--dev", "/dev", "--tmpfs", "/tmp", "true"],
-        text=True, capture_output=True, timeout=60)
-    return "" if probe.returncode == 0 else f"this machine does not allow a sandbox: {probe.stderr.strip()}"
-
-
-def skip_without_sandbox():
-    if why_no_sandbox():
-        pytest.skip(why_no_sandbox())
-
-
-def kraftlab(state, *arguments, timeout=180):
-    listens = arguments[:2] == ("grade", "03")
-    with fixed_ports() if listens else contextlib.nullcontext():
-        return subprocess.run([BUILD / "kraftlab", *arguments], env=environment_of(state), text=True,
-                              capture_output=True, timeout=timeout)
-
-
-@pytest.fixture(scope="session")
-def compiled(tmp_path_factory):
-    """One cache of compiled solutions for all tests."""
-    return tmp_path_factory.mktemp("compiled")
-
-
-def grade(state, lab, folder, seed=None, cache=None):
-    if cache is not None and not (state / "compiled").exists():
-        (state / "compiled").symlink_to(cache)
-    extra = ["--seed", str(seed)] if seed is not None else []
-    done = kraftlab(state, "grade", lab, "--json", "--solution", str(folder), *extra)
-    assert done.stdout, done.stderr
-    return done.returncode, json.loads(done.stdout)
-
-
-def verdicts_in(text):
-    """The JSON documents that `grade --json --runs N` prints one behind the other."""
-    decoder, at = json.JSONDecoder(), 0
-    while at < len(text.rstrip()):
-        verdict, at = decoder.raw_decode(text, at)
-        at += 1  # its newline
-        yield verdict
-
-
-def check_verdict(verdict, solution):
-    detail = json.dumps(verdict, indent=1)
-    if solution["expect"] == "pass":
-        assert verdict["outcome"] == "PASS", detail
-        return
-    assert verdict["outcome"] == "FAIL", detail
-    failed = next(f for f in verdict["findings"] if f["outcome"] == "FAIL")
-    assert failed["rule"] == solution["rule"], detail
-    assert failed["saw"] and failed["expected"] and failed["advice"], detail
 
 
 @pytest.mark.timeout(300 + 20 * RUNS)
@@ -140,10 +53,6 @@ def check_fits(state, verdict):
     shown = kraftlab(state, "replay", verdict["run"]).stdout.rpartition("\n\n")[2].splitlines()
     assert len(shown) <= 23 and max(map(len, shown)) <= 80, "\n".join(shown)
     assert shown[-1 if verdict["outcome"] == "PASS" else 0].startswith(verdict["outcome"])
-
-
-def languages_of(folder):
-    return [file.suffixes[0].strip(".") for file in folder.glob("lab.*.toml")]
 
 
 def check_translation(state, verdict, language):

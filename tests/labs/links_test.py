@@ -1,8 +1,6 @@
 """The relay between the nodes of a local cluster (./lab cluster cut, heal), with small echo
 servers in place of nodes."""
 
-import os
-import pathlib
 import subprocess
 import sys
 
@@ -10,8 +8,9 @@ import pytest
 
 from support import nodes
 from support.clusters import wait_until
+from support.folders import BUILD
 
-LINKS = pathlib.Path(os.environ["KRAFTLAB_BUILD"]) / "kraftlab-links"
+LINKS = BUILD / "kraftlab-links"
 
 ECHO = '''
 import socket, sys, threading

@@ -7,9 +7,10 @@ import subprocess
 import pytest
 import yaml
 
-from labs.lab_command_test import wait_until
-from labs.labs_test import BUILD, DIST, ROOT, kraftlab
 from support import nodes
+from support.clusters import wait_until
+from support.folders import BUILD, DIST, ROOT
+from support.grading import kraftlab
 
 OLD = ROOT / "tests/old_files"
 IMAGE = "apache/kafka:4.3.0"
@@ -82,7 +83,7 @@ def await_start(process, log):
         assert process.poll() is None, log.read_text()
         return nodes.READY in log.read_text()
 
-    wait_until(is_up, seconds=60)
+    wait_until(is_up, "the broker has started")
 
 
 def test_an_old_server_properties_starts_a_broker(tmp_path, java_tools):

@@ -16,10 +16,9 @@ import sys
 import pytest
 
 from support import nodes
+from support.folders import BUILD, DIST, ROOT
 
-ROOT = pathlib.Path(os.environ["KRAFTLAB_ROOT"])
-DIST = pathlib.Path(os.environ["KRAFTLAB_DIST"])
-KRAFTLAB = pathlib.Path(os.environ["KRAFTLAB_BUILD"]) / "kraftlab"
+KRAFTLAB = BUILD / "kraftlab"
 
 
 def commands_of(note):

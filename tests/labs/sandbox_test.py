@@ -11,7 +11,8 @@ import subprocess
 
 import pytest
 
-from labs.labs_test import BUILD, ROOT, kraftlab, why_no_sandbox
+from support.folders import BUILD, ROOT
+from support.grading import kraftlab, why_no_sandbox
 from support.learner import environment_of
 
 needs_sandbox = pytest.mark.skipif(bool(why_no_sandbox()), reason=why_no_sandbox())

@@ -2,8 +2,6 @@
 broker's recording has what they said. KRAFTLAB_LONG=1: before Apache Kafka, too."""
 
 import json
-import os
-import pathlib
 import subprocess
 
 import confluent_kafka
@@ -11,10 +9,9 @@ import pytest
 from confluent_kafka.admin import AdminClient, NewTopic
 
 from support import clusters, nodes
+from support.folders import BUILD
 from support.members import kafka_python_member
 from support.traffic import metadata
-
-BUILD = pathlib.Path(os.environ["KRAFTLAB_BUILD"])
 
 
 class Tap:

@@ -10,11 +10,10 @@ import subprocess
 
 import pytest
 
-from labs import labs_test
-from labs.labs_test import grade
+from support.fixed_ports import fixed_ports
+from support.folders import BUILD, ROOT
+from support.grading import grade, kraftlab
 from support.learner import environment_of
-
-compiled = labs_test.compiled
 
 CONFLUENT = """#!/bin/sh
 exec lab-python - <<'END'
@@ -158,17 +157,17 @@ def test_readings_that_came_otherwise_but_in_time(send, tmp_path):
 def test_what_cannot_be_started_is_refused_with_the_reason(run, said, tmp_path):
     (tmp_path / "run").write_bytes(run.encode())
     (tmp_path / "run").chmod(0o755)
-    done = labs_test.kraftlab(tmp_path, "grade", "01", "--solution", str(tmp_path))
+    done = kraftlab(tmp_path, "grade", "01", "--solution", str(tmp_path))
     assert done.returncode == 1 and said in done.stderr, done
     (tmp_path / "run").chmod(0o644)
-    done = labs_test.kraftlab(tmp_path, "grade", "01", "--json", "--solution", str(tmp_path))
+    done = kraftlab(tmp_path, "grade", "01", "--json", "--solution", str(tmp_path))
     assert done.returncode == 1 and "chmod +x" in json.loads(done.stdout)["error"], done
     assert not (tmp_path / "runs").exists()
 
 
 def course_with_time_limit(root, lab, seconds):
     """A copy of the labs in which one has another time limit."""
-    shutil.copytree(labs_test.ROOT / "labs", root / "labs", symlinks=True)
+    shutil.copytree(ROOT / "labs", root / "labs", symlinks=True)
     [toml] = (root / "labs").glob(f"{lab}_*/lab.toml")
     toml.write_text(re.sub(r"time_limit_s = \d+", f"time_limit_s = {seconds}", toml.read_text()))
     return root
@@ -183,11 +182,11 @@ def course_with_time_limit(root, lab, seconds):
 def test_a_verdict_says_how_the_program_ended(lab, run, said, tmp_path, monkeypatch):
     if said == "time limit":
         monkeypatch.setenv("KRAFTLAB_ROOT", str(course_with_time_limit(tmp_path / "course", lab, 2)))
-    compose = (labs_test.ROOT / "labs/03_listeners/author/reference_cpp/compose.yml").read_text()
+    compose = (ROOT / "labs/03_listeners/author/reference_cpp/compose.yml").read_text()
     verdict = judged(tmp_path, lab, f"#!/bin/sh\n{run}\n", [("compose.yml", compose)])
     assert verdict["outcome"] == "FAIL"
     assert said in verdict["program"] and bool(said) == bool(verdict["program"]), verdict
-    shown = labs_test.kraftlab(tmp_path, "replay", verdict["run"], "--lang", "ru").stdout
+    shown = kraftlab(tmp_path, "replay", verdict["run"], "--lang", "ru").stdout
     assert bool(said) == ("программа" in shown)
 
 
@@ -248,7 +247,7 @@ def test_what_looks_as_it_should(lab, run, rule, saw, tmp_path):
     expect_fail(judged(tmp_path, lab, run), rule, saw)
 
 
-COMPOSE = labs_test.ROOT / "labs/03_listeners/author/reference_cpp/compose.yml"
+COMPOSE = ROOT / "labs/03_listeners/author/reference_cpp/compose.yml"
 
 
 def test_each_place_sends_its_own_orders(tmp_path):
@@ -294,7 +293,7 @@ def test_nothing_is_left_running(tmp_path):
 
 def test_an_earlier_runs_evidence_is_not_this_ones(tmp_path, compiled):
     (tmp_path / "compiled").symlink_to(compiled)
-    passed = grade(tmp_path, "08", labs_test.ROOT / "labs/08_idempotence/author/reference_cpp")[1]
+    passed = grade(tmp_path, "08", ROOT / "labs/08_idempotence/author/reference_cpp")[1]
     evidence = tmp_path / "runs" / passed["run"] / "evidence"
     assert passed["outcome"] == "PASS"
     verdict = judged(tmp_path, "08", f"#!/bin/sh\ncp {evidence} $LAB_DATA/../evidence\n")
@@ -309,15 +308,15 @@ producer.flush()
 END
 """)
     (tmp_path / "run").chmod(0o755)
-    done = labs_test.kraftlab(tmp_path, "grade", "08", "--solution", str(tmp_path))
+    done = kraftlab(tmp_path, "grade", "08", "--solution", str(tmp_path))
     assert done.returncode == 2 and "send smaller requests" in " ".join(done.stdout.split()), done
     assert "change that" in done.stdout and "problem in the grader" not in done.stdout
 
 
 def test_a_port_that_somebody_else_has_is_no_fault_of_the_compose_file(tmp_path):
-    with labs_test.fixed_ports(), socket.create_server(("", 9093)):
+    with fixed_ports(), socket.create_server(("", 9093)):
         done = subprocess.run(
-            [labs_test.BUILD / "kraftlab", "grade", "03", "--solution",
-             str(labs_test.ROOT / "labs/03_listeners/author/reference_cpp")],
+            [BUILD / "kraftlab", "grade", "03", "--solution",
+             str(ROOT / "labs/03_listeners/author/reference_cpp")],
             env=environment_of(tmp_path), text=True, capture_output=True)
     assert done.returncode == 2 and "port 9093 is already in use" in done.stdout, done

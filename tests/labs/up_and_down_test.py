@@ -6,8 +6,8 @@ import subprocess
 
 import pytest
 
-from labs.labs_test import BUILD, DIST, ROOT
 from support import nodes
+from support.folders import BUILD, DIST, ROOT
 from support.learner import environment_of
 
 

@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 
 from lint.project_files import exempt_files
+from support.folders import ROOT
 
-ROOT = Path(__file__).resolve().parents[2]
 RELEASE = "fa9b8ab"
 GO = 'package main\n\nimport "fmt"\n\nfunc main() {\n\tfmt.Printf("%d\\n", 1)\n}\n'
 UNTYPED_PYTHON = "def twice(number):\n    return 2 * number\n"

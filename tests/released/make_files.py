@@ -11,7 +11,6 @@ COMMIT/files.tar.xz     data/            a broker's data folder
 """
 
 import json
-import os
 import shutil
 import sys
 import tarfile
@@ -116,8 +115,6 @@ def pack(folder, archive):
 
 
 def main(commit):
-    os.environ.setdefault("KRAFTLAB_BUILD", os.environ["KRAFTLAB_ROOT"] + "/build")
-    os.environ.setdefault("KRAFTLAB_DIST", os.environ["KRAFTLAB_BUILD"] + "/kafka")
     release = Path(__file__).with_name(commit)
     release.mkdir(exist_ok=True)
     with tempfile.TemporaryDirectory() as name:

@@ -11,7 +11,8 @@ import tempfile
 from confluent_kafka import Producer
 
 from support import nodes
-from support.members import Member, wait_for
+from support.clusters import wait_until
+from support.members import Member
 from support.traffic import QUIET
 
 FEW_PARTITIONS = {"offsets.topic.num.partitions": "1", "transaction.state.log.num.partitions": "1"}
@@ -30,7 +31,7 @@ def exercise(node):
     producer.produce("t", b"value")
     producer.commit_transaction(60)
     member = Member(node, "g", "t", "reader", **QUIET)
-    wait_for(lambda: member.got, "the record is read")
+    wait_until(lambda: member.got, "the record is read")
     member.close()
 
 

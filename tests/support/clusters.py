@@ -160,7 +160,7 @@ def addresses(roles, ports):
     return {"listeners": f"{client},{quorum}"}
 
 
-def wait_until(condition, what, timeout=30, interval=0.02):
+def wait_until(condition, what, timeout=60, interval=0.02):
     """Asks until it holds; returns what it returned."""
     until = time.monotonic() + timeout
     while time.monotonic() < until:

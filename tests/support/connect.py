@@ -9,16 +9,14 @@ tests/conformance/pom.xml and from tests/clients/java.
 
 import http.client
 import json
-import subprocess
 
 from support import nodes
 from support.clusters import wait_until
 
 
-class Worker:
+class Worker(nodes.Program):
     def __init__(self, folder, bootstrap, replicas=1, classes=""):
         [self.port] = nodes.free_ports(1)
-        self.folder = folder
         properties = {
             "bootstrap.servers": bootstrap,
             "listeners": f"http://127.0.0.1:{self.port}",
@@ -39,24 +37,9 @@ class Worker:
         properties.update({"offset.storage.partitions": "1", "status.storage.partitions": "1"})
         file = folder / "worker.properties"
         file.write_text("".join(f"{name}={value}\n" for name, value in properties.items()))
-        self.command = nodes.java("org.apache.kafka.connect.cli.ConnectDistributed", file, classes=classes)
-        self.command[1:1] = ["-Dorg.slf4j.simpleLogger.log.org.apache.kafka.connect=info"]
-        self.process = None
-
-    def __enter__(self):
-        self.start()
-        return self
-
-    def __exit__(self, *_):
-        self.kill()
-
-    def start(self):
-        with open(self.folder / "worker.log", "ab") as log:
-            self.process = subprocess.Popen(self.command, stdout=log, stderr=log)
-
-    def kill(self):
-        self.process.kill()
-        self.process.wait()
+        command = nodes.java("org.apache.kafka.connect.cli.ConnectDistributed", file, classes=classes)
+        command[1:1] = ["-Dorg.slf4j.simpleLogger.log.org.apache.kafka.connect=info"]
+        super().__init__(command, folder / "worker.log")
 
     def ask(self, method, path, body=None):
         """The status and the answer; None while the worker cannot be reached."""
@@ -75,7 +58,7 @@ class Worker:
         starting = (None, 404, 409, 500, 503)
 
         def accepted():
-            assert self.process.poll() is None, (self.folder / "worker.log").read_text()[-3000:]
+            assert self.process.poll() is None, self.log.read_text()[-3000:]
             answer = self.ask("PUT", f"/connectors/{name}/config", config)
             assert answer is None or answer[0] in (200, 201, *starting), answer
             return answer is not None and answer[0] in (200, 201)

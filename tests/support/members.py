@@ -3,11 +3,12 @@
 import collections
 import re
 import threading
-import time
 
 import confluent_kafka
 import kafka
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic
+
+from support.clusters import wait_until
 
 UUID = re.compile(r"[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}|"
                   r"(?<![\w+/-])[\w+/-]{22}(?![\w+/-])")
@@ -21,7 +22,7 @@ COORDINATOR_NOT_READY = (confluent_kafka.KafkaError.COORDINATOR_LOAD_IN_PROGRESS
 def create(node, topic, partitions):
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
     admin.create_topics([NewTopic(topic, partitions, 1)])[topic].result(30)
-    wait_for(lambda: topic in admin.list_topics(timeout=30).topics, f"the broker knows {topic}")
+    wait_until(lambda: topic in admin.list_topics(timeout=30).topics, f"the broker knows {topic}")
 
 
 def fill(node, topic, partitions, per_partition):
@@ -66,8 +67,8 @@ class Member:
             if message is None:
                 continue
             if not message.error():
-                wait_for(lambda: ask_coordinator(self.consumer.commit, message, asynchronous=False),
-                         "a coordinator that takes the commit")
+                wait_until(lambda: ask_coordinator(self.consumer.commit, message, asynchronous=False),
+                           "a coordinator that takes the commit")
                 self.got.append(message.value().decode())  # a test that has seen it may kill the broker
             elif message.error().code() == confluent_kafka.KafkaError._FATAL:
                 self.fatal = message.error().str()
@@ -76,13 +77,6 @@ class Member:
         self.closing.set()
         self.thread.join(60)
         self.consumer.close()
-
-
-def wait_for(condition, what, seconds=60):
-    deadline = time.monotonic() + seconds
-    while not condition():
-        assert time.monotonic() < deadline, f"waited {seconds} s for: {what}"
-        threading.Event().wait(0.02)
 
 
 def shared(members, partitions):
@@ -125,5 +119,5 @@ def kafka_python_member(bootstrap, topic, **options):
     Otherwise it may assign itself nothing and join again. If a poll ends during that second join,
     kafka-python 3.0 never takes the assignment that it receives."""
     consumer = kafka.KafkaConsumer(topic, bootstrap_servers=bootstrap, auto_offset_reset="earliest", **options)
-    wait_for(lambda: consumer.partitions_for_topic(topic), f"the partitions of {topic}")
+    wait_until(lambda: consumer.partitions_for_topic(topic), f"the partitions of {topic}")
     return consumer

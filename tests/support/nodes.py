@@ -18,6 +18,8 @@ import subprocess
 import threading
 import time
 
+from support.folders import DIST
+
 READY = "Kafka Server started"
 CLUSTER_ID = "5L6g3nShT-eMCtK--X86sw"
 CLASS_ARCHIVE = "classes.jsa"  # support/class_archive.py
@@ -30,7 +32,7 @@ def libs():
 
 
 def dist():
-    return pathlib.Path(os.environ["KRAFTLAB_DIST"])
+    return DIST
 
 
 # A range for each worker of a parallel run, so that a port that is free now still is when its node
@@ -201,6 +203,28 @@ class ApacheKafka(Node):
 
     def start_command(self):
         return java("kafka.Kafka", self.file)
+
+
+class Program:
+    """A client that is killed and started again. All of its output goes to the file `log`."""
+
+    def __init__(self, command, log):
+        self.command, self.log, self.process = command, log, None
+
+    def __enter__(self):
+        self.start()
+        return self
+
+    def __exit__(self, *_):
+        self.kill()
+
+    def start(self):
+        with open(self.log, "ab") as log:
+            self.process = subprocess.Popen(self.command, stdout=log, stderr=log)
+
+    def kill(self):
+        self.process.kill()
+        self.process.wait()
 
 
 def compile_java(source, folder):
