@@ -60,8 +60,10 @@ class LogFiles:
         segments = self.segments()
         return len(segments) == 1 or (len(segments) > 1 and segments[1].base_offset > log_start)
 
-    def is_within(self, ms, size):
-        """Whether retention has no more to remove."""
+    def is_within(self, log_start, ms, size):
+        """Whether retention has no more to remove. A segment below the log start goes, however young it is."""
+        if not self.has_nothing_below(log_start):
+            return False
         segments = self.segments()
         if not segments:
             return False

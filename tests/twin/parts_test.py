@@ -2,6 +2,7 @@
 
 import subprocess
 import sys
+import time
 import types
 
 import pytest
@@ -10,6 +11,7 @@ from twin import clients, known, search
 from twin.compare import MISSING, causes, differences
 from twin.generate import generate
 from twin.history import DAY_MS, History, Record, step
+from twin.log_files import LogFiles, Segment
 from twin.session import Session
 from twin.shrink import Shrinker
 
@@ -128,3 +130,11 @@ for read in json.load(sys.stdin)["reads"]:
     outcomes = clients.Clients({"go": [sys.executable, "-c", program]}).read("go", node, reads)
     assert [end for _, end in outcomes] == ["complete", "raises panic: negative count", "complete", "complete"]
     assert [records for records, _ in outcomes] == [[[0]], [], [[2]], [[3]]]
+
+
+def test_a_young_segment_below_the_log_start_does_not_end_the_wait_for_retention(monkeypatch):
+    now_ms = time.time() * 1000
+    log = LogFiles(types.SimpleNamespace(data=None), "a", 0)
+    monkeypatch.setattr(log, "segments", lambda: [Segment(69, 522, now_ms), Segment(75, 351, now_ms - 30 * DAY_MS)])
+    assert log.is_within(70, DAY_MS, None)
+    assert not log.is_within(75, DAY_MS, None)

@@ -137,10 +137,12 @@ class Topics:
             )
 
     def retain(self, topic, ms=None, size=None):
-        logs = self.logs(topic)
+        if not self.has_policy(topic, "delete"):
+            return
+        starts = {log: self.session.offset(topic, log.partition, EARLIEST) for log in self.logs(topic)}
 
         def done():
-            return not self.has_policy(topic, "delete") or all(log.is_within(ms, size) for log in logs)
+            return all(log.is_within(start, ms, size) for log, start in starts.items())
 
         if not done():
             self.while_set(topic, {"retention.ms": ms, "retention.bytes": size}, done, "retention removes segments")
