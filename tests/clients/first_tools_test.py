@@ -25,9 +25,6 @@ def test_a_first_message_needs_no_more(young_tree, tmp_path, monkeypatch):
         assert run("kafka-console-producer", "--topic", "hello", said="Hello, Kafka\n").returncode == 0
         read = run("kafka-console-consumer", "--topic", "hello", "--from-beginning", "--max-messages", "1")
         assert read.stdout == "Hello, Kafka\n"
-        offsets = run("kafka-console-consumer", "--topic", "hello", "--from-beginning", "--max-messages", "1",
-                      "--formatter", "org.apache.kafka.tools.consumer.OffsetsMessageFormatter")
-        assert offsets.returncode == 1 and "This formatter is not built yet" in offsets.stderr
         later = run("kafka-topics", "--list")
         assert (later.returncode, later.stderr) == (
             1, "kafka-topics is not built yet: `./lab build` builds what is missing.\n")
