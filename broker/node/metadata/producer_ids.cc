@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "broker/base/types.h"
 #include "broker/io/log_format.h"
 #include "broker/node/node.h"
 #include "broker/node/rpc/to_controller.h"

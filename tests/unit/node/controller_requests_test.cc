@@ -3,6 +3,7 @@
 // producer ids, features, quotas, credentials, and what is refused without security.
 #include <sys/resource.h>
 
+#include <algorithm>
 #include <csignal>
 #include <filesystem>
 
