@@ -35,18 +35,9 @@ std::string lab_of(const HandedIn& row) {
   return row.lab.empty() ? "" : fmt::format("{} {}", row.lab, row.title);
 }
 
-// Exactly `columns` characters wide: the text is cut or padded, and ends with a blank.
+// Exactly `columns` wide: the text is cut or padded, and ends with a blank.
 std::string cell(const std::string& text, size_t columns) {
-  std::string out;
-  size_t used = 0;
-  for (const char c : text) {
-    const bool begins_character = (c & 0xc0) != 0x80;
-    if (begins_character && ++used == columns) {
-      break;
-    }
-    out += c;
-  }
-  return out + std::string(columns - std::min(used, columns - 1), ' ');
+  return padded(clipped(text, columns - 1), columns);
 }
 
 std::string escaped(std::string_view text) {

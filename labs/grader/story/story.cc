@@ -107,14 +107,8 @@ std::vector<bool> shown_of(const std::vector<StoryRow>& rows) {
   return shown;
 }
 
-std::string cut_to(std::string text, size_t columns) {
-  if (columns_in(text) <= columns) {
-    return text;
-  }
-  while (columns_in(text) >= columns) {
-    text.pop_back();
-  }
-  return text + "…";
+std::string cut_to(const std::string& text, size_t columns) {
+  return columns_in(text) <= columns ? text : std::string(clipped(text, columns - 1)) + "…";
 }
 
 std::string answer_of(const Call& call) {
@@ -139,7 +133,7 @@ std::string side_by_side(std::string line, const std::string& second, size_t col
   const size_t needed = columns_in(second);
   if (used + needed + 1 > story_columns) {
     const size_t indent = needed < story_columns ? story_columns - needed : 0;
-    return cut_to(std::move(line), story_columns) + "\n" + std::string(indent, ' ') +
+    return cut_to(line, story_columns) + "\n" + std::string(indent, ' ') +
            cut_to(second, story_columns);
   }
   const size_t begin = std::max(used + 1, std::min(column, story_columns - needed));

@@ -1,0 +1,21 @@
+// Characters in bytes that may or may not be UTF-8.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+namespace kraftlab {
+
+struct Utf8Character {
+  int32_t code_point = 0;
+  size_t bytes = 0;
+};
+
+// None if the bytes do not begin with a whole, valid character.
+std::optional<Utf8Character> first_character(std::string_view bytes);
+
+// The whole characters in the first `bytes_max` bytes; none if those bytes are not UTF-8.
+std::optional<std::string_view> utf8_prefix(std::string_view bytes, size_t bytes_max);
+
+}  // namespace kraftlab
