@@ -6,11 +6,11 @@
 
 #include <algorithm>
 #include <list>
-#include <nlohmann/json.hpp>
 #include <thread>
 #include <utility>
 
 #include "broker/base/printable.h"
+#include "labs/grader/model/json_text.h"
 #include "labs/grader/os/process.h"
 #include "labs/grader/os/text_file.h"
 #include "labs/sandbox/sandbox.h"
@@ -55,8 +55,7 @@ void take_verdict(const Places& places, ClassRun& run) {
   const std::string said = read_file(run.output);
   std::error_code ignored;
   std::filesystem::remove(run.output, ignored);
-  const auto verdict =
-      nlohmann::json::parse(said.substr(std::min(said.find('{'), said.size())), nullptr, false);
+  const auto verdict = parse_json(said.substr(std::min(said.find('{'), said.size())));
   if (!verdict.is_object() || !verdict.contains("outcome")) {
     run.row->again = "NOT RUN";
     run.row->notes.push_back(kafka::printable(said.substr(0, said.find('\n'))));

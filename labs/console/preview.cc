@@ -5,26 +5,12 @@
 #include <algorithm>
 #include <array>
 
+#include "labs/grader/model/json_text.h"
+#include "labs/grader/os/utf8.h"
 #include "protocol/base64.h"
 
 namespace kraftlab::console {
 namespace {
-
-// A text that was cut inside of a character, without that beginning.
-std::string_view without_torn_end(std::string_view text) {
-  constexpr size_t character_max = 4;
-  for (size_t back = 1; back <= std::min(character_max, text.size()); ++back) {
-    const auto byte = static_cast<unsigned char>(text[text.size() - back]);
-    if (byte >= 0xc0) {
-      const size_t length = byte >= 0xf0 ? 4 : byte >= 0xe0 ? 3 : 2;
-      return back < length ? text.substr(0, text.size() - back) : text;
-    }
-    if (byte < 0x80) {
-      break;
-    }
-  }
-  return text;
-}
 
 bool contains(std::optional<kafka::BytesView> bytes, std::string_view text) {
   return bytes && kafka::text_of(*bytes).contains(text);
@@ -37,13 +23,9 @@ json preview_of(std::optional<kafka::BytesView> bytes, size_t most) {
     return nullptr;
   }
   const kafka::BytesView front = bytes->first(std::min(most, bytes->size()));
-  std::string_view text = kafka::text_of(front);
-  if (front.size() < bytes->size()) {
-    text = without_torn_end(text);
-  }
   json preview = {{"size", bytes->size()}};
-  if (kafka::is_utf8(text)) {
-    preview["text"] = text;
+  if (const auto text = utf8_prefix(kafka::text_of(*bytes), most)) {
+    preview["text"] = *text;
   } else {
     preview["base64"] = kafka::to_base64(front);
   }
@@ -130,8 +112,7 @@ bool RecordFilter::passes(const kafka::RecordView& record) const {
   if (path_.empty()) {
     return true;
   }
-  const json document =
-      json::parse(record.value ? kafka::text_of(*record.value) : "", nullptr, false);
+  const json document = parse_json(record.value ? kafka::text_of(*record.value) : "");
   const json::json_pointer pointer(path_);
   if (document.is_discarded() || !document.contains(pointer)) {
     return false;

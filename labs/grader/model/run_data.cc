@@ -1,6 +1,8 @@
 #include "labs/grader/model/run_data.h"
 
-#include <nlohmann/json.hpp>
+#include <fmt/format.h>
+
+#include "labs/grader/model/json_text.h"
 
 namespace kraftlab {
 namespace {
@@ -8,12 +10,16 @@ namespace {
 // Runs `read` over the parsed text; what does not parse or lacks a field is an Error.
 template <class T, class Read>
 Result<T> read_json(std::string_view text, const char* what, Read read) {
+  std::string reason = fmt::format("it is not JSON of at most {} levels", json_depth_max);
   try {
-    return read(nlohmann::json::parse(text));
+    if (const nlohmann::json object = parse_json(text); !object.is_discarded()) {
+      return read(object);
+    }
   } catch (const nlohmann::json::exception& problem) {
-    return kafka::fail(kafka::ErrorCode::InvalidRequest,
-                       std::string(what) + " in the evidence cannot be read: " + problem.what());
+    reason = problem.what();
   }
+  return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                     std::string(what) + " in the evidence cannot be read: " + reason);
 }
 
 }  // namespace

@@ -3,15 +3,17 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+
 #include "broker/core/controller/sha2.h"
 #include "broker/evidence/format.h"
+#include "labs/grader/model/json_text.h"
 
 namespace kraftlab {
 namespace {
 
 namespace evidence = kafka::evidence;
 
-constexpr std::string_view seal_mark = R"(,"seal":")";
 constexpr size_t length_bytes = 4;
 
 std::string seal_of(std::string_view before, std::string_view end) {
@@ -20,6 +22,14 @@ std::string seal_of(std::string_view before, std::string_view end) {
   const auto sum =
       kafka::sha2(kafka::Sha2::Sha256, {reinterpret_cast<const uint8_t*>(all.data()), all.size()});
   return fmt::format("{:02x}", fmt::join(sum, ""));
+}
+
+// The seal covers the other fields, which are sorted by name, and follows them.
+std::string with_seal(std::string_view before, nlohmann::json end) {
+  end.erase("seal");
+  nlohmann::ordered_json sealed = end;
+  sealed["seal"] = seal_of(before, end.dump());
+  return sealed.dump();
 }
 
 size_t length_at(std::string_view file, size_t position) {
@@ -44,19 +54,20 @@ size_t last_entry(std::string_view file) {
 // Only versions that seal their files write these keys into the first entry, the run's description.
 bool must_have_seal(std::string_view file) {
   const size_t first = evidence::magic.size();
-  const std::string_view run = file.substr(first + length_bytes, length_at(file, first));
-  return run.contains(R"("lab_version":)") || run.contains(R"("unbatched":)");
+  const std::string_view entry = file.substr(first + length_bytes, length_at(file, first));
+  const auto run = parse_json(entry.substr(entry.empty() ? 0 : 1));
+  const auto topics = run.find("topics");
+  const auto is_new = [](const nlohmann::json& topic) { return topic.contains("unbatched"); };
+  return run.contains("lab_version") ||
+         (topics != run.end() && std::any_of(topics->begin(), topics->end(), is_new));
 }
 
 }  // namespace
 
 std::string sealed_end(std::string_view bytes, const RunEnd& end) {
-  std::string json = to_json(end);
-  const std::string seal = seal_of(bytes, json);
-  json.pop_back();  // the closing brace
   evidence::Entry entry;
   entry.type = evidence::Type::End;
-  entry.text = fmt::format("{}{}{}\"}}", json, seal_mark, seal);
+  entry.text = with_seal(bytes, parse_json(to_json(end)));
   return evidence::encode(entry);
 }
 
@@ -66,7 +77,7 @@ std::string with_end(std::string_view file, const RunEnd& end) {
 }
 
 bool has_seal(std::string_view end) {
-  return end.contains(seal_mark);
+  return parse_json(end).contains("seal");
 }
 
 Condition condition_of(std::string_view file) {
@@ -75,15 +86,12 @@ Condition condition_of(std::string_view file) {
       file[last + length_bytes] != static_cast<char>(evidence::Type::End)) {
     return Condition::CutShort;
   }
-  const std::string_view json = file.substr(last + length_bytes + 1);
-  const size_t mark = json.rfind(seal_mark);
-  if (mark == std::string_view::npos) {
-    return must_have_seal(file) ? Condition::Edited : Condition::Unsealed;
+  const std::string_view text = file.substr(last + length_bytes + 1);
+  const auto end = parse_json(text);
+  if (!end.contains("seal")) {
+    return !end.is_object() || must_have_seal(file) ? Condition::Edited : Condition::Unsealed;
   }
-  const std::string plain = std::string(json.substr(0, mark)) + "}";
-  const std::string_view seal = json.substr(mark + seal_mark.size());
-  return seal == seal_of(file.substr(0, last), plain) + "\"}" ? Condition::Whole
-                                                              : Condition::Edited;
+  return text == with_seal(file.substr(0, last), end) ? Condition::Whole : Condition::Edited;
 }
 
 }  // namespace kraftlab

@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include <nlohmann/json.hpp>
 
 #include "labs/grader/course/progress.h"
+#include "labs/grader/model/json_text.h"
 #include "labs/grader/model/seal.h"
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/verdict/rule.h"
@@ -29,7 +29,7 @@ std::string outcome_beside(const fs::path& file, const std::string& lab) {
   }
   const fs::path run = fs::absolute(file).parent_path();
   if (is_small_plain_file(run / "verdict.json")) {
-    const auto verdict = nlohmann::json::parse(read_file(run / "verdict.json"), nullptr, false);
+    const auto verdict = parse_json(read_file(run / "verdict.json"));
     if (verdict.contains("outcome") && verdict["outcome"].is_string()) {
       return verdict["outcome"].get<std::string>();
     }

@@ -105,6 +105,14 @@ TEST(Seal, NoByteCanBeEdited) {
   }
 }
 
+TEST(Seal, AnEndThatIsNestedTooDeeplyIsAnEdit) {
+  kafka::evidence::Entry end;
+  end.type = kafka::evidence::Type::End;
+  end.text =
+      R"({"seal":"","starts":)" + std::string(200'000, '[') + std::string(200'000, ']') + "}";
+  EXPECT_EQ(condition_of(sealed_file() + kafka::evidence::encode(end)), Condition::Edited);
+}
+
 TEST(ClassTable, ALearnersNameIsOnlyText) {
   HandedIn row{.learner = "=1+1,<script>", .verdict = "PASS"};
   EXPECT_NE(table_as_csv({row}).find("\"'=1+1,<script>\""), std::string::npos);

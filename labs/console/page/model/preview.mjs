@@ -31,10 +31,19 @@ function integer(bytes) {
   return BigInt.asIntN(bytes.length * 8, value).toString();
 }
 
+const JSON_DEPTH_MAX = 1000; // json_depth_max in labs/grader/model/json_text.h
+
+function isDeeper(value, levels) {
+  if (typeof value !== 'object' || value === null) return false;
+  return levels === 0 || Object.values(value).some((part) => isDeeper(part, levels - 1));
+}
+
 // One line in the table, a line for each field in the whole message.
 function json(text, isWhole) {
   try {
-    const lines = JSON.stringify(JSON.parse(text), null, 2);
+    const value = JSON.parse(text);
+    if (isDeeper(value, JSON_DEPTH_MAX)) return null;
+    const lines = JSON.stringify(value, null, 2);
     return isWhole ? lines : lines.replace(/\n\s*/g, ' ');
   } catch {
     return null;

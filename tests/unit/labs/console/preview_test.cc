@@ -66,5 +66,12 @@ TEST(ConsoleFilter, APathNamesAValueInADocument) {
   EXPECT_THROW(passes(query({{"path", "$"}}), order), Refusal);
 }
 
+TEST(ConsoleFilter, ADocumentThatIsNestedTooDeeplyIsOnlyText) {
+  const std::string deep = R"({"a":)" + std::string(200'000, '[') + std::string(200'000, ']') + "}";
+  EXPECT_FALSE(passes(query({{"path", "a"}, {"equals", "7"}}), deep));
+  EXPECT_FALSE(passes(query({{"path", "a"}}), deep));
+  EXPECT_TRUE(passes(query({{"contains", "[]"}}), deep));
+}
+
 }  // namespace
 }  // namespace kraftlab::console
