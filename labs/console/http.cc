@@ -2,8 +2,13 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <boost/url/parse.hpp>
+#include <boost/url/rfc/pchars.hpp>
 #include <charconv>
 #include <optional>
+
+#include "labs/grader/model/json_text.h"
 
 namespace kraftlab::console {
 namespace {
@@ -11,31 +16,14 @@ namespace {
 constexpr size_t path_parts_max = 16;
 constexpr size_t parameters_max = 32;
 
-std::optional<int> hex_digit(char c) {
-  if (c >= '0' && c <= '9') {
-    return c - '0';
+// Browsers and curl send characters such as [ ] { } | ^ as they are. RFC 3986 wants them escaped.
+std::string strictly_escaped(std::string_view target) {
+  constexpr auto allowed = boost::urls::pchars + '/' + '?' + '%';
+  std::string escaped;
+  for (const char c : target) {
+    escaped += allowed(c) ? std::string(1, c) : fmt::format("%{:02X}", static_cast<uint8_t>(c));
   }
-  const char lower = static_cast<char>(c | 0x20);
-  return lower >= 'a' && lower <= 'f' ? std::optional(lower - 'a' + 10) : std::nullopt;
-}
-
-// "a%20b" is "a b"; in a query, "a+b" too.
-std::string percent_decoded(std::string_view text, bool plus_is_blank) {
-  std::string out;
-  for (size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '%') {
-      out += plus_is_blank && text[i] == '+' ? ' ' : text[i];
-      continue;
-    }
-    const auto high = i + 2 < text.size() ? hex_digit(text[i + 1]) : std::nullopt;
-    const auto low = i + 2 < text.size() ? hex_digit(text[i + 2]) : std::nullopt;
-    if (!high || !low) {
-      throw Refusal(400, "the address has a % without two hexadecimal digits behind it");
-    }
-    out += static_cast<char>(*high * 16 + *low);
-    i += 2;
-  }
-  return out;
+  return escaped;
 }
 
 std::optional<int64_t> whole_number(std::string_view text) {
@@ -43,16 +31,6 @@ std::optional<int64_t> whole_number(std::string_view text) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
   return error == std::errc() && end == text.data() + text.size() ? std::optional(value)
                                                                   : std::nullopt;
-}
-
-// Calls take(part) for each part between separators.
-template <class Take>
-void split(std::string_view text, char separator, Take take) {
-  while (!text.empty()) {
-    const size_t end = std::min(text.find(separator), text.size());
-    take(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
 }
 
 }  // namespace
@@ -63,7 +41,7 @@ std::string_view Request::parameter(std::string_view name) const {
 }
 
 std::string dumped(const json& value) {
-  return value.dump(-1, ' ', false, json::error_handler_t::replace);
+  return json_line(value);
 }
 
 Answer answer_of(const json& value, int status) {
@@ -78,28 +56,40 @@ void read_target(std::string_view target, Request& into) {
   if (!target.starts_with('/')) {
     throw Refusal(400, "the address has to begin with /");
   }
-  const size_t question = std::min(target.find('?'), target.size());
-  split(target.substr(1, question - 1), '/', [&](std::string_view part) {
-    std::string name = percent_decoded(part, false);
-    if (name == "." || name == ".." || name.contains('\0') || into.path.size() == path_parts_max) {
-      throw Refusal(400, "this is not an address of the console");
+  const std::string escaped = strictly_escaped(target);
+  const auto url = boost::urls::parse_origin_form(escaped);
+  if (!url) {
+    throw Refusal(400, "the address has a % without two hexadecimal digits behind it");
+  }
+  const auto segments = url->segments();
+  into.path.assign(segments.begin(), segments.end());
+  if (!into.path.empty() && into.path.back().empty()) {
+    into.path.pop_back();  // "/runs/" is "/runs"
+  }
+  const auto is_forbidden = [](const std::string& name) {
+    return name == "." || name == ".." || name.contains('\0');
+  };
+  // segments() leaves out a "." at the beginning.
+  if (target.starts_with("/./") || std::ranges::any_of(into.path, is_forbidden) ||
+      into.path.size() > path_parts_max) {
+    throw Refusal(400, "this is not an address of the console");
+  }
+  for (const auto& parameter : url->params()) {  // "a+b" is "a b"
+    if (parameter.key.empty() && !parameter.has_value) {
+      continue;  // as in "/t?" and "/t?a=1&"
     }
-    into.path.push_back(std::move(name));
-  });
-  split(target.substr(std::min(question + 1, target.size())), '&', [&](std::string_view part) {
-    const size_t equals = std::min(part.find('='), part.size());
     if (into.query.size() == parameters_max) {
       throw Refusal(400, fmt::format("an address has at most {} parameters", parameters_max));
     }
-    into.query[percent_decoded(part.substr(0, equals), true)] =
-        percent_decoded(part.substr(std::min(equals + 1, part.size())), true);
-  });
+    into.query[parameter.key] = parameter.value;
+  }
 }
 
 json object_in(const Request& request) {
-  json body = json::parse(request.body, nullptr, false);
+  json body = parse_json(request.body);
   if (!body.is_object()) {
-    throw Refusal(400, "the body has to be a JSON object");
+    throw Refusal(400, "the body has to be a JSON object",
+                  fmt::format("check its syntax, and nest at most {} levels", json_depth_max));
   }
   return body;
 }

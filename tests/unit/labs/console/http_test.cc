@@ -33,9 +33,16 @@ TEST(ConsoleHttp, TheAddressIsDecodedPartByPart) {
   EXPECT_EQ(request.parameter("missing"), "");
 }
 
+TEST(ConsoleHttp, CharactersThatBrowsersDoNotEscapeAreAccepted) {
+  const Request request = read("/t/a|b^/?path=items[0]&equals={\"é\":`#`}&sum=1%2B1=2&");
+  EXPECT_EQ(request.path, (Parts{"t", "a|b^"}));
+  EXPECT_EQ(request.query,
+            (Query{{"path", "items[0]"}, {"equals", "{\"é\":`#`}"}, {"sum", "1+1=2"}}));
+}
+
 TEST(ConsoleHttp, AnAddressCannotLeaveTheFolderOfThePage) {
   for (const char* target : {"/../secret", "/%2e%2e/secret", "/a/./b", "/a%00b", "secret", "",
-                             "http://127.0.0.1/", "/%4", "/%zz"}) {
+                             "http://127.0.0.1/", "/%4", "/%zz", "/./a", "/./", "/a?b=%"}) {
     EXPECT_EQ(refusal_of(target), 400) << target;
   }
   std::string deep;
@@ -68,6 +75,16 @@ TEST(ConsoleHttp, ABodyThatIsNoObjectIsRefused) {
   for (const char* body : {"", "[]", "{", "7"}) {
     EXPECT_THROW(object_in({.body = body}), Refusal) << body;
   }
+}
+
+TEST(ConsoleHttp, ABodyHasAtMostAThousandLevels) {
+  const auto nested = [](size_t levels) {
+    return Request{.body = R"({"a":"\"]\\","b":)" + std::string(levels - 1, '[') + R"("[{")" +
+                           std::string(levels - 1, ']') + R"(,"c":[]})"};
+  };
+  EXPECT_EQ(dumped(object_in(nested(1000))), nested(1000).body);
+  EXPECT_THROW(object_in(nested(1001)), Refusal);
+  EXPECT_THROW(object_in(nested(200'000)), Refusal);
 }
 
 }  // namespace
