@@ -62,6 +62,7 @@ void BatchQueue::push(std::shared_ptr<const LiveBatch> batch) {
   }
 }
 
+// An entry is printed once for all browsers, so a message only joins texts that are JSON already.
 std::string BatchQueue::message() const {
   std::string message = "{\"entries\":[";
   size_t skipped = skipped_;
@@ -171,11 +172,11 @@ class LiveFeed::Recording {
            !connections_.insert(entry.connection).second;
   }
 
-  static void add(const EntryJson& entry, bool is_shown, LiveBatch& batch) {
+  static void add(EntryJson entry, bool is_shown, LiveBatch& batch) {
     // An answer belongs to a request that was perhaps shown.
-    if (!entry.fields.empty() && (is_shown || entry.is_more)) {
+    if (!entry.fields.is_null() && (is_shown || entry.is_more)) {
       batch.entries += batch.count++ > 0 ? "," : "";
-      batch.entries += object_of(entry);
+      batch.entries += object_of(std::move(entry));
     }
   }
 

@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <nlohmann/json.hpp>
-
 #include "labs/grader/story/run_entries.h"
 #include "protocol/inspect.h"
 
@@ -22,12 +20,6 @@ std::string body_of(const Exchange& exchange, kafka::Direction direction,
       direction == kafka::Direction::Request ? exchange.request : *exchange.response;
   return kafka::inspect(exchange.header.api_key, exchange.header.api_version, direction, notation,
                         as_bytes(body));
-}
-
-// Names of groups may hold any bytes.
-std::string json_line(const char* kind, const std::string& text, int64_t time_us, int node) {
-  const nlohmann::ordered_json line = {{kind, text}, {"time_us", time_us}, {"node", node}};
-  return line.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
 // "connection 7"; in a run on several nodes "node 2, connection 7", and which of its starts it was
@@ -74,38 +66,38 @@ std::string describe(const Event& event) {
 }
 
 std::string describe_json(const Deed& deed) {
-  return json_line("deed", deed.text, deed.time_us, deed.node);
+  return json_line({{"deed", deed.text}, {"time_us", deed.time_us}, {"node", deed.node}});
 }
 
 std::string describe_json(const Event& event) {
-  std::string line = json_line("event", to_string(event.state), event.time_us, event.node);
-  line.pop_back();
-  return line + ",\"state\":{" + state_json(event.state) + "}}";
+  return json_line({{"event", to_string(event.state)},
+                    {"time_us", event.time_us},
+                    {"node", event.node},
+                    {"state", state_json(event.state)}});
 }
 
 std::string describe_json(const Exchange& exchange) {
   using enum kafka::Direction;
   const auto body = [&](kafka::Direction direction) {
-    return nlohmann::ordered_json::parse(body_of(exchange, direction, kafka::Notation::Json));
+    return Json::parse(body_of(exchange, direction, kafka::Notation::Json));
   };
-  const nlohmann::ordered_json line = {
-      {"frame", exchange.frame},
-      {"time_us", exchange.time_us},
-      {"connection", exchange.connection},
-      {"listener", exchange.listener},
-      {"peer", exchange.peer},
-      {"process", exchange.process.id},
-      {"process_group", exchange.process.group},
-      {"client_id", exchange.header.client_id.value_or("")},
-      {"api", kafka::name(static_cast<kafka::ApiKey>(exchange.header.api_key))},
-      {"version", exchange.header.api_version},
-      {"correlation_id", exchange.header.correlation_id},
-      {"request", body(Request)},
-      {"response_time_us", exchange.response_time_us},
-      {"sent_time_us", exchange.sent_time_us},
-      {"response", exchange.response ? body(Response) : nlohmann::ordered_json()},
-      {"fault", exchange.fault}};
-  return line.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  const Json line = {{"frame", exchange.frame},
+                     {"time_us", exchange.time_us},
+                     {"connection", exchange.connection},
+                     {"listener", exchange.listener},
+                     {"peer", exchange.peer},
+                     {"process", exchange.process.id},
+                     {"process_group", exchange.process.group},
+                     {"client_id", exchange.header.client_id.value_or("")},
+                     {"api", kafka::name(static_cast<kafka::ApiKey>(exchange.header.api_key))},
+                     {"version", exchange.header.api_version},
+                     {"correlation_id", exchange.header.correlation_id},
+                     {"request", body(Request)},
+                     {"response_time_us", exchange.response_time_us},
+                     {"sent_time_us", exchange.sent_time_us},
+                     {"response", exchange.response ? body(Response) : Json()},
+                     {"fault", exchange.fault}};
+  return json_line(line);
 }
 
 }  // namespace kraftlab

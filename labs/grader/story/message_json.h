@@ -6,34 +6,52 @@
 #include <map>
 #include <span>
 #include <string>
-#include <string_view>
+#include <utility>
 
+#include "labs/grader/model/json_text.h"
 #include "protocol/frame.h"
 #include "protocol/record_batch.h"
 #include "protocol/uuid.h"
 
 namespace kraftlab {
 
-// A string as JSON; bytes that are not UTF-8 become U+FFFD.
-std::string json_string(std::string_view text);
+// The page shows the fields of a message in the order of the wire.
+using Json = nlohmann::ordered_json;
+
+// An empty object with room for the usual number of fields: one that grows copies all it holds.
+Json roomy_object();
+
+// Moves the fields to the end of the object.
+void add_fields(Json& object, Json fields);
+
+// Appends to an array. A long run has a million items, and a list in braces takes twice as long.
+template <class... Items>
+Json appended(Json array, Items&&... items) {
+  auto& list = array.get_ref<Json::array_t&>();
+  if (list.empty()) {
+    list.reserve(sizeof...(items));
+  }
+  (list.emplace_back(std::forward<Items>(items)), ...);
+  return array;
+}
 
 // The first records of a batch: [[offset delta, time delta, key, value], ...]
-std::string records_json(const kafka::BatchView& batch);
+Json records_json(const kafka::BatchView& batch);
 
 class MessageJson {
  public:
   // Notes the names of the topics that the response lists with their ids.
   void learn(const kafka::RequestHeader& header, std::span<const uint8_t> response);
-  // As JSON; empty if no response has listed the topic.
-  std::string name_of(const kafka::Uuid& topic_id) const;
+  // Null if no response has listed the topic.
+  const std::string* name_of(const std::string& topic_id) const;
 
-  std::string request(const kafka::RequestHeader& header, std::span<const uint8_t> body) const;
-  std::string response(const kafka::RequestHeader& header, std::span<const uint8_t> body) const;
+  Json request(const kafka::RequestHeader& header, std::span<const uint8_t> body) const;
+  Json response(const kafka::RequestHeader& header, std::span<const uint8_t> body) const;
 
  private:
-  std::string named(std::string json) const;
+  void add_names(Json& value) const;
 
-  std::map<std::string, std::string, std::less<>> topics_;  // by id, names as JSON
+  std::map<std::string, std::string> topics_;  // names by id
 };
 
 }  // namespace kraftlab

@@ -27,6 +27,7 @@
 #include <span>
 #include <string>
 #include <tuple>
+#include <utility>
 
 #include "broker/evidence/format.h"
 #include "broker/evidence/state.h"
@@ -36,19 +37,20 @@ namespace kraftlab {
 
 class Packer {
  public:
-  // Each returns fields without braces. `sender()` makes the fields of a sender that is new.
+  // Each returns the list of its name. `sender()` makes the object of a sender that is new.
   template <class Sender>
-  std::string asks(const kafka::evidence::Entry& entry, uint64_t frame,
-                   const kafka::RequestHeader& header, Sender sender, const std::string& request) {
+  Json asks(const kafka::evidence::Entry& entry, uint64_t frame, const kafka::RequestHeader& header,
+            Sender sender, Json request) {
     const auto [known, is_new] = senders_.try_emplace(
         {entry.connection, header.api_key, header.api_version, header.client_id.value_or("")},
         next_sender_);
     next_sender_ += is_new ? 1 : 0;
-    return asks(entry.time_us, frame, is_new ? "{" + sender() + "}" : std::to_string(known->second),
-                header.correlation_id, request);
+    return appended(Json::array(), advance_to(entry.time_us), frame,
+                    is_new ? sender() : Json(known->second), header.correlation_id,
+                    std::move(request));
   }
-  static std::string gets(int64_t after_us, const std::string& response);
-  std::string log(const kafka::evidence::Entry& entry, const kafka::evidence::LogState& state);
+  static Json gets(int64_t after_us, Json response);
+  Json log(const kafka::evidence::Entry& entry, const kafka::evidence::LogState& state);
 
   // A restarted broker gives the number of this connection to another peer.
   void forget(uint64_t connection);
@@ -56,8 +58,7 @@ class Packer {
  private:
   using SenderKey = std::tuple<uint64_t, int16_t, int16_t, std::string>;
 
-  std::string asks(int64_t time_us, uint64_t frame, const std::string& sender,
-                   int32_t correlation_id, const std::string& request);
+  int64_t advance_to(int64_t time_us) { return time_us - std::exchange(time_us_, time_us); }
 
   std::map<SenderKey, size_t> senders_;
   size_t next_sender_ = 0;
@@ -65,9 +66,9 @@ class Packer {
 };
 
 // A message as above: a list if it has one and can be read, else the whole object.
-std::string packed_request(const MessageJson& messages, const kafka::RequestHeader& header,
-                           std::span<const uint8_t> body);
-std::string packed_response(const MessageJson& messages, const kafka::RequestHeader& header,
-                            std::span<const uint8_t> body);
+Json packed_request(const MessageJson& messages, const kafka::RequestHeader& header,
+                    std::span<const uint8_t> body);
+Json packed_response(const MessageJson& messages, const kafka::RequestHeader& header,
+                     std::span<const uint8_t> body);
 
 }  // namespace kraftlab

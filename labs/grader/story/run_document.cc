@@ -1,9 +1,10 @@
 #include "labs/grader/story/run_document.h"
 
-#include <nlohmann/json.hpp>
+#include <deque>
 #include <utility>
 #include <vector>
 
+#include "labs/grader/model/json_text.h"
 #include "labs/grader/story/run_entries.h"
 
 namespace kraftlab {
@@ -15,7 +16,7 @@ constexpr size_t value_bytes_max = 2000;  // of what the run was about: longer l
 
 // The grader wrote it as JSON; what is no JSON is a file that somebody edited.
 nlohmann::json written_by_grader(const std::string& text) {
-  nlohmann::json object = nlohmann::json::parse(text, nullptr, false);
+  nlohmann::json object = parse_json(text);
   return object.is_object() ? object : nlohmann::json();
 }
 
@@ -26,38 +27,55 @@ nlohmann::json without_long_values(nlohmann::json run) {
   return run;
 }
 
-std::string text_of(const nlohmann::json& value) {
-  return value.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-}
-
-// Each exchange with its answer, at the place of its request.
+// Each exchange with its answer, at the place of its request. Only the latest entries are objects:
+// as text, a long run takes a fraction of the memory.
 class PrintedEntries {
  public:
   void add(EntryJson entry) {
-    if (entry.fields.empty()) {
+    if (entry.fields.is_null()) {
       return;
     }
     if (entry.is_more) {
-      objects_[places_.at(entry.frame - 1)].append(",").append(entry.fields);
+      add_at(places_.at(entry.frame - 1), std::move(entry.fields));
       return;
     }
     if (entry.frame != 0) {
-      places_.push_back(objects_.size());
+      places_.push_back(lines_.size() + latest_.size());
     }
-    objects_.push_back(std::move(entry.fields));
+    latest_.push_back(std::move(entry.fields));
+    print_all_but(latest_max);
   }
 
-  void append_to(std::string& json) const {
-    const char* separator = "\n{";
-    for (const std::string& object : objects_) {
-      json.append(separator).append(object).append("}");
-      separator = ",\n{";
+  void append_to(std::string& json) {
+    print_all_but(0);
+    const char* separator = "\n";
+    for (const std::string& line : lines_) {
+      json.append(std::exchange(separator, ",\n")).append(line);
     }
   }
 
  private:
-  std::vector<std::string> objects_;  // without braces
-  std::vector<size_t> places_;        // of frame 1, 2, 3 ...
+  static constexpr size_t latest_max = 128;
+
+  void add_at(size_t place, Json fields) {
+    if (place >= lines_.size()) {
+      add_fields(latest_[place - lines_.size()], std::move(fields));
+      return;
+    }
+    Json exchange = Json::parse(lines_[place]);
+    add_fields(exchange, std::move(fields));
+    lines_[place] = json_line(exchange);
+  }
+
+  void print_all_but(size_t kept) {
+    for (; latest_.size() > kept; latest_.pop_front()) {
+      lines_.push_back(json_line(latest_.front()));
+    }
+  }
+
+  std::vector<std::string> lines_;
+  std::deque<Json> latest_;     // those behind lines_
+  std::vector<size_t> places_;  // of frame 1, 2, 3 ...
 };
 
 }  // namespace
@@ -76,7 +94,9 @@ std::string run_document(std::span<const evidence::Entry> entries, const Verdict
     }
     printed.add(printer.next(entry));
   }
-  std::string json = "{\"run\":" + text_of(run) + ",\n\"end\":" + text_of(end) +
+  // The page reads the document while it arrives, and needs each entry on a line of its own
+  // (readRun in unpack.mjs). The library has no such layout, so it prints the values only.
+  std::string json = "{\"run\":" + json_line(run) + ",\n\"end\":" + json_line(end) +
                      ",\n\"verdict\":" + (verdict != nullptr ? to_json(*verdict) : "null") +
                      ",\n\"entries\":[";
   printed.append_to(json);
@@ -86,13 +106,13 @@ std::string run_document(std::span<const evidence::Entry> entries, const Verdict
 
 std::string exchange_document(std::span<const evidence::Entry> entries, uint64_t frame) {
   RunEntries printer = RunEntries::packed(frame);
-  std::string json;
+  Json exchange;
   for (const evidence::Entry& entry : entries) {
-    if (const EntryJson printed = printer.next(entry); frame != 0 && printed.frame == frame) {
-      json.append(json.empty() ? "{" : ",").append(printed.fields);
+    if (EntryJson printed = printer.next(entry); frame != 0 && printed.frame == frame) {
+      add_fields(exchange, std::move(printed.fields));
     }
   }
-  return json.empty() ? json : json + "}\n";
+  return exchange.is_null() ? "" : json_line(exchange) + "\n";
 }
 
 }  // namespace kraftlab

@@ -1,12 +1,6 @@
 #include "labs/grader/story/run_entries.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
-#include <algorithm>
-#include <iterator>
 #include <variant>
-#include <vector>
 
 #include "broker/evidence/history.h"
 #include "broker/evidence/state.h"
@@ -20,98 +14,116 @@ std::span<const uint8_t> frame_bytes(const std::string& text) {
   return {reinterpret_cast<const uint8_t*>(text.data()), text.size()};
 }
 
-std::string head(const char* kind, const evidence::Entry& entry) {
-  const int node = entry.type == evidence::Type::Deed ? static_cast<int>(entry.connection)
+// An object with one field, and room for more.
+Json object_with(const char* name, Json value) {
+  Json object = roomy_object();
+  object[name] = std::move(value);
+  return object;
+}
+
+Json entry_json(const char* kind, const evidence::Entry& entry, Json fields) {
+  Json object = object_with("kind", kind);
+  object["time_us"] = entry.time_us;
+  object["node"] = entry.type == evidence::Type::Deed ? static_cast<int>(entry.connection)
                                                       : evidence::node_of(entry.connection);
-  return fmt::format(R"("kind":"{}","time_us":{},"node":{})", kind, entry.time_us, node);
+  add_fields(object, std::move(fields));
+  return object;
 }
 
-std::string partition_json(const kafka::TopicPartition& partition) {
-  return fmt::format(R"("topic":{},"partition":{})", json_string(partition.topic),
-                     partition.partition);
+// As text: a browser's numbers have fewer than 64 bits.
+Json connection_json(const evidence::Entry& entry) {
+  return object_with("connection", std::to_string(entry.connection));
 }
 
-std::string partitions_json(const evidence::PartitionsByTopic& by_topic) {
-  std::vector<std::string> topics;
-  for (const auto& [topic, partitions] : by_topic) {
-    topics.push_back(fmt::format("[{},[{}]]", json_string(topic), fmt::join(partitions, ",")));
-  }
-  return fmt::format("[{}]", fmt::join(topics, ","));
+Json partition_event(const char* event, const kafka::TopicPartition& partition, Json fields) {
+  Json object = object_with("event", event);
+  object["topic"] = partition.topic;
+  object["partition"] = partition.partition;
+  add_fields(object, std::move(fields));
+  return object;
 }
 
-std::string member_json(const evidence::GroupMember& member) {
-  std::string json = fmt::format(R"({{"id":{},"partitions":{})", json_string(member.id),
-                                 partitions_json(member.partitions));
+Json member_json(const evidence::GroupMember& member) {
+  Json object = {{"id", member.id}, {"partitions", member.partitions}};
   if (member.epoch != -1) {
-    json +=
-        fmt::format(R"(,"epoch":{},"revoking":{})", member.epoch, partitions_json(member.revoking));
+    add_fields(object, {{"epoch", member.epoch}, {"revoking", member.revoking}});
   }
-  return json + "}";
-}
-
-std::string cause_json(const evidence::GroupCause& cause) {
-  return fmt::format(R"({{"what":{},"member":{}}})", json_string(cause.what),
-                     json_string(cause.member));
-}
-
-template <class List, class Printer>
-std::string list_json(const List& list, Printer print) {
-  std::vector<std::string> items;
-  std::ranges::transform(list, std::back_inserter(items), print);
-  return fmt::format("[{}]", fmt::join(items, ","));
+  return object;
 }
 
 // The structures of broker/evidence/state.h.
 struct EventJson {
-  std::string operator()(const evidence::LogState& log) const {
-    return fmt::format(
-        R"("event":"log",{},"log_end":{},"high_watermark":{}{}{})", partition_json(log.partition),
-        log.log_end_offset, log.high_watermark,
-        log.log_start_offset > 0 ? fmt::format(R"(,"log_start":{})", log.log_start_offset) : "",
-        log.compacted_to > 0 ? fmt::format(R"(,"compacted_to":{})", log.compacted_to) : "");
+  Json operator()(const evidence::LogState& log) const {
+    Json fields = object_with("log_end", log.log_end_offset);
+    fields["high_watermark"] = log.high_watermark;
+    if (log.log_start_offset > 0) {
+      fields["log_start"] = log.log_start_offset;
+    }
+    if (log.compacted_to > 0) {
+      fields["compacted_to"] = log.compacted_to;
+    }
+    return partition_event("log", log.partition, std::move(fields));
   }
-  std::string operator()(const evidence::LeaderState& leader) const {
-    return fmt::format(R"("event":"leader",{},"leader":{},"epoch":{},"isr":[{}],"eligible":[{}])",
-                       partition_json(leader.partition), leader.leader, leader.leader_epoch,
-                       fmt::join(leader.isr, ","), fmt::join(leader.eligible, ","));
+  Json operator()(const evidence::LeaderState& leader) const {
+    return partition_event("leader", leader.partition,
+                           {{"leader", leader.leader},
+                            {"epoch", leader.leader_epoch},
+                            {"isr", leader.isr},
+                            {"eligible", leader.eligible}});
   }
-  std::string operator()(const evidence::DuplicateBatch& batch) const {
-    return fmt::format(
-        R"("event":"duplicate",{},"base_offset":{},"last_offset":{},"producer_id":{},)"
-        R"("producer_epoch":{},"sequence":{})",
-        partition_json(batch.partition), batch.base_offset, batch.last_offset, batch.producer_id,
-        batch.producer_epoch, batch.sequence);
+  Json operator()(const evidence::DuplicateBatch& batch) const {
+    return partition_event("duplicate", batch.partition,
+                           {{"base_offset", batch.base_offset},
+                            {"last_offset", batch.last_offset},
+                            {"producer_id", batch.producer_id},
+                            {"producer_epoch", batch.producer_epoch},
+                            {"sequence", batch.sequence}});
   }
-  std::string operator()(const evidence::Truncation& cut) const {
-    return fmt::format(
-        R"("event":"truncation",{},"from":{},"to":{},"leader_epoch":{},"leader_end":{})",
-        partition_json(cut.partition), cut.from, cut.to, cut.leader_epoch, cut.leader_end);
+  Json operator()(const evidence::Truncation& cut) const {
+    return partition_event("truncation", cut.partition,
+                           {{"from", cut.from},
+                            {"to", cut.to},
+                            {"leader_epoch", cut.leader_epoch},
+                            {"leader_end", cut.leader_end}});
   }
-  std::string operator()(const evidence::QuorumState& quorum) const {
-    return fmt::format(R"("event":"quorum","leader":{},"epoch":{})", quorum.leader, quorum.epoch);
+  Json operator()(const evidence::QuorumState& quorum) const {
+    return {{"event", "quorum"}, {"leader", quorum.leader}, {"epoch", quorum.epoch}};
   }
-  std::string operator()(const evidence::GroupState& group) const {
-    return fmt::format(
-        R"("event":"group","group":{},"exists":{},"type":"{}","generation":{},"members":{},)"
-        R"("assigned":{},"causes":{})",
-        json_string(group.group), group.exists, group.is_consumer_group ? "consumer" : "classic",
-        group.generation, group.members, list_json(group.assigned, member_json),
-        list_json(group.causes, cause_json));
+  Json operator()(const evidence::GroupState& group) const {
+    Json assigned = Json::array();
+    for (const evidence::GroupMember& member : group.assigned) {
+      assigned.push_back(member_json(member));
+    }
+    Json causes = Json::array();
+    for (const evidence::GroupCause& cause : group.causes) {
+      causes.push_back({{"what", cause.what}, {"member", cause.member}});
+    }
+    return {{"event", "group"},
+            {"group", group.group},
+            {"exists", group.exists},
+            {"type", group.is_consumer_group ? "consumer" : "classic"},
+            {"generation", group.generation},
+            {"members", group.members},
+            {"assigned", std::move(assigned)},
+            {"causes", std::move(causes)}};
   }
-  std::string operator()(const evidence::ProgramState& program) const {
-    return fmt::format(R"("event":"program","program":{},"process":{},"is":"{}","status":{})",
-                       program.program, program.process, evidence::name(program.is),
-                       program.status);
+  Json operator()(const evidence::ProgramState& program) const {
+    return {{"event", "program"},
+            {"program", program.program},
+            {"process", program.process},
+            {"is", evidence::name(program.is)},
+            {"status", program.status}};
   }
-  std::string operator()(const evidence::UnansweredCall& call) const {
-    return fmt::format(R"("event":"unanswered","client_id":{},"correlation_id":{})",
-                       json_string(call.client_id), call.correlation_id);
+  Json operator()(const evidence::UnansweredCall& call) const {
+    return {{"event", "unanswered"},
+            {"client_id", call.client_id},
+            {"correlation_id", call.correlation_id}};
   }
 };
 
 }  // namespace
 
-std::string state_json(const evidence::State& state) {
+Json state_json(const evidence::State& state) {
   return std::visit(EventJson{}, state);
 }
 
@@ -142,12 +154,11 @@ EntryJson RunEntries::next(const evidence::Entry& entry) {
     case evidence::Type::Unsent:
       return sent(entry);
     case evidence::Type::Deed:
-      return {fmt::format(R"({},"text":{})", head("deed", entry),
-                          json_string(evidence::todays_words(entry.text)))};
+      return {entry_json("deed", entry, object_with("text", evidence::todays_words(entry.text)))};
     case evidence::Type::Event:
       return event(entry);
     case evidence::Type::Full:
-      return {R"("kind":"full")"};
+      return {object_with("kind", "full")};
   }
   return {};
 }
@@ -156,14 +167,12 @@ EntryJson RunEntries::connection(const evidence::Entry& entry) {
   if (packer_) {
     packer_->forget(entry.connection);
   }
-  std::string& fields = connections_[entry.connection];
-  fields = fmt::format(R"("connection":"{}","listener":{},"peer":{})", entry.connection,
-                       json_string(entry.text), json_string(entry.peer));
+  Json& fields = connections_[entry.connection] = connection_json(entry);
+  add_fields(fields, {{"listener", entry.text}, {"peer", entry.peer}});
   if (entry.process.id != 0) {
-    fields +=
-        fmt::format(R"(,"process":{},"process_group":{})", entry.process.id, entry.process.group);
+    add_fields(fields, {{"process", entry.process.id}, {"process_group", entry.process.group}});
   }
-  return {head("connect", entry) + "," + fields};
+  return {entry_json("connect", entry, fields)};
 }
 
 EntryJson RunEntries::disconnection(const evidence::Entry& entry) {
@@ -171,7 +180,7 @@ EntryJson RunEntries::disconnection(const evidence::Entry& entry) {
   answered_.erase(entry.connection);
   open_.erase(open_.lower_bound({entry.connection, 0}),
               open_.upper_bound({entry.connection, UINT64_MAX}));
-  return {fmt::format(R"({},"connection":"{}")", head("disconnect", entry), entry.connection)};
+  return {entry_json("disconnect", entry, connection_json(entry))};
 }
 
 EntryJson RunEntries::request(const evidence::Entry& entry) {
@@ -183,27 +192,32 @@ EntryJson RunEntries::request(const evidence::Entry& entry) {
   const kafka::RequestHeader& header = frame->header;
   open_[{entry.connection, entry.sequence}] = {++frames_, entry.time_us, header};
   const auto its_sender = [&] { return sender(entry, header); };
-  std::string fields =
-      packs(frames_)
-          ? packer_->asks(entry, frames_, header, its_sender,
-                          packed_request(messages_, header, frame->body))
-          : fmt::format(
-                R"("kind":"exchange","time_us":{},"frame":{},{},"correlation_id":{},"request":{})",
-                entry.time_us, frames_, its_sender(), header.correlation_id,
-                messages_.request(header, frame->body));
-  fields += entry.type == evidence::Type::CutRequest ? R"(,"cut":true)" : "";
+  Json fields = roomy_object();
+  if (packs(frames_)) {
+    fields["asks"] = packer_->asks(entry, frames_, header, its_sender,
+                                   packed_request(messages_, header, frame->body));
+  } else {
+    fields["kind"] = "exchange";
+    fields["time_us"] = entry.time_us;
+    fields["frame"] = frames_;
+    add_fields(fields, its_sender());
+    fields["correlation_id"] = header.correlation_id;
+    fields["request"] = messages_.request(header, frame->body);
+  }
+  if (entry.type == evidence::Type::CutRequest) {
+    fields["cut"] = true;
+  }
   return {.fields = std::move(fields), .frame = frames_};
 }
 
-std::string RunEntries::sender(const evidence::Entry& entry,
-                               const kafka::RequestHeader& header) const {
+Json RunEntries::sender(const evidence::Entry& entry, const kafka::RequestHeader& header) const {
   const auto known = connections_.find(entry.connection);
-  return fmt::format(
-      R"("node":{},{},"client_id":{},"api":"{}","version":{})", evidence::node_of(entry.connection),
-      known != connections_.end() ? known->second
-                                  : fmt::format(R"("connection":"{}")", entry.connection),
-      json_string(header.client_id.value_or("")),
-      kafka::name(static_cast<kafka::ApiKey>(header.api_key)), header.api_version);
+  Json fields = object_with("node", evidence::node_of(entry.connection));
+  add_fields(fields, known != connections_.end() ? known->second : connection_json(entry));
+  fields["client_id"] = header.client_id.value_or("");
+  fields["api"] = kafka::name(static_cast<kafka::ApiKey>(header.api_key));
+  fields["version"] = header.api_version;
+  return fields;
 }
 
 EntryJson RunEntries::response(const evidence::Entry& entry) {
@@ -224,11 +238,14 @@ EntryJson RunEntries::response(const evidence::Entry& entry) {
   if (answered.size() > answered_max) {
     answered.erase(answered.begin());
   }
-  std::string fields =
-      packs(frame)
-          ? Packer::gets(entry.time_us - asked_us, packed_response(messages_, header, answer->body))
-          : fmt::format(R"("response_time_us":{},"response":{})", entry.time_us,
-                        messages_.response(header, answer->body));
+  Json fields = roomy_object();
+  if (packs(frame)) {
+    fields["gets"] =
+        Packer::gets(entry.time_us - asked_us, packed_response(messages_, header, answer->body));
+  } else {
+    fields["response_time_us"] = entry.time_us;
+    fields["response"] = messages_.response(header, answer->body);
+  }
   return {.fields = std::move(fields), .frame = frame, .is_more = true};
 }
 
@@ -236,16 +253,15 @@ EntryJson RunEntries::event(const evidence::Entry& entry) {
   const auto state = evidence::decode_state(entry.text);
   const auto* log = state ? std::get_if<evidence::LogState>(&*state) : nullptr;
   if (packer_ && log != nullptr && log->compacted_to == 0) {
-    return {packer_->log(entry, *log)};
+    return {object_with("log", packer_->log(entry, *log))};
   }
-  return {head("event", entry) + "," +
-          (state ? state_json(*state) : R"("text":)" + json_string(entry.text))};
+  return {entry_json("event", entry, state ? state_json(*state) : object_with("text", entry.text))};
 }
 
 EntryJson RunEntries::fault(const evidence::Entry& entry) const {
   const auto asked = open_.find({entry.connection, entry.sequence});
   return asked == open_.end() ? EntryJson{}
-                              : EntryJson{.fields = "\"fault\":" + json_string(entry.text),
+                              : EntryJson{.fields = object_with("fault", entry.text),
                                           .frame = asked->second.frame,
                                           .is_more = true};
 }
@@ -260,16 +276,20 @@ EntryJson RunEntries::sent(const evidence::Entry& entry) const {
   const auto answer = connection->second.lower_bound(entry.sequence);
   return answer == connection->second.end() || (is_sent && answer->first != entry.sequence)
              ? EntryJson{}
-             : EntryJson{.fields = is_sent ? fmt::format(R"("sent_time_us":{})", entry.time_us)
-                                           : R"("is_unsent":true)",
+             : EntryJson{.fields = is_sent ? object_with("sent_time_us", entry.time_us)
+                                           : object_with("is_unsent", true),
                          .frame = answer->second,
                          .is_more = true};
 }
 
-std::string object_of(const EntryJson& entry) {
-  return entry.is_more
-             ? fmt::format(R"({{"kind":"more","frame":{},{}}})", entry.frame, entry.fields)
-             : "{" + entry.fields + "}";
+std::string object_of(EntryJson entry) {
+  if (!entry.is_more) {
+    return json_line(entry.fields);
+  }
+  Json more = object_with("kind", "more");
+  more["frame"] = entry.frame;
+  add_fields(more, std::move(entry.fields));
+  return json_line(more);
 }
 
 }  // namespace kraftlab

@@ -34,7 +34,7 @@ namespace kraftlab {
 inline constexpr size_t answered_max = 128;  // a connection has no more unanswered requests
 
 struct EntryJson {
-  std::string fields;    // of an object, without its braces; empty: nothing to draw
+  Json fields = {};      // an object; null: nothing to draw
   uint64_t frame = 0;    // of an exchange
   bool is_more = false;  // `fields` belong to the exchange of that frame, which came before
 };
@@ -62,23 +62,23 @@ class RunEntries {
   EntryJson event(const kafka::evidence::Entry& entry);
   EntryJson fault(const kafka::evidence::Entry& entry) const;
   EntryJson sent(const kafka::evidence::Entry& entry) const;
-  std::string sender(const kafka::evidence::Entry& entry, const kafka::RequestHeader& header) const;
+  Json sender(const kafka::evidence::Entry& entry, const kafka::RequestHeader& header) const;
   bool packs(uint64_t frame) const { return packer_ && frame != whole_frame_; }
 
   MessageJson messages_;
   std::optional<Packer> packer_;
   uint64_t whole_frame_ = 0;
   uint64_t frames_ = 0;
-  std::map<uint64_t, std::string> connections_;                // open ones: their fields
+  std::map<uint64_t, Json> connections_;                       // open ones: their fields
   std::map<Place, Asked> open_;                                // not answered yet
   std::map<uint64_t, std::map<uint64_t, uint64_t>> answered_;  // connection -> sequence -> frame
 };
 
-// The fields of a structure of broker/evidence/state.h, without braces.
-std::string state_json(const kafka::evidence::State& state);
+// The fields of a structure of broker/evidence/state.h.
+Json state_json(const kafka::evidence::State& state);
 
 // The whole object, for a page that follows a recording. Where is_more, its kind is "more", and the
 // page adds its fields to the exchange with that frame.
-std::string object_of(const EntryJson& entry);
+std::string object_of(EntryJson entry);
 
 }  // namespace kraftlab

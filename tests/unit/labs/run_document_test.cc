@@ -83,6 +83,23 @@ TEST(RunDocument, AnExchangeHasItsClientItsRecordsAndItsAnswer) {
   EXPECT_EQ(exchange["response"]["responses"][0]["partition_responses"][0]["base_offset"], 142);
 }
 
+TEST(RunDocument, AnAnswerFindsItsRequestBehindManyOtherEntries) {
+  std::vector<Entry> entries(1000, entry_of(Type::Deed, 25, "kill \xff"));
+  entries.front() = produce_request("shop", "\xff");
+  entries.back() = produce_response(INT64_MAX);
+  const auto document = document_of(entries);
+  ASSERT_EQ(document["entries"].size(), 999u);
+  const auto& answer = document["entries"][0].at("response")["responses"][0];
+  EXPECT_EQ(answer["partition_responses"][0]["base_offset"].dump(), "9223372036854775807");
+}
+
+TEST(RunDocument, ADescriptionOrEndThatIsNestedTooDeeplyIsLeftOut) {
+  const std::string deep = R"({"a":)" + std::string(200'000, '[') + std::string(200'000, ']') + "}";
+  const auto document = document_of({entry_of(Type::Run, 1, deep), entry_of(Type::End, 2, deep)});
+  EXPECT_TRUE(document.at("run").is_null());
+  EXPECT_TRUE(document.at("end").is_null());
+}
+
 TEST(RunDocument, AFaultStandsAtItsExchangeAndALostAnswerIsMissing) {
   const auto document =
       document_of({produce_request("shop", "x"), entry_of(Type::Fault, 21, "lose Produce")});
