@@ -5,6 +5,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 #include "broker/core/controller/sha2.h"
 #include "broker/tools/client/kerberos.h"
@@ -71,10 +72,6 @@ Result<> authenticate_scram(const SaslLogin& login, const SaslExchange& exchange
 
 // --- OAUTHBEARER ---------------------------------------------------------------------------------
 
-std::string json_text(const std::string& text) {
-  return '"' + replace_all(text, R"(["\\])", R"(\\\0)") + '"';
-}
-
 std::string to_base64url(std::string_view bytes) {
   std::string text = to_base64(bytes_of(bytes));
   std::erase(text, '=');
@@ -86,25 +83,29 @@ std::string to_base64url(std::string_view bytes) {
 Result<> authenticate_bearer(const SaslLogin& login, const SaslExchange& exchange) {
   const int64_t now_s = wall_clock_ms() / 1000;
   const auto life_s = parse_number(login.option("unsecuredLoginLifetimeSeconds"), 0, INT32_MAX);
-  std::string claims = fmt::format(R"("iat":{},"exp":{})", now_s, now_s + life_s.value_or(3600));
+  nlohmann::ordered_json claims = {{"iat", now_s}, {"exp", now_s + life_s.value_or(3600)}};
   std::string extensions;
   for (const auto& [option, value] : login.options) {
     const std::string name = option.substr(option.find('_') + 1);
     if (option.starts_with("unsecuredLoginStringClaim_")) {
-      claims += fmt::format(",{}:{}", json_text(name), json_text(value));
+      claims[name] = value;
     } else if (option.starts_with("unsecuredLoginNumberClaim_")) {
-      claims += fmt::format(",{}:{}", json_text(name), value);
+      claims[name] = nlohmann::ordered_json::parse(value, nullptr, false);
+      if (!claims[name].is_number()) {
+        return fail(
+            ErrorCode::SaslAuthenticationFailed,
+            fmt::format("{} in sasl.jaas.config must be a number, not '{}'.", option, value));
+      }
     } else if (option.starts_with("unsecuredLoginListClaim_") && !value.empty()) {
-      std::vector<std::string> items = split(value.substr(1), value.front());
-      std::ranges::transform(items, items.begin(), json_text);
-      claims += fmt::format(",{}:[{}]", json_text(name), join_with(",", items));
+      claims[name] = split(value.substr(1), value.front());
     } else if (option.starts_with("unsecuredLoginExtension_")) {
       extensions += fmt::format("{}={}\1", name, value);
     }
   }
+  const std::string payload = claims.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
   const std::string refusal =
       TRY(exchange(fmt::format("n,,\1auth=Bearer {}.{}.\1{}\1", to_base64url(R"({"alg":"none"})"),
-                               to_base64url("{" + claims + "}"), extensions)));
+                               to_base64url(payload), extensions)));
   return refusal.empty() ? Result<>() : fail(ErrorCode::SaslAuthenticationFailed, refusal);
 }
 
