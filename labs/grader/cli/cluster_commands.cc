@@ -13,11 +13,11 @@
 #include "labs/grader/cli/cluster_watch.h"
 #include "labs/grader/cli/command_kit.h"
 #include "labs/grader/cli/commands.h"
-#include "labs/grader/cluster/broker_process.h"
 #include "labs/grader/cluster/cluster.h"
 #include "labs/grader/os/process.h"
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/run/run_kit.h"
+#include "labs/grader/services/broker_process.h"
 
 namespace kraftlab {
 namespace {

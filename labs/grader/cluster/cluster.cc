@@ -8,9 +8,9 @@
 #include <random>
 
 #include "broker/base/text.h"
-#include "labs/grader/cluster/broker_process.h"
 #include "labs/grader/os/process.h"
 #include "labs/grader/os/text_file.h"
+#include "labs/grader/services/broker_process.h"
 
 namespace kraftlab {
 namespace {

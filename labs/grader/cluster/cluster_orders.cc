@@ -7,8 +7,8 @@
 #include <iterator>
 #include <sstream>
 
-#include "labs/grader/cluster/broker_process.h"
 #include "labs/grader/cluster/cluster.h"
+#include "labs/grader/services/broker_process.h"
 
 namespace kraftlab {
 namespace {

@@ -7,11 +7,11 @@
 #include <sstream>
 
 #include "broker/config/config_table.h"
-#include "labs/grader/cluster/broker_process.h"
 #include "labs/grader/cluster/cluster.h"
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/run/crew.h"
 #include "labs/grader/run/run_kit.h"
+#include "labs/grader/services/broker_process.h"
 
 namespace kraftlab {
 namespace {

@@ -7,12 +7,12 @@
 #include <vector>
 
 #include "broker/config/properties.h"
-#include "labs/grader/cluster/broker_process.h"
 #include "labs/grader/compose/compose_file.h"
 #include "labs/grader/compose/container.h"
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/run/crew.h"
 #include "labs/grader/run/run_kit.h"
+#include "labs/grader/services/broker_process.h"
 
 namespace kraftlab {
 namespace {

@@ -6,7 +6,6 @@
 
 #include <algorithm>
 
-#include "labs/grader/cluster/broker_process.h"
 #include "labs/grader/course/startable.h"
 #include "labs/grader/course/tool_shelf.h"
 #include "labs/grader/model/seal.h"
@@ -18,6 +17,7 @@
 #include "labs/grader/run/database.h"
 #include "labs/grader/run/evidence_watch.h"
 #include "labs/grader/run/run_kit.h"
+#include "labs/grader/services/broker_process.h"
 #include "labs/sandbox/sandbox.h"
 
 namespace kraftlab {

@@ -1,0 +1,53 @@
+#include "labs/grader/services/broker_process.h"
+
+#include <signal.h>
+
+#include "labs/grader/os/text_file.h"
+
+namespace kraftlab {
+
+namespace fs = std::filesystem;
+using std::chrono::steady_clock;
+
+Result<> format_storage(const fs::path& dist, const fs::path& properties,
+                        const std::string& cluster_id) {
+  const fs::path log = properties.parent_path() / "format.log";
+  // One word, because an id may begin with '-'.
+  const Command command{.arguments = {(dist / "bin/kafka-storage.sh").string(), "format",
+                                      "--cluster-id=" + cluster_id, "-c", properties.string()},
+                        .environment = {},
+                        .folder = {},
+                        .output = log};
+  auto process = TRY(Process::start(command));
+  if (!process.wait_until(steady_clock::now() + broker_start_max) || process.exit_code() != 0) {
+    return kafka::fail(kafka::ErrorCode::KafkaStorageError,
+                       "the broker could not format its data folder: " + last_lines(log));
+  }
+  return {};
+}
+
+Result<Process> launch_broker(const fs::path& dist, const fs::path& properties,
+                              const fs::path& log) {
+  TRY(write_run_file(log, ""));
+  return Process::start(
+      {.arguments = {(dist / "bin/kafka-server-start.sh").string(), properties.string()},
+       .environment = {},
+       .folder = {},
+       .output = log});
+}
+
+Result<> await_broker(Process& broker, const fs::path& log) {
+  if (wait_for_text(log, "Kafka Server started", broker, steady_clock::now() + broker_start_max)) {
+    return {};
+  }
+  return kafka::fail(kafka::ErrorCode::BrokerNotAvailable, last_lines(log));
+}
+
+Result<> stop_broker(Process& broker) {
+  broker.signal_group(SIGTERM);
+  return broker.wait_until(steady_clock::now() + broker_stop_max)
+             ? Result<>{}
+             : kafka::fail(kafka::ErrorCode::UnknownServerError, "the run's broker did not stop");
+}
+
+}  // namespace kraftlab
