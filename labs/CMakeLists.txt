@@ -1,6 +1,6 @@
 # Each room links only those before it.
 foreach(room grader/os grader/course grader/model grader/verdict grader/story grader/language grader/compose
-        grader/cluster sandbox grader/run grader/cli classroom modernize proxy console)
+        grader/services grader/cluster sandbox grader/run grader/cli classroom modernize proxy console)
   add_subdirectory(${room})
 endforeach()
 

@@ -49,4 +49,4 @@ endforeach()
 add_custom_target(distribution ALL DEPENDS ${TREE_FILES})
 add_dependencies(distribution kafka-server kafka-tools kraftlab-console)
 add_custom_target(first-message DEPENDS ${TREE_FILES})  # all that a first message needs
-add_dependencies(first-message kafka-server kafka-first-tools)
+add_dependencies(first-message kafka-server kafka-first-tools kraftlab-first)

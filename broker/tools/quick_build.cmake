@@ -79,6 +79,7 @@ merge(kraftlab_story kraftlab_course kraftlab_model kraftlab_verdict kraftlab_la
 merge(kraftlab_cli kraftlab_compose kraftlab_run)
 add_options(-O1 kraftlab_story kraftlab_proxy)  # each request that the console shows passes through them
 add_options(-Og kafka_client kafka_first_tools kafka_tools kafka-first-tools kafka-tools kraftlab_os
+            kraftlab_services kraftlab-first
             kraftlab_cluster kraftlab_sandbox kraftlab_cli kraftlab_classroom kraftlab_modernize kraftlab_labs
             kraftlab_console kraftlab kraftlab-links kraftlab-proxy kraftlab-console)
 add_options(-O0 kafka_inspect)

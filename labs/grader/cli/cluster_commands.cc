@@ -1,15 +1,12 @@
 // ./lab cluster: the lasting cluster in .lab/cluster. Its own commands are here; the words for what can
 // be done to nodes are the cluster's (cluster.h).
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <cstdlib>
 #include <nlohmann/json.hpp>
-#include <random>
 #include <sstream>
 
 #include "broker/base/text.h"
-#include "broker/core/controller/uuids.h"
 #include "labs/grader/cli/cluster_watch.h"
 #include "labs/grader/cli/command_kit.h"
 #include "labs/grader/cli/commands.h"
@@ -18,6 +15,8 @@
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/services/broker_process.h"
+#include "labs/grader/services/daemon.h"
+#include "labs/grader/services/port_owner.h"
 
 namespace kraftlab {
 namespace {
@@ -34,27 +33,6 @@ fs::path folder_of(const Places& places) {
 }
 
 // --- start ---------------------------------------------------------------------------------------
-
-// " by nginx (pid 12)", or nothing when nobody can tell.
-std::string owner_of(const Places& places, uint16_t port) {
-  const auto answer =
-      output_of({.arguments = {"/usr/bin/env", "bash", "-c", R"(. "$0"; who_listens "$1")",
-                               (places.labs() / "ports.sh").string(), std::to_string(port)}},
-                steady_clock::now() + stop_patience);
-  std::istringstream lines(answer ? answer->text : "");
-  for (std::string line; std::getline(lines, line);) {
-    if (line.starts_with(" by ")) {  // bash may warn about the locale first
-      return line;
-    }
-  }
-  return "";
-}
-
-std::string new_cluster_id() {
-  std::random_device entropy;
-  kafka::SeededRandom random((uint64_t{entropy()} << 32) | entropy());
-  return kafka::random_uuid(random).to_string();
-}
 
 std::string settings_of(const Places& places, int nodes) {
   const int copies = std::min(nodes, 3);
@@ -99,7 +77,7 @@ std::string refuse_start(const Places& places, const std::string& size, const st
     return fmt::format(
         "port {} on 127.0.0.1 is already in use{}\n     stop it, or use other ports: ./lab cluster "
         "{} --port 19092",
-        *taken, owner_of(places, *taken), size);
+        *taken, port_owner(*taken), size);
   }
   return {};
 }
@@ -109,12 +87,16 @@ int start_cluster(const Places& places, const std::string& size, const std::stri
     return refuse(why);
   }
   const int nodes = std::atoi(size.c_str());
-  const std::string id(kafka::trim(read_file(folder_of(places) / "cluster.id")));
+  const std::string kept(kafka::trim(read_file(folder_of(places) / "cluster.id")));
+  const auto id = kept.empty() ? new_cluster_id(places.dist) : kept;
+  if (!id) {
+    return refuse(id.error().message);
+  }
   const auto cluster = Cluster::start(
       places.dist, folder_of(places),
       {.roles = std::vector<std::string>(static_cast<size_t>(nodes), "broker,controller"),
        .settings = settings_of(places, nodes),
-       .cluster_id = id.empty() ? new_cluster_id() : id,
+       .cluster_id = *id,
        .base_port = static_cast<uint16_t>(std::atoi(port.c_str())),
        .lasting = true});
   if (!cluster) {
@@ -133,21 +115,6 @@ int start_cluster(const Places& places, const std::string& size, const std::stri
 }
 
 // --- status --------------------------------------------------------------------------------------
-
-// "VmRSS:     1234 kB" of /proc/PID/status: what stands behind the name.
-std::string process_fact(pid_t pid, const std::string& name) {
-  std::istringstream facts(read_file(fs::path("/proc") / std::to_string(pid) / "status"));
-  for (std::string line; std::getline(facts, line);) {
-    if (line.starts_with(name + ":")) {
-      return std::string(kafka::trim(line.substr(name.size() + 1)));
-    }
-  }
-  return {};
-}
-
-bool is_paused(pid_t pid) {
-  return process_fact(pid, "State").starts_with('T');
-}
 
 // For programs, as the console: the nodes and which pairs are cut, without asking the brokers.
 int print_nodes(Cluster& cluster) {
@@ -172,11 +139,9 @@ int print_nodes(Cluster& cluster) {
 
 std::string node_line(const Cluster& cluster, int node) {
   const pid_t pid = cluster.pid(node);
-  const std::string state = pid == 0
-                                ? "down"
-                                : fmt::format("pid {}, {:.0f} MB{}", pid,
-                                              std::atof(process_fact(pid, "VmRSS").c_str()) / 1024,
-                                              is_paused(pid) ? ", paused" : "");
+  const std::string state = pid == 0 ? "down"
+                                     : fmt::format("pid {}, {:.0f} MB{}", pid, memory_mb(pid),
+                                                   is_paused(pid) ? ", paused" : "");
   return fmt::format("node {}   {}   {}", node, cluster.address(node), state);
 }
 
@@ -253,16 +218,13 @@ void stop_cluster(Cluster& cluster) {
   }
 }
 
-int show_log(const Cluster& cluster, const std::string& node, bool follow) {
+int show_node_log(const Cluster& cluster, const std::string& node, bool follow) {
   const fs::path log = cluster.folder_of(std::atoi(node.c_str())) / "server.log";
   if (!fs::exists(log)) {
     return refuse(
         fmt::format("there is no node '{}'; the nodes are 1 to {}", node, cluster.size()));
   }
-  const std::string path = log.string();
-  follow ? execlp("tail", "tail", "-n", "50", "-f", path.c_str(), nullptr)
-         : execlp("tail", "tail", "-n", "200", path.c_str(), nullptr);
-  return refuse("`tail` is not installed; the log is in " + path);
+  return refuse(show_log(log, follow).message);
 }
 
 // kill, pause, cut, heal, restart.
@@ -308,7 +270,7 @@ int run_cluster(const Places& places, const std::vector<std::string>& words,
     return watch_cluster(*cluster);
   }
   if (action == "logs") {
-    return show_log(*cluster, words.size() > 1 ? words[1] : "", options.follow);
+    return show_node_log(*cluster, words.size() > 1 ? words[1] : "", options.follow);
   }
   if (action == "stop") {
     stop_cluster(*cluster);

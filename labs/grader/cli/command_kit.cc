@@ -67,14 +67,7 @@ int refuse(const std::string& message, bool json) {
 }
 
 Style style_of_output() {
-  const auto value = [](const char* name) {
-    const char* said = std::getenv(name);
-    return std::string(said != nullptr ? said : "");
-  };
-  const std::string terminal = value("TERM");
-  return {.colour = isatty(STDOUT_FILENO) == 1 && value("NO_COLOR").empty() && !terminal.empty() &&
-                    terminal != "dumb",
-          .words = {}};
+  return {.colour = output_has_color(), .words = {}};
 }
 
 void show_verdict(const Places& places, const Verdict& verdict, bool json,
@@ -187,12 +180,6 @@ Result<fs::path> find_evidence(const Places& places, const std::string& run) {
 Result<History> load_run(const Places& places, const std::string& run) {
   auto file = TRY(find_evidence(places, run));
   return read_history(read_file(file));
-}
-
-std::string short_path(const Places& places, const fs::path& path) {
-  const fs::path relative = fs::absolute(path).lexically_relative(fs::absolute(places.root));
-  return relative.empty() || relative.string().starts_with("..") ? path.string()
-                                                                 : relative.string();
 }
 
 }  // namespace kraftlab

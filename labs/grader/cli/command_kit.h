@@ -41,7 +41,4 @@ Progress progress_of(const Places& places);
 Result<std::filesystem::path> find_evidence(const Places& places, const std::string& run);
 Result<History> load_run(const Places& places, const std::string& run);
 
-// "work/08-idempotence": a path as a person in the checkout would type it.
-std::string short_path(const Places& places, const std::filesystem::path& path);
-
 }  // namespace kraftlab

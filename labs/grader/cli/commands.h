@@ -1,4 +1,4 @@
-// The commands of `kraftlab`, the graded half of ./lab. Each returns its exit status: 0 done or
+// The commands of `kraftlab`, to which ./lab hands over. Each returns its exit status: 0 done or
 // PASS, 1 FAIL or a refused request, 2 INCONCLUSIVE.
 //
 //   grade_commands.cc    grade, watch, explain
@@ -7,6 +7,8 @@
 //   labs/classroom/      verify of a folder, export --to
 //   labs/modernize/      modernize
 //   cluster_commands.cc  cluster
+//   console_commands.cc  console, tap
+//   grader/services/     up, down, status, logs, reset-broker
 //   doctor.cc            doctor
 #pragma once
 
@@ -17,24 +19,9 @@
 #include <vector>
 
 #include "labs/grader/course/catalog.h"
+#include "labs/grader/os/places.h"
 
 namespace kraftlab {
-
-// Where things are: from KRAFTLAB_ROOT, KRAFTLAB_STATE and KRAFTLAB_DIST, which ./lab sets.
-struct Places {
-  std::filesystem::path root;   // the checkout
-  std::filesystem::path state;  // .lab
-  std::filesystem::path dist;   // build/kafka
-  std::string language = "en";  // of what is said (language.h)
-
-  std::filesystem::path labs() const { return root / "labs"; }
-  std::filesystem::path work() const {
-    const char* elsewhere = std::getenv("KRAFTLAB_WORK");
-    return elsewhere != nullptr && *elsewhere != '\0' ? std::filesystem::path(elsewhere)
-                                                      : root / "work";
-  }
-  std::filesystem::path runs() const { return state / "runs"; }
-};
 
 struct GradeOptions {
   std::optional<uint64_t> seed;
@@ -95,7 +82,7 @@ struct ClusterOptions {
   bool json = false;          // the status, for programs
 };
 
-// `words`: "3", "status", "kill 1", ...; labs/cluster_help.txt has all of them.
+// `words`: "3", "status", "kill 1", ...; labs/commands.txt has all of them.
 int run_cluster(const Places& places, const std::vector<std::string>& words,
                 const ClusterOptions& options);
 

@@ -1,9 +1,8 @@
-// kraftlab: the graded half of ./lab. Its command line; what the commands do is said in commands.h.
+// kraftlab: the program behind ./lab. Its command line; commands.h says what the commands do.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
 #include <cstdio>
-#include <cstdlib>
 #include <exception>
 #include <functional>
 #include <string>
@@ -11,16 +10,12 @@
 
 #include "labs/grader/cli/commands.h"
 #include "labs/grader/language/language.h"
+#include "labs/grader/services/service_command.h"
 #include "labs/grader/verdict/verdict.h"
 #include "labs/sandbox/sandbox.h"
 
 namespace kraftlab {
 namespace {
-
-std::string from_environment(const char* name, const char* fallback) {
-  const char* value = std::getenv(name);
-  return value != nullptr && *value != '\0' ? value : fallback;
-}
 
 // A word for a seed: CLI11 would take "-5" for 2^64 - 5.
 std::string refuse_seed(const std::string& word) {
@@ -62,13 +57,13 @@ class CommandLine {
   }
 
  private:
-  CLI::App* add(const char* name, const char* help, std::function<int()> run) {
-    CLI::App* command = app.add_subcommand(name, help);
+  CLI::App* add(const char* name, std::function<int()> run) {
+    CLI::App* command = app.add_subcommand(name, command_text(places_, name, "about"));
     command->callback([this, run = std::move(run)] { chosen_ = run; });
     return command;
   }
-  CLI::App* add_for_lab(const char* name, const char* help, std::function<int()> run) {
-    CLI::App* command = add(name, help, std::move(run));
+  CLI::App* add_for_lab(const char* name, std::function<int()> run) {
+    CLI::App* command = add(name, std::move(run));
     command->add_option("lab", what_, "its number or name")->required();
     return command;
   }
@@ -78,38 +73,27 @@ class CommandLine {
   }
 
   void add_course_commands() {
-    add("list", "list the labs and your progress", [this] {
-      return list_labs(places_, json_);
-    })->add_flag("--json", json_, "as JSON");
-    take_language(add_for_lab("start", "copy a lab's starter to work/ and show its goal",
-                              [this] { return start_lab(places_, what_, language_); }));
-    CLI::App* reset = add_for_lab("reset", "start a lab over; your files are kept aside",
-                                  [this] { return reset_lab(places_, what_, language_, yes_); });
+    add("list", [this] { return list_labs(places_, json_); })->add_flag("--json", json_, "as JSON");
+    take_language(add_for_lab("start", [this] { return start_lab(places_, what_, language_); }));
+    CLI::App* reset =
+        add_for_lab("reset", [this] { return reset_lab(places_, what_, language_, yes_); });
     take_language(reset);
     reset->add_flag("--yes,-y", yes_, "do not ask");
-    add_for_lab("hint", "show the next hint; there is no penalty",
-                [this] { return show_hint(places_, what_); });
-    add_for_lab("solution", "reference solutions, once you have passed",
-                [this] { return show_solution(places_, what_); });
-    add("progress", "show which labs you have passed", [this] { return show_progress(places_); });
-    CLI::App* cluster = add("cluster", "several nodes on this machine: ./lab cluster --help",
-                            [this] { return run_cluster(places_, words_, cluster_); });
+    add_for_lab("hint", [this] { return show_hint(places_, what_); });
+    add_for_lab("solution", [this] { return show_solution(places_, what_); });
+    add("progress", [this] { return show_progress(places_); });
+    CLI::App* cluster = add("cluster", [this] { return run_cluster(places_, words_, cluster_); });
     cluster->add_option("words", words_, "what to do")->required();
     cluster->add_option("--port", cluster_.port, "the port of node 1")->expected(0, 1);
     cluster->add_flag("-f,--follow", cluster_.follow, "logs: follow the log");
     cluster->add_flag("--json", cluster_.json, "status: as JSON, without the quorum");
     cluster->add_flag("--yes,-y", yes_, "install what is missing without asking");
     add_modernize();
-    add("doctor", "check that this machine can run the labs",
-        [this] { return examine_machine(places_); });
+    add("doctor", [this] { return examine_machine(places_); });
   }
 
   void add_modernize() {
-    CLI::App* modernize =
-        add("modernize",
-            "FILE or COMMAND LINE (none: standard input): translate a compose file, "
-            "server.properties or command that uses ZooKeeper to Kafka 4",
-            {});
+    CLI::App* modernize = add("modernize", {});
     modernize->fallthrough(false);  // a command line's own options are not for us
     modernize->prefix_command();
     modernize->callback([this, modernize] {
@@ -119,7 +103,7 @@ class CommandLine {
   }
 
   void add_teacher_commands() {
-    CLI::App* progress = add("export", "export your progress for a teacher", [this] {
+    CLI::App* progress = add("export", [this] {
       return folder_.empty() ? export_progress(places_, format_) : collect_work(places_, folder_);
     });
     progress->add_option("--format", format_, "json or csv")->check(CLI::IsMember({"json", "csv"}));
@@ -130,7 +114,7 @@ class CommandLine {
 
   void add_verify() {
     CLI::App* verify =
-        add("verify", "for a teacher: judge a learner's or a class's evidence again", [this] {
+        add("verify", [this] {
           class_.seed = options_.seed;
           return std::filesystem::is_directory(what_) ? verify_class(places_, what_, class_)
                                                       : verify_run(places_, what_, options_);
@@ -151,10 +135,8 @@ class CommandLine {
   }
 
   void add_run_commands() {
-    CLI::App* grade = add_for_lab("grade", "run your solution on a fresh broker and judge it",
-                                  [this] { return grade_lab(places_, what_, options_); });
-    CLI::App* watch = add_for_lab("watch", "grade again each time you save",
-                                  [this] { return watch_lab(places_, what_, options_); });
+    CLI::App* grade = add_for_lab("grade", [this] { return grade_lab(places_, what_, options_); });
+    CLI::App* watch = add_for_lab("watch", [this] { return watch_lab(places_, what_, options_); });
     for (CLI::App* command : {grade, watch}) {
       command->add_option("--seed", options_.seed, "repeat a run's data and faults")
           ->check(refuse_seed);
@@ -170,11 +152,10 @@ class CommandLine {
   }
 
   void add_evidence_commands() {
-    add("explain", "explain what a rule checks, and why",
-        [this] { return explain_rule(places_, what_); })
+    add("explain", [this] { return explain_rule(places_, what_); })
         ->add_option("rule", what_, "a rule like 01.2, or a lab")
         ->required();
-    CLI::App* evidence = add("evidence", "show what the broker recorded in a run", [this] {
+    CLI::App* evidence = add("evidence", [this] {
       return document_ ? print_document(places_, what_, printed_)
                        : show_evidence(places_, what_, {.json = json_, .all = all_});
     });
@@ -182,8 +163,7 @@ class CommandLine {
     evidence->add_flag("--document", document_, "the whole run as the JSON that the console draws");
     evidence->add_flag("--packed", printed_.packed, "with --document: in the console's short form");
     evidence->add_option("--frame", printed_.frame, "with --document: only this request");
-    CLI::App* replay = add("replay", "judge a recorded run again",
-                           [this] { return replay_run(places_, what_, json_); });
+    CLI::App* replay = add("replay", [this] { return replay_run(places_, what_, json_); });
     for (CLI::App* command : {evidence, replay}) {
       command->add_option("run", what_, "a lab (its latest run), a run's id or seed, or a file")
           ->required();
@@ -191,10 +171,7 @@ class CommandLine {
     }
   }
 
-  Places places_{.root = from_environment("KRAFTLAB_ROOT", "."),
-                 .state = from_environment("KRAFTLAB_STATE", ".lab"),
-                 .dist = from_environment("KRAFTLAB_DIST", "build/kafka"),
-                 .language = {}};
+  Places places_;
   std::function<int()> chosen_;
   std::string what_;
   std::string language_;
@@ -220,6 +197,11 @@ int main(int argc, char** argv) {
       first == "_inside") {  // the sandbox's own steps (labs/sandbox/sandbox.h)
     const std::vector<std::string> words(argv + 2, argv + argc);
     return first == "_guard" ? kraftlab::guard(words) : kraftlab::become_enclosed(words);
+  }
+  for (const auto commands : {kraftlab::broker_commands(), kraftlab::console_commands()}) {
+    if (const auto status = kraftlab::run_service_command(commands, {argv + 1, argv + argc})) {
+      return *status;
+    }
   }
   kraftlab::CommandLine line;
   try {

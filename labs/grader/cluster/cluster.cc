@@ -8,9 +8,11 @@
 #include <random>
 
 #include "broker/base/text.h"
+#include "labs/grader/os/places.h"
 #include "labs/grader/os/process.h"
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/services/broker_process.h"
+#include "labs/grader/services/daemon.h"
 
 namespace kraftlab {
 namespace {
@@ -42,24 +44,6 @@ uint16_t port_at(uint16_t base, int node, PortOffset offset) {
 
 bool has_role(const std::string& roles, std::string_view role) {
   return roles.find(role) != std::string::npos;
-}
-
-// The process that wrote its pid into the folder, if it still runs and is no other by now.
-std::optional<Process> find_process(const fs::path& pid_file, const std::string& argument,
-                                    const fs::path& started_in = {}) {
-  const pid_t pid = std::atoi(read_file(pid_file).c_str());
-  const fs::path about = fs::path("/proc") / std::to_string(pid);
-  std::error_code error;  // a process may end while we look
-  if (pid <= 0 || read_file(about / "cmdline").find(argument) == std::string::npos ||
-      (!started_in.empty() && !fs::equivalent(about / "cwd", started_in, error))) {
-    return std::nullopt;
-  }
-  return Process::find(pid);
-}
-
-// It stands beside this program.
-std::string links_program() {
-  return (fs::read_symlink("/proc/self/exe").parent_path() / "kraftlab-links").string();
 }
 
 }  // namespace
@@ -138,8 +122,8 @@ Result<> Cluster::write_files() {
 std::unique_ptr<Cluster> Cluster::find(const fs::path& dist, const fs::path& folder) {
   std::unique_ptr<Cluster> cluster(new Cluster(dist, folder, {.lasting = true}));
   for (int id = 1; fs::is_directory(cluster->folder_of(id)); ++id) {
-    auto process = find_process(cluster->folder_of(id) / "pid",
-                                (cluster->folder_of(id) / "server.properties").string());
+    auto process = find_daemon(cluster->folder_of(id) / "pid",
+                               (cluster->folder_of(id) / "server.properties").string());
     Node& node = cluster->nodes_[id];
     if (process) {
       node.process.emplace(std::move(*process));
@@ -150,7 +134,7 @@ std::unique_ptr<Cluster> Cluster::find(const fs::path& dist, const fs::path& fol
   }
   cluster->plan_.base_port = static_cast<uint16_t>(std::atoi(read_file(folder / "port").c_str()));
   cluster->plan_.cluster_id = kafka::trim(read_file(folder / "cluster.id"));
-  if (auto links = find_process(folder / "links.pid", "kraftlab-links", folder)) {
+  if (auto links = find_daemon(folder / "links.pid", "kraftlab-links", folder)) {
     cluster->links_.emplace(std::move(*links));
   }
   return cluster;
@@ -178,7 +162,8 @@ pid_t Cluster::pid(int node) const {
 // --- the relay -----------------------------------------------------------------------------------
 
 Result<> Cluster::start_links() {
-  std::vector<std::string> arguments = {links_program(), "--control", "links.sock"};
+  std::vector<std::string> arguments = {program_beside("kraftlab-links"), "--control",
+                                        "links.sock"};
   for (const auto& [id, node] : nodes_) {
     const auto link = [&, id = id](PortOffset listen, PortOffset target) {
       arguments.push_back("--link");
@@ -193,14 +178,10 @@ Result<> Cluster::start_links() {
     }
   }
   const fs::path says = folder_ / "links.log";
-  TRY(write_run_file(says, ""));
-  auto process = TRY(Process::start({.arguments = arguments,
-                                     .environment = {},
-                                     .folder = folder_,
-                                     .output = says,
-                                     .lasting = plan_.lasting}));
+  auto process = TRY(start_daemon(
+      {.arguments = arguments, .folder = folder_, .output = says, .lasting = plan_.lasting},
+      folder_ / "links.pid"));
   links_.emplace(std::move(process));
-  TRY(write_run_file(folder_ / "links.pid", fmt::format("{}\n", links_->pid())));
   return wait_for_text(says, "ready", *links_, steady_clock::now() + broker_start_max)
              ? Result<>{}
              : kafka::fail(kafka::ErrorCode::BrokerNotAvailable,
@@ -215,11 +196,11 @@ Result<std::string> Cluster::ask_links(const std::string& order) {
   }
   const fs::path answer = folder_ / fmt::format("order-{}.log", getpid());
   TRY(write_run_file(answer, ""));
-  auto process = TRY(
-      Process::start({.arguments = {links_program(), "--control", "links.sock", "--order", order},
-                      .environment = {},
-                      .folder = folder_,
-                      .output = answer}));
+  auto process = TRY(Process::start(
+      {.arguments = {program_beside("kraftlab-links"), "--control", "links.sock", "--order", order},
+       .environment = {},
+       .folder = folder_,
+       .output = answer}));
   const bool ended = process.wait_until(steady_clock::now() + broker_stop_max);
   const std::string said(kafka::trim(last_lines(answer)));
   fs::remove(answer);
@@ -250,15 +231,10 @@ Result<> Cluster::launch(int id) {
                                     : fmt::format("kraftlab.live.path={}", live_folder().string());
   const std::vector<std::string> arguments = {(dist_ / "bin/kafka-server-start.sh").string(),
                                               file.string(), "--override", recording};
-  const fs::path log = folder_of(id) / "server.log";
-  TRY(write_run_file(log, ""));
-  auto process = TRY(Process::start({.arguments = arguments,
-                                     .environment = {},
-                                     .folder = {},
-                                     .output = log,
-                                     .lasting = plan_.lasting}));
+  auto process = TRY(start_daemon(
+      {.arguments = arguments, .output = folder_of(id) / "server.log", .lasting = plan_.lasting},
+      folder_of(id) / "pid"));
   node.process.emplace(std::move(process));
-  TRY(write_run_file(folder_of(id) / "pid", fmt::format("{}\n", node.process->pid())));
   TRY(ask_links(fmt::format("node {} {}", id, node.process->pid())));
   return {};
 }
@@ -275,13 +251,12 @@ Result<> Cluster::await_node(int id) {
 // False when it had to be killed.
 bool Cluster::end_node(int id, Deadline deadline) {
   Process& process = *nodes_.at(id).process;
-  const bool stopped = process.wait_until(deadline);
+  const bool stopped = await_end(process, folder_of(id) / "pid", deadline);
   if (!stopped) {
     process.signal_group(SIGKILL);
-    process.wait_until(steady_clock::now() + broker_stop_max);
+    await_end(process, folder_of(id) / "pid", steady_clock::now() + broker_stop_max);
   }
   nodes_.at(id).process.reset();
-  fs::remove(folder_of(id) / "pid");
   return stopped;
 }
 
@@ -309,8 +284,7 @@ std::vector<int> Cluster::stop(std::chrono::seconds patience) {
   }
   for (const auto& [id, node] : nodes_) {
     if (node.process) {
-      node.process->signal_group(SIGCONT);
-      node.process->signal_group(SIGTERM);
+      ask_to_stop(*node.process);
     }
   }
   const Deadline deadline = steady_clock::now() + patience;
@@ -321,10 +295,9 @@ std::vector<int> Cluster::stop(std::chrono::seconds patience) {
     }
   }
   if (links_) {
-    links_->signal_group(SIGTERM);
-    links_->wait_until(steady_clock::now() + broker_stop_max);
+    ask_to_stop(*links_);
+    await_end(*links_, folder_ / "links.pid", steady_clock::now() + broker_stop_max);
     links_.reset();
-    fs::remove(folder_ / "links.pid");
   }
   return killed;
 }

@@ -9,6 +9,7 @@
 
 #include "labs/grader/cluster/cluster.h"
 #include "labs/grader/services/broker_process.h"
+#include "labs/grader/services/daemon.h"
 
 namespace kraftlab {
 namespace {
@@ -108,8 +109,7 @@ Result<> Cluster::heal(int id, int) {
 Result<> Cluster::restart(int id, int) {
   TRY(cuts());  // without the relay it would find no other node
   if (const auto& process = nodes_.at(id).process) {
-    process->signal_group(SIGCONT);
-    process->signal_group(SIGTERM);
+    ask_to_stop(*process);
     end_node(id, steady_clock::now() + broker_stop_max);
   }
   return launch(id);

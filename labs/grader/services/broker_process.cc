@@ -2,6 +2,7 @@
 
 #include <signal.h>
 
+#include "broker/base/text.h"
 #include "labs/grader/os/text_file.h"
 
 namespace kraftlab {
@@ -9,9 +10,23 @@ namespace kraftlab {
 namespace fs = std::filesystem;
 using std::chrono::steady_clock;
 
+Result<std::string> new_cluster_id(const fs::path& dist) {
+  const ProgramOutput made =
+      TRY(output_of({.arguments = {dist / "bin/kafka-storage.sh", "random-uuid"}},
+                    steady_clock::now() + broker_start_max));
+  if (made.exit_code != 0) {
+    return kafka::fail(kafka::ErrorCode::KafkaStorageError,
+                       "kafka-storage.sh random-uuid failed: " + made.text +
+                           "\n     ./lab build builds what is missing");
+  }
+  const std::string_view text = kafka::trim(made.text);
+  return std::string(text.substr(text.rfind('\n') + 1));  // a shell may warn first
+}
+
 Result<> format_storage(const fs::path& dist, const fs::path& properties,
                         const std::string& cluster_id) {
   const fs::path log = properties.parent_path() / "format.log";
+  TRY(write_run_file(log, ""));
   // One word, because an id may begin with '-'.
   const Command command{.arguments = {(dist / "bin/kafka-storage.sh").string(), "format",
                                       "--cluster-id=" + cluster_id, "-c", properties.string()},

@@ -13,6 +13,8 @@ namespace kraftlab {
 inline constexpr std::chrono::seconds broker_start_max{30};
 inline constexpr std::chrono::seconds broker_stop_max{10};
 
+Result<std::string> new_cluster_id(const std::filesystem::path& dist);
+
 // Formats the data folder that a properties file names.
 inline constexpr std::string_view run_cluster_id = "5L6g3nShT-eMCtK--X86sw";
 Result<> format_storage(const std::filesystem::path& dist, const std::filesystem::path& properties,

@@ -88,12 +88,13 @@ const std::vector<Room> rooms = {
 
 // Inside labs/, a folder includes only those before it. The labs themselves come after all of them:
 // they include no other lab, and only labs/registry.cc includes them.
-constexpr std::array<std::string_view, 15> lab_rooms = {
-    "labs/grader/os/",      "labs/grader/course/",  "labs/grader/model/",
-    "labs/grader/verdict/", "labs/grader/story/",   "labs/grader/language/",
-    "labs/grader/compose/", "labs/grader/cluster/", "labs/sandbox/",
-    "labs/grader/run/",     "labs/grader/cli/",     "labs/classroom/",
-    "labs/modernize/",      "labs/proxy/",          "labs/console/"};
+constexpr std::array<std::string_view, 16> lab_rooms = {
+    "labs/grader/os/",      "labs/grader/course/",   "labs/grader/model/",
+    "labs/grader/verdict/", "labs/grader/story/",    "labs/grader/language/",
+    "labs/grader/compose/", "labs/grader/services/", "labs/grader/cluster/",
+    "labs/sandbox/",        "labs/grader/run/",      "labs/grader/cli/",
+    "labs/classroom/",      "labs/modernize/",       "labs/proxy/",
+    "labs/console/"};
 
 bool may_include_in_labs(std::string_view file, std::string_view included) {
   const auto room = [](std::string_view path) {

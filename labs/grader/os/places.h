@@ -1,0 +1,32 @@
+// Where a command finds the checkout, its own files and the programs.
+#pragma once
+
+#include <filesystem>
+#include <string>
+
+namespace kraftlab {
+
+// The variable's value, or `fallback` if it is unset or empty.
+std::string from_environment(const char* name, const std::string& fallback = "");
+
+// ./lab sets these variables.
+struct Places {
+  std::filesystem::path root = from_environment("KRAFTLAB_ROOT", ".");  // the checkout
+  std::filesystem::path state = from_environment("KRAFTLAB_STATE", ".lab");
+  std::filesystem::path dist = from_environment("KRAFTLAB_DIST", "build/kafka");
+  std::string language{};  // of what is said (language.h)
+
+  std::filesystem::path labs() const { return root / "labs"; }
+  std::filesystem::path work() const { return from_environment("KRAFTLAB_WORK", root / "work"); }
+  std::filesystem::path runs() const { return state / "runs"; }
+};
+
+// "work/08-idempotence": a path as a person in the checkout would type it.
+std::string short_path(const Places& places, const std::filesystem::path& path);
+
+// The path of a program that is in the same folder as this one.
+std::string program_beside(const std::string& name);
+
+bool output_has_color();
+
+}  // namespace kraftlab

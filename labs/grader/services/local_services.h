@@ -1,0 +1,27 @@
+// The broker of ./lab up and the console, by their files in .lab:
+//
+//   broker/    server.properties, extra.properties, data/, live/, format.log, server.log, pid
+//   console/   url, log, pid
+//
+// Every release keeps them there, and finds the processes that an earlier one started.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+
+#include "labs/grader/os/places.h"
+#include "labs/grader/os/process.h"
+
+namespace kraftlab {
+
+std::filesystem::path broker_folder(const Places& places);
+std::optional<Process> find_broker(const Places& places);
+// "127.0.0.1:9092", as of its latest start; empty if it was never started.
+std::string broker_address(const Places& places);
+
+std::filesystem::path console_folder(const Places& places);
+std::optional<Process> find_console(const Places& places);
+void stop_console(const Places& places);
+
+}  // namespace kraftlab
