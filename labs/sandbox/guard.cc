@@ -180,12 +180,16 @@ int guard(const std::vector<std::string>& words) {
   }
   close(sockets[1]);
   const int ended = static_cast<int>(syscall(SYS_pidfd_open, program, 0));
-  Relay relay(receive_sockets(sockets[0]));
+  Relay relay;
+  relay.watch(ended, [] {});  // ends the relay's wait
+  for (const int listener : receive_sockets(sockets[0])) {
+    relay_outside(relay, listener);
+  }
   auto next_look = steady_clock::now();
   siginfo_t state{};
   while (waitid(P_PID, static_cast<id_t>(program), &state, WEXITED | WNOHANG | WNOWAIT) == 0 &&
          state.si_pid == 0) {
-    relay.run(ended, look_ms);
+    relay.run_once(look_ms);
     const auto now = steady_clock::now();
     if (now < next_look) {
       continue;

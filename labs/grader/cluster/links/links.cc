@@ -1,4 +1,4 @@
-// The relay's loop and its orders. One thread, epoll, level-triggered.
+// The links' listeners and orders. One thread; labs/grader/os/relay.h carries the bytes.
 //
 //   node N PID    node N runs as that process: its links listen, and its own dialling is recognised
 //   cut A B       A and B cannot reach each other
@@ -9,9 +9,7 @@
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <fmt/core.h>
-#include <netinet/tcp.h>
 #include <signal.h>
-#include <sys/epoll.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
@@ -21,18 +19,16 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
-#include <functional>
-#include <memory>
-#include <unordered_map>
+#include <utility>
 
 #include "broker/base/text.h"
+#include "labs/grader/os/relay.h"
 #include "labs/grader/os/words.h"
 
 namespace kraftlab {
 
 namespace {
 
-constexpr size_t buffer_bytes = 64 << 10;
 constexpr size_t order_bytes_max = 256;
 
 sockaddr_in loopback(uint16_t port) {
@@ -53,86 +49,30 @@ std::optional<sockaddr_un> unix_address(const std::string& path) {
   return address;
 }
 
-// The other end gets a reset, not an orderly end.
-void close_hard(int fd) {
-  const linger now{.l_onoff = 1, .l_linger = 0};
-  ::setsockopt(fd, SOL_SOCKET, SO_LINGER, &now, sizeof(now));
-  ::close(fd);
-}
-
-// Bytes on their way in one direction; read again only when all of them are out.
-struct Pipe {
-  std::vector<char> bytes;
-  size_t sent = 0;
-  bool ended = false;  // nothing more comes
-  bool told = false;   // and the other side knows
-  [[nodiscard]] bool empty() const { return sent == bytes.size(); }
-};
-
-// ends[0] dialled, ends[1] is the node; pipes[i] carries what ends[i] says.
-struct Connection {
-  std::array<int, 2> ends = {-1, -1};
-  std::array<Pipe, 2> pipes;
-  std::array<uint32_t, 2> watched = {0, 0};
-  int from = 0;
-  int to = 0;
-  uint16_t dialled_from = 0;
-  uint16_t dialled_to = 0;  // the link
-  uint16_t target_port = 0;
-  bool connected = false;
-};
-
-class Relay {
+class LinkServer {
  public:
-  Relay() : epoll_(::epoll_create1(EPOLL_CLOEXEC)) {}
-
   int run(const std::string& control_path, const std::vector<Link>& links);
 
  private:
-  using Connections = std::unordered_map<uint64_t, std::unique_ptr<Connection>>;
-
   bool open_control(const std::string& path);
-  void watch(int fd, std::function<void(uint32_t)> on_event);
-  void forget(int fd);
-
   void take_order();
   std::string obey(const std::string& order);
   std::string adopt(int node, pid_t process);
   bool open_links(int node);
   void close_links(int node);
-
   void accept_on(const Link& link, int listener);
-  void dial(uint64_t id);
-  void update(uint64_t id);
-  void update_all();
-  void on_ready(uint64_t id, int side, uint32_t events);
-  bool pump(Connection& connection, int side);
-  void drop(uint64_t id);
 
-  int epoll_;
+  Relay relay_;
   int control_ = -1;
   std::vector<Link> links_;
   std::map<int, pid_t> processes_;
   std::map<uint16_t, int> listeners_;  // by the port they listen on
-  std::unordered_map<int, std::shared_ptr<std::function<void(uint32_t)>>> handlers_;
-  Connections connections_;
-  uint64_t next_id_ = 1;
   Cuts cuts_;
+  int64_t orders_ = 0;
   bool stopping_ = false;
 };
 
-void Relay::watch(int fd, std::function<void(uint32_t)> on_event) {
-  epoll_event event{.events = EPOLLIN, .data = {.fd = fd}};
-  ::epoll_ctl(epoll_, EPOLL_CTL_ADD, fd, &event);
-  handlers_[fd] = std::make_shared<std::function<void(uint32_t)>>(std::move(on_event));
-}
-
-void Relay::forget(int fd) {
-  ::epoll_ctl(epoll_, EPOLL_CTL_DEL, fd, nullptr);
-  handlers_.erase(fd);
-}
-
-int Relay::run(const std::string& control_path, const std::vector<Link>& links) {
+int LinkServer::run(const std::string& control_path, const std::vector<Link>& links) {
   links_ = links;
   if (!open_control(control_path)) {
     fmt::print(stderr, "Cannot listen on {}: {}\n", control_path, std::strerror(errno));
@@ -144,19 +84,11 @@ int Relay::run(const std::string& control_path, const std::vector<Link>& links) 
   sigaddset(&signals, SIGINT);
   sigprocmask(SIG_BLOCK, &signals, nullptr);
   ::signal(SIGPIPE, SIG_IGN);
-  watch(::signalfd(-1, &signals, SFD_CLOEXEC), [this](uint32_t) { stopping_ = true; });
+  relay_.watch(::signalfd(-1, &signals, SFD_CLOEXEC), [this] { stopping_ = true; });
   fmt::print("ready\n");
   std::fflush(stdout);
   while (!stopping_) {
-    std::array<epoll_event, 64> events;
-    const int count = ::epoll_wait(epoll_, events.data(), events.size(), -1);
-    for (int i = 0; i < count; ++i) {
-      const auto handler = handlers_.find(events[static_cast<size_t>(i)].data.fd);
-      if (handler != handlers_.end()) {
-        const auto kept = handler->second;  // it may forget itself
-        (*kept)(events[static_cast<size_t>(i)].events);
-      }
-    }
+    relay_.run_once(-1);
   }
   ::unlink(control_path.c_str());
   return 0;
@@ -164,7 +96,7 @@ int Relay::run(const std::string& control_path, const std::vector<Link>& links) 
 
 // --- orders --------------------------------------------------------------------------------------
 
-bool Relay::open_control(const std::string& path) {
+bool LinkServer::open_control(const std::string& path) {
   const auto address = unix_address(path);
   if (!address) {
     errno = ENAMETOOLONG;
@@ -176,11 +108,11 @@ bool Relay::open_control(const std::string& path) {
       ::listen(control_, 8) != 0) {
     return false;
   }
-  watch(control_, [this](uint32_t) { take_order(); });
+  relay_.watch(control_, [this] { take_order(); });
   return true;
 }
 
-void Relay::take_order() {
+void LinkServer::take_order() {
   const int client = ::accept4(control_, nullptr, nullptr, SOCK_CLOEXEC);
   if (client < 0) {
     return;
@@ -197,7 +129,8 @@ void Relay::take_order() {
 }
 
 // "ok ..." or what is wrong.
-std::string Relay::obey(const std::string& order) {
+std::string LinkServer::obey(const std::string& order) {
+  ++orders_;
   std::vector<std::string> words = split_at(' ', order);
   std::vector<int> numbers;
   for (size_t i = 1; i < words.size(); ++i) {
@@ -217,46 +150,29 @@ std::string Relay::obey(const std::string& order) {
   } else if (words[0] != "list" || !numbers.empty()) {
     return fmt::format("'{}' is not a command", order);
   }
-  update_all();
   return "ok " + cuts_.to_string();
 }
 
-// Who dialled before it was known as a node is asked after again.
-void Relay::update_all() {
-  std::vector<uint64_t> ids;
-  for (const auto& [id, connection] : connections_) {
-    if (connection->from == 0) {
-      connection->from =
-          owner_of_connection(connection->dialled_from, connection->dialled_to, processes_);
-    }
-    ids.push_back(id);
-  }
-  for (const uint64_t id : ids) {
-    update(id);
-  }
-}
-
-std::string Relay::adopt(int node, pid_t process) {
+std::string LinkServer::adopt(int node, pid_t process) {
   const int watcher = static_cast<int>(::syscall(SYS_pidfd_open, process, 0));
   if (watcher < 0) {
     return fmt::format("process {}: {}", process, std::strerror(errno));
   }
   processes_[node] = process;
-  watch(watcher, [this, watcher, node, process](uint32_t) {
-    forget(watcher);
+  relay_.watch(watcher, [this, watcher, node, process] {
+    relay_.forget(watcher);
     ::close(watcher);
     if (processes_[node] == process) {
       processes_.erase(node);
       close_links(node);
     }
   });
-  update_all();
   return open_links(node)
              ? "ok"
              : fmt::format("the links of node {} cannot listen: {}", node, std::strerror(errno));
 }
 
-bool Relay::open_links(int node) {
+bool LinkServer::open_links(int node) {
   for (const Link& link : links_) {
     if (link.node != node || listeners_.contains(link.listen_port)) {
       continue;
@@ -273,16 +189,16 @@ bool Relay::open_links(int node) {
       return false;
     }
     listeners_[link.listen_port] = listener;
-    watch(listener, [this, link, listener](uint32_t) { accept_on(link, listener); });
+    relay_.watch(listener, [this, link, listener] { accept_on(link, listener); });
   }
   return true;
 }
 
-void Relay::close_links(int node) {
+void LinkServer::close_links(int node) {
   for (const Link& link : links_) {
     const auto found = listeners_.find(link.listen_port);
     if (link.node == node && found != listeners_.end()) {
-      forget(found->second);
+      relay_.forget(found->second);
       ::close(found->second);
       listeners_.erase(found);
     }
@@ -291,7 +207,7 @@ void Relay::close_links(int node) {
 
 // --- connections ---------------------------------------------------------------------------------
 
-void Relay::accept_on(const Link& link, int listener) {
+void LinkServer::accept_on(const Link& link, int listener) {
   sockaddr_in peer{};
   socklen_t size = sizeof(peer);
   const int fd =
@@ -299,141 +215,23 @@ void Relay::accept_on(const Link& link, int listener) {
   if (fd < 0) {
     return;
   }
-  const uint64_t id = next_id_++;
-  auto connection = std::make_unique<Connection>();
-  connection->ends[0] = fd;
-  connection->dialled_from = ntohs(peer.sin_port);
-  connection->dialled_to = link.listen_port;
-  connection->from =
-      owner_of_connection(connection->dialled_from, connection->dialled_to, processes_);
-  connection->to = link.node;
-  connection->target_port = link.target_port;
-  connections_[id] = std::move(connection);
-  update(id);
-}
-
-void Relay::dial(uint64_t id) {
-  Connection& connection = *connections_.at(id);
-  const int fd = ::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-  connection.ends[1] = fd;
-  const int yes = 1;
-  for (const int end : connection.ends) {
-    ::setsockopt(end, IPPROTO_TCP, TCP_NODELAY, &yes, sizeof(yes));
-  }
-  const sockaddr_in address = loopback(connection.target_port);
-  const int failed = ::connect(fd, reinterpret_cast<const sockaddr*>(&address), sizeof(address));
-  if (failed != 0 && errno != EINPROGRESS) {
-    drop(id);
-  }
-}
-
-// Watches what can go on now: nothing while the two are cut off from each other.
-void Relay::update(uint64_t id) {
-  Connection& connection = *connections_.at(id);
-  const bool cut = cuts_.between(connection.from, connection.to);
-  if (!cut && connection.ends[1] < 0) {
-    dial(id);
-    if (!connections_.contains(id)) {
-      return;
-    }
-  }
-  for (size_t side = 0; side < 2; ++side) {
-    const int fd = connection.ends[side];
-    uint32_t wanted = 0;
-    if (!cut && connection.connected) {
-      wanted |= connection.pipes[side].empty() && !connection.pipes[side].ended ? EPOLLIN : 0u;
-      wanted |= connection.pipes[1 - side].empty() ? 0u : EPOLLOUT;
-    } else if (!cut && side == 1) {
-      wanted = EPOLLOUT;  // until it is connected
-    }
-    if (fd < 0 || wanted == connection.watched[side]) {
-      continue;
-    }
-    connection.watched[side] = wanted;
-    if (handlers_.contains(fd)) {
-      forget(fd);
-    }
-    if (wanted != 0) {
-      watch(fd,
-            [this, id, side](uint32_t events) { on_ready(id, static_cast<int>(side), events); });
-      epoll_event event{.events = wanted, .data = {.fd = fd}};
-      ::epoll_ctl(epoll_, EPOLL_CTL_MOD, fd, &event);
-    }
-  }
-}
-
-void Relay::on_ready(uint64_t id, int side, uint32_t events) {
-  Connection& connection = *connections_.at(id);
-  if (!connection.connected) {
-    int error = 0;
-    socklen_t size = sizeof(error);
-    ::getsockopt(connection.ends[1], SOL_SOCKET, SO_ERROR, &error, &size);
-    if (error != 0) {
-      drop(id);
-      return;
-    }
-    connection.connected = true;
-    update(id);
-    return;
-  }
-  const bool goes_on =
-      (events & EPOLLERR) == 0 && pump(connection, side) && pump(connection, 1 - side);
-  if (!goes_on || (connection.pipes[0].told && connection.pipes[1].told)) {
-    drop(id);
-    return;
-  }
-  update(id);
-}
-
-// Takes what one end says, and passes it on as far as the other takes it. False:
-// a connection broke.
-bool Relay::pump(Connection& connection, int side) {
-  const int from = connection.ends[static_cast<size_t>(side)];
-  const int to = connection.ends[static_cast<size_t>(1 - side)];
-  Pipe& pipe = connection.pipes[static_cast<size_t>(side)];
-  if (pipe.empty() && !pipe.ended) {
-    pipe.bytes.resize(buffer_bytes);
-    pipe.sent = 0;
-    const ssize_t got = ::recv(from, pipe.bytes.data(), pipe.bytes.size(), 0);
-    pipe.bytes.resize(static_cast<size_t>(std::max<ssize_t>(got, 0)));
-    if (got < 0 && errno != EAGAIN) {
-      return false;
-    }
-    pipe.ended = got == 0;
-  }
-  while (!pipe.empty()) {
-    const ssize_t put =
-        ::send(to, pipe.bytes.data() + pipe.sent, pipe.bytes.size() - pipe.sent, MSG_NOSIGNAL);
-    if (put < 0) {
-      return errno == EAGAIN;
-    }
-    pipe.sent += static_cast<size_t>(put);
-  }
-  if (pipe.ended && !pipe.told) {
-    ::shutdown(to, SHUT_WR);
-    pipe.told = true;
-  }
-  return true;
-}
-
-void Relay::drop(uint64_t id) {
-  const auto found = connections_.find(id);
-  Connection& connection = *found->second;
-  const bool orderly = connection.pipes[0].told && connection.pipes[1].told;
-  for (const int fd : connection.ends) {
-    if (fd >= 0) {
-      forget(fd);
-      orderly ? static_cast<void>(::close(fd)) : close_hard(fd);
-    }
-  }
-  connections_.erase(found);
+  const auto find_caller = [this, link, port = ntohs(peer.sin_port)] {
+    return owner_of_connection(port, link.listen_port, processes_);
+  };
+  // A node may dial before its process is known, so each order looks for an unknown caller again.
+  relay_.add(fd, loopback(link.target_port),
+             [this, link, find_caller, caller = find_caller(), seen = orders_]() mutable {
+               if (std::exchange(seen, orders_) != orders_ && caller == 0) {
+                 caller = find_caller();
+               }
+               return cuts_.between(caller, link.node);
+             });
 }
 
 }  // namespace
 
 int serve_links(const std::string& control_path, const std::vector<Link>& links) {
-  Relay relay;
-  return relay.run(control_path, links);
+  return LinkServer().run(control_path, links);
 }
 
 int send_order(const std::string& control_path, const std::string& order) {
