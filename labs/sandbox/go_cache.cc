@@ -1,5 +1,8 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+
+#include "broker/base/text.h"
 #include "labs/grader/os/process.h"
 #include "labs/grader/os/text_file.h"
 #include "labs/sandbox/sandbox.h"
@@ -9,16 +12,45 @@ namespace {
 
 constexpr std::chrono::minutes first_build_max{5};
 
-// $1 is the folder, $2 has the modules, $3 is a program that uses them, and $4 its binary.
-// What this machine has fetched already is taken from there.
-constexpr const char* first_build = R"sh(set -e
-mkdir -p "$1/source"
-cp "$2"/go.* "$3" "$1/source/"
-cd "$1/source"
-fetched=$(go env GOMODCACHE)/cache/download
-GOPROXY="file://$fetched,$(go env GOPROXY)" GOFLAGS="-mod=mod -modcacherw -buildvcs=false" GONOSUMDB='*' \
-  GOMODCACHE="$1/modules" GOCACHE="$1/cache" go build -o "$4" .
-)sh";
+// What the command printed. If it fails, the error has the end of that.
+Result<std::string> run_go(const std::filesystem::path& source, std::vector<std::string> arguments,
+                           const Environment& variables = {}) {
+  constexpr size_t shown_bytes_max = 600;
+  arguments.insert(arguments.begin(), {"/usr/bin/env", "go"});
+  const auto [exit_code, text] =
+      TRY(output_of({.arguments = arguments, .environment = variables, .folder = source},
+                    std::chrono::steady_clock::now() + first_build_max));
+  if (exit_code != 0) {
+    return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                       text.substr(text.size() - std::min(text.size(), shown_bytes_max)));
+  }
+  return text;
+}
+
+// The value is the last line: go may report a download before it.
+Result<std::string> go_setting(const std::filesystem::path& source, const std::string& name) {
+  const std::string text = TRY(run_go(source, {"env", name}));
+  const std::string_view lines = kafka::trim(text);
+  return std::string(lines.substr(lines.rfind('\n') + 1));
+}
+
+// Builds a program that uses the modules. Those that this machine has fetched are not fetched again.
+Result<> build_first(const std::filesystem::path& folder, const std::filesystem::path& modules,
+                     const std::filesystem::path& program, const std::filesystem::path& binary) {
+  const std::filesystem::path source = folder / "source";
+  std::error_code error;  // the write tells
+  std::filesystem::create_directories(source, error);
+  for (const auto& file : {modules / "go.mod", modules / "go.sum", program}) {
+    TRY(write_run_file(source / file.filename(), read_file(file)));
+  }
+  const std::string fetched = TRY(go_setting(source, "GOMODCACHE"));
+  const std::string proxies = TRY(go_setting(source, "GOPROXY"));
+  Environment variables = go_variables(folder);
+  variables["GOFLAGS"] += " -modcacherw";
+  variables["GOPROXY"] = fmt::format("file://{}/cache/download,{}", fetched, proxies);
+  TRY(run_go(source, {"build", "-o", binary.string(), "."}, variables));
+  return {};
+}
 
 bool is_copy_of(const std::filesystem::path& file, const std::filesystem::path& original) {
   const std::string text = read_file(original);
@@ -30,7 +62,7 @@ bool is_copy_of(const std::filesystem::path& file, const std::filesystem::path& 
 
 Result<> prepare_go(const std::filesystem::path& solution, const std::filesystem::path& folder,
                     const std::filesystem::path& labs) {
-  std::error_code error;  // if the folder is missing, the start fails
+  std::error_code error;  // what cannot be looked at does not exist
   // Share groups need a newer franz-go and a newer Go. Only the labs' own modules are ever fetched.
   const std::filesystem::path newer = labs / "19_queue/app/go";
   const bool is_newer = is_copy_of(solution / "go.mod", newer / "go.mod");
@@ -40,20 +72,11 @@ Result<> prepare_go(const std::filesystem::path& solution, const std::filesystem
       std::filesystem::exists(ready, error)) {
     return {};
   }
-  std::filesystem::create_directories(folder, error);
-  const std::filesystem::path log = folder / "log";
-  auto build = TRY(Process::start(
-      {.arguments = {"/bin/sh", "-c", first_build, "sh", folder.string(), modules.string(),
-                     (labs / "01_first_message/app/go/main.go").string(), ready.string()},
-       .environment = {},
-       .folder = {},
-       .output = log}));
-  return build.wait_until(std::chrono::steady_clock::now() + first_build_max) &&
-                 build.exit_code() == 0
-             ? Result<>{}
-             : kafka::fail(kafka::ErrorCode::InvalidRequest,
-                           fmt::format("programs in Go cannot be compiled in the sandbox: {}",
-                                       last_lines(log)));
+  const auto built = build_first(folder, modules, labs / "01_first_message/app/go/main.go", ready);
+  return built ? built
+               : kafka::fail(
+                     kafka::ErrorCode::InvalidRequest,
+                     "programs in Go cannot be compiled in the sandbox: " + built.error().message);
 }
 
 Environment go_variables(const std::filesystem::path& folder) {

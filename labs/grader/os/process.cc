@@ -104,7 +104,7 @@ void end_with(pid_t parent) {
   }
 }
 
-void become(char* const* argv, char* const* envp, const char* folder, int output) {
+void become(char* const* argv, char* const* envp, const Command& command, int output) {
   for (const int signal : ending_signals) {
     struct sigaction before{};
     sigaction(signal, nullptr, &before);
@@ -116,13 +116,13 @@ void become(char* const* argv, char* const* envp, const char* folder, int output
   sigprocmask(SIG_UNBLOCK, &set, nullptr);
   if (output >= 0) {
     dup2(output, STDOUT_FILENO);
-    dup2(output, STDERR_FILENO);
+    dup2(command.shares_stderr ? STDERR_FILENO : output, STDERR_FILENO);
   }
-  if (*folder != '\0' && chdir(folder) != 0) {
+  if (!command.folder.empty() && chdir(command.folder.c_str()) != 0) {
     _exit(126);
   }
-  const int none = open("/dev/null", O_RDONLY);
-  dup2(none, STDIN_FILENO);
+  dup2(command.input >= 0 ? command.input : open("/dev/null", O_RDONLY), STDIN_FILENO);
+  closefrom(STDERR_FILENO + 1);  // a restarted broker must not hold the console's sockets
   execve(argv[0], argv, envp);
   _exit(errno == ENOENT ? 127 : 126);
 }
@@ -150,7 +150,7 @@ Result<Process> Process::start(const Command& command) {
   const pid_t pid = fork();
   if (pid == 0) {
     command.lasting ? void(setsid()) : end_with(parent);
-    become(argv.data(), envp.data(), command.folder.c_str(), output);
+    become(argv.data(), envp.data(), command, output);
   }
   if (pid > 0 && !command.lasting) {
     setpgid(pid, pid);

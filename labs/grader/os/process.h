@@ -1,7 +1,10 @@
 // A child process in a group of its own, so that whatever it started ends with it. It ends with this
 // program, unless it is lasting.
 //
-// Thread: one. POSIX (fork, execve, poll).
+// A program inherits only stdin, stdout and stderr.
+//
+// Thread: any. A child that is not lasting also ends with the thread that started it.
+// POSIX (fork, execve, poll).
 #pragma once
 
 #include <sys/types.h>
@@ -28,6 +31,8 @@ struct Command {
   std::filesystem::path folder;                    // where it starts; empty: here
   std::filesystem::path output;                    // stdout and stderr go here; empty: ours
   bool lasting = false;                            // it goes on when this program ends
+  bool shares_stderr = false;                      // only stdout goes to `output`
+  int input = -1;                                  // the descriptor of its stdin; -1: empty
 };
 
 class Process {

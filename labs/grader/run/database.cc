@@ -25,13 +25,14 @@ using std::chrono::steady_clock;
 constexpr std::chrono::seconds database_patience{60};
 constexpr std::chrono::milliseconds rows_interval{500};
 
-// $1: PostgreSQL's programs, $2: the folder, $3: a pipe that closes when the grader ends, however it ends,
-// $4: by how much the server's priority is lower than the grader's.
+// $1: PostgreSQL's programs, $2: the folder, $3: by how much the server's priority is lower than the
+// grader's. Stdin is a pipe that closes when the grader ends, however it ends.
 // A statement that waits for a lock fails after 5 s, because a lab may keep a transaction open. Memory and
 // connections are limited, because a program in the sandbox can send any statement.
 constexpr const char* keeper = R"sh(
 trap 'kill $watch 2>/dev/null || true; rm -rf "$2"' EXIT
 set -e
+exec 3<&0 </dev/null
 ulimit -d 250000
 mkdir "$2/socket"
 "$1/initdb" --no-sync --no-locale --encoding=UTF8 --username=postgres --pgdata "$2/data"
@@ -40,12 +41,12 @@ echo 'local shop shop trust' >"$2/data/pg_hba.conf"
 create role shop login
 create database shop owner shop
 END
-nice -n "$4" "$1/postgres" -D "$2/data" -k "$2/socket" -c listen_addresses= -c fsync=off \
+nice -n "$3" "$1/postgres" -D "$2/data" -k "$2/socket" -c listen_addresses= -c fsync=off \
   -c lc_messages=C -c max_prepared_transactions=4 -c lock_timeout=5s -c max_connections=20 \
   -c max_parallel_workers=0 -c shared_buffers=16MB -c min_wal_size=32MB -c max_wal_size=64MB &
 server=$!
 (
-  read -r -u "$3" || while kill -INT $server 2>/dev/null; do sleep 0.1; done  # it ignores INT at first
+  read -r -u 3 || while kill -INT $server 2>/dev/null; do sleep 0.1; done  # it ignores INT at first
 ) &
 watch=$!
 wait $server
@@ -111,7 +112,6 @@ Result<Process> start_keeper(const fs::path& folder, const fs::path& log, int pi
                                       "keeper",
                                       find_programs().string(),
                                       folder.string(),
-                                      std::to_string(pipe),
                                       std::to_string(niceness)};
   if (geteuid() == 0) {
     const passwd* user = TRY(database_user());
@@ -121,7 +121,7 @@ Result<Process> start_keeper(const fs::path& folder, const fs::path& log, int pi
     command.insert(command.begin(), other.begin(), other.end());
   }
   return Process::start(
-      {.arguments = command, .environment = {}, .folder = folder, .output = log, .lasting = true});
+      {.arguments = command, .folder = folder, .output = log, .lasting = true, .input = pipe});
 }
 
 }  // namespace
@@ -148,7 +148,7 @@ Result<std::unique_ptr<Database>> Database::start(const std::vector<std::string>
   }
   auto folder = TRY(make_folder());
   int ends[2] = {-1, -1};
-  if (pipe2(ends, O_CLOEXEC) != 0 || fcntl(ends[0], F_SETFD, 0) != 0) {
+  if (pipe2(ends, O_CLOEXEC) != 0) {
     return trouble("cannot create a pipe for PostgreSQL");
   }
   const fs::path log = run_folder / "postgres.log";
