@@ -1,5 +1,5 @@
 # The Kafka client of the tools, the console and the grader.
-file(GLOB sources CONFIGURE_DEPENDS admin/*.cc client/*.cc common/*.cc)
+file(GLOB sources CONFIGURE_DEPENDS admin/*.cc client/*.cc common/*.cc producer/*.cc)
 add_library(kafka_client STATIC ${sources})
 compile_together(kafka_client)
 target_link_libraries(kafka_client PUBLIC kafka_core Threads::Threads
@@ -7,7 +7,7 @@ target_link_libraries(kafka_client PUBLIC kafka_core Threads::Threads
 
 # The tools of a first message. As a program of their own, they stand in until all are built.
 set(first_tools absent.cc first_tools.cc server_stop.cc storage.cc)
-file(GLOB sources CONFIGURE_DEPENDS console/*.cc consumer/*.cc producer/*.cc)
+file(GLOB sources CONFIGURE_DEPENDS console/*.cc consumer/*.cc)
 add_library(kafka_first_tools OBJECT ${first_tools} ${sources} ../io/files.cc)
 compile_together(kafka_first_tools)
 target_link_libraries(kafka_first_tools PUBLIC kafka_client)

@@ -8,12 +8,12 @@
 
 #include "broker/config/config_def.h"
 #include "broker/tools/admin/open_client.h"
+#include "broker/tools/admin/topic_admin.h"
 #include "broker/tools/common/console.h"
 #include "broker/tools/common/text.h"
 #include "broker/tools/configs/entities.h"
 #include "broker/tools/configs/quotas.h"
 #include "broker/tools/tools.h"
-#include "broker/tools/topics/topic_admin.h"
 #include "protocol/api/32_describe_configs.h"
 #include "protocol/api/44_incremental_alter_configs.h"
 #include "protocol/api/74_list_config_resources.h"

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "broker/tools/admin/topic_admin.h"
 #include "broker/tools/common/options.h"
-#include "broker/tools/topics/topic_admin.h"
 
 namespace kafka {
 

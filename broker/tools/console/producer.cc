@@ -4,6 +4,8 @@
 // input ends, a delivery that fails is an error on stderr and not of the exit code, a line that
 // cannot be parsed ends the program with 1 after what came before was sent. So does a signal, with
 // 128 and its number.
+#include "broker/tools/producer/producer.h"
+
 #include <fmt/core.h>
 #include <unistd.h>
 
@@ -11,12 +13,11 @@
 #include <string>
 
 #include "broker/tools/common/console.h"
+#include "broker/tools/common/stop_signal.h"
 #include "broker/tools/common/text.h"
 #include "broker/tools/console/input_lines.h"
 #include "broker/tools/console/line_reader.h"
 #include "broker/tools/console/producer_options.h"
-#include "broker/tools/console/stop_signal.h"
-#include "broker/tools/producer/producer.h"
 #include "broker/tools/tools.h"
 
 namespace kafka {

@@ -7,11 +7,11 @@
 #include <fstream>
 
 #include "broker/tools/admin/offsets.h"
+#include "broker/tools/admin/topic_admin.h"
 #include "broker/tools/common/console.h"
 #include "broker/tools/common/text.h"
 #include "broker/tools/common/time_text.h"
 #include "broker/tools/groups/csv.h"
-#include "broker/tools/topics/topic_admin.h"
 
 namespace kafka {
 

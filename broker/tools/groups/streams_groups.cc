@@ -10,6 +10,7 @@
 #include <set>
 
 #include "broker/tools/admin/open_client.h"
+#include "broker/tools/admin/topic_admin.h"
 #include "broker/tools/common/console.h"
 #include "broker/tools/common/table.h"
 #include "broker/tools/groups/group_commands.h"
@@ -17,7 +18,6 @@
 #include "broker/tools/groups/reset.h"
 #include "broker/tools/groups/streams_report.h"
 #include "broker/tools/tools.h"
-#include "broker/tools/topics/topic_admin.h"
 
 namespace kafka {
 

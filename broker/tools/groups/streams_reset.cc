@@ -15,6 +15,7 @@
 #include "broker/tools/admin/ask_coordinator.h"
 #include "broker/tools/admin/offsets.h"
 #include "broker/tools/admin/open_client.h"
+#include "broker/tools/admin/topic_admin.h"
 #include "broker/tools/common/console.h"
 #include "broker/tools/common/options.h"
 #include "broker/tools/common/text.h"
@@ -24,7 +25,6 @@
 #include "broker/tools/groups/group_report.h"
 #include "broker/tools/groups/reset.h"
 #include "broker/tools/tools.h"
-#include "broker/tools/topics/topic_admin.h"
 #include "protocol/api/13_leave_group.h"
 
 namespace kafka {

@@ -7,7 +7,7 @@
 
 #include "broker/tools/common/console.h"
 #include "broker/tools/common/options.h"
-#include "broker/tools/console/stop_signal.h"
+#include "broker/tools/common/stop_signal.h"
 #include "broker/tools/consumer/consumer.h"
 #include "broker/tools/perf/date_format.h"
 #include "broker/tools/tools.h"

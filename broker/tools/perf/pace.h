@@ -6,7 +6,7 @@
 
 #include "broker/tools/client/worker.h"
 #include "broker/tools/common/console.h"
-#include "broker/tools/console/stop_signal.h"
+#include "broker/tools/common/stop_signal.h"
 
 namespace kafka {
 

@@ -10,9 +10,9 @@
 
 #include "broker/tools/common/console.h"
 #include "broker/tools/common/java_pattern.h"
+#include "broker/tools/common/stop_signal.h"
 #include "broker/tools/common/subcommands.h"
 #include "broker/tools/common/text.h"
-#include "broker/tools/console/stop_signal.h"
 #include "broker/tools/perf/latency_stats.h"
 #include "broker/tools/perf/pace.h"
 #include "broker/tools/perf/perf_options.h"

@@ -3,9 +3,9 @@
 #include <fmt/core.h>
 
 #include "broker/tools/common/console.h"
+#include "broker/tools/common/stop_signal.h"
 #include "broker/tools/common/subcommands.h"
 #include "broker/tools/common/text.h"
-#include "broker/tools/console/stop_signal.h"
 #include "broker/tools/consumer/consumer.h"
 #include "broker/tools/perf/events.h"
 #include "broker/tools/perf/perf_options.h"

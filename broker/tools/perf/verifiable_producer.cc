@@ -4,8 +4,8 @@
 #include <optional>
 
 #include "broker/tools/common/console.h"
+#include "broker/tools/common/stop_signal.h"
 #include "broker/tools/common/subcommands.h"
-#include "broker/tools/console/stop_signal.h"
 #include "broker/tools/perf/events.h"
 #include "broker/tools/perf/pace.h"
 #include "broker/tools/perf/perf_options.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <chrono>
 
-#include "broker/tools/console/stop_signal.h"
+#include "broker/tools/common/stop_signal.h"
 #include "protocol/api/22_init_producer_id.h"
 #include "protocol/api/24_add_partitions_to_txn.h"
 #include "protocol/api/26_end_txn.h"

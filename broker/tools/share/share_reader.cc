@@ -8,8 +8,8 @@
 
 #include "broker/tools/admin/ask_coordinator.h"
 #include "broker/tools/common/console.h"
+#include "broker/tools/common/stop_signal.h"
 #include "broker/tools/common/text.h"
-#include "broker/tools/console/stop_signal.h"
 #include "protocol/api/03_metadata.h"
 
 namespace kafka {

@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "broker/tools/admin/topic_admin.h"
 #include "broker/tools/common/options.h"
-#include "broker/tools/topics/topic_admin.h"
 
 namespace kafka {
 

@@ -8,13 +8,13 @@
 #include <algorithm>
 
 #include "broker/tools/admin/open_client.h"
+#include "broker/tools/admin/topic_admin.h"
 #include "broker/tools/common/console.h"
 #include "broker/tools/common/replica_assignment.h"
 #include "broker/tools/common/text.h"
 #include "broker/tools/common/topic_filter.h"
 #include "broker/tools/tools.h"
 #include "broker/tools/topics/describe.h"
-#include "broker/tools/topics/topic_admin.h"
 #include "broker/tools/topics/topic_options.h"
 #include "protocol/api/19_create_topics.h"
 #include "protocol/api/37_create_partitions.h"

@@ -4,7 +4,7 @@
 #include <set>
 #include <span>
 
-#include "broker/tools/topics/topic_admin.h"
+#include "broker/tools/admin/topic_admin.h"
 
 namespace kafka {
 

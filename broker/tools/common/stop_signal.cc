@@ -1,4 +1,4 @@
-#include "broker/tools/console/stop_signal.h"
+#include "broker/tools/common/stop_signal.h"
 
 #include <fcntl.h>
 #include <unistd.h>

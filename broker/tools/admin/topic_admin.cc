@@ -1,4 +1,4 @@
-#include "broker/tools/topics/topic_admin.h"
+#include "broker/tools/admin/topic_admin.h"
 
 #include <algorithm>
 
