@@ -67,30 +67,30 @@ ToolResult<> AdminClient::call(int32_t node, ApiKey key,
   const int64_t began_ms = steady_clock_ms();
   for (int64_t retries = 0;;) {
     auto link = link_to(node);
-    auto done = link ? attempt(**link) : Result<>(std::unexpected(link.error()));
-    if (done) {
-      return {};
+    auto done = link ? attempt(*link) : Result<>(std::unexpected(link.error()));
+    if (done || !is_passing(done.error().code)) {
+      if (link) {
+        links_->give_back(std::move(*link));
+      }
+      return done ? ToolResult<>{} : std::unexpected(client_error(done.error()));
     }
     const Error& error = done.error();
-    if (!is_passing(error.code)) {
-      return std::unexpected(client_error(error));
-    }
-    if (link) {
-      links_.erase(kafka::to_string((*link)->connection().address()));
-    } else if (node == controller_node && !nodes_.empty() &&
-               steady_clock_ms() - began_ms >= election_ms_max) {
+    const bool was_connected = link.has_value();
+    link = std::unexpected(error);  // closes it
+    if (!was_connected && node == controller_node && !nodes_.empty() &&
+        steady_clock_ms() - began_ms >= election_ms_max) {
       return std::unexpected(no_leader(std::vector<ClusterNode>(nodes_)));
     }
     forget_nodes();
-    if (!warned_ && error.code != ErrorCode::LeaderNotAvailable) {
-      warned_ = true;
+    if (network_.warns && error.code != ErrorCode::LeaderNotAvailable) {
+      network_.warns = false;  // one warning is enough
       log_line(LogLevel::Warn,
                fmt::format("{}. Is a broker running there, and does one of its listeners have that "
                            "address? Trying again for {} s.",
                            error.message, api_timeout_ms_ / 1000),
                "org.apache.kafka.clients.NetworkClient");
     }
-    if (link ? retries++ >= retries_ || !retrying.wait() : !reconnecting.wait()) {
+    if (was_connected ? retries++ >= retries_ || !retrying.wait() : !reconnecting.wait()) {
       return std::unexpected(give_up(key, error));
     }
   }
@@ -112,7 +112,9 @@ ToolResult<std::map<int16_t, VersionRange>> AdminClient::versions_of(int32_t nod
     return std::unexpected(
         ToolError{exception_of(link.error().code), link.error().message, link.error().code});
   }
-  return (*link)->versions();
+  auto versions = link->versions();
+  links_->give_back(std::move(*link));
+  return versions;
 }
 
 ToolResult<ClusterNode> AdminClient::coordinator(const std::string& key, CoordinatorType type) {
@@ -166,7 +168,7 @@ ToolResult<std::string> AdminClient::cluster_id() {
   return cluster_id_;
 }
 
-Result<AdminClient::Link*> AdminClient::link_to(int32_t node) {
+Result<AdminClient::Link> AdminClient::link_to(int32_t node) {
   if (nodes_.empty()) {
     TRY(learn_nodes());
   }
@@ -179,7 +181,7 @@ Result<AdminClient::Link*> AdminClient::link_to(int32_t node) {
     if (node == any_node ? candidate.is_fenced : candidate.id != wanted) {
       continue;
     }
-    auto link = link_to(candidate.address);
+    auto link = links_->take(candidate.address, network_);
     if (link) {
       return link;
     }
@@ -188,43 +190,29 @@ Result<AdminClient::Link*> AdminClient::link_to(int32_t node) {
   return std::unexpected(last);
 }
 
-Result<AdminClient::Link*> AdminClient::link_to(const HostPort& address) {
-  const std::string name = kafka::to_string(address);
-  if (const auto known = links_.find(name); known != links_.end() && !known->second.is_stale()) {
-    return &known->second;
-  }
-  links_.erase(name);
-  auto link = TRY(BrokerLink::open(
-      address, network_,
-      std::min<int64_t>(network_.request_timeout_ms, network_.setup_timeout.first_ms)));
-  return &links_.emplace(name, std::move(link)).first->second;
-}
-
 Result<> AdminClient::learn_nodes() {
   Error last{ErrorCode::NetworkException, "no bootstrap address"};
   for (const HostPort& address : network_.bootstrap) {
     const std::string name = kafka::to_string(address);
-    const auto link = link_to(address);
+    auto link = links_->take(address, network_);
     if (!link) {
       last = link.error();
       continue;
     }
     auto learnt =
-        endpoint_ == EndpointKind::Broker ? learn_brokers(**link) : learn_controllers(**link);
+        endpoint_ == EndpointKind::Broker ? learn_brokers(*link) : learn_controllers(*link);
     if (learnt && !nodes_.empty()) {
+      links_->give_back(std::move(*link));
       return {};
     }
     last = learnt ? Error{ErrorCode::BrokerNotAvailable, name + " knows no broker yet"}
                   : learnt.error();
-    links_.erase(name);
   }
   return std::unexpected(last);
 }
 
 Result<> AdminClient::learn_brokers(Link& link) {
-  MetadataRequest request;
-  request.topics = std::vector<MetadataRequest::MetadataRequestTopic>{};
-  request.allow_auto_topic_creation = false;
+  const auto request = metadata_request(std::optional(std::vector<std::string>{}));
   auto response = TRY(link.ask<MetadataResponse>(request, request_timeout_ms()));
   if (response.error_code != 0) {
     return std::unexpected(from(server_error(response.error_code)));

@@ -16,13 +16,14 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "broker/tools/client/broker_link.h"
 #include "broker/tools/client/coordinator_channel.h"
+#include "broker/tools/client/link_pool.h"
 #include "broker/tools/common/addresses.h"
 #include "broker/tools/common/tool_error.h"
 #include "protocol/api_keys.h"
@@ -101,8 +102,9 @@ class AdminClient {
   // Each request gets one try, without a warning.
   void leave_retries_to_caller() {
     api_timeout_ms_ = 0;
-    warned_ = true;
+    suppress_warnings();
   }
+  void suppress_warnings() { network_.warns = false; }
 
  private:
   using Link = BrokerLink;
@@ -112,8 +114,7 @@ class AdminClient {
                                   const std::function<Result<>(Link&)>& attempt);
   [[nodiscard]] bool answers(const HostPort& address);
   [[nodiscard]] ToolError give_up(ApiKey key, const Error& last) const;
-  [[nodiscard]] Result<Link*> link_to(int32_t node);
-  [[nodiscard]] Result<Link*> link_to(const HostPort& address);
+  [[nodiscard]] Result<Link> link_to(int32_t node);
   [[nodiscard]] Result<> learn_nodes();
   [[nodiscard]] Result<> learn_brokers(Link& link);
   [[nodiscard]] Result<> learn_controllers(Link& link);
@@ -122,13 +123,12 @@ class AdminClient {
   EndpointKind endpoint_ = EndpointKind::Broker;
   int64_t api_timeout_ms_;
   int64_t retries_ = INT32_MAX;
-  bool warned_ = false;
   std::shared_ptr<const Bytes> last_frame_;
 
   std::vector<ClusterNode> nodes_;
   int32_t controller_id_ = -1;
   std::string cluster_id_;
-  std::map<std::string, Link> links_;  // by "host:port"
+  std::unique_ptr<LinkPool> links_ = std::make_unique<LinkPool>();
 };
 
 template <Message Response, Message Request>

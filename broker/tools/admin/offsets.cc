@@ -34,11 +34,7 @@ ToolResult<std::map<TopicPartition, int32_t>> find_leaders(
   for (const TopicPartition& partition : partitions) {
     topics.insert(partition.topic);
   }
-  MetadataRequest request;
-  request.allow_auto_topic_creation = false;
-  for (const std::string& topic : topics) {
-    request.topics->push_back({{}, topic});
-  }
+  const auto request = metadata_request(std::optional(topics));
   auto response = TRY(client.ask<MetadataResponse>(any_node, request));
   const std::set<TopicPartition> wanted(partitions.begin(), partitions.end());
   std::map<TopicPartition, int32_t> leaders;

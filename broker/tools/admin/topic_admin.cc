@@ -32,11 +32,7 @@ TopicDescription from_metadata(const MetadataResponse::MetadataResponseTopic& to
 
 ToolResult<std::vector<TopicDescription>> describe_by_metadata(
     AdminClient& client, const std::vector<std::string>& names) {
-  MetadataRequest request;
-  for (const std::string& name : names) {
-    request.topics->push_back({{}, name});
-  }
-  request.allow_auto_topic_creation = false;
+  const auto request = metadata_request(std::optional(names));
   auto response = TRY(client.ask<MetadataResponse>(any_node, request));
   std::vector<TopicDescription> topics;
   std::ranges::transform(response.topics, std::back_inserter(topics), from_metadata);
@@ -70,10 +66,7 @@ ToolResult<> check_topics(std::vector<TopicDescription>& topics) {
 }  // namespace
 
 ToolResult<std::vector<TopicListing>> list_topics(AdminClient& client) {
-  MetadataRequest request;
-  request.topics = std::nullopt;
-  request.allow_auto_topic_creation = false;
-  auto response = TRY(client.ask<MetadataResponse>(any_node, request));
+  auto response = TRY(client.ask<MetadataResponse>(any_node, metadata_request({})));
   std::vector<TopicListing> topics;
   for (const auto& topic : response.topics) {
     topics.push_back({topic.name.value_or(""), topic.topic_id, topic.is_internal});
@@ -132,6 +125,26 @@ ToolResult<std::map<std::string, ConfigEntries>> describe_topic_configs(
     configs[result.resource_name] = std::move(result.configs);
   }
   return configs;
+}
+
+ToolResult<> create_topic(AdminClient& client, CreateTopicsRequest::CreatableTopic topic) {
+  CreateTopicsRequest request;
+  request.topics = {std::move(topic)};
+  request.timeout_ms = client.request_timeout_ms();
+  auto response = client.ask_again<CreateTopicsResponse>(
+      controller_node, request, [](const CreateTopicsResponse& answer) {
+        return !answer.topics.empty() &&
+               answer.topics.front().error_code == static_cast<int16_t>(ErrorCode::NotController);
+      });
+  if (!response) {
+    return std::unexpected(std::move(response.error()));
+  }
+  for (const auto& created : response->topics) {
+    if (created.error_code != 0) {
+      return std::unexpected(server_error(created.error_code, created.error_message));
+    }
+  }
+  return {};
 }
 
 ToolResult<> delete_topics(AdminClient& client, const std::vector<std::string>& names) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "broker/tools/admin/admin_client.h"
+#include "protocol/api/19_create_topics.h"
 #include "protocol/api/32_describe_configs.h"
 #include "protocol/api/75_describe_topic_partitions.h"
 
@@ -28,6 +29,9 @@ using TopicDescription = DescribeTopicPartitionsResponse::DescribeTopicPartition
 [[nodiscard]] ToolResult<std::vector<TopicDescription>> describe_topics(
     AdminClient& client, const std::vector<std::string>& names,
     int32_t partitions_per_response = 2000);
+
+[[nodiscard]] ToolResult<> create_topic(AdminClient& client,
+                                        CreateTopicsRequest::CreatableTopic topic);
 
 // Fails with the first topic that stays.
 [[nodiscard]] ToolResult<> delete_topics(AdminClient& client,

@@ -16,8 +16,6 @@ namespace kafka {
 
 namespace {
 
-constexpr std::string_view software_name = "kraftlab-tools";
-
 // DescribeTopicPartitions -> DESCRIBE_TOPIC_PARTITIONS, as Kafka writes an API in its messages.
 std::string constant_name(ApiKey key) {
   std::string out;
@@ -48,7 +46,7 @@ Result<BrokerLink> BrokerLink::open(const HostPort& address, const NetworkConfig
   auto connection = TRY(
       Connection::open(address, config, add_sat(steady_clock_ms(), timeout_ms), cancel_descriptor));
   BrokerLink link(std::move(connection), config);
-  TRY(link.learn_versions(timeout_ms));
+  TRY(link.learn_versions(config.software_name, timeout_ms));
   if (config.sasl) {
     TRY(link.log_in(*config.sasl, timeout_ms));
   }
@@ -62,8 +60,8 @@ BrokerLink::BrokerLink(Connection connection, const NetworkConfig& config)
 
 // The first question on a connection. A broker that does not know the version asked answers in
 // version 0, which then does not decode: it is asked again in that one.
-Result<> BrokerLink::learn_versions(int64_t timeout_ms) {
-  const ApiVersionsRequest request{std::string(software_name), std::string(kraftlab_version)};
+Result<> BrokerLink::learn_versions(const std::string& software_name, int64_t timeout_ms) {
+  const ApiVersionsRequest request{software_name, std::string(kraftlab_version)};
   versions_[static_cast<int16_t>(ApiKey::ApiVersions)] = {0, ApiVersionsRequest::max_version};
   const Pending pending = TRY(send(request, timeout_ms, ApiVersionsRequest::max_version));
   const auto body = TRY(receive_body(ApiKey::ApiVersions, pending));
@@ -109,6 +107,16 @@ bool BrokerLink::offers(ApiKey key, int16_t version) const {
   return offered != versions_.end() && offered->second.max >= version;
 }
 
+Result<int16_t> BrokerLink::version_for(ApiKey key, VersionRange described) const {
+  const auto offered = versions_.find(static_cast<int16_t>(key));
+  const VersionRange range = offered == versions_.end() ? VersionRange{} : offered->second;
+  const int16_t version = std::min(range.max, described.max);
+  if (version < std::max(range.min, described.min)) {
+    return fail(ErrorCode::UnsupportedVersion, "The node does not support " + constant_name(key));
+  }
+  return version;
+}
+
 bool BrokerLink::is_stale() const {
   const int64_t now_ms = steady_clock_ms();
   return now_ms >= session_end_ms_ || (idle_max_ms_ > 0 && now_ms - last_use_ms_ > idle_max_ms_) ||
@@ -117,14 +125,9 @@ bool BrokerLink::is_stale() const {
 
 Result<BrokerLink::Pending> BrokerLink::send_encoded(ApiKey key, VersionRange described,
                                                      int64_t timeout_ms, const Encoder& encode) {
-  const auto offered = versions_.find(static_cast<int16_t>(key));
-  const VersionRange range = offered == versions_.end() ? VersionRange{} : offered->second;
+  const int16_t version = TRY(version_for(key, described));
   last_use_ms_ = steady_clock_ms();
-  const Pending pending{next_correlation_id_, std::min(range.max, described.max),
-                        add_sat(last_use_ms_, timeout_ms)};
-  if (pending.version < std::max(range.min, described.min)) {
-    return fail(ErrorCode::UnsupportedVersion, "The node does not support " + constant_name(key));
-  }
+  const Pending pending{next_correlation_id_, version, add_sat(last_use_ms_, timeout_ms)};
   next_correlation_id_ = next_correlation_id_ == INT32_MAX ? 0 : next_correlation_id_ + 1;
   Writer out;
   TRY(encode({static_cast<int16_t>(key), pending.version, pending.correlation_id, client_id_},

@@ -60,8 +60,11 @@ class BrokerLink {
 
   // The records of the last answer point into this.
   [[nodiscard]] const std::shared_ptr<const Bytes>& last_frame() const { return last_frame_; }
+  void release_last_frame() { last_frame_.reset(); }
   [[nodiscard]] const std::map<int16_t, VersionRange>& versions() const { return versions_; }
   [[nodiscard]] bool offers(ApiKey key, int16_t version) const;
+  // The highest of these versions that the broker knows.
+  [[nodiscard]] Result<int16_t> version_for(ApiKey key, VersionRange described) const;
   [[nodiscard]] const Connection& connection() const { return connection_; }
   // The broker has closed it, it was idle for too long, or its SASL session ends soon.
   [[nodiscard]] bool is_stale() const;
@@ -70,7 +73,7 @@ class BrokerLink {
   using Encoder = std::function<Result<>(const RequestHeader& header, Writer& out)>;
 
   BrokerLink(Connection connection, const NetworkConfig& config);
-  [[nodiscard]] Result<> learn_versions(int64_t timeout_ms);
+  [[nodiscard]] Result<> learn_versions(const std::string& software_name, int64_t timeout_ms);
   [[nodiscard]] Result<> log_in(const SaslLogin& login, int64_t timeout_ms);
   [[nodiscard]] Result<Pending> send_encoded(ApiKey key, VersionRange described, int64_t timeout_ms,
                                              const Encoder& encode);

@@ -48,7 +48,7 @@ ToolResult<BrokerLink*> Channel::connect(const HostPort& address) {
   }
   if (!worker_.is_stopping()) {
     ++failures;
-    if (is_retriable(opened.error().code)) {
+    if (config_.warns && is_retriable(opened.error().code)) {
       warn_about_address(name, opened.error());
     }
   }

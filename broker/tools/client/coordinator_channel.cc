@@ -31,12 +31,11 @@ ToolResult<BrokerLink*> CoordinatorChannel::connect() {
 }
 
 ToolResult<HostPort> CoordinatorChannel::find() {
-  constexpr int16_t last_version_with_one_key = 3;
   FindCoordinatorRequest request;
   request.coordinator_key = key_;
   request.key_type = static_cast<int8_t>(type_);
-  const auto response = TRY(channel_.ask<FindCoordinatorResponse>(
-      metadata_.any_broker(turn_++), request, last_version_with_one_key));
+  const auto response = TRY(channel_.ask<FindCoordinatorResponse>(metadata_.any_broker(turn_++),
+                                                                  request, find_one_coordinator));
   TRY(check(response.error_code, response.error_message));
   return HostPort{response.host, response.port};
 }

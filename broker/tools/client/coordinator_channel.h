@@ -12,6 +12,9 @@ namespace kafka {
 
 enum class CoordinatorType : int8_t { Group = 0, Transaction = 1 };
 
+// The last version of FindCoordinator that has one key.
+inline constexpr int16_t find_one_coordinator = 3;
+
 class CoordinatorChannel {
  public:
   CoordinatorChannel(const NetworkConfig& config, const Worker& worker, const Metadata& metadata,

@@ -5,8 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocol/api/03_metadata.h"
-
 namespace kafka {
 
 namespace {
@@ -67,15 +65,7 @@ ToolError topic_error(int16_t code, const std::string& topic,
 ToolResult<ClusterView> fetch_cluster_view(Channel& channel, const HostPort& address,
                                            const std::optional<std::set<std::string>>& topics,
                                            bool creates_topics) {
-  MetadataRequest request;
-  request.allow_auto_topic_creation = creates_topics;
-  if (topics) {
-    for (const std::string& topic : *topics) {
-      request.topics->push_back({{}, topic});
-    }
-  } else {
-    request.topics.reset();
-  }
+  const auto request = metadata_request(topics, creates_topics);
   ClusterView view;
   view.requested_ms = steady_clock_ms();
   const auto response = TRY(channel.ask<MetadataResponse>(address, request));
@@ -189,7 +179,7 @@ void Metadata::accept(ClusterView view) {
 // Not at the first answer: that one is the same for a topic that the broker is creating.
 void Metadata::warn_about_missing(const ClusterView& view) {
   for (const auto& [name, topic] : view.topics) {
-    if (is_retriable(topic.error) && fruitless_updates_ >= 2 &&
+    if (config_.warns && is_retriable(topic.error) && fruitless_updates_ >= 2 &&
         reported_missing_.insert(name).second) {
       log_from_worker(LogLevel::Warn,
                       fmt::format("The metadata response from the cluster reported a recoverable "

@@ -15,6 +15,7 @@
 
 #include "broker/base/types.h"
 #include "broker/tools/client/channel.h"
+#include "protocol/api/03_metadata.h"
 
 namespace kafka {
 
@@ -46,7 +47,20 @@ struct ClusterView {
   [[nodiscard]] ToolResult<> check_access(const std::string& topic) const;
 };
 
-// Without `topics` it asks for all.
+// Without `topics`, these two ask for all.
+template <class Names = std::vector<std::string>>
+[[nodiscard]] MetadataRequest metadata_request(const std::optional<Names>& topics,
+                                               bool creates_topics = false) {
+  MetadataRequest request{.allow_auto_topic_creation = creates_topics};
+  if (topics) {
+    for (const std::string& topic : *topics) {
+      request.topics->push_back({{}, topic});
+    }
+  } else {
+    request.topics.reset();
+  }
+  return request;
+}
 [[nodiscard]] ToolResult<ClusterView> fetch_cluster_view(
     Channel& channel, const HostPort& address, const std::optional<std::set<std::string>>& topics,
     bool creates_topics);

@@ -23,6 +23,8 @@ struct Backoff {
 struct NetworkConfig {
   std::vector<HostPort> bootstrap;
   std::string client_id;
+  std::string software_name = "kraftlab-tools";
+  bool warns = true;  // on stderr, about failures that it retries
   int32_t request_timeout_ms = 0;
   int64_t idle_max_ms = 0;
   int64_t metadata_age_max_ms = 0;

@@ -68,10 +68,7 @@ ToolResult<PartitionFilter> filter_of(const Options& options) {
 ToolResult<std::vector<TopicPartition>> matching_partitions(AdminClient& client,
                                                             const PartitionFilter& filter,
                                                             bool exclude_internal) {
-  MetadataRequest request;
-  request.topics = std::nullopt;
-  request.allow_auto_topic_creation = false;
-  auto response = TRY(client.ask<MetadataResponse>(any_node, request));
+  auto response = TRY(client.ask<MetadataResponse>(any_node, metadata_request({})));
   std::vector<TopicPartition> partitions;
   for (const auto& topic : response.topics) {
     if (exclude_internal && topic.is_internal) {

@@ -207,6 +207,9 @@ void Accumulator::complete(const BatchPointer& batch, const Outcome& outcome, in
 
 void Accumulator::retry(const BatchPointer& batch, const Outcome& outcome, int64_t now_ms) {
   batch->retry_ms = add_sat(now_ms, config_.network.retry_backoff.after(batch->failures++));
+  if (!config_.network.warns) {
+    return;
+  }
   log_from_worker(
       LogLevel::Warn,
       fmt::format("Got error produce response on topic-partition {}-{}, retrying ({} attempts "

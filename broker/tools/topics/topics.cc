@@ -107,31 +107,15 @@ ToolResult<CreateTopicsRequest::CreatableTopic> new_topic(const Options& options
   return topic;
 }
 
-ToolResult<> create_topic(AdminClient& client, const Options& options) {
+ToolResult<> create_from_options(AdminClient& client, const Options& options) {
   const std::string name = options.text_or("topic", "");
   if (name.find_first_of("._") != std::string::npos) {
     fmt::print("{}\n", collision_warning);
   }
   auto topic = TRY(new_topic(options));
-  CreateTopicsRequest request;
-  request.topics = {std::move(topic)};
-  request.timeout_ms = client.request_timeout_ms();
-  auto response = client.ask_again<CreateTopicsResponse>(
-      controller_node, request, [](const CreateTopicsResponse& answer) {
-        return !answer.topics.empty() &&
-               answer.topics.front().error_code == static_cast<int16_t>(ErrorCode::NotController);
-      });
-  if (!response) {
-    return std::unexpected(std::move(response.error()));
-  }
-  for (const auto& created : response->topics) {
-    if (static_cast<ErrorCode>(created.error_code) == ErrorCode::TopicAlreadyExists &&
-        options.has("if-not-exists")) {
-      return {};
-    }
-    if (created.error_code != 0) {
-      return std::unexpected(server_error(created.error_code, created.error_message));
-    }
+  if (auto created = create_topic(client, std::move(topic)); !created) {
+    const bool exists = created.error().code == ErrorCode::TopicAlreadyExists;
+    return exists && options.has("if-not-exists") ? ToolResult<>{} : created;
   }
   fmt::print("Created topic {}.\n", name);
   return {};
@@ -277,7 +261,7 @@ ToolResult<> run(AdminClient& client, const Options& options) {
     fmt::print(stderr, "delete-config no longer does anything and will be removed.\n");
   }
   if (options.has("create")) {
-    return create_topic(client, options);
+    return create_from_options(client, options);
   }
   if (options.has("alter")) {
     return alter_topics(client, options);
