@@ -8,7 +8,7 @@
 #include <map>
 #include <set>
 
-#include "labs/console/program.h"
+#include "labs/console/labs_program.h"
 #include "protocol/api/55_describe_quorum.h"
 
 namespace kraftlab::console {
@@ -16,16 +16,16 @@ namespace {
 
 const char* const metadata_topic = "__cluster_metadata";
 
-asio::awaitable<json> describe_quorum(KafkaClient& client) {
+json describe_quorum(KafkaCalls& client) {
   kafka::DescribeQuorumRequest request;
   auto& topic = request.topics.emplace_back();
   topic.topic_name = metadata_topic;
   topic.partitions.emplace_back().partition_index = 0;
-  const BrokerAddress broker = co_await client.any();
-  const auto reply = co_await client.ask<kafka::DescribeQuorumResponse>(broker, request);
+  const HostPort broker = client.any();
+  const auto reply = client.ask<kafka::DescribeQuorumResponse>(broker, request);
   check(reply.message.error_code, "quorum", reply.message.error_message);
   if (reply.message.topics.empty() || reply.message.topics[0].partitions.empty()) {
-    co_return json();
+    return json();
   }
   const auto& quorum = reply.message.topics[0].partitions[0];
   check(quorum.error_code, "quorum", quorum.error_message);
@@ -40,9 +40,8 @@ asio::awaitable<json> describe_quorum(KafkaClient& client) {
          {"log_end_offset", voter.log_end_offset},
          {"lag", voter.log_end_offset < 0 ? json() : json(end - voter.log_end_offset)}});
   }
-  json answer = {
+  return {
       {"leader", quorum.leader_id}, {"epoch", quorum.leader_epoch}, {"voters", std::move(voters)}};
-  co_return answer;
 }
 
 // Nodes as the metadata lists them: those that the controller hears from.
@@ -89,24 +88,24 @@ struct LocalNodes {
   }
 };
 
-asio::awaitable<LocalNodes> local_nodes(const std::filesystem::path& program) {
+LocalNodes local_nodes(const std::filesystem::path& program) {
   const std::vector<std::string> words = {program.string(), "cluster", "status", "--json"};
-  const ProgramEnd end = co_await run_program(words, Errors::Left);
-  const json status = json::parse(end.output, nullptr, false);
-  if (end.status != 0 || !status.is_object()) {
+  const ProgramOutput end = run_labs_program({.arguments = words, .shares_stderr = true});
+  const json status = json::parse(end.text, nullptr, false);
+  if (end.exit_code != 0 || !status.is_object()) {
     throw Refusal(404, "there is no cluster any more", "start one: ./lab cluster 3");
   }
   LocalNodes local{.nodes = status["nodes"]};
   for (const json& cut : status["cuts"]) {
     local.cuts.insert(std::minmax(cut[0].get<int>(), cut[1].get<int>()));
   }
-  co_return local;
+  return local;
 }
 
 // Those that answer first: a paused node would keep the page waiting, and one that is cut off knows
 // only what was true before.
-std::vector<BrokerAddress> in_order_of_use(const LocalNodes& local) {
-  std::vector<BrokerAddress> addresses;
+std::vector<HostPort> in_order_of_use(const LocalNodes& local) {
+  std::vector<HostPort> addresses;
   for (const char* state : {"running", "cut", "paused", "killed"}) {
     for (const json& node : local.nodes) {
       if (local.state_of(node) == state) {
@@ -122,7 +121,7 @@ json with_local_nodes(const json& brokers, const LocalNodes& local) {
   for (const json& node : local.nodes) {
     const auto known = std::find_if(brokers.begin(), brokers.end(),
                                     [&](const json& broker) { return broker["id"] == node["id"]; });
-    const BrokerAddress address = addresses_of(node["address"].get_ref<const std::string&>()).at(0);
+    const HostPort address = addresses_of(node["address"].get_ref<const std::string&>()).at(0);
     json broker = known != brokers.end()
                       ? *known
                       : json{{"id", node["id"]}, {"host", address.host}, {"port", address.port},
@@ -148,13 +147,13 @@ json links_of(const LocalNodes& local) {
 }
 
 // What the brokers say; without an answer, nothing.
-asio::awaitable<json> ask_brokers(KafkaClient& client) {
-  const auto metadata = co_await client.metadata();
+json ask_brokers(KafkaCalls& client) {
+  const auto metadata = client.metadata();
   json answer = {{"cluster_id", metadata.cluster_id.value_or("")},
                  {"brokers", brokers_in(metadata)}};
-  answer["quorum"] = co_await describe_quorum(client);
+  answer["quorum"] = describe_quorum(client);
   answer["controller"] = answer["quorum"].is_null() ? json() : answer["quorum"]["leader"];
-  co_return answer;
+  return answer;
 }
 
 struct Order {
@@ -176,18 +175,18 @@ void add_node(std::vector<std::string>& words, const json& wanted, const char* n
 
 }  // namespace
 
-asio::awaitable<json> describe_cluster(KafkaClient& client, std::filesystem::path program) {
+json describe_cluster(KafkaCalls& client, std::filesystem::path program) {
   json answer;
   if (program.empty()) {
-    answer = co_await ask_brokers(client);
+    answer = ask_brokers(client);
     answer["links"] = json::array();
     answer["commands"] = false;
-    co_return answer;
+    return answer;
   }
-  const LocalNodes local = co_await local_nodes(program);
+  const LocalNodes local = local_nodes(program);
   client.set_bootstrap(in_order_of_use(local));
   try {
-    answer = co_await ask_brokers(client);
+    answer = ask_brokers(client);
   } catch (const Refusal&) {  // no broker answers: the nodes can be shown, and started again
     answer = {{"cluster_id", ""}, {"brokers", json::array()}, {"quorum", nullptr}};
     answer["controller"] = nullptr;
@@ -195,11 +194,10 @@ asio::awaitable<json> describe_cluster(KafkaClient& client, std::filesystem::pat
   answer["brokers"] = with_local_nodes(answer["brokers"], local);
   answer["links"] = links_of(local);
   answer["commands"] = true;
-  co_return answer;
+  return answer;
 }
 
-asio::awaitable<json> order_cluster(std::filesystem::path program, const std::string& order,
-                                    json wanted) {
+json order_cluster(std::filesystem::path program, const std::string& order, json wanted) {
   const auto known = std::ranges::find(orders, order, &Order::name);
   if (known == orders.end()) {
     throw Refusal(404, fmt::format("nothing called '{}' can be done to a node", order));
@@ -210,14 +208,13 @@ asio::awaitable<json> order_cluster(std::filesystem::path program, const std::st
   std::vector<std::string> words = {program.string(), "cluster", std::string(known->word)};
   add_node(words, wanted, "node");
   add_node(words, wanted, "other");
-  const ProgramEnd end = co_await run_program(words, Errors::WithOutput);
+  const ProgramOutput end = run_labs_program({.arguments = words});
   words[0] = "./lab";
   const std::string command = fmt::format("{}", fmt::join(words, " "));
-  if (end.status != 0) {
-    throw Refusal(409, fmt::format("{}: {}", command, end.output));
+  if (end.exit_code != 0) {
+    throw Refusal(409, fmt::format("{}: {}", command, end.text));
   }
-  json answer = {{"command", command}, {"output", end.output}};
-  co_return answer;
+  return {{"command", command}, {"output", end.text}};
 }
 
 }  // namespace kraftlab::console

@@ -3,21 +3,19 @@
 // buttons do to them.
 #pragma once
 
-#include <boost/asio/awaitable.hpp>
 #include <filesystem>
 #include <string>
 
 #include "labs/console/http.h"
-#include "labs/console/kafka_client.h"
+#include "labs/console/kafka_calls.h"
 
 namespace kraftlab::console {
 
 // `program`: kraftlab, which knows the nodes of ./lab cluster; empty: they are not that.
-asio::awaitable<json> describe_cluster(KafkaClient& client, std::filesystem::path program);
+json describe_cluster(KafkaCalls& client, std::filesystem::path program);
 
 // kill, pause, resume, revive, cut or heal, with {"node", "other"}. Returns the command that does the
 // same and what it said.
-asio::awaitable<json> order_cluster(std::filesystem::path program, const std::string& order,
-                                    json wanted);
+json order_cluster(std::filesystem::path program, const std::string& order, json wanted);
 
 }  // namespace kraftlab::console

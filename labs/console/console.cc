@@ -5,8 +5,16 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/asio/post.hpp>
+#include <boost/asio/redirect_error.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <future>
+#include <thread>
 
 #include "broker/evidence/format.h"
+#include "broker/evidence/live.h"
 #include "labs/console/brokers.h"
 #include "labs/console/groups.h"
 #include "labs/console/records.h"
@@ -17,20 +25,19 @@ namespace {
 
 constexpr size_t body_bytes_max = 2 << 20;  // a record to write
 
-asio::awaitable<json> describe_console(ConsoleParts& parts, const Request&) {
-  json answer = {{"version", KRAFTLAB_VERSION},
-                 {"bootstrap", parts.plan.bootstrap},
-                 {"read_only", parts.plan.read_only},
-                 {"live", parts.live.exists()},
-                 {"cluster", parts.plan.is_cluster}};
-  co_return answer;
+json describe_console(ConsoleParts& parts, const Request&) {
+  return {{"version", KRAFTLAB_VERSION},
+          {"bootstrap", parts.plan.bootstrap},
+          {"read_only", parts.plan.read_only},
+          {"live", parts.live.exists()},
+          {"cluster", parts.plan.is_cluster}};
 }
 
 // What is answered with JSON. A "*" stands for any part of the path.
 struct Route {
   std::string_view method;
   std::string_view path;
-  asio::awaitable<json> (*ask)(ConsoleParts& parts, const Request& request);
+  json (*ask)(ConsoleParts& parts, const Request& request);
 };
 
 constexpr std::array routes = {
@@ -110,8 +117,8 @@ Refusal unknown_place(const Request& request) {
 
 ConsoleParts::ConsoleParts(asio::io_context& context, ConsolePlan chosen)
     : plan(std::move(chosen)),
-      client(context, plan.bootstrap),
-      writer(context, plan.bootstrap, "console-page"),
+      client(plan.bootstrap, kafka::evidence::console_client_id),
+      writer(plan.bootstrap, "console-page"),
       page(plan.page),
       live(context, plan.live),
       runs(context, plan.labs, plan.state) {}
@@ -123,33 +130,45 @@ asio::awaitable<Answer> Console::answer(Request request) {
   if (request.path.empty() || request.path[0] != "api") {
     co_return parts_.page.answer(request);
   }
-  co_return co_await answer_api(std::move(request));
+  if (request.method == "GET" && fits("api/live/history", request.path)) {
+    co_return Answer{.body = parts_.live.exists() ? parts_.live.history() : "{\"entries\":[]}"};
+  }
+  // A thread for each request, so that none waits for another's broker. The server's limit of
+  // connections limits them.
+  const auto server = co_await asio::this_coro::executor;
+  asio::steady_timer done(server, asio::steady_timer::time_point::max());
+  std::packaged_task<Answer()> task([&] { return answer_api(std::move(request)); });
+  auto answer = task.get_future();
+  const std::jthread thread([&] {
+    task();
+    asio::post(server, [&done] { done.cancel(); });
+  });
+  boost::system::error_code cancelled;
+  co_await done.async_wait(asio::redirect_error(asio::use_awaitable, cancelled));
+  co_return answer.get();
 }
 
-asio::awaitable<Answer> Console::answer_api(Request request) {
+Answer Console::answer_api(Request request) {
   const auto is = [&](std::string_view method, std::string_view path) {
     return request.method == method && fits(path, request.path);
   };
   if (is_download(request)) {
     const auto partition = static_cast<int32_t>(number_at(request, 4, INT32_MAX));
-    co_return co_await download(parts_.client, request.path[2], partition,
-                                number_at(request, 5, INT64_MAX - 1), request.path[6]);
-  }
-  if (is("GET", "api/live/history")) {
-    co_return Answer{.body = parts_.live.exists() ? parts_.live.history() : "{\"entries\":[]}"};
+    return download(parts_.client, request.path[2], partition, number_at(request, 5, INT64_MAX - 1),
+                    request.path[6]);
   }
   if (is("POST", "api/runs/read")) {
-    co_return co_await parts_.runs.document_of(std::move(request.body), frame_in(request));
+    return parts_.runs.document_of(std::move(request.body), frame_in(request));
   }
   if (is("GET", "api/runs/*")) {
-    co_return co_await parts_.runs.document(request.path[2], frame_in(request));
+    return parts_.runs.document(request.path[2], frame_in(request));
   }
   const auto route =
       std::ranges::find_if(routes, [&](const Route& each) { return is(each.method, each.path); });
   if (route == routes.end()) {
     throw unknown_place(request);
   }
-  co_return answer_of(co_await route->ask(parts_, request));
+  return answer_of(route->ask(parts_, request));
 }
 
 std::unique_ptr<Feed> Console::follow(const Request& request) {

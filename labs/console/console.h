@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "labs/console/kafka_client.h"
+#include "labs/console/kafka_calls.h"
 #include "labs/console/live_feed.h"
 #include "labs/console/page_files.h"
 #include "labs/console/runs.h"
@@ -29,8 +29,8 @@ struct ConsoleParts {
   std::filesystem::path cluster_program() const { return plan.is_cluster ? plan.labs : ""; }
 
   ConsolePlan plan;
-  KafkaClient client;
-  KafkaClient writer;  // what the reader of the page does is recorded as any client's request
+  KafkaCalls client;  // brokers leave its requests out of a live recording
+  KafkaCalls writer;  // what the reader of the page does is recorded as any client's request
   PageFiles page;
   LiveFeed live;
   Runs runs;
@@ -44,8 +44,10 @@ class Console : public Application {
   std::unique_ptr<Feed> follow(const Request& request) override;
   size_t body_max(const Request& request) const override;
 
+  void remove_uploads() const { parts_.runs.remove_uploads(); }
+
  private:
-  asio::awaitable<Answer> answer_api(Request request);
+  Answer answer_api(Request request);  // blocks; it must not use `page` or follow `live`
 
   ConsoleParts parts_;
 };

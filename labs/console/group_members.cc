@@ -118,9 +118,8 @@ Members members_in(const StreamsAnswer::DescribedGroup& group) {
 }
 
 template <class Request, class Response>
-asio::awaitable<void> add_members(KafkaClient& client, BrokerAddress coordinator,
-                                  const std::vector<ListedGroup>& groups, std::string_view type,
-                                  MembersOfGroups& all) {
+void add_members(KafkaCalls& client, HostPort coordinator, const std::vector<ListedGroup>& groups,
+                 std::string_view type, MembersOfGroups& all) {
   std::vector<std::string> ids;
   for (const ListedGroup& group : groups) {
     if (type_of(group) == type) {
@@ -128,10 +127,10 @@ asio::awaitable<void> add_members(KafkaClient& client, BrokerAddress coordinator
     }
   }
   if (ids.empty()) {
-    co_return;
+    return;
   }
   const Request request{std::move(ids)};
-  const auto reply = co_await client.ask<Response>(coordinator, request);
+  const auto reply = client.ask<Response>(coordinator, request);
   for (const auto& group : reply.message.groups) {
     all[group.group_id] = members_in(group);
     all[group.group_id].error = group.error_code;
@@ -140,18 +139,18 @@ asio::awaitable<void> add_members(KafkaClient& client, BrokerAddress coordinator
 
 }  // namespace
 
-asio::awaitable<MembersOfGroups> members_at(KafkaClient& client, BrokerAddress coordinator,
-                                            const std::vector<ListedGroup>& groups) {
+MembersOfGroups members_at(KafkaCalls& client, HostPort coordinator,
+                           const std::vector<ListedGroup>& groups) {
   MembersOfGroups all;
-  co_await add_members<kafka::DescribeGroupsRequest, kafka::DescribeGroupsResponse>(
-      client, coordinator, groups, "classic", all);
-  co_await add_members<kafka::ConsumerGroupDescribeRequest, kafka::ConsumerGroupDescribeResponse>(
+  add_members<kafka::DescribeGroupsRequest, kafka::DescribeGroupsResponse>(client, coordinator,
+                                                                           groups, "classic", all);
+  add_members<kafka::ConsumerGroupDescribeRequest, kafka::ConsumerGroupDescribeResponse>(
       client, coordinator, groups, "consumer", all);
-  co_await add_members<kafka::ShareGroupDescribeRequest, kafka::ShareGroupDescribeResponse>(
+  add_members<kafka::ShareGroupDescribeRequest, kafka::ShareGroupDescribeResponse>(
       client, coordinator, groups, "share", all);
-  co_await add_members<kafka::StreamsGroupDescribeRequest, kafka::StreamsGroupDescribeResponse>(
+  add_members<kafka::StreamsGroupDescribeRequest, kafka::StreamsGroupDescribeResponse>(
       client, coordinator, groups, "streams", all);
-  co_return all;
+  return all;
 }
 
 }  // namespace kraftlab::console

@@ -33,8 +33,8 @@ struct Members {
 
 // By group. A group of an unknown type is left out.
 using MembersOfGroups = std::map<std::string, Members>;
-asio::awaitable<MembersOfGroups> members_at(KafkaClient& client, BrokerAddress coordinator,
-                                            const std::vector<ListedGroup>& groups);
+MembersOfGroups members_at(KafkaCalls& client, HostPort coordinator,
+                           const std::vector<ListedGroup>& groups);
 
 // Old brokers have only classic groups, and do not say so.
 inline std::string type_of(const ListedGroup& group) {

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <map>
 
+#include "broker/tools/client/coordinator_channel.h"
 #include "labs/console/group_members.h"
 #include "labs/console/records.h"
 #include "labs/console/topics.h"
@@ -18,31 +19,30 @@
 namespace kraftlab::console {
 namespace {
 
-// The last versions that name topics, and coordinators, as a person does.
+// The last versions that name topics as a person does.
 constexpr int16_t offset_fetch_by_name = 9;
 constexpr int16_t offset_commit_by_name = 9;
-constexpr int16_t find_one_coordinator = 3;
 
 using Committed = std::map<std::string, Offsets>;  // by group
 
-asio::awaitable<BrokerAddress> coordinator_of(KafkaClient& client, const std::string& group) {
+HostPort coordinator_of(KafkaCalls& client, const std::string& group) {
   const kafka::FindCoordinatorRequest request{.coordinator_key = group};
-  const BrokerAddress broker = co_await client.any();
+  const HostPort broker = client.any();
   const auto reply =
-      co_await client.ask<kafka::FindCoordinatorResponse>(broker, request, find_one_coordinator);
+      client.ask<kafka::FindCoordinatorResponse>(broker, request, kafka::find_one_coordinator);
   check(reply.message.error_code, "group " + group, reply.message.error_message);
-  co_return BrokerAddress{reply.message.host, static_cast<uint16_t>(reply.message.port)};
+  return HostPort{reply.message.host, reply.message.port};
 }
 
-asio::awaitable<std::vector<ListedGroup>> groups_at(KafkaClient& client, BrokerAddress broker) {
+std::vector<ListedGroup> groups_at(KafkaCalls& client, HostPort broker) {
   const kafka::ListGroupsRequest request;
-  auto reply = co_await client.ask<kafka::ListGroupsResponse>(broker, request);
+  auto reply = client.ask<kafka::ListGroupsResponse>(broker, request);
   check(reply.message.error_code, "groups");
-  co_return std::move(reply.message.groups);
+  return std::move(reply.message.groups);
 }
 
-asio::awaitable<Committed> committed_at(KafkaClient& client, BrokerAddress coordinator,
-                                        const std::vector<ListedGroup>& groups) {
+Committed committed_at(KafkaCalls& client, HostPort coordinator,
+                       const std::vector<ListedGroup>& groups) {
   Committed committed;
   kafka::OffsetFetchRequest request;
   for (const ListedGroup& group : groups) {
@@ -51,10 +51,10 @@ asio::awaitable<Committed> committed_at(KafkaClient& client, BrokerAddress coord
     wanted.topics = std::nullopt;  // all
   }
   if (groups.empty()) {
-    co_return committed;
+    return committed;
   }
   const auto reply =
-      co_await client.ask<kafka::OffsetFetchResponse>(coordinator, request, offset_fetch_by_name);
+      client.ask<kafka::OffsetFetchResponse>(coordinator, request, offset_fetch_by_name);
   for (const auto& group : reply.message.groups) {
     for (const auto& topic : group.topics) {
       for (const auto& partition : topic.partitions) {
@@ -65,7 +65,7 @@ asio::awaitable<Committed> committed_at(KafkaClient& client, BrokerAddress coord
       }
     }
   }
-  co_return committed;
+  return committed;
 }
 
 int64_t lag_of(const Offsets& committed, const Offsets& ends) {
@@ -85,12 +85,10 @@ struct ShareProgress {
   int64_t lag = 0;
 };
 
-asio::awaitable<ShareProgress> share_progress_at(KafkaClient& client, BrokerAddress coordinator,
-                                                 const std::string& id) {
+ShareProgress share_progress_at(KafkaCalls& client, HostPort coordinator, const std::string& id) {
   kafka::DescribeShareGroupOffsetsRequest request;
   request.groups.push_back({id, std::nullopt});
-  const auto reply =
-      co_await client.ask<kafka::DescribeShareGroupOffsetsResponse>(coordinator, request);
+  const auto reply = client.ask<kafka::DescribeShareGroupOffsetsResponse>(coordinator, request);
   const auto& group = reply.message.groups.at(0);
   check(group.error_code, "group " + id, group.error_message);
   ShareProgress progress;
@@ -104,7 +102,7 @@ asio::awaitable<ShareProgress> share_progress_at(KafkaClient& client, BrokerAddr
       }
     }
   }
-  co_return progress;
+  return progress;
 }
 
 std::vector<std::string> topics_in(const Offsets& offsets) {
@@ -118,27 +116,27 @@ std::vector<std::string> topics_in(const Offsets& offsets) {
 }
 
 // How old the first record is that the group has not read.
-asio::awaitable<json> lag_ms_of(KafkaClient& client, const kafka::MetadataResponse& metadata,
-                                const std::string& topic, int32_t partition, int64_t offset) {
-  const auto timestamp = co_await timestamp_at(client, metadata, topic, partition, offset);
+json lag_ms_of(KafkaCalls& client, const kafka::MetadataResponse& metadata,
+               const std::string& topic, int32_t partition, int64_t offset) {
+  const auto timestamp = timestamp_at(client, metadata, topic, partition, offset);
   const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
                        std::chrono::system_clock::now().time_since_epoch())
                        .count();
-  co_return timestamp ? json(std::max<int64_t>(0, now - *timestamp)) : json();
+  return timestamp ? json(std::max<int64_t>(0, now - *timestamp)) : json();
 }
 
-asio::awaitable<json> describe_offsets(KafkaClient& client, Offsets committed,
-                                       const Offsets& known_lags, const Members& members) {
+json describe_offsets(KafkaCalls& client, Offsets committed, const Offsets& known_lags,
+                      const Members& members) {
   constexpr int aged_max = 100;  // partitions whose age is looked up: one request each
   for (const auto& [partition, owner] : members.owners) {
     committed.try_emplace(partition, -1);
   }
   json described = json::array();
   if (committed.empty()) {
-    co_return described;
+    return described;
   }
-  const auto metadata = co_await client.metadata(topics_in(committed));
-  const Offsets ends = co_await offsets_of(client, metadata, at_log_end);
+  const auto metadata = client.metadata(topics_in(committed));
+  const Offsets ends = offsets_of(client, metadata, at_log_end);
   int aged = 0;
   for (const auto& [partition, offset] : committed) {
     const auto end = ends.find(partition);
@@ -156,37 +154,35 @@ asio::awaitable<json> describe_offsets(KafkaClient& client, Offsets committed,
       each["lag"] = lag;
       each["lag_ms"] = lag == 0 ? json(0) : json();
       if (lag > 0 && ++aged <= aged_max) {
-        each["lag_ms"] =
-            co_await lag_ms_of(client, metadata, partition.first, partition.second, offset);
+        each["lag_ms"] = lag_ms_of(client, metadata, partition.first, partition.second, offset);
       }
     }
     described.push_back(std::move(each));
   }
-  co_return described;
+  return described;
 }
 
-asio::awaitable<void> set_start_offset(KafkaClient& client, BrokerAddress coordinator,
-                                       const std::string& id, const json& wanted) {
+void set_start_offset(KafkaCalls& client, HostPort coordinator, const std::string& id,
+                      const json& wanted) {
   kafka::AlterShareGroupOffsetsRequest request{.group_id = id};
   auto& topic = request.topics.emplace_back();
   topic.topic_name = wanted["topic"];
   topic.partitions.push_back({wanted["partition"].get<int32_t>(), wanted["offset"].get<int64_t>()});
-  const auto reply =
-      co_await client.ask<kafka::AlterShareGroupOffsetsResponse>(coordinator, request);
+  const auto reply = client.ask<kafka::AlterShareGroupOffsetsResponse>(coordinator, request);
   check(reply.message.error_code, "group " + id, reply.message.error_message);
   check(reply.message.responses.at(0).partitions.at(0).error_code, "offset of group " + id);
 }
 
 }  // namespace
 
-asio::awaitable<json> list_groups(KafkaClient& client) {
-  const auto metadata = co_await client.metadata();
-  const Offsets ends = co_await offsets_of(client, metadata, at_log_end);
+json list_groups(KafkaCalls& client) {
+  const auto metadata = client.metadata();
+  const Offsets ends = offsets_of(client, metadata, at_log_end);
   std::map<std::string, json> described;  // by id
   for (const auto& broker : metadata.brokers) {
-    const BrokerAddress address = address_of(metadata, broker.node_id);
-    const auto groups = co_await groups_at(client, address);
-    const Committed committed = co_await committed_at(client, address, groups);
+    const HostPort address = address_of(metadata, broker.node_id);
+    const auto groups = groups_at(client, address);
+    const Committed committed = committed_at(client, address, groups);
     for (const ListedGroup& group : groups) {
       const auto offsets = committed.find(group.group_id);
       described[group.group_id] = {
@@ -196,11 +192,11 @@ asio::awaitable<json> list_groups(KafkaClient& client) {
           {"members", nullptr},
           {"lag", offsets == committed.end() ? 0 : lag_of(offsets->second, ends)}};
       if (group.group_type == "share") {
-        const ShareProgress progress = co_await share_progress_at(client, address, group.group_id);
+        const ShareProgress progress = share_progress_at(client, address, group.group_id);
         described[group.group_id]["lag"] = progress.lag;
       }
     }
-    const MembersOfGroups all = co_await members_at(client, address, groups);
+    const MembersOfGroups all = members_at(client, address, groups);
     for (const auto& [id, members] : all) {
       described[id]["members"] = members.error == 0 ? json(members.described.size()) : json();
     }
@@ -209,24 +205,24 @@ asio::awaitable<json> list_groups(KafkaClient& client) {
   for (auto& [id, group] : described) {
     answer["groups"].push_back(std::move(group));
   }
-  co_return answer;
+  return answer;
 }
 
-asio::awaitable<json> describe_group(KafkaClient& client, const std::string& id) {
-  const BrokerAddress coordinator = co_await coordinator_of(client, id);
-  auto groups = co_await groups_at(client, coordinator);
+json describe_group(KafkaCalls& client, const std::string& id) {
+  const HostPort coordinator = coordinator_of(client, id);
+  auto groups = groups_at(client, coordinator);
   std::erase_if(groups, [&](const ListedGroup& group) { return group.group_id != id; });
   if (groups.empty()) {
     throw Refusal(404, fmt::format("there is no group {}", id));
   }
-  MembersOfGroups all = co_await members_at(client, coordinator, groups);
+  MembersOfGroups all = members_at(client, coordinator, groups);
   const Members& members = all[id];
   check(members.error, "group " + id);
   ShareProgress progress;
   if (groups[0].group_type == "share") {
-    progress = co_await share_progress_at(client, coordinator, id);
+    progress = share_progress_at(client, coordinator, id);
   } else {
-    Committed committed = co_await committed_at(client, coordinator, groups);
+    Committed committed = committed_at(client, coordinator, groups);
     progress.starts = std::move(committed[id]);
   }
   json answer = {{"id", id},
@@ -236,24 +232,23 @@ asio::awaitable<json> describe_group(KafkaClient& client, const std::string& id)
                  {"protocol", members.protocol},
                  {"leader", nullptr},
                  {"members", members.described}};
-  answer["offsets"] =
-      co_await describe_offsets(client, std::move(progress.starts), progress.lags, members);
-  co_return answer;
+  answer["offsets"] = describe_offsets(client, std::move(progress.starts), progress.lags, members);
+  return answer;
 }
 
-asio::awaitable<json> reset_offset(KafkaClient& client, const std::string& id, json wanted) {
+json reset_offset(KafkaCalls& client, const std::string& id, json wanted) {
   const bool is_whole = wanted.contains("topic") && wanted["topic"].is_string() &&
                         wanted.contains("partition") && wanted["partition"].is_number_integer() &&
                         wanted.contains("offset") && wanted["offset"].is_number_integer();
   if (!is_whole) {
     throw Refusal(400, "to set an offset takes a topic, a partition and an offset");
   }
-  const BrokerAddress coordinator = co_await coordinator_of(client, id);
-  const auto groups = co_await groups_at(client, coordinator);
+  const HostPort coordinator = coordinator_of(client, id);
+  const auto groups = groups_at(client, coordinator);
   const auto listed = std::ranges::find(groups, id, &ListedGroup::group_id);
   if (listed != groups.end() && listed->group_type == "share") {
-    co_await set_start_offset(client, coordinator, id, wanted);
-    co_return json::object();
+    set_start_offset(client, coordinator, id, wanted);
+    return json::object();
   }
   kafka::OffsetCommitRequest request{.group_id = id};
   auto& topic = request.topics.emplace_back();
@@ -262,18 +257,18 @@ asio::awaitable<json> reset_offset(KafkaClient& client, const std::string& id, j
   partition.partition_index = wanted["partition"];
   partition.committed_offset = wanted["offset"];
   const auto reply =
-      co_await client.ask<kafka::OffsetCommitResponse>(coordinator, request, offset_commit_by_name);
+      client.ask<kafka::OffsetCommitResponse>(coordinator, request, offset_commit_by_name);
   check(reply.message.topics.at(0).partitions.at(0).error_code, "offset of group " + id);
-  co_return json::object();
+  return json::object();
 }
 
-asio::awaitable<json> groups_reading(KafkaClient& client, const kafka::MetadataResponse& metadata,
-                                     const std::string& topic) {
+json groups_reading(KafkaCalls& client, const kafka::MetadataResponse& metadata,
+                    const std::string& topic) {
   json readers = json::array();
   for (const auto& broker : metadata.brokers) {
-    const BrokerAddress address = address_of(metadata, broker.node_id);
-    const auto groups = co_await groups_at(client, address);
-    const Committed committed = co_await committed_at(client, address, groups);
+    const HostPort address = address_of(metadata, broker.node_id);
+    const auto groups = groups_at(client, address);
+    const Committed committed = committed_at(client, address, groups);
     for (const auto& [id, offsets] : committed) {
       json of_topic = json::object();
       for (const auto& [partition, offset] : offsets) {
@@ -286,7 +281,7 @@ asio::awaitable<json> groups_reading(KafkaClient& client, const kafka::MetadataR
       }
     }
   }
-  co_return readers;
+  return readers;
 }
 
 }  // namespace kraftlab::console

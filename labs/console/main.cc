@@ -1,6 +1,7 @@
 // kraftlab-console: serves the page on which a browser shows a cluster. ./lab console starts it.
 #include <fmt/format.h>
 #include <ifaddrs.h>
+#include <malloc.h>
 #include <netdb.h>
 
 #include <CLI/CLI.hpp>
@@ -10,6 +11,7 @@
 #include <boost/asio/ip/host_name.hpp>
 #include <boost/asio/signal_set.hpp>
 #include <cstdio>
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <optional>
@@ -102,6 +104,7 @@ void keep_address(const std::filesystem::path& state, const std::string& address
 }
 
 void run(const Options& options) {
+  mallopt(M_ARENA_MAX, 1);  // so that malloc_trim() gives back what the requests' threads used
   boost::asio::io_context context(1);
   const bool is_local = is_loopback(options.address);
   const bool is_everywhere = boost::asio::ip::make_address(options.address).is_unspecified();
@@ -125,6 +128,9 @@ void run(const Options& options) {
   boost::asio::signal_set signals(context, SIGINT, SIGTERM);
   signals.async_wait([&](const boost::system::error_code&, int) { context.stop(); });
   context.run();
+  // A request may still wait for a broker or a program. Its thread and its child end with this.
+  console.remove_uploads();
+  std::_Exit(0);
 }
 
 void describe(CLI::App& app, Options& options) {

@@ -85,7 +85,7 @@ class FetchedRecords {
 
 }  // namespace
 
-asio::awaitable<Reply<kafka::FetchResponse>> PartitionReader::fetch(int64_t from) {
+Reply<kafka::FetchResponse> PartitionReader::fetch(int64_t from) {
   kafka::FetchRequest request{.max_bytes = fetch_bytes_max};
   request.isolation_level = from < bounds_.stable ? 1 : 0;
   auto& topic = request.topics.emplace_back();
@@ -94,24 +94,24 @@ asio::awaitable<Reply<kafka::FetchResponse>> PartitionReader::fetch(int64_t from
   partition.partition = partition_;
   partition.fetch_offset = from;
   partition.partition_max_bytes = fetch_bytes_max;
-  auto reply = co_await client_.ask<kafka::FetchResponse>(leader_, request, fetch_by_name);
+  auto reply = client_.ask<kafka::FetchResponse>(leader_, request, fetch_by_name);
   check(reply.message.error_code, "fetch");
   if (reply.message.responses.empty() || reply.message.responses[0].partitions.empty()) {
     throw Refusal(502, "the broker answered a fetch without the partition");
   }
   check(reply.message.responses[0].partitions[0].error_code,
         fmt::format("{}-{} at offset {}", topic_, partition_, from));
-  co_return reply;
+  return reply;
 }
 
-asio::awaitable<void> PartitionReader::read(int64_t from, int64_t to, const Visit& visit) {
+void PartitionReader::read(int64_t from, int64_t to, const Visit& visit) {
   bool wants_more = true;
   while (wants_more && from < to) {
-    const auto reply = co_await fetch(from);
+    const auto reply = fetch(from);
     FetchedRecords records(reply.message.responses[0].partitions[0]);
     const int64_t next = records.visit(from, to, visit, wants_more);
     if (next <= from) {  // nothing is there now
-      co_return;
+      return;
     }
     from = next;
   }

@@ -3,11 +3,10 @@
 // stable offset; behind it the reader asks once more without.
 #pragma once
 
-#include <boost/asio/awaitable.hpp>
 #include <functional>
 #include <string>
 
-#include "labs/console/kafka_client.h"
+#include "labs/console/kafka_calls.h"
 #include "protocol/api/01_fetch.h"
 #include "protocol/record_batch.h"
 
@@ -30,7 +29,7 @@ class PartitionReader {
  public:
   using Visit = std::function<bool(const FoundRecord&)>;  // false: enough
 
-  PartitionReader(KafkaClient& client, BrokerAddress leader, std::string topic, int32_t partition,
+  PartitionReader(KafkaCalls& client, HostPort leader, std::string topic, int32_t partition,
                   PartitionBounds bounds)
       : client_(client),
         leader_(std::move(leader)),
@@ -39,16 +38,16 @@ class PartitionReader {
         bounds_(bounds) {}
 
   // Visits the records from `from` to before `to`, in order. Control records are left out.
-  asio::awaitable<void> read(int64_t from, int64_t to, const Visit& visit);
+  void read(int64_t from, int64_t to, const Visit& visit);
 
   int32_t partition() const { return partition_; }
   const PartitionBounds& bounds() const { return bounds_; }
 
  private:
-  asio::awaitable<Reply<kafka::FetchResponse>> fetch(int64_t from);
+  Reply<kafka::FetchResponse> fetch(int64_t from);
 
-  KafkaClient& client_;
-  BrokerAddress leader_;
+  KafkaCalls& client_;
+  HostPort leader_;
   std::string topic_;
   int32_t partition_;
   PartitionBounds bounds_;

@@ -1,6 +1,7 @@
 // Writes one record, for the form on a topic's page.
 #include <fmt/format.h>
 
+#include <atomic>
 #include <chrono>
 
 #include "labs/console/preview.h"
@@ -49,29 +50,28 @@ int32_t partition_in(const json& wanted, size_t partitions) {
   if (const auto key = bytes_in(wanted.value("key", json()), "key")) {
     return partition_of(*key, count);
   }
-  static int32_t turn = 0;  // without a key each partition has its turn
+  static std::atomic<int32_t> turn = 0;  // without a key each partition has its turn
   return ++turn % count;
 }
 
 }  // namespace
 
-asio::awaitable<json> produce(KafkaClient& client, const std::string& topic, json wanted) {
+json produce(KafkaCalls& client, const std::string& topic, json wanted) {
   kafka::ProduceRequest request{.acks = -1, .timeout_ms = produce_timeout_ms};
   kafka::Bytes batch = batch_in(wanted);
-  const auto metadata = co_await client.metadata(std::vector<std::string>(1, topic));
+  const auto metadata = client.metadata(std::vector<std::string>(1, topic));
   check(metadata.topics.at(0).error_code, "topic " + topic);
   const int32_t partition = partition_in(wanted, metadata.topics[0].partitions.size());
-  const BrokerAddress leader = leader_of(metadata, topic, partition);
+  const HostPort leader = leader_of(metadata, topic, partition);
   auto& of_topic = request.topic_data.emplace_back();
   of_topic.name = topic;
   auto& data = of_topic.partition_data.emplace_back();
   data.index = partition;
   data.records = kafka::Records::of(std::move(batch));
-  const auto reply = co_await client.ask<kafka::ProduceResponse>(leader, request, produce_by_name);
+  const auto reply = client.ask<kafka::ProduceResponse>(leader, request, produce_by_name);
   const auto& written = reply.message.responses.at(0).partition_responses.at(0);
   check(written.error_code, fmt::format("{}-{}", topic, partition), written.error_message);
-  json answer = {{"partition", partition}, {"offset", written.base_offset}};
-  co_return answer;
+  return {{"partition", partition}, {"offset", written.base_offset}};
 }
 
 }  // namespace kraftlab::console

@@ -72,8 +72,7 @@ int64_t number_of(const json& record, const char* name) {
 
 // The newest records before `to`. Compaction and filters leave gaps, so it goes back until there are
 // enough.
-asio::awaitable<Stretch> read_back(PartitionReader& reader, int64_t low, int64_t to,
-                                   RecordQuery& query) {
+Stretch read_back(PartitionReader& reader, int64_t low, int64_t to, RecordQuery& query) {
   Stretch stretch{.partition = reader.partition(), .from = to, .to = to};
   int64_t window = query.limit;
   const auto wanted = static_cast<size_t>(query.limit);
@@ -92,17 +91,17 @@ asio::awaitable<Stretch> read_back(PartitionReader& reader, int64_t low, int64_t
       }
       return true;
     };
-    co_await reader.read(from, stretch.from, take);
+    reader.read(from, stretch.from, take);
     stretch.from = cut ? number_of(found.front(), "offset") : from;
     std::ranges::move(found.rbegin(), found.rend(), std::front_inserter(stretch.records));
     window = std::min(window * 4, window_max);
   }
   stretch.more = stretch.from > low;
-  co_return stretch;
+  return stretch;
 }
 
 // The oldest records from `from` on.
-asio::awaitable<Stretch> read_on(PartitionReader& reader, int64_t from, RecordQuery& query) {
+Stretch read_on(PartitionReader& reader, int64_t from, RecordQuery& query) {
   const int64_t end = reader.bounds().end;
   Stretch stretch{.partition = reader.partition(), .from = from, .to = std::max(from, end)};
   const PartitionReader::Visit take = [&](const FoundRecord& record) {
@@ -116,9 +115,9 @@ asio::awaitable<Stretch> read_on(PartitionReader& reader, int64_t from, RecordQu
     }
     return true;
   };
-  co_await reader.read(from, end, take);
+  reader.read(from, end, take);
   stretch.more = stretch.to < end;
-  co_return stretch;
+  return stretch;
 }
 
 // Takes records of all stretches by their time until there are enough. What is left over belongs to
@@ -210,9 +209,8 @@ PartitionBounds bounds_in(const Offsets& starts, const Offsets& stable, const Of
 }
 
 // The readers of the partitions that the request names; all without one.
-asio::awaitable<std::vector<PartitionReader>> readers_of(KafkaClient& client,
-                                                         kafka::MetadataResponse& metadata,
-                                                         int64_t wanted) {
+std::vector<PartitionReader> readers_of(KafkaCalls& client, kafka::MetadataResponse& metadata,
+                                        int64_t wanted) {
   auto& topic = metadata.topics.at(0);
   const std::string name = topic.name.value_or("");
   check(topic.error_code, "topic " + name);
@@ -221,15 +219,15 @@ asio::awaitable<std::vector<PartitionReader>> readers_of(KafkaClient& client,
     std::erase_if(topic.partitions,
                   [&](const auto& each) { return each.partition_index != wanted; });
   }
-  const Offsets starts = co_await offsets_of(client, metadata, at_log_start);
-  const Offsets stable = co_await offsets_of(client, metadata, at_last_stable);
-  const Offsets ends = co_await offsets_of(client, metadata, at_log_end);
+  const Offsets starts = offsets_of(client, metadata, at_log_start);
+  const Offsets stable = offsets_of(client, metadata, at_last_stable);
+  const Offsets ends = offsets_of(client, metadata, at_log_end);
   std::vector<PartitionReader> readers;
   for (const auto& [partition, end] : ends) {
     readers.emplace_back(client, leader_of(metadata, name, partition.second), name,
                          partition.second, bounds_in(starts, stable, ends, partition));
   }
-  co_return readers;
+  return readers;
 }
 
 RecordQuery query_in(const Request& request) {
@@ -244,19 +242,18 @@ RecordQuery query_in(const Request& request) {
 
 }  // namespace
 
-asio::awaitable<json> read_records(KafkaClient& client, const std::string& topic,
-                                   const Request& request) {
+json read_records(KafkaCalls& client, const std::string& topic, const Request& request) {
   RecordQuery query = query_in(request);
   const int64_t partition = number_in(request, "partition", -1, 0, INT32_MAX);
   const int64_t at_ms = number_in(request, "at_ms", -1, 0, INT64_MAX);
   const bool backwards =
       request.query.contains("to") || (at_ms < 0 && !request.query.contains("from"));
-  auto metadata = co_await client.metadata(std::vector<std::string>(1, topic));
-  auto readers = co_await readers_of(client, metadata, partition);
+  auto metadata = client.metadata(std::vector<std::string>(1, topic));
+  auto readers = readers_of(client, metadata, partition);
   Offsets begins;
   if (at_ms >= 0) {
     const OffsetQuery at_time{.timestamp = at_ms};
-    begins = co_await offsets_of(client, metadata, at_time);
+    begins = offsets_of(client, metadata, at_time);
   }
   std::vector<Stretch> stretches;
   int64_t scanned = 0;
@@ -268,22 +265,22 @@ asio::awaitable<json> read_records(KafkaClient& client, const std::string& topic
     if (backwards) {
       const int64_t to = std::min(end, offset_in(request, "to", reader.partition()).value_or(end));
       const int64_t low = std::min(to, std::max(bounds.start, from.value_or(0)));
-      stretches.push_back(co_await read_back(reader, low, to, query));
+      stretches.push_back(read_back(reader, low, to, query));
     } else {
       const auto begin = begins.find({topic, reader.partition()});
       const int64_t first = begin != begins.end() ? begin->second : from.value_or(end);
       const int64_t low = first < 0 ? end : std::clamp(first, bounds.start, end);
-      stretches.push_back(co_await read_on(reader, low, query));
+      stretches.push_back(read_on(reader, low, query));
     }
     scanned += query.scanned;
   }
   query.scanned = scanned;
-  co_return PageMerge(std::move(stretches), backwards).merge(query);
+  return PageMerge(std::move(stretches), backwards).merge(query);
 }
 
-asio::awaitable<Answer> download(KafkaClient& client, const std::string& topic, int32_t partition,
-                                 int64_t offset, const std::string& part) {
-  const auto metadata = co_await client.metadata(std::vector<std::string>(1, topic));
+Answer download(KafkaCalls& client, const std::string& topic, int32_t partition, int64_t offset,
+                const std::string& part) {
+  const auto metadata = client.metadata(std::vector<std::string>(1, topic));
   PartitionReader reader(client, leader_of(metadata, topic, partition), topic, partition, {});
   Answer answer{.status = 404, .type = "application/octet-stream"};
   const PartitionReader::Visit take = [&](const FoundRecord& found) {
@@ -292,20 +289,18 @@ asio::awaitable<Answer> download(KafkaClient& client, const std::string& topic, 
     answer.body = bytes ? std::string(kafka::text_of(*bytes)) : "";
     return false;
   };
-  co_await reader.read(offset, offset + 1, take);
+  reader.read(offset, offset + 1, take);
   if (answer.status != 200) {
     throw Refusal(404, fmt::format("{}-{} has no record at offset {}", topic, partition, offset));
   }
   answer.headers.emplace_back(
       "Content-Disposition",
       fmt::format("attachment; filename=\"partition-{}-offset-{}.{}\"", partition, offset, part));
-  co_return answer;
+  return answer;
 }
 
-asio::awaitable<std::optional<int64_t>> timestamp_at(KafkaClient& client,
-                                                     const kafka::MetadataResponse& metadata,
-                                                     const std::string& topic, int32_t partition,
-                                                     int64_t offset) {
+std::optional<int64_t> timestamp_at(KafkaCalls& client, const kafka::MetadataResponse& metadata,
+                                    const std::string& topic, int32_t partition, int64_t offset) {
   PartitionReader reader(client, leader_of(metadata, topic, partition), topic, partition, {});
   std::optional<int64_t> timestamp;
   const PartitionReader::Visit take = [&](const FoundRecord& found) {
@@ -313,10 +308,10 @@ asio::awaitable<std::optional<int64_t>> timestamp_at(KafkaClient& client,
     return false;
   };
   try {
-    co_await reader.read(offset, INT64_MAX, take);
+    reader.read(offset, INT64_MAX, take);
   } catch (const Refusal&) {  // retention has deleted what the group would read next
   }
-  co_return timestamp;
+  return timestamp;
 }
 
 }  // namespace kraftlab::console

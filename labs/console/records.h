@@ -9,30 +9,26 @@
 // For several partitions at once: to=0:60,1:33.
 #pragma once
 
-#include <boost/asio/awaitable.hpp>
 #include <cstdint>
 #include <optional>
 #include <string>
 
 #include "labs/console/http.h"
-#include "labs/console/kafka_client.h"
+#include "labs/console/kafka_calls.h"
 
 namespace kraftlab::console {
 
-asio::awaitable<json> read_records(KafkaClient& client, const std::string& topic,
-                                   const Request& request);
+json read_records(KafkaCalls& client, const std::string& topic, const Request& request);
 
 // All bytes of a record's key or value, for a download.
-asio::awaitable<Answer> download(KafkaClient& client, const std::string& topic, int32_t partition,
-                                 int64_t offset, const std::string& part);
+Answer download(KafkaCalls& client, const std::string& topic, int32_t partition, int64_t offset,
+                const std::string& part);
 
 // {"partition", "key", "value", "headers"}: partition null is chosen as Java producers do.
-asio::awaitable<json> produce(KafkaClient& client, const std::string& topic, json wanted);
+json produce(KafkaCalls& client, const std::string& topic, json wanted);
 
 // When the first record from that offset on was written; none if there is none.
-asio::awaitable<std::optional<int64_t>> timestamp_at(KafkaClient& client,
-                                                     const kafka::MetadataResponse& metadata,
-                                                     const std::string& topic, int32_t partition,
-                                                     int64_t offset);
+std::optional<int64_t> timestamp_at(KafkaCalls& client, const kafka::MetadataResponse& metadata,
+                                    const std::string& topic, int32_t partition, int64_t offset);
 
 }  // namespace kraftlab::console

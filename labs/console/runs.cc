@@ -10,7 +10,7 @@
 #include <iterator>
 #include <vector>
 
-#include "labs/console/program.h"
+#include "labs/console/labs_program.h"
 
 namespace kraftlab::console {
 namespace {
@@ -118,30 +118,33 @@ void Runs::require_program() const {
 
 // The grader writes verdict.json last. A run that was cut short has none, nor has one of an early
 // version. An object without fields if there is no verdict.
-asio::awaitable<json> Runs::verdict_of(fs::path run) {
+json Runs::verdict_of(fs::path run) {
   std::ifstream in(run / "verdict.json");
   if (json kept = json::parse(in, nullptr, false); kept.is_object()) {
-    co_return kept;
+    return kept;
   }
   std::error_code error;  // without evidence, the replay gives no verdict
   const auto written = fs::last_write_time(run / "evidence", error);
   const std::string id = run.filename().string();
+  std::unique_lock lock(replayed_mutex_);
   if (!replayed_.contains(id) || replayed_[id].written != written) {
+    lock.unlock();
     const std::vector<std::string> words = {program_.string(), "replay", "--json", "--",
                                             (run / "evidence").string()};
-    const ProgramEnd end = co_await run_program(words, Errors::Left);
-    const json verdict = json::parse(end.output, nullptr, false);
+    const ProgramOutput end = run_labs_program({.arguments = words, .shares_stderr = true});
+    const json verdict = json::parse(end.text, nullptr, false);
+    lock.lock();
     replayed_[id] = {written, verdict.is_object() ? verdict : json::object()};
   }
-  co_return replayed_[id].verdict;
+  return replayed_[id].verdict;
 }
 
-asio::awaitable<json> Runs::list() {
+json Runs::list() {
   require_program();
   const std::vector<std::string> words = {program_.string(), "list", "--json"};
-  const ProgramEnd end = co_await run_program(words, Errors::Left);
-  const json listed = json::parse(end.output, nullptr, false);
-  if (end.status != 0 || !listed.is_object()) {
+  const ProgramOutput end = run_labs_program({.arguments = words, .shares_stderr = true});
+  const json listed = json::parse(end.text, nullptr, false);
+  if (end.exit_code != 0 || !listed.is_object()) {
     throw Refusal(500, "the labs cannot be listed", "see: ./lab list");
   }
   json answer = {{"labs", json::array()}, {"runs", json::array()}};
@@ -150,44 +153,56 @@ asio::awaitable<json> Runs::list() {
   }
   auto ids = ids_in(state_ / "runs");
   ids.resize(std::min(ids.size(), listed_max));
+  std::unique_lock lock(replayed_mutex_);
   std::erase_if(replayed_,
                 [&](const auto& run) { return std::ranges::find(ids, run.first) == ids.end(); });
+  lock.unlock();
   for (const std::string& id : ids) {
     const fs::path run = state_ / "runs" / id;
-    const json verdict = co_await verdict_of(run);
+    const json verdict = verdict_of(run);
     answer["runs"].push_back(describe_run(run, verdict));
   }
-  co_return answer;
+  return answer;
 }
 
-asio::awaitable<Answer> Runs::print(const std::string& run, int64_t frame) const {
+Answer Runs::print(const std::string& run, int64_t frame) const {
   const std::vector<std::string> words = {
       program_.string(),     "evidence", "--document", "--packed", "--frame",
       std::to_string(frame), "--",       run};
-  ProgramEnd end = co_await run_program(words, Errors::Left);
-  if (end.status != 0) {
-    const json said = json::parse(end.output, nullptr, false);
+  ProgramOutput end = run_labs_program({.arguments = words, .shares_stderr = true});
+  if (end.exit_code != 0) {
+    const json said = json::parse(end.text, nullptr, false);
     throw Refusal(404, said.is_object() ? said.value("error", "") : "the run cannot be read",
                   "the runs are at /runs");
   }
-  co_return Answer{.body = std::move(end.output)};
+  return Answer{.body = std::move(end.text)};
 }
 
-asio::awaitable<Answer> Runs::document(const std::string& id, int64_t frame) const {
+Answer Runs::document(const std::string& id, int64_t frame) const {
   require_program();
   if (id.contains('/')) {
     throw Refusal(404, fmt::format("'{}' is not the id of a run", id), "the runs are at /runs");
   }
-  co_return co_await print(id, frame);
+  return print(id, frame);
 }
 
-asio::awaitable<Answer> Runs::document_of(std::string evidence, int64_t frame) const {
+Answer Runs::document_of(std::string evidence, int64_t frame) {
   require_program();
-  static int number = 0;
-  const fs::path path = state_ / "console" / fmt::format("read-{}", ++number);
+  const fs::path path = upload_path(++uploads_);
   const KeptFile file(path, evidence);
   evidence = std::string();  // it may be long
-  co_return co_await print(path.string(), frame);
+  return print(path.string(), frame);
+}
+
+fs::path Runs::upload_path(int number) const {
+  return state_ / "console" / fmt::format("read-{}", number);
+}
+
+void Runs::remove_uploads() const {
+  for (int number = 1; number <= uploads_; ++number) {
+    std::error_code error;  // most are gone already
+    fs::remove(upload_path(number), error);
+  }
 }
 
 std::unique_ptr<Feed> Runs::follow_latest() const {

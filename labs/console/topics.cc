@@ -23,8 +23,7 @@ constexpr int8_t set_for_topic = 1;  // DYNAMIC_TOPIC_CONFIG
 using PartitionSizes = std::map<std::pair<std::string, int32_t>, int64_t>;
 
 // The bytes of each partition in the log of its leader.
-asio::awaitable<PartitionSizes> sizes_of(KafkaClient& client,
-                                         const kafka::MetadataResponse& metadata) {
+PartitionSizes sizes_of(KafkaCalls& client, const kafka::MetadataResponse& metadata) {
   std::map<std::pair<std::string_view, int32_t>, int32_t> leaders;
   for (const auto& topic : metadata.topics) {
     for (const auto& partition : topic.partitions) {
@@ -34,8 +33,8 @@ asio::awaitable<PartitionSizes> sizes_of(KafkaClient& client,
   PartitionSizes sizes;
   const kafka::DescribeLogDirsRequest request{.topics = std::nullopt};
   for (const auto& broker : metadata.brokers) {
-    const auto reply = co_await client.ask<kafka::DescribeLogDirsResponse>(
-        address_of(metadata, broker.node_id), request);
+    const auto reply =
+        client.ask<kafka::DescribeLogDirsResponse>(address_of(metadata, broker.node_id), request);
     for (const auto& folder : reply.message.results) {
       for (const auto& topic : folder.topics) {
         for (const auto& partition : topic.partitions) {
@@ -48,7 +47,7 @@ asio::awaitable<PartitionSizes> sizes_of(KafkaClient& client,
       }
     }
   }
-  co_return sizes;
+  return sizes;
 }
 
 template <class Values>
@@ -69,14 +68,14 @@ json named(const kafka::MetadataResponse::MetadataResponseTopic& topic) {
 }
 
 // What was set for the topic itself.
-asio::awaitable<json> configuration_of(KafkaClient& client, const std::string& topic) {
+json configuration_of(KafkaCalls& client, const std::string& topic) {
   kafka::DescribeConfigsRequest request;
   auto& wanted = request.resources.emplace_back();
   wanted.resource_type = topic_resource;
   wanted.resource_name = topic;
   wanted.configuration_keys = std::nullopt;
-  const BrokerAddress broker = co_await client.any();
-  const auto reply = co_await client.ask<kafka::DescribeConfigsResponse>(broker, request);
+  const HostPort broker = client.any();
+  const auto reply = client.ask<kafka::DescribeConfigsResponse>(broker, request);
   json config = json::object();
   for (const auto& resource : reply.message.results) {
     check(resource.error_code, "configuration of " + topic, resource.error_message);
@@ -86,7 +85,7 @@ asio::awaitable<json> configuration_of(KafkaClient& client, const std::string& t
       }
     }
   }
-  co_return config;
+  return config;
 }
 
 json producers_in(const kafka::DescribeProducersResponse& response) {
@@ -106,7 +105,7 @@ json producers_in(const kafka::DescribeProducersResponse& response) {
 }
 
 // Each leader knows who writes to its partitions.
-asio::awaitable<json> producers_of(KafkaClient& client, const kafka::MetadataResponse& metadata) {
+json producers_of(KafkaCalls& client, const kafka::MetadataResponse& metadata) {
   std::map<int32_t, kafka::DescribeProducersRequest> requests;
   const auto& topic = metadata.topics.at(0);
   for (const auto& partition : topic.partitions) {
@@ -119,13 +118,13 @@ asio::awaitable<json> producers_of(KafkaClient& client, const kafka::MetadataRes
   }
   json producers = json::array();
   for (const auto& [leader, request] : requests) {
-    const BrokerAddress broker = address_of(metadata, leader);
-    const auto reply = co_await client.ask<kafka::DescribeProducersResponse>(broker, request);
+    const HostPort broker = address_of(metadata, leader);
+    const auto reply = client.ask<kafka::DescribeProducersResponse>(broker, request);
     for (json& each : producers_in(reply.message)) {
       producers.push_back(std::move(each));
     }
   }
-  co_return producers;
+  return producers;
 }
 
 std::string name_in(const json& wanted) {
@@ -146,8 +145,7 @@ Number count_in(const json& wanted, const char* name) {
 
 }  // namespace
 
-asio::awaitable<Offsets> offsets_of(KafkaClient& client, const kafka::MetadataResponse& metadata,
-                                    OffsetQuery query) {
+Offsets offsets_of(KafkaCalls& client, const kafka::MetadataResponse& metadata, OffsetQuery query) {
   std::map<int32_t, kafka::ListOffsetsRequest> requests;
   for (const auto& topic : metadata.topics) {
     for (const auto& partition : topic.partitions) {
@@ -167,7 +165,7 @@ asio::awaitable<Offsets> offsets_of(KafkaClient& client, const kafka::MetadataRe
     request.replica_id = -1;
     request.isolation_level = query.committed_only ? 1 : 0;
     const auto reply =
-        co_await client.ask<kafka::ListOffsetsResponse>(address_of(metadata, leader), request);
+        client.ask<kafka::ListOffsetsResponse>(address_of(metadata, leader), request);
     for (const auto& topic : reply.message.topics) {
       for (const auto& partition : topic.partitions) {
         if (partition.error_code == 0) {
@@ -176,25 +174,24 @@ asio::awaitable<Offsets> offsets_of(KafkaClient& client, const kafka::MetadataRe
       }
     }
   }
-  co_return offsets;
+  return offsets;
 }
 
 // One question to the broker.
-asio::awaitable<json> name_topics(KafkaClient& client) {
-  const auto metadata = co_await client.metadata();
+json name_topics(KafkaCalls& client) {
+  const auto metadata = client.metadata();
   json topics = json::array();
   for (const auto& topic : metadata.topics) {
     topics.push_back(named(topic));
   }
-  json answer = {{"topics", std::move(topics)}};
-  co_return answer;
+  return {{"topics", std::move(topics)}};
 }
 
-asio::awaitable<json> list_topics(KafkaClient& client) {
-  const auto metadata = co_await client.metadata();
-  const Offsets ends = co_await offsets_of(client, metadata, at_log_end);
-  const Offsets starts = co_await offsets_of(client, metadata, at_log_start);
-  const PartitionSizes sizes = co_await sizes_of(client, metadata);
+json list_topics(KafkaCalls& client) {
+  const auto metadata = client.metadata();
+  const Offsets ends = offsets_of(client, metadata, at_log_end);
+  const Offsets starts = offsets_of(client, metadata, at_log_start);
+  const PartitionSizes sizes = sizes_of(client, metadata);
   json topics = json::array();
   for (const auto& topic : metadata.topics) {
     int64_t records = 0;
@@ -208,17 +205,16 @@ asio::awaitable<json> list_topics(KafkaClient& client) {
     listed["records"] = records;
     listed["size_bytes"] = bytes;
   }
-  json answer = {{"topics", std::move(topics)}};
-  co_return answer;
+  return {{"topics", std::move(topics)}};
 }
 
-asio::awaitable<json> describe_topic(KafkaClient& client, const std::string& name) {
-  const auto metadata = co_await client.metadata(std::vector<std::string>(1, name));
+json describe_topic(KafkaCalls& client, const std::string& name) {
+  const auto metadata = client.metadata(std::vector<std::string>(1, name));
   const auto& topic = metadata.topics.at(0);
   check(topic.error_code, "topic " + name);
-  const Offsets starts = co_await offsets_of(client, metadata, at_log_start);
-  const Offsets ends = co_await offsets_of(client, metadata, at_log_end);
-  const Offsets stable = co_await offsets_of(client, metadata, at_last_stable);
+  const Offsets starts = offsets_of(client, metadata, at_log_start);
+  const Offsets ends = offsets_of(client, metadata, at_log_end);
+  const Offsets stable = offsets_of(client, metadata, at_last_stable);
   std::map<int32_t, json> partitions;  // in their order
   for (const auto& partition : topic.partitions) {
     const int32_t index = partition.partition_index;
@@ -238,13 +234,13 @@ asio::awaitable<json> describe_topic(KafkaClient& client, const std::string& nam
   for (auto& [index, partition] : partitions) {
     answer["partitions"].push_back(std::move(partition));
   }
-  answer["config"] = co_await configuration_of(client, name);
-  answer["groups"] = co_await groups_reading(client, metadata, name);
-  answer["producers"] = co_await producers_of(client, metadata);
-  co_return answer;
+  answer["config"] = configuration_of(client, name);
+  answer["groups"] = groups_reading(client, metadata, name);
+  answer["producers"] = producers_of(client, metadata);
+  return answer;
 }
 
-asio::awaitable<json> create_topic(KafkaClient& client, json wanted) {
+json create_topic(KafkaCalls& client, json wanted) {
   kafka::CreateTopicsRequest request{.timeout_ms = admin_timeout_ms};
   auto& topic = request.topics.emplace_back();
   topic.name = name_in(wanted);
@@ -255,22 +251,22 @@ asio::awaitable<json> create_topic(KafkaClient& client, json wanted) {
     topic.configs.push_back(
         {.name = name, .value = value.is_string() ? value.get<std::string>() : dumped(value)});
   }
-  const BrokerAddress broker = co_await client.any();
-  const auto reply = co_await client.ask<kafka::CreateTopicsResponse>(broker, request);
+  const HostPort broker = client.any();
+  const auto reply = client.ask<kafka::CreateTopicsResponse>(broker, request);
   const auto& created = reply.message.topics.at(0);
   check(created.error_code, "topic " + topic.name, created.error_message);
-  co_return json::object();
+  return json::object();
 }
 
-asio::awaitable<json> delete_topic(KafkaClient& client, const std::string& name) {
+json delete_topic(KafkaCalls& client, const std::string& name) {
   kafka::DeleteTopicsRequest request;
   request.topics.emplace_back().name = name;
   request.timeout_ms = admin_timeout_ms;
-  const BrokerAddress broker = co_await client.any();
-  const auto reply = co_await client.ask<kafka::DeleteTopicsResponse>(broker, request);
+  const HostPort broker = client.any();
+  const auto reply = client.ask<kafka::DeleteTopicsResponse>(broker, request);
   const auto& deleted = reply.message.responses.at(0);
   check(deleted.error_code, "topic " + name, deleted.error_message);
-  co_return json::object();
+  return json::object();
 }
 
 }  // namespace kraftlab::console

@@ -1,14 +1,13 @@
 // Topics as a browser sees them: JSON out of what brokers answer (notes/manual/console.md).
 #pragma once
 
-#include <boost/asio/awaitable.hpp>
 #include <cstdint>
 #include <map>
 #include <string>
 #include <utility>
 
 #include "labs/console/http.h"
-#include "labs/console/kafka_client.h"
+#include "labs/console/kafka_calls.h"
 
 namespace kraftlab::console {
 
@@ -28,13 +27,12 @@ inline constexpr OffsetQuery at_last_stable{.timestamp = log_end, .committed_onl
 using Offsets = std::map<std::pair<std::string, int32_t>, int64_t>;
 
 // For each partition in the metadata: one request to each leader.
-asio::awaitable<Offsets> offsets_of(KafkaClient& client, const kafka::MetadataResponse& metadata,
-                                    OffsetQuery query);
+Offsets offsets_of(KafkaCalls& client, const kafka::MetadataResponse& metadata, OffsetQuery query);
 
-asio::awaitable<json> name_topics(KafkaClient& client);  // without records and bytes
-asio::awaitable<json> list_topics(KafkaClient& client);
-asio::awaitable<json> describe_topic(KafkaClient& client, const std::string& name);
-asio::awaitable<json> create_topic(KafkaClient& client, json wanted);
-asio::awaitable<json> delete_topic(KafkaClient& client, const std::string& name);
+json name_topics(KafkaCalls& client);  // without records and bytes
+json list_topics(KafkaCalls& client);
+json describe_topic(KafkaCalls& client, const std::string& name);
+json create_topic(KafkaCalls& client, json wanted);
+json delete_topic(KafkaCalls& client, const std::string& name);
 
 }  // namespace kraftlab::console

@@ -1,0 +1,161 @@
+#include "labs/console/kafka_calls.h"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/tools/client/metadata.h"
+#include "broker/tools/common/text.h"
+#include "labs/console/http.h"
+
+namespace kraftlab::console {
+namespace {
+
+constexpr int32_t answer_ms_max = 10'000;
+constexpr const char* start_a_broker = "start one: ./lab up";
+
+int status_of(kafka::ErrorCode code) {
+  using enum kafka::ErrorCode;
+  switch (code) {
+    case UnknownTopicOrPartition:
+    case GroupIdNotFound:
+      return 404;
+    case TopicAlreadyExists:
+    case NonEmptyGroup:
+    case UnknownMemberId:
+    case IllegalGeneration:
+      return 409;
+    case RequestTimedOut:
+      return 504;
+    default:
+      return kafka::is_retriable(code) ? 503 : 400;
+  }
+}
+
+std::string too_slow(kafka::ApiKey key) {
+  return fmt::format("the broker did not answer {} within {} s", kafka::name(key),
+                     answer_ms_max / 1000);
+}
+
+}  // namespace
+
+std::vector<HostPort> addresses_of(std::string_view bootstrap) {
+  std::vector<HostPort> addresses;
+  for (const std::string& text : kafka::split(bootstrap, ',')) {
+    const auto parsed = kafka::parse_bootstrap(text);
+    if (parsed && parsed->front().port != 0) {
+      addresses.push_back(parsed->front());
+    } else if (!text.empty()) {
+      throw Refusal(400, fmt::format("'{}' is not of the form HOST:PORT", text));
+    }
+  }
+  return addresses;
+}
+
+void check(int16_t error_code, std::string_view what, const std::optional<std::string>& message) {
+  const auto code = static_cast<kafka::ErrorCode>(error_code);
+  if (code != kafka::ErrorCode::None) {
+    throw Refusal(status_of(code),
+                  fmt::format("{}: {}: {}", what, kafka::name(code),
+                              message.value_or(std::string(kafka::describe(code)))));
+  }
+}
+
+KafkaCalls::KafkaCalls(std::string_view bootstrap, std::string_view client_id)
+    : network_{.bootstrap = addresses_of(bootstrap),
+               .client_id = std::string(client_id),
+               .software_name = std::string(client_id),
+               .request_timeout_ms = answer_ms_max,
+               .setup_timeout = {answer_ms_max, answer_ms_max}} {}
+
+void KafkaCalls::refuse(const HostPort& to, kafka::ApiKey key, const kafka::Error& error) {
+  if (error.code == kafka::ErrorCode::RequestTimedOut) {
+    throw Refusal(504, too_slow(key));
+  }
+  if (error.code == kafka::ErrorCode::NetworkException) {
+    const std::string address = kafka::to_string(to);
+    const size_t reason = error.message.starts_with(address + ": ") ? address.size() + 2 : 0;
+    throw Refusal(503,
+                  fmt::format("the broker at {} cannot be reached: {}", address,
+                              error.message.substr(reason)),
+                  start_a_broker);
+  }
+  if (error.code == kafka::ErrorCode::UnsupportedVersion) {  // the request cannot be encoded
+    throw Refusal(400, error.message);
+  }
+  throw Refusal(502, "the broker's answer cannot be read: " + error.message);
+}
+
+kafka::BrokerLink KafkaCalls::link_for(const HostPort& to, kafka::ApiKey key,
+                                       kafka::VersionRange versions) {
+  auto link = links_.take(to, network_);
+  if (!link) {
+    refuse(to, kafka::ApiKey::ApiVersions, link.error());
+  }
+  if (!link->version_for(key, versions)) {
+    throw Refusal(501, fmt::format("the broker does not support {}", kafka::name(key)));
+  }
+  return std::move(*link);
+}
+
+void KafkaCalls::set_bootstrap(std::vector<HostPort> addresses) {
+  const std::scoped_lock lock(bootstrap_mutex_);
+  network_.bootstrap = std::move(addresses);
+}
+
+HostPort KafkaCalls::any() {
+  std::unique_lock lock(bootstrap_mutex_);
+  const std::vector<HostPort> addresses = network_.bootstrap;
+  lock.unlock();
+  std::string reason = "no address was named";
+  for (const HostPort& address : addresses) {
+    auto link = links_.take(address, network_);
+    if (link) {
+      links_.give_back(std::move(*link));
+      lock.lock();
+      std::erase(network_.bootstrap, address);
+      network_.bootstrap.insert(network_.bootstrap.begin(), address);
+      return address;
+    }
+    const bool is_slow = link.error().code == kafka::ErrorCode::RequestTimedOut;
+    reason = is_slow ? too_slow(kafka::ApiKey::ApiVersions) : link.error().message;
+  }
+  throw Refusal(503, "no broker answers: " + reason, start_a_broker);
+}
+
+kafka::MetadataResponse KafkaCalls::metadata(
+    const std::optional<std::vector<std::string>>& topics) {
+  return ask<kafka::MetadataResponse>(any(), kafka::metadata_request(topics)).message;
+}
+
+HostPort address_of(const kafka::MetadataResponse& metadata, int32_t node) {
+  const auto found = std::ranges::find(metadata.brokers, node,
+                                       &kafka::MetadataResponse::MetadataResponseBroker::node_id);
+  if (found == metadata.brokers.end()) {
+    throw Refusal(503, fmt::format("broker {} is not in the cluster now", node));
+  }
+  return {found->host, found->port};
+}
+
+HostPort leader_of(const kafka::MetadataResponse& metadata, std::string_view topic,
+                   int32_t partition) {
+  for (const auto& found : metadata.topics) {
+    if (found.name != topic) {
+      continue;
+    }
+    check(found.error_code, fmt::format("topic {}", topic));
+    for (const auto& each : found.partitions) {
+      if (each.partition_index == partition && each.leader_id >= 0) {
+        return address_of(metadata, each.leader_id);
+      }
+      if (each.partition_index == partition) {
+        throw Refusal(503, fmt::format("{}-{} has no leader now", topic, partition),
+                      "restart a broker of its in-sync replicas");
+      }
+    }
+  }
+  throw Refusal(404, fmt::format("there is no partition {}-{}", topic, partition));
+}
+
+}  // namespace kraftlab::console
