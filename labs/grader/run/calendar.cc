@@ -5,12 +5,11 @@
 #include <algorithm>
 #include <charconv>
 
-#include "labs/grader/run/run_kit.h"
+#include "labs/grader/run/topic_setup.h"
 
 namespace kraftlab {
 namespace {
 
-namespace fs = std::filesystem;
 using std::chrono::steady_clock;
 
 constexpr std::string_view calendar_topic = "calendar";
@@ -36,13 +35,9 @@ bool has_calendar(const RunData& data) {
   return std::ranges::find(data.topics, calendar_topic, &TopicPlan::name) != data.topics.end();
 }
 
-Result<> pass_night(const RunPlan& plan, const RunData& data, size_t act, CalendarBroker broker) {
+Result<> pass_night(const RunData& data, size_t act, CalendarBroker broker) {
   const std::string& day = data.acts.at(act).at("DAY");
-  const fs::path folder = broker.log.parent_path();
-  TRY(run_tools(plan.dist, folder,
-                fmt::format("echo 'day {}' | kafka-console-producer.sh --bootstrap-server {} "
-                            "--topic {}",
-                            day, broker.bootstrap, calendar_topic)));
+  TRY(produce_lines(broker.bootstrap, {.name = std::string(calendar_topic)}, {"day " + day}));
   const std::string done = fmt::format("caught up with move {} of the clock", act);
   if (!wait_for_text(broker.log, done, broker.process, steady_clock::now() + night_max)) {
     return kafka::fail(kafka::ErrorCode::RequestTimedOut,

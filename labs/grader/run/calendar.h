@@ -13,7 +13,6 @@
 
 #include "labs/grader/model/run_data.h"
 #include "labs/grader/os/process.h"
-#include "labs/grader/run/run.h"
 
 namespace kraftlab {
 
@@ -28,6 +27,6 @@ struct CalendarBroker {
 };
 
 // The night before an act (from 1). It ends when the broker has done what is due.
-Result<> pass_night(const RunPlan& plan, const RunData& data, size_t act, CalendarBroker broker);
+Result<> pass_night(const RunData& data, size_t act, CalendarBroker broker);
 
 }  // namespace kraftlab

@@ -11,6 +11,7 @@
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/run/crew.h"
 #include "labs/grader/run/run_kit.h"
+#include "labs/grader/run/topic_setup.h"
 #include "labs/grader/services/broker_process.h"
 
 namespace kraftlab {
@@ -87,19 +88,6 @@ Result<> note(const fs::path& folder, const char* word, const std::vector<Settin
   return {};
 }
 
-// The topics of the plan, on the nodes that the lab wants.
-Result<> make_topics(const RunPlan& plan, const RunData& data, const fs::path& folder,
-                     const std::string& bootstrap) {
-  std::string script = "set -e\n";
-  for (const TopicPlan& topic : data.topics) {
-    script += fmt::format(
-        "kafka-topics.sh --bootstrap-server {} --create --topic {} "
-        "--replica-assignment {}\n",
-        bootstrap, topic.name, topic.replicas);
-  }
-  return data.topics.empty() ? Result<>{} : run_tools(plan.dist, folder, script);
-}
-
 std::string lower(std::string text) {
   std::ranges::transform(text, text.begin(), [](unsigned char c) { return std::tolower(c); });
   return text;
@@ -148,7 +136,7 @@ Result<RunEnd> run_beside_cluster(const RunPlan& plan, const LabCode& lab, const
     TRY(cluster->obey(deed));
     return add_deed(folder, deed);
   };
-  TRY(make_topics(plan, data, folder, cluster->bootstrap()));
+  TRY(prepare_topics(data, cluster->bootstrap()));
   const int64_t began_us = realtime_us();
   const ProgramPlan program = program_plan(plan, folder, cluster->bootstrap());
   auto end =

@@ -6,6 +6,8 @@
 
 #include <cstdlib>
 
+#include "labs/grader/run/topic_setup.h"
+
 namespace kraftlab {
 namespace {
 
@@ -15,7 +17,6 @@ using std::chrono::steady_clock;
 
 constexpr seconds kafka_start_max{90};  // a virtual machine on a busy machine
 constexpr seconds proxy_start_max{10};
-constexpr seconds clean_max{60};
 constexpr std::string_view listens_text = "kraftlab-proxy listens on ";
 
 std::string from_environment(const char* name) {
@@ -32,31 +33,6 @@ std::string java() {
     if (access(program, X_OK) == 0) {
       return program;
     }
-  }
-  return {};
-}
-
-// Throws away what earlier runs left. A group that still has members stays; its positions go with
-// the topics.
-Result<> clean(const KafkaPlan& plan) {
-  const std::string script = fmt::format(
-      "set -e\n"
-      "for topic in $(kafka-topics.sh --bootstrap-server {0} --list --exclude-internal); do\n"
-      "  kafka-topics.sh --bootstrap-server {0} --delete --topic \"$topic\"\n"
-      "done\n"
-      "for group in $(kafka-consumer-groups.sh --bootstrap-server {0} --list); do\n"
-      "  kafka-consumer-groups.sh --bootstrap-server {0} --delete --group \"$group\" || true\n"
-      "done\n"
-      "kafka-share-groups.sh --bootstrap-server {0} --delete --all-groups\n",
-      plan.engine.scratch);
-  auto process = TRY(Process::start({.arguments = {"/bin/sh", "-c", script},
-                                     .environment = {{"PATH", plan.tools_path}},
-                                     .folder = plan.folder,
-                                     .output = plan.folder / "clean.log"}));
-  if (!process.wait_until(steady_clock::now() + clean_max) || process.exit_code() != 0) {
-    return kafka::fail(kafka::ErrorCode::BrokerNotAvailable,
-                       fmt::format("the Apache Kafka at {} could not be emptied: {}",
-                                   plan.engine.scratch, last_lines(plan.folder / "clean.log")));
   }
   return {};
 }
@@ -143,8 +119,8 @@ Result<ProxiedKafka> start_kafka(const KafkaPlan& plan, const RunData& data) {
   if (plan.engine.scratch.empty()) {
     auto started = TRY(start_apache_kafka(plan.engine, plan.folder));
     server.emplace(std::move(started));
-  } else if (auto cleaned = clean(plan); !cleaned) {
-    return std::unexpected(cleaned.error());
+  } else {
+    TRY(empty_cluster(plan.engine.scratch));
   }
   auto proxy = TRY(start_proxy(
       plan.engine, {.broker = server ? fmt::format("127.0.0.1:{}", plan.port) : plan.engine.scratch,

@@ -57,7 +57,6 @@ struct KafkaPlan {
   KafkaEngine engine;
   std::filesystem::path folder;  // of the run: server.properties, data, evidence, logs
   int32_t port = 0;              // that server.properties says; unused with a running one
-  std::string tools_path;        // PATH with the Kafka tools
 };
 
 // server.properties and a formatted data folder are there already.

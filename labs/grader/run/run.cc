@@ -17,6 +17,7 @@
 #include "labs/grader/run/database.h"
 #include "labs/grader/run/evidence_watch.h"
 #include "labs/grader/run/run_kit.h"
+#include "labs/grader/run/topic_setup.h"
 #include "labs/grader/services/broker_process.h"
 #include "labs/sandbox/sandbox.h"
 
@@ -27,9 +28,6 @@ namespace fs = std::filesystem;
 using std::chrono::steady_clock;
 
 constexpr int port_tries = 5;
-constexpr const char* secret_folder = "secret";  // gone before the learner's program starts
-constexpr const char* keyed_reader =
-    "--reader-property parse.key=true --reader-property key.separator=: ";
 
 std::string properties(const fs::path& folder, const RunData& data, uint16_t port,
                        uint16_t controller_port) {
@@ -76,7 +74,7 @@ Result<Broker> start_broker(const RunPlan& plan, const RunData& data, const fs::
       return std::unexpected(written.error());
     }
     if (plan.kafka) {
-      auto kafka = start_kafka({*plan.kafka, folder, port, tools_path(plan.dist)}, data);
+      auto kafka = start_kafka({*plan.kafka, folder, port}, data);
       return kafka ? Result<Broker>(Broker{std::move(kafka->proxy), std::move(kafka->bootstrap),
                                            std::move(kafka->kafka)})
                    : std::unexpected(kafka.error());
@@ -93,53 +91,14 @@ Result<Broker> start_broker(const RunPlan& plan, const RunData& data, const fs::
                      "the run's broker did not start: " + reason);
 }
 
-// The topics of the plan, made and filled with the stock tools: one shell for all of it. A list
-// named `.quotas` (consumer_byte_rate=3000) applies to every user. The groups in `.share-groups` start
-// from the earliest offset.
-Result<> prepare_topics(const RunPlan& plan, const RunData& data, const fs::path& folder,
-                        const std::string& bootstrap) {
-  std::string script = "set -e\n";
-  for (const TopicPlan& topic : data.topics) {
-    script += fmt::format(
-        "kafka-topics.sh --bootstrap-server {} --create --topic {} "
-        "--partitions {} --replication-factor 1\n",
-        bootstrap, topic.name, topic.partitions);
-    if (!topic.fill.empty()) {
-      script += fmt::format(
-          "kafka-console-producer.sh --bootstrap-server {} --topic {} {}{}"
-          "< {}/{}.txt\n",
-          bootstrap, topic.name, topic.keyed ? keyed_reader : "", topic.unbatched ? "--sync " : "",
-          topic.secret ? secret_folder : "lab-data", topic.fill);
-    }
-  }
-  for (const std::string& quota : data.list(".quotas")) {
-    script += fmt::format(
-        "kafka-configs.sh --bootstrap-server {} --alter --add-config {} --entity-type users "
-        "--entity-default\n",
-        bootstrap, quota);
-  }
-  for (const std::string& group : data.list(".share-groups")) {
-    script += fmt::format(
-        "kafka-configs.sh --bootstrap-server {} --alter --entity-type groups --entity-name {} "
-        "--add-config share.auto.offset.reset=earliest\n",
-        bootstrap, group);
-  }
-  TRY(data.topics.empty() ? Result<>{} : run_tools(plan.dist, folder, script));
-  std::error_code error;  // without it the topics are full all the same
-  fs::remove_all(folder / secret_folder, error);
-  return {};
-}
-
 bool is_secret(const RunData& data, const std::string& list) {
   return std::ranges::any_of(
       data.topics, [&](const TopicPlan& topic) { return topic.secret && topic.fill == list; });
 }
 
-Result<> write_lists(const fs::path& folder, const RunData& data, bool secret) {
-  std::error_code error;  // the write tells
-  fs::create_directories(folder, error);
+Result<> write_lists(const fs::path& folder, const RunData& data) {
   for (const auto& [name, lines] : data.lists) {
-    if (name.starts_with('.') || is_secret(data, name) != secret) {
+    if (name.starts_with('.') || is_secret(data, name)) {
       continue;
     }
     std::string text;
@@ -170,13 +129,10 @@ Result<fs::path> prepare(const RunPlan& plan, const LabCode& lab, const RunData&
     return kafka::fail(kafka::ErrorCode::KafkaStorageError,
                        fmt::format("cannot create {}: {}", folder.string(), error.message()));
   }
-  TRY(write_lists(folder / "lab-data", data, false));
-  auto written = std::ranges::any_of(data.topics, &TopicPlan::secret)
-                     ? write_lists(folder / secret_folder, data, true)
-                     : Result<>{};
-  if (written && !plan.hidden_tools.empty()) {
-    written = fill_shelf(folder / shelf_folder, plan.dist, plan.hidden_tools);
-  }
+  TRY(write_lists(folder / "lab-data", data));
+  auto written = plan.hidden_tools.empty()
+                     ? Result<>{}
+                     : fill_shelf(folder / shelf_folder, plan.dist, plan.hidden_tools);
   if (written && lab.make_files != nullptr) {
     written = write_binary_files(folder / "lab-data", lab.make_files(plan.seed));
   }
@@ -228,7 +184,7 @@ Result<> run_sql(const Database& database, const std::string& deed) {
 Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const RunData& data,
                                  const fs::path& folder) {
   auto broker = TRY(start_broker(plan, data, folder));
-  TRY(prepare_topics(plan, data, folder, broker.bootstrap));
+  TRY(prepare_topics(data, broker.bootstrap));
   const int64_t began_us = realtime_us();
   ProgramPlan program = program_plan(plan, folder, broker.bootstrap);
   std::unique_ptr<Database> database;
@@ -238,7 +194,7 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
     database->announce_in(program.environment);
   }
   const auto night = [&](size_t act) {
-    return pass_night(plan, data, act, {broker.process, broker.bootstrap, folder / "broker.log"});
+    return pass_night(data, act, {broker.process, broker.bootstrap, folder / "broker.log"});
   };
   CrewPlan crew{.program = program, .in_turn = !data.together};
   if (data.together) {

@@ -27,6 +27,12 @@ std::string deed_now(const std::string& text) {
   return entry_now(kafka::evidence::Type::Deed, text);
 }
 
+// PATH with the Kafka tools in front.
+std::string tools_path(const fs::path& dist) {
+  const char* path = std::getenv("PATH");
+  return (dist / "bin").string() + ":" + (path != nullptr ? path : "/usr/bin:/bin");
+}
+
 }  // namespace
 
 int64_t realtime_us() {
@@ -55,24 +61,6 @@ Result<> add_live_deed(const fs::path& live, const std::string& text) {
   const fs::path file = live / kafka::evidence::to_string({.node = 0, .start = 1, .part = 1});
   const std::string_view head = fs::exists(file) ? "" : kafka::evidence::magic;
   return write_run_file(file, std::string(head) + deed_now(text), true);
-}
-
-std::string tools_path(const fs::path& dist) {
-  const char* path = std::getenv("PATH");
-  return (dist / "bin").string() + ":" + (path != nullptr ? path : "/usr/bin:/bin");
-}
-
-Result<> run_tools(const fs::path& dist, const fs::path& folder, const std::string& command) {
-  auto process = TRY(Process::start({.arguments = {"/bin/sh", "-c", command},
-                                     .environment = {{"PATH", tools_path(dist)}},
-                                     .folder = folder,
-                                     .output = folder / "prepare.log"}));
-  if (!process.wait_until(steady_clock::now() + broker_start_max) || process.exit_code() != 0) {
-    return kafka::fail(
-        kafka::ErrorCode::UnknownServerError,
-        "the run's topics could not be prepared: " + last_lines(folder / "prepare.log"));
-  }
-  return {};
 }
 
 void compile_go_ahead(const RunPlan& plan) {

@@ -1,5 +1,5 @@
 // Pieces that every kind of run is made of: the entries that the grader itself writes into the
-// evidence, the Kafka tools, and how the learner's program is started.
+// evidence, and how the learner's program is started.
 #pragma once
 
 #include <cstdint>
@@ -24,13 +24,6 @@ Result<> add_event(const std::filesystem::path& folder, const kafka::evidence::S
 
 // A deed in the folder of a live recording (broker/evidence/live.h), where it has its own file.
 Result<> add_live_deed(const std::filesystem::path& live, const std::string& text);
-
-// PATH with the Kafka tools in front.
-std::string tools_path(const std::filesystem::path& dist);
-
-// Runs a shell script with the Kafka tools, in the run's folder.
-Result<> run_tools(const std::filesystem::path& dist, const std::filesystem::path& folder,
-                   const std::string& command);
 
 // Compiles a solution in Go before the lab's time runs: the first build fetches modules, and may
 // take minutes. Not for a program that needs the sandbox. If it fails, the run says why.

@@ -1,0 +1,26 @@
+// What the grader itself asks of a run's brokers, with the tools' client (broker/tools).
+//
+// The evidence shows these requests under the client ids of the Kafka tools: adminclient-1 and
+// console-producer. Each step has connections of its own, which are closed when it returns.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "labs/grader/model/run_data.h"
+
+namespace kraftlab {
+
+// Creates and fills the run's topics. A list named `.quotas` (consumer_byte_rate=3000) applies to
+// every user. The groups in `.share-groups` start from the earliest offset.
+Result<> prepare_topics(const RunData& data, const std::string& bootstrap);
+
+// Writes each line as a record, and waits for the acknowledgments.
+Result<> produce_lines(const std::string& bootstrap, const TopicPlan& topic,
+                       const std::vector<std::string>& lines);
+
+// Deletes all topics but the internal ones, and all groups. A group that still has members stays;
+// its offsets go with the topics.
+Result<> empty_cluster(const std::string& bootstrap);
+
+}  // namespace kraftlab
