@@ -6,7 +6,6 @@
 #include "broker/evidence/live.h"
 #include "labs/grader/course/tool_shelf.h"
 #include "labs/grader/os/text_file.h"
-#include "labs/grader/services/broker_process.h"
 
 namespace kraftlab {
 
