@@ -1,7 +1,9 @@
 """The console's server, asked as its page asks it: labs/console."""
 
+import concurrent.futures
 import json
 import pathlib
+import socket
 import urllib.parse
 
 import pytest
@@ -148,6 +150,17 @@ def test_a_broker_that_does_not_answer_is_named():
     with Console() as console:
         refused = console.json("GET", "/api/topics", status=503)
         assert "127.0.0.1:1" in refused["error"] and refused["next"]
+
+
+def test_a_broker_that_hangs_delays_only_those_who_ask_it():
+    with socket.create_server(("127.0.0.1", 0)) as broker, concurrent.futures.ThreadPoolExecutor() as pool, \
+            Console(bootstrap=f"127.0.0.1:{broker.getsockname()[1]}") as console:
+        broker.settimeout(60)
+        waiting = pool.submit(console.json, "GET", "/api/topics", status=503)
+        connection, _ = broker.accept()
+        with connection:
+            assert console.json("GET", "/api/console")["version"]
+        assert "did not answer" not in waiting.result()["error"]  # it was still waiting, within its time limit
 
 
 def test_long_and_broken_requests_are_refused(console):
