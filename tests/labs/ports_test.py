@@ -2,14 +2,16 @@
 
 import os
 import pathlib
+import shutil
 import socket
 import subprocess
 import sys
 
 import pytest
 
-SCRIPT = (pathlib.Path(__file__).parents[2] / "labs/ports.sh").read_text()
-NOBODY = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"]
+from support.folders import BUILD
+
+NOBODY = [shutil.which("setpriv"), "--reuid=65534", "--regid=65534", "--clear-groups"]
 two_users = pytest.mark.skipif(os.geteuid() != 0, reason="only root has the processes of two users")
 
 
@@ -17,9 +19,12 @@ def who_listens(port, folder, docker="exit 1", prefix=()):
     """What ./lab says, with a docker command that answers as given."""
     (folder / "docker").write_text(f"#!/bin/sh\n{docker}\n")
     (folder / "docker").chmod(0o755)
-    script = f"set -euo pipefail\n{SCRIPT}\nport_taken {port} && who_listens {port}"
-    return subprocess.run([*prefix, "bash", "-c", script], text=True, capture_output=True, check=True,
-                          env={**os.environ, "PATH": f"{folder}:{os.environ['PATH']}"}).stdout
+    with open(BUILD / "kraftlab-first", "rb") as program:  # another user may not reach its folder
+        done = subprocess.run([*prefix, f"/proc/self/fd/{program.fileno()}", "_check-ports", str(port)],
+                              text=True, capture_output=True, pass_fds=[program.fileno()],
+                              env={"PATH": str(folder), "KRAFTLAB_STATE": str(folder)})
+    assert done.returncode == 1, done
+    return done.stderr.splitlines(keepends=True)[0].removeprefix(f"lab: port {port} on 127.0.0.1 is already in use")
 
 
 @pytest.fixture
@@ -34,10 +39,11 @@ def test_a_program_is_named(listener, tmp_path):
 
 
 def test_a_container_is_named_with_the_command_that_stops_it(listener, tmp_path):
-    composed = who_listens(listener, tmp_path, "echo kafka1 /home/ada/kraftlab/compose/two-brokers")
+    composed = who_listens(listener, tmp_path, "echo 'container|kafka1|/home/ada/kraftlab/compose/two-brokers'")
     assert composed == (" by the Docker container kafka1 (to stop it: cd /home/ada/kraftlab/compose/two-brokers "
                         "&& docker compose down)\n")
-    assert who_listens(listener, tmp_path, "echo 'web '").endswith("Docker container web (to stop it: docker stop web)\n")
+    alone = who_listens(listener, tmp_path, "echo 'container|web|'")
+    assert alone.endswith("Docker container web (to stop it: docker stop web)\n")
 
 
 @two_users

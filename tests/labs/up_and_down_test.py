@@ -1,4 +1,4 @@
-"""./lab up, status and down, with the programs that are built already."""
+"""./lab up and the commands for its broker and the console, with the programs that are built already."""
 
 import os
 import socket
@@ -11,22 +11,35 @@ from support.folders import BUILD, DIST, ROOT
 from support.learner import environment_of
 
 
+class Lab:
+    """./lab with folders of its own, whose names have spaces."""
+
+    def __init__(self, folder):
+        self.build, self.state = folder / "the build", folder / "the state"
+        self.build.mkdir()
+        (self.build / "kafka").symlink_to(DIST)
+        (self.build / "kraftlab").symlink_to(BUILD / "kraftlab")
+        for target in ("distribution", "kraftlab"):
+            (self.build / f".built-{target}").touch()
+            os.utime(self.build / f".built-{target}", (2**32, 2**32))  # newer than every source
+        variables = {"KRAFTLAB_BUILD": str(self.build), "KRAFTLAB_CONSOLE_PORT": "0", "CI": ""}
+        self.options = {"env": environment_of(self.state) | variables, "text": True, "stdin": subprocess.DEVNULL}
+
+    def __call__(self, *words):
+        return subprocess.run([ROOT / "lab", *words], capture_output=True, **self.options)
+
+    def up(self):
+        port = nodes.free_block(2)
+        done = self("up", "--port", str(port))
+        assert done.returncode == 0, done
+        return f"127.0.0.1:{port}"
+
+
 @pytest.fixture
 def lab(tmp_path):
-    build = tmp_path / "build"
-    build.mkdir()
-    (build / "kafka").symlink_to(DIST)
-    (build / "kraftlab").symlink_to(BUILD / "kraftlab")
-    for target in ("distribution", "kraftlab"):
-        (build / f".built-{target}").touch()
-        os.utime(build / f".built-{target}", (2**32, 2**32))  # newer than every source
-    environment = dict(environment_of(tmp_path), KRAFTLAB_BUILD=str(build), KRAFTLAB_CONSOLE_PORT="0")
-
-    def run(*words):
-        return subprocess.run([ROOT / "lab", *words], env=environment, text=True, capture_output=True)
-
-    yield run
-    run("down")
+    made = Lab(tmp_path)
+    yield made
+    made("down")
 
 
 def test_a_broker_comes_up_shows_its_topics_and_keeps_them_when_it_is_down(lab):
@@ -40,7 +53,7 @@ def test_a_broker_comes_up_shows_its_topics_and_keeps_them_when_it_is_down(lab):
     assert nodes.tool("kafka-console-producer.sh", *server, stdin="Hello, Kafka\n").returncode == 0
     status = lab("status")
     assert status.returncode == 0 and address in status.stdout and "\n  hello\n" in status.stdout, status
-    assert "already up" in lab("up").stdout
+    assert "already up" in lab("up", "--port", str(port)).stdout
 
     down = lab("down")
     assert down.returncode == 0 and down.stdout.startswith("Stopped."), down
@@ -51,3 +64,60 @@ def test_a_broker_comes_up_shows_its_topics_and_keeps_them_when_it_is_down(lab):
     assert lab("up", "--port", str(port)).returncode == 0
     read = nodes.tool("kafka-console-consumer.sh", *server, "--from-beginning", "--max-messages", "1")
     assert read.stdout == "Hello, Kafka\n"
+
+
+def test_the_first_program_has_the_brokers_commands_until_the_labs_are_built(lab):
+    address = lab.up()
+    (lab.build / "kraftlab").unlink()
+    (lab.build / "kraftlab-first").symlink_to(BUILD / "kraftlab-first")
+    assert f"listens on {address}" in lab("status").stdout
+    assert "Kafka Server started" in lab("logs").stdout
+    refused = lab("reset-broker")
+    assert refused.returncode == 1 and "run again with --yes" in refused.stderr
+    assert (lab.state / "broker/data").exists()
+    assert lab("reset-broker", "--yes").stdout.startswith("Stopped.")
+    assert not (lab.state / "broker/data").exists() and not (lab.state / "console/pid").exists()
+
+
+def test_a_broker_that_a_release_started_is_found_and_stopped(lab):
+    lab.up()
+    lab("down")
+    command = [DIST / "bin/kafka-server-start.sh", lab.state / "broker/server.properties"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, start_new_session=True) as broker:
+        try:
+            assert any(b"Kafka Server started" in line for line in broker.stdout)
+            (lab.state / "broker/pid").write_text(f"{broker.pid}\n")
+            assert f"pid {broker.pid}," in lab("status").stdout
+            assert lab("down").stdout.startswith("Stopped.")
+            assert broker.poll() is not None
+        finally:
+            broker.kill()
+
+
+def test_a_pid_that_another_program_has_by_now_is_left_alone(lab):
+    with subprocess.Popen(["cat"], stdin=subprocess.PIPE, start_new_session=True) as other:
+        for folder in (lab.state / "broker", lab.state / "console"):
+            folder.mkdir(parents=True)
+            (folder / "pid").write_text(f"{other.pid}\n")
+        assert lab("down").stdout == "The broker is not running.\n"
+    assert other.returncode == 0
+
+
+def test_a_new_checkout_answers_without_a_build(lab):
+    (lab.build / "kraftlab").unlink()
+    assert [lab(command).returncode for command in ("status", "down", "logs")] == [3, 0, 1]
+    assert not lab.state.exists()
+
+
+def test_a_tap_passes_requests_on_and_takes_its_console_with_it(lab):
+    address, port = lab.up(), nodes.free_block(1)
+    command = [ROOT / "lab", "tap", address, "--port", str(port)]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, **lab.options) as tap:
+        try:
+            assert tap.stdout.readline().startswith("Console: http://127.0.0.1:")
+            assert any(str(port) in line for line in tap.stdout)
+            assert nodes.tool("kafka-topics.sh", "--bootstrap-server", f"127.0.0.1:{port}", "--list").returncode == 0
+        finally:
+            tap.terminate()
+        assert tap.wait(timeout=60) == 0
+    assert not (lab.state / "console/pid").exists()

@@ -1,6 +1,6 @@
 // notes/manual/commands.md has every command and environment variable, and no others.
 //
-//   a command    `./lab WORD` or `./lab WORD WORD` in the help texts of `lab`
+//   a command    `./lab WORD` or `./lab WORD WORD` in the help texts of labs/commands.txt
 //   a variable   a word with one of `variable_prefixes` in a script, or in a string of C++
 //
 // Each needs the first cell of a table row. The tests' variables have a section of their own.
@@ -63,17 +63,15 @@ Names commands_in(const std::string& text) {
   return matches(text, R"((\./lab [a-z][a-z-]*( [a-z][a-z-]*)?))");
 }
 
-// What `./lab` and `./lab help` print: the functions named *usage, and the files that they insert.
+std::string table() {
+  return text_of("labs/commands.txt");
+}
+
+// What `./lab` and `./lab help` print.
 std::string help_texts() {
-  std::istringstream script(text_of("lab"));
   std::string help;
-  bool inside = false;
-  for (std::string line; std::getline(script, line);) {
-    inside = line.ends_with("usage() {") || (inside && line != "}");
-    help += inside ? line + '\n' : "";
-  }
-  for (const std::string& file : matches(help, R"re(\$\(cat "\$root/([^"]+)"\))re")) {
-    help += text_of(file);
+  for (const std::string& line : matches(table(), R"(\n  (?:first|help) +(.*))")) {
+    help += line + '\n';
   }
   return help;
 }
@@ -137,6 +135,16 @@ TEST(CommandsPage, HasTheCommandsOfTheHelp) {
   const Names commands = commands_in(help_texts());
   expect_among(commands, commands_in(first_cells(page())), "needs a row");
   expect_among(commands_in(page()), commands, "is not in the help of ./lab");
+}
+
+TEST(CommandsTable, HasAnEntryAndAFunctionForEachCommandOfTheHelp) {
+  EXPECT_EQ(matches(table(), R"(\n([a-z-]+) cmd_)"), matches(help_texts(), R"(\./lab ([a-z-]+))"));
+  EXPECT_EQ(matches(table(), R"( (cmd_\w+)\n)"), matches(text_of("lab"), R"(\n(cmd_\w+)\(\))"));
+}
+
+TEST(CommandsTable, DescribesEachCommandOfTheProgram) {
+  EXPECT_EQ(matches(table(), R"(\n([a-z-]+) cmd_.*(?:\n  help .*)*\n  about )"),
+            matches(text_of("labs/grader/cli/main.cc"), R"re(\badd(?:_for_lab)?\("([a-z-]+)")re"));
 }
 
 TEST(CommandsPage, HasTheVariablesOfTheSources) {
