@@ -1,5 +1,5 @@
 # Each room links only those before it.
-foreach(room grader/os grader/course grader/model grader/verdict grader/story grader/language grader/compose
+foreach(room grader/os grader/language grader/course grader/model grader/verdict grader/story grader/compose
         grader/services grader/cluster sandbox grader/run grader/cli classroom modernize proxy console)
   add_subdirectory(${room})
 endforeach()
@@ -9,6 +9,7 @@ file(GLOB sources CONFIGURE_DEPENDS [0-9]*/*.cc)
 add_library(kraftlab_labs OBJECT registry.cc ${sources})
 compile_together(kraftlab_labs)
 target_link_libraries(kraftlab_labs PUBLIC kraftlab_classroom kraftlab_modernize)
+add_dependencies(kraftlab_labs kraftlab_catalogs)
 
 add_executable(kraftlab grader/cli/main.cc)
 target_link_libraries(kraftlab PRIVATE kraftlab_labs)

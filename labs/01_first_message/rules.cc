@@ -53,8 +53,8 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
-std::string quoted(const std::vector<std::string>& lines, size_t at) {
-  return at < lines.size() ? shown(lines[at]) : "nothing";
+Message quoted(const std::vector<std::string>& lines, size_t at) {
+  return at < lines.size() ? verbatim(shown(lines[at])) : msg("nothing");
 }
 
 // 01.1 ------------------------------------------------------------------------------------------
@@ -63,12 +63,13 @@ Finding topic_was_created(const History& history) {
   using kafka::CreateTopicsRequest;
   using kafka::CreateTopicsResponse;
   Finding finding;
-  finding.expected = "CreateTopics for cities with 1 partition and replication factor 1";
+  finding.expected = msg("CreateTopics for cities with 1 partition and replication factor 1");
   finding.outcome = Outcome::Fail;
-  finding.saw = "no CreateTopics request names cities";
+  finding.saw = msg("no CreateTopics request names cities");
   finding.advice =
-      "use kafka-topics.sh --create. An automatically created topic gets the broker's default "
-      "number of partitions";
+      msg("use kafka-topics.sh --create. An automatically created topic gets the broker's default "
+          "number of partitions");
+  bool is_named = false;
   bool is_made = false;  // by the learner, with other sizes
   for_each<CreateTopicsRequest, CreateTopicsResponse>(
       history, [&](const Exchange& exchange, const CreateTopicsRequest& request,
@@ -85,7 +86,8 @@ Finding topic_was_created(const History& history) {
           if (is_there && is_made) {
             continue;
           }
-          finding.saw = fmt::format(
+          is_named = true;
+          finding.saw = msg(
               "frame {}: CreateTopics num_partitions = {}, replication_factor = {}, answered {}",
               exchange.frame,
               topic.assignments.empty() ? topic.num_partitions
@@ -100,20 +102,21 @@ Finding topic_was_created(const History& history) {
             finding.outcome = Outcome::Pass;
           } else if (error == 0 && !request.validate_only) {
             is_made = true;
-            finding.advice = "one partition, one replica: --partitions 1 --replication-factor 1";
+            finding.advice =
+                msg("one partition, one replica: --partitions 1 --replication-factor 1");
           } else if (is_there) {
             finding.advice =
-                "the topic already existed. The broker creates a topic when a producer or consumer "
-                "first uses it. Create it first";
+                msg("the topic already existed. The broker creates a topic when a producer or "
+                    "consumer first uses it. Create it first");
           }
         }
       });
-  if (finding.outcome == Outcome::Fail && finding.saw.starts_with("no ")) {
+  if (!is_named) {
     if (auto produced = first_produce(history, topic_name)) {
-      finding.saw += fmt::format(
-          "; frame {}: Produce found cities all the same, because the broker had created it by "
-          "itself (auto.create.topics.enable)",
-          *produced);
+      finding.saw =
+          msg("no CreateTopics request names cities; frame {}: Produce found cities all the same, "
+              "because the broker had created it by itself (auto.create.topics.enable)",
+              *produced);
     }
   }
   return finding;
@@ -140,18 +143,17 @@ std::vector<StoredRecord> written(const History& history, bool were_read) {
 }
 
 // "frame 9: 13 records; the first difference is at place 2: "a" where "b" belongs"
-std::string first_difference(const std::vector<StoredRecord>& stored,
-                             const std::vector<std::string>& wanted) {
+Message first_difference(const std::vector<StoredRecord>& stored,
+                         const std::vector<std::string>& wanted) {
   const auto values = values_of(stored);
   const size_t same =
       static_cast<size_t>(std::ranges::mismatch(values, wanted).in1 - values.begin());
-  std::string saw =
-      fmt::format("{} records; the first difference is at place {}: {} where {} belongs",
-                  values.size(), same + 1, quoted(values, same), quoted(wanted, same));
+  Message saw = msg("{} records; the first difference is at place {}: {} where {} belongs",
+                    values.size(), same + 1, quoted(values, same), quoted(wanted, same));
   if (same < stored.size()) {
-    saw = fmt::format("frame {}: ", stored[same].frame) + saw;
-    const std::string unseen = unseen_difference(values[same], wanted);
-    saw += unseen.empty() ? "" : "; " + unseen;
+    saw = joined(
+        {msg("frame {}: {}", stored[same].frame, saw), unseen_difference(values[same], wanted)},
+        "; ");
   }
   return saw;
 }
@@ -159,23 +161,23 @@ std::string first_difference(const std::vector<StoredRecord>& stored,
 Finding cities_were_written(const History& history) {
   const std::vector<std::string>& cities = history.run.list("cities");
   const std::vector<StoredRecord> stored = written(history, false);
-  const std::string expected =
-      fmt::format("the {} lines of cities.txt, one record each, in order", cities.size());
+  const Message expected =
+      msg("the {} lines of cities.txt, one record each, in order", cities.size());
   if (values_of(stored) == cities) {
-    return pass_with(expected, fmt::format("{} records at offsets {} to {}", stored.size(),
-                                           stored.front().offset, stored.back().offset));
+    return pass_with(expected, msg("{} records at offsets {} to {}", stored.size(),
+                                   stored.front().offset, stored.back().offset));
   }
-  const std::string advice =
-      "kafka-console-producer.sh sends each line of its input as one message: ... --topic cities < "
-      "\"$LAB_DATA/cities.txt\"";
+  const Message advice =
+      msg("kafka-console-producer.sh sends each line of its input as one message: ... --topic "
+          "cities < \"$LAB_DATA/cities.txt\"");
   if (!stored.empty()) {
     return fail_with({expected, first_difference(stored, cities), advice, {}});
   }
   const auto sent = sent_records(history, topic_name);
   return fail_with({expected,
-                    sent.empty() ? "no record was appended to cities"
-                                 : fmt::format("no record is acknowledged; of the first, {}",
-                                               fate_of(sent, sent.front().value.value_or(""))),
+                    sent.empty() ? msg("no record was appended to cities")
+                                 : msg("no record is acknowledged; of the first, {}",
+                                       fate_of(sent, sent.front().value.value_or(""))),
                     advice,
                     {}});
 }
@@ -185,25 +187,26 @@ Finding cities_were_written(const History& history) {
 Finding somebody_read(const History& history) {
   const std::vector<FetchSeen> fetches = fetches_of(history, more_name, 0);
   Finding finding;
-  finding.expected = "Fetch requests for more-cities from a consumer";
+  finding.expected = msg("Fetch requests for more-cities from a consumer");
   finding.advice =
-      "a broker sends records only to a consumer that asks for them. Does your program start a "
-      "consumer, and does it read the topic more-cities?";
+      msg("a broker sends records only to a consumer that asks for them. Does your program start a "
+          "consumer, and does it read the topic more-cities?");
   if (!fetches.empty()) {
     finding.outcome = Outcome::Pass;
-    finding.saw = fmt::format("frame {}: Fetch from offset {}", fetches.front().frame,
-                              fetches.front().offset);
+    finding.saw =
+        msg("frame {}: Fetch from offset {}", fetches.front().frame, fetches.front().offset);
     return finding;
   }
   finding.outcome = Outcome::Fail;
   const size_t writers = producer_connections(history, topic_name);
-  finding.saw = fmt::format("no Fetch names more-cities; {} connection{} produced to cities",
-                            writers, writers == 1 ? "" : "s");
+  finding.saw = plural("no Fetch names more-cities; {} connection produced to cities",
+                       "no Fetch names more-cities; {} connections produced to cities", writers);
   if (auto idle = idle_producer(history)) {
-    finding.saw += fmt::format(
-        "; after that, frame {} came from another producer (client id {}), which sent nothing: is "
-        "the second command a producer too?",
-        idle->frame, idle->header.client_id.value_or("none"));
+    const auto& client = idle->header.client_id;
+    finding.saw =
+        msg("{}; after that, frame {} came from another producer (client id {}), which sent "
+            "nothing: is the second command a producer too?",
+            finding.saw, idle->frame, client ? verbatim(*client) : msg("none"));
   }
   return finding;
 }
@@ -212,7 +215,7 @@ Finding all_was_read(const History& history) {
   const std::vector<FetchSeen> fetches = fetches_of(history, more_name, 0);
   const auto last = static_cast<int64_t>(history.run.list("more-cities").size()) - 1;
   Finding finding;
-  finding.expected = fmt::format("fetched records from offset 0 to offset {}", last);
+  finding.expected = msg("fetched records from offset 0 to offset {}", last);
   std::set<int64_t> covered;
   for (const FetchSeen& fetch : fetches) {
     for (int64_t offset = fetch.first_returned; offset <= fetch.last_returned; ++offset) {
@@ -223,71 +226,71 @@ Finding all_was_read(const History& history) {
   covered.erase(covered.begin(), covered.lower_bound(0));
   if (covered.size() == static_cast<size_t>(last + 1)) {
     finding.outcome = Outcome::Pass;
-    finding.saw = fmt::format("frame {}: the first Fetch asks from offset {}; all {} came",
-                              fetches.front().frame, fetches.front().offset, last + 1);
+    finding.saw = msg("frame {}: the first Fetch asks from offset {}; all {} came",
+                      fetches.front().frame, fetches.front().offset, last + 1);
     return finding;
   }
   finding.outcome = Outcome::Fail;
   const int64_t begin = fetches.empty() ? -1 : fetches.front().offset;
-  finding.saw =
-      fmt::format("frame {}: the first Fetch asks from offset {}; {} of {} records came",
-                  fetches.empty() ? 0 : fetches.front().frame, begin, covered.size(), last + 1);
-  finding.advice = begin > 0 ? "the consumer started at the end of the log, and no new records "
-                               "arrived. Add --from-beginning"
-                             : "the consumer ended before it had read everything: look at "
-                               "--max-messages and --timeout-ms";
+  finding.saw = msg("frame {}: the first Fetch asks from offset {}; {} of {} records came",
+                    fetches.empty() ? 0 : fetches.front().frame, begin, covered.size(), last + 1);
+  finding.advice = begin > 0 ? msg("the consumer started at the end of the log, and no new records "
+                                   "arrived. Add --from-beginning")
+                             : msg("the consumer ended before it had read everything: look at "
+                                   "--max-messages and --timeout-ms");
   return finding;
 }
 
 Finding what_was_read_is_written(const History& history) {
   const auto& more = history.run.list("more-cities");
   const auto stored = written(history, true);
-  const std::string expected = fmt::format(
-      "the {} cities of the topic more-cities are in cities too, in order", more.size());
+  const Message expected =
+      msg("the {} cities of the topic more-cities are in cities too, in order", more.size());
   if (values_of(stored) == more) {
-    return pass_with(expected, fmt::format("{} records, the last at offset {}", stored.size(),
-                                           stored.back().offset));
+    return pass_with(expected,
+                     msg("{} records, the last at offset {}", stored.size(), stored.back().offset));
   }
-  return fail_with({expected,
-                    first_difference(stored, more),
-                    "write every city that the consumer prints into cities. A pipe connects the "
-                    "two tools: kafka-console-consumer.sh ... | kafka-console-producer.sh ...",
-                    {}});
+  return fail_with(
+      {expected,
+       first_difference(stored, more),
+       msg("write every city that the consumer prints into cities. A pipe connects the two tools: "
+           "kafka-console-consumer.sh ... | kafka-console-producer.sh ..."),
+       {}});
 }
 
 constexpr Rule lab_rules[] = {
-    {"01.1", "the topic is created on purpose",
-     "If a producer or consumer names a topic that does not exist, a broker with\n"
-     "auto.create.topics.enable=true (the default) creates it, with default settings.\n"
-     "So a misspelled name becomes a new topic, and nobody has decided how many\n"
-     "partitions and replicas it has. This rule looks for a CreateTopics request (API\n"
-     "key 19) for `cities` that was answered without an error.\n"
-     "Read on: broker/handlers/19_create_topics.cc, broker/node/metadata/auto_create.h",
+    {"01.1", msgid("the topic is created on purpose"),
+     msgid("If a producer or consumer names a topic that does not exist, a broker with\n"
+           "auto.create.topics.enable=true (the default) creates it, with default settings.\n"
+           "So a misspelled name becomes a new topic, and nobody has decided how many\n"
+           "partitions and replicas it has. This rule looks for a CreateTopics request (API\n"
+           "key 19) for `cities` that was answered without an error.\n"
+           "Read on: broker/handlers/19_create_topics.cc, broker/node/metadata/auto_create.h"),
      topic_was_created},
-    {"01.2", "every city of the file is written once, in order",
-     "A record is written when the broker has answered its Produce request (API key 0)\n"
-     "without an error. This rule takes the records of all such requests for partition\n"
-     "0 of `cities`, and compares their values with the lines of cities.txt.\n"
-     "Read on: notes/request_path.md, protocol/record_batch.h",
+    {"01.2", msgid("every city of the file is written once, in order"),
+     msgid("A record is written when the broker has answered its Produce request (API key 0)\n"
+           "without an error. This rule takes the records of all such requests for partition\n"
+           "0 of `cities`, and compares their values with the lines of cities.txt.\n"
+           "Read on: notes/request_path.md, protocol/record_batch.h"),
      cities_were_written},
-    {"01.3", "a consumer reads",
-     "A broker sends records only when a consumer asks for them. A consumer asks with\n"
-     "Fetch requests (API key 1), and each says from which offset it wants to read.\n"
-     "This rule looks for a Fetch request for `more-cities`.\n"
-     "Read on: broker/handlers/01_fetch.cc",
+    {"01.3", msgid("a consumer reads"),
+     msgid("A broker sends records only when a consumer asks for them. A consumer asks with\n"
+           "Fetch requests (API key 1), and each says from which offset it wants to read.\n"
+           "This rule looks for a Fetch request for `more-cities`.\n"
+           "Read on: broker/handlers/01_fetch.cc"),
      somebody_read},
-    {"01.4", "everything is read, from the first record on",
-     "A consumer without a committed offset starts where auto.offset.reset says. For\n"
-     "the console consumer this is `latest`: it starts at the end of the log and shows\n"
-     "only new records. With --from-beginning it starts at the first offset. This rule\n"
-     "looks at the offsets of all records that the broker sent to consumers.\n"
-     "Read on: broker/handlers/02_list_offsets.cc",
+    {"01.4", msgid("everything is read, from the first record on"),
+     msgid("A consumer without a committed offset starts where auto.offset.reset says. For\n"
+           "the console consumer this is `latest`: it starts at the end of the log and shows\n"
+           "only new records. With --from-beginning it starts at the first offset. This rule\n"
+           "looks at the offsets of all records that the broker sent to consumers.\n"
+           "Read on: broker/handlers/02_list_offsets.cc"),
      all_was_read},
-    {"01.5", "every city that was read is written to `cities`",
-     "The broker sees which records it sent, but not whether your program looked at\n"
-     "them. The cities in `more-cities` are in no file. So a program that writes them\n"
-     "into `cities` has read them.\n"
-     "Read on: notes/topic.md",
+    {"01.5", msgid("every city that was read is written to `cities`"),
+     msgid("The broker sees which records it sent, but not whether your program looked at\n"
+           "them. The cities in `more-cities` are in no file. So a program that writes them\n"
+           "into `cities` has read them.\n"
+           "Read on: notes/topic.md"),
      what_was_read_is_written},
 };
 

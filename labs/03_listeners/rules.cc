@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <set>
 
+#include "labs/grader/language/recorded_text.h"
 #include "labs/grader/verdict/check.h"
 #include "protocol/api/03_metadata.h"
 
@@ -101,19 +102,19 @@ std::vector<SentRecord> sent_from(const History& history, const std::string& pla
 }
 
 // What is odd about a valid compose file, to be said behind what was seen.
-std::string compose_remarks(const History& history) {
-  std::string remarks;
+Message with_compose_remarks(const Message& saw, const History& history) {
+  std::vector<Message> parts = {saw};
   const std::string begin = "compose remark: ";
   for (const Deed& deed : history.deeds) {
     if (deed.text.starts_with(begin)) {
-      remarks += "; compose.yml, " + deed.text.substr(begin.size());
+      parts.push_back(message_in_text(deed.text.substr(begin.size())));
     }
   }
-  return remarks;
+  return joined(parts, "; compose.yml, ");
 }
 
 Finding broker_starts(const History& history) {
-  const std::string expected = "the broker starts with the settings in compose.yml";
+  const Message expected = msg("the broker starts with the settings in compose.yml");
   for (const char* who : {"compose refused: ", "broker refused: "}) {
     if (const std::string why = deed_beginning(history, who); !why.empty()) {
       // The run has an address of its own: whoever has the port listens on all addresses.
@@ -121,26 +122,26 @@ Finding broker_starts(const History& history) {
         Finding finding;
         finding.outcome = Outcome::Inconclusive;
         finding.expected = expected;
-        finding.saw = told(why);
+        finding.saw = message_in_text(told(why));
         return finding;
       }
       return fail_with(
           {expected,
-           told(why),
+           message_in_text(told(why)),
            std::string_view(who).starts_with("compose")
-               ? "docker compose config shows how Docker Compose reads the file. The grader uses "
-                 "`environment:` and `ports:` of the service `broker`"
-               : "every name in KAFKA_ADVERTISED_LISTENERS must also be in KAFKA_LISTENERS and in "
-                 "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP",
+               ? msg("docker compose config shows how Docker Compose reads the file. The grader "
+                     "uses `environment:` and `ports:` of the service `broker`")
+               : msg("every name in KAFKA_ADVERTISED_LISTENERS must also be in KAFKA_LISTENERS and "
+                     "in KAFKA_LISTENER_SECURITY_PROTOCOL_MAP"),
            {}},
           true);
     }
   }
-  return pass_with(expected, "it started" + compose_remarks(history));
+  return pass_with(expected, with_compose_remarks(msg("it started"), history));
 }
 
 Finding bootstrap_is_reached(const History& history) {
-  const std::string expected = "both programs reach the broker at their bootstrap address";
+  const Message expected = msg("both programs reach the broker at their bootstrap address");
   for (const std::string place : place_names) {
     if (reached(history, place)) {
       continue;
@@ -150,11 +151,11 @@ Finding bootstrap_is_reached(const History& history) {
     if (!nameless.empty()) {
       return fail_with(
           {expected,
-           fmt::format("{} looks up {}", place, nameless),
+           msg("{} looks up {}", place, message_in_text(nameless)),
            place == "outside"
-               ? "a service's name exists only inside the container network. From your machine, "
-                 "connect to a published port on localhost"
-               : "inside the container network, use the name of the broker's service: broker",
+               ? msg("a service's name exists only inside the container network. From your "
+                     "machine, connect to a published port on localhost")
+               : msg("inside the container network, use the name of the broker's service: broker"),
            {}},
           true);
     }
@@ -162,94 +163,96 @@ Finding bootstrap_is_reached(const History& history) {
       const bool own = place == "inside" && dialled[0].starts_with("localhost:");
       return fail_with(
           {expected,
-           fmt::format(
-               "{} connects to {}, but the broker received no request from it (client.id {}){}",
-               place, dialled[0], shown(place), compose_remarks(history)),
-           own ? "in a container, localhost is the container itself, and no broker listens there. "
-                 "Use the name of the broker's service"
-               : "is a listener bound to that port, is the port published (ports:), and is "
-                 "client.id set to $CLIENT_ID?",
+           with_compose_remarks(
+               msg("{} connects to {}, but the broker received no request from it (client.id {})",
+                   place, dialled[0], shown(place)),
+               history),
+           own ? msg("in a container, localhost is the container itself, and no broker listens "
+                     "there. Use the name of the broker's service")
+               : msg("is a listener bound to that port, is the port published (ports:), and is "
+                     "client.id set to $CLIENT_ID?"),
            {}},
           own);
     }
     return fail_with({expected,
-                      fmt::format("the program {} did not connect to any address", place),
-                      "the grader starts run twice, with PLACE=inside and PLACE=outside. Each "
-                      "place has its own file with bootstrap.servers",
+                      msg("the program {} did not connect to any address", place),
+                      msg("the grader starts run twice, with PLACE=inside and PLACE=outside. Each "
+                          "place has its own file with bootstrap.servers"),
                       {}});
   }
-  return pass_with(expected, "both programs reached it");
+  return pass_with(expected, msg("both programs reached it"));
 }
 
 Finding told_address_is_dialled(const History& history) {
-  const std::string expected =
-      "orders go to the advertised address from Metadata, not to the bootstrap address";
+  const Message expected =
+      msg("orders go to the advertised address from Metadata, not to the bootstrap address");
   for (const std::string place : place_names) {
     const auto told = told_to(history, place);
     const auto sent = sent_from(history, place);
     if (!sent.empty() && (!told || !has_dialled(history, place, told->address))) {
-      return fail_with(
-          {expected,
-           told ? fmt::format("frame {}: {} gets the address {}; frame {}: it sends orders, but "
-                              "has connected only to {}",
-                              told->frame, place, told->address, sent.front().frame,
-                              fmt::join(dialled_by(history, place), ", "))
-                : fmt::format("frame {}: {} sends orders and never asked for Metadata",
-                              sent.front().frame, place),
-           "the bootstrap address reaches the leader only because there is one broker. A client "
-           "must connect to the address from Metadata. Fix the advertised address instead",
-           {}},
-          true);
+      return fail_with({expected,
+                        told ? msg("frame {}: {} gets the address {}; frame {}: it sends orders, "
+                                   "but has connected only to {}",
+                                   told->frame, place, told->address, sent.front().frame,
+                                   fmt::to_string(fmt::join(dialled_by(history, place), ", ")))
+                             : msg("frame {}: {} sends orders and never asked for Metadata",
+                                   sent.front().frame, place),
+                        msg("the bootstrap address reaches the leader only because there is one "
+                            "broker. A client must connect to the address from Metadata. Fix the "
+                            "advertised address instead"),
+                        {}},
+                       true);
     }
   }
-  return pass_with(expected, "both programs connected to the advertised address");
+  return pass_with(expected, msg("both programs connected to the advertised address"));
 }
 
 // What is handed out to a program must have a meaning where it is. For good it has failed when the
 // program has acted on it: one that sends without dialling breaks the rule before this one.
 Finding told_well(const History& history, const std::string& place,
-                  const std::set<std::string>& hosts, const std::string& advice) {
+                  const std::set<std::string>& hosts, const Message& advice) {
   const auto told = told_to(history, place);
-  const std::string expected =
-      fmt::format("the program {} gets an advertised address that it can reach", place);
+  const Message expected =
+      msg("the program {} gets an advertised address that it can reach", place);
   if (!told) {
     return fail_with({expected,
-                      fmt::format("the broker sent no Metadata response to {}", place),
-                      "does the program ask the broker for anything?",
+                      msg("the broker sent no Metadata response to {}", place),
+                      msg("does the program ask the broker for anything?"),
                       {}});
   }
+  const Message saw =
+      msg("frame {}: listener {} advertises {}", told->frame, told->listener, told->address);
   if (!hosts.contains(told->host)) {
     const std::string looked = deed_beginning(history, place + " looks up ");
     const bool acted = !looked.empty() || has_dialled(history, place, told->address) ||
                        !sent_from(history, place).empty();
     return fail_with(
         {expected,
-         fmt::format("frame {}: listener {} advertises {}{}", told->frame, told->listener,
-                     told->address,
-                     looked.empty() ? "" : fmt::format("; {} looks up {}", place, looked)),
+         looked.empty()
+             ? saw
+             : joined({saw, msg("{} looks up {}", place, message_in_text(looked))}, "; "),
          advice,
          {}},
         acted);
   }
-  return pass_with(expected, fmt::format("frame {}: listener {} advertises {}", told->frame,
-                                         told->listener, told->address));
+  return pass_with(expected, saw);
 }
 
 Finding inside_is_told_well(const History& history) {
-  return told_well(
-      history, "inside", {"broker"},
-      "inside, localhost is the program's own container. Advertise broker:PORT for this listener "
-      "in KAFKA_ADVERTISED_LISTENERS. Clients outside need a second listener with its own address");
+  return told_well(history, "inside", {"broker"},
+                   msg("inside, localhost is the program's own container. Advertise broker:PORT "
+                       "for this listener in KAFKA_ADVERTISED_LISTENERS. Clients outside need a "
+                       "second listener with its own address"));
 }
 
 Finding outside_is_told_well(const History& history) {
   return told_well(history, "outside", {"localhost", "127.0.0.1"},
-                   "the name broker does not exist outside. Give the published port its own "
-                   "listener, and advertise localhost with that port");
+                   msg("the name broker does not exist outside. Give the published port its own "
+                       "listener, and advertise localhost with that port"));
 }
 
 Finding orders_are_stored(const History& history) {
-  const std::string expected = "all orders of both programs are in the topic orders";
+  const Message expected = msg("all orders of both programs are in the topic orders");
   const auto stored = stored_records(history, orders_topic);
   for (const std::string place : place_names) {
     auto own = sent_from(history, place);
@@ -257,55 +260,57 @@ Finding orders_are_stored(const History& history) {
     const auto missing = missing_from(own, history.run.list(place));
     if (!missing.empty()) {
       const auto told = told_to(history, place);
-      return fail_with(
-          {expected,
-           fmt::format("{} of {} from {} are missing{}; the first is {}{}", missing.size(),
-                       history.run.list(place).size(), place,
-                       missing_from(stored, missing).empty() ? " (another program sent them)" : "",
-                       shown(missing[0]),
-                       told ? fmt::format("; it got the address {}", told->address) : ""),
-           "does the broker listen on the advertised port? And does the program send "
-           "all of $LAB_DATA/$PLACE.txt and flush?",
-           {}});
+      const size_t all = history.run.list(place).size();
+      const Message saw =
+          missing_from(stored, missing).empty()
+              ? msg("{} of {} from {} are missing (another program sent them); the first is {}",
+                    missing.size(), all, place, shown(missing[0]))
+              : msg("{} of {} from {} are missing; the first is {}", missing.size(), all, place,
+                    shown(missing[0]));
+      return fail_with({expected,
+                        told ? msg("{}; it got the address {}", saw, told->address) : saw,
+                        msg("does the broker listen on the advertised port? And does the program "
+                            "send all of $LAB_DATA/$PLACE.txt and flush?"),
+                        {}});
     }
   }
-  return pass_with(expected, fmt::format("the topic has all {}", stored.size()));
+  return pass_with(expected, msg("the topic has all {}", stored.size()));
 }
 
 constexpr Rule lab_rules[] = {
-    {"03.1", "the broker starts with the compose file",
-     "Each KAFKA_* variable is a property: KAFKA_ADVERTISED_LISTENERS is\n"
-     "advertised.listeners. If the properties contradict each other, the broker does\n"
-     "not start, and its error names them.\n"
-     "Read on: broker/config/listeners.cc",
+    {"03.1", msgid("the broker starts with the compose file"),
+     msgid("Each KAFKA_* variable is a property: KAFKA_ADVERTISED_LISTENERS is\n"
+           "advertised.listeners. If the properties contradict each other, the broker does\n"
+           "not start, and its error names them.\n"
+           "Read on: broker/config/listeners.cc"),
      broker_starts},
-    {"03.2", "both programs reach the broker",
-     "A host name depends on where the program runs. `broker` exists only inside the\n"
-     "container network. `localhost` is always the program's own machine: in a\n"
-     "container, it is that container.\n"
-     "Read on: notes/listeners.md",
+    {"03.2", msgid("both programs reach the broker"),
+     msgid("A host name depends on where the program runs. `broker` exists only inside the\n"
+           "container network. `localhost` is always the program's own machine: in a\n"
+           "container, it is that container.\n"
+           "Read on: notes/listeners.md"),
      bootstrap_is_reached},
-    {"03.3", "the programs connect to the advertised address",
-     "A client uses the bootstrap address only to ask for Metadata. The response has\n"
-     "each broker's host and port. The client uses these for everything else.\n"
-     "Read on: broker/handlers/03_metadata.cc",
+    {"03.3", msgid("the programs connect to the advertised address"),
+     msgid("A client uses the bootstrap address only to ask for Metadata. The response has\n"
+           "each broker's host and port. The client uses these for everything else.\n"
+           "Read on: broker/handlers/03_metadata.cc"),
      told_address_is_dialled},
-    {"03.4", "the program inside gets an address that works inside",
-     "A broker answers with the advertised address of the listener that the client\n"
-     "connected to. So the program inside needs a listener whose advertised address\n"
-     "works in the container network.\n"
-     "Read on: notes/listeners.md",
+    {"03.4", msgid("the program inside gets an address that works inside"),
+     msgid("A broker answers with the advertised address of the listener that the client\n"
+           "connected to. So the program inside needs a listener whose advertised address\n"
+           "works in the container network.\n"
+           "Read on: notes/listeners.md"),
      inside_is_told_well},
-    {"03.5", "the program outside gets an address that works outside",
-     "The most common mistake is to advertise a container's name to clients outside.\n"
-     "Their first connection works. The second fails, because they cannot resolve\n"
-     "that name.\n"
-     "Read on: notes/listeners.md",
+    {"03.5", msgid("the program outside gets an address that works outside"),
+     msgid("The most common mistake is to advertise a container's name to clients outside.\n"
+           "Their first connection works. The second fails, because they cannot resolve\n"
+           "that name.\n"
+           "Read on: notes/listeners.md"),
      outside_is_told_well},
-    {"03.6", "the orders of both programs are stored",
-     "A producer sends its records to the leader's advertised address. If it cannot\n"
-     "reach that address, the broker stores nothing.\n"
-     "Read on: notes/listeners.md",
+    {"03.6", msgid("the orders of both programs are stored"),
+     msgid("A producer sends its records to the leader's advertised address. If it cannot\n"
+           "reach that address, the broker stores nothing.\n"
+           "Read on: notes/listeners.md"),
      orders_are_stored},
 };
 

@@ -99,28 +99,26 @@ Finding all_are_stored(const History& history) {
   }
   const auto stored = stored_orders(history);
   const auto missing = missing_from(stored, texts);
-  const std::string expected =
-      fmt::format("{} records in orders: of each line, the part after the tab", orders.size());
+  const Message expected =
+      msg("{} records in orders: of each line, the part after the tab", orders.size());
   if (missing.empty() && stored.size() == orders.size()) {
-    return pass_with(expected, fmt::format("all {}", stored.size()));
+    return pass_with(expected, msg("all {}", stored.size()));
   }
   for (const auto& [text, places] : by_value(stored)) {
     const bool known = std::ranges::find(texts, text) != texts.end();
     if (missing.empty() && (!known || places.size() > 1)) {
       return fail_with(
           {expected,
-           known ? fmt::format("{} records: {} occurs {} times", stored.size(), shown(text),
-                               places.size())
-                 : fmt::format("frame {}: {} is not an order of this run", places[0].frame,
-                               shown(text)),
-           "send each order of the file once, and nothing else. The value has no line end",
+           known ? msg("{} records: {} occurs {} times", stored.size(), shown(text), places.size())
+                 : msg("frame {}: {} is not an order of this run", places[0].frame, shown(text)),
+           msg("send each order of the file once, and nothing else. The value has no line end"),
            {}});
     }
   }
   return fail_with(
       {expected,
        missing_line(missing, orders.size(), sent_records(history, orders_topic)),
-       "the key is the part of the line before the tab, the value is the part after it",
+       msg("the key is the part of the line before the tab, the value is the part after it"),
        {}});
 }
 
@@ -129,19 +127,19 @@ Finding keys_are_customers(const History& history) {
   for (const Order& order : orders_of(history.run)) {
     customer_of[order.text] = order.customer;
   }
-  const std::string expected = "each record's key is its customer";
+  const Message expected = msg("each record's key is its customer");
   for (const StoredRecord& record : stored_orders(history)) {
     const auto owner = customer_of.find(record.value.value_or(""));
     if (owner != customer_of.end() && record.key != owner->second) {
       return fail_with({expected,
-                        fmt::format("frame {}: {} has the key {}; its customer is {}", record.frame,
-                                    shown(*record.value), shown_key(record.key), owner->second),
-                        "the client spreads records without a key over all partitions, so a "
-                        "customer's orders can get out of order",
+                        msg("frame {}: {} has the key {}; its customer is {}", record.frame,
+                            shown(*record.value), shown_key(record.key), owner->second),
+                        msg("the client spreads records without a key over all partitions, so a "
+                            "customer's orders can get out of order"),
                         {}});
     }
   }
-  return pass_with(expected, "every key is a customer");
+  return pass_with(expected, msg("every key is a customer"));
 }
 
 Finding work_is_spread(const History& history) {
@@ -149,12 +147,12 @@ Finding work_is_spread(const History& history) {
   for (const StoredRecord& record : stored_orders(history)) {
     ++counts[record.partition];
   }
-  const std::string expected = "orders in more than one of the 3 partitions";
-  std::string saw;
+  const Message expected = msg("orders in more than one of the 3 partitions");
+  std::vector<Message> parts;
   for (int32_t partition = 0; partition < partition_count; ++partition) {
-    saw +=
-        fmt::format("{}partition {}: {}", partition == 0 ? "" : ", ", partition, counts[partition]);
+    parts.push_back(msg("partition {}: {}", partition, counts[partition]));
   }
+  const Message saw = joined(parts, ", ");
   // Another hash may leave one of three empty for nine keys; which hash it is, the next rule says.
   if (std::ranges::count_if(counts, [](const auto& c) { return c.second > 0; }) > 1) {
     return pass_with(expected, saw);
@@ -162,13 +160,13 @@ Finding work_is_spread(const History& history) {
   return fail_with(
       {expected,
        saw,
-       "only one consumer of a group can read a partition, so one partition for everything does "
-       "not scale. Give each record a key, and let the client choose the partition",
+       msg("only one consumer of a group can read a partition, so one partition for everything "
+           "does not scale. Give each record a key, and let the client choose the partition"),
        {}});
 }
 
 Finding partition_is_murmur2(const History& history) {
-  const std::string expected = "partition = murmur2(key) mod 3, where Java producers put that key";
+  const Message expected = msg("partition = murmur2(key) mod 3, where Java producers put that key");
   size_t wrong = 0;
   std::optional<StoredRecord> first;
   const auto stored = stored_orders(history);
@@ -179,16 +177,17 @@ Finding partition_is_murmur2(const History& history) {
     }
   }
   if (!first) {
-    return pass_with(expected, "every key is where a Java producer would have put it");
+    return pass_with(expected, msg("every key is where a Java producer would have put it"));
   }
-  return fail_with({expected,
-                    fmt::format("frame {}: key {} went to partition {}; a Java producer puts it "
-                                "into {} ({} of {} records differ)",
-                                first->frame, shown_key(first->key), first->partition,
-                                partition_of(*first->key, partition_count), wrong, stored.size()),
-                    "clients do not all use the same hash. Look for the setting `partitioner` of "
-                    "your client: which of its values matches Java's hash?",
-                    {}});
+  return fail_with(
+      {expected,
+       counting("frame {}: key {} went to partition {}; a Java producer puts it into {} ({} of {} "
+                "records differ)",
+                first->frame, shown_key(first->key), first->partition,
+                partition_of(*first->key, partition_count), wrong, Count(stored.size())),
+       msg("clients do not all use the same hash. Look for the setting `partitioner` of your "
+           "client: which of its values matches Java's hash?"),
+       {}});
 }
 
 Finding customers_keep_their_order(const History& history) {
@@ -200,32 +199,33 @@ Finding customers_keep_their_order(const History& history) {
   for (const StoredRecord& record : stored_orders(history)) {
     found[record.key.value_or("")].push_back(record.value.value_or(""));
   }
-  const std::string expected = "each customer's orders are in the order of orders.txt";
+  const Message expected = msg("each customer's orders are in the order of orders.txt");
   for (const auto& [customer, texts] : wanted) {
     if (found[customer] != texts) {
       const auto [here, there] = std::ranges::mismatch(found[customer], texts);
       return fail_with({expected,
-                        fmt::format("orders of {}: {} is in place of {}", customer,
-                                    here == found[customer].end() ? "nothing" : shown(*here),
-                                    there == texts.end() ? "nothing" : shown(*there)),
-                        "send in the order of the file, from one producer",
+                        msg("orders of {}: {} is in place of {}", customer,
+                            here == found[customer].end() ? msg("nothing") : verbatim(shown(*here)),
+                            there == texts.end() ? msg("nothing") : verbatim(shown(*there))),
+                        msg("send in the order of the file, from one producer"),
                         {}});
     }
   }
-  return pass_with(expected, counted(wanted.size(), "customer") + ", each in order");
+  return pass_with(
+      expected, plural("{} customer, each in order", "{} customers, each in order", wanted.size()));
 }
 
 Finding receipts_name_places(const History& history) {
   const auto receipts = by_value(stored_records(history, receipts_topic));
-  const std::string expected = "for each order one receipt, PARTITION/OFFSET";
+  const Message expected = msg("for each order one receipt, PARTITION/OFFSET");
   for (const auto& [text, entries] : receipts) {
     if (entries.size() > 1) {
-      return fail_with({expected,
-                        fmt::format("frame {}: two orders got the same receipt, {}",
-                                    entries[1].frame, shown(text)),
-                        "each partition has its own offsets 0, 1, 2. An offset names a record only "
-                        "together with the partition",
-                        {}});
+      return fail_with(
+          {expected,
+           msg("frame {}: two orders got the same receipt, {}", entries[1].frame, shown(text)),
+           msg("each partition has its own offsets 0, 1, 2. An offset names a record only together "
+               "with the partition"),
+           {}});
     }
   }
   std::set<std::string> places;
@@ -237,26 +237,25 @@ Finding receipts_name_places(const History& history) {
       return fail_with(
           {expected,
            receipt == receipts.end()
-               ? fmt::format("{} is at {}, and there is no such receipt ({} in receipts)",
-                             shown(order.value.value_or("")), place,
-                             counted(stored_records(history, receipts_topic).size(), "record"))
-               : fmt::format(
-                     "frame {}: the receipt {} has the key {}; the customer of that order is {}",
+               ? msg("{} is at {}, and there is no such receipt ({} in receipts)",
+                     shown(order.value.value_or("")), place,
+                     plural("{} record", "{} records",
+                            stored_records(history, receipts_topic).size()))
+               : msg("frame {}: the receipt {} has the key {}; the customer of that order is {}",
                      receipt->second[0].frame, place, shown_key(receipt->second[0].key),
                      shown_key(order.key)),
-           "take partition and offset from the order's delivery report; do not calculate them. The "
-           "receipt's key is the customer",
+           msg("take partition and offset from the order's delivery report; do not calculate them. "
+               "The receipt's key is the customer"),
            {}});
     }
     const Exchange& sent = history.exchanges.at(order.frame - 1);
     if (receipt->second[0].arrived_us < sent.response_time_us) {
       return fail_with(
           {expected,
-           fmt::format(
-               "frame {}: the receipt {} came before the broker had answered the order (frame {})",
+           msg("frame {}: the receipt {} came before the broker had answered the order (frame {})",
                receipt->second[0].frame, place, order.frame),
-           "the client learns a record's offset only from the broker's answer. Wait for the "
-           "delivery report, and take the offset from it",
+           msg("the client learns a record's offset only from the broker's answer. Wait for the "
+               "delivery report, and take the offset from it"),
            {}});
     }
   }
@@ -265,53 +264,54 @@ Finding receipts_name_places(const History& history) {
         receipts, [&](const auto& receipt) { return !places.contains(receipt.first); });
     return fail_with(
         {expected,
-         fmt::format("frame {}: the receipt {} names no order ({} for {})", extra->second[0].frame,
-                     shown(extra->first), counted(receipts.size(), "receipt"),
-                     counted(places.size(), "order")),
-         "send a receipt for each delivery report of an order, and no other",
+         msg("frame {}: the receipt {} names no order ({} for {})", extra->second[0].frame,
+             shown(extra->first), plural("{} receipt", "{} receipts", receipts.size()),
+             plural("{} order", "{} orders", places.size())),
+         msg("send a receipt for each delivery report of an order, and no other"),
          {}});
   }
-  return pass_with(expected, counted(receipts.size(), "receipt") + ", each for one order");
+  return pass_with(expected, plural("{} receipt, each for one order",
+                                    "{} receipts, each for one order", receipts.size()));
 }
 
 constexpr Rule lab_rules[] = {
-    {"04.1", "every order is stored once",
-     "A line of orders.txt is CUSTOMER<TAB>ORDER. The value of the record is ORDER.\n"
-     "This rule looks for each order in the Produce requests that the broker answered\n"
-     "without an error, in all partitions.\n"
-     "Read on: protocol/record_batch.h",
+    {"04.1", msgid("every order is stored once"),
+     msgid("A line of orders.txt is CUSTOMER<TAB>ORDER. The value of the record is ORDER.\n"
+           "This rule looks for each order in the Produce requests that the broker answered\n"
+           "without an error, in all partitions.\n"
+           "Read on: protocol/record_batch.h"),
      all_are_stored},
-    {"04.2", "the key is the customer",
-     "A record has a key and a value. Both are bytes. The key decides the partition,\n"
-     "and all records of one partition are in order. A record without a key goes to\n"
-     "any partition: most clients fill a batch for one partition, then one for\n"
-     "another.\n"
-     "Read on: notes/keys.md",
+    {"04.2", msgid("the key is the customer"),
+     msgid("A record has a key and a value. Both are bytes. The key decides the partition,\n"
+           "and all records of one partition are in order. A record without a key goes to\n"
+           "any partition: most clients fill a batch for one partition, then one for\n"
+           "another.\n"
+           "Read on: notes/keys.md"),
      keys_are_customers},
-    {"04.3", "the orders are spread over the partitions",
-     "With partitions, a topic can be larger than one disk, and several consumers of a\n"
-     "group can read it. If you send everything to one partition, all records are in\n"
-     "order, but only one consumer can read them.\n"
-     "Read on: notes/keys.md",
+    {"04.3", msgid("the orders are spread over the partitions"),
+     msgid("With partitions, a topic can be larger than one disk, and several consumers of a\n"
+           "group can read it. If you send everything to one partition, all records are in\n"
+           "order, but only one consumer can read them.\n"
+           "Read on: notes/keys.md"),
      work_is_spread},
-    {"04.4", "equal keys go to the same partition, whoever sends them",
-     "The client chooses the partition, not the broker, and clients use different\n"
-     "hashes. Java uses murmur2. If two services write the same keys with different\n"
-     "hashes, one customer's orders end up in two partitions. This rule checks the\n"
-     "partition of each key against its murmur2 hash.\n"
-     "Read on: labs/grader/model/murmur2.h",
+    {"04.4", msgid("equal keys go to the same partition, whoever sends them"),
+     msgid("The client chooses the partition, not the broker, and clients use different\n"
+           "hashes. Java uses murmur2. If two services write the same keys with different\n"
+           "hashes, one customer's orders end up in two partitions. This rule checks the\n"
+           "partition of each key against its murmur2 hash.\n"
+           "Read on: labs/grader/model/murmur2.h"),
      partition_is_murmur2},
-    {"04.5", "a customer's orders keep their order",
-     "The records of one partition are in the order in which the broker appended them.\n"
-     "There is no order between partitions.\n"
-     "Read on: notes/keys.md",
+    {"04.5", msgid("a customer's orders keep their order"),
+     msgid("The records of one partition are in the order in which the broker appended them.\n"
+           "There is no order between partitions.\n"
+           "Read on: notes/keys.md"),
      customers_keep_their_order},
-    {"04.6", "a receipt names partition and offset",
-     "Each partition counts its own offsets from 0. So three partitions have three\n"
-     "records with offset 7. Topic, partition and offset together name a record. The\n"
-     "broker assigns the offset when it appends the record, and the client learns it\n"
-     "from the answer.\n"
-     "Read on: notes/log_on_disk.md",
+    {"04.6", msgid("a receipt names partition and offset"),
+     msgid("Each partition counts its own offsets from 0. So three partitions have three\n"
+           "records with offset 7. Topic, partition and offset together name a record. The\n"
+           "broker assigns the offset when it appends the record, and the client learns it\n"
+           "from the answer.\n"
+           "Read on: notes/log_on_disk.md"),
      receipts_name_places},
 };
 

@@ -22,7 +22,7 @@ constexpr int batches_each = 4;
 struct LogRecord {
   int64_t offset;
   std::string value;
-  std::string place;  // "00000000000000000000.log, the batch at byte 210 (gzip)"
+  Message place;  // "00000000000000000000.log, the batch at byte 210 (gzip)"
 };
 
 // A partition's files, and what a reader has to make of them.
@@ -38,7 +38,7 @@ struct Batch {
 };
 
 // The batch at `offset`: some records, now and then a gap as compaction leaves it.
-Batch make_batch(WordMaker& make, int64_t& offset, bool compressed, const std::string& place) {
+Batch make_batch(WordMaker& make, int64_t& offset, bool compressed, const Message& place) {
   kafka::BatchBuilder builder({.base_offset = offset,
                                .partition_leader_epoch = 0,
                                .codec = compressed ? kafka::Codec::Gzip : kafka::Codec::None});
@@ -48,7 +48,8 @@ Batch make_batch(WordMaker& make, int64_t& offset, bool compressed, const std::s
     const std::string value =
         fmt::format("{} pays {} to {}", make.word(7), make.number(1, 9000), make.word(9));
     builder.add_at(offset, 1'700'000'000'000 + offset, std::nullopt, kafka::bytes_of(value));
-    batch.records.push_back({offset, value, place + (compressed ? " (gzip)" : "")});
+    batch.records.push_back(
+        {offset, value, compressed ? joined({place, verbatim("(gzip)")}, " ") : place});
     offset += i + 1 < count && make.number(0, 5) == 0 ? 2 : 1;
   }
   batch.bytes = builder.build();
@@ -66,7 +67,7 @@ MadeLog make_log(uint64_t seed) {
     for (int i = 0; i < batches_each; ++i) {
       const int number = segment * batches_each + i;
       Batch batch = make_batch(make, offset, number != broken_at && i % 2 == 1,
-                               fmt::format("{}, the batch at byte {}", name, file.size()));
+                               msg("{}, the batch at byte {}", name, file.size()));
       const bool is_last = number + 1 == segment_count * batches_each;
       if (number == broken_at) {
         batch.bytes[batch.bytes.size() - 3] ^= 0x20;  // a letter of the last value
@@ -118,81 +119,82 @@ Finding values_are_records(const History& history) {
       known.insert(record.value);
     }
   }
-  const std::string expected = "each value in decoded is the value of one record";
+  const Message expected = msg("each value in decoded is the value of one record");
   const auto stored = stored_records(history, topic_name);
   const std::string tool = hidden_tool(history);
   if (stored.empty() && !tool.empty()) {
     return fail_with(
-        {"your program decodes the segments itself, and sends records to decoded",
-         fmt::format("decoded is empty; the program called {}, which this lab hides from it", tool),
-         "read the bytes of the files in your own code. In your shell, the tool works: compare "
-         "your result with what it prints",
+        {msg("your program decodes the segments itself, and sends records to decoded"),
+         msg("decoded is empty; the program called {}, which this lab hides from it", tool),
+         msg("read the bytes of the files in your own code. In your shell, the tool works: compare "
+             "your result with what it prints"),
          {}});
   }
   if (stored.empty()) {
     const auto sent = sent_records(history, topic_name);
     return fail_with({expected,
-                      sent.empty() ? "decoded is empty"
-                                   : fmt::format("no record is acknowledged; of the first, {}",
-                                                 fate_of(sent, sent.front().value.value_or(""))),
-                      "send one record to decoded for each record that you find in the files",
+                      sent.empty() ? msg("decoded is empty")
+                                   : msg("no record is acknowledged; of the first, {}",
+                                         fate_of(sent, sent.front().value.value_or(""))),
+                      msg("send one record to decoded for each record that you find in the files"),
                       {}});
   }
   for (const StoredRecord& record : stored) {
     if (!known.contains(record.value.value_or(""))) {
       return fail_with({expected,
-                        fmt::format("frame {}: {} is not the value of a record", record.frame,
-                                    shown(record.value.value_or(""))),
-                        "a segment is a series of batches, not text. A batch is a 61-byte header, "
-                        "then the records, maybe compressed",
+                        msg("frame {}: {} is not the value of a record", record.frame,
+                            shown(record.value.value_or(""))),
+                        msg("a segment is a series of batches, not text. A batch is a 61-byte "
+                            "header, then the records, maybe compressed"),
                         {}});
     }
   }
-  return pass_with(expected, counted(stored.size(), "record") + ", each known");
+  return pass_with(expected,
+                   plural("{} record, each known", "{} records, each known", stored.size()));
 }
 
 Finding checksums_are_checked(const History& history) {
   const MadeLog log = make_log(history.run.seed);
   const auto decoded = by_value(stored_records(history, topic_name));
-  const std::string expected =
-      "no record of the batch whose CRC32C is wrong, and none of the batch that is cut short";
+  const Message expected =
+      msg("no record of the batch whose CRC32C is wrong, and none of the batch that is cut short");
   for (const LogRecord& record : log.broken) {
     if (const auto found = decoded.find(record.value); found != decoded.end()) {
-      return fail_with({expected,
-                        fmt::format("frame {}: {} is in decoded; it comes from {}",
-                                    found->second[0].frame, shown(record.value), record.place),
-                        "calculate the CRC32C from byte 21 of the batch to its end, and compare it "
-                        "with the number at byte 17. If they differ, leave out the whole batch",
-                        {}});
+      return fail_with(
+          {expected,
+           msg("frame {}: {} is in decoded; it comes from {}", found->second[0].frame,
+               shown(record.value), record.place),
+           msg("calculate the CRC32C from byte 21 of the batch to its end, and compare it with the "
+               "number at byte 17. If they differ, leave out the whole batch"),
+           {}});
     }
   }
-  return pass_with(expected, "the damaged batch and the one that is cut short were left out");
+  return pass_with(expected, msg("the damaged batch and the one that is cut short were left out"));
 }
 
 Finding offsets_are_right(const History& history) {
-  const std::string expected = "each record's key is its offset: base offset plus delta";
+  const Message expected = msg("each record's key is its offset: base offset plus delta");
   const auto decoded = by_value(stored_records(history, topic_name));
   for (const LogRecord& record : make_log(history.run.seed).intact) {
     const auto found = decoded.find(record.value);
     if (found != decoded.end() && key_of(found->second[0]) != std::to_string(record.offset)) {
-      return fail_with(
-          {expected,
-           fmt::format("frame {}: {} has the key {}, but its offset is {}; it comes from {}",
-                       found->second[0].frame, shown(record.value), shown(key_of(found->second[0])),
-                       record.offset, record.place),
-           "a record stores only its distance from the base offset of its batch. Add the two; do "
-           "not count, because offsets may have gaps",
-           {}});
+      return fail_with({expected,
+                        msg("frame {}: {} has the key {}, but its offset is {}; it comes from {}",
+                            found->second[0].frame, shown(record.value),
+                            shown(key_of(found->second[0])), record.offset, record.place),
+                        msg("a record stores only its distance from the base offset of its batch. "
+                            "Add the two; do not count, because offsets may have gaps"),
+                        {}});
     }
   }
-  return pass_with(expected, "every offset is right");
+  return pass_with(expected, msg("every offset is right"));
 }
 
 Finding nothing_is_missing(const History& history) {
   const MadeLog log = make_log(history.run.seed);
   const auto decoded = by_value(stored_records(history, topic_name));
-  const std::string expected =
-      fmt::format("the {} records of all intact batches, each once", log.intact.size());
+  const Message expected =
+      msg("the {} records of all intact batches, each once", log.intact.size());
   size_t missing = 0;
   const LogRecord* first = nullptr;
   for (const LogRecord& record : log.intact) {
@@ -204,49 +206,49 @@ Finding nothing_is_missing(const History& history) {
   if (first != nullptr) {
     return fail_with(
         {expected,
-         fmt::format("{} records are missing; the first is at offset {}, in {}", missing,
-                     first->offset, first->place),
-         "read all segment files. After a damaged batch, use its length to find the next one",
+         msg("{} records are missing; the first is at offset {}, in {}", missing, first->offset,
+             first->place),
+         msg("read all segment files. After a damaged batch, use its length to find the next one"),
          {}});
   }
   for (const auto& [value, places] : decoded) {
     if (places.size() > 1) {
       return fail_with({expected,
-                        fmt::format("{} was sent {} times", shown(value), places.size()),
-                        "send each record once",
+                        msg("{} was sent {} times", shown(value), places.size()),
+                        msg("send each record once"),
                         {}});
     }
   }
-  return pass_with(expected, counted(decoded.size(), "record"));
+  return pass_with(expected, plural("{} record", "{} records", decoded.size()));
 }
 
 constexpr Rule lab_rules[] = {
-    {"05.1", "the program decodes records",
-     "A segment is a series of record batches: the bytes that a producer sent, and\n"
-     "that a consumer will fetch. `strings` shows parts of them, because values are\n"
-     "often text. It does not know where a value ends, and it cannot read compressed\n"
-     "batches. kafka-dump-log.sh can, so this lab hides it from your program. In your\n"
-     "own shell it works.\n"
-     "Read on: protocol/record_batch.h, notes/log_on_disk.md",
+    {"05.1", msgid("the program decodes records"),
+     msgid("A segment is a series of record batches: the bytes that a producer sent, and\n"
+           "that a consumer will fetch. `strings` shows parts of them, because values are\n"
+           "often text. It does not know where a value ends, and it cannot read compressed\n"
+           "batches. kafka-dump-log.sh can, so this lab hides it from your program. In your\n"
+           "own shell it works.\n"
+           "Read on: protocol/record_batch.h, notes/log_on_disk.md"),
      values_are_records},
-    {"05.2", "damaged batches are left out",
-     "Disks and crashes damage files. Each batch has a checksum, the CRC32C of its own\n"
-     "bytes. If the checksum is wrong, the batch is damaged, and no record in it can\n"
-     "be trusted. A crash can also cut the last batch short. When a broker restarts,\n"
-     "it removes such a batch.\n"
-     "Read on: protocol/crc32c.h, broker/core/log/recovery.cc",
+    {"05.2", msgid("damaged batches are left out"),
+     msgid("Disks and crashes damage files. Each batch has a checksum, the CRC32C of its own\n"
+           "bytes. If the checksum is wrong, the batch is damaged, and no record in it can\n"
+           "be trusted. A crash can also cut the last batch short. When a broker restarts,\n"
+           "it removes such a batch.\n"
+           "Read on: protocol/crc32c.h, broker/core/log/recovery.cc"),
      checksums_are_checked},
-    {"05.3", "offsets are base plus delta",
-     "A batch stores its base offset once. Each record stores its distance from the\n"
-     "base offset. So the broker assigns offsets to a whole batch by writing eight\n"
-     "bytes. The records and the checksum stay as the producer sent them.\n"
-     "Read on: protocol/record_batch.h",
+    {"05.3", msgid("offsets are base plus delta"),
+     msgid("A batch stores its base offset once. Each record stores its distance from the\n"
+           "base offset. So the broker assigns offsets to a whole batch by writing eight\n"
+           "bytes. The records and the checksum stay as the producer sent them.\n"
+           "Read on: protocol/record_batch.h"),
      offsets_are_right},
-    {"05.4", "all segments are read, and compressed batches too",
-     "A partition is a folder of segments. Each file is named after the first offset\n"
-     "in it. The low three bits of a batch's attributes say how its records are\n"
-     "compressed. The header of a batch is never compressed.\n"
-     "Read on: broker/core/log/segment.h, notes/log_on_disk.md",
+    {"05.4", msgid("all segments are read, and compressed batches too"),
+     msgid("A partition is a folder of segments. Each file is named after the first offset\n"
+           "in it. The low three bits of a batch's attributes say how its records are\n"
+           "compressed. The header of a batch is never compressed.\n"
+           "Read on: broker/core/log/segment.h, notes/log_on_disk.md"),
      nothing_is_missing},
 };
 

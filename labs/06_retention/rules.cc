@@ -155,8 +155,10 @@ std::map<std::string, std::string> current_addresses(const History& history) {
   return addresses;
 }
 
-std::string words_for(const std::optional<std::string>& value) {
-  return !value ? "null" : value->empty() ? "empty (0 bytes)" : shown(*value);
+Message words_for(const std::optional<std::string>& value) {
+  return !value           ? verbatim("null")
+         : value->empty() ? msg("empty (0 bytes)")
+                          : verbatim(shown(*value));
 }
 
 // --- the rules
@@ -168,44 +170,44 @@ std::optional<Finding> missing_record(const History& history, const char* topic)
   if (stored == wanted) {
     return std::nullopt;
   }
-  return fail_with({fmt::format("one record in {} for each line of its three files", topic),
-                    fmt::format("{} lines, and {} in partition 0", wanted,
-                                counted(static_cast<size_t>(stored), "record")),
-                    "create the topic with one partition, and send each line once, on its day",
+  return fail_with({msg("one record in {} for each line of its three files", topic),
+                    msg("{} lines, and {} in partition 0", wanted,
+                        plural("{} record", "{} records", static_cast<size_t>(stored))),
+                    msg("create the topic with one partition, and send each line once, on its day"),
                     {}});
 }
 
 Finding old_visits_are_deleted(const History& history) {
   const int64_t first_day = lines_before(history, "visits", days[1]);
-  const std::string expected = fmt::format(
-      "on day 9, visits starts at offset {}: the records of day 1 are deleted, those of day 4 are "
-      "not",
-      first_day);
+  const Message expected =
+      msg("on day 9, visits starts at offset {}: the records of day 1 are deleted, those of day 4 "
+          "are not",
+          first_day);
   if (auto missing = missing_record(history, "visits")) {
     return *missing;
   }
   const int64_t start = log_of(history, "visits").log_start_offset;
   if (start == first_day) {
-    return pass_with(expected, fmt::format("log start offset {}", start));
+    return pass_with(expected, msg("log start offset {}", start));
   }
   if (start == 0) {
     return fail_with(
         {expected,
-         "visits still starts at offset 0",
-         "Kafka deletes whole segments, never single records. The segment with day 1 also has "
-         "newer records. Set segment.ms, so that a new segment begins each day",
+         msg("visits still starts at offset 0"),
+         msg("Kafka deletes whole segments, never single records. The segment with day 1 also has "
+             "newer records. Set segment.ms, so that a new segment begins each day"),
          {}});
   }
-  return fail_with(
-      {expected,
-       fmt::format("visits starts at offset {}", start),
-       "keep records for seven days (retention.ms), and begin a new segment each day (segment.ms)",
-       {}});
+  return fail_with({expected,
+                    msg("visits starts at offset {}", start),
+                    msg("keep records for seven days (retention.ms), and begin a new segment each "
+                        "day (segment.ms)"),
+                    {}});
 }
 
 Finding addresses_are_compacted(const History& history) {
-  const std::string expected =
-      "addresses keeps the last record of each customer, and drops the older ones";
+  const Message expected =
+      msg("addresses keeps the last record of each customer, and drops the older ones");
   if (auto missing = missing_record(history, "addresses")) {
     return *missing;
   }
@@ -213,25 +215,25 @@ Finding addresses_are_compacted(const History& history) {
   if (log.log_start_offset > 0) {
     return fail_with(
         {expected,
-         fmt::format("the records before offset {} are deleted, so customers who have not moved "
-                     "since then have no address",
-                     log.log_start_offset),
-         "cleanup.policy=delete removes records by their age. Set cleanup.policy=compact",
+         msg("the records before offset {} are deleted, so customers who have not moved since then "
+             "have no address",
+             log.log_start_offset),
+         msg("cleanup.policy=delete removes records by their age. Set cleanup.policy=compact"),
          {}});
   }
   if (log.compacted_to == 0) {
-    return fail_with(
-        {expected,
-         fmt::format("all {} records still exist", log.log_end_offset),
-         "set cleanup.policy=compact. The active segment is never compacted: set segment.ms, too",
-         {}});
+    return fail_with({expected,
+                      msg("all {} records still exist", log.log_end_offset),
+                      msg("set cleanup.policy=compact. The active segment is never compacted: set "
+                          "segment.ms, too"),
+                      {}});
   }
-  return pass_with(expected, fmt::format("compacted up to offset {}", log.compacted_to));
+  return pass_with(expected, msg("compacted up to offset {}", log.compacted_to));
 }
 
 Finding null_deletes(const History& history) {
-  const std::string expected =
-      "a customer who left gets a null value; an unknown address is an empty value";
+  const Message expected =
+      msg("a customer who left gets a null value; an unknown address is an empty value");
   const auto changes = changes_of(history);
   const auto stored = acknowledged_records(history, "addresses", 0);
   for (size_t i = 0; i < std::min(changes.size(), stored.size()); ++i) {
@@ -241,27 +243,27 @@ Finding null_deletes(const History& history) {
         change.event == "left" ? std::nullopt : std::optional(change.address);
     if (record.key != change.name) {
       return fail_with(
-          {"the key is the customer's name, and the records are in the order of the files",
-           fmt::format("frame {}: offset {} has the key {}, not {}", record.frame, record.offset,
-                       words_for(record.key), shown(change.name)),
-           "compaction keeps the last record of each key",
+          {msg("the key is the customer's name, and the records are in the order of the files"),
+           msg("frame {}: offset {} has the key {}, not {}", record.frame, record.offset,
+               words_for(record.key), shown(change.name)),
+           msg("compaction keeps the last record of each key"),
            {}});
     }
     if (record.value != wanted) {
       return fail_with({expected,
-                        fmt::format("frame {}: \"{} {}\" was sent with the value {}", record.frame,
-                                    change.event, change.name, words_for(record.value)),
-                        "only a null value is a tombstone. Compaction removes it later, together "
-                        "with the key. An empty value is a value, and stays",
+                        msg("frame {}: \"{} {}\" was sent with the value {}", record.frame,
+                            change.event, change.name, words_for(record.value)),
+                        msg("only a null value is a tombstone. Compaction removes it later, "
+                            "together with the key. An empty value is a value, and stays"),
                         {}});
     }
   }
-  return pass_with(expected, counted(stored.size(), "record"));
+  return pass_with(expected, plural("{} record", "{} records", stored.size()));
 }
 
 Finding forecast_is_right(const History& history) {
-  const std::string expected =
-      "the forecast for day 9: the first offset of visits, and the next offset of addresses";
+  const Message expected =
+      msg("the forecast for day 9: the first offset of visits, and the next offset of addresses");
   std::map<std::string, StoredRecord> forecast;
   for (const StoredRecord& record : acknowledged_records(history, "forecast", 0)) {
     forecast[record.key.value_or("")] = record;
@@ -269,37 +271,37 @@ Finding forecast_is_right(const History& history) {
   struct Truth {
     const char* topic;
     int64_t offset;
-    const char* advice;
+    Message advice;
   };
-  const Truth truths[] = {{"visits", log_of(history, "visits").log_start_offset,
-                           "a closed segment is deleted when its newest record is older than "
-                           "retention.ms. Which days are older than seven days on day 9?"},
-                          {"addresses", log_of(history, "addresses").log_end_offset,
-                           "compaction removes records, and the others keep their offsets. The "
-                           "next record gets the offset that it would get without compaction"}};
+  const Truth truths[] = {
+      {"visits", log_of(history, "visits").log_start_offset,
+       msg("a closed segment is deleted when its newest record is older than retention.ms. Which "
+           "days are older than seven days on day 9?")},
+      {"addresses", log_of(history, "addresses").log_end_offset,
+       msg("compaction removes records, and the others keep their offsets. The next record gets "
+           "the offset that it would get without compaction")}};
   for (const auto& [topic, offset, advice] : truths) {
     const auto found = forecast.find(topic);
     if (found == forecast.end()) {
       return fail_with({expected,
-                        fmt::format("no record in forecast has the key {}", topic),
-                        "on day 7, send two records to forecast: the keys are visits and "
-                        "addresses, the values are offsets",
+                        msg("no record in forecast has the key {}", topic),
+                        msg("on day 7, send two records to forecast: the keys are visits and "
+                            "addresses, the values are offsets"),
                         {}});
     }
     if (found->second.value != std::to_string(offset)) {
-      return fail_with(
-          {expected,
-           fmt::format("frame {}: the forecast for {} is {}; on day 9 it was {}",
-                       found->second.frame, topic, words_for(found->second.value), offset),
-           advice,
-           {}});
+      return fail_with({expected,
+                        msg("frame {}: the forecast for {} is {}; on day 9 it was {}",
+                            found->second.frame, topic, words_for(found->second.value), offset),
+                        advice,
+                        {}});
     }
   }
-  return pass_with(expected, fmt::format("{} and {}", truths[0].offset, truths[1].offset));
+  return pass_with(expected, msg("{} and {}", truths[0].offset, truths[1].offset));
 }
 
 Finding book_is_right(const History& history) {
-  const std::string expected = "on day 9, book gets the current address of each customer";
+  const Message expected = msg("on day 9, book gets the current address of each customer");
   const auto addresses = current_addresses(history);
   std::map<std::string, std::optional<std::string>> book;
   for (const StoredRecord& record : acknowledged_records(history, "book", 0)) {
@@ -309,63 +311,63 @@ Finding book_is_right(const History& history) {
     const auto found = book.find(name);
     if (found == book.end()) {
       return fail_with({expected,
-                        fmt::format("{} of {} customers are in book; {} is missing", book.size(),
-                                    addresses.size(), name),
-                        "read addresses from the first offset to the end. Offsets that compaction "
-                        "removed are skipped: a gap is not a loss",
+                        msg("{} of {} customers are in book; {} is missing", book.size(),
+                            addresses.size(), name),
+                        msg("read addresses from the first offset to the end. Offsets that "
+                            "compaction removed are skipped: a gap is not a loss"),
                         {}});
     }
     if (found->second != address) {
       return fail_with(
           {expected,
-           fmt::format("{} lives at {}, and book has {}", name, words_for(address),
-                       words_for(found->second)),
-           "a compacted topic may still have older records of a key: the last one counts",
+           msg("{} lives at {}, and book has {}", name, words_for(address),
+               words_for(found->second)),
+           msg("a compacted topic may still have older records of a key: the last one counts"),
            {}});
     }
   }
   for (const auto& [name, address] : book) {
     if (!addresses.contains(name)) {
       return fail_with({expected,
-                        fmt::format("{} has left, and is still in book", name),
-                        "a null value deletes the key. Tombstones stay in the log for "
-                        "delete.retention.ms, so that readers see them",
+                        msg("{} has left, and is still in book", name),
+                        msg("a null value deletes the key. Tombstones stay in the log for "
+                            "delete.retention.ms, so that readers see them"),
                         {}});
     }
   }
-  return pass_with(expected, counted(book.size(), "customer"));
+  return pass_with(expected, plural("{} customer", "{} customers", book.size()));
 }
 
 constexpr Rule lab_rules[] = {
-    {"06.1", "visits are deleted after a week",
-     "A partition is a series of segment files, and retention deletes whole files. It\n"
-     "looks at the newest record of each. With the default segment.ms, a segment may\n"
-     "collect records for seven days, so its oldest records stay for two weeks.\n"
-     "Read on: notes/retention.md, broker/core/log/retention.cc",
+    {"06.1", msgid("visits are deleted after a week"),
+     msgid("A partition is a series of segment files, and retention deletes whole files. It\n"
+           "looks at the newest record of each. With the default segment.ms, a segment may\n"
+           "collect records for seven days, so its oldest records stay for two weeks.\n"
+           "Read on: notes/retention.md, broker/core/log/retention.cc"),
      old_visits_are_deleted},
-    {"06.2", "addresses is compacted",
-     "cleanup.policy=delete deletes records by age, whatever they contain.\n"
-     "cleanup.policy=compact keeps the last record of each key for as long as the\n"
-     "topic exists. It never touches the active segment.\n"
-     "Read on: notes/compaction.md",
+    {"06.2", msgid("addresses is compacted"),
+     msgid("cleanup.policy=delete deletes records by age, whatever they contain.\n"
+           "cleanup.policy=compact keeps the last record of each key for as long as the\n"
+           "topic exists. It never touches the active segment.\n"
+           "Read on: notes/compaction.md"),
      addresses_are_compacted},
-    {"06.3", "null deletes a key, an empty value does not",
-     "A record with a null value is a tombstone: the key is deleted. Compaction first\n"
-     "removes the older records of the key. After delete.retention.ms, it removes the\n"
-     "tombstone, too. An empty value has 0 bytes, and is the key's last value like any\n"
-     "other.\n"
-     "Read on: notes/compaction.md",
+    {"06.3", msgid("null deletes a key, an empty value does not"),
+     msgid("A record with a null value is a tombstone: the key is deleted. Compaction first\n"
+           "removes the older records of the key. After delete.retention.ms, it removes the\n"
+           "tombstone, too. An empty value has 0 bytes, and is the key's last value like any\n"
+           "other.\n"
+           "Read on: notes/compaction.md"),
      null_deletes},
-    {"06.4", "the forecast is right",
-     "Neither retention nor compaction changes the offset of a record that stays.\n"
-     "Retention moves the log start offset forward, by whole segments. Compaction\n"
-     "leaves gaps.\n"
-     "Read on: notes/offset.md, notes/compaction.md",
+    {"06.4", msgid("the forecast is right"),
+     msgid("Neither retention nor compaction changes the offset of a record that stays.\n"
+           "Retention moves the log start offset forward, by whole segments. Compaction\n"
+           "leaves gaps.\n"
+           "Read on: notes/offset.md, notes/compaction.md"),
      forecast_is_right},
-    {"06.5", "the address book is complete",
-     "A compacted topic is a table that you can read from the beginning at any time.\n"
-     "The reader has to accept gaps, older records of a key, and tombstones.\n"
-     "Read on: notes/compaction.md",
+    {"06.5", msgid("the address book is complete"),
+     msgid("A compacted topic is a table that you can read from the beginning at any time.\n"
+           "The reader has to accept gaps, older records of a key, and tombstones.\n"
+           "Read on: notes/compaction.md"),
      book_is_right},
 };
 

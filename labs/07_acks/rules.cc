@@ -35,115 +35,116 @@ Finding all_are_sent(const History& history) {
   const auto sent = sent_records(history, orders_topic);
   const auto never = std::ranges::find_if(
       orders, [&](const std::string& order) { return last_sent(sent, order) == nullptr; });
-  const std::string expected =
-      fmt::format("Produce requests with all {} lines of orders.txt", orders.size());
+  const Message expected = msg("Produce requests with all {} lines of orders.txt", orders.size());
   if (never == orders.end()) {
-    return pass_with(expected, fmt::format("frame {}: the first", sent[0].frame));
+    return pass_with(expected, msg("frame {}: the first", sent[0].frame));
   }
   return fail_with({expected,
-                    sent.empty() ? "no Produce request names orders"
-                                 : fmt::format("no Produce request carried {}", shown(*never)),
-                    "call flush() before your program ends. And do not stop at the refused batch: "
-                    "send the other orders, too",
+                    sent.empty() ? msg("no Produce request names orders")
+                                 : msg("no Produce request carried {}", shown(*never)),
+                    msg("call flush() before your program ends. And do not stop at the refused "
+                        "batch: send the other orders, too"),
                     history.fault_line(0)});
 }
 
 Finding acks_are_all(const History& history) {
-  const std::string expected = "acks = -1 (all) in every Produce request for orders";
+  const Message expected = msg("acks = -1 (all) in every Produce request for orders");
   const auto sent = sent_records(history, orders_topic);
   for (const SentRecord& record : sent) {
     if (record.acks != -1) {
       return fail_with({expected,
-                        fmt::format("frame {}: acks = {}", record.frame, record.acks),
+                        msg("frame {}: acks = {}", record.frame, record.acks),
                         record.acks == 0
-                            ? "with acks=0 the broker never answers, so you cannot know what is "
-                              "stored. Set acks=all"
-                            : "with acks=1 the leader answers before its followers have the "
-                              "record. If it dies then, the record is lost. Set acks=all",
+                            ? msg("with acks=0 the broker never answers, so you cannot know what "
+                                  "is stored. Set acks=all")
+                            : msg("with acks=1 the leader answers before its followers have the "
+                                  "record. If it dies then, the record is lost. Set acks=all"),
                         {}});
     }
   }
-  return pass_with(expected, sent.empty() ? "no Produce request for orders, so no wrong acks"
-                                          : "every request has acks = -1");
+  return pass_with(expected, sent.empty() ? msg("no Produce request for orders, so no wrong acks")
+                                          : msg("every request has acks = -1"));
 }
 
 Finding ledger_is_true(const History& history) {
   const auto stored = by_value(stored_records(history, orders_topic));
   const auto sent = sent_records(history, orders_topic);
-  const std::string expected = "the ledger has only orders that the broker has stored";
+  const Message expected = msg("the ledger has only orders that the broker has stored");
   for (const StoredRecord& entry : stored_records(history, ledger_topic)) {
     const std::string order = entry.value.value_or("");
     if (!stored.contains(order)) {
-      return fail_with(
-          {expected,
-           fmt::format("frame {}: {} is in the ledger, at offset {}; {}", entry.frame, shown(order),
-                       entry.offset, fate_of(sent, order)),
-           "write an order to the ledger only after its delivery report arrives without an error",
-           history.fault_line(0)});
+      return fail_with({expected,
+                        msg("frame {}: {} is in the ledger, at offset {}; {}", entry.frame,
+                            shown(order), entry.offset, fate_of(sent, order)),
+                        msg("write an order to the ledger only after its delivery report arrives "
+                            "without an error"),
+                        history.fault_line(0)});
     }
   }
-  return pass_with(expected, counted(stored_records(history, ledger_topic).size(), "record") +
-                                 " in the ledger, each for a stored order");
+  return pass_with(expected, plural("{} record in the ledger, each for a stored order",
+                                    "{} records in the ledger, each for a stored order",
+                                    stored_records(history, ledger_topic).size()));
 }
 
 Finding ledger_is_complete(const History& history) {
   const auto ledger = by_value(stored_records(history, ledger_topic));
-  const std::string expected = "the ledger has every order that the broker has stored, once";
+  const Message expected = msg("the ledger has every order that the broker has stored, once");
   const auto stored = stored_records(history, orders_topic);
   if (stored.empty()) {
     const auto& orders = history.run.list("orders");
     return fail_with(
         {expected,
-         fmt::format(
-             "none of the {} orders is stored, so the ledger shows nothing; of the first, {}",
+         msg("none of the {} orders is stored, so the ledger shows nothing; of the first, {}",
              orders.size(), fate_of(sent_records(history, orders_topic), orders[0])),
-         "the broker refuses one batch. If all orders are in one batch, it refuses all. Send them "
-         "in several batches, as the starter does",
+         msg("the broker refuses one batch. If all orders are in one batch, it refuses all. Send "
+             "them in several batches, as the starter does"),
          history.fault_line(0)});
   }
   for (const StoredRecord& order : stored) {
     const auto entries = ledger.find(order.value.value_or(""));
     const size_t times = entries == ledger.end() ? 0 : entries->second.size();
     if (times != 1) {
-      return fail_with({expected,
-                        fmt::format("{} is at offset {} of orders, and {} in the ledger",
-                                    shown(order.value.value_or("")), order.offset,
-                                    times == 0 ? "not" : fmt::format("{} times", times)),
-                        "write one record for each delivery report without an error. Then flush "
-                        "again: the ledger's producer has a queue, too",
-                        history.fault_line(0)});
+      const std::string value = shown(order.value.value_or(""));
+      return fail_with(
+          {expected,
+           times == 0
+               ? msg("{} is at offset {} of orders, and not in the ledger", value, order.offset)
+               : counting("{} is at offset {} of orders, and {} times in the ledger", value,
+                          order.offset, Count(times)),
+           msg("write one record for each delivery report without an error. Then flush again: the "
+               "ledger's producer has a queue, too"),
+           history.fault_line(0)});
     }
   }
-  return pass_with(expected,
-                   fmt::format("{} of {} orders are stored, and in the ledger",
-                               by_value(stored).size(), history.run.list("orders").size()));
+  return pass_with(expected, msg("{} of {} orders are stored, and in the ledger",
+                                 by_value(stored).size(), history.run.list("orders").size()));
 }
 
 constexpr Rule lab_rules[] = {
-    {"07.1", "orders are sent with acks=all",
-     "acks says when the leader answers. With 0, it never answers. With 1, it answers\n"
-     "when it has appended the record. With all (-1), it waits until every in-sync\n"
-     "replica has the record. Only acks=all keeps an acknowledged record safe if the\n"
-     "leader dies.\n"
-     "Read on: broker/handlers/00_produce.cc",
+    {"07.1", msgid("orders are sent with acks=all"),
+     msgid("acks says when the leader answers. With 0, it never answers. With 1, it answers\n"
+           "when it has appended the record. With all (-1), it waits until every in-sync\n"
+           "replica has the record. Only acks=all keeps an acknowledged record safe if the\n"
+           "leader dies.\n"
+           "Read on: broker/handlers/00_produce.cc"),
      acks_are_all},
-    {"07.2", "every order is sent",
-     "After produce(), a message is in a queue of your process, until a Produce\n"
-     "request carries it. This rule looks for each line of orders.txt in the Produce\n"
-     "requests, whatever their answer was.\n"
-     "Read on: notes/request_path.md",
+    {"07.2", msgid("every order is sent"),
+     msgid("After produce(), a message is in a queue of your process, until a Produce\n"
+           "request carries it. This rule looks for each line of orders.txt in the Produce\n"
+           "requests, whatever their answer was.\n"
+           "Read on: notes/request_path.md"),
      all_are_sent},
-    {"07.3", "the ledger has no order that is not stored",
-     "In each run, the broker refuses one batch with POLICY_VIOLATION. No retry helps\n"
-     "against this error. Only the delivery reports say which orders are not stored.\n"
-     "This rule compares the records of `ledger` with those of `orders`.\n"
-     "Read on: notes/acks.md",
+    {"07.3", msgid("the ledger has no order that is not stored"),
+     msgid("In each run, the broker refuses one batch with POLICY_VIOLATION. No retry helps\n"
+           "against this error. Only the delivery reports say which orders are not stored.\n"
+           "This rule compares the records of `ledger` with those of `orders`.\n"
+           "Read on: notes/acks.md"),
      ledger_is_true},
-    {"07.4", "the ledger has every stored order",
-     "The ledger needs one record for each order that the broker acknowledged. If your\n"
-     "program writes it before the last delivery report, or does not flush, some are\n"
-     "missing.\n"
-     "Read on: notes/producer.md",
+    {"07.4", msgid("the ledger has every stored order"),
+     msgid("The ledger needs one record for each order that the broker acknowledged. If your\n"
+           "program writes it before the last delivery report, or does not flush, some are\n"
+           "missing.\n"
+           "Read on: notes/producer.md"),
      ledger_is_complete},
 };
 

@@ -43,7 +43,7 @@ bool is_gzip(const std::string& value) {
 Finding values_are_readings(const History& history) {
   const auto& readings = history.run.list("readings");
   const std::set<std::string> known(readings.begin(), readings.end());
-  const std::string expected = "each record's value is one line of readings.txt, unchanged";
+  const Message expected = msg("each record's value is one line of readings.txt, unchanged");
   const auto sent = sent_records(history, topic_name);
   for (const SentRecord& record : sent) {
     const std::string value = record.value.value_or("");
@@ -51,43 +51,42 @@ Finding values_are_readings(const History& history) {
       return fail_with(
           {expected,
            is_gzip(value)
-               ? fmt::format("frame {}: a value of {} bytes is compressed with gzip", record.frame,
-                             value.size())
-               : fmt::format("frame {}: {} is not a line of the file", record.frame, shown(value)),
-           is_gzip(value) ? "a small message gets even larger when it is compressed alone. Let the "
-                            "client compress whole batches: compression.type"
-                          : "send each line as one record",
+               ? msg("frame {}: a value of {} bytes is compressed with gzip", record.frame,
+                     value.size())
+               : msg("frame {}: {} is not a line of the file", record.frame, shown(value)),
+           is_gzip(value) ? msg("a small message gets even larger when it is compressed alone. Let "
+                                "the client compress whole batches: compression.type")
+                          : msg("send each line as one record"),
            {}});
     }
   }
-  return pass_with(expected, counted(sent.size(), "record") + " sent");
+  return pass_with(expected, plural("{} record sent", "{} records sent", sent.size()));
 }
 
 Finding all_are_stored(const History& history) {
   const auto& readings = history.run.list("readings");
   const auto stored = stored_records(history, topic_name);
   const auto missing = missing_from(stored, readings);
-  const std::string expected =
-      fmt::format("all {} lines of readings.txt, once each", readings.size());
+  const Message expected = msg("all {} lines of readings.txt, once each", readings.size());
   for (const auto& [reading, places] : by_value(stored)) {
     if (missing.empty() && places.size() > 1) {
-      return fail_with(
-          {expected,
-           fmt::format("frame {}: {} is at offset {} and again at offset {}", places[1].frame,
-                       shown(reading), places[0].offset, places[1].offset),
-           "produce each reading once",
-           {},
-           {as_found(places[0]), as_found(places[1])}});
+      return fail_with({expected,
+                        msg("frame {}: {} is at offset {} and again at offset {}", places[1].frame,
+                            shown(reading), places[0].offset, places[1].offset),
+                        msg("produce each reading once"),
+                        {},
+                        {as_found(places[0]), as_found(places[1])}});
     }
   }
   if (missing.empty()) {
-    return pass_with(expected, fmt::format("all {} are stored", readings.size()));
+    return pass_with(expected, msg("all {} are stored", readings.size()));
   }
-  return fail_with({expected,
-                    missing_line(missing, readings.size(), sent_records(history, topic_name)),
-                    "if the client's queue is full, produce() fails at once (ERR__QUEUE_FULL). "
-                    "Call poll(), and produce the reading again. And flush before the program ends",
-                    {}});
+  return fail_with(
+      {expected,
+       missing_line(missing, readings.size(), sent_records(history, topic_name)),
+       msg("if the client's queue is full, produce() fails at once (ERR__QUEUE_FULL). Call poll(), "
+           "and produce the reading again. And flush before the program ends"),
+       {}});
 }
 
 // The first reading that came too soon after the first of all. A client that keeps to a clock makes
@@ -108,32 +107,31 @@ Finding readings_keep_their_pace(const History& history) {
   const auto stored = stored_records(history, topic_name);
   const auto least =
       static_cast<int64_t>(history.run.list("readings").size() - 1) * gap_ms * 8 / 10;
-  const std::string expected = fmt::format(
-      "a reading every {} ms: at least {} ms from the first to the last", gap_ms, least);
+  const Message expected =
+      msg("a reading every {} ms: at least {} ms from the first to the last", gap_ms, least);
   for (const StoredRecord& record : stored) {
     if (record.timestamp > record.arrived_us / 1000 + clock_ms) {
       return fail_with(
           {expected,
-           fmt::format("frame {}: the timestamp of {} is {} ms later than its arrival",
-                       record.frame, shown(record.value.value_or("")),
-                       record.timestamp - record.arrived_us / 1000),
-           "do not set timestamps yourself: the client uses the time of your produce call",
+           msg("frame {}: the timestamp of {} is {} ms later than its arrival", record.frame,
+               shown(record.value.value_or("")), record.timestamp - record.arrived_us / 1000),
+           msg("do not set timestamps yourself: the client uses the time of your produce call"),
            {}});
     }
   }
   const auto [first, last] = std::ranges::minmax_element(stored, {}, &StoredRecord::timestamp);
   const int64_t took = stored.empty() ? 0 : last->timestamp - first->timestamp;
-  std::string saw = fmt::format("timestamps {} ms apart", took);
+  Message saw = msg("timestamps {} ms apart", took);
   const auto soon = first_too_soon(stored);
   if (!soon) {
     return pass_with(expected, saw);
   }
   if (took >= least) {
-    saw += fmt::format(", but in frame {}, {} is only {} ms after the first", soon->frame,
-                       shown(soon->value.value_or("")), soon->timestamp - first->timestamp);
+    saw = msg("{}, but in frame {}, {} is only {} ms after the first", saw, soon->frame,
+              shown(soon->value.value_or("")), soon->timestamp - first->timestamp);
   }
   return fail_with(
-      {expected, saw, "wait GAP_MS milliseconds after each reading, as a sensor does", {}});
+      {expected, saw, msg("wait GAP_MS milliseconds after each reading, as a sensor does"), {}});
 }
 
 Finding requests_are_few(const History& history) {
@@ -142,22 +140,23 @@ Finding requests_are_few(const History& history) {
   for (const SentRecord& record : sent) {
     frames.insert(record.frame);
   }
-  const std::string expected = fmt::format("at most {} Produce requests", requests_max);
-  const std::string saw = fmt::format(
-      "{} requests for {} records: {:.1f} in each", frames.size(), sent.size(),
-      frames.empty() ? 0.0 : static_cast<double>(sent.size()) / static_cast<double>(frames.size()));
+  const Message expected = msg("at most {} Produce requests", requests_max);
+  const double mean =
+      frames.empty() ? 0.0 : static_cast<double>(sent.size()) / static_cast<double>(frames.size());
+  const Message saw = msg("{} requests for {} records: {} in each", frames.size(), sent.size(),
+                          fmt::format("{:.1f}", mean));
   if (frames.size() <= requests_max) {
     return pass_with(expected, saw);
   }
   return fail_with({expected,
                     saw,
-                    "a flush after each record makes one request for each record. Remove it, and "
-                    "let batches wait for more records: linger.ms",
+                    msg("a flush after each record makes one request for each record. Remove it, "
+                        "and let batches wait for more records: linger.ms"),
                     {}});
 }
 
 Finding batches_are_compressed(const History& history) {
-  const std::string expected = "compressed batches";
+  const Message expected = msg("compressed batches");
   static constexpr const char* names[] = {"none", "gzip", "snappy", "lz4", "zstd"};
   std::set<std::string> used;
   std::vector<SentRecord> plain;
@@ -172,78 +171,74 @@ Finding batches_are_compressed(const History& history) {
   if (plain.size() * 5 > sent.size()) {
     return fail_with(
         {expected,
-         fmt::format("frame {}: this batch is not compressed; {} of {} records are in such batches",
-                     plain[0].frame, plain.size(), sent.size()),
-         "set compression.type: the client compresses the records of a batch as one piece",
+         counting("frame {}: this batch is not compressed; {} of {} records are in such batches",
+                  plain[0].frame, plain.size(), Count(sent.size())),
+         msg("set compression.type: the client compresses the records of a batch as one piece"),
          {}});
   }
-  std::string saw;
-  for (const std::string& name : used) {
-    saw += (saw.empty() ? "" : ", ") + name;
-  }
-  return pass_with(expected, saw);
+  return pass_with(expected, verbatim(fmt::to_string(fmt::join(used, ", "))));
 }
 
 Finding nothing_is_late(const History& history) {
   const auto sent = sent_records(history, topic_name);
-  const std::string expected =
-      fmt::format("no reading is older than {} ms when it reaches the broker", age_max_ms);
+  const Message expected =
+      msg("no reading is older than {} ms when it reaches the broker", age_max_ms);
   const auto age_ms = [](const SentRecord& record) {
     return record.arrived_us / 1000 - record.timestamp;
   };
   const auto oldest = std::ranges::max_element(sent, {}, age_ms);
   if (oldest == sent.end()) {
-    return pass_with(expected, "nothing was sent");
+    return pass_with(expected, msg("nothing was sent"));
   }
-  const std::string saw = fmt::format("frame {}: {} was {} ms old", oldest->frame,
-                                      shown(oldest->value.value_or("")), age_ms(*oldest));
+  const Message saw = msg("frame {}: {} was {} ms old", oldest->frame,
+                          shown(oldest->value.value_or("")), age_ms(*oldest));
   if (age_ms(*oldest) <= age_max_ms) {
-    return pass_with(expected, "the oldest: " + saw);
+    return pass_with(expected, msg("the oldest: {}", saw));
   }
   return fail_with({expected,
                     saw,
-                    "a smaller linger.ms means less delay, but more requests. Which value meets "
-                    "both limits?",
+                    msg("a smaller linger.ms means less delay, but more requests. Which value "
+                        "meets both limits?"),
                     {}});
 }
 
 constexpr Rule lab_rules[] = {
-    {"09.1", "each record is one reading",
-     "Compression works on text that repeats itself. A hundred similar messages\n"
-     "compress well; a single message does not. So Kafka's clients compress the\n"
-     "records of a batch as one piece, and the broker stores and sends it like that. A\n"
-     "program that compresses each value saves little, and every reader has to\n"
-     "decompress it.\n"
-     "Read on: protocol/record_batch.h",
+    {"09.1", msgid("each record is one reading"),
+     msgid("Compression works on text that repeats itself. A hundred similar messages\n"
+           "compress well; a single message does not. So Kafka's clients compress the\n"
+           "records of a batch as one piece, and the broker stores and sends it like that. A\n"
+           "program that compresses each value saves little, and every reader has to\n"
+           "decompress it.\n"
+           "Read on: protocol/record_batch.h"),
      values_are_readings},
-    {"09.2", "no reading is dropped",
-     "The client's queue has a limit (queue.buffering.max.messages, in Java\n"
-     "buffer.memory). When it is full, produce() fails in some clients and waits in\n"
-     "others. If your program ignores the error, the message is lost.\n"
-     "Read on: notes/producer.md",
+    {"09.2", msgid("no reading is dropped"),
+     msgid("The client's queue has a limit (queue.buffering.max.messages, in Java\n"
+           "buffer.memory). When it is full, produce() fails in some clients and waits in\n"
+           "others. If your program ignores the error, the message is lost.\n"
+           "Read on: notes/producer.md"),
      all_are_stored},
-    {"09.3", "readings are sent as they come",
-     "The sensor gives one reading after the other. The timestamps of the records show\n"
-     "it.\n"
-     "Read on: notes/batching.md",
+    {"09.3", msgid("readings are sent as they come"),
+     msgid("The sensor gives one reading after the other. The timestamps of the records show\n"
+           "it.\n"
+           "Read on: notes/batching.md"),
      readings_keep_their_pace},
-    {"09.4", "there are few requests",
-     "A request with one record costs almost as much as a request with a thousand. So\n"
-     "a producer waits for more records: for linger.ms, or until the batch has\n"
-     "batch.size bytes.\n"
-     "Read on: notes/request_path.md",
+    {"09.4", msgid("there are few requests"),
+     msgid("A request with one record costs almost as much as a request with a thousand. So\n"
+           "a producer waits for more records: for linger.ms, or until the batch has\n"
+           "batch.size bytes.\n"
+           "Read on: notes/request_path.md"),
      requests_are_few},
-    {"09.5", "batches are compressed by the client",
-     "The low three bits of a batch's attributes say how it is compressed: 1 is gzip,\n"
-     "2 snappy, 3 lz4 and 4 zstd. A batch of one or two records may be uncompressed,\n"
-     "because compression would not make it smaller.\n"
-     "Read on: protocol/record_batch.h, protocol/compression.h",
+    {"09.5", msgid("batches are compressed by the client"),
+     msgid("The low three bits of a batch's attributes say how it is compressed: 1 is gzip,\n"
+           "2 snappy, 3 lz4 and 4 zstd. A batch of one or two records may be uncompressed,\n"
+           "because compression would not make it smaller.\n"
+           "Read on: protocol/record_batch.h, protocol/compression.h"),
      batches_are_compressed},
-    {"09.6", "no reading is late",
-     "Larger batches need fewer requests, and their records wait longer. This rule\n"
-     "compares the timestamp of each record with the time at which the broker read its\n"
-     "request.\n"
-     "Read on: notes/batching.md",
+    {"09.6", msgid("no reading is late"),
+     msgid("Larger batches need fewer requests, and their records wait longer. This rule\n"
+           "compares the timestamp of each record with the time at which the broker read its\n"
+           "request.\n"
+           "Read on: notes/batching.md"),
      nothing_is_late},
 };
 

@@ -1,7 +1,5 @@
 #include "labs/10_groups/membership.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <map>
 
@@ -52,7 +50,7 @@ void note_removed(const History& history, const std::map<std::string, int64_t>& 
         if (removed && !request.member_id.empty() && !left) {
           evictions.push_back(
               {exchange.frame, exchange.header.client_id.value_or(""),
-               fmt::format("is answered {} to its {}", name(error), kafka::name(Request::key))});
+               msg("is answered {} to its {}", name(error), kafka::name(Request::key))});
         }
       });
 }
@@ -64,9 +62,8 @@ void note_return(const std::vector<Join>& joins, const Exchange& left,
   const auto back = std::ranges::find_if(
       joins, [&](const Join& join) { return join.client == client && join.frame > left.frame; });
   if (back != joins.end()) {
-    evictions.push_back({left.frame, client,
-                         fmt::format("leaves the group and is back at frame {}", back->frame),
-                         true});
+    evictions.push_back(
+        {left.frame, client, msg("leaves the group and is back at frame {}", back->frame), true});
   }
 }
 
@@ -95,7 +92,7 @@ std::vector<Eviction> evictions_of(const History& history) {
     if (commit.error == static_cast<int16_t>(ErrorCode::UnknownMemberId)) {
       evictions.push_back({commit.frame,
                            history.exchanges.at(commit.frame - 1).header.client_id.value_or(""),
-                           "is answered UNKNOWN_MEMBER_ID to its OffsetCommit"});
+                           msg("is answered {} to its {}", "UNKNOWN_MEMBER_ID", "OffsetCommit")});
     }
   }
   std::ranges::stable_sort(evictions, {}, &Eviction::frame);

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "labs/grader/language/message.h"
 #include "labs/grader/model/history.h"
 
 namespace kraftlab {
@@ -13,7 +14,7 @@ namespace kraftlab {
 struct Eviction {
   uint64_t frame = 0;
   std::string client;
-  std::string how;
+  Message how;
   bool left = false;  // its own client took it out of the group
 };
 

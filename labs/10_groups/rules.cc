@@ -96,14 +96,14 @@ std::optional<uint64_t> nameless_frame(const History& history) {
 }
 
 Finding members_join(const History& history) {
-  const std::string expected =
-      "packer-1, packer-2 and later packer-3 each join a group before they fetch";
+  const Message expected =
+      msg("packer-1, packer-2 and later packer-3 each join a group before they fetch");
   if (const auto frame = nameless_frame(history)) {
     return fail_with(
         {expected,
-         fmt::format("frame {}: a client called {}", *frame, shown(client_of(history, *frame))),
-         "set client.id to $CLIENT_ID, in the consumer and in the producer, so the grader "
-         "recognizes the packer",
+         msg("frame {}: a client called {}", *frame, shown(client_of(history, *frame))),
+         msg("set client.id to $CLIENT_ID, in the consumer and in the producer, so the grader "
+             "recognizes the packer"),
          {}},
         true);
   }
@@ -113,10 +113,10 @@ Finding members_join(const History& history) {
       const std::string& client = client_of(history, fetch.frame);
       if (!has_joined(joins, client, fetch.frame)) {
         return fail_with({expected,
-                          fmt::format("frame {}: {} reads partition {}, and is in no group",
-                                      fetch.frame, client, partition),
-                          "call subscribe() to join the group. With assign(), nobody takes over "
-                          "the partitions of a packer that dies",
+                          msg("frame {}: {} reads partition {}, and is in no group", fetch.frame,
+                              client, partition),
+                          msg("call subscribe() to join the group. With assign(), nobody takes "
+                              "over the partitions of a packer that dies"),
                           {}},
                          true);
       }
@@ -128,60 +128,61 @@ Finding members_join(const History& history) {
     if (!was_killed && !has_joined(joins, client, UINT64_MAX)) {  // a killed one had no time
       return fail_with(
           {expected,
-           fmt::format("{} joined no group", client),
-           "subscribe to parcels, with client.id = $CLIENT_ID, and poll until SIGTERM comes",
+           msg("{} joined no group", client),
+           msg("subscribe to parcels, with client.id = $CLIENT_ID, and poll until SIGTERM comes"),
            {}});
     }
   }
-  return pass_with(expected, counted(joins.size(), "request") + " to join");
+  return pass_with(expected, plural("{} request to join", "{} requests to join", joins.size()));
 }
 
 Finding one_group(const History& history) {
-  const std::string expected = "all packers are members of one group";
+  const Message expected = msg("all packers are members of one group");
   std::optional<Join> first;
   for (const Join& join : joins_of(history)) {
     if (first && join.group != first->group) {
       return fail_with(
           {expected,
-           fmt::format("frame {}: {} joins {}; frame {}: {} joins {}", first->frame, first->client,
-                       shown(first->group), join.frame, join.client, shown(join.group)),
-           "each group gets every parcel. The members of one group share them: use the same "
-           "group.id in all programs",
+           msg("frame {}: {} joins {}; frame {}: {} joins {}", first->frame, first->client,
+               shown(first->group), join.frame, join.client, shown(join.group)),
+           msg("each group gets every parcel. The members of one group share them: use the same "
+               "group.id in all programs"),
            {}},
           true);
     }
     first = first.value_or(join);
   }
-  return pass_with(expected, first ? shown(first->group) : "nobody joined");
+  return pass_with(expected, first ? verbatim(shown(first->group)) : msg("nobody joined"));
 }
 
 Finding nobody_is_idle(const History& history) {
-  const std::string expected = fmt::format(
-      "no generation has more members than parcels has partitions ({})", partition_count);
+  const Message expected =
+      msg("no generation has more members than parcels has partitions ({})", partition_count);
   size_t most = 0;
   for (const Join& join : joins_of(history)) {
     if (join.members > static_cast<size_t>(partition_count)) {
-      return fail_with({expected,
-                        fmt::format("frame {}: generation {} has {} members", join.frame,
-                                    join.generation, join.members),
-                        "in a group, each partition has one reader. With more members than "
-                        "partitions, some get none. One consumer in each program is enough",
-                        {}},
-                       true);
+      return fail_with(
+          {expected,
+           msg("frame {}: generation {} has {} members", join.frame, join.generation, join.members),
+           msg("in a group, each partition has one reader. With more members than partitions, some "
+               "get none. One consumer in each program is enough"),
+           {}},
+          true);
     }
     most = std::max(most, join.members);
   }
-  return pass_with(expected, fmt::format("at most {} members", most));
+  return pass_with(expected, msg("at most {} members", most));
 }
 
 Finding nobody_is_evicted(const History& history) {
-  const std::string expected =
-      fmt::format("the packer of the parcel that takes {} ms stays in the group", slow_ms);
+  const Message expected =
+      msg("the packer of the parcel that takes {} ms stays in the group", slow_ms);
   const auto evictions = evictions_of(history);
   if (evictions.empty()) {
-    return pass_with(expected, "no running member left the group or was removed");
+    return pass_with(expected, msg("no running member left the group or was removed"));
   }
   const Eviction& first = evictions.front();
+  const Message saw = msg("frame {}: {} {}", first.frame, first.client, first.how);
   int32_t patience = 0;
   int32_t session = 0;
   std::string_view request;
@@ -195,30 +196,29 @@ Finding nobody_is_evicted(const History& history) {
   if (!first.left && patience > static_cast<int32_t>(slow_ms) && session == 0) {
     return fail_with(
         {expected,
-         fmt::format("frame {}: {} {}", first.frame, first.client, first.how),
-         fmt::format("the coordinator got no heartbeat for {} ms. With group.protocol=consumer the "
-                     "broker sets this time. The client sends heartbeats while your program polls "
-                     "or works: do not suspend the whole process",
-                     session_timeout_of(history.run)),
+         saw,
+         msg("the coordinator got no heartbeat for {} ms. With group.protocol=consumer the broker "
+             "sets this time. The client sends heartbeats while your program polls or works: do "
+             "not suspend the whole process",
+             session_timeout_of(history.run)),
          {}},
         true);
   }
   if (!first.left && patience > static_cast<int32_t>(slow_ms)) {
-    return fail_with({expected,
-                      fmt::format("frame {}: {} {}; its JoinGroup said session.timeout.ms = {}",
-                                  first.frame, first.client, first.how, session),
-                      "the coordinator got no heartbeat in that time. The client sends one every "
-                      "heartbeat.interval.ms. Set it to a third of session.timeout.ms or less",
-                      {}},
-                     true);
+    return fail_with(
+        {expected,
+         msg("{}; its JoinGroup said session.timeout.ms = {}", saw, session),
+         msg("the coordinator got no heartbeat in that time. The client sends one every "
+             "heartbeat.interval.ms. Set it to a third of session.timeout.ms or less"),
+         {}},
+        true);
   }
   return fail_with(
       {expected,
-       fmt::format("frame {}: {} {}; its {} said {} ms", first.frame, first.client, first.how,
-                   request, patience),
-       "if your program does not poll for max.poll.interval.ms, its client leaves the group. "
-       "Another packer then repeats the parcel. Set it above the time of the slowest parcel. Or "
-       "pack in another thread, pause the partitions, and continue polling",
+       msg("{}; its {} said {} ms", saw, request, patience),
+       msg("if your program does not poll for max.poll.interval.ms, its client leaves the group. "
+           "Another packer then repeats the parcel. Set it above the time of the slowest parcel. "
+           "Or pack in another thread, pause the partitions, and continue polling"),
        {}},
       true);
 }
@@ -226,8 +226,8 @@ Finding nobody_is_evicted(const History& history) {
 Finding all_are_packed(const History& history) {
   const auto& parcels = history.run.list("parcels");
   const auto packed = packed_times(history);
-  const std::string expected =
-      fmt::format("all {} parcels are in packed, also those of the killed packer", parcels.size());
+  const Message expected =
+      msg("all {} parcels are in packed, also those of the killed packer", parcels.size());
   std::vector<std::string> missing;
   for (const std::string& line : parcels) {
     if (!packed.contains(line.substr(line.find(':') + 1))) {
@@ -235,7 +235,7 @@ Finding all_are_packed(const History& history) {
     }
   }
   if (missing.empty()) {
-    return pass_with(expected, fmt::format("all {} are there", parcels.size()));
+    return pass_with(expected, msg("all {} are there", parcels.size()));
   }
   const std::string key = missing[0].substr(0, missing[0].find(':'));
   const int32_t partition = partition_of(key, partition_count);
@@ -248,33 +248,33 @@ Finding all_are_packed(const History& history) {
   }
   for (const CommitSeen& commit : commits_of(history, parcels_topic)) {
     if (commit.error == 0 && commit.partition == partition && commit.offset > place) {
-      return fail_with(
-          {expected,
-           fmt::format("frame {}: OffsetCommit {} of partition {}, so nobody reads offset {} "
-                       "again; but {} is not in packed",
-                       commit.frame, commit.offset, partition, place,
-                       shown(missing[0].substr(missing[0].find(':') + 1))),
-           "pack first, then commit. The next reader of the partition starts at the last commit",
-           history.fault_line(death_fault)});
+      return fail_with({expected,
+                        msg("frame {}: OffsetCommit {} of partition {}, so nobody reads offset {} "
+                            "again; but {} is not in packed",
+                            commit.frame, commit.offset, partition, place,
+                            shown(missing[0].substr(missing[0].find(':') + 1))),
+                        msg("pack first, then commit. The next reader of the partition starts at "
+                            "the last commit"),
+                        history.fault_line(death_fault)});
     }
   }
   const auto joins = joins_of(history);
   const int32_t session = joins.empty() ? 0 : joins.back().session_timeout_ms;
   return fail_with(
       {expected,
-       fmt::format("{} of {} are missing; the first is {} of partition {}", missing.size(),
-                   parcels.size(), shown(missing[0].substr(missing[0].find(':') + 1)), partition),
+       msg("{} of {} are missing; the first is {} of partition {}", missing.size(), parcels.size(),
+           shown(missing[0].substr(missing[0].find(':') + 1)), partition),
        history.fault(death_fault) != nullptr && session > 10'000
-           ? fmt::format("nobody reads the partitions of the killed packer until its "
-                         "session.timeout.ms ({} ms) is over",
-                         session)
-           : "let the program run until SIGTERM comes: it may have to take over partitions",
+           ? msg("nobody reads the partitions of the killed packer until its session.timeout.ms "
+                 "({} ms) is over",
+                 session)
+           : msg("let the program run until SIGTERM comes: it may have to take over partitions"),
        history.fault_line(death_fault)});
 }
 
 Finding work_is_committed(const History& history) {
-  const std::string expected =
-      "the group commits up to the end of each partition, and packs few parcels twice";
+  const Message expected =
+      msg("the group commits up to the end of each partition, and packs few parcels twice");
   std::map<int32_t, CommitSeen> last;
   std::map<int32_t, CommitSeen> refused;  // since the last that was done
   for (const CommitSeen& commit : commits_of(history, parcels_topic)) {
@@ -290,9 +290,11 @@ Finding work_is_committed(const History& history) {
     repeated += times > 1 ? 1 : 0;
   }
   if (repeated * 3 > history.run.list("parcels").size()) {
-    return fail_with({expected, counted(repeated, "parcel") + " are in packed more than once",
-                      "after a rebalance, the next reader of a partition starts at the last "
-                      "commit. Commit after each parcel",
+    return fail_with({expected,
+                      plural("{} parcel are in packed more than once",
+                             "{} parcels are in packed more than once", repeated),
+                      msg("after a rebalance, the next reader of a partition starts at the last "
+                          "commit. Commit after each parcel"),
                       history.fault_line(death_fault)},
                      true);
   }
@@ -301,90 +303,89 @@ Finding work_is_committed(const History& history) {
     const bool at_end = found != last.end() && found->second.offset == parcels_each;
     if (const auto no = refused.find(partition); !at_end && no != refused.end()) {
       return fail_with({expected,
-                        fmt::format("frame {}: the commit of offset {} in partition {} failed with "
-                                    "{}, and none followed",
-                                    no->second.frame, no->second.offset, partition,
-                                    kafka::name(static_cast<ErrorCode>(no->second.error))),
-                        "the broker refuses commits while the group rebalances. Wait for the "
-                        "answer. If it is an error, commit again after the next poll",
+                        msg("frame {}: the commit of offset {} in partition {} failed with {}, and "
+                            "none followed",
+                            no->second.frame, no->second.offset, partition,
+                            kafka::name(static_cast<ErrorCode>(no->second.error))),
+                        msg("the broker refuses commits while the group rebalances. Wait for the "
+                            "answer. If it is an error, commit again after the next poll"),
                         {}});
     }
     if (!at_end) {
       return fail_with(
           {expected,
            found == last.end()
-               ? fmt::format("nobody committed partition {}", partition)
-               : fmt::format("frame {}: in partition {}, the last commit is {} of {}",
-                             found->second.frame, partition, found->second.offset, parcels_each),
-           "commit the offset after each packed parcel, before the next poll",
+               ? msg("nobody committed partition {}", partition)
+               : msg("frame {}: in partition {}, the last commit is {} of {}", found->second.frame,
+                     partition, found->second.offset, parcels_each),
+           msg("commit the offset after each packed parcel, before the next poll"),
            {}});
     }
   }
-  return pass_with(expected, counted(repeated, "parcel") + " packed twice");
+  return pass_with(expected, plural("{} parcel packed twice", "{} parcels packed twice", repeated));
 }
 
 Finding packing_takes_its_time(const History& history) {
-  const std::string expected =
-      "a packer gets a parcel, waits for its packing time, and sends it to packed";
+  const Message expected =
+      msg("a packer gets a parcel, waits for its packing time, and sends it to packed");
   const auto hasty = first_hasty(history);
   if (!hasty) {
-    return pass_with(expected, "every parcel took its time");
+    return pass_with(expected, msg("every parcel took its time"));
   }
-  const std::string seen =
-      fmt::format("frame {}: {} sends {}", hasty->frame, hasty->packer, shown(hasty->parcel));
-  return fail_with(
-      {expected,
-       hasty->after_ms ? fmt::format("{}, {} ms after it got it", seen, *hasty->after_ms)
-                       : fmt::format("{}, but the broker had not sent it that parcel", seen),
-       hasty->after_ms ? "packing is the work of this lab. Sleep for the time in the parcel's "
-                         "value, then send it to packed"
-                       : "take the parcels from the topic, not from a file",
-       {}},
-      true);
+  const Message seen =
+      msg("frame {}: {} sends {}", hasty->frame, hasty->packer, shown(hasty->parcel));
+  return fail_with({expected,
+                    hasty->after_ms ? msg("{}, {} ms after it got it", seen, *hasty->after_ms)
+                                    : msg("{}, but the broker had not sent it that parcel", seen),
+                    hasty->after_ms ? msg("packing is the work of this lab. Sleep for the time in "
+                                          "the parcel's value, then send it to packed")
+                                    : msg("take the parcels from the topic, not from a file"),
+                    {}},
+                   true);
 }
 
 constexpr Rule lab_rules[] = {
-    {"10.1", "each packer joins a group",
-     "subscribe() sends a JoinGroup request (API key 11), or a ConsumerGroupHeartbeat\n"
-     "(68) with group.protocol=consumer. Then the new member gets partitions to read.\n"
-     "A consumer that calls assign() is in no group. When it dies, nobody reads its\n"
-     "partitions.\n"
-     "Read on: broker/handlers/11_join_group.cc",
+    {"10.1", msgid("each packer joins a group"),
+     msgid("subscribe() sends a JoinGroup request (API key 11), or a ConsumerGroupHeartbeat\n"
+           "(68) with group.protocol=consumer. Then the new member gets partitions to read.\n"
+           "A consumer that calls assign() is in no group. When it dies, nobody reads its\n"
+           "partitions.\n"
+           "Read on: broker/handlers/11_join_group.cc"),
      members_join},
-    {"10.2", "all packers are in one group",
-     "Every group gets every record. In a group, each partition has one reader. If\n"
-     "each packer has its own group, each packs every parcel.\n"
-     "Read on: notes/consumer_group.md",
+    {"10.2", msgid("all packers are in one group"),
+     msgid("Every group gets every record. In a group, each partition has one reader. If\n"
+           "each packer has its own group, each packs every parcel.\n"
+           "Read on: notes/consumer_group.md"),
      one_group},
-    {"10.3", "no member is idle",
-     "In a group, each partition has one reader. So with four partitions, the fifth\n"
-     "member has nothing to do, and every rebalance has to wait for it.\n"
-     "Read on: notes/groups.md",
+    {"10.3", msgid("no member is idle"),
+     msgid("In a group, each partition has one reader. So with four partitions, the fifth\n"
+           "member has nothing to do, and every rebalance has to wait for it.\n"
+           "Read on: notes/groups.md"),
      nobody_is_idle},
-    {"10.4", "no member leaves because of the slow parcel",
-     "A thread of the client sends heartbeats, which only say that the process is\n"
-     "alive. If the program does not call poll() for max.poll.interval.ms, the client\n"
-     "leaves the group. Another member gets the partition, reads the same slow record,\n"
-     "and leaves as well.\n"
-     "Read on: broker/handlers/13_leave_group.cc",
+    {"10.4", msgid("no member leaves because of the slow parcel"),
+     msgid("A thread of the client sends heartbeats, which only say that the process is\n"
+           "alive. If the program does not call poll() for max.poll.interval.ms, the client\n"
+           "leaves the group. Another member gets the partition, reads the same slow record,\n"
+           "and leaves as well.\n"
+           "Read on: broker/handlers/13_leave_group.cc"),
      nobody_is_evicted},
-    {"10.5", "the others pack the parcels of the killed packer",
-     "A killed process does not leave the group. The coordinator waits for\n"
-     "session.timeout.ms without a heartbeat, and then starts a rebalance. The others\n"
-     "continue from the committed offset.\n"
-     "Read on: broker/handlers/12_heartbeat.cc",
+    {"10.5", msgid("the others pack the parcels of the killed packer"),
+     msgid("A killed process does not leave the group. The coordinator waits for\n"
+           "session.timeout.ms without a heartbeat, and then starts a rebalance. The others\n"
+           "continue from the committed offset.\n"
+           "Read on: broker/handlers/12_heartbeat.cc"),
      all_are_packed},
-    {"10.6", "packed parcels are committed",
-     "After a rebalance, the new reader of a partition starts at the last commit.\n"
-     "Without commits, it starts at the beginning.\n"
-     "Read on: broker/handlers/08_offset_commit.cc",
+    {"10.6", msgid("packed parcels are committed"),
+     msgid("After a rebalance, the new reader of a partition starts at the last commit.\n"
+           "Without commits, it starts at the beginning.\n"
+           "Read on: broker/handlers/08_offset_commit.cc"),
      work_is_committed},
-    {"10.7", "packing takes the parcel's full time",
-     "The lab is about a group whose members are busy. If packing takes no time, no\n"
-     "member is ever slow. The broker knows when it sent a parcel to a packer, and\n"
-     "when the packer sent it to `packed`. The difference must be at least the time in\n"
-     "the parcel's value.\n"
-     "Read on: notes/consumer_group.md",
+    {"10.7", msgid("packing takes the parcel's full time"),
+     msgid("The lab is about a group whose members are busy. If packing takes no time, no\n"
+           "member is ever slow. The broker knows when it sent a parcel to a packer, and\n"
+           "when the packer sent it to `packed`. The difference must be at least the time in\n"
+           "the parcel's value.\n"
+           "Read on: notes/consumer_group.md"),
      packing_takes_its_time},
 };
 

@@ -72,58 +72,59 @@ std::vector<CommitSeen> done_commits(const History& history, const std::string& 
 }
 
 Finding positions_are_committed(const History& history) {
-  const std::string expected = "OffsetCommit requests for invoices and for adverts";
+  const Message expected = msg("OffsetCommit requests for invoices and for adverts");
   for (const char* source : {"invoices", "adverts"}) {
     const auto commits = commits_of(history, source);
     if (!commits.empty() && fetches_of(history, source, 0).empty()) {
-      return fail_with(
-          {"the workers read invoices and adverts (Fetch), and commit offsets",
-           fmt::format("frame {}: OffsetCommit {} of {}, but no Fetch asked for that topic",
-                       commits.front().frame, commits.front().offset, source),
-           "subscribe to $SOURCE and poll",
-           {}});
+      return fail_with({msg("the workers read invoices and adverts (Fetch), and commit offsets"),
+                        msg("frame {}: OffsetCommit {} of {}, but no Fetch asked for that topic",
+                            commits.front().frame, commits.front().offset, source),
+                        msg("subscribe to $SOURCE and poll"),
+                        {}});
     }
     if (!commits.empty()) {
       continue;
     }
     const auto effects = stored_records(history, sink_of(source));
-    return fail_with({expected,
-                      fmt::format("no OffsetCommit names {}; {} in {}", source,
-                                  counted(effects.size(), "record"), sink_of(source)),
-                      "without a commit, the group forgets how far it has read. After a restart it "
-                      "reads everything again. Turn off auto-commit, and commit in your program",
-                      {}});
+    return fail_with(
+        {expected,
+         msg("no OffsetCommit names {}; {} in {}", source,
+             plural("{} record", "{} records", effects.size()), sink_of(source)),
+         msg("without a commit, the group forgets how far it has read. After a restart it reads "
+             "everything again. Turn off auto-commit, and commit in your program"),
+         {}});
   }
   return pass_with(expected,
-                   fmt::format("{} for invoices and {} for adverts",
-                               counted(done_commits(history, "invoices").size(), "commit"),
-                               counted(done_commits(history, "adverts").size(), "commit")));
+                   msg("{} for invoices and {} for adverts",
+                       plural("{} commit", "{} commits", done_commits(history, "invoices").size()),
+                       plural("{} commit", "{} commits", done_commits(history, "adverts").size())));
 }
 
 Finding commits_name_the_next(const History& history) {
   for (const char* source : {"invoices", "adverts"}) {
     const auto next = static_cast<int64_t>(history.run.list(source).size());
     const auto commits = done_commits(history, source);
-    const std::string expected =
-        fmt::format("the last commit of {} is {}, the offset after the last record", source, next);
+    const Message expected =
+        msg("the last commit of {} is {}, the offset after the last record", source, next);
     if (commits.empty() || commits.back().offset != next) {
       const int64_t said = commits.empty() ? -1 : commits.back().offset;
-      return fail_with(
-          {expected,
-           commits.empty() ? fmt::format("the broker carried out no commit of {}", source)
-                           : fmt::format("frame {}: it is {}", commits.back().frame, said),
-           said == next - 1 ? "commit the offset to read next: the message's offset plus one"
-                            : "the program ended before it had handled all COUNT records",
-           {}});
+      return fail_with({expected,
+                        commits.empty() ? msg("the broker carried out no commit of {}", source)
+                                        : msg("frame {}: it is {}", commits.back().frame, said),
+                        said == next - 1
+                            ? msg("commit the offset to read next: the message's offset plus one")
+                            : msg("the program ended before it had handled all COUNT records"),
+                        {}});
     }
   }
-  return pass_with("the last commit is the offset after the last record", "it is, for both topics");
+  return pass_with(msg("the last commit is the offset after the last record"),
+                   msg("it is, for both topics"));
 }
 
 Finding no_invoice_is_lost(const History& history) {
   const auto& invoices = history.run.list("invoices");
   const auto sunk = by_value(stored_records(history, "sent-invoices"));
-  const std::string expected = "every invoice is in sent-invoices, although the worker died";
+  const Message expected = msg("every invoice is in sent-invoices, although the worker died");
   for (size_t i = 0; i < invoices.size(); ++i) {
     if (sunk.contains(invoices[i])) {
       continue;
@@ -134,19 +135,19 @@ Finding no_invoice_is_lost(const History& history) {
     return fail_with(
         {expected,
          past != commits.end()
-             ? fmt::format("frame {}: OffsetCommit {}, so nobody reads offset {} again; but {} is "
-                           "not in sent-invoices",
-                           past->frame, past->offset, i, shown(invoices[i]))
-             : fmt::format("{} (offset {}) is not in sent-invoices", shown(invoices[i]), i),
-         "for invoices, first send the effect and wait for its delivery report. Then commit",
+             ? msg("frame {}: OffsetCommit {}, so nobody reads offset {} again; but {} is not in "
+                   "sent-invoices",
+                   past->frame, past->offset, i, shown(invoices[i]))
+             : msg("{} (offset {}) is not in sent-invoices", shown(invoices[i]), i),
+         msg("for invoices, first send the effect and wait for its delivery report. Then commit"),
          history.fault_line(invoice_committed)});
   }
-  return pass_with(expected, fmt::format("all {} invoices", invoices.size()));
+  return pass_with(expected, msg("all {} invoices", invoices.size()));
 }
 
 Finding effect_comes_before_commit(const History& history) {
   const auto& invoices = history.run.list("invoices");
-  const std::string expected = "each invoice is in sent-invoices before its offset is committed";
+  const Message expected = msg("each invoice is in sent-invoices before its offset is committed");
   std::map<std::string, const Exchange*> done;  // the first answer of its Produce
   const auto sent = sent_records(history, "sent-invoices");
   for (const SentRecord& record : sent) {
@@ -160,36 +161,36 @@ Finding effect_comes_before_commit(const History& history) {
     for (int64_t i = 0; i < passed; ++i) {
       const auto effect = done.find(invoices[static_cast<size_t>(i)]);
       if (effect == done.end() || effect->second->response_time_us > asked.time_us) {
+        const Message saw = msg("frame {}: OffsetCommit {} came before {} was stored", commit.frame,
+                                commit.offset, shown(invoices[static_cast<size_t>(i)]));
         return fail_with(
             {expected,
-             fmt::format(
-                 "frame {}: OffsetCommit {} came before {} was stored{}", commit.frame,
-                 commit.offset, shown(invoices[static_cast<size_t>(i)]),
-                 effect == done.end() ? "" : fmt::format(" (frame {})", effect->second->frame)),
-             "wait for the delivery report of the effect (flush), then commit",
+             effect == done.end() ? saw : msg("{} (frame {})", saw, effect->second->frame),
+             msg("wait for the delivery report of the effect (flush), then commit"),
              history.fault_line(invoice_committed)});
       }
     }
   }
-  return pass_with(expected, "every commit came after its effects");
+  return pass_with(expected, msg("every commit came after its effects"));
 }
 
 Finding no_advert_is_sent_twice(const History& history) {
-  const std::string expected = "no advert is in sent-adverts twice, although the worker died";
+  const Message expected = msg("no advert is in sent-adverts twice, although the worker died");
   const auto sunk = by_value(stored_records(history, "sent-adverts"));
   for (const std::string& advert : history.run.list("adverts")) {
     const auto places = sunk.find(advert);
     if (places != sunk.end() && places->second.size() > 1) {
-      return fail_with({expected,
-                        fmt::format("frames {} and {}: {} is at offsets {} and {}",
-                                    places->second[0].frame, places->second[1].frame, shown(advert),
-                                    places->second[0].offset, places->second[1].offset),
-                        "for adverts, first commit and wait for the answer. Then send the effect",
-                        history.fault_line(advert_not_committed),
-                        {as_found(places->second[0]), as_found(places->second[1])}});
+      return fail_with(
+          {expected,
+           msg("frames {} and {}: {} is at offsets {} and {}", places->second[0].frame,
+               places->second[1].frame, shown(advert), places->second[0].offset,
+               places->second[1].offset),
+           msg("for adverts, first commit and wait for the answer. Then send the effect"),
+           history.fault_line(advert_not_committed),
+           {as_found(places->second[0]), as_found(places->second[1])}});
     }
   }
-  return pass_with(expected, counted(sunk.size(), "advert") + ", each once");
+  return pass_with(expected, plural("{} advert, each once", "{} adverts, each once", sunk.size()));
 }
 
 // --- what the deaths cost
@@ -213,35 +214,37 @@ int64_t position_at_death(const History& history, size_t fault) {
 }
 
 Finding few_invoices_are_repeated(const History& history) {
-  const std::string expected = fmt::format("a crash repeats at most {} invoices", at_risk_max);
-  std::string first;
+  const Message expected = msg("a crash repeats at most {} invoices", at_risk_max);
+  Message first;
   int64_t repeated = 0;
   for (const auto& [invoice, places] : by_value(stored_records(history, "sent-invoices"))) {
     if (places.size() > 1) {
-      first = repeated++ == 0 ? fmt::format("{} is at offsets {} and {} of sent-invoices",
-                                            shown(invoice), places[0].offset, places[1].offset)
+      first = repeated++ == 0 ? msg("{} is at offsets {} and {} of sent-invoices", shown(invoice),
+                                    places[0].offset, places[1].offset)
                               : first;
     }
   }
   if (repeated > at_risk_max) {
-    return fail_with({expected, fmt::format("{} invoices are repeated; {}", repeated, first),
-                      "a restart repeats all uncommitted work. Commit at least every 5 records",
-                      history.fault_line(invoice_not_committed)});
+    return fail_with(
+        {expected, msg("{} invoices are repeated; {}", repeated, first),
+         msg("a restart repeats all uncommitted work. Commit at least every 5 records"),
+         history.fault_line(invoice_not_committed)});
   }
-  return pass_with(expected, repeated == 0 ? "no invoice is repeated"
-                                           : first +
-                                                 ". It was stored, and the worker died before the "
-                                                 "commit. This is what you chose: at least once");
+  return pass_with(expected, repeated == 0
+                                 ? msg("no invoice is repeated")
+                                 : msg("{}. It was stored, and the worker died before the commit. "
+                                       "This is what you chose: at least once",
+                                       first));
 }
 
 Finding few_adverts_are_lost(const History& history) {
-  const std::string expected =
-      fmt::format("a crash loses at most {} adverts, and nothing else is lost", at_risk_max);
+  const Message expected =
+      msg("a crash loses at most {} adverts, and nothing else is lost", at_risk_max);
   const auto& adverts = history.run.list("adverts");
   const auto sunk = by_value(stored_records(history, "sent-adverts"));
   const int64_t deaths[] = {position_at_death(history, advert_committed),
                             position_at_death(history, advert_not_committed)};
-  std::string lost;
+  Message lost;
   for (size_t i = 0; i < adverts.size(); ++i) {
     if (sunk.contains(adverts[i])) {
       continue;
@@ -250,66 +253,64 @@ Finding few_adverts_are_lost(const History& history) {
     const bool by_death = std::ranges::any_of(deaths, [&](int64_t position) {
       return offset < position && offset >= position - at_risk_max;
     });
-    const std::string name =
-        fmt::format("{} (offset {}) is not in sent-adverts", shown(adverts[i]), i);
+    const Message name = msg("{} (offset {}) is not in sent-adverts", shown(adverts[i]), i);
     lost = lost.empty() ? name : lost;
     if (!by_death) {
       return fail_with(
           {expected,
-           fmt::format(
-               "{}. When the worker died, the group had committed {}; {} of {} adverts arrived",
+           msg("{}. When the worker died, the group had committed {}; {} of {} adverts arrived",
                name, std::max(deaths[0], deaths[1]), sunk.size(), adverts.size()),
-           "a crash loses adverts that are committed but unsent. Commit for at most 5 records at a "
-           "time. And flush before the program ends",
+           msg("a crash loses adverts that are committed but unsent. Commit for at most 5 records "
+               "at a time. And flush before the program ends"),
            history.fault_line(advert_committed)});
     }
   }
   return pass_with(expected, lost.empty()
-                                 ? "no advert is lost"
-                                 : lost +
-                                       ". Its offset was committed, and the worker died before it "
-                                       "sent the advert. This is what you chose: at most once");
+                                 ? msg("no advert is lost")
+                                 : msg("{}. Its offset was committed, and the worker died before "
+                                       "it sent the advert. This is what you chose: at most once",
+                                       lost));
 }
 
 constexpr Rule lab_rules[] = {
-    {"11.1", "the worker commits its position",
-     "A group remembers how far it has read only if a member commits it. This rule\n"
-     "looks for OffsetCommit requests (API key 8) for both source topics.\n"
-     "Read on: broker/handlers/08_offset_commit.cc",
+    {"11.1", msgid("the worker commits its position"),
+     msgid("A group remembers how far it has read only if a member commits it. This rule\n"
+           "looks for OffsetCommit requests (API key 8) for both source topics.\n"
+           "Read on: broker/handlers/08_offset_commit.cc"),
      positions_are_committed},
-    {"11.2", "a commit names the offset to read next",
-     "After the record at offset 41, the offset to commit is 42. If you commit 41, the\n"
-     "next start reads the record again, although nothing went wrong.\n"
-     "Read on: broker/handlers/08_offset_commit.cc",
+    {"11.2", msgid("a commit names the offset to read next"),
+     msgid("After the record at offset 41, the offset to commit is 42. If you commit 41, the\n"
+           "next start reads the record again, although nothing went wrong.\n"
+           "Read on: broker/handlers/08_offset_commit.cc"),
      commits_name_the_next},
-    {"11.3", "at least once: no invoice is lost",
-     "The grader kills the worker right after the broker has carried out a commit.\n"
-     "Nobody reads the records before that offset again. If your worker commits first,\n"
-     "the effect never happens.\n"
-     "Read on: notes/delivery.md",
+    {"11.3", msgid("at least once: no invoice is lost"),
+     msgid("The grader kills the worker right after the broker has carried out a commit.\n"
+           "Nobody reads the records before that offset again. If your worker commits first,\n"
+           "the effect never happens.\n"
+           "Read on: notes/delivery.md"),
      no_invoice_is_lost},
-    {"11.4", "at least once: the effect comes before the commit",
-     "A worker can die at any commit, not only at the two where the grader killed it.\n"
-     "So the order has to be right every time. This rule checks that the broker\n"
-     "answered the effect's Produce request before the commit arrived.\n"
-     "Read on: notes/delivery.md",
+    {"11.4", msgid("at least once: the effect comes before the commit"),
+     msgid("A worker can die at any commit, not only at the two where the grader killed it.\n"
+           "So the order has to be right every time. This rule checks that the broker\n"
+           "answered the effect's Produce request before the commit arrived.\n"
+           "Read on: notes/delivery.md"),
      effect_comes_before_commit},
-    {"11.5", "at most once: no advert is sent twice",
-     "The grader kills the worker when it has sent a commit that the broker never\n"
-     "carries out. The group's offset is still the old one, so the next start reads\n"
-     "the record again. If the effect came before the commit, it comes twice.\n"
-     "Read on: notes/delivery.md",
+    {"11.5", msgid("at most once: no advert is sent twice"),
+     msgid("The grader kills the worker when it has sent a commit that the broker never\n"
+           "carries out. The group's offset is still the old one, so the next start reads\n"
+           "the record again. If the effect came before the commit, it comes twice.\n"
+           "Read on: notes/delivery.md"),
      no_advert_is_sent_twice},
-    {"11.6", "at least once: a crash repeats few invoices",
-     "After a restart, the worker repeats everything since the last commit. With one\n"
-     "commit for the whole topic, that is everything. A commit for each record is safe\n"
-     "and slow. A commit for a few records is the usual choice.\n"
-     "Read on: notes/delivery.md",
+    {"11.6", msgid("at least once: a crash repeats few invoices"),
+     msgid("After a restart, the worker repeats everything since the last commit. With one\n"
+           "commit for the whole topic, that is everything. A commit for each record is safe\n"
+           "and slow. A commit for a few records is the usual choice.\n"
+           "Read on: notes/delivery.md"),
      few_invoices_are_repeated},
-    {"11.7", "at most once: a crash loses few adverts",
-     "A crash loses every record that the worker has committed but not yet handled.\n"
-     "With one commit for the whole topic, that is everything.\n"
-     "Read on: notes/delivery.md",
+    {"11.7", msgid("at most once: a crash loses few adverts"),
+     msgid("A crash loses every record that the worker has committed but not yet handled.\n"
+           "With one commit for the whole topic, that is everything.\n"
+           "Read on: notes/delivery.md"),
      few_adverts_are_lost},
 };
 

@@ -87,7 +87,7 @@ std::string output_of(const Stage& stage, const std::string& input) {
 }
 
 Finding outputs_are_transactional(const History& history) {
-  const std::string expected = "every record of invoices and mails belongs to a transaction";
+  const Message expected = msg("every record of invoices and mails belongs to a transaction");
   size_t seen = 0;
   for (const Stage& stage : stages) {
     for (const TracedRecord& traced : traced_records(history, stage.sink)) {
@@ -95,36 +95,37 @@ Finding outputs_are_transactional(const History& history) {
       if (traced.fate == Fate::Plain) {
         return fail_with(
             {expected,
-             fmt::format("frame {}: {} was written to {} without a transactional id",
-                         traced.record.frame, shown(traced.record.value.value_or("")), stage.sink),
-             "idempotence covers the retries of one producer. It does not connect the output with "
-             "the consumer's offset: set transactional.id and use transactions",
+             msg("frame {}: {} was written to {} without a transactional id", traced.record.frame,
+                 shown(traced.record.value.value_or("")), stage.sink),
+             msg("idempotence covers the retries of one producer. It does not connect the output "
+                 "with the consumer's offset: set transactional.id and use transactions"),
              history.fault_line(crash_fault)},
             true);
       }
     }
   }
   if (producer_starts(history).empty()) {
-    return fail_with({expected,
-                      "no InitProducerId request has a transactional id",
-                      "set transactional.id and call init_transactions() when the program starts",
-                      {}});
+    return fail_with(
+        {expected,
+         msg("no InitProducerId request has a transactional id"),
+         msg("set transactional.id and call init_transactions() when the program starts"),
+         {}});
   }
-  return pass_with(expected, counted(seen, "record"));
+  return pass_with(expected, plural("{} record", "{} records", seen));
 }
 
 Finding offsets_are_transactional(const History& history) {
-  const std::string expected =
-      "the transaction also commits the consumer's offset (TxnOffsetCommit)";
+  const Message expected =
+      msg("the transaction also commits the consumer's offset (TxnOffsetCommit)");
   for (const Stage& stage : stages) {
     const auto commits = commits_of(history, stage.source);
     if (!commits.empty()) {
       return fail_with(
           {expected,
-           fmt::format("frame {}: a plain OffsetCommit sets offset {} of {}", commits[0].frame,
-                       commits[0].offset, stage.source),
-           "a crash between the two commits repeats or loses an output. Turn enable.auto.commit "
-           "off, and replace commit() with send_offsets_to_transaction()",
+           msg("frame {}: a plain OffsetCommit sets offset {} of {}", commits[0].frame,
+               commits[0].offset, stage.source),
+           msg("a crash between the two commits repeats or loses an output. Turn "
+               "enable.auto.commit off, and replace commit() with send_offsets_to_transaction()"),
            history.fault_line(crash_fault)},
           true);
     }
@@ -132,31 +133,30 @@ Finding offsets_are_transactional(const History& history) {
     const auto committed = std::ranges::find(records, Fate::Committed, &TracedRecord::fate);
     if (committed != records.end() && first_offset_in_transaction(history, stage.source) == 0) {
       return fail_with({expected,
-                        fmt::format("the transaction of frame {} was committed without an offset",
-                                    committed->record.frame),
-                        "call send_offsets_to_transaction() before commit_transaction()",
+                        msg("the transaction of frame {} was committed without an offset",
+                            committed->record.frame),
+                        msg("call send_offsets_to_transaction() before commit_transaction()"),
                         {}});
     }
   }
-  return pass_with(expected, "no offset was committed outside of a transaction");
+  return pass_with(expected, msg("no offset was committed outside of a transaction"));
 }
 
 // "a (frame 12), b (frame 31)": each transactional id with its first frame.
-std::string id_list(const std::vector<ProducerStart>& starts) {
+Message id_list(const std::vector<ProducerStart>& starts) {
   std::set<std::string> known;
-  std::string list;
+  std::vector<Message> list;
   for (const ProducerStart& start : starts) {
     if (known.insert(start.transactional_id).second) {
-      list += fmt::format("{}{} (frame {})", list.empty() ? "" : ", ",
-                          shown(start.transactional_id), start.frame);
+      list.push_back(msg("{} (frame {})", shown(start.transactional_id), start.frame));
     }
   }
-  return list;
+  return joined(list, ", ");
 }
 
 Finding ids_are_stable(const History& history) {
-  const std::string expected =
-      "each of the two workers has its own transactional id, and keeps it after a restart";
+  const Message expected =
+      msg("each of the two workers has its own transactional id, and keeps it after a restart");
   const auto starts = producer_starts(history);
   std::map<std::string, size_t> times;
   for (const ProducerStart& start : starts) {
@@ -164,47 +164,46 @@ Finding ids_are_stable(const History& history) {
   }
   if (times.size() > std::size(stages)) {
     return fail_with(
-        {expected, fmt::format("InitProducerId with {} ids: {}", times.size(), id_list(starts)),
-         "the broker finds the dead program's transaction by its transactional id. With a new id, "
-         "that transaction stays open and blocks readers until it times out. Derive the id from "
-         "$WORKER alone",
+        {expected, msg("InitProducerId with {} ids: {}", times.size(), id_list(starts)),
+         msg("the broker finds the dead program's transaction by its transactional id. With a new "
+             "id, that transaction stays open and blocks readers until it times out. Derive the id "
+             "from $WORKER alone"),
          history.fault_line(crash_fault)},
         true);
   }
   const Exchange* crash = history.fault(crash_fault);
   if (times.size() == 1 && starts.size() > 1 &&
       (crash == nullptr || starts[1].frame < crash->frame)) {
-    return fail_with(
-        {expected,
-         fmt::format("frames {} and {}: both workers use {}", starts[0].frame, starts[1].frame,
-                     shown(starts[0].transactional_id)),
-         "the second InitProducerId fences the first producer. Put $WORKER into transactional.id",
-         {}},
-        true);
+    return fail_with({expected,
+                      msg("frames {} and {}: both workers use {}", starts[0].frame, starts[1].frame,
+                          shown(starts[0].transactional_id)),
+                      msg("the second InitProducerId fences the first producer. Put $WORKER into "
+                          "transactional.id"),
+                      {}},
+                     true);
   }
   return pass_with(expected, id_list(starts));
 }
 
 Finding only_committed_is_read(const History& history) {
-  const std::string expected = "invoices is read with isolation.level = read_committed";
+  const Message expected = msg("invoices is read with isolation.level = read_committed");
   const uint64_t frame = first_uncommitted_fetch(history, "invoices");
   const auto records = traced_records(history, "invoices");
   const auto aborted = std::ranges::find(records, Fate::Aborted, &TracedRecord::fate);
   if (frame != 0) {
+    const Message saw = msg("frame {}: Fetch with isolation_level = 0 (read_uncommitted)", frame);
     return fail_with(
         {expected,
-         fmt::format("frame {}: Fetch with isolation_level = 0 (read_uncommitted){}", frame,
-                     aborted == records.end()
-                         ? ""
-                         : fmt::format("; the transaction of {} was aborted",
-                                       shown(aborted->record.value.value_or("")))),
-         "read_uncommitted also returns records of open and aborted transactions. So you send a "
-         "mail for an invoice that does not exist. Set isolation.level to read_committed",
+         aborted == records.end() ? saw
+                                  : msg("{}; the transaction of {} was aborted", saw,
+                                        shown(aborted->record.value.value_or(""))),
+         msg("read_uncommitted also returns records of open and aborted transactions. So you send "
+             "a mail for an invoice that does not exist. Set isolation.level to read_committed"),
          history.fault_line(crash_fault)},
         // The first fault shows what it costs.
         aborted != records.end());
   }
-  return pass_with(expected, "no Fetch asked for uncommitted records");
+  return pass_with(expected, msg("no Fetch asked for uncommitted records"));
 }
 
 constexpr int suspended_program = 2;
@@ -223,37 +222,38 @@ std::optional<ProducerStart> started_again(const History& history, const Event& 
 }
 
 Finding fenced_worker_stops(const History& history) {
-  const std::string expected = "a replaced worker stops at the fatal error (PRODUCER_FENCED)";
+  const Message expected = msg("a replaced worker stops at the fatal error (PRODUCER_FENCED)");
   const Event* resumed = find_program(history, suspended_program, ProgramState::Is::Resumed);
   if (resumed == nullptr && has_taken_over(history)) {
-    return fail_with({expected, "the replaced worker was not resumed yet", "grade again", {}});
+    return fail_with(
+        {expected, msg("the replaced worker was not resumed yet"), msg("grade again"), {}});
   }
   if (resumed == nullptr) {
-    return pass_with(expected, "no worker was replaced");
+    return pass_with(expected, msg("no worker was replaced"));
   }
-  const std::string fault =
-      fmt::format("program 2 was suspended in a transaction, replaced, and resumed after frame {}",
-                  resumed->after_frame);
+  const Message fault =
+      msg("program 2 was suspended in a transaction, replaced, and resumed after frame {}",
+          resumed->after_frame);
   if (const auto again = started_again(history, *resumed)) {
     return fail_with({expected,
-                      fmt::format("frame {}: the replaced worker started a new producer with {}",
-                                  again->frame, shown(again->transactional_id)),
-                      "the new producer fences the current worker, and the two can fence each "
-                      "other forever. After a fatal error, end the program",
+                      msg("frame {}: the replaced worker started a new producer with {}",
+                          again->frame, shown(again->transactional_id)),
+                      msg("the new producer fences the current worker, and the two can fence each "
+                          "other forever. After a fatal error, end the program"),
                       fault},
                      true);
   }
   if (find_program(history, suspended_program, ProgramState::Is::Ended) == nullptr) {
-    return fail_with({expected, "the replaced worker was still running when the run ended",
-                      "check the result of each transaction call. After a fatal error no call of "
-                      "this producer can succeed: end the program",
+    return fail_with({expected, msg("the replaced worker was still running when the run ended"),
+                      msg("check the result of each transaction call. After a fatal error no call "
+                          "of this producer can succeed: end the program"),
                       fault});
   }
-  return pass_with(expected, "it ended");
+  return pass_with(expected, msg("it ended"));
 }
 
 Finding outputs_are_exactly_once(const History& history) {
-  const std::string expected = "each order has one committed invoice and one committed mail";
+  const Message expected = msg("each order has one committed invoice and one committed mail");
   std::vector<std::string> inputs = history.run.list("orders");
   for (const Stage& stage : stages) {
     std::map<std::string, std::vector<uint64_t>> frames;
@@ -266,67 +266,68 @@ Finding outputs_are_exactly_once(const History& history) {
       const std::string output = output_of(stage, input);
       const auto found = frames.find(output);
       if (found == frames.end()) {
-        return fail_with({expected, fmt::format("{} is not in {}", shown(output), stage.sink),
-                          "write \"$WORKER: \" and the value of the input, once for each input. "
-                          "Commit the offset of the next input, in the same transaction",
-                          history.fault_line(crash_fault)});
+        return fail_with(
+            {expected, msg("{} is not in {}", shown(output), stage.sink),
+             msg("write \"$WORKER: \" and the value of the input, once for each input. Commit the "
+                 "offset of the next input, in the same transaction"),
+             history.fault_line(crash_fault)});
       }
       if (found->second.size() > 1) {
         return fail_with({expected,
-                          fmt::format("frames {} and {}: {} was committed twice", found->second[0],
-                                      found->second[1], shown(output)),
-                          "the transaction must commit the offset to read next: the last input's "
-                          "offset plus one",
+                          msg("frames {} and {}: {} was committed twice", found->second[0],
+                              found->second[1], shown(output)),
+                          msg("the transaction must commit the offset to read next: the last "
+                              "input's offset plus one"),
                           history.fault_line(crash_fault)},
                          true);
       }
       input = output;
     }
   }
-  return pass_with(expected, fmt::format("{} of each", inputs.size()));
+  return pass_with(expected, msg("{} of each", inputs.size()));
 }
 
 constexpr Rule lab_rules[] = {
-    {"12.1", "outputs are written in transactions",
-     "An idempotent producer recognizes its own retries. After a crash a new producer\n"
-     "starts, and reads the last input again: its output is a new record to the\n"
-     "broker. A transaction makes output and offset visible together, or neither. The\n"
-     "rule checks the transactional id of each batch in invoices and mails.\n"
-     "Read on: broker/handlers/22_init_producer_id.cc",
+    {"12.1", msgid("outputs are written in transactions"),
+     msgid("An idempotent producer recognizes its own retries. After a crash a new producer\n"
+           "starts, and reads the last input again: its output is a new record to the\n"
+           "broker. A transaction makes output and offset visible together, or neither. The\n"
+           "rule checks the transactional id of each batch in invoices and mails.\n"
+           "Read on: broker/handlers/22_init_producer_id.cc"),
      outputs_are_transactional},
-    {"12.2", "offsets are committed in the same transaction",
-     "The consumer's position is a record, too, in __consumer_offsets. TxnOffsetCommit\n"
-     "(API key 28) writes it as a part of the producer's transaction. A plain\n"
-     "OffsetCommit (API key 8) takes effect by itself, even if the transaction aborts.\n"
-     "Read on: broker/handlers/28_txn_offset_commit.cc",
+    {"12.2", msgid("offsets are committed in the same transaction"),
+     msgid("The consumer's position is a record, too, in __consumer_offsets. TxnOffsetCommit\n"
+           "(API key 28) writes it as a part of the producer's transaction. A plain\n"
+           "OffsetCommit (API key 8) takes effect by itself, even if the transaction aborts.\n"
+           "Read on: broker/handlers/28_txn_offset_commit.cc"),
      offsets_are_transactional},
-    {"12.3", "a worker keeps its transactional id",
-     "InitProducerId (API key 22) with a known transactional id does two things. It\n"
-     "aborts the transaction that is still open under this id. And it raises the\n"
-     "producer epoch, so that the old producer is fenced. A new id does neither. The\n"
-     "old transaction then holds back the last stable offset until\n"
-     "transaction.timeout.ms has passed.\n"
-     "Read on: broker/handlers/22_init_producer_id.cc",
+    {"12.3", msgid("a worker keeps its transactional id"),
+     msgid("InitProducerId (API key 22) with a known transactional id does two things. It\n"
+           "aborts the transaction that is still open under this id. And it raises the\n"
+           "producer epoch, so that the old producer is fenced. A new id does neither. The\n"
+           "old transaction then holds back the last stable offset until\n"
+           "transaction.timeout.ms has passed.\n"
+           "Read on: broker/handlers/22_init_producer_id.cc"),
      ids_are_stable},
-    {"12.4", "only committed records are read",
-     "Records of an open or aborted transaction are in the log like all others. The\n"
-     "Fetch request says whether the consumer wants them. isolation_level 0 returns\n"
-     "everything up to the high watermark. Level 1 stops at the last stable offset,\n"
-     "and lists the aborted transactions.\n"
-     "Read on: broker/handlers/01_fetch.cc",
+    {"12.4", msgid("only committed records are read"),
+     msgid("Records of an open or aborted transaction are in the log like all others. The\n"
+           "Fetch request says whether the consumer wants them. isolation_level 0 returns\n"
+           "everything up to the high watermark. Level 1 stops at the last stable offset,\n"
+           "and lists the aborted transactions.\n"
+           "Read on: broker/handlers/01_fetch.cc"),
      only_committed_is_read},
-    {"12.5", "a replaced worker stops",
-     "A suspended process does not know that it was replaced. When it continues, the\n"
-     "broker rejects its old producer epoch, and the client reports a fatal error. If\n"
-     "the program hides that error, it does nothing useful, or it fences its own\n"
-     "successor.\n"
-     "Read on: labs/12_exactly_once/README.md",
+    {"12.5", msgid("a replaced worker stops"),
+     msgid("A suspended process does not know that it was replaced. When it continues, the\n"
+           "broker rejects its old producer epoch, and the client reports a fatal error. If\n"
+           "the program hides that error, it does nothing useful, or it fences its own\n"
+           "successor.\n"
+           "Read on: labs/12_exactly_once/README.md"),
      fenced_worker_stops},
-    {"12.6", "each order has one invoice and one mail",
-     "The rule follows each transaction to its end (EndTxn, or the abort by a new\n"
-     "producer) and counts the committed records. A record of an aborted transaction\n"
-     "does not count, although it has an offset.\n"
-     "Read on: broker/handlers/26_end_txn.cc",
+    {"12.6", msgid("each order has one invoice and one mail"),
+     msgid("The rule follows each transaction to its end (EndTxn, or the abort by a new\n"
+           "producer) and counts the committed records. A record of an aborted transaction\n"
+           "does not count, although it has an offset.\n"
+           "Read on: broker/handlers/26_end_txn.cc"),
      outputs_are_exactly_once},
 };
 

@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "labs/grader/language/recorded_text.h"
 #include "labs/grader/model/replica_view.h"
 #include "labs/grader/run/cluster_run.h"
 #include "labs/grader/verdict/check.h"
@@ -130,13 +131,13 @@ std::vector<std::string> cue(const History& history) {
   return deeds;
 }
 
-std::string death_line(const History& history) {
+Message death_line(const History& history) {
   const Deed* cut = find_deed(history, "cut ");
   const Deed* kill = find_deed(history, "kill ");
   if (cut == nullptr || kill == nullptr) {
     return {};
   }
-  return fmt::format(
+  return msg(
       "the brokers were cut off from each other after frame {}; after frame {} broker {} was "
       "killed",
       cut->after_frame, kill->after_frame, kill->text.substr(5));
@@ -168,72 +169,76 @@ std::pair<uint64_t, size_t> partitions_told(const History& history) {
 }
 
 Finding topic_has_two_replicas(const History& history) {
-  const std::string expected = "payments has a replica on each of the two brokers";
+  const Message expected = msg("payments has a replica on each of the two brokers");
   if (const Deed* refused = find_deed(history, "settings refused: ")) {
-    return fail_with({expected, refused->text, "correct that line of cluster.properties", {}},
+    return fail_with({expected,
+                      message_in_text(refused->text),
+                      msg("correct that line of cluster.properties"),
+                      {}},
                      true);
   }
   if (const auto [frame, partitions] = partitions_told(history); partitions > 1) {
     return fail_with(
-        {expected + ", and one partition",
-         fmt::format("frame {}: Metadata names {} partitions of payments", frame, partitions),
-         "this lab judges one partition: leave num.partitions (or --partitions) at 1",
+        {msg("payments has a replica on each of the two brokers, and one partition"),
+         msg("frame {}: Metadata names {} partitions of payments", frame, partitions),
+         msg("this lab judges one partition: leave num.partitions (or --partitions) at 1"),
          {}},
         true);
   }
   for (const LeaderTold& told : leaders_told(history, topic_name)) {
     if (told.replicas.size() == 1) {
-      return fail_with({expected,
-                        fmt::format("frame {}: the only replica of payments is on broker {}",
-                                    told.frame, told.replicas[0]),
-                        "each topic has its own replication factor. Set default.replication.factor "
-                        "in cluster.properties, or --replication-factor when you create the topic",
-                        {}},
-                       true);
+      return fail_with(
+          {expected,
+           msg("frame {}: the only replica of payments is on broker {}", told.frame,
+               told.replicas[0]),
+           msg("each topic has its own replication factor. Set default.replication.factor in "
+               "cluster.properties, or --replication-factor when you create the topic"),
+           {}},
+          true);
     }
     if (told.replicas.size() == 2) {
-      return pass_with(expected, fmt::format("frame {}: both brokers", told.frame));
+      return pass_with(expected, msg("frame {}: both brokers", told.frame));
     }
   }
   const std::string factor = setting_of(history, "default.replication.factor");
   if (!factor.empty() && factor != "1" && factor != "2") {
     return fail_with({expected,
-                      fmt::format("the topic payments does not exist; cluster.properties says "
-                                  "default.replication.factor={}",
-                                  factor),
-                      "there are two brokers, and each can have one replica. With a larger factor, "
-                      "no topic can be created",
+                      msg("the topic payments does not exist; cluster.properties says "
+                          "default.replication.factor={}",
+                          factor),
+                      msg("there are two brokers, and each can have one replica. With a larger "
+                          "factor, no topic can be created"),
                       {}});
   }
   return fail_with({expected,
-                    "the topic payments does not exist",
-                    "write to payments, or create the topic in run",
+                    msg("the topic payments does not exist"),
+                    msg("write to payments, or create the topic in run"),
                     {}});
 }
 
 Finding all_is_asked_for(const History& history) {
-  const std::string expected = "every payment is sent with acks=all (-1)";
+  const Message expected = msg("every payment is sent with acks=all (-1)");
   for (const SentRecord& record : sent_records(history, topic_name)) {
     if (record.acks != -1) {
       return fail_with({expected,
-                        fmt::format("frame {}: acks = {} for {}", record.frame, record.acks,
-                                    shown(record.value.value_or(""))),
-                        "with acks=1 the leader answers before the follower has the record. If the "
-                        "leader dies then, the record is lost. Set acks=all",
+                        msg("frame {}: acks = {} for {}", record.frame, record.acks,
+                            shown(record.value.value_or(""))),
+                        msg("with acks=1 the leader answers before the follower has the record. If "
+                            "the leader dies then, the record is lost. Set acks=all"),
                         {}},
                        true);
     }
   }
-  return pass_with(expected, counted(sent_records(history, topic_name).size(), "record") +
-                                 " sent with acks=all");
+  return pass_with(expected, plural("{} record sent with acks=all", "{} records sent with acks=all",
+                                    sent_records(history, topic_name).size()));
 }
 
 Finding nothing_acknowledged_dies(const History& history) {
-  const std::string expected =
-      "when the leader died, the other broker had every acknowledged payment";
+  const Message expected =
+      msg("when the leader died, the other broker had every acknowledged payment");
   const Deed* kill = find_deed(history, "kill ");
   if (kill == nullptr) {
-    return pass_with(expected, "no broker died");
+    return pass_with(expected, msg("no broker died"));
   }
   const int leader = leader_of(history);
   const auto copied = copied_by(history, leader, kill->time_us);
@@ -246,33 +251,37 @@ Finding nothing_acknowledged_dies(const History& history) {
     if (!copied || record.offset >= copied->offset) {
       return fail_with(
           {expected,
-           fmt::format("frame {}: {} was acknowledged at offset {}. The other broker had only the "
-                       "records before offset {} (frame {})",
-                       record.frame, shown(record.value.value_or("")), record.offset,
-                       copied ? copied->offset : 0, copied ? copied->frame : 0),
-           "acks=all waits for the in-sync replicas, and only the leader was in sync then. Set "
-           "min.insync.replicas: with fewer in-sync replicas, the leader refuses records",
+           msg("frame {}: {} was acknowledged at offset {}. The other broker had only the records "
+               "before offset {} (frame {})",
+               record.frame, shown(record.value.value_or("")), record.offset,
+               copied ? copied->offset : 0, copied ? copied->frame : 0),
+           msg("acks=all waits for the in-sync replicas, and only the leader was in sync then. Set "
+               "min.insync.replicas: with fewer in-sync replicas, the leader refuses records"),
            death_line(history)},
           true);
     }
   }
-  return pass_with(expected, fmt::format("{} payments acknowledged, and the other broker had {}",
-                                         acknowledged, copied ? copied->offset : 0));
+  return pass_with(expected, msg("{} payments acknowledged, and the other broker had {}",
+                                 acknowledged, copied ? copied->offset : 0));
 }
 
 Finding all_arrive_at_last(const History& history) {
   const auto stored = stored_records(history, topic_name);
-  const std::string expected =
-      "in the end, all payments of the morning and the afternoon are acknowledged";
+  const Message expected =
+      msg("in the end, all payments of the morning and the afternoon are acknowledged");
   for (const char* part : {"morning", "afternoon"}) {
     const auto missing = missing_from(stored, history.run.list(part));
     if (!missing.empty()) {
+      const std::string first = shown(missing[0]);
+      const Message fate = fate_of(sent_records(history, topic_name), missing[0]);
       return fail_with({expected,
-                        fmt::format("{} payments of the {} are missing; the first is {}: {}",
-                                    missing.size(), part, shown(missing[0]),
-                                    fate_of(sent_records(history, topic_name), missing[0])),
-                        "NOT_ENOUGH_REPLICAS ends when the follower is back. Let the client retry, "
-                        "and wait in flush() until everything is stored",
+                        std::string_view(part) == "morning"
+                            ? msg("{} payments of the morning are missing; the first is {}: {}",
+                                  missing.size(), first, fate)
+                            : msg("{} payments of the afternoon are missing; the first is {}: {}",
+                                  missing.size(), first, fate),
+                        msg("NOT_ENOUGH_REPLICAS ends when the follower is back. Let the client "
+                            "retry, and wait in flush() until everything is stored"),
                         death_line(history)});
     }
   }
@@ -283,10 +292,10 @@ Finding all_arrive_at_last(const History& history) {
           sent, [&](const SentRecord& record) { return record.arrived_us > cut->time_us; })) {
     return fail_with(
         {expected,
-         fmt::format("after frame {}, the network between the brokers was cut. No payment was sent "
-                     "after that",
-                     cut->after_frame),
-         "STEP=morning sends the lines of morning.txt, STEP=afternoon those of afternoon.txt",
+         msg("after frame {}, the network between the brokers was cut. No payment was sent after "
+             "that",
+             cut->after_frame),
+         msg("STEP=morning sends the lines of morning.txt, STEP=afternoon those of afternoon.txt"),
          {}});
   }
   for (const char* deed : {"cut ", "kill ", "restart "}) {
@@ -294,66 +303,69 @@ Finding all_arrive_at_last(const History& history) {
       Finding finding;
       finding.outcome = Outcome::Inconclusive;
       finding.expected = expected;
-      finding.saw = fmt::format("the grader did not get to its planned step \"{}\"", deed);
+      finding.saw = msg("the grader did not get to its planned step \"{}\"", deed);
       return finding;
     }
   }
-  return pass_with(expected, fmt::format("all {}", stored.size()));
+  return pass_with(expected, msg("all {}", stored.size()));
 }
 
 Finding prediction_is_right(const History& history) {
-  const std::string expected = fmt::format("the right answer to {}", question_name);
+  const Message expected = msg("the right answer to {}", question_name);
   const auto answers = answers_of(history);
   const auto found = answers.find(question_name);
   const std::string answer = found == answers.end() ? "" : found->second;
   const auto sent = sent_records(history, topic_name);
   const auto refused = std::ranges::find_if(sent, is_refused);
-  const std::string frame = refused == sent.end()
-                                ? ""
-                                : fmt::format("frame {}: {}; ", refused->frame,
-                                              kafka::name(static_cast<ErrorCode>(refused->error)));
+  const Message refusal = refused == sent.end()
+                              ? Message()
+                              : msg("frame {}: {}", refused->frame,
+                                    kafka::name(static_cast<ErrorCode>(refused->error)));
+  const Message saw =
+      joined({refusal, answer.empty()
+                           ? msg("answers.txt has no answer")
+                           : msg("answers.txt says {}", answer == "no" ? answer : shown(answer))},
+             "; ");
   if (answer != "no") {
     return fail_with(
-        {expected,
-         answer.empty() ? frame + "answers.txt has no answer"
-                        : fmt::format("{}answers.txt says {}", frame, shown(answer)),
-         "both replicas must be in sync. While one is down, the leader refuses payments, so none "
-         "can be lost. To accept payments then, you need a third broker",
+        {expected, saw,
+         msg("both replicas must be in sync. While one is down, the leader refuses payments, so "
+             "none can be lost. To accept payments then, you need a third broker"),
          death_line(history)},
         true);
   }
-  return pass_with(expected, frame + "answers.txt says no");
+  return pass_with(expected, saw);
 }
 
 constexpr Rule lab_rules[] = {
-    {"13.1", "the topic has a replica on each broker",
-     "Each topic has a replication factor. With factor 1 there is one copy of each\n"
-     "partition, however many brokers there are.\n"
-     "Read on: notes/replication.md",
+    {"13.1", msgid("the topic has a replica on each broker"),
+     msgid("Each topic has a replication factor. With factor 1 there is one copy of each\n"
+           "partition, however many brokers there are.\n"
+           "Read on: notes/replication.md"),
      topic_has_two_replicas},
-    {"13.2", "the producer waits for all in-sync replicas",
-     "Followers fetch records from the leader. With acks=1, the leader answers the\n"
-     "producer before they have fetched. With acks=all, it answers when all in-sync\n"
-     "replicas have the record.\n"
-     "Read on: notes/acks.md",
+    {"13.2", msgid("the producer waits for all in-sync replicas"),
+     msgid("Followers fetch records from the leader. With acks=1, the leader answers the\n"
+           "producer before they have fetched. With acks=all, it answers when all in-sync\n"
+           "replicas have the record.\n"
+           "Read on: notes/acks.md"),
      all_is_asked_for},
-    {"13.3", "acknowledged payments survive the death of the leader",
-     "The grader cuts the network between the brokers. After replica.lag.time.max.ms,\n"
-     "the follower is removed from the ISR, and only the leader remains. This rule\n"
-     "checks that the follower had fetched each acknowledged payment before the leader\n"
-     "died.\n"
-     "Read on: notes/isr.md, broker/core/replica/partition.h",
+    {"13.3", msgid("acknowledged payments survive the death of the leader"),
+     msgid("The grader cuts the network between the brokers. After replica.lag.time.max.ms,\n"
+           "the follower is removed from the ISR, and only the leader remains. This rule\n"
+           "checks that the follower had fetched each acknowledged payment before the leader\n"
+           "died.\n"
+           "Read on: notes/isr.md, broker/core/replica/partition.h"),
      nothing_acknowledged_dies},
-    {"13.4", "in the end, all payments are acknowledged",
-     "The leader refuses payments only temporarily. When the network and the dead\n"
-     "broker are back, the ISR is complete again. Then the producer's retries succeed.\n"
-     "Read on: notes/producer.md",
+    {"13.4", msgid("in the end, all payments are acknowledged"),
+     msgid("The leader refuses payments only temporarily. When the network and the dead\n"
+           "broker are back, the ISR is complete again. Then the producer's retries succeed.\n"
+           "Read on: notes/producer.md"),
      all_arrive_at_last},
-    {"13.5", "prediction: writing with one broker dead",
-     "With two brokers you have a choice. Either one broker accepts payments alone,\n"
-     "and its death can lose them. Or both are needed, and the death of one stops\n"
-     "writing.\n"
-     "Read on: notes/isr.md",
+    {"13.5", msgid("prediction: writing with one broker dead"),
+     msgid("With two brokers you have a choice. Either one broker accepts payments alone,\n"
+           "and its death can lose them. Or both are needed, and the death of one stops\n"
+           "writing.\n"
+           "Read on: notes/isr.md"),
      prediction_is_right},
 };
 

@@ -11,6 +11,7 @@
 
 #include "broker/evidence/format.h"
 #include "labs/14_unclean_election/policy.h"
+#include "labs/grader/language/recorded_text.h"
 #include "labs/grader/model/replica_view.h"
 #include "labs/grader/run/cluster_run.h"
 #include "labs/grader/verdict/check.h"
@@ -145,13 +146,12 @@ std::vector<std::string> cue(const History& history) {
   return deeds;
 }
 
-std::string death_line(const History& history) {
+Message death_line(const History& history) {
   const Deed* cut = find_deed(history, "cut ");
   const Deed* kill = find_deed(history, "kill ");
   return cut == nullptr || kill == nullptr
-             ? ""
-             : fmt::format(
-                   "broker 2 was cut off after frame {}, so only broker 1 has noon's records; "
+             ? Message()
+             : msg("broker 2 was cut off after frame {}, so only broker 1 has noon's records; "
                    "broker 1 was killed after frame {}",
                    cut->after_frame, kill->after_frame);
 }
@@ -175,48 +175,50 @@ std::optional<uint64_t> led_too_early(const History& history) {
 }
 
 Finding ledger_is_not_unclean(const History& history) {
-  const std::string expected =
-      "no unclean election for ledger: only a replica with all bookings may lead it";
+  const Message expected =
+      msg("no unclean election for ledger: only a replica with all bookings may lead it");
   if (const Deed* refused = find_deed(history, "settings refused: ")) {
-    return fail_with({expected, refused->text, "correct that line of cluster.properties", {}},
+    return fail_with({expected,
+                      message_in_text(refused->text),
+                      msg("correct that line of cluster.properties"),
+                      {}},
                      true);
   }
   if (const auto frame = led_too_early(history)) {
     Finding finding;
     finding.outcome = Outcome::Inconclusive;
     finding.expected = expected;
-    finding.saw = fmt::format(
-        "frame {}: broker 2 led too early, while broker 1 was still running: this machine was too "
-        "busy",
-        *frame);
+    finding.saw =
+        msg("frame {}: broker 2 led too early, while broker 1 was still running: this machine was "
+            "too busy",
+            *frame);
     return finding;
   }
   const Policy policy = policy_of(history, ledger_topic);
   if (policy.value == "true") {
     return fail_with({expected,
-                      fmt::format("frame {}: {}=true for ledger", policy.frame, policy_name),
-                      "after an unclean election, acknowledged bookings are lost. The ledger has "
-                      "to wait for the broker that has them",
+                      msg("frame {}: {}=true for ledger", policy.frame, policy_name),
+                      msg("after an unclean election, acknowledged bookings are lost. The ledger "
+                          "has to wait for the broker that has them"),
                       {}},
                      true);
   }
   const Deed* set = find_deed(history, fmt::format("setting {}=true", policy_name));
   if (set != nullptr && policy.value.empty()) {
     return fail_with({expected,
-                      fmt::format("cluster.properties sets {}", set->text.substr(8)),
-                      "this is the default for every topic, so it applies to ledger, too. Set it "
-                      "for clicks only, with kafka-configs.sh or an admin client",
+                      msg("cluster.properties sets {}", set->text.substr(8)),
+                      msg("this is the default for every topic, so it applies to ledger, too. Set "
+                          "it for clicks only, with kafka-configs.sh or an admin client"),
                       {}},
                      find_deed(history, "cut ") != nullptr);
   }
-  return pass_with(expected, policy.value.empty()
-                                 ? "ledger has the default setting"
-                                 : fmt::format("frame {}: the setting of ledger is {}",
-                                               policy.frame, policy.value));
+  return pass_with(expected, policy.value.empty() ? msg("ledger has the default setting")
+                                                  : msg("frame {}: the setting of ledger is {}",
+                                                        policy.frame, policy.value));
 }
 
 Finding clicks_go_on(const History& history) {
-  const std::string expected = "clicks has a leader while broker 1 is dead";
+  const Message expected = msg("clicks has a leader while broker 1 is dead");
   const Deed* kill = find_deed(history, "kill ");
   const Deed* restart = find_deed(history, "restart ");
   for (const LeaderTold& told : leaders_told(history, clicks_topic)) {
@@ -226,22 +228,22 @@ Finding clicks_go_on(const History& history) {
     }
     if (told.leader == -1) {
       return fail_with(
-          {expected,
-           fmt::format("frame {}: the leader of clicks-0 is {} (none)", told.frame, told.leader),
-           "broker 2 has a replica, but it is not in sync, so it cannot lead. This topic may lose "
-           "records: allow an unclean election for it",
+          {expected, msg("frame {}: the leader of clicks-0 is {} (none)", told.frame, told.leader),
+           msg("broker 2 has a replica, but it is not in sync, so it cannot lead. This topic may "
+               "lose records: allow an unclean election for it"),
            death_line(history)},
           true);
     }
     if (told.leader == follower_id) {
-      return pass_with(expected, fmt::format("frame {}: broker 2 leads", told.frame));
+      return pass_with(expected, msg("frame {}: broker 2 leads", told.frame));
     }
   }
   return fail_with({expected,
-                    kill == nullptr ? "the run did not get that far: first write morning and noon "
-                                      "to ledger and clicks, and copy the clicks to seen"
-                                    : "after that, no client found a leader of clicks",
-                    "the table in the README says what to do in each STEP", death_line(history)});
+                    kill == nullptr ? msg("the run did not get that far: first write morning and "
+                                          "noon to ledger and clicks, and copy the clicks to seen")
+                                    : msg("after that, no client found a leader of clicks"),
+                    msg("the table in the README says what to do in each STEP"),
+                    death_line(history)});
 }
 
 // A Fetch of clicks by a program that does not call itself the reader.
@@ -265,72 +267,74 @@ Finding reader_resumes(const History& history) {
   const auto resumed = resumed_at(history);
   const Deed* kill = find_deed(history, "kill ");
   const int64_t kept = kill == nullptr ? 0 : fetched(history, clicks_topic, kill->time_us);
-  const std::string expected =
-      fmt::format("the reader continues at the end of the new leader's log, at offset {}", kept);
+  const Message expected =
+      msg("the reader continues at the end of the new leader's log, at offset {}", kept);
   if (const Exchange* nameless = nameless_reader(history); !resumed && nameless != nullptr) {
     return fail_with(
         {expected,
-         fmt::format("frame {}: a client called {} reads clicks", nameless->frame,
-                     shown(nameless->header.client_id.value_or(""))),
-         "set client.id to $CLIENT_ID in the consumer, so that the grader knows the reader",
+         msg("frame {}: a client called {} reads clicks", nameless->frame,
+             shown(nameless->header.client_id.value_or(""))),
+         msg("set client.id to $CLIENT_ID in the consumer, so that the grader knows the reader"),
          death_line(history)});
   }
   if (!resumed) {
-    return fail_with({expected, "the reader did not continue at broker 2",
-                      "the reader gets an error, because its offset does not exist any more. It "
-                      "has to choose another one",
+    return fail_with({expected, msg("the reader did not continue at broker 2"),
+                      msg("the reader gets an error, because its offset does not exist any more. "
+                          "It has to choose another one"),
                       death_line(history)});
   }
-  const std::string saw =
-      fmt::format("frame {}: it continues at offset {}", resumed->frame, resumed->offset);
+  const Message saw = msg("frame {}: it continues at offset {}", resumed->frame, resumed->offset);
   if (resumed->offset == 0) {
-    return fail_with({expected, saw,
-                      "with auto.offset.reset=earliest, the reader handles everything again. Set "
-                      "it to error, and when the error comes, continue at the end of the log",
-                      death_line(history)},
-                     true);
+    return fail_with(
+        {expected, saw,
+         msg("with auto.offset.reset=earliest, the reader handles everything again. Set it to "
+             "error, and when the error comes, continue at the end of the log"),
+         death_line(history)},
+        true);
   }
   return pass_with(expected, saw);
 }
 
 Finding clicks_are_seen(const History& history) {
-  const std::string expected =
-      "all clicks of the afternoon are in seen, and none of the morning twice";
+  const Message expected =
+      msg("all clicks of the afternoon are in seen, and none of the morning twice");
   const auto seen = by_value(stored_records(history, seen_topic));
   for (const std::string& click : history.run.list("clicks-morning")) {
     const auto found = seen.find(click);
     if (found != seen.end() && found->second.size() > 1) {
-      return fail_with({expected,
-                        fmt::format("frames {} and {}: {} is in seen twice", found->second[0].frame,
-                                    found->second[1].frame, shown(click)),
-                        "after the error, the reader must continue, and not start at the beginning",
-                        death_line(history)},
-                       true);
+      return fail_with(
+          {expected,
+           msg("frames {} and {}: {} is in seen twice", found->second[0].frame,
+               found->second[1].frame, shown(click)),
+           msg("after the error, the reader must continue, and not start at the beginning"),
+           death_line(history)},
+          true);
     }
   }
   for (const std::string& click : history.run.list("clicks-afternoon")) {
     if (!seen.contains(click)) {
-      return fail_with(
-          {expected, fmt::format("{} is not in seen", shown(click)),
-           "send the clicks in STEP=afternoon, and let the reader run until the grader stops it",
-           death_line(history)});
+      return fail_with({expected, msg("{} is not in seen", shown(click)),
+                        msg("send the clicks in STEP=afternoon, and let the reader run until the "
+                            "grader stops it"),
+                        death_line(history)});
     }
   }
-  return pass_with(expected, fmt::format("{} clicks in seen", seen.size()));
+  return pass_with(expected, msg("{} clicks in seen", seen.size()));
 }
 
 Finding ledger_is_whole(const History& history) {
-  const std::string expected = "in the end, all bookings are in the ledger, each at its own offset";
+  const Message expected =
+      msg("in the end, all bookings are in the ledger, each at its own offset");
   std::map<int64_t, SentRecord> places;
   for (const SentRecord& record : sent_records(history, ledger_topic)) {
     const auto [place, is_new] = places.try_emplace(record.offset, record);
     if (record.is_stored() && !is_new && place->second.value != record.value) {
       return fail_with(
           {expected,
-           fmt::format("frame {}: {} is at offset {}, where {} was before (frame {})", record.frame,
-                       shown(record.value.value_or("")), record.offset,
-                       shown(place->second.value.value_or("")), place->second.frame),
-           "the earlier booking was acknowledged, and is lost now", death_line(history)},
+           msg("frame {}: {} is at offset {}, where {} was before (frame {})", record.frame,
+               shown(record.value.value_or("")), record.offset,
+               shown(place->second.value.value_or("")), place->second.frame),
+           msg("the earlier booking was acknowledged, and is lost now"), death_line(history)},
           true);
     }
   }
@@ -338,21 +342,21 @@ Finding ledger_is_whole(const History& history) {
   for (const char* list : {"ledger-morning", "ledger-noon", "ledger-evening"}) {
     const auto missing = missing_from(stored, history.run.list(list));
     if (!missing.empty()) {
-      return fail_with({expected,
-                        fmt::format("{} of {} are missing; the first is {}", missing.size(), list,
-                                    shown(missing[0])),
-                        "the ledger has no leader until broker 1 is back. The evening's producer "
-                        "has to wait for it",
-                        death_line(history)});
+      return fail_with(
+          {expected,
+           msg("{} of {} are missing; the first is {}", missing.size(), list, shown(missing[0])),
+           msg("the ledger has no leader until broker 1 is back. The evening's producer has to "
+               "wait for it"),
+           death_line(history)});
     }
   }
-  return pass_with(expected, fmt::format("all {}", stored.size()));
+  return pass_with(expected, msg("all {}", stored.size()));
 }
 
 // Broker 1 is back, follows broker 2, and is told where their histories part.
-std::string truncation_line(const History& history) {
+Message truncation_line(const History& history) {
   const auto ids = topic_ids(history, clicks_topic);
-  std::string line;
+  Message line;
   for_each<kafka::FetchRequest, kafka::FetchResponse>(
       history, [&](const Exchange& exchange, const kafka::FetchRequest& request,
                    const kafka::FetchResponse* response) {
@@ -365,9 +369,9 @@ std::string truncation_line(const History& history) {
           for (const auto& part : topic.partitions) {
             if ((topic.topic == clicks_topic || ids.contains(topic.topic_id)) &&
                 part.diverging_epoch.end_offset >= 0) {
-              line = fmt::format(
-                  "; when broker 1 was back, it removed its records from offset {1} on (frame {0})",
-                  exchange.frame, part.diverging_epoch.end_offset);
+              line =
+                  msg("when broker 1 was back, it removed its records from offset {} on (frame {})",
+                      part.diverging_epoch.end_offset, exchange.frame);
             }
           }
         }
@@ -380,20 +384,22 @@ Finding loss_is_understood(const History& history) {
   const int64_t kept = kill == nullptr ? 0 : fetched(history, clicks_topic, kill->time_us);
   const auto all = static_cast<int64_t>(history.run.list("clicks-morning").size() +
                                         history.run.list("clicks-noon").size());
-  const std::string expected = fmt::format("the right answer to {}", question_name);
-  const std::string shown_by = fmt::format(
-      "broker 1 had acknowledged {} clicks, all of them below its high watermark. Broker 2 had "
-      "fetched {} of them, and continued from there{}",
-      all, kept, truncation_line(history));
+  const Message expected = msg("the right answer to {}", question_name);
+  const Message shown_by =
+      joined({msg("broker 1 had acknowledged {} clicks, all of them below its high watermark. "
+                  "Broker 2 had fetched {} of them, and continued from there",
+                  all, kept),
+              truncation_line(history)},
+             "; ");
   const auto answers = answers_of(history);
   const auto found = answers.find(question_name);
   if (found == answers.end() || found->second != "fetched") {
     return fail_with(
         {expected,
-         fmt::format(
-             "{}. answers.txt says {}", shown_by,
-             found == answers.end() || found->second.empty() ? "nothing" : shown(found->second)),
-         "when a leader dies, a record survives only if another replica has fetched it",
+         found == answers.end() || found->second.empty()
+             ? msg("{}. answers.txt says nothing", shown_by)
+             : msg("{}. answers.txt says {}", shown_by, shown(found->second)),
+         msg("when a leader dies, a record survives only if another replica has fetched it"),
          death_line(history)},
         true);
   }
@@ -401,39 +407,39 @@ Finding loss_is_understood(const History& history) {
 }
 
 constexpr Rule lab_rules[] = {
-    {"14.1", "the ledger allows no unclean election",
-     "With unclean.leader.election.enable, a replica that is not in sync may lead. It\n"
-     "starts a new epoch at the end of its own log. When the old leader is back, it\n"
-     "removes all records from that offset on, even acknowledged ones.\n"
-     "Read on: broker/core/controller/partition_change.h",
+    {"14.1", msgid("the ledger allows no unclean election"),
+     msgid("With unclean.leader.election.enable, a replica that is not in sync may lead. It\n"
+           "starts a new epoch at the end of its own log. When the old leader is back, it\n"
+           "removes all records from that offset on, even acknowledged ones.\n"
+           "Read on: broker/core/controller/partition_change.h"),
      ledger_is_not_unclean},
-    {"14.2", "clicks has a leader while broker 1 is dead",
-     "If all in-sync replicas of a partition are dead, it has no leader: Metadata says\n"
-     "-1, and clients get LEADER_NOT_AVAILABLE. An unclean election gives it another\n"
-     "leader.\n"
-     "Read on: notes/leader_and_follower.md",
+    {"14.2", msgid("clicks has a leader while broker 1 is dead"),
+     msgid("If all in-sync replicas of a partition are dead, it has no leader: Metadata says\n"
+           "-1, and clients get LEADER_NOT_AVAILABLE. An unclean election gives it another\n"
+           "leader.\n"
+           "Read on: notes/leader_and_follower.md"),
      clicks_go_on},
-    {"14.3", "the reader continues at the end of the new leader's log",
-     "The reader has read records that the new leader does not have. So it asks for an\n"
-     "offset after the end of the log, and gets OFFSET_OUT_OF_RANGE. auto.offset.reset\n"
-     "decides what happens next. With error, your program decides.\n"
-     "Read on: broker/handlers/01_fetch.cc",
+    {"14.3", msgid("the reader continues at the end of the new leader's log"),
+     msgid("The reader has read records that the new leader does not have. So it asks for an\n"
+           "offset after the end of the log, and gets OFFSET_OUT_OF_RANGE. auto.offset.reset\n"
+           "decides what happens next. With error, your program decides.\n"
+           "Read on: broker/handlers/01_fetch.cc"),
      reader_resumes},
-    {"14.4", "every click of the afternoon is read, none of the morning twice",
-     "The afternoon's clicks reuse the offsets of the clicks that were lost at noon.\n"
-     "Only a reader that continues at the end of the new log reads them all.\n"
-     "Read on: notes/offset.md",
+    {"14.4", msgid("every click of the afternoon is read, none of the morning twice"),
+     msgid("The afternoon's clicks reuse the offsets of the clicks that were lost at noon.\n"
+           "Only a reader that continues at the end of the new log reads them all.\n"
+           "Read on: notes/offset.md"),
      clicks_are_seen},
-    {"14.5", "no booking is lost",
-     "The ledger had no leader for some time. It waited for the only broker that had\n"
-     "all bookings.\n"
-     "Read on: notes/isr.md",
+    {"14.5", msgid("no booking is lost"),
+     msgid("The ledger had no leader for some time. It waited for the only broker that had\n"
+           "all bookings.\n"
+           "Read on: notes/isr.md"),
      ledger_is_whole},
-    {"14.6", "prediction: what survives an unclean election",
-     "All in-sync replicas have the records up to the high watermark. If the leader is\n"
-     "the only one in sync, the high watermark is the end of its own log. It says\n"
-     "nothing about the other replicas.\n"
-     "Read on: notes/high_watermark.md",
+    {"14.6", msgid("prediction: what survives an unclean election"),
+     msgid("All in-sync replicas have the records up to the high watermark. If the leader is\n"
+           "the only one in sync, the high watermark is the end of its own log. It says\n"
+           "nothing about the other replicas.\n"
+           "Read on: notes/high_watermark.md"),
      loss_is_understood},
 };
 

@@ -103,15 +103,28 @@ std::vector<std::string> cue(const History& history) {
   return deeds;
 }
 
-std::string trouble_line(const History& history) {
-  std::string line;
+Message deed_message(const std::string& deed) {
+  const std::string node = deed.substr(deed.find(' ') + 1);
+  if (deed.starts_with("cut ")) {
+    return msg("cut {}", node);
+  }
+  if (deed.starts_with("kill ")) {
+    return msg("kill {}", node);
+  }
+  if (deed.starts_with("restart ")) {
+    return msg("restart {}", node);
+  }
+  return deed == "heal" ? msg("heal") : verbatim(deed);
+}
+
+Message trouble_line(const History& history) {
+  std::vector<Message> deeds;
   for (const Deed& deed : history.deeds) {
     if (!deed.text.starts_with("answer ") && !deed.text.starts_with("setting ")) {
-      line += fmt::format("{}{} (after frame {})", line.empty() ? "" : ", ", deed.text,
-                          deed.after_frame);
+      deeds.push_back(msg("{} (after frame {})", deed_message(deed.text), deed.after_frame));
     }
   }
-  return line;
+  return joined(deeds, ", ");
 }
 
 // When the runbook first asked for the quorum after that time; INT64_MAX if it did not.
@@ -127,9 +140,9 @@ int64_t asked_after(const History& history, int64_t since_us) {
 }
 
 Finding quorum_is_asked(const History& history) {
-  const std::string expected =
-      "in each step, the runbook asks for the quorum (DescribeQuorum), and then sends its report "
-      "to the topic events";
+  const Message expected =
+      msg("in each step, the runbook asks for the quorum (DescribeQuorum), and then sends its "
+          "report to the topic events");
   size_t asked = 0;
   int64_t from_us = history.end ? history.end->began_us : 0;
   for (const std::string step : step_names) {
@@ -137,27 +150,26 @@ Finding quorum_is_asked(const History& history) {
     if (!report || asked_after(history, from_us) >= report->arrived_us) {
       return fail_with(
           {expected,
-           fmt::format(
-               "step {}: {}", step,
+           msg("step {}: {}", step,
                !report
-                   ? "there is no report: no record of events begins with the name of the step"
-                   : fmt::format("frame {}: the report is {}, but nobody had asked for the quorum",
-                                 report->frame, shown(*report->value))),
-           "run kafka-metadata-quorum.sh --bootstrap-server $BOOTSTRAP describe --status. Then "
-           "send \"$STEP leader=N\" (or leader=none) to events. Put a timeout around each command: "
-           "without a quorum, some never end",
+                   ? msg("there is no report: no record of events begins with the name of the step")
+                   : msg("frame {}: the report is {}, but nobody had asked for the quorum",
+                         report->frame, shown(*report->value))),
+           msg("run kafka-metadata-quorum.sh --bootstrap-server $BOOTSTRAP describe --status. Then "
+               "send \"$STEP leader=N\" (or leader=none) to events. Put a timeout around each "
+               "command: without a quorum, some never end"),
            trouble_line(history)},
           report.has_value());
     }
     from_us = report->arrived_us;
     ++asked;
   }
-  return pass_with(expected, fmt::format("{} reports", asked));
+  return pass_with(expected, msg("{} reports", asked));
 }
 
 Finding leader_is_named(const History& history) {
-  const std::string expected =
-      "each report names the leading controller, or none if there was none";
+  const Message expected =
+      msg("each report names the leading controller, or none if there was none");
   int64_t since_us = history.end ? history.end->began_us : 0;
   for (const std::string step : step_names) {
     const auto report = report_of(history, step);
@@ -177,27 +189,27 @@ Finding leader_is_named(const History& history) {
     if (*report->value != fmt::format("{} leader={}", step, truth)) {
       return fail_with(
           {expected,
-           fmt::format(
-               "frame {}: the report is {}; {}", report->frame, shown(*report->value),
+           msg("frame {}: the report is {}; {}", report->frame, shown(*report->value),
                step == "two_dead"
-                   ? "two of three controllers are dead, and nobody leads"
-                   : fmt::format("the quorum was led by controller {} (since frame {}, epoch {})",
-                                 truth, reign.frame, reign.epoch)),
-           "take LeaderId from the answer to DescribeQuorum. If no answer comes in time, report "
-           "leader=none",
+                   ? msg("two of three controllers are dead, and nobody leads")
+                   : msg("the quorum was led by controller {} (since frame {}, epoch {})", truth,
+                         reign.frame, reign.epoch)),
+           msg("take LeaderId from the answer to DescribeQuorum. If no answer comes in time, "
+               "report leader=none"),
            trouble_line(history)},
           true);
     }
   }
-  return pass_with(expected, counted(std::size(step_names), "report") + " are right");
+  return pass_with(expected,
+                   plural("{} report are right", "{} reports are right", std::size(step_names)));
 }
 
 // One prediction of answers.txt against what the run has shown.
 struct Prediction {
   std::string name;
   std::string truth;
-  std::string shown_by;
-  std::string advice;
+  Message shown_by;
+  Message advice;
 };
 
 // A wrong one does not end the run: the verdict is to judge all of them.
@@ -205,17 +217,15 @@ Finding hold_against(const History& history, const Prediction& prediction) {
   const auto answers = answers_of(history);
   const auto found = answers.find(prediction.name);
   const std::string answer = found == answers.end() ? "" : found->second;
-  const std::string expected = fmt::format("the right answer to {}", prediction.name);
-  Finding finding =
-      pass_with(expected, fmt::format("{} is right. {}", answer, prediction.shown_by));
+  const Message expected = msg("the right answer to {}", prediction.name);
+  Finding finding = pass_with(expected, msg("{} is right. {}", answer, prediction.shown_by));
   if (answer != prediction.truth) {
-    finding =
-        fail_with({expected,
-                   fmt::format("answers.txt {}. {}",
-                               answer.empty() ? fmt::format("has no {}", prediction.name)
-                                              : fmt::format("says {}={}", prediction.name, answer),
-                               prediction.shown_by),
-                   prediction.advice, trouble_line(history)});
+    finding = fail_with(
+        {expected,
+         answer.empty()
+             ? msg("answers.txt has no {}. {}", prediction.name, prediction.shown_by)
+             : msg("answers.txt says {}. {}", prediction.name + "=" + answer, prediction.shown_by),
+         prediction.advice, trouble_line(history)});
   }
   finding.is_prediction = true;
   return finding;
@@ -235,13 +245,12 @@ Finding majority_is_understood(const History& history) {
           ++granted;
         }
       });
-  return hold_against(history,
-                      {"deaths_that_two_voters_survive", "0",
-                       fmt::format("Frame {}: with two of three controllers, one got the vote of "
-                                   "the other and led. With one of three, nobody led",
-                                   frame),
-                       "a leader needs the votes of a majority: more than half of all voters, dead "
-                       "ones included. What is a majority of 2?"});
+  return hold_against(history, {"deaths_that_two_voters_survive", "0",
+                                msg("Frame {}: with two of three controllers, one got the vote of "
+                                    "the other and led. With one of three, nobody led",
+                                    frame),
+                                msg("a leader needs the votes of a majority: more than half of all "
+                                    "voters, dead ones included. What is a majority of 2?")});
 }
 
 Finding producing_goes_on(const History& history) {
@@ -249,12 +258,11 @@ Finding producing_goes_on(const History& history) {
   return hold_against(
       history,
       {"producing_without_quorum", "yes",
-       report ? fmt::format(
-                    "Frame {}: two controllers were dead, and the broker stored {} at offset {}",
+       report ? msg("Frame {}: two controllers were dead, and the broker stored {} at offset {}",
                     report->frame, shown(*report->value), report->offset)
-              : "Nothing was sent while two controllers were dead",
-       "records go from the producer to the broker that leads the partition. The controllers only "
-       "decide which broker that is"});
+              : msg("Nothing was sent while two controllers were dead"),
+       msg("records go from the producer to the broker that leads the partition. The controllers "
+           "only decide which broker that is")});
 }
 
 Finding deciding_stops(const History& history) {
@@ -264,11 +272,11 @@ Finding deciding_stops(const History& history) {
     const std::string& topic = history.run.acts.at(step).at("TOPIC");
     const auto creation = creation_of(history, topic, since_us);
     if (!creation) {
-      return fail_with({"in each step, the runbook tries to create the topic $TOPIC",
-                        fmt::format("step {}: no CreateTopics request of that step names {}",
-                                    step_names[step], topic),
-                        "kafka-topics.sh --create --topic $TOPIC, with a timeout around it",
-                        trouble_line(history)});
+      return fail_with(
+          {msg("in each step, the runbook tries to create the topic $TOPIC"),
+           msg("step {}: no CreateTopics request of that step names {}", step_names[step], topic),
+           msg("kafka-topics.sh --create --topic $TOPIC, with a timeout around it"),
+           trouble_line(history)});
     }
     const auto report = report_of(history, step_names[step]);
     const bool had_no_quorum =
@@ -276,22 +284,25 @@ Finding deciding_stops(const History& history) {
         has_election(history, history.exchanges.at(creation->frame - 1).time_us,
                      report ? report->arrived_us : INT64_MAX);
     if (!had_no_quorum && !creation->done) {
-      return fail_with(
-          {"with a quorum, $TOPIC is created",
-           fmt::format("frame {}: step {}: the request to create {} was not answered in time",
-                       creation->frame, step_names[step], topic),
-           "is the timeout around the command too short?", trouble_line(history)});
+      return fail_with({msg("with a quorum, $TOPIC is created"),
+                        msg("frame {}: step {}: the request to create {} was not answered in time",
+                            creation->frame, step_names[step], topic),
+                        msg("is the timeout around the command too short?"),
+                        trouble_line(history)});
     }
     two_dead_us = std::string_view(step_names[step]) == "two_dead" ? since_us : two_dead_us;
     since_us = report ? report->arrived_us : since_us;
   }
   const auto creation = creation_of(history, history.run.acts.at(3).at("TOPIC"), two_dead_us);
-  return hold_against(history,
-                      {"topics_created_without_quorum", "no",
-                       fmt::format("Frame {}: two controllers were dead, and the topic was {}",
-                                   creation->frame, creation->done ? "created" : "not created"),
-                       "a topic is a record in the metadata log. It exists once a majority of the "
-                       "controllers has it"});
+  return hold_against(
+      history,
+      {"topics_created_without_quorum", "no",
+       creation->done
+           ? msg("Frame {}: two controllers were dead, and the topic was created", creation->frame)
+           : msg("Frame {}: two controllers were dead, and the topic was not created",
+                 creation->frame),
+       msg("a topic is a record in the metadata log. It exists once a majority of the controllers "
+           "has it")});
 }
 
 Finding isolated_leader_is_powerless(const History& history) {
@@ -300,51 +311,50 @@ Finding isolated_leader_is_powerless(const History& history) {
   const auto next = std::ranges::find_if(
       reigns, [&](const Reign& reign) { return reign.time_us > time_of(cut); });
   return hold_against(
-      history,
-      {"isolated_leader_decides", "no",
-       next == reigns.end()
-           ? "No controller was isolated"
-           : fmt::format("Frame {}: controller {} was cut off, and controller {} led in epoch {}",
-                         next->frame, cut->text.substr(4), next->leader, next->epoch),
-       "a record is committed once a majority of the controllers has fetched it. No node can fetch "
-       "from a cut-off leader"});
+      history, {"isolated_leader_decides", "no",
+                next == reigns.end()
+                    ? msg("No controller was isolated")
+                    : msg("Frame {}: controller {} was cut off, and controller {} led in epoch {}",
+                          next->frame, cut->text.substr(4), next->leader, next->epoch),
+                msg("a record is committed once a majority of the controllers has fetched it. No "
+                    "node can fetch from a cut-off leader")});
 }
 
 constexpr Rule lab_rules[] = {
-    {"15.1", "the runbook asks who leads, in each step",
-     "When a cluster has a problem, the first question is: does the quorum have a\n"
-     "leader? The controllers know the answer. The request is DescribeQuorum (API key\n"
-     "55).\n"
-     "Read on: broker/handlers/55_describe_quorum.cc",
+    {"15.1", msgid("the runbook asks who leads, in each step"),
+     msgid("When a cluster has a problem, the first question is: does the quorum have a\n"
+           "leader? The controllers know the answer. The request is DescribeQuorum (API key\n"
+           "55).\n"
+           "Read on: broker/handlers/55_describe_quorum.cc"),
      quorum_is_asked},
-    {"15.2", "the reports name the controller that led",
-     "A new leader announces itself to the other controllers with BeginQuorumEpoch\n"
-     "(API key 53). This rule compares each report with the last such request before\n"
-     "it.\n"
-     "Read on: notes/controller.md",
+    {"15.2", msgid("the reports name the controller that led"),
+     msgid("A new leader announces itself to the other controllers with BeginQuorumEpoch\n"
+           "(API key 53). This rule compares each report with the last such request before\n"
+           "it.\n"
+           "Read on: notes/controller.md"),
      leader_is_named},
-    {"15.3", "prediction: how many of two voters may fail",
-     "A majority is more than half of all voters, dead ones included: 2 of 2, 2 of 3,\n"
-     "3 of 4, 3 of 5. So a quorum of two survives no failure. A quorum of four\n"
-     "survives one, like a quorum of three.\n"
-     "Read on: notes/quorum.md",
+    {"15.3", msgid("prediction: how many of two voters may fail"),
+     msgid("A majority is more than half of all voters, dead ones included: 2 of 2, 2 of 3,\n"
+           "3 of 4, 3 of 5. So a quorum of two survives no failure. A quorum of four\n"
+           "survives one, like a quorum of three.\n"
+           "Read on: notes/quorum.md"),
      majority_is_understood},
-    {"15.4", "prediction: producing without a quorum",
-     "The broker that leads a partition stores the records and answers the producer.\n"
-     "It needs no controller for that.\n"
-     "Read on: notes/planes.md",
+    {"15.4", msgid("prediction: producing without a quorum"),
+     msgid("The broker that leads a partition stores the records and answers the producer.\n"
+           "It needs no controller for that.\n"
+           "Read on: notes/planes.md"),
      producing_goes_on},
-    {"15.5", "prediction: creating topics without a quorum",
-     "A new topic, a new setting, a new partition leader, a change of the in-sync\n"
-     "replicas: each is a record in the metadata log. Without a majority of the\n"
-     "controllers, no such record is committed.\n"
-     "Read on: notes/metadata_log.md",
+    {"15.5", msgid("prediction: creating topics without a quorum"),
+     msgid("A new topic, a new setting, a new partition leader, a change of the in-sync\n"
+           "replicas: each is a record in the metadata log. Without a majority of the\n"
+           "controllers, no such record is committed.\n"
+           "Read on: notes/metadata_log.md"),
      deciding_stops},
-    {"15.6", "prediction: what an isolated leader can do",
-     "A leader that is cut off does not know it at once. But no majority fetches from\n"
-     "it, so it commits nothing. The others elect a new leader in a higher epoch, and\n"
-     "reject the old leader's requests.\n"
-     "Read on: broker/core/raft/raft.h",
+    {"15.6", msgid("prediction: what an isolated leader can do"),
+     msgid("A leader that is cut off does not know it at once. But no majority fetches from\n"
+           "it, so it commits nothing. The others elect a new leader in a higher epoch, and\n"
+           "reject the old leader's requests.\n"
+           "Read on: broker/core/raft/raft.h"),
      isolated_leader_is_powerless},
 };
 

@@ -144,7 +144,7 @@ std::vector<std::string> cue(const History& history) {
 }
 
 Finding shop_writes_to_one_place(const History& history) {
-  const std::string expected = "only the relay writes to events";
+  const Message expected = msg("only the relay writes to events");
   for (const SentRecord& record : sent_records(history, events_topic)) {
     const std::string client = history.exchanges.at(record.frame - 1).header.client_id.value_or("");
     if (client == "relay" || is_of_branch(history, record)) {
@@ -153,26 +153,26 @@ Finding shop_writes_to_one_place(const History& history) {
     const bool is_named = client == "shop" || client == "sink";
     return fail_with(
         {expected,
-         fmt::format("frame {}: the client {} writes {} to events", record.frame, shown(client),
-                     shown(record.value.value_or(""))),
-         is_named ? "a crash between the two writes leaves an order without an event. Insert the "
-                    "event into outbox, in the transaction of the order. The relay publishes it"
-                  : "the grader tells the programs apart by client.id: set it to $ROLE",
+         msg("frame {}: the client {} writes {} to events", record.frame, shown(client),
+             shown(record.value.value_or(""))),
+         is_named
+             ? msg("a crash between the two writes leaves an order without an event. Insert the "
+                   "event into outbox, in the transaction of the order. The relay publishes it")
+             : msg("the grader tells the programs apart by client.id: set it to $ROLE"),
          history.fault_line(appended_fault)},
         true);
   }
   if (rows_of(history, "orders").empty()) {
     return fail_with({expected,
-                      "the table orders is empty",
-                      "the program with ROLE=shop inserts each line of $LAB_DATA/orders.txt",
+                      msg("the table orders is empty"),
+                      msg("the program with ROLE=shop inserts each line of $LAB_DATA/orders.txt"),
                       {}});
   }
-  return pass_with(expected, "nobody else did");
+  return pass_with(expected, msg("nobody else did"));
 }
 
 Finding accepted_orders_are_stored(const History& history) {
-  const std::string expected =
-      fmt::format("every order up to {} is in the table orders", amount_max);
+  const Message expected = msg("every order up to {} is in the table orders", amount_max);
   const auto rows = rows_of(history, "orders");
   size_t accepted = 0;
   for (const std::string& line : history.run.list("orders")) {
@@ -183,17 +183,17 @@ Finding accepted_orders_are_stored(const History& history) {
     ++accepted;
     if (std::ranges::find(rows, order.id) == rows.end()) {
       return fail_with({expected,
-                        fmt::format("{} is not in orders", shown(line)),
-                        "the database refuses one order because of its amount. Roll back that "
-                        "transaction, and continue with the next order",
+                        msg("{} is not in orders", shown(line)),
+                        msg("the database refuses one order because of its amount. Roll back that "
+                            "transaction, and continue with the next order"),
                         {}});
     }
   }
-  return pass_with(expected, counted(accepted, "order"));
+  return pass_with(expected, plural("{} order", "{} orders", accepted));
 }
 
 // An event that belongs to no row, such as that of the refused order; empty: there is none.
-std::string event_without_order(const History& history) {
+Message event_without_order(const History& history) {
   std::vector<std::string> known = {order_in(history.run.list(late_list).at(0)).id};
   for (const std::string& line : history.run.list("orders")) {
     if (order_in(line).amount <= amount_max) {
@@ -202,84 +202,84 @@ std::string event_without_order(const History& history) {
   }
   for (const auto& [id, frames] : published(history)) {
     if (std::ranges::find(known, id) == known.end()) {
-      return fmt::format("frame {}: the event {} has no order", frames[0], shown(id));
+      return msg("frame {}: the event {} has no order", frames[0], shown(id));
     }
   }
-  return "";
+  return {};
 }
 
 // "kfmwqzr|745|746": an order, its transaction, and that of its event. Empty: they have the same one.
-std::string shown_apart(const History& history) {
+Message shown_apart(const History& history) {
   const auto apart = rows_of(history, "apart");
   if (apart.empty()) {
-    return "";
+    return {};
   }
   const size_t first = apart[0].find('|');
   const size_t second = apart[0].rfind('|');
-  return fmt::format("transaction {} wrote the order {}, transaction {} its event",
-                     apart[0].substr(first + 1, second - first - 1),
-                     shown(apart[0].substr(0, first)), apart[0].substr(second + 1));
+  return msg("transaction {} wrote the order {}, transaction {} its event",
+             apart[0].substr(first + 1, second - first - 1), shown(apart[0].substr(0, first)),
+             apart[0].substr(second + 1));
 }
 
 Finding orders_and_events_agree(const History& history) {
-  const std::string expected = "each order has an event, and each event has an order";
-  if (const std::string apart = shown_apart(history); !apart.empty()) {
+  const Message expected = msg("each order has an event, and each event has an order");
+  if (const Message apart = shown_apart(history); !apart.empty()) {
     return fail_with({expected,
                       apart,
-                      "a crash between the two transactions leaves an order without an event. Put "
-                      "both inserts between begin and commit",
+                      msg("a crash between the two transactions leaves an order without an event. "
+                          "Put both inserts between begin and commit"),
                       {}},
                      true);
   }
-  if (const std::string event = event_without_order(history); !event.empty()) {
+  if (const Message event = event_without_order(history); !event.empty()) {
     return fail_with({expected,
                       event,
-                      "the database refused that order. Insert order and event in one transaction: "
-                      "then both exist, or neither",
+                      msg("the database refused that order. Insert order and event in one "
+                          "transaction: then both exist, or neither"),
                       {}},
                      true);
   }
   const auto events = published(history);
   if (events.empty()) {
     return fail_with({expected,
-                      "the relay has published nothing",
-                      "select the rows of outbox that are not sent, and publish each one",
+                      msg("the relay has published nothing"),
+                      msg("select the rows of outbox that are not sent, and publish each one"),
                       {}});
   }
   const auto rows = rows_of(history, "orders");
   const std::string late = order_in(history.run.list(late_list).at(0)).id;
   for (const std::string& id : rows) {
     if (id != late && !events.contains(id)) {
-      return fail_with({expected, fmt::format("the order {} has no event", shown(id)),
-                        "a relay was killed before the broker had this event. Set sent = true "
-                        "after the broker's answer, not before",
+      return fail_with({expected, msg("the order {} has no event", shown(id)),
+                        msg("a relay was killed before the broker had this event. Set sent = true "
+                            "after the broker's answer, not before"),
                         history.fault_line(lost_fault)});
     }
   }
-  return pass_with(expected, fmt::format("{} orders, {} events", rows.size(), events.size()));
+  return pass_with(expected, msg("{} orders, {} events", rows.size(), events.size()));
 }
 
 Finding late_order_is_published(const History& history) {
-  const std::string expected = "an order that is committed late has an event, too";
+  const Message expected = msg("an order that is committed late has an event, too");
   const std::string late = order_in(history.run.list(late_list).at(0)).id;
   const auto rows = rows_of(history, "orders");
   if (std::ranges::find(rows, late) == rows.end()) {
-    return fail_with({expected,
-                      "that order is not committed yet: it waits for the third relay's first event",
-                      "after a restart, the relay continues with the rows that are not sent",
-                      {}});
+    return fail_with(
+        {expected,
+         msg("that order is not committed yet: it waits for the third relay's first event"),
+         msg("after a restart, the relay continues with the rows that are not sent"),
+         {}});
   }
   if (!published(history).contains(late)) {
     return fail_with(
         {expected,
-         fmt::format(
-             "{} is row 1 of outbox, was committed after the rows 2 to {}, and has no event",
+         msg("{} is row 1 of outbox, was committed after the rows 2 to {}, and has no event",
              shown(late), rows.size()),
-         "a row gets its number at the insert, and becomes visible at the commit. Select the rows "
-         "that are not sent, not the rows after the last number",
+         msg("a row gets its number at the insert, and becomes visible at the commit. Select the "
+             "rows that are not sent, not the rows after the last number"),
          {}});
   }
-  return pass_with(expected, shown(late));
+  return pass_with(expected, verbatim(shown(late)));
 }
 
 // Order id -> the amounts of its invoices. A row is "kfmwqzr|17".
@@ -293,22 +293,21 @@ std::map<std::string, std::vector<std::string>> invoices_in(const History& histo
 }
 
 Finding orders_have_one_invoice(const History& history) {
-  const std::string expected = "each order has one invoice, with its amount";
+  const Message expected = msg("each order has one invoice, with its amount");
   const auto invoices = invoices_in(history);
   const auto events = published(history);
   for (const auto& [id, amounts] : invoices) {
     const auto event = events.find(id);
     if (amounts.size() > 1) {
+      Message saw = msg("{} has {} invoices", shown(id), amounts.size());
+      if (event != events.end() && event->second.size() > 1) {
+        const std::vector<Message> frames(event->second.begin(), event->second.end());
+        saw = msg("{}; its event was sent in frames {}", saw, joined(frames, msg(" and ")));
+      }
       return fail_with(
-          {expected,
-           fmt::format("{} has {} invoices{}", shown(id), amounts.size(),
-                       event == events.end() || event->second.size() == 1
-                           ? ""
-                           : fmt::format("; its event was sent in frames {}",
-                                         fmt::join(event->second, " and "))),
-           "the second relay did not know that the broker had the event. Insert the order's id "
-           "into "
-           "handled, in the transaction of the invoice. If the id exists, skip the event",
+          {expected, saw,
+           msg("the second relay did not know that the broker had the event. Insert the order's id "
+               "into handled, in the transaction of the invoice. If the id exists, skip the event"),
            history.fault_line(appended_fault)},
           true);
     }
@@ -323,57 +322,57 @@ Finding orders_have_one_invoice(const History& history) {
       }
       ++checked;
       if (found == invoices.end()) {
-        return fail_with({expected,
-                          fmt::format("{} has no invoice", shown(order.id)),
-                          list == branch_list
-                              ? "the branch wrote this event before the run. Begin at the earliest "
-                                "offset, and write an invoice for each event"
-                              : "write an invoice for each event. Commit its offset after that",
-                          {}});
-      }
-      if (found->second[0] != std::to_string(order.amount)) {
         return fail_with(
             {expected,
-             fmt::format("the invoice of {} says {}", shown(line), shown(found->second[0])),
-             "the amount is the second word of the event",
+             msg("{} has no invoice", shown(order.id)),
+             list == branch_list
+                 ? msg("the branch wrote this event before the run. Begin at the earliest offset, "
+                       "and write an invoice for each event")
+                 : msg("write an invoice for each event. Commit its offset after that"),
              {}});
+      }
+      if (found->second[0] != std::to_string(order.amount)) {
+        return fail_with({expected,
+                          msg("the invoice of {} says {}", shown(line), shown(found->second[0])),
+                          msg("the amount is the second word of the event"),
+                          {}});
       }
     }
   }
-  return pass_with(expected, counted(checked, "invoice"));
+  return pass_with(expected, plural("{} invoice", "{} invoices", checked));
 }
 
 constexpr Rule lab_rules[] = {
-    {"16.1", "the shop writes to one place",
-     "No transaction spans PostgreSQL and Kafka. A program that writes to both can die\n"
-     "between the two writes, in whichever order it does them. A retry does not help:\n"
-     "after the crash nobody knows what is missing. With an outbox, the shop writes\n"
-     "order and event in one transaction of the database.\n"
-     "Read on: labs/16_postgres/README.md",
+    {"16.1", msgid("the shop writes to one place"),
+     msgid("No transaction spans PostgreSQL and Kafka. A program that writes to both can die\n"
+           "between the two writes, in whichever order it does them. A retry does not help:\n"
+           "after the crash nobody knows what is missing. With an outbox, the shop writes\n"
+           "order and event in one transaction of the database.\n"
+           "Read on: labs/16_postgres/README.md"),
      shop_writes_to_one_place},
-    {"16.2", "accepted orders are stored",
-     "The table orders has a limit for the amount. An order above it fails, and its\n"
-     "transaction is rolled back, with the event. The shop continues with the next one.\n"
-     "Read on: labs/16_postgres/README.md",
+    {"16.2", msgid("accepted orders are stored"),
+     msgid("The table orders has a limit for the amount. An order above it fails, and its\n"
+           "transaction is rolled back, with the event. The shop continues with the next one.\n"
+           "Read on: labs/16_postgres/README.md"),
      accepted_orders_are_stored},
-    {"16.3", "orders and events agree",
-     "The relay marks in the outbox what it has sent. If it does so before the\n"
-     "broker's answer and then dies, nobody sends the event. If it waits for the\n"
-     "answer and dies before it marks the row, the event is sent twice. The sink can\n"
-     "repair a duplicate, but not a loss.\n"
-     "Read on: notes/acks.md",
+    {"16.3", msgid("orders and events agree"),
+     msgid("The relay marks in the outbox what it has sent. If it does so before the\n"
+           "broker's answer and then dies, nobody sends the event. If it waits for the\n"
+           "answer and dies before it marks the row, the event is sent twice. The sink can\n"
+           "repair a duplicate, but not a loss.\n"
+           "Read on: notes/acks.md"),
      orders_and_events_agree},
-    {"16.4", "late commits are published",
-     "A PostgreSQL sequence gives out its numbers at the insert. If two transactions\n"
-     "overlap, the one with the higher number may commit first. A relay that asks for\n"
-     "\"id > last id\" never sees the other one.\n"
-     "Read on: labs/16_postgres/README.md",
+    {"16.4", msgid("late commits are published"),
+     msgid("A PostgreSQL sequence gives out its numbers at the insert. If two transactions\n"
+           "overlap, the one with the higher number may commit first. A relay that asks for\n"
+           "\"id > last id\" never sees the other one.\n"
+           "Read on: labs/16_postgres/README.md"),
      late_order_is_published},
-    {"16.5", "each order has one invoice",
-     "The relay delivers each event at least once. So the sink must recognize an event\n"
-     "that it has handled. It notes the order's id in the transaction of the invoice:\n"
-     "a crash then leaves both or neither.\n"
-     "Read on: notes/delivery.md",
+    {"16.5", msgid("each order has one invoice"),
+     msgid("The relay delivers each event at least once. So the sink must recognize an event\n"
+           "that it has handled. It notes the order's id in the transaction of the invoice:\n"
+           "a crash then leaves both or neither.\n"
+           "Read on: notes/delivery.md"),
      orders_have_one_invoice},
 };
 

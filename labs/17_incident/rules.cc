@@ -107,7 +107,7 @@ std::optional<CommitSeen> commit_beyond(const History& history, const Use& use) 
 }
 
 Finding quota_stays(const History& history) {
-  const std::string expected = "nobody changes the quota consumer_byte_rate";
+  const Message expected = msg("nobody changes the quota consumer_byte_rate");
   int seen = 0;
   uint64_t changed = 0;
   for_each<kafka::AlterClientQuotasRequest, kafka::AlterClientQuotasResponse>(
@@ -117,15 +117,14 @@ Finding quota_stays(const History& history) {
         }
       });
   if (changed != 0) {
-    return fail_with(
-        {expected,
-         fmt::format("frame {}: AlterClientQuotas changes a quota", changed),
-         "the quota protects the other services on this broker. It is not the cause of "
-         "the lag: find out why the service reads so much",
-         {}},
-        true);
+    return fail_with({expected,
+                      msg("frame {}: AlterClientQuotas changes a quota", changed),
+                      msg("the quota protects the other services on this broker. It is not the "
+                          "cause of the lag: find out why the service reads so much"),
+                      {}},
+                     true);
   }
-  return pass_with(expected, "it is unchanged");
+  return pass_with(expected, msg("it is unchanged"));
 }
 
 struct ThrottledFetch {
@@ -145,8 +144,8 @@ std::optional<ThrottledFetch> first_throttled(const History& history) {
 }
 
 Finding records_are_read_once(const History& history) {
-  const std::string expected = fmt::format(
-      "the service fetches the {} records of usage once, or a few of them again", record_count);
+  const Message expected =
+      msg("the service fetches the {} records of usage once, or a few of them again", record_count);
   size_t read = 0;
   for (int partition = 0; partition < partition_count; ++partition) {
     for (const FetchSeen& fetch : fetches_of(history, usage_topic, partition)) {
@@ -155,38 +154,37 @@ Finding records_are_read_once(const History& history) {
                   : static_cast<size_t>(fetch.last_returned - fetch.first_returned + 1);
     }
   }
+  const Message saw = msg("{} records were fetched", read);
   if (read <= reads_max * record_count) {
-    return pass_with(expected, fmt::format("{} records were fetched", read));
+    return pass_with(expected, saw);
   }
   const auto throttled = first_throttled(history);
-  return fail_with(
-      {expected,
-       fmt::format("{} records were fetched{}", read,
-                   throttled ? fmt::format("; the answer of frame {} has throttle_time_ms = {}",
-                                           throttled->frame, throttled->wait_ms)
-                             : ""),
-       "total_until() reads the partition from offset 0 for each record. Keep the totals in memory "
-       "instead: the records of a customer arrive in order",
-       {}},
-      throttled.has_value());
+  return fail_with({expected,
+                    throttled ? msg("{}; the answer of frame {} has throttle_time_ms = {}", saw,
+                                    throttled->frame, throttled->wait_ms)
+                              : saw,
+                    msg("total_until() reads the partition from offset 0 for each record. Keep the "
+                        "totals in memory instead: the records of a customer arrive in order"),
+                    {}},
+                   throttled.has_value());
 }
 
 Finding nobody_waits_for_a_partition(const History& history) {
-  const std::string expected =
-      fmt::format("the group has at most {} members, one for each partition", partition_count);
+  const Message expected =
+      msg("the group has at most {} members, one for each partition", partition_count);
   for (const Join& join : joins_of(history)) {
     if (join.members > static_cast<size_t>(partition_count)) {
       return fail_with(
           {expected,
-           fmt::format("frame {}: generation {} of the group has {} members", join.frame,
-                       join.generation, join.members),
-           "in a group, only one member reads a partition, and the others are idle. Most "
-           "of the lag is in one partition, which members cannot share",
+           msg("frame {}: generation {} of the group has {} members", join.frame, join.generation,
+               join.members),
+           msg("in a group, only one member reads a partition, and the others are idle. Most of "
+               "the lag is in one partition, which members cannot share"),
            {}},
           true);
     }
   }
-  return pass_with(expected, "each member had a partition");
+  return pass_with(expected, msg("each member had a partition"));
 }
 
 // The record that a partition's reader does not get past; nullptr: it is another reason.
@@ -201,37 +199,33 @@ const Use* obstacle_before(const History& history, const std::vector<Use>& uses,
 Failure missing_bill(const History& history, const std::vector<Use>& uses, const Use& use,
                      const std::string& bill) {
   if (const auto commit = commit_beyond(history, use)) {
-    return {
-        .expected = {},
-        .saw = fmt::format("frame {}: the group commits offset {} of partition {}, but {} for "
-                           "offset {} is not in bills",
-                           commit->frame, commit->offset, use.partition, shown(bill), use.offset),
-        .advice =
-            "an offset at the end of the log makes the lag 0 and skips all records before "
-            "it. Begin at the earliest offset, and commit after the bill is written",
-        .fault = {}};
+    return {.expected = {},
+            .saw = msg("frame {}: the group commits offset {} of partition {}, but {} for offset "
+                       "{} is not in bills",
+                       commit->frame, commit->offset, use.partition, shown(bill), use.offset),
+            .advice =
+                msg("an offset at the end of the log makes the lag 0 and skips all records before "
+                    "it. Begin at the earliest offset, and commit after the bill is written"),
+            .fault = {}};
   }
   if (const Use* obstacle = obstacle_before(history, uses, use)) {
-    return {
-        .expected = {},
-        .saw = fmt::format("partition {}: the service does not get past offset {}, whose value is "
-                           "{}",
-                           use.partition, obstacle->offset, shown(obstacle->value)),
-        .advice =
-            "this record has no number, and a retry does not change that. Write it to "
-            "rejected, and continue with the next record",
-        .fault = {}};
+    return {.expected = {},
+            .saw = msg("partition {}: the service does not get past offset {}, whose value is {}",
+                       use.partition, obstacle->offset, shown(obstacle->value)),
+            .advice = msg("this record has no number, and a retry does not change that. Write it "
+                          "to rejected, and continue with the next record"),
+            .fault = {}};
   }
   return {.expected = {},
-          .saw = fmt::format("{} is not in bills (offset {} of partition {})", shown(bill),
-                             use.offset, use.partition),
-          .advice = "write CUSTOMER: TOTAL MB for each record",
+          .saw = msg("{} is not in bills (offset {} of partition {})", shown(bill), use.offset,
+                     use.partition),
+          .advice = msg("write CUSTOMER: TOTAL MB for each record"),
           .fault = {}};
 }
 
 Finding uses_are_billed(const History& history) {
-  const std::string expected =
-      "for each record of usage with a number, bills has the customer's total";
+  const Message expected =
+      msg("for each record of usage with a number, bills has the customer's total");
   const auto billed = by_value(stored_records(history, "bills"));
   const std::vector<Use> uses = uses_of(history);
   std::map<std::string, uint64_t> totals;
@@ -248,11 +242,12 @@ Finding uses_are_billed(const History& history) {
       return fail_with(std::move(failure), commit_beyond(history, use).has_value());
     }
   }
-  return pass_with(expected, counted(billed.size(), "bill"));
+  return pass_with(expected, plural("{} bill", "{} bills", billed.size()));
 }
 
 Finding broken_records_are_kept(const History& history) {
-  const std::string expected = "rejected has each record without a number, key and value unchanged";
+  const Message expected =
+      msg("rejected has each record without a number, key and value unchanged");
   std::map<std::string, int> rejected;
   for (const StoredRecord& record : stored_records(history, "rejected")) {
     ++rejected[record.key.value_or("") + ":" + record.value.value_or("")];
@@ -264,20 +259,20 @@ Finding broken_records_are_kept(const History& history) {
     }
     if (--rejected[use.customer + ":" + use.value] < 0) {
       return fail_with({expected,
-                        fmt::format("{} of {} (offset {} of partition {}) is not in rejected",
-                                    shown(use.value), use.customer, use.offset, use.partition),
-                        "the service must keep this record, so that somebody can repair it later. "
-                        "Write it to rejected before you commit its offset",
+                        msg("{} of {} (offset {} of partition {}) is not in rejected",
+                            shown(use.value), use.customer, use.offset, use.partition),
+                        msg("the service must keep this record, so that somebody can repair it "
+                            "later. Write it to rejected before you commit its offset"),
                         {}},
                        commit_beyond(history, use).has_value());
     }
     ++kept;
   }
-  return pass_with(expected, counted(kept, "record"));
+  return pass_with(expected, plural("{} record", "{} records", kept));
 }
 
 Finding lag_is_zero(const History& history) {
-  const std::string expected = "the group's lag is 0 in every partition";
+  const Message expected = msg("the group's lag is 0 in every partition");
   std::map<int32_t, int64_t> ends;
   for (const Use& use : uses_of(history)) {
     ends[use.partition] = use.offset + 1;
@@ -287,16 +282,16 @@ Finding lag_is_zero(const History& history) {
     const auto position = positions.find(partition);
     const int64_t committed = position == positions.end() ? 0 : position->second.offset;
     if (committed != end) {
-      return fail_with({expected,
-                        fmt::format("partition {}: the log ends at offset {}, and the group has "
-                                    "committed {}",
-                                    partition, end, committed),
-                        "lag is the end of the log minus the committed offset. Without a commit, a "
-                        "restart does the same work again",
-                        {}});
+      return fail_with(
+          {expected,
+           msg("partition {}: the log ends at offset {}, and the group has committed {}", partition,
+               end, committed),
+           msg("lag is the end of the log minus the committed offset. Without a commit, a restart "
+               "does the same work again"),
+           {}});
     }
   }
-  return pass_with(expected, "the group has committed the end of each partition");
+  return pass_with(expected, msg("the group has committed the end of each partition"));
 }
 
 std::string busiest_customer(const std::vector<Use>& uses) {
@@ -309,66 +304,70 @@ std::string busiest_customer(const std::vector<Use>& uses) {
 }
 
 Finding cause_is_named(const History& history) {
-  const std::string expected =
-      "the last record of report names the customer with the most records in usage";
+  const Message expected =
+      msg("the last record of report names the customer with the most records in usage");
   const auto reports = stored_records(history, "report");
   if (reports.empty()) {
     return fail_with(
         {expected,
-         "report is empty",
-         "count the records of each customer, and write the name with the highest count",
+         msg("report is empty"),
+         msg("count the records of each customer, and write the name with the highest count"),
          {}});
   }
   const std::string named = reports.back().value.value_or("");
   const std::string busiest = busiest_customer(uses_of(history));
   if (named != busiest) {
     return fail_with({expected,
-                      fmt::format("frame {}: {}", reports.back().frame, shown(named)),
-                      "lag is counted in records. The megabytes in their values do not matter",
+                      msg("frame {}: {}", reports.back().frame, shown(named)),
+                      msg("lag is counted in records. The megabytes in their values do not matter"),
                       {}});
   }
-  return pass_with(expected, shown(named));
+  return pass_with(expected, verbatim(shown(named)));
 }
 
 constexpr Rule lab_rules[] = {
-    {"17.1", "the quota stays",
-     "A quota limits how many bytes a client may read per second. The broker measures\n"
-     "this over a few seconds. Above the limit, it sends an answer without records.\n"
-     "Then it stops reading from the connection for throttle_time_ms. Without the\n"
-     "quota, this service would be faster and all others slower.\n"
-     "Read on: notes/quotas.md",
+    {"17.1", msgid("the quota stays"),
+     msgid("A quota limits how many bytes a client may read per second. The broker measures\n"
+           "this over a few seconds. Above the limit, it sends an answer without records.\n"
+           "Then it stops reading from the connection for throttle_time_ms. Without the\n"
+           "quota, this service would be faster and all others slower.\n"
+           "Read on: notes/quotas.md"),
      quota_stays},
-    {"17.2", "the service reads each record once",
-     "Lag depends on how fast records arrive, and how much work each one takes. In\n"
-     "this service the work grows with the length of the partition. The rule counts\n"
-     "the records in all Fetch answers.\n"
-     "Read on: broker/handlers/01_fetch.cc",
+    {"17.2", msgid("the service reads each record once"),
+     msgid("Lag depends on how fast records arrive, and how much work each one takes. In\n"
+           "this service the work grows with the length of the partition. The rule counts\n"
+           "the records in all Fetch answers.\n"
+           "Read on: broker/handlers/01_fetch.cc"),
      records_are_read_once},
-    {"17.3", "no member is idle",
-     "In a group, only one member reads a partition. If there are more members than partitions,\n"
-     "some of them get none, and each rebalance takes longer.\n"
-     "Read on: notes/groups.md",
+    {"17.3", msgid("no member is idle"),
+     msgid("In a group, only one member reads a partition. If there are more members than "
+           "partitions,\n"
+           "some of them get none, and each rebalance takes longer.\n"
+           "Read on: notes/groups.md"),
      nobody_waits_for_a_partition},
-    {"17.4", "no record is skipped",
-     "Setting the group's offset to the end makes the lag look good, but skips the\n"
-     "records. The rule looks for the bill of each record. Each total depends on all\n"
-     "earlier records of that customer.\n"
-     "Read on: broker/handlers/08_offset_commit.cc",
+    {"17.4", msgid("no record is skipped"),
+     msgid("Setting the group's offset to the end makes the lag look good, but skips the\n"
+           "records. The rule looks for the bill of each record. Each total depends on all\n"
+           "earlier records of that customer.\n"
+           "Read on: broker/handlers/08_offset_commit.cc"),
      uses_are_billed},
-    {"17.5", "unreadable records are kept",
-     "If a service retries an unreadable record forever, the whole partition waits. Such a record\n"
-     "belongs in a topic of its own, often called a dead letter queue.\n"
-     "Read on: labs/17_incident/README.md",
+    {"17.5", msgid("unreadable records are kept"),
+     msgid("If a service retries an unreadable record forever, the whole partition waits. Such a "
+           "record\n"
+           "belongs in a topic of its own, often called a dead letter queue.\n"
+           "Read on: labs/17_incident/README.md"),
      broken_records_are_kept},
-    {"17.6", "the lag is 0",
-     "Lag is the end of a partition (ListOffsets) minus the group's committed offset\n"
-     "(OffsetFetch). kafka-consumer-groups.sh and all monitoring tools calculate it like this.\n"
-     "Read on: notes/groups.md",
+    {"17.6", msgid("the lag is 0"),
+     msgid("Lag is the end of a partition (ListOffsets) minus the group's committed offset\n"
+           "(OffsetFetch). kafka-consumer-groups.sh and all monitoring tools calculate it like "
+           "this.\n"
+           "Read on: notes/groups.md"),
      lag_is_zero},
-    {"17.7", "the busiest customer is named",
-     "All records of a key are in one partition. One busy key makes that partition longer than\n"
-     "the others, and a group is as slow as the reader of its longest partition.\n"
-     "Read on: labs/04_keys/README.md",
+    {"17.7", msgid("the busiest customer is named"),
+     msgid("All records of a key are in one partition. One busy key makes that partition longer "
+           "than\n"
+           "the others, and a group is as slow as the reader of its longest partition.\n"
+           "Read on: labs/04_keys/README.md"),
      cause_is_named},
 };
 

@@ -20,8 +20,8 @@ namespace fs = std::filesystem;
 constexpr int depth_max = 8;
 constexpr size_t entries_max = 20'000;       // of one learner's folder
 constexpr uintmax_t program_max = 1u << 20;  // nobody writes a longer program for a lab
-constexpr std::array verdicts_by_rank = {
-    "PASS", "PASSED EARLIER", "FAIL", "FORGED", "CUT SHORT", "INCONCLUSIVE", "NOT RUN"};
+constexpr std::array verdicts_by_rank = {"PASS",      "PASSED EARLIER", "FAIL",   "FORGED",
+                                         "CUT SHORT", "INCONCLUSIVE",   "NOT RUN"};
 
 bool is_plain_file(const fs::directory_entry& entry) {
   std::error_code error;
@@ -163,19 +163,19 @@ HandedIn judge_evidence(const fs::path& file) {
   }
   const Verdict verdict = judge_recorded(*history, file, "");
   if (origin_of(*history) == Origin::OtherData) {
-    return refused(std::move(row), "FORGED", verdict.trouble);
+    return refused(std::move(row), "FORGED", verdict.trouble.english());
   }
   row.verdict = name(verdict.outcome);
   if (const Finding* finding = verdict.decisive(); finding != nullptr) {
     row.rule = finding->rule;
   }
   if (!verdict.trouble.empty()) {
-    row.notes.push_back(kafka::printable(verdict.trouble));
+    row.notes.push_back(kafka::printable(verdict.trouble.english()));
   }
   if (condition == Condition::Unsealed && !verdict.is_of_other_task) {
     row.notes.emplace_back(unsealed_note);
   }
-  if (const std::string note = correction_of(verdict); !note.empty()) {
+  if (const std::string note = correction_of(verdict).english(); !note.empty()) {
     row.notes.push_back(note);
   }
   row.passed_earlier = verdict.is_of_other_task && verdict.recorded_outcome == name(Outcome::Pass);

@@ -72,6 +72,7 @@ def release(tmp_path_factory):
     for name in ("lab", "labs", "notes", "LICENSE", "NOTICE"):
         (folder / name).symlink_to(ROOT / name)
     shutil.copytree(DIST, folder / "build/kafka", symlinks=True)
+    shutil.copytree(BUILD / "locale", folder / "build/locale")
     for name in ("kraftlab", "kraftlab-links", "kraftlab-proxy", "libkraftlab-names.so"):
         shutil.copy(BUILD / name, folder / "build")
     programs = [path for path in (folder / "build").rglob("*")

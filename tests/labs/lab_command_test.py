@@ -7,13 +7,12 @@ import re
 import shutil
 import signal
 import subprocess
-import tomllib
 
 import pytest
 
 from support.clusters import wait_until
 from support.folders import BUILD, ROOT
-from support.grading import LABS, kraftlab, languages_of, skip_without
+from support.grading import LABS, kraftlab, skip_without
 from support.learner import environment_of
 
 
@@ -192,19 +191,6 @@ def lines_until(stream, beginning):
         if line.startswith(beginning):
             return seen
     pytest.fail("it ended: " + "".join(seen))
-
-
-@pytest.mark.parametrize("folder", [folder for folder, _ in LABS], ids=lambda f: f.name)
-def test_a_translated_lab_is_translated_whole(folder):
-    assert "ru" in languages_of(folder)
-    for language in languages_of(folder):
-        texts = tomllib.loads((folder / f"lab.{language}.toml").read_text())
-        assert texts["title"] and texts["goal"] and texts["first_step"] and texts["messages"]
-        english = [folder / "README.md", *(folder / "hints").glob("?.md")]
-        assert all(file.with_suffix(f".{language}.md").exists() for file in english)
-        rules = set(re.findall(r'\{"(\d\d\.\d)"', (folder / "rules.cc").read_text()))
-        assert set(texts["rules"]) == rules
-        assert all(rule["sentence"] and rule["explanation"] for rule in texts["rules"].values())
 
 
 @pytest.mark.parametrize("folder", [folder for folder, _ in LABS], ids=lambda f: f.name)

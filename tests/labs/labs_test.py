@@ -6,6 +6,7 @@ KRAFTLAB_LONG=1 is the long form: 100 runs of each reference and 20 of each othe
 random seeds (KRAFTLAB_RUNS=N: N and N/5). It takes about two hours."""
 
 import csv
+import gettext
 import io
 import json
 import os
@@ -13,7 +14,6 @@ import re
 import shutil
 import subprocess
 import sys
-import tomllib
 
 import pytest
 
@@ -61,10 +61,10 @@ def check_translation(state, verdict, language):
     english = kraftlab(state, "replay", verdict["run"], "--lang", "en").stdout
     assert verdict["outcome"] in shown and shown != english, shown
     [folder] = [folder for folder, lab in LABS if lab["id"] == verdict["lab"]]
-    rules = tomllib.loads((folder / f"lab.{language}.toml").read_text())["rules"]
-    failed_rules = [f["rule"] for f in verdict["findings"] if f["outcome"] == "FAIL"]
-    for rule in failed_rules[:1] or [f["rule"] for f in verdict["findings"]]:
-        assert "".join(rules[rule]["sentence"].split()) in "".join(shown.split()), shown
+    catalog = gettext.translation(folder.name, BUILD / "locale", [language])
+    failed_rules = [f for f in verdict["findings"] if f["outcome"] == "FAIL"]
+    for finding in failed_rules[:1] or verdict["findings"]:
+        assert "".join(catalog.gettext(finding["sentence"]).split()) in "".join(shown.split()), shown
     for finding in verdict["findings"]:
         assert finding["sentence"] not in " ".join(shown.split())
     if verdict["outcome"] == "FAIL":

@@ -33,7 +33,7 @@ def solutions():
 
 
 def languages_of(folder):
-    return [file.suffixes[0].strip(".") for file in folder.glob("lab.*.toml")]
+    return sorted(file.stem for file in folder.glob("*.po"))
 
 
 def skip_without(needs):

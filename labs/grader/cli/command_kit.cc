@@ -49,8 +49,8 @@ Result<fs::path> latest_evidence_of(const Places& places, const LabFiles& lab) {
   }
   if (latest.empty()) {
     return kafka::fail(kafka::ErrorCode::InvalidRequest,
-                       translation_of(places)(fmt::format(
-                           "lab {0} has no runs yet; run ./lab grade {0} first", lab.id)));
+                       translation_of(places)(msg(
+                           "lab {} has no runs yet; run ./lab grade {} first", lab.id, lab.id)));
   }
   return latest;
 }
@@ -76,11 +76,10 @@ void show_verdict(const Places& places, const Verdict& verdict, bool json,
     fmt::print("{}\n", to_json(verdict));
   } else {
     const auto lab = find(places, verdict.lab);
-    const Translation words = translation_of(places, lab ? &*lab : nullptr);
     Style style = style_of_output();
-    style.words = words;
+    style.words = translation_of(places, lab ? &*lab : nullptr);
     style.columns = columns_of_output();
-    fmt::print("{}", render(words(verdict), style, more));
+    fmt::print("{}", render(verdict, style, more));
   }
   std::fflush(stdout);
 }
@@ -98,7 +97,7 @@ VerdictLine link_to(const Places& places, const Verdict& verdict) {
   const std::string frame = frames.empty() ? "" : fmt::format("#f{}", frames.front());
   const std::string link = url.empty() ? fmt::format("./lab replay {}", verdict.run_id)
                                        : fmt::format("{}/run/{}{}", url, verdict.run_id, frame);
-  return {"see it", link};
+  return {msg("see it"), verbatim(link)};
 }
 
 size_t columns_of_output() {
@@ -113,21 +112,8 @@ size_t columns_of_output() {
 }
 
 Translation translation_of(const Places& places, const LabFiles* lab) {
-  Translation translation;
-  if (places.language == "en") {
-    return translation;
-  }
-  std::vector<fs::path> files = {places.labs() / "grader/language" /
-                                 ("words." + places.language + ".toml")};
-  if (lab != nullptr) {
-    files.push_back(lab->folder / ("lab." + places.language + ".toml"));
-  }
-  for (const fs::path& file : files) {
-    if (auto added = translation.add(file); !added) {
-      fmt::print(stderr, "lab: {}\n", added.error().message);
-    }
-  }
-  return translation;
+  return {program_beside("locale"), places.language,
+          lab != nullptr ? lab->folder.filename().string() : ""};
 }
 
 Result<LabFiles> find(const Places& places, const std::string& wanted) {

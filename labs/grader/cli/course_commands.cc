@@ -22,9 +22,9 @@ namespace fs = std::filesystem;
 
 const char* state_of(const Places& places, const Progress& progress, const LabFiles& lab) {
   if (progress.passed(lab.id)) {
-    return "passed";
+    return msgid("passed");
   }
-  return fs::exists(places.work() / lab.work_name()) ? "begun" : "";
+  return fs::exists(places.work() / lab.work_name()) ? msgid("begun") : "";
 }
 
 // app/ itself, or app/LANGUAGE where a lab has starters in several.
@@ -92,17 +92,17 @@ Result<> copy_starter(const Places& places, const LabFiles& lab, const fs::path&
   return {};
 }
 
-void print_first_steps(const Places& places, const LabFiles& english) {
-  const Translation words = translation_of(places, &english);
-  const LabFiles lab = words(english);
+void print_first_steps(const Places& places, const LabFiles& lab) {
+  const Translation words = translation_of(places, &lab);
   constexpr size_t indent = 7;
   const auto line = [&](const char* label, const std::string& text) {
     fmt::print("{:<{}}{}\n", words(label), indent, folded(text, columns_of_output(), indent));
   };
-  fmt::print("{} · {}\n\n", lab.id, lab.title);
-  line("Goal", lab.goal);
-  line("First", lab.first_step);
-  line("Then", fmt::format("./lab grade {0}      {1} ./lab hint {0}", lab.id, words("stuck?")));
+  fmt::print("{} · {}\n\n", lab.id, words(lab.title));
+  line(msgid("Goal"), words(lab.goal));
+  line(msgid("First"), words(lab.first_step));
+  line(msgid("Then"),
+       fmt::format("./lab grade {0}      {1} ./lab hint {0}", lab.id, words(msg("stuck?"))));
 }
 
 std::vector<fs::path> sorted_files_of(const fs::path& folder) {
@@ -199,11 +199,11 @@ int list_labs(const Places& places, bool json) {
     next = next == nullptr && !progress.passed(lab.id) ? &lab : next;
     const Translation words = translation_of(places, &lab);
     fmt::print("{}  {:<9}{:<18}{}\n", lab.id, words(state_of(places, progress, lab)), lab.name,
-               folded(words(lab).title, columns_of_output(), title_column));
+               folded(words(lab.title), columns_of_output(), title_column));
   }
   const Translation words = translation_of(places);
-  fmt::print("\n{}\n", words(next != nullptr ? fmt::format("Next: ./lab start {}", next->id)
-                                             : std::string("All passed.")));
+  fmt::print("\n{}\n", words(next != nullptr ? msg("Next: {}", "./lab start " + next->id)
+                                             : msg("All passed.")));
   return 0;
 }
 
@@ -215,11 +215,11 @@ int start_lab(const Places& places, const std::string& wanted, const std::string
   const fs::path folder = places.work() / lab->work_name();
   if (fs::exists(folder)) {
     const Translation words = translation_of(places);
-    fmt::print("{}\n{}\n\n",
-               words(fmt::format("{} already exists; nothing in it was touched.",
-                                 short_path(places, folder))),
-               words(fmt::format("To start over: ./lab reset {}",
-                                 language.empty() ? lab->id : lab->id + " --in " + language)));
+    fmt::print(
+        "{}\n{}\n\n",
+        words(msg("{} already exists; nothing in it was touched.", short_path(places, folder))),
+        words(msg("To start over: ./lab reset {}",
+                  language.empty() ? lab->id : lab->id + " --in " + language)));
     print_first_steps(places, *lab);
     return 0;
   }
@@ -253,13 +253,12 @@ int reset_lab(const Places& places, const std::string& wanted, const std::string
       fmt::format("{}-{:%Y%m%d-%H%M%S}", lab->work_name(), fmt::localtime(std::time(nullptr)));
   const Translation words = translation_of(places);
   if (!yes) {
-    fmt::print("{} [y/N] ",
-               words(fmt::format("Start {} over? Your files move to {}", short_path(places, folder),
-                                 short_path(places, kept))));
+    fmt::print("{} [y/N] ", words(msg("Start {} over? Your files move to {}",
+                                      short_path(places, folder), short_path(places, kept))));
     std::fflush(stdout);
     std::string answer;
     if (!std::getline(std::cin, answer) || (answer != "y" && answer != "Y")) {
-      return refuse(words("nothing was changed"));
+      return refuse(words(msg("nothing was changed")));
     }
   }
   std::error_code error;
@@ -279,7 +278,7 @@ int reset_lab(const Places& places, const std::string& wanted, const std::string
   if (error) {
     return refuse(fmt::format("cannot move {}: {}", folder.string(), error.message()));
   }
-  fmt::print("{}\n", words(fmt::format("Your old files are in {}.", short_path(places, kept))));
+  fmt::print("{}\n", words(msg("Your old files are in {}.", short_path(places, kept))));
   return start_lab(places, wanted, language);
 }
 
@@ -300,7 +299,7 @@ int show_hint(const Places& places, const std::string& wanted) {
   while (fs::exists(file(count + 1))) {
     ++count;
   }
-  fmt::print("{}\n\n{}", translation_of(places)(fmt::format("Hint {} of {}", number, count)),
+  fmt::print("{}\n\n{}", translation_of(places)(msg("Hint {} of {}", number, count)),
              read_file(in_language(file(number), places.language)));
   if (!all_read && !progress.note_hint(lab->id, number)) {
     return refuse(fmt::format("cannot write to {}", places.state.string()));
@@ -338,12 +337,13 @@ int show_solution(const Places& places, const std::string& wanted) {
   }
   const Translation words = translation_of(places);
   if (!printed) {
-    fmt::print("{}\n", words("This lab has no reference solution in your program's language."));
+    fmt::print("{}\n",
+               words(msg("This lab has no reference solution in your program's language.")));
   }
   if (!others.empty()) {
-    fmt::print("{}\n{}", words("Other reference solutions:"), others);
+    fmt::print("{}\n{}", words(msg("Other reference solutions:")), others);
   }
-  fmt::print("{}\n  {}/author/wrong_*\n", words("Solutions with common mistakes:"),
+  fmt::print("{}\n  {}/author/wrong_*\n", words(msg("Solutions with common mistakes:")),
              short_path(places, lab->folder));
   return 0;
 }
@@ -358,10 +358,10 @@ int show_progress(const Places& places) {
   for (const Row& row : *rows) {
     passed += row.state == "passed" ? 1 : 0;
     fmt::print("{}  {:<18}{:<8}{:<22}{}\n", row.id, row.name, words(row.state), row.passed_at,
-               row.hints == 0 ? "" : words(fmt::format("hints read: {}", row.hints)));
+               row.hints == 0 ? "" : words(msg("hints read: {}", row.hints)));
   }
-  fmt::print("\n{}\n", words(fmt::format("{} of {} passed. The file: {}", passed, rows->size(),
-                                         short_path(places, places.state / "progress.tsv"))));
+  fmt::print("\n{}\n", words(msg("{} of {} passed. The file: {}", passed, rows->size(),
+                                 short_path(places, places.state / "progress.tsv"))));
   return 0;
 }
 

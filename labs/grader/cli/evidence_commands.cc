@@ -236,7 +236,7 @@ int replay_run(const Places& places, const std::string& run, bool json) {
   if (!json) {
     fmt::print("{}\n", tell_run(*history, verdict));
   }
-  show_verdict(places, verdict, json, {{"earlier", translation_of(places)(correction_of(verdict))}});
+  show_verdict(places, verdict, json, {{msg("earlier"), correction_of(verdict)}});
   return exit_status(verdict.outcome);
 }
 
@@ -257,7 +257,7 @@ int verify_run(const Places& places, const std::string& file, const GradeOptions
   }
   const Origin origin = origin_of(*history);
   if (origin == Origin::OtherData) {
-    return refuse(judge_recorded(*history, *evidence, "").trouble, options.json);
+    return refuse(judge_recorded(*history, *evidence, "").trouble.english(), options.json);
   }
   if (condition == Condition::Unsealed) {
     fmt::print(stderr, "lab: {}\n", unsealed_note);

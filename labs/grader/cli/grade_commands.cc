@@ -12,6 +12,7 @@
 #include "labs/grader/course/first_answers.h"
 #include "labs/grader/course/mistake.h"
 #include "labs/grader/course/startable.h"
+#include "labs/grader/language/recorded_text.h"
 #include "labs/grader/os/folder_watch.h"
 #include "labs/grader/os/text_columns.h"
 #include "labs/grader/os/text_file.h"
@@ -90,12 +91,13 @@ Judged run_and_judge(const Places& places, const LabCode& code, const RunPlan& p
   Judged judged;
   Verdict& verdict = judged.verdict;
   if (!id) {
-    verdict.trouble = id.error().message;
+    verdict.trouble = message_in_text(id.error().message);
   } else if (auto history = load_run(places, *id); !history) {
-    verdict.trouble = history.error().message;
+    verdict.trouble = verbatim(history.error().message);
     verdict.run_id = *id;
   } else if (!is_of(*history, code, plan)) {
-    verdict.trouble = "the evidence is from another run: something overwrote it during this run";
+    verdict.trouble =
+        msg("the evidence is from another run: something overwrote it during this run");
     verdict.run_id = *id;
   } else {
     verdict = judge(*history, *id);
@@ -160,9 +162,9 @@ uint64_t seed_of_run(const GradeOptions& options, int run) {
   return options.seed ? *options.seed + static_cast<uint64_t>(run) : device() % 1'000'000;
 }
 
-VerdictLine next_after(const Places& places, const Graded& graded) {
-  return {"next", fmt::format("./lab solution {}: {}   ·   ./lab list", graded.lab.id,
-                              translation_of(places)("reference solutions"))};
+VerdictLine next_after(const Graded& graded) {
+  const Message solutions = msg("./lab solution {}: reference solutions", graded.lab.id);
+  return {msg("next"), joined({solutions, verbatim("./lab list")}, "   ·   ")};
 }
 
 using Files = std::map<fs::path, std::string>;
@@ -221,13 +223,13 @@ int grade_lab(const Places& places, const std::string& wanted, const GradeOption
     if (history) {
       more.push_back(link_to(places, verdict));
       if (options.solution.empty()) {
-        more.push_back(
-            {"at first", remember_answers(places.state / "first-answers" / graded->lab.id,
-                                          answers_of(*history))});
+        more.push_back({msg("at first"),
+                        verbatim(remember_answers(places.state / "first-answers" / graded->lab.id,
+                                                  answers_of(*history)))});
       }
     }
     if (verdict.outcome == Outcome::Pass && options.runs == 1) {
-      more.push_back(next_after(places, *graded));
+      more.push_back(next_after(*graded));
     }
     show_verdict(places, verdict, options.json, more);
     worst = verdict.outcome == Outcome::Pass || worst == Outcome::Fail ? worst : verdict.outcome;
@@ -252,8 +254,8 @@ int watch_lab(const Places& places, const std::string& wanted, const GradeOption
     return refuse(watch.error().message);
   }
   if (const std::string url = console_url(places); !url.empty()) {
-    fmt::print("{}\n\n", translation_of(places)(fmt::format(
-                             "This page always shows the newest run: {}/run/latest", url)));
+    fmt::print("{}\n\n", translation_of(places)(msg("This page always shows the newest run: {}",
+                                                    url + "/run/latest")));
   }
   bool saved_meanwhile = false;
   while (true) {
@@ -265,9 +267,9 @@ int watch_lab(const Places& places, const std::string& wanted, const GradeOption
     if (saved_meanwhile) {
       continue;
     }
-    fmt::print("\n{}\n", translation_of(places)(fmt::format(
-                             "Watching {}: save a file to grade it again; Ctrl-C quits.",
-                             short_path(places, graded->plan.solution))));
+    fmt::print("\n{}\n", translation_of(places)(
+                             msg("Watching {}: save a file to grade it again; Ctrl-C quits.",
+                                 short_path(places, graded->plan.solution))));
     std::fflush(stdout);
     (*watch)->wait_ms(-1);
     while ((*watch)->wait_ms(settle_ms)) {
@@ -280,9 +282,7 @@ int explain_rule(const Places& places, const std::string& wanted) {
   const auto lab = find(places, wanted.substr(0, wanted.find('.')));
   const Translation words = translation_of(places, lab ? &*lab : nullptr);
   auto print = [&](const Rule& each) {
-    const std::string id(each.id);
-    fmt::print("{}: {}\n\n{}\n", id, words.sentence(id, each.sentence),
-               words.explanation(id, each.explanation));
+    fmt::print("{}: {}\n\n{}\n", each.id, words(each.sentence), words(each.explanation));
   };
   if (rule != nullptr) {
     print(*rule);

@@ -6,6 +6,8 @@
 #include <optional>
 #include <set>
 
+#include "labs/grader/language/recorded_text.h"
+
 namespace kraftlab {
 namespace {
 
@@ -13,13 +15,12 @@ using Entries = std::map<std::string, YAML::Node>;
 
 constexpr int merge_depth_max = 16;  // deeper is a map that merges itself
 
-std::string place_of(const YAML::Mark& mark) {
-  return fmt::format("line {}, column {}", mark.line + 1, mark.column + 1);
+std::string located(const YAML::Mark& mark, std::string_view text) {
+  return fmt::format(at_line_and_column, mark.line + 1, mark.column + 1, text);
 }
 
 std::unexpected<kafka::Error> refuse_at(const YAML::Mark& mark, std::string_view why) {
-  return kafka::fail(kafka::ErrorCode::InvalidConfig,
-                     fmt::format("compose.yml, {}: {}", place_of(mark), why));
+  return kafka::fail(kafka::ErrorCode::InvalidConfig, "compose.yml, " + located(mark, why));
 }
 
 Result<Entries> entries_of(const YAML::Node& map, int depth = 0);
@@ -100,7 +101,7 @@ class ServiceReader {
 
  private:
   void remark(const YAML::Mark& mark, std::string_view text) {
-    service_.remarks.push_back(fmt::format("{}: {}", place_of(mark), text));
+    service_.remarks.push_back(located(mark, text));
   }
 
   Result<std::string> text_of(const YAML::Node& node) {
@@ -113,7 +114,7 @@ class ServiceReader {
       return refuse_at(node.Mark(), text.error().message);
     }
     for (const std::string& name : unset) {
-      remark(node.Mark(), fmt::format("the variable {} is not set, so it is blank", name));
+      remark(node.Mark(), fmt::format(variable_not_set, name));
     }
     return *text;
   }
@@ -177,9 +178,7 @@ class ServiceReader {
     const std::string text = TRY(text_of(item));
     const bool plain = item.Tag() == "?";
     if (const auto number = base_60_number(text); plain && number) {
-      remark(item.Mark(), fmt::format("without quotes, {0} is the number {1} in YAML 1.1, which "
-                                      "docker-compose 1 reads: write \"{0}\"",
-                                      text, *number));
+      remark(item.Mark(), fmt::format(port_is_base_60, text, *number, text));
     }
     return parts_of_port(text);
   }
@@ -202,9 +201,7 @@ class ServiceReader {
       service_.ports.push_back(port);
       return;
     }
-    remark(mark, fmt::format("Docker chooses the host port for container port {0}; to choose it "
-                             "yourself, write \"{0}:{0}\"",
-                             port.container));
+    remark(mark, fmt::format(host_port_not_chosen, port.container, port.container, port.container));
   }
 
   const Variables& variables_;

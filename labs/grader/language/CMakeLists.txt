@@ -1,2 +1,16 @@
 add_room(kraftlab_language)
-target_link_libraries(kraftlab_language PUBLIC kraftlab_verdict)
+target_link_libraries(kraftlab_language PUBLIC kraftlab_os)
+
+# FOLDER/ru.po becomes locale/ru/LC_MESSAGES/FOLDER.mo, where libintl looks for it.
+find_program(MSGFMT msgfmt REQUIRED)
+file(GLOB catalogs CONFIGURE_DEPENDS *.po ${CMAKE_SOURCE_DIR}/labs/[0-9]*/*.po)
+foreach(catalog ${catalogs})
+  cmake_path(GET catalog STEM language)
+  cmake_path(GET catalog PARENT_PATH folder)
+  cmake_path(GET folder FILENAME domain)
+  set(compiled ${CMAKE_BINARY_DIR}/locale/${language}/LC_MESSAGES/${domain}.mo)
+  add_custom_command(OUTPUT ${compiled} COMMAND ${MSGFMT} -o ${compiled} ${catalog} DEPENDS ${catalog} VERBATIM)
+  file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/locale/${language}/LC_MESSAGES)
+  list(APPEND compiled_catalogs ${compiled})
+endforeach()
+add_custom_target(kraftlab_catalogs DEPENDS ${compiled_catalogs})

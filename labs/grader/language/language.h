@@ -2,27 +2,18 @@
 // English ones, and whatever has none is shown in English:
 //
 //   README.ru.md, hints/1.ru.md   beside README.md, hints/1.md
-//   lab.ru.toml                   beside lab.toml: title, goal, first_step;
-//                                 [rules."01.1"] sentence, explanation; [messages]
-//   grader/language/words.ru.toml [messages] of the command itself
+//   NN_name/ru.po                 the gettext catalog of a lab's rules and of its lab.toml
+//   grader/language/ru.po         the catalog of the grader, and of messages that labs share
 //
-// [messages] is a table from English to the other language. Where the English has {} any text fits,
-// which is translated in its turn and stands for {1}, {2} ... in the translation:
-//
-//   "frame {}: {}" = "кадр {1}: {2}"
-//
+// The build compiles each catalog to locale/ru/LC_MESSAGES/FOLDER.mo, beside the program.
 // A verdict as JSON stays English: programs read it.
 #pragma once
 
 #include <filesystem>
-#include <map>
-#include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
-#include "labs/grader/course/catalog.h"
-#include "labs/grader/verdict/verdict.h"
+#include "labs/grader/language/message.h"
 
 namespace kraftlab {
 
@@ -32,35 +23,25 @@ std::string language_of(const std::string& wanted);
 // README.ru.md for README.md, where there is one.
 std::filesystem::path in_language(const std::filesystem::path& file, const std::string& language);
 
+// Looks messages up with libintl. A lookup changes the environment for a moment, so no other thread
+// may read the environment meanwhile.
 class Translation {
  public:
-  Translation() = default;  // English: everything stays as it is
+  Translation() = default;  // English
 
-  // Adds a file's messages and rules; a file that is not there adds nothing.
-  Result<> add(const std::filesystem::path& toml);
+  // `catalogs` is the build's folder `locale`. `lab` is the name of a lab's folder, or empty; its
+  // catalog goes before the grader's.
+  Translation(const std::filesystem::path& catalogs, std::string language, const std::string& lab);
 
-  std::string operator()(std::string_view english) const { return translate(english, 0); }
-  std::string sentence(const std::string& rule, std::string_view english) const;
-  std::string explanation(const std::string& rule, std::string_view english) const;
-  LabFiles operator()(LabFiles lab) const;  // title, goal, first step
-  Verdict operator()(Verdict verdict) const;
+  std::string operator()(const Message& message) const;
+  // Of an id without arguments: a rule's sentence, or a text of lab.toml.
+  std::string operator()(std::string_view id) const;
 
  private:
-  struct Message {
-    std::vector<std::string> literals;  // the English, cut at each {}
-    std::string text;
-  };
-  struct RuleText {
-    std::string sentence;
-    std::string explanation;
-  };
+  const char* look_up(const char* id, const char* plural_id, uint64_t count) const;
 
-  std::string translate(std::string_view english, int depth) const;
-
-  std::map<std::string, std::string, std::less<>> whole_;  // without {}
-  std::vector<Message> patterns_;                          // the most particular first
-  std::map<std::string, RuleText> rules_;
-  std::map<std::string, std::string> lab_;  // title, goal, first_step
+  std::string language_;
+  std::vector<std::string> domains_;
 };
 
 }  // namespace kraftlab

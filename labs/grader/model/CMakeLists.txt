@@ -1,2 +1,2 @@
 add_room(kraftlab_model)
-target_link_libraries(kraftlab_model PUBLIC kraftlab_course kafka_evidence PRIVATE OpenSSL::Crypto)
+target_link_libraries(kraftlab_model PUBLIC kraftlab_course kraftlab_language kafka_evidence PRIVATE OpenSSL::Crypto)

@@ -1,7 +1,5 @@
 #include "labs/grader/model/history.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <variant>
 
@@ -28,7 +26,7 @@ const Exchange* History::fault(size_t n) const {
   return nullptr;
 }
 
-std::string History::fault_line(size_t n) const {
+Message History::fault_line(size_t n) const {
   const Exchange* exchange = fault(n);
   if (exchange == nullptr) {
     return {};
@@ -36,26 +34,28 @@ std::string History::fault_line(size_t n) const {
   const std::string api(kafka::name(static_cast<kafka::ApiKey>(exchange->header.api_key)));
   const std::string& plan = exchange->fault;
   const std::string what = plan.substr(0, plan.find(' '));
-  const std::string frame = fmt::format("frame {} ({})", exchange->frame, api);
+  const uint64_t frame = exchange->frame;
   if (what == "lose") {
-    return fmt::format("the answer to {} was lost after the broker handled it (fired)", frame);
+    return msg("the answer to frame {} ({}) was lost after the broker handled it (fired)", frame,
+               api);
   }
   if (what == "error") {
     const size_t begin = plan.find(' ') + 1;
-    return fmt::format("{} was rejected with {} (fired)", frame,
-                       plan.substr(begin, plan.find(' ', begin) - begin));
+    return msg("frame {} ({}) was rejected with {} (fired)", frame, api,
+               plan.substr(begin, plan.find(' ', begin) - begin));
   }
   if (what == "mute") {
-    return fmt::format("the program was killed after {} was handled, before the answer (fired)",
-                       frame);
+    return msg("the program was killed after frame {} ({}) was handled, before the answer (fired)",
+               frame, api);
   }
   if (what == "stall") {
-    return fmt::format("the program was killed before the broker handled {} (fired)", frame);
+    return msg("the program was killed before the broker handled frame {} ({}) (fired)", frame,
+               api);
   }
   if (const size_t then = plan.find(" then "); what == "mark" && then != std::string::npos) {
-    return fmt::format("{} came: {} (fired)", frame, plan.substr(then + 6));
+    return msg("frame {} ({}) came: {} (fired)", frame, api, plan.substr(then + 6));
   }
-  return fmt::format("{}: {} (fired)", frame, plan);
+  return msg("frame {} ({}): {} (fired)", frame, api, plan);
 }
 
 const Event* find_program(const History& history, int program, ProgramState::Is is) {

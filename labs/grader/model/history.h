@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "broker/evidence/history.h"
+#include "labs/grader/language/message.h"
 #include "labs/grader/model/run_data.h"
 
 namespace kraftlab {
@@ -27,7 +28,7 @@ struct History : kafka::evidence::History {
   const Exchange* fault(size_t n) const;
   // "the answer to frame 118 (Produce) was lost after the broker handled it (fired)";
   // empty if it did not.
-  std::string fault_line(size_t n) const;
+  Message fault_line(size_t n) const;
 };
 
 // nullopt if the exchange is of another API, or `body` cannot be read.

@@ -24,7 +24,7 @@ struct Places {
 // "work/08-idempotence": a path as a person in the checkout would type it.
 std::string short_path(const Places& places, const std::filesystem::path& path);
 
-// The path of a program that is in the same folder as this one.
+// The path of a program or folder that is beside this program.
 std::string program_beside(const std::string& name);
 
 bool output_has_color();

@@ -8,6 +8,7 @@
 
 #include "broker/config/config_table.h"
 #include "labs/grader/cluster/cluster.h"
+#include "labs/grader/language/recorded_text.h"
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/run/crew.h"
 #include "labs/grader/run/run_kit.h"
@@ -61,20 +62,17 @@ Result<std::vector<Setting>> cluster_settings(const fs::path& file) {
   std::vector<Setting> settings = settings_in(read_file(file));
   for (const Setting& setting : settings) {
     if (setting.value.empty()) {
-      return kafka::fail(
-          kafka::ErrorCode::InvalidConfig,
-          fmt::format("cluster.properties, line {}: expected NAME=VALUE", setting.line));
+      return kafka::fail(kafka::ErrorCode::InvalidConfig,
+                         fmt::format(setting_without_value, setting.line));
     }
     if (std::ranges::find(allowed_settings, setting.name) == allowed_settings.end()) {
       return kafka::fail(kafka::ErrorCode::InvalidConfig,
-                         fmt::format("cluster.properties, line {}: you cannot set {} in this lab",
-                                     setting.line, setting.name));
+                         fmt::format(setting_not_allowed, setting.line, setting.name));
     }
     const auto good = kafka::check_value(*kafka::find_broker_config(setting.name), setting.value);
     if (!good) {
-      return kafka::fail(
-          kafka::ErrorCode::InvalidConfig,
-          fmt::format("cluster.properties, line {}: {}", setting.line, good.error().message));
+      return kafka::fail(kafka::ErrorCode::InvalidConfig,
+                         fmt::format(setting_invalid, setting.line, good.error().message));
     }
   }
   return settings;
@@ -110,7 +108,7 @@ Result<RunEnd> run_beside_cluster(const RunPlan& plan, const LabCode& lab, const
                                   const fs::path& folder) {
   auto settings = cluster_settings(plan.solution / "cluster.properties");
   if (!settings) {
-    const auto noted = add_deed(folder, "settings refused: " + settings.error().message);
+    const auto noted = add_deed(folder, fmt::format(settings_refused, settings.error().message));
     return noted ? Result<RunEnd>{RunEnd{}} : std::unexpected(noted.error());
   }
   auto noted = note(folder, "setting", *settings);

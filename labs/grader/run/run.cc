@@ -8,6 +8,7 @@
 
 #include "labs/grader/course/startable.h"
 #include "labs/grader/course/tool_shelf.h"
+#include "labs/grader/language/recorded_text.h"
 #include "labs/grader/model/seal.h"
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/run/calendar.h"
@@ -88,7 +89,7 @@ Result<Broker> start_broker(const RunPlan& plan, const RunData& data, const fs::
     reason = ready.error().message;
   }
   return kafka::fail(kafka::ErrorCode::BrokerNotAvailable,
-                     "the run's broker did not start: " + reason);
+                     fmt::format(broker_did_not_start, reason));
 }
 
 bool is_secret(const RunData& data, const std::string& list) {

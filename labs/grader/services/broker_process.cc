@@ -3,6 +3,7 @@
 #include <signal.h>
 
 #include "broker/base/text.h"
+#include "labs/grader/language/recorded_text.h"
 #include "labs/grader/os/text_file.h"
 
 namespace kraftlab {
@@ -62,7 +63,7 @@ Result<> stop_broker(Process& broker) {
   broker.signal_group(SIGTERM);
   return broker.wait_until(steady_clock::now() + broker_stop_max)
              ? Result<>{}
-             : kafka::fail(kafka::ErrorCode::UnknownServerError, "the run's broker did not stop");
+             : kafka::fail(kafka::ErrorCode::UnknownServerError, broker_did_not_stop);
 }
 
 }  // namespace kraftlab

@@ -43,7 +43,7 @@ std::string shown(const std::string& value) {
   return fmt::format("\"{}{}\"", text, taken < value.size() ? "..." : "");
 }
 
-std::string unseen_difference(const std::string& value, const std::vector<std::string>& wanted) {
+Message unseen_difference(const std::string& value, const std::vector<std::string>& wanted) {
   const std::string_view text = kafka::trim(value);
   if (std::ranges::find(wanted, text) == wanted.end() || text == value) {
     return {};
@@ -51,12 +51,12 @@ std::string unseen_difference(const std::string& value, const std::vector<std::s
   const auto at = static_cast<size_t>(text.data() - value.data());
   const bool at_end = at + text.size() < value.size();
   const char first = at_end ? value[at + text.size()] : value.front();
-  const std::string name = first == '\n'   ? "a newline (\\n)"
-                           : first == '\r' ? "a carriage return (\\r)"
-                           : first == '\t' ? "a tab (\\t)"
-                                           : "a space";
-  return fmt::format("it is a line of the file with {} at its {}", name,
-                     at_end ? "end" : "beginning");
+  const Message name = first == '\n'   ? msg("a newline (\\n)")
+                       : first == '\r' ? msg("a carriage return (\\r)")
+                       : first == '\t' ? msg("a tab (\\t)")
+                                       : msg("a space");
+  return at_end ? msg("it is a line of the file with {} at its end", name)
+                : msg("it is a line of the file with {} at its beginning", name);
 }
 
 std::string told(std::string text) {
@@ -95,26 +95,25 @@ const SentRecord* last_sent(const std::vector<SentRecord>& sent, const std::stri
   return nullptr;
 }
 
-std::string fate_of(const std::vector<SentRecord>& sent, const std::string& value) {
+Message fate_of(const std::vector<SentRecord>& sent, const std::string& value) {
   const SentRecord* last = last_sent(sent, value);
   if (last == nullptr) {
-    return "no Produce request carried it";
+    return msg("no Produce request carried it");
   }
   if (last->acks == 0) {
-    return fmt::format("frame {} carried it with acks = 0: the client gets no confirmation",
-                       last->frame);
+    return msg("frame {} carried it with acks = 0: the client gets no confirmation", last->frame);
   }
   if (last->error < 0) {
-    return fmt::format("frame {} carried it and got no answer", last->frame);
+    return msg("frame {} carried it and got no answer", last->frame);
   }
-  return fmt::format("frame {} carried it and got {}; the client did not retry", last->frame,
-                     kafka::name(static_cast<kafka::ErrorCode>(last->error)));
+  return msg("frame {} carried it and got {}; the client did not retry", last->frame,
+             kafka::name(static_cast<kafka::ErrorCode>(last->error)));
 }
 
-std::string missing_line(const std::vector<std::string>& missing, size_t wanted,
-                         const std::vector<SentRecord>& sent) {
-  return fmt::format("{} of {} are missing; the first is {}: {}", missing.size(), wanted,
-                     shown(missing.front()), fate_of(sent, missing.front()));
+Message missing_line(const std::vector<std::string>& missing, size_t wanted,
+                     const std::vector<SentRecord>& sent) {
+  return msg("{} of {} are missing; the first is {}: {}", missing.size(), wanted,
+             shown(missing.front()), fate_of(sent, missing.front()));
 }
 
 uint64_t WordMaker::number(uint64_t low, uint64_t high) {

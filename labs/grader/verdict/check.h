@@ -12,7 +12,7 @@
 
 namespace kraftlab {
 
-inline Finding pass_with(std::string expected, std::string saw) {
+inline Finding pass_with(Message expected, Message saw) {
   Finding finding;
   finding.expected = std::move(expected);
   finding.saw = std::move(saw);
@@ -20,10 +20,10 @@ inline Finding pass_with(std::string expected, std::string saw) {
 }
 
 struct Failure {
-  std::string expected;
-  std::string saw;
-  std::string advice;
-  std::string fault;
+  Message expected;
+  Message saw;
+  Message advice;
+  Message fault;
   std::vector<FoundRecord> records = {};
 };
 
@@ -47,11 +47,11 @@ FoundRecord as_found(const SentRecord& record);
 std::string shown(const std::string& value);
 // "it is a line of the file with a newline at its end", when the value differs from one of the wanted
 // ones only in what nobody can see; else empty.
-std::string unseen_difference(const std::string& value, const std::vector<std::string>& wanted);
+Message unseen_difference(const std::string& value, const std::vector<std::string>& wanted);
 // What somebody else said, whole, on one line.
 std::string told(std::string text);
 
-// "3 records", "1 record".
+// "3 records", "1 record", for text that is only English. A finding uses plural().
 std::string counted(size_t count, const std::string& noun);
 
 // The values that stand in a topic, each with the records that carry it.
@@ -65,11 +65,11 @@ std::vector<std::string> missing_from(const std::vector<StoredRecord>& stored,
 const SentRecord* last_sent(const std::vector<SentRecord>& sent, const std::string& value);
 
 // What became of a value that is not stored: "frame 12 carried it and got X".
-std::string fate_of(const std::vector<SentRecord>& sent, const std::string& value);
+Message fate_of(const std::vector<SentRecord>& sent, const std::string& value);
 
 // "2 of 9 are missing; the first is ...", and its fate. At least one is missing.
-std::string missing_line(const std::vector<std::string>& missing, size_t wanted,
-                         const std::vector<SentRecord>& sent);
+Message missing_line(const std::vector<std::string>& missing, size_t wanted,
+                     const std::vector<SentRecord>& sent);
 
 // Different lower-case words of so many letters, for names that nobody has in a file already.
 class WordMaker {

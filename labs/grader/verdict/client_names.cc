@@ -19,8 +19,8 @@ constexpr KnownClient known_clients[] = {{"confluent-kafka-python", "confluent-k
 
 // Empty: the client has the same name, or none.
 struct Name {
-  std::string_view usual;
-  std::string_view in[std::size(known_clients)];
+  const char* usual;
+  const char* in[std::size(known_clients)];
 };
 
 constexpr Name known_names[] = {
@@ -29,10 +29,10 @@ constexpr Name known_names[] = {
     {"poll", {"", "", "client.PollFetches(ctx)"}},
     {"subscribe", {"", "", "kgo.ConsumeTopics"}},
     {"assign()", {"", "", "kgo.ConsumePartitions"}},
-    {"delivery report",
-     {"the function given as on_delivery", "what producer.send() returns",
-      "the function given to Produce()"}},
-    {"commit the offset",
+    {msgid("delivery report"),
+     {msgid("the function given as on_delivery"), msgid("what producer.send() returns"),
+      msgid("the function given to Produce()")}},
+    {msgid("commit the offset"),
      {"consumer.commit(message=m, asynchronous=False)", "consumer.commit()",
       "client.CommitRecords()"}},
     {"partitioner", {"", "", "kgo.RecordPartitioner"}},
@@ -41,7 +41,8 @@ constexpr Name known_names[] = {
     {"client.id", {"", "client_id", "kgo.ClientID"}},
     {"group.instance.id", {"", "group_instance_id", "kgo.InstanceID"}},
     {"auto.offset.reset", {"", "auto_offset_reset", "kgo.ConsumeResetOffset"}},
-    {"enable.idempotence", {"", "enable_idempotence", "on, without kgo.DisableIdempotentWrite"}},
+    {"enable.idempotence",
+     {"", "enable_idempotence", msgid("on, without kgo.DisableIdempotentWrite")}},
     {"transactional.id", {"", "transactional_id", "kgo.TransactionalID"}},
     {"isolation.level", {"", "isolation_level", "kgo.FetchIsolationLevel"}},
     {"linger.ms", {"", "linger_ms", "kgo.ProducerLinger"}},
@@ -66,20 +67,19 @@ const KnownClient* client_of(const History& history) {
 
 }  // namespace
 
-ClientNames names_in(std::string_view advice, const History& history) {
+Message names_in(std::string_view advice, const History& history) {
   const KnownClient* client = advice.empty() ? nullptr : client_of(history);
   if (client == nullptr) {
     return {};
   }
-  ClientNames found{std::string(client->name), {}};
+  std::vector<Message> found;
   for (const Name& name : known_names) {
-    const std::string_view own = name.in[client - known_clients];
-    if (!own.empty() && advice.contains(name.usual)) {
-      found.names += found.names.empty() ? "" : ", ";
-      found.names.append(name.usual).append(" is ").append(own);
+    const char* own = name.in[client - known_clients];
+    if (*own != '\0' && advice.contains(name.usual)) {
+      found.push_back(msg("{} is {}", Message(name.usual, {}), Message(own, {})));
     }
   }
-  return found;
+  return found.empty() ? Message() : msg("in {}: {}", client->name, joined(found, ", "));
 }
 
 }  // namespace kraftlab

@@ -1,5 +1,4 @@
 // Decides a verdict: the rules of the run's lab, in order, over its history (rule.h).
-#include <fmt/format.h>
 #include <signal.h>
 #include <string.h>
 
@@ -38,7 +37,7 @@ void note_unfired_fault(const History& history, Verdict& verdict) {
   for (size_t i = 0; i < history.run.faults.size(); ++i) {
     if (verdict.outcome == Outcome::Pass && history.fault(i) == nullptr) {
       verdict.outcome = Outcome::Inconclusive;
-      verdict.trouble = fmt::format("the planned fault \"{}\" did not fire", history.run.faults[i]);
+      verdict.trouble = msg("the planned fault \"{}\" did not fire", history.run.faults[i]);
     }
   }
 }
@@ -49,9 +48,9 @@ void note_cut_request(const History& history, Verdict& verdict) {
     if (verdict.outcome == Outcome::Fail && exchange.cut) {
       verdict.outcome = Outcome::Inconclusive;
       verdict.yours_to_mend = true;
-      verdict.trouble = fmt::format(
-          "frame {} is a request of {} KB, too large to record in full: send smaller requests",
-          exchange.frame, exchange.request.size() / 1024);
+      verdict.trouble =
+          msg("frame {} is a request of {} KB, too large to record in full: send smaller requests",
+              exchange.frame, exchange.request.size() / 1024);
     }
   }
 }
@@ -62,12 +61,12 @@ Finding finding_of(const Rule& rule, const History& history) {
     return rule.check(history);
   } catch (const std::logic_error&) {  // at(), substr() and stoi()
     return {.outcome = Outcome::Inconclusive,
-            .saw = fmt::format("the evidence lacks something that rule {} needs", rule.id)};
+            .saw = msg("the evidence lacks something that rule {} needs", rule.id)};
   }
 }
 
 struct OddEnd {
-  std::string text;
+  Message text;
   bool is_crash = false;
 };
 
@@ -81,20 +80,19 @@ OddEnd odd_end(const History& history) {
     }
     const int signal = start.exit_code > 128 ? start.exit_code - 128 : 0;
     if (start.timed_out) {
-      return {fmt::format("it was stopped at the time limit, after {} s", start.duration_ms / 1000),
-              false};
+      return {msg("it was stopped at the time limit, after {} s", start.duration_ms / 1000), false};
     }
     if (start.killed || start.exit_code == 0 ||
         (stopped_by_us && (signal == SIGTERM || signal == SIGKILL))) {
       continue;
     }
     if (signal > 0 && sigabbrev_np(signal) != nullptr) {
-      return {fmt::format("it was killed by signal {} (SIG{}) after {} ms", signal,
-                          sigabbrev_np(signal), start.duration_ms),
+      return {msg("it was killed by signal {} ({}) after {} ms", signal,
+                  std::string("SIG") + sigabbrev_np(signal), start.duration_ms),
               true};
     }
-    return {fmt::format("it ended with status {} after {} ms; read its error messages first",
-                        start.exit_code, start.duration_ms),
+    return {msg("it ended with status {} after {} ms; read its error messages first",
+                start.exit_code, start.duration_ms),
             true};
   }
   return {};
@@ -130,13 +128,13 @@ Verdict judge(const History& history, std::string run_id) {
                   .program = {}};
   const LabCode* lab = find_lab(history.run.lab);
   if (lab == nullptr) {
-    verdict.trouble = fmt::format("the evidence is from lab {}, which this version does not have",
-                                  history.run.lab);
+    verdict.trouble =
+        msg("the evidence is from lab {}, which this version does not have", history.run.lab);
   } else if (!history.end) {
-    verdict.trouble = "the evidence has no end: the run was cut short";
+    verdict.trouble = msg("the evidence has no end: the run was cut short");
   } else if (history.full) {
     verdict.trouble =
-        "the run produced more evidence than the grader keeps, so it cannot be judged";
+        msg("the run produced more evidence than the grader keeps, so it cannot be judged");
   } else {
     verdict.outcome = Outcome::Pass;
     for (const Rule& rule : lab->rules) {
@@ -148,8 +146,7 @@ Verdict judge(const History& history, std::string run_id) {
         verdict.outcome = finding.outcome;
       }
       if (finding.outcome == Outcome::Fail) {
-        const auto [client, names] = names_in(finding.advice, history);
-        finding.names = names.empty() ? "" : fmt::format("in {}: {}", client, names);
+        finding.names = names_in(finding.advice.english(), history);
       }
       verdict.findings.push_back(std::move(finding));
     }

@@ -58,16 +58,16 @@ int lab_version_of(const History& history) {
   return history.run.lab_version == 0 && history.is_sealed ? 1 : history.run.lab_version;
 }
 
-std::string why_not_judged(Origin origin, const RunData& run, const std::string& outcome) {
+Message why_not_judged(Origin origin, const RunData& run, const std::string& outcome) {
   if (origin == Origin::OtherData) {
-    return fmt::format("the file's data does not match lab {} with seed {}: it was edited", run.lab,
-                       run.seed);
+    return msg("the file's data does not match lab {} with seed {}: it was edited", run.lab,
+               run.seed);
   }
-  const std::string why =
+  const Message why =
       origin == Origin::EarlierVersion
-          ? "an earlier version of the lab recorded this run, and the task has changed since"
-          : "a later version of the lab recorded this run: update kraftlab to judge it";
-  return outcome.empty() ? why : fmt::format("{}; its verdict was {}", why, outcome);
+          ? msg("an earlier version of the lab recorded this run, and the task has changed since")
+          : msg("a later version of the lab recorded this run: update kraftlab to judge it");
+  return outcome.empty() ? why : msg("{}; its verdict was {}", why, outcome);
 }
 
 }  // namespace
@@ -110,12 +110,12 @@ Verdict judge_recorded(const History& history, const fs::path& file, std::string
           .recorded_outcome = outcome};
 }
 
-std::string correction_of(const Verdict& verdict) {
+Message correction_of(const Verdict& verdict) {
   if (verdict.is_of_other_task || verdict.recorded_outcome.empty() ||
       verdict.recorded_outcome == name(verdict.outcome)) {
-    return "";
+    return {};
   }
-  return fmt::format("when this run was graded, its verdict was {}", verdict.recorded_outcome);
+  return msg("when this run was graded, its verdict was {}", verdict.recorded_outcome);
 }
 
 Result<> record_outcome(const fs::path& file, RunEnd end, Outcome outcome) {

@@ -26,7 +26,7 @@ Verdict judge_recorded(const History& history, const std::filesystem::path& file
                        std::string run_id);
 
 // A sentence if the rules give the run another outcome than it once got; else empty.
-std::string correction_of(const Verdict& verdict);
+Message correction_of(const Verdict& verdict);
 
 // Writes the outcome into the end of a run's evidence file, under its seal.
 Result<> record_outcome(const std::filesystem::path& file, RunEnd end, Outcome outcome);

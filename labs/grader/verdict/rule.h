@@ -17,8 +17,8 @@ namespace kraftlab {
 
 struct Rule {
   std::string_view id;                       // "01.2"
-  std::string_view sentence;                 // "each city stands in the topic once, in order"
-  std::string_view explanation;              // why it matters, and where to read on
+  std::string_view sentence;                 // msgid("each city is in the topic once")
+  std::string_view explanation;              // msgid(): why it matters, and where to read on
   Finding (*check)(const History& history);  // fills outcome, expected, saw, advice
 };
 

@@ -31,23 +31,20 @@ Paint paint(Outcome outcome, const Style& style) {
   return {"\x1b[1;33m", "\x1b[0m"};
 }
 
-std::string word(const Style& style, std::string_view english) {
-  return style.words ? style.words(english) : std::string(english);
-}
-
 constexpr size_t label_columns = 10;
 
-void add_line(std::string& out, const Style& style, const std::string& label,
-              const std::string& text) {
+void add_line(std::string& out, const Style& style, const Message& name, const Message& text) {
   if (!text.empty()) {
+    const std::string label = style.words(name);
     const size_t gap = label_columns - std::min(label_columns - 1, columns_in(label));
-    out += label + std::string(gap, ' ') + folded(text, style.columns, label_columns) + "\n";
+    out += label + std::string(gap, ' ') + folded(style.words(text), style.columns, label_columns) +
+           "\n";
   }
 }
 
 void add_more(std::string& out, const Style& style, const std::vector<VerdictLine>& more) {
   for (const VerdictLine& line : more) {
-    add_line(out, style, word(style, line.label), line.text);
+    add_line(out, style, line.label, line.text);
   }
 }
 
@@ -57,13 +54,15 @@ std::string render_pass(const Verdict& verdict, const Style& style,
   const auto [begin, end] = paint(Outcome::Pass, style);
   std::string out;
   for (const Finding& finding : verdict.findings) {
-    out += fmt::format("{}  {}\n", finding.rule, folded(finding.sentence, style.columns, indent));
+    out += fmt::format("{}  {}\n", finding.rule,
+                       folded(style.words(finding.sentence), style.columns, indent));
     if (!finding.saw.empty()) {
-      out += std::string(indent, ' ') + folded(finding.saw, style.columns, indent) + "\n";
+      out +=
+          std::string(indent, ' ') + folded(style.words(finding.saw), style.columns, indent) + "\n";
     }
   }
-  add_line(out, style, word(style, "program"), verdict.program);
-  add_line(out, style, word(style, "evidence"), fmt::format("./lab evidence {}", verdict.run_id));
+  add_line(out, style, msg("program"), verdict.program);
+  add_line(out, style, msg("evidence"), verbatim(fmt::format("./lab evidence {}", verdict.run_id)));
   add_more(out, style, more);
   return out + fmt::format("{}PASS{}  {} {}   seed {}\n", begin, end, verdict.lab, verdict.title,
                            verdict.seed);
@@ -73,9 +72,10 @@ std::string render_pass(const Verdict& verdict, const Style& style,
 std::string fail_heading(const Verdict& verdict, const Finding& finding, const Style& style) {
   constexpr size_t indent = 4;  // the width of FAIL
   const std::string number = finding.rule.substr(finding.rule.find('.') + 1);
-  const std::string head = folded(fmt::format("  {} {} · {} {}: {}", verdict.lab, verdict.title,
-                                              word(style, "rule"), number, finding.sentence),
-                                  style.columns, indent);
+  const std::string head =
+      folded(fmt::format("  {} {} · {} {}: {}", verdict.lab, verdict.title,
+                         style.words(msg("rule")), number, style.words(finding.sentence)),
+             style.columns, indent);
   const size_t newline = head.rfind('\n');
   const size_t used =
       newline == head.npos ? indent + columns_in(head) : columns_in(head.substr(newline + 1));
@@ -86,9 +86,11 @@ std::string fail_heading(const Verdict& verdict, const Finding& finding, const S
 }
 
 // The text about a status already ends with this advice; the text about a signal does not.
-std::string crash_advice(const Verdict& verdict, const Style& style) {
-  const std::string advice = word(style, "read its error messages first");
-  return verdict.program.ends_with(advice) ? verdict.program : verdict.program + "; " + advice;
+Message crash_advice(const Verdict& verdict) {
+  const Message advice = msg("read its error messages first");
+  return verdict.program.english().ends_with(advice.english())
+             ? verdict.program
+             : joined({verdict.program, advice}, "; ");
 }
 
 std::string render_fail(const Verdict& verdict, const Finding& finding, const Style& style,
@@ -96,38 +98,38 @@ std::string render_fail(const Verdict& verdict, const Finding& finding, const St
   const auto [begin, end] = paint(Outcome::Fail, style);
   std::string out = fmt::format("{}FAIL{}{}\n", begin, end, fail_heading(verdict, finding, style));
   if (verdict.crashed) {  // the rule may have failed only because of the crash
-    add_line(out, style, word(style, "program"), crash_advice(verdict, style));
+    add_line(out, style, msg("program"), crash_advice(verdict));
   }
-  add_line(out, style, word(style, "fault"), finding.fault);
-  add_line(out, style, word(style, "expected"), finding.expected);
-  add_line(out, style, word(style, "saw"), finding.saw);
-  add_line(out, style, word(style, "program"), verdict.crashed ? "" : verdict.program);
-  add_line(out, style, word(style, "look at"), finding.advice);
-  add_line(out, style, "", finding.names);
+  add_line(out, style, msg("fault"), finding.fault);
+  add_line(out, style, msg("expected"), finding.expected);
+  add_line(out, style, msg("saw"), finding.saw);
+  add_line(out, style, msg("program"), verdict.crashed ? Message() : verdict.program);
+  add_line(out, style, msg("look at"), finding.advice);
+  add_line(out, style, {}, finding.names);
   for (const Finding& other : verdict.findings) {
     const bool is_wrong_too = finding.is_prediction && other.is_prediction && &other != &finding &&
                               other.outcome == Outcome::Fail;
-    add_line(out, style, word(style, "also"),
-             is_wrong_too ? fmt::format("{}: {}", other.rule, other.saw) : "");
+    add_line(out, style, msg("also"),
+             is_wrong_too ? joined({verbatim(other.rule), other.saw}, ": ") : Message());
   }
-  add_line(out, style, word(style, "next"),
-           fmt::format("./lab explain {}   ·   ./lab hint {}", finding.rule, verdict.lab));
-  add_line(out, style, word(style, "evidence"), fmt::format("./lab evidence {}", verdict.run_id));
-  add_line(out, style, word(style, "again"),
-           fmt::format("./lab grade {} --seed {}   {}", verdict.lab, verdict.seed,
-                       word(style, "the same data and faults")));
+  add_line(
+      out, style, msg("next"),
+      verbatim(fmt::format("./lab explain {}   ·   ./lab hint {}", finding.rule, verdict.lab)));
+  add_line(out, style, msg("evidence"), verbatim(fmt::format("./lab evidence {}", verdict.run_id)));
+  add_line(out, style, msg("again"),
+           msg("./lab grade {} --seed {}   the same data and faults", verdict.lab, verdict.seed));
   add_more(out, style, more);
   return out;
 }
 
-std::string next_after_inconclusive(const Verdict& verdict) {
+Message next_after_inconclusive(const Verdict& verdict) {
   if (verdict.is_of_other_task) {
-    return fmt::format("./lab grade {} makes a new run; a lab that you have passed stays passed",
-                       verdict.lab);
+    return msg("./lab grade {} makes a new run; a lab that you have passed stays passed",
+               verdict.lab);
   }
-  return verdict.yours_to_mend
-             ? "change that, or the grader cannot see what your program does"
-             : "this is a problem in the grader, not in your solution; run the same command again";
+  return verdict.yours_to_mend ? msg("change that, or the grader cannot see what your program does")
+                               : msg("this is a problem in the grader, not in your solution; run "
+                                     "the same command again");
 }
 
 nlohmann::json records_of(const Finding& finding) {
@@ -179,7 +181,7 @@ const Finding* Verdict::decisive() const {
 std::vector<uint64_t> frames_of(const Finding& finding) {
   constexpr std::string_view word = "frame ";
   std::vector<uint64_t> frames;
-  for (const std::string& said : {finding.saw, finding.fault}) {
+  for (const std::string& said : {finding.saw.english(), finding.fault.english()}) {
     const std::string_view text = said;
     for (size_t at = text.find(word); at != text.npos; at = text.find(word, at + 1)) {
       uint64_t frame = 0;
@@ -211,8 +213,8 @@ std::string render(const Verdict& verdict, const Style& style,
   const auto [begin, end] = paint(Outcome::Inconclusive, style);
   std::string out = fmt::format("{}INCONCLUSIVE{}  {} {}   seed {}\n", begin, end, verdict.lab,
                                 verdict.title, verdict.seed);
-  add_line(out, style, word(style, "why"), finding != nullptr ? finding->saw : verdict.trouble);
-  add_line(out, style, word(style, "next"), word(style, next_after_inconclusive(verdict)));
+  add_line(out, style, msg("why"), finding != nullptr ? finding->saw : verdict.trouble);
+  add_line(out, style, msg("next"), next_after_inconclusive(verdict));
   add_more(out, style, more);
   return out;
 }
@@ -223,11 +225,11 @@ std::string to_json(const Verdict& verdict) {
     findings.push_back({{"rule", finding.rule},
                         {"sentence", finding.sentence},
                         {"outcome", name(finding.outcome)},
-                        {"fault", finding.fault},
-                        {"expected", finding.expected},
-                        {"saw", finding.saw},
-                        {"advice", finding.advice},
-                        {"names", finding.names},
+                        {"fault", finding.fault.english()},
+                        {"expected", finding.expected.english()},
+                        {"saw", finding.saw.english()},
+                        {"advice", finding.advice.english()},
+                        {"names", finding.names.english()},
                         {"frames", frames_of(finding)},
                         {"records", records_of(finding)}});
   }
@@ -238,8 +240,8 @@ std::string to_json(const Verdict& verdict) {
                         {"run", verdict.run_id},
                         {"outcome", name(verdict.outcome)},
                         {"recorded_outcome", verdict.recorded_outcome},
-                        {"trouble", verdict.trouble},
-                        {"program", verdict.program},
+                        {"trouble", verdict.trouble.english()},
+                        {"program", verdict.program.english()},
                         {"findings", findings}}
       .dump(2, ' ', false, nlohmann::json::error_handler_t::replace);  // a value may be any bytes
 }

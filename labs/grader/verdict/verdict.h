@@ -2,10 +2,11 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "labs/grader/language/language.h"
 
 namespace kraftlab {
 
@@ -26,13 +27,13 @@ struct FoundRecord {
 // What one rule found.
 struct Finding {
   std::string rule;      // "01.2"
-  std::string sentence;  // what the rule checks
+  std::string sentence;  // what the rule checks; a message id
   Outcome outcome = Outcome::Pass;
-  std::string fault;  // the fault that was in play; empty: none
-  std::string expected;
-  std::string saw;     // names the frame and the field
-  std::string advice;  // what to look at or to change
-  std::string names;   // what the program's client calls the things that the advice names
+  Message fault;  // the fault that was in play; empty: none
+  Message expected;
+  Message saw;     // names the frame and the field
+  Message advice;  // what to look at or to change
+  Message names;   // what the program's client calls the things that the advice names
   std::vector<FoundRecord> records = {};  // that are missing, doubled or in the wrong place
   bool final = false;                     // a Fail that nothing which may still come can undo
   bool is_prediction =
@@ -46,9 +47,9 @@ struct Verdict {
   std::string run_id;
   Outcome outcome = Outcome::Inconclusive;
   std::vector<Finding> findings;  // one a rule, in the order of the rules
-  std::string trouble;            // of ours, when Inconclusive; or, as
+  Message trouble;                // of ours, when Inconclusive; or, as
   bool yours_to_mend = false;     // this says, something that the program has to do otherwise
-  std::string program;            // how it ended, or what it was refused; empty: as it should be
+  Message program;                // how it ended, or what it was refused; empty: as it should be
   bool crashed = false;           // `program` is about a non-zero status or a signal
   bool is_of_other_task = false;  // than this version of the lab has, so no rule was asked
   std::string recorded_outcome;   // the outcome that the run got when it was graded, if known
@@ -62,14 +63,14 @@ int exit_status(Outcome outcome);
 
 struct Style {
   bool colour = false;
-  std::function<std::string(std::string_view)> words;  // the labels' language; empty: English
-  size_t columns = 0;                                  // longer lines are wrapped; 0: none
+  Translation words;
+  size_t columns = 0;  // longer lines are wrapped; 0: none
 };
 
 // A line below the verdict: "see it", and where.
 struct VerdictLine {
-  std::string label;
-  std::string text;
+  Message label;
+  Message text;
 };
 
 // The frames that a finding names: those of `saw` first, so that the first one decided it, then those

@@ -89,8 +89,8 @@ const std::vector<Room> rooms = {
 // Inside labs/, a folder includes only those before it. The labs themselves come after all of them:
 // they include no other lab, and only labs/registry.cc includes them.
 constexpr std::array<std::string_view, 16> lab_rooms = {
-    "labs/grader/os/",      "labs/grader/course/",   "labs/grader/model/",
-    "labs/grader/verdict/", "labs/grader/story/",    "labs/grader/language/",
+    "labs/grader/os/",      "labs/grader/language/", "labs/grader/course/",
+    "labs/grader/model/",   "labs/grader/verdict/",  "labs/grader/story/",
     "labs/grader/compose/", "labs/grader/services/", "labs/grader/cluster/",
     "labs/sandbox/",        "labs/grader/run/",      "labs/grader/cli/",
     "labs/classroom/",      "labs/modernize/",       "labs/proxy/",

@@ -23,7 +23,7 @@ class ClusterSettings : public FolderTest {
     const auto history = read_history(read_file(folder_ / "evidence"));
     const Finding finding = lab.rules[0].check(*history);
     EXPECT_EQ(finding.outcome, Outcome::Fail);
-    return finding.saw;
+    return finding.saw.english();
   }
 };
 

@@ -45,17 +45,18 @@ TEST_F(Delivery, APositionThatNobodyHasReadToIsNone) {
 TEST_F(Delivery, TheDeathMayCostAnAdvertAndItIsNamed) {
   adverts(5, 4, 5);
   const Finding finding = found_by("11.7");
-  EXPECT_EQ(finding.outcome, Outcome::Pass) << finding.saw;
-  EXPECT_NE(finding.saw.find("(offset 4) is not in sent-adverts"), std::string::npos)
-      << finding.saw;
-  EXPECT_NE(finding.saw.find("This is what you chose"), std::string::npos) << finding.saw;
+  EXPECT_EQ(finding.outcome, Outcome::Pass) << finding.saw.english();
+  EXPECT_NE(finding.saw.english().find("(offset 4) is not in sent-adverts"), std::string::npos)
+      << finding.saw.english();
+  EXPECT_NE(finding.saw.english().find("This is what you chose"), std::string::npos)
+      << finding.saw.english();
 }
 
 TEST_F(Delivery, NothingElseMayBeLost) {
   adverts(5, 7, 8);
   const Finding finding = found_by("11.7");
   EXPECT_EQ(finding.outcome, Outcome::Fail);
-  EXPECT_NE(finding.saw.find("(offset 7)"), std::string::npos) << finding.saw;
+  EXPECT_NE(finding.saw.english().find("(offset 7)"), std::string::npos) << finding.saw.english();
 }
 
 TEST_F(Delivery, ADeathMayCostAFewAndNotAll) {
@@ -69,12 +70,12 @@ TEST_F(Delivery, ADeathMayCostAFewAndNotAll) {
 TEST_F(Delivery, ARepeatedInvoiceIsNamedAndManyAreTooMany) {
   const auto& invoices = history_.run.list("invoices");
   produce("worker", "sent-invoices", {invoices[0], invoices[1]});
-  EXPECT_EQ(found_by("11.6").saw, "no invoice is repeated");
+  EXPECT_EQ(found_by("11.6").saw.english(), "no invoice is repeated");
   produce("worker", "sent-invoices", {invoices[1]});
   const Finding chosen = found_by("11.6");
   EXPECT_EQ(chosen.outcome, Outcome::Pass);
-  EXPECT_NE(chosen.saw.find("is at offsets 1 and 2 of sent-invoices"), std::string::npos)
-      << chosen.saw;
+  EXPECT_NE(chosen.saw.english().find("is at offsets 1 and 2 of sent-invoices"), std::string::npos)
+      << chosen.saw.english();
   produce("worker", "sent-invoices", invoices);
   produce("worker", "sent-invoices", invoices);
   EXPECT_EQ(found_by("11.6").outcome, Outcome::Fail);

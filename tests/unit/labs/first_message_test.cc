@@ -115,7 +115,8 @@ class FirstMessage : public testing::Test {
     const Verdict verdict = judge(history_, "test");
     ASSERT_EQ(verdict.outcome, Outcome::Fail);
     EXPECT_EQ(verdict.decisive()->rule, rule);
-    EXPECT_NE(verdict.decisive()->saw.find(saw), std::string::npos) << verdict.decisive()->saw;
+    EXPECT_NE(verdict.decisive()->saw.english().find(saw), std::string::npos)
+        << verdict.decisive()->saw.english();
   }
 
   History history_;
@@ -254,10 +255,10 @@ TEST_F(FirstMessage, AFaultThatDidNotFireMakesTheRunInconclusive) {
   history_.run.faults = {"lose Produce of cities at request 1"};
   const Verdict verdict = judge(history_, "test");
   EXPECT_EQ(verdict.outcome, Outcome::Inconclusive);
-  EXPECT_NE(verdict.trouble.find("did not fire"), std::string::npos);
+  EXPECT_NE(verdict.trouble.english().find("did not fire"), std::string::npos);
   history_.exchanges[1].fault = history_.run.faults[0];
   EXPECT_EQ(judge(history_, "test").outcome, Outcome::Pass);
-  EXPECT_EQ(history_.fault_line(0),
+  EXPECT_EQ(history_.fault_line(0).english(),
             "the answer to frame 2 (Produce) was lost after the broker handled it (fired)");
 }
 

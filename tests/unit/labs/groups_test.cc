@@ -80,7 +80,8 @@ class Groups : public HandMadeHistory {
 
 TEST_F(Groups, MembersOfTheConsumerProtocolAreMembers) {
   beat("packer-1", 0);
-  EXPECT_NE(found_by("10.1").saw.find("packer-2"), std::string::npos) << found_by("10.1").saw;
+  EXPECT_NE(found_by("10.1").saw.english().find("packer-2"), std::string::npos)
+      << found_by("10.1").saw.english();
   beat("packer-2", 0);
   beat("packer-1", 1);
   EXPECT_EQ(found_by("10.1").outcome, Outcome::Pass);
@@ -91,8 +92,8 @@ TEST_F(Groups, MembersOfTheConsumerProtocolAreMembers) {
   beat("packer-1", 0);
   const Finding finding = found_by("10.4");
   EXPECT_EQ(finding.outcome, Outcome::Fail);
-  EXPECT_NE(finding.saw.find("ConsumerGroupHeartbeat said 2000 ms"), std::string::npos)
-      << finding.saw;
+  EXPECT_NE(finding.saw.english().find("ConsumerGroupHeartbeat said 2000 ms"), std::string::npos)
+      << finding.saw.english();
 }
 
 TEST_F(Groups, AMemberOfTheConsumerProtocolThatDiedIsNotCounted) {
@@ -114,7 +115,8 @@ TEST_F(Groups, AMemberOfTheConsumerProtocolThatIsFencedWasSilent) {
   beat("packer-1", 1, kafka::ErrorCode::UnknownMemberId);
   const Finding finding = found_by("10.4");
   EXPECT_EQ(finding.outcome, Outcome::Fail);
-  EXPECT_NE(finding.saw.find("UNKNOWN_MEMBER_ID"), std::string::npos) << finding.saw;
+  EXPECT_NE(finding.saw.english().find("UNKNOWN_MEMBER_ID"), std::string::npos)
+      << finding.saw.english();
 }
 
 // The JoinGroup of a member that leaves while it waits is answered so.
@@ -130,8 +132,10 @@ TEST_F(Groups, WhoseHeartbeatsAreRareIsToldOfHeartbeats) {
   heartbeat("member", unknown_member);
   const Finding finding = found_by("10.4");
   EXPECT_EQ(finding.outcome, Outcome::Fail);
-  EXPECT_NE(finding.saw.find("session.timeout.ms = 500"), std::string::npos) << finding.saw;
-  EXPECT_NE(finding.advice.find("heartbeat.interval.ms"), std::string::npos) << finding.advice;
+  EXPECT_NE(finding.saw.english().find("session.timeout.ms = 500"), std::string::npos)
+      << finding.saw.english();
+  EXPECT_NE(finding.advice.english().find("heartbeat.interval.ms"), std::string::npos)
+      << finding.advice.english();
 }
 
 TEST_F(Groups, ACommitThatPassesAParcelWhichWasNeverPackedIsNamed) {
@@ -139,7 +143,8 @@ TEST_F(Groups, ACommitThatPassesAParcelWhichWasNeverPackedIsNamed) {
   commit("packer-2", "parcels", partition_of(first.substr(0, first.find(':')), 4), 5);
   const Finding finding = found_by("10.5");
   EXPECT_EQ(finding.outcome, Outcome::Fail);
-  EXPECT_NE(finding.saw.find("OffsetCommit 5"), std::string::npos) << finding.saw;
+  EXPECT_NE(finding.saw.english().find("OffsetCommit 5"), std::string::npos)
+      << finding.saw.english();
 }
 
 TEST_F(Groups, ACommitThatWasRefusedIsNamedUntilAnotherIsDone) {
@@ -147,7 +152,7 @@ TEST_F(Groups, ACommitThatWasRefusedIsNamedUntilAnotherIsDone) {
     commit("packer-1", "parcels", partition, 22);
   }
   commit("packer-1", "parcels", 0, 22, kafka::ErrorCode::RebalanceInProgress);
-  EXPECT_NE(found_by("10.6").saw.find("REBALANCE_IN_PROGRESS"), std::string::npos);
+  EXPECT_NE(found_by("10.6").saw.english().find("REBALANCE_IN_PROGRESS"), std::string::npos);
   commit("packer-3", "parcels", 0, 22);
   EXPECT_EQ(found_by("10.6").outcome, Outcome::Pass);
   commit("packer-1", "parcels", 0, 22, kafka::ErrorCode::RebalanceInProgress);
@@ -156,14 +161,15 @@ TEST_F(Groups, ACommitThatWasRefusedIsNamedUntilAnotherIsDone) {
 
 TEST_F(Groups, AParcelTakesItsTimeBetweenFetchAndProduce) {
   produce("packer-1", "packed", {first_parcel()});
-  EXPECT_NE(found_by("10.7").saw.find("had not sent it"), std::string::npos);
+  EXPECT_NE(found_by("10.7").saw.english().find("had not sent it"), std::string::npos);
   history_.exchanges.clear();
 
   fetch_first_parcel("packer-1");
   produce("packer-1", "packed", {first_parcel()});
   const Finding hasty = found_by("10.7");
   EXPECT_EQ(hasty.outcome, Outcome::Fail);
-  EXPECT_NE(hasty.saw.find("0 ms after it got it"), std::string::npos) << hasty.saw;
+  EXPECT_NE(hasty.saw.english().find("0 ms after it got it"), std::string::npos)
+      << hasty.saw.english();
   history_.exchanges.back().time_us += 5'000'000;
   EXPECT_EQ(found_by("10.7").outcome, Outcome::Pass);
 }

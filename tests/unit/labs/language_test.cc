@@ -1,5 +1,6 @@
 #include "labs/grader/language/language.h"
 
+#include "labs/grader/language/recorded_text.h"
 #include "tests/unit/labs/folder_fixture.h"
 
 namespace kraftlab {
@@ -9,59 +10,52 @@ namespace fs = std::filesystem;
 
 using LanguageTest = FolderTest;
 
-TEST_F(LanguageTest, AMessageIsFoundWithWhateverStandsInIt) {
-  Translation words;
-  ASSERT_TRUE(words.add(write("a.toml", R"t(
-[messages]
-"{} of {} are missing" = "nicht da: {1} (von {2})"
-"frame {}: {}" = "Rahmen {1}: {2}"
-"nothing" = "nichts"
-)t")));
-  EXPECT_EQ(words("frame 3: 2 of 7 are missing"), "Rahmen 3: nicht da: 2 (von 7)");
-  EXPECT_EQ(words("frame 3: nothing"), "Rahmen 3: nichts");
-  EXPECT_EQ(words("something else"), "something else");
+// The program of these tests is in BUILD/tests.
+Translation into(const std::string& language, const std::string& lab = "") {
+  return {fs::read_symlink("/proc/self/exe").parent_path() / "../locale", language, lab};
 }
 
-TEST_F(LanguageTest, TheMostParticularMessageWins) {
-  Translation words;
-  ASSERT_TRUE(words.add(write("a.toml", R"t(
-[messages]
-"frame {}: {}" = "general {1} {2}"
-"frame {}: the key is {}" = "particular {1} {2}"
-)t")));
-  EXPECT_EQ(words("frame 1: the key is x"), "particular 1 x");
+Message records(int count) {
+  return plural("{} record", "{} records", count);
 }
 
-TEST_F(LanguageTest, WhatALearnerSentIsNeverTakenForAPlaceholder) {
-  Translation words;
-  ASSERT_TRUE(
-      words.add(write("a.toml", "[messages]\n\"{} where {} belongs\" = \"{2} statt {1}\"\n")));
-  EXPECT_EQ(words(R"("{2}{1}" where "{1}" belongs)"), R"("{1}" statt "{2}{1}")");
+TEST(Translation, PluralsFollowTheLanguage) {
+  const Message row = joined({records(1), records(3), {}, records(11), records(21)}, ", ");
+  EXPECT_EQ(row.english(), "1 record, 3 records, 11 records, 21 records");
+  EXPECT_EQ(into("ru")(row), "1 запись, 3 записи, 11 записей, 21 запись");
+  EXPECT_EQ(into("fr")(row), row.english());
 }
 
-TEST_F(LanguageTest, RulesAndGoalsAreTranslatedOrStay) {
-  Translation words;
-  ASSERT_TRUE(words.add(write("a.toml", R"t(
-goal = "Ziel"
-[rules."01.1"]
-sentence = "Satz"
-explanation = "weil"
-)t")));
-  EXPECT_EQ(words.sentence("01.1", "sentence"), "Satz");
-  EXPECT_EQ(words.explanation("01.2", "because"), "because");
-  LabFiles lab;
-  lab.title = "title";
-  lab.goal = "goal";
-  EXPECT_EQ(words(lab).goal, "Ziel");
-  EXPECT_EQ(words(lab).title, "title");
+TEST(Translation, WhatALearnerSentStaysAsItIs) {
+  EXPECT_EQ(into("ru")(msg("frame {}: {}", 3, msg("nothing"))), "кадр 3: ничего");
+  EXPECT_EQ(into("ru")(msg("frame {}: {}", 3, "nothing")), "кадр 3: nothing");
+  EXPECT_EQ(into("ru")(msg("frame {}: {}", 3, "{0}{")), "кадр 3: {0}{");
 }
 
-TEST_F(LanguageTest, ABrokenFileSaysItsLine) {
-  Translation words;
-  const auto added = words.add(write("a.toml", "goal = \"x\"\n[messages\n"));
-  ASSERT_FALSE(added);
-  EXPECT_NE(added.error().message.find("line 2"), std::string::npos) << added.error().message;
-  EXPECT_TRUE(words.add(folder_ / "none.toml"));
+TEST(Translation, TheCatalogOfALabGoesBeforeTheGraders) {
+  const Message fate = msg("no Produce request carried it");
+  EXPECT_EQ(into("ru", "08_idempotence")(fate), "нет ни в одном запросе Produce");
+  EXPECT_EQ(into("ru", "07_acks")(fate), "его нет ни в одном запросе Produce для orders");
+}
+
+TEST(Translation, TheVariableLanguageHasNoSay) {
+  setenv("LANGUAGE", "bn:en", 1);
+  EXPECT_EQ(into("ru")(msg("rule")), "правило");
+  EXPECT_EQ(into("en")(msg("rule")), "rule");
+  EXPECT_STREQ(std::getenv("LANGUAGE"), "bn:en");
+  unsetenv("LANGUAGE");
+}
+
+TEST(Translation, ABrokenOneGivesEnglish) {
+  EXPECT_EQ(records(2).text([](const char*, const char*, uint64_t) { return "{7}"; }), "2 records");
+}
+
+TEST(Translation, ASentenceOfTheEvidenceIsAMessageAgain) {
+  const std::string text = "settings refused: cluster.properties, line 4: expected NAME=VALUE";
+  EXPECT_EQ(message_in_text(text).english(), text);
+  EXPECT_EQ(into("ru")(message_in_text(text)),
+            "настройки не приняты: cluster.properties, строка 4: нужно ИМЯ=ЗНАЧЕНИЕ");
+  EXPECT_EQ(into("ru")(message_in_text("another {} text")), "another {} text");
 }
 
 TEST_F(LanguageTest, TheOptionGoesBeforeTheEnvironment) {

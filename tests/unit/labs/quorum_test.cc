@@ -58,7 +58,8 @@ TEST_F(Quorum, ATopicThatWasCreatedAheadDoesNotCount) {
   }
   const Finding finding = found_by("15.5");
   EXPECT_EQ(finding.outcome, Outcome::Fail);
-  EXPECT_NE(finding.saw.find("step leader_isolated"), std::string::npos) << finding.saw;
+  EXPECT_NE(finding.saw.english().find("step leader_isolated"), std::string::npos)
+      << finding.saw.english();
 }
 
 TEST_F(Quorum, AnElectionThatNobodyCausedIsNotTheFaultOfTheRunbook) {
@@ -75,7 +76,7 @@ TEST_F(Quorum, AnElectionThatNobodyCausedIsNotTheFaultOfTheRunbook) {
 TEST_F(Quorum, WithoutAnElectionTheRunbookGaveUpTooEarly) {
   unanswered_step(true);
   EXPECT_EQ(found_by("15.2").outcome, Outcome::Fail);
-  EXPECT_NE(found_by("15.5").saw.find("step healthy: the request"), std::string::npos);
+  EXPECT_NE(found_by("15.5").saw.english().find("step healthy: the request"), std::string::npos);
 }
 
 }  // namespace

@@ -78,7 +78,8 @@ TEST_F(RetentionLab, AnEmptyValueIsNoTombstone) {
   send_addresses("");
   const Finding finding = found_by("06.3");
   EXPECT_EQ(finding.outcome, Outcome::Fail);
-  EXPECT_NE(finding.saw.find("empty (0 bytes)"), std::string::npos) << finding.saw;
+  EXPECT_NE(finding.saw.english().find("empty (0 bytes)"), std::string::npos)
+      << finding.saw.english();
 }
 
 TEST_F(RetentionLab, NullIsATombstone) {

@@ -132,7 +132,7 @@ TEST_F(UncleanElectionLab, WhatBrokerTwoTookWhileBrokerOneLivedGivesNoVerdict) {
   EXPECT_EQ(about_the_ledger().outcome, Outcome::Pass);
   send(2, "ledger-noon", kafka::ErrorCode::None);
   EXPECT_EQ(about_the_ledger().outcome, Outcome::Inconclusive);
-  EXPECT_EQ(about_the_ledger().saw,
+  EXPECT_EQ(about_the_ledger().saw.english(),
             "frame 2: broker 2 led too early, while broker 1 was still running: this machine was "
             "too busy");
 }
@@ -152,13 +152,13 @@ TEST_F(UncleanElectionLab, TheOlderRequestSaysAPolicyToo) {
   alter_ledger("retention.ms", "1000");
   EXPECT_EQ(about_the_ledger().outcome, Outcome::Fail);
   alter_ledger("unclean.leader.election.enable", "true");
-  EXPECT_NE(about_the_ledger().saw.find("=true for ledger"), std::string::npos);
+  EXPECT_NE(about_the_ledger().saw.english().find("=true for ledger"), std::string::npos);
 }
 
 TEST_F(UncleanElectionLab, AReaderWithoutItsNameIsTold) {
   topic_ = "clicks";
   follower_fetches(2, -1, 9);  // a consumer, that is, and its client.id is "test"
-  EXPECT_NE(found_by("14.3").saw.find("a client called \"test\""), std::string::npos);
+  EXPECT_NE(found_by("14.3").saw.english().find("a client called \"test\""), std::string::npos);
 }
 
 TEST_F(TwoBrokersLab, OnePartitionIsJudged) {
@@ -170,12 +170,12 @@ TEST_F(TwoBrokersLab, OnePartitionIsJudged) {
   EXPECT_EQ(found_by("13.1").outcome, Outcome::Pass);
   topic.partitions.push_back({.partition_index = 1, .replica_nodes = {1, 2}});
   add(1, kafka::MetadataRequest{}, response, 8);
-  EXPECT_EQ(found_by("13.1").saw, "frame 2: Metadata names 2 partitions of payments");
+  EXPECT_EQ(found_by("13.1").saw.english(), "frame 2: Metadata names 2 partitions of payments");
 }
 
 TEST_F(TwoBrokersLab, AFactorThatTwoBrokersCannotHaveIsNamed) {
   deed("setting default.replication.factor=3");
-  EXPECT_NE(found_by("13.1").saw.find("default.replication.factor=3"), std::string::npos);
+  EXPECT_NE(found_by("13.1").saw.english().find("default.replication.factor=3"), std::string::npos);
 }
 
 TEST_F(TwoBrokersLab, AnAfternoonThatWasSentInTheMorningFails) {

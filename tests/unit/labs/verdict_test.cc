@@ -19,13 +19,14 @@ Verdict verdict_of(Outcome outcome) {
   verdict.findings.push_back({.rule = "04.1",
                               .sentence = "a rule",
                               .outcome = outcome,
-                              .expected = std::string(90, 'x') + " end",
-                              .saw = "what was seen"});
+                              .expected = verbatim(std::string(90, 'x') + " end"),
+                              .saw = verbatim("what was seen")});
   return verdict;
 }
 
 TEST(VerdictText, ThePassIsTheLastLine) {
-  const std::string text = render(verdict_of(Outcome::Pass), {}, {{"see it", "there"}});
+  const std::string text =
+      render(verdict_of(Outcome::Pass), {}, {{msg("see it"), verbatim("there")}});
   EXPECT_TRUE(text.ends_with("\nPASS  04 keys   seed 7\n")) << text;
   EXPECT_NE(text.find("see it    there\n"), std::string::npos) << text;
 }
@@ -51,7 +52,7 @@ TEST(VerdictText, TheSeedStaysWithItsNumber) {
 
 TEST(VerdictText, ACrashComesBeforeWhatTheRuleFound) {
   Verdict verdict = verdict_of(Outcome::Fail);
-  verdict.program = "it was killed";
+  verdict.program = verbatim("it was killed");
   EXPECT_TRUE(render(verdict, {}).contains("what was seen\nprogram   it was killed\n"));
   const std::string json = to_json(verdict);
   verdict.crashed = true;
@@ -61,7 +62,7 @@ TEST(VerdictText, ACrashComesBeforeWhatTheRuleFound) {
       text.contains("seed 7\nprogram   it was killed; read its error messages first\nexpected"))
       << text;
   EXPECT_EQ(text.find("program"), text.rfind("program")) << text;
-  verdict.program += "; read its error messages first";
+  verdict.program = verbatim("it was killed; read its error messages first");
   EXPECT_EQ(render(verdict, {}), text);
 }
 
@@ -84,14 +85,13 @@ class NamesOfClients : public HandMadeHistory {
 
 TEST_F(NamesOfClients, AreThoseOfTheProgramsLanguage) {
   client("librdkafka");
-  EXPECT_EQ(names_in("set auto.offset.reset", history_).names, "");
+  EXPECT_EQ(names_in("set auto.offset.reset", history_).english(), "");
   client("kgo");
-  EXPECT_EQ(names_in("set auto.offset.reset", history_).client, "franz-go");
-  EXPECT_EQ(names_in("set auto.offset.reset", history_).names,
-            "auto.offset.reset is kgo.ConsumeResetOffset");
+  EXPECT_EQ(names_in("set auto.offset.reset", history_).english(),
+            "in franz-go: auto.offset.reset is kgo.ConsumeResetOffset");
   client("kafka-python");
-  EXPECT_EQ(names_in("set auto.offset.reset", history_).names,
-            "auto.offset.reset is auto_offset_reset");
+  EXPECT_EQ(names_in("set auto.offset.reset", history_).english(),
+            "in kafka-python: auto.offset.reset is auto_offset_reset");
 }
 
 using FirstAnswers = FolderTest;

@@ -1,0 +1,69 @@
+#include "labs/grader/language/message.h"
+
+#include <fmt/args.h>
+#include <fmt/format.h>
+
+namespace kraftlab {
+namespace {
+
+const char* untranslated(const char* id, const char* plural_id, uint64_t count) {
+  return plural_id == nullptr || count == 1 ? id : plural_id;
+}
+
+}  // namespace
+
+Message::Message(const char* id, const char* plural_id, std::initializer_list<Message> arguments)
+    : id_(id), plural_id_(plural_id), arguments_(arguments) {}
+
+Message::Message(const char* id, std::vector<Message> arguments)
+    : id_(id), arguments_(std::move(arguments)) {}
+
+Message::Message(std::string_view text) : text_(text) {}
+
+Message::Message(Count count) : text_(std::to_string(count.value)), count_(count.value) {}
+
+std::string Message::english() const {
+  return text(untranslated);
+}
+
+std::string Message::text(const Lookup& lookup) const {
+  if (id_ == nullptr) {
+    std::string row = text_;
+    for (const Message& part : arguments_) {
+      row += part.text(lookup);
+    }
+    return row;
+  }
+  uint64_t count = 0;
+  fmt::dynamic_format_arg_store<fmt::format_context> arguments;
+  for (const Message& argument : arguments_) {
+    count = argument.count_.value_or(count);
+    arguments.push_back(argument.text(lookup));
+  }
+  try {
+    return fmt::vformat(lookup(id_, plural_id_, count), arguments);
+  } catch (
+      const fmt::format_error&) {  // a translator's mistake must not cost a learner the verdict
+    return fmt::vformat(untranslated(id_, plural_id_, count), arguments);
+  }
+}
+
+Message joined(const std::vector<Message>& parts, const Message& separator) {
+  std::vector<Message> row;
+  for (const Message& part : parts) {
+    if (part.empty()) {
+      continue;
+    }
+    if (!row.empty()) {
+      row.push_back(separator);
+    }
+    row.push_back(part);
+  }
+  return {nullptr, std::move(row)};
+}
+
+Message joined(const std::vector<Message>& parts, std::string_view separator) {
+  return joined(parts, verbatim(separator));
+}
+
+}  // namespace kraftlab
