@@ -87,6 +87,8 @@ add_options(-O0 kafka_inspect)
 if(KRAFTLAB_SANITIZE)  # instrumented and optimized, a large unit takes more than ten minutes
   add_options(-O0 kafka_core_cold kafka_node kafka_node_cold simulation)
 elseif(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+  add_options("-fno-inline-functions-called-once;-fno-tree-pta"  # a fifth of the time of -O1
+              kafka_core_cold kafka_evidence kraftlab_story kraftlab_proxy)
   add_options(--param=inline-unit-growth=150 kafka_node)  # as in many small files
   if(KRAFTLAB_AMPLE_MEMORY)  # the compiler never has to tidy up
     add_options(--param=ggc-min-heapsize=1900000 kafka_core_cold kafka_node kafka_node_cold)
