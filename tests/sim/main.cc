@@ -32,6 +32,7 @@ constexpr std::string_view usage =
     "  --nodes N      3 or 5 combined nodes; else the seed decides\n"
     "  --shape NAME   three, five, separate or two-brokers\n"
     "  --moves        replicas move between two log directories all the time\n"
+    "  --replays      the only faults are clean stops and repeated requests\n"
     "  --jobs N       seeds at the same time, each job a process (1)\n"
     "  --shrink       of a failing seed: leaves out faults as long as it still fails\n"
     "  --trace        of one seed: the whole story, with what the nodes log\n"
@@ -113,6 +114,8 @@ std::optional<Arguments> parse(int count, char** values, int& exit_code) {
       arguments.shrink = true;
     } else if (word == "--moves") {
       arguments.run.moves = true;
+    } else if (word == "--replays") {
+      arguments.run.replays = true;
     } else if (word == "--trace") {
       arguments.run.trace = true;
     } else if (i + 1 < count && take_value(arguments, word, values[i + 1])) {
@@ -161,10 +164,10 @@ void explain(const Arguments& arguments, const Outcome& failed) {
     }
   }
   tell(again);
-  fmt::print("\nagain: {} --seed {} --seconds {}{}{}\n", arguments.program, failed.seed,
+  fmt::print("\nagain: {} --seed {} --seconds {}{}{}{}\n", arguments.program, failed.seed,
              arguments.run.seconds,
              arguments.run.shape.empty() ? "" : " --shape " + arguments.run.shape,
-             arguments.run.moves ? " --moves" : "");
+             arguments.run.moves ? " --moves" : "", arguments.run.replays ? " --replays" : "");
 }
 
 // Every jobs-th seed, beginning with from + number. Returns how many failed.

@@ -49,7 +49,8 @@ class Simulation {
         run_us_(options.seconds * 1'000'000),
         heal_us_(run_us_ * 3 / 4),
         world_(options.seed, options.trace),
-        kinds_(draw_kinds(draw_)),
+        kinds_(options.replays ? std::vector{FaultKind::Stop, FaultKind::Replay}
+                               : draw_kinds(draw_)),
         wire_(world_),
         checker_(world_),
         history_(world_) {

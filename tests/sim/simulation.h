@@ -22,6 +22,7 @@ struct RunOptions {
   std::set<size_t> without;  // faults left out, by their place in the list
   bool trace = false;        // keep the whole story, with what the nodes log
   bool moves = false;        // replicas move between two log directories all the time
+  bool replays = false;      // the only faults are clean stops and repeated requests
 };
 
 struct Outcome {
