@@ -96,7 +96,7 @@ void print_first_steps(const Places& places, const LabFiles& lab) {
   const Translation words = translation_of(places, &lab);
   constexpr size_t indent = 7;
   const auto line = [&](const char* label, const std::string& text) {
-    fmt::print("{:<{}}{}\n", words(label), indent, folded(text, columns_of_output(), indent));
+    fmt::print("{}{}\n", padded(words(label), indent), folded(text, columns_of_output(), indent));
   };
   fmt::print("{} · {}\n\n", lab.id, words(lab.title));
   line(msgid("Goal"), words(lab.goal));
@@ -198,8 +198,8 @@ int list_labs(const Places& places, bool json) {
   for (const LabFiles& lab : *catalog) {
     next = next == nullptr && !progress.passed(lab.id) ? &lab : next;
     const Translation words = translation_of(places, &lab);
-    fmt::print("{}  {:<9}{:<18}{}\n", lab.id, words(state_of(places, progress, lab)), lab.name,
-               folded(words(lab.title), columns_of_output(), title_column));
+    fmt::print("{}  {}{:<18}{}\n", lab.id, padded(words(state_of(places, progress, lab)), 9),
+               lab.name, folded(words(lab.title), columns_of_output(), title_column));
   }
   const Translation words = translation_of(places);
   fmt::print("\n{}\n", words(next != nullptr ? msg("Next: {}", "./lab start " + next->id)
@@ -357,8 +357,8 @@ int show_progress(const Places& places) {
   size_t passed = 0;
   for (const Row& row : *rows) {
     passed += row.state == "passed" ? 1 : 0;
-    fmt::print("{}  {:<18}{:<8}{:<22}{}\n", row.id, row.name, words(row.state), row.passed_at,
-               row.hints == 0 ? "" : words(msg("hints read: {}", row.hints)));
+    fmt::print("{}  {:<18}{}{:<22}{}\n", row.id, row.name, padded(words(row.state), 8),
+               row.passed_at, row.hints == 0 ? "" : words(msg("hints read: {}", row.hints)));
   }
   fmt::print("\n{}\n", words(msg("{} of {} passed. The file: {}", passed, rows->size(),
                                  short_path(places, places.state / "progress.tsv"))));
