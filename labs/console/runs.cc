@@ -11,6 +11,8 @@
 #include <vector>
 
 #include "labs/console/labs_program.h"
+#include "labs/grader/model/json_text.h"
+#include "labs/grader/os/text_file.h"
 
 namespace kraftlab::console {
 namespace {
@@ -119,8 +121,7 @@ void Runs::require_program() const {
 // The grader writes verdict.json last. A run that was cut short has none, nor has one of an early
 // version. An object without fields if there is no verdict.
 json Runs::verdict_of(fs::path run) {
-  std::ifstream in(run / "verdict.json");
-  if (json kept = json::parse(in, nullptr, false); kept.is_object()) {
+  if (json kept = parse_json(read_file(run / "verdict.json")); kept.is_object()) {
     return kept;
   }
   std::error_code error;  // without evidence, the replay gives no verdict
@@ -132,7 +133,7 @@ json Runs::verdict_of(fs::path run) {
     const std::vector<std::string> words = {program_.string(), "replay", "--json", "--",
                                             (run / "evidence").string()};
     const ProgramOutput end = run_labs_program({.arguments = words, .shares_stderr = true});
-    const json verdict = json::parse(end.text, nullptr, false);
+    const json verdict = parse_json(end.text);
     lock.lock();
     replayed_[id] = {written, verdict.is_object() ? verdict : json::object()};
   }
@@ -143,7 +144,7 @@ json Runs::list() {
   require_program();
   const std::vector<std::string> words = {program_.string(), "list", "--json"};
   const ProgramOutput end = run_labs_program({.arguments = words, .shares_stderr = true});
-  const json listed = json::parse(end.text, nullptr, false);
+  const json listed = parse_json(end.text);
   if (end.exit_code != 0 || !listed.is_object()) {
     throw Refusal(500, "the labs cannot be listed", "see: ./lab list");
   }
@@ -171,7 +172,7 @@ Answer Runs::print(const std::string& run, int64_t frame) const {
       std::to_string(frame), "--",       run};
   ProgramOutput end = run_labs_program({.arguments = words, .shares_stderr = true});
   if (end.exit_code != 0) {
-    const json said = json::parse(end.text, nullptr, false);
+    const json said = parse_json(end.text);
     throw Refusal(404, said.is_object() ? said.value("error", "") : "the run cannot be read",
                   "the runs are at /runs");
   }

@@ -48,6 +48,16 @@ def test_null_is_not_empty_and_bytes_are_shown_as_wanted(console):
     expect(page).to_have_url(re.compile("view=json"))
 
 
+def test_json_that_is_nested_too_deeply_is_shown_as_text(console):
+    Topic("orders", [[]]).serve(console)
+    console.open("/t/orders")
+    kinds = console.page.evaluate("""async () => {
+      const { shown } = await import('/model/preview.mjs');
+      return [1000, 1001, 200000].map((n) => shown({ text: '['.repeat(n) + ']'.repeat(n) }, 'json').kind);
+    }""")
+    assert kinds == ["json", "text", "text"]
+
+
 def test_whole_value_is_loaded_when_a_message_is_opened(console):
     cut = {"text": "x" * 1024, "size": 3000, "cut": True}
     Topic("orders", [[("k", cut)]]).serve(console)
