@@ -4,8 +4,7 @@
 #include <fmt/ranges.h>
 #include <unistd.h>
 
-#include <cstdlib>
-
+#include "labs/grader/os/places.h"
 #include "labs/grader/run/topic_setup.h"
 
 namespace kraftlab {
@@ -18,11 +17,6 @@ using std::chrono::steady_clock;
 constexpr seconds kafka_start_max{90};  // a virtual machine on a busy machine
 constexpr seconds proxy_start_max{10};
 constexpr std::string_view listens_text = "kraftlab-proxy listens on ";
-
-std::string from_environment(const char* name) {
-  const char* value = std::getenv(name);
-  return value != nullptr ? value : "";
-}
 
 std::string java() {
   const std::string home = from_environment("JAVA_HOME");
