@@ -207,17 +207,14 @@ Result<int> status(const Places& places, const Arguments&) {
              broker->pid(), address, time_of_writing(broker_folder(places) / "pid"),
              memory_mb(broker->pid()));
   const ProgramOutput topics = TRY(output_of(
-      {.arguments = {places.dist / "bin/kafka-topics.sh", "--bootstrap-server", address, "--list"}},
+      {.arguments = {places.dist / "bin/kafka-topics.sh", "--bootstrap-server", address, "--list"},
+       .shares_stderr = true},
       steady_clock::now() + std::chrono::minutes(2)));  // the tool gives up after one
-  if (topics.exit_code != 0) {
-    fmt::print(stderr, "{}", topics.text);
-    return std::max(topics.exit_code, 1);
-  }
   std::istringstream lines(topics.text);
   for (std::string line; std::getline(lines, line);) {
     fmt::print("  {}\n", line);
   }
-  return 0;
+  return topics.exit_code < 0 ? 1 : topics.exit_code;
 }
 
 Result<int> logs(const Places& places, const Arguments& arguments) {

@@ -12,16 +12,15 @@ namespace fs = std::filesystem;
 using std::chrono::steady_clock;
 
 Result<std::string> new_cluster_id(const fs::path& dist) {
-  const ProgramOutput made =
-      TRY(output_of({.arguments = {dist / "bin/kafka-storage.sh", "random-uuid"}},
-                    steady_clock::now() + broker_start_max));
+  const ProgramOutput made = TRY(output_of(
+      {.arguments = {dist / "bin/kafka-storage.sh", "random-uuid"}, .shares_stderr = true},
+      steady_clock::now() + broker_start_max));
   if (made.exit_code != 0) {
-    return kafka::fail(kafka::ErrorCode::KafkaStorageError,
-                       "kafka-storage.sh random-uuid failed: " + made.text +
-                           "\n     ./lab build builds what is missing");
+    return kafka::fail(
+        kafka::ErrorCode::KafkaStorageError,
+        "kafka-storage.sh random-uuid failed\n     ./lab build builds what is missing");
   }
-  const std::string_view text = kafka::trim(made.text);
-  return std::string(text.substr(text.rfind('\n') + 1));  // a shell may warn first
+  return std::string(kafka::trim(made.text));
 }
 
 Result<> format_storage(const fs::path& dist, const fs::path& properties,
