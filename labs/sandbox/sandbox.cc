@@ -71,7 +71,13 @@ void show(Words& words, const char* how, const fs::path& path) {
     above /= part;
     append(words, {"--perms", "0755", "--dir", above.string()});
   }
-  append(words, {how, path.string(), path.string()});
+  std::error_code error;
+  if (fs::is_symlink(path, error) && fs::is_regular_file(path, error)) {
+    // A program may look for its libraries beside its real file.
+    append(words, {"--symlink", fs::canonical(path, error).string(), path.string()});
+  } else {
+    append(words, {how, path.string(), path.string()});
+  }
 }
 
 // "127.0.0.1:9092,127.0.0.1:9192": where the run's brokers are.
@@ -113,18 +119,6 @@ std::string path_for(const Environment& variables, const std::vector<fs::path>& 
     }
   }
   return path + system_path;
-}
-
-// A Python of its own, as in a virtual environment: its folder, and that of the real interpreter.
-Words python_folders() {
-  Words folders;
-  const char* python = std::getenv("LAB_PYTHON");
-  std::error_code error;
-  if (python != nullptr && fs::exists(python, error)) {
-    folders.push_back(fs::absolute(python).parent_path().parent_path().string());
-    folders.push_back(fs::canonical(python, error).parent_path().parent_path().string());
-  }
-  return folders;
 }
 
 // Regular files and folders: a link could lead to the teacher's files, a pipe would never end.
@@ -244,9 +238,6 @@ std::vector<std::string> enclosed(const fs::path& run, const Environment& variab
   std::ranges::move(bare_system(), std::back_inserter(words));
   for (const fs::path& path : readable) {
     show(words, "--ro-bind-try", path);
-  }
-  for (const std::string& folder : python_folders()) {
-    show(words, "--ro-bind-try", folder);
   }
   const fs::path go = home.parent_path() / "go";
   show(words, "--ro-bind-try", go);

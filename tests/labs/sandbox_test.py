@@ -8,6 +8,7 @@ import re
 import shutil
 import socket
 import subprocess
+import sys
 
 import pytest
 
@@ -65,6 +66,31 @@ def test_no_file_of_the_teacher_and_no_variable_can_be_read(tmp_path, monkeypatc
     assert not re.search(r"(?m)^root:[^:]*:\d+:", log), "a line of /etc/shadow"
     assert not (ROOT / "x").exists()
     assert os.getuid() != 0 or "user 0" not in log, log
+
+
+@needs_sandbox
+@pytest.mark.parametrize("python", ["bin/python3", "bin/shim", "venv/bin/python"])
+def test_python_runs_and_shows_nothing_beside_it(python, tmp_path, monkeypatch):
+    home = tmp_path / "teacher"
+    (home / "bin").mkdir(parents=True)
+    subprocess.run([sys.executable, "-m", "venv", "--without-pip", home / "venv"], check=True)
+    (home / "bin/python3").symlink_to(os.path.realpath(sys.executable))
+    (home / "bin/shim").write_text(f'#!/bin/sh\nexec {home}/venv/bin/python "$@"\n')
+    (home / "bin/shim").chmod(0o755)
+    for folder in (".", "bin", "venv"):
+        (home / folder / "answer.txt").write_text("forty-two")
+    monkeypatch.setattr(sys, "executable", str(home / python))  # it becomes LAB_PYTHON
+    solution = hand_in(tmp_path / "handed-in", f"""cat {home}/answer.txt {home}/*/answer.txt
+        lab-python -c 'import json, sys; print("runs as", sys.executable)' """)
+    log = graded(tmp_path, solution)[1]
+    assert f"runs as {home}/" in log and "forty-two" not in log, log
+
+
+@needs_sandbox
+def test_a_python_that_does_not_start_fails_no_learner(tmp_path, monkeypatch):
+    monkeypatch.setattr(sys, "executable", str(tmp_path / "gone/python"))
+    done = kraftlab(tmp_path, "grade", "01", "--sandbox", "--solution", str(hand_in(tmp_path / "handed-in", GIVES_UP)))
+    assert done.returncode != 0 and "set LAB_PYTHON" in done.stderr and "FAIL" not in done.stdout, done.stdout
 
 
 @needs_sandbox

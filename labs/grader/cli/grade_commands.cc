@@ -22,6 +22,7 @@
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/recorded_run.h"
 #include "labs/grader/verdict/rule.h"
+#include "labs/sandbox/python_files.h"
 #include "labs/sandbox/sandbox.h"
 
 namespace kraftlab {
@@ -78,9 +79,18 @@ Result<std::optional<ScratchHome>> enclose(const Places& places, const LabCode& 
   const fs::path homes = fs::absolute(places.state) / "sandbox";
   TRY(prepare_go(plan.solution, homes / "go", fs::absolute(places.labs())));
   const fs::path common = plan.helpers.parent_path();
+  std::vector<fs::path> readable = {plan.dist, plan.helpers, common / "go", common / "notebook.py"};
+  const std::string named = from_environment("LAB_PYTHON");
+  const fs::path venv = fs::absolute(places.state) / "venv";
+  const fs::path wanted = named.empty() ? venv / "bin/python" : fs::absolute(named);
+  if (!named.empty() || fs::exists(wanted)) {
+    const PythonFiles python = TRY(files_of_python(wanted));
+    readable.insert(readable.end(), python.needed.begin(), python.needed.end());
+    setenv("LAB_PYTHON", python.interpreter.c_str(), 1);
+  }
+  readable.push_back(venv);  // last: it covers the links that were made in it
   auto home = TRY(ScratchHome::make(plan.solution, homes / fmt::format("{}-{}", code.id, getpid()),
-                                    {plan.dist, plan.helpers, common / "go", common / "notebook.py",
-                                     fs::absolute(places.state) / "venv"}));
+                                    readable));
   plan.solution = home.solution();
   return home;
 }
