@@ -12,7 +12,7 @@ import pytest
 
 from support.fixed_ports import fixed_ports
 from support.folders import BUILD, ROOT
-from support.grading import grade, kraftlab
+from support.grading import grade, kraftlab, skip_without
 from support.learner import environment_of
 
 CONFLUENT = """#!/bin/sh
@@ -278,6 +278,17 @@ with socket.socket(socket.AF_INET6) as client:
     client.recv(4096)
 """, [("compose.yml", COMPOSE.read_text())])
     expect_fail(verdict, "03.6", "are missing")
+
+
+def test_the_users_own_database_is_left_alone(tmp_path, monkeypatch):
+    skip_without("postgresql")
+    skip_without("python:kafka")
+    (tmp_path / "services").write_text(f"[mine]\nhost={tmp_path}\n")  # no server is there
+    monkeypatch.setenv("PGSERVICEFILE", str(tmp_path / "services"))
+    monkeypatch.setenv("PGSERVICE", "mine")
+    monkeypatch.setenv("PGPORT", "1")
+    _, verdict = grade(tmp_path, "16", ROOT / "labs/16_postgres/author/reference_python")
+    assert verdict["outcome"] == "PASS", verdict
 
 
 def test_nothing_is_left_running(tmp_path):

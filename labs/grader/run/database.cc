@@ -105,6 +105,19 @@ Result<fs::path> make_folder() {
   return fs::path(name);
 }
 
+// PGSERVICE, PGHOSTADDR or PGPORT would lead the grader and the program to the user's own server.
+void forget_postgres_variables() {
+  std::vector<std::string> names;
+  for (char** entry = environ; *entry != nullptr; ++entry) {
+    if (const std::string_view text = *entry; text.starts_with("PG")) {
+      names.emplace_back(text.substr(0, text.find('=')));
+    }
+  }
+  for (const std::string& name : names) {
+    unsetenv(name.c_str());
+  }
+}
+
 Result<Process> start_keeper(const fs::path& folder, const fs::path& log, int pipe, int niceness) {
   std::vector<std::string> command = {"/bin/bash",
                                       "-c",
@@ -146,6 +159,7 @@ Result<std::unique_ptr<Database>> Database::start(const std::vector<std::string>
   if (!is_installed()) {
     return trouble("this lab needs PostgreSQL, which is not installed: apt-get install postgresql");
   }
+  forget_postgres_variables();
   auto folder = TRY(make_folder());
   int ends[2] = {-1, -1};
   if (pipe2(ends, O_CLOEXEC) != 0) {
