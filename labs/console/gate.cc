@@ -37,11 +37,10 @@ bool same_secret(std::string_view a, std::string_view b) {
 }
 
 bool Gate::is_ours(std::string_view host) const {
-  const std::string port = fmt::format(":{}", plan_.port);
-  if (!host.ends_with(port)) {
-    return false;
+  const size_t colon = host.find_last_not_of("0123456789");
+  if (colon != host.npos && host[colon] == ':') {
+    host = host.substr(0, colon);
   }
-  host.remove_suffix(port.size());
   return host == "127.0.0.1" || host == "localhost" || host == "[::1]" ||
          std::ranges::find(plan_.names, host) != plan_.names.end();
 }
@@ -67,8 +66,10 @@ std::optional<Answer> Gate::check(const Request& request, const Caller& caller) 
   }
   const bool writes = request.method != "GET" && request.method != "HEAD";
   constexpr std::string_view scheme = "http://";
+  const std::string_view page =
+      caller.origin.starts_with(scheme) ? caller.origin.substr(scheme.size()) : "";
   const bool from_us =
-      caller.origin.starts_with(scheme) && is_ours(caller.origin.substr(scheme.size()));
+      page == caller.host || (is_ours(page) && page.ends_with(fmt::format(":{}", plan_.port)));
   if ((writes || caller.upgrades) && !from_us) {
     throw Refusal(403, "only the console's own page may do this: the Origin is another one");
   }

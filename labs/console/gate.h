@@ -1,8 +1,8 @@
 // Gate: who may ask the console. Any page that is open in the same browser can send requests to a
 // port of this machine, and a name of its own may point to 127.0.0.1 (DNS rebinding). So:
 //
-//   every request            `Host` is one of the console's own names
-//   WebSockets, POST, DELETE `Origin` is one of them, too
+//   every request            `Host` is one of the console's own names, with any port: it may be forwarded
+//   WebSockets, POST, DELETE `Origin` is that `Host`, or one of the names with the console's own port
 //   POST                     JSON: a form of another page cannot send that
 //   another address than loopback: a token, once in the address, from then on in a cookie
 //

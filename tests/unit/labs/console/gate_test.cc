@@ -30,11 +30,12 @@ int status_of(const Gate& gate, const Request& request, const Caller& caller) {
 TEST(ConsoleGate, AnswersOnlyForItsOwnNames) {
   const Gate gate({.names = {"192.168.1.5"}, .port = port});
   const Request request = request_of("GET", "/api/topics");
-  for (const char* host : {"127.0.0.1:8088", "localhost:8088", "[::1]:8088", "192.168.1.5:8088"}) {
+  for (const char* host : {"127.0.0.1:8088", "localhost:8088", "[::1]:8088", "192.168.1.5:8088",
+                           "localhost:18088", "127.0.0.1", "[::1]"}) {
     EXPECT_EQ(status_of(gate, request, {.host = host}), 200) << host;
   }
-  for (const char* host : {"", "127.0.0.1", "127.0.0.1:80", "attacker.example:8088",
-                           "127.0.0.1.attacker.example:8088", "localhost:18088"}) {
+  for (const char* host : {"", ":8088", "attacker.example", "attacker.example:8088",
+                           "127.0.0.1.attacker.example:8088", "localhost:1.attacker.example"}) {
     EXPECT_EQ(status_of(gate, request, {.host = host}), 403) << host;
   }
 }
@@ -51,6 +52,16 @@ TEST(ConsoleGate, WritesAndWebSocketsNeedTheOriginOfItsOwnPage) {
     EXPECT_EQ(status_of(gate, deletes, {.host = our_host, .origin = origin}), 403) << origin;
     EXPECT_EQ(status_of(gate, follows, {.host = our_host, .origin = origin, .upgrades = true}), 403)
         << origin;
+  }
+}
+
+TEST(ConsoleGate, BehindAForwardedPortOnlyItsOwnPageWrites) {
+  const Gate gate({.port = port});
+  const Request deletes = request_of("DELETE", "/api/topics/orders");
+  constexpr std::string_view host = "localhost:18088";
+  EXPECT_EQ(status_of(gate, deletes, {.host = host, .origin = "http://localhost:18088"}), 200);
+  for (const char* origin : {"", "http://localhost:3000", "http://attacker.example:18088"}) {
+    EXPECT_EQ(status_of(gate, deletes, {.host = host, .origin = origin}), 403) << origin;
   }
 }
 
