@@ -32,7 +32,8 @@ def libs():
 
 
 def dist():
-    return DIST
+    """Read at each call: a test or the benchmark may name another tree."""
+    return pathlib.Path(os.environ.get("KRAFTLAB_DIST", DIST))
 
 
 # A range for each worker of a parallel run, so that a port that is free now still is when its node
