@@ -92,18 +92,21 @@ def test_only_clients_that_cannot_reach_the_advertised_address_are_told_of(tmp_p
         lookers = [threading.Thread(target=look_around, args=(node.bootstrap, stopped)) for node in (wrong, right)]
         for looker in lookers:
             looker.start()
-        with stock_clients(right.bootstrap) as (_, serve_right):
-            for turn in range(1, 5):  # on a busy machine the broker may be in doubt about one of them
-                with stock_clients(wrong.bootstrap, turn) as (ids, serve_wrong):
-                    kinds = {kind_of(name) for name in ids}
+        with stock_clients(right.bootstrap) as (_, serve_right), contextlib.ExitStack() as lost_clients:
+            serving = [serve_right]
+            # The broker needs 15 s, and may stay in doubt about a client: then another one of its kind joins.
+            for turn in range(1, 7):
+                ids, serve_wrong = lost_clients.enter_context(stock_clients(wrong.bootstrap, turn))
+                serving.append(serve_wrong)
+                kinds = {kind_of(name) for name in ids}
 
-                    def all_are_told_of():
-                        serve_right()
-                        serve_wrong()
-                        return kinds <= {kind_of(name) for name in told_of(wrong)}
-                    with contextlib.suppress(AssertionError):
-                        wait_until(all_are_told_of, "all are told of", 40)
-                        break
+                def all_are_told_of():
+                    for serve in serving:
+                        serve()
+                    return kinds <= {kind_of(name) for name in told_of(wrong)}
+                with contextlib.suppress(AssertionError):
+                    wait_until(all_are_told_of, "all are told of", 21)
+                    break
         stopped.set()
         for looker in lookers:
             looker.join()
