@@ -48,11 +48,9 @@ def kafka_libs():
 
 
 @pytest.fixture(scope="session")
-def java_tools(kafka_libs, tmp_path_factory):
+def java_tools(kafka_libs):
     """Apache Kafka's own command-line tools."""
-    tools = JavaTools(tmp_path_factory.mktemp("java-tools"))
-    yield tools
-    tools.close()
+    return JavaTools.shared()
 
 
 @pytest.fixture(scope="module")

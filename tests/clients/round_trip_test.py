@@ -8,20 +8,16 @@ import shutil
 import confluent_kafka
 import kafka
 import pytest
-from confluent_kafka.admin import AdminClient, NewTopic
 from kafka.protocol.consumer.group import OffsetFetchRequest
 from kafka.protocol.metadata import FindCoordinatorRequest, MetadataRequest
 
 from support import nodes
+from support.java_tools import JavaTools
+from support.traffic import create_topic
 from support.wire import Wire
 
 CODECS = ["none", "gzip", "snappy", "lz4", "zstd"]
 COUNT = 500
-
-
-def create(bootstrap, topic, partitions=1):
-    admin = AdminClient({"bootstrap.servers": bootstrap})  # outlives its future
-    admin.create_topics([NewTopic(topic, partitions, 1)])[topic].result(30)
 
 
 def values(label, begin=0, count=COUNT):
@@ -116,25 +112,22 @@ class Java:
     """Apache Kafka's own client."""
 
     protocol = "classic"
-    classes = None  # compiled once
 
     def __init__(self, node):
         if nodes.libs() is None:
             pytest.skip("Apache Kafka's jars are not here (KRAFTLAB_KAFKA_LIBS)")
         self.node = node
-        if Java.classes is None:
-            nodes.compile_java("clients/java/RoundTrip.java", node.folder)
-            Java.classes = node.folder
 
     def program(self, *arguments, **options):
-        return nodes.run(nodes.java("RoundTrip", self.node.bootstrap, *arguments, classes=Java.classes),
-                         check=True, **options)
+        tools = JavaTools.shared()
+        return tools.check(tools.program("clients/java/RoundTrip.java"), self.node.bootstrap, *arguments,
+                           timeout=120, **options)
 
     def produce(self, topic, items, codec="none"):
         self.program("produce", topic, codec, stdin="".join(f"{item}\n" for item in items))
 
     def consume(self, topic, count, group):
-        return self.program("consume", topic, group, count, self.protocol).stdout.splitlines()
+        return self.program("consume", topic, group, count, self.protocol).splitlines()
 
 
 class ConsumerProtocolLibrdkafka(Librdkafka):
@@ -155,7 +148,7 @@ def test_every_codec_comes_back_as_it_went(shared_node, client):
     connected = client(shared_node)
     for codec in CODECS:
         topic = f"codec-{client.__name__}-{codec}"
-        create(shared_node.bootstrap, topic)
+        create_topic(shared_node.bootstrap, topic)
         sent = values(codec)
         connected.produce(topic, sent, codec)
         assert connected.consume(topic, COUNT, f"group-{topic}") == sent, codec
@@ -165,7 +158,7 @@ def test_every_codec_comes_back_as_it_went(shared_node, client):
 def test_what_one_client_compressed_another_reads(shared_node, writer):
     for codec in CODECS[1:]:
         topic = f"cross-{writer.__name__}-{codec}"
-        create(shared_node.bootstrap, topic)
+        create_topic(shared_node.bootstrap, topic)
         sent = values(codec, count=50)
         writer(shared_node).produce(topic, sent, codec)
         for reader in (Librdkafka, KafkaPython, Kcat):
@@ -176,7 +169,7 @@ def test_what_one_client_compressed_another_reads(shared_node, writer):
 @pytest.mark.parametrize("end", ["stop", "kill"])
 def test_a_restart_loses_and_doubles_nothing(node, client, end):
     connected = client(node)
-    create(node.bootstrap, "orders", 3)
+    create_topic(node.bootstrap, "orders", 3)
     first, second = values("first"), values("second")
     connected.produce("orders", first, "lz4")
     assert collections.Counter(connected.consume("orders", COUNT, "readers")) == collections.Counter(first)
@@ -190,7 +183,7 @@ def test_a_restart_loses_and_doubles_nothing(node, client, end):
 
 
 def test_two_members_share_the_partitions(shared_node):
-    create(shared_node.bootstrap, "shared", 4)
+    create_topic(shared_node.bootstrap, "shared", 4)
 
     def member():
         made = confluent_kafka.Consumer({"bootstrap.servers": shared_node.bootstrap, "group.id": "pair",
@@ -219,7 +212,7 @@ def test_two_members_share_the_partitions(shared_node):
 
 
 def test_a_client_that_stays_survives_a_restart_of_the_broker(node):
-    create(node.bootstrap, "stays")
+    create_topic(node.bootstrap, "stays")
     delivered = []
     producer = confluent_kafka.Producer({"bootstrap.servers": node.bootstrap, "enable.idempotence": True,
                                          "linger.ms": 0, "reconnect.backoff.ms": 10,

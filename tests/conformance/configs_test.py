@@ -5,15 +5,13 @@ class, answers on the wire field by field. What differs stands in DIFFERENT, wit
 """
 
 import json
-import pathlib
 import re
 
 import pytest
 
 from support import nodes
 from support.catching_up import await_applied
-
-CALLS = pathlib.Path(__file__).parent / "java" / "ConfigCalls.java"
+from support.java_tools import JavaTools
 
 # On top of the usual properties of support/nodes.py, so that every layer and every way to write a value is there.
 PROPERTIES = {
@@ -316,12 +314,11 @@ def normal_line(line, node):
 
 def answers(node, calls):
     """A list of (call, lines of the answer)."""
-    command = nodes.java("x", node.bootstrap)
-    command[command.index("x")] = str(CALLS)
-    done = nodes.run(command, stdin=calls.strip() + "\n", timeout=280)
-    assert done.returncode == 0, done.stdout[-2000:] + done.stderr
+    tools = JavaTools.shared()
+    printed = tools.check(tools.program("conformance/java/ConfigCalls.java"), node.bootstrap,
+                          stdin=calls.strip() + "\n", timeout=280)
     found = []
-    for line in done.stdout.splitlines():
+    for line in printed.splitlines():
         if line.startswith("> "):
             found.append((line[2:], []))
         else:

@@ -1,7 +1,6 @@
 """What Kafdrop shows of two brokers, asked as it asks (java/Kafdrop.java): while both live, with one of
 them killed, and after its return. Apache Kafka's answers are the measure, word for word."""
 
-import pathlib
 import subprocess
 
 import pytest
@@ -20,8 +19,7 @@ GROUP = "billing"
 
 class Kafdrop:
     def __init__(self, classes, bootstrap):
-        command = nodes.java("Kafdrop", bootstrap, GROUP)
-        command[command.index("-cp") + 1] += f":{classes}"
+        command = nodes.java("Kafdrop", bootstrap, GROUP, classes=classes)
         self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                                         stderr=subprocess.PIPE, text=True)
 
@@ -42,8 +40,7 @@ class Kafdrop:
 @pytest.fixture(scope="module")
 def classes(kafka_libs, tmp_path_factory):
     folder = tmp_path_factory.mktemp("kafdrop")
-    source = pathlib.Path(__file__).parent / "java/Kafdrop.java"
-    subprocess.run(["javac", "-cp", f"{kafka_libs}/*", "-d", folder, source], check=True, capture_output=True)
+    nodes.compile_java("conformance/java/Kafdrop.java", folder)
     return folder
 
 

@@ -1,8 +1,12 @@
-"""Apache Kafka's own command-line tools, run in one virtual machine (conformance/java/JavaTools.java)."""
+"""Apache Kafka's own command-line tools and the tests' short Java programs, run in one virtual machine
+(conformance/java/JavaTools.java), because each start of one costs two seconds of CPU time."""
 
+import atexit
 import base64
 import pathlib
 import subprocess
+import tempfile
+import threading
 from typing import NamedTuple
 
 from support import nodes
@@ -51,10 +55,29 @@ class JavaTools:
     # Some tools leave clients behind, which look for their brokers as long as the machine runs.
     THREADS_MAX = 40
 
-    def __init__(self, folder):
-        self.folder = pathlib.Path(folder)
-        nodes.compile_java("conformance/java/JavaTools.java", self.folder)
+    lock = threading.Lock()  # one run at a time: a cluster formats its nodes on several threads
+    instance = None
+
+    @classmethod
+    def shared(cls):
+        """The one of this process, started at the first call."""
+        with cls.lock:
+            cls.instance = cls.instance or cls()
+            return cls.instance
+
+    def __init__(self):
+        self.temporary = tempfile.TemporaryDirectory(prefix="java-tools-")
+        self.folder = pathlib.Path(self.temporary.name)
+        self.program("conformance/java/JavaTools.java")
         self.start()
+        atexit.register(self.close)
+
+    def program(self, source):
+        """Compiles a file of tests/ once; returns the name by which `run` knows it."""
+        name = pathlib.Path(source).stem
+        if not (self.folder / f"{name}.class").exists():
+            nodes.compile_java(source, self.folder)
+        return name
 
     def start(self):
         command = nodes.java("JavaTools", classes=self.folder)
@@ -64,13 +87,14 @@ class JavaTools:
                                         stderr=self.log, text=True)
 
     def run(self, tool, *arguments, stdin="", timeout=30):
-        fields = [str(timeout * 1000), encode(stdin), MAIN[tool], *map(encode, arguments)]
-        self.process.stdin.write("\t".join(fields) + "\n")
-        self.process.stdin.flush()
-        code, threads, out, err = self.process.stdout.readline().rstrip("\n").split("\t")
-        if int(threads) > self.THREADS_MAX:
-            self.close()
-            self.start()
+        fields = [str(timeout * 1000), encode(stdin), MAIN.get(tool, tool), *map(encode, arguments)]
+        with self.lock:
+            self.process.stdin.write("\t".join(fields) + "\n")
+            self.process.stdin.flush()
+            code, threads, out, err = self.process.stdout.readline().rstrip("\n").split("\t")
+            if int(threads) > self.THREADS_MAX:
+                self.close()
+                self.start()
         return Ended(int(code), base64.b64decode(out).decode(errors="replace"),
                      base64.b64decode(err).decode(errors="replace"))
 

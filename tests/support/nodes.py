@@ -23,6 +23,7 @@ from support.folders import DIST
 READY = "Kafka Server started"
 CLUSTER_ID = "5L6g3nShT-eMCtK--X86sw"
 CLASS_ARCHIVE = "classes.jsa"  # support/class_archive.py
+QUICK_JVM = ("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")  # none lives long enough to gain from more
 
 
 def libs():
@@ -199,8 +200,10 @@ class ApacheKafka(Node):
     name = "kafka"
 
     def format(self):
-        subprocess.run(java("kafka.tools.StorageTool", "format", "-t", CLUSTER_ID, "-c", self.file,
-                            *self.format_options), check=True, capture_output=True, text=True)
+        from support.java_tools import JavaTools  # which imports this module
+
+        JavaTools.shared().check("kafka-storage", "format", "-t", CLUSTER_ID, "-c", self.file, *self.format_options,
+                                 timeout=180)
 
     def start_command(self):
         return java("kafka.Kafka", self.file)
@@ -230,7 +233,8 @@ class Program:
 
 def compile_java(source, folder):
     """Compiles a file of tests/ against Apache Kafka's jars; `java(..., classes=folder)` runs it."""
-    subprocess.run(["javac", "-Xlint:-removal", "-cp", f"{libs()}/*", "-d", folder, pathlib.Path(__file__).parents[1] / source],
+    subprocess.run(["javac", *(f"-J{option}" for option in QUICK_JVM), "-proc:none", "-Xlint:-removal",
+                    "-cp", f"{libs()}/*", "-d", folder, pathlib.Path(__file__).parents[1] / source],
                    check=True, capture_output=True, text=True)
 
 
@@ -239,10 +243,10 @@ def java(main, *arguments, classes=""):
     or, for the server, stdout."""
     log = ["-Dorg.slf4j.simpleLogger.logFile=System.out"] if main == "kafka.Kafka" else [
         "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"]
-    quick = ["-XX:TieredStopAtLevel=1", "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"]
+    quick = [*QUICK_JVM, "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"]
     if libs() and (libs() / CLASS_ARCHIVE).exists():
         quick += [f"-XX:SharedArchiveFile={libs() / CLASS_ARCHIVE}", "-Xlog:cds=off"]
-    return ["java", "-Xmx512m", "-XX:+UseSerialGC", *quick, *log,
+    return ["java", "-Xmx512m", *quick, *log,
             "-cp", f"{libs()}/*:{classes}".removesuffix(":"), main, *map(str, arguments)]
 
 
