@@ -8,7 +8,7 @@ import pytest
 
 pytest.importorskip("kafka.protocol.schemas", reason="needs kafka-python 3")
 
-from support import nodes  # noqa: E402
+from support import nodes, own_tools  # noqa: E402
 from support.catching_up import await_applied  # noqa: E402
 from support.clusters import wait_until  # noqa: E402
 from support.heartbeats import RawMember, coordinator_of, heartbeat  # noqa: E402
@@ -143,12 +143,12 @@ def test_the_feature_can_be_turned_off(java_tools, tmp_path):
     """kafka-features.sh sets group.version to 0, and the protocol is refused; then to 1 again."""
     told = []
     for kind in (nodes.ApacheKafka, nodes.Kraftlab):
-        with nodes_of(kind, tmp_path) as node:
+        with kind(tmp_path / kind.name) as node:
             create(node, "t", 1)
             scene = Scene(node)
             for change in ("downgrade", "upgrade"):
                 version = "0" if change == "downgrade" else "1"
-                for tool in (java_tools.run, our_tool):
+                for tool in (java_tools.run, own_tools.run):
                     done = tool("kafka-features", "--bootstrap-server", node.bootstrap, change,
                                 "--feature", f"group.version={version}")
                     scene.lines.append((change, done[:2]))
@@ -156,15 +156,6 @@ def test_the_feature_can_be_turned_off(java_tools, tmp_path):
                 scene.ask(f"joins with version {version}", rebalance_ms=1000, topics=["t"], owned={})
             told.append(scene.lines)
     assert differences(*told) == []
-
-
-def nodes_of(kind, folder):
-    return kind(folder / kind.name)
-
-
-def our_tool(name, *arguments):
-    ended = nodes.tool(f"{name}.sh", *arguments)
-    return ended.returncode, ended.stdout, ended.stderr
 
 
 # ---- every state, in all tools
@@ -225,7 +216,7 @@ def test_the_tools_show_every_state(shared_node, apache_kafka, java_tools):
     for tool, *arguments in EVERY_STATE:
         answers = {}
         for node in (apache_kafka, shared_node):
-            for whose, run in (("their tool", java_tools.run), ("our tool", our_tool)):
+            for whose, run in (("their tool", java_tools.run), ("our tool", own_tools.run)):
                 answers[f"{whose}, {node.name}"] = shown(
                     node, *run(tool, "--bootstrap-server", node.bootstrap, *arguments))
         right = answers["their tool, kafka"]

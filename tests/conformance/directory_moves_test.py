@@ -10,7 +10,7 @@ import kafka
 import pytest
 from kafka.errors import LogDirNotFoundError, NoError, UnknownTopicOrPartitionError
 
-from support import nodes
+from support import own_tools
 from support.clusters import wait_until
 from support.nodes import ApacheKafka, Kraftlab
 from support.traffic import QUIET, Traffic, create_topic
@@ -121,17 +121,9 @@ def test_a_replica_moves_through_kill_9(tmp_path):
         assert names.count("orders-0") == 1 and not [name for name in names if name.endswith("-future")], names
 
 
-class OurTools:
-    @staticmethod
-    def check(tool, *arguments):
-        ended = nodes.tool(f"{tool}.sh", *arguments)
-        assert ended.returncode == 0, f"{tool} {arguments}\n{ended.stdout}{ended.stderr}"
-        return ended.stdout
-
-
 @pytest.mark.parametrize("whose", ["java", "ours"])
 def test_kafka_reassign_partitions_moves_between_directories(request, tmp_path, whose):
-    tools = request.getfixturevalue("java_tools") if whose == "java" else OurTools
+    tools = request.getfixturevalue("java_tools") if whose == "java" else own_tools
     kind = ApacheKafka if os.environ.get("KRAFTLAB_LONG") and whose == "ours" else Kraftlab
     with TwoDirectories(kind, tmp_path) as broker:
         create_topic(broker.node.bootstrap, "orders")

@@ -16,7 +16,6 @@ from support.folders import BUILD
 from support.producers import RawProducer
 
 RECORD = re.compile(r"^\| offset: (\d+) \w+: (-?\d+) keySize: (-?\d+) valueSize: (-?\d+)")
-BATCH = re.compile(r"^baseOffset: (\d+) lastOffset: (\d+) .*isvalid: true")
 
 
 @pytest.fixture

@@ -2,11 +2,11 @@
 
 import gzip
 import re
-import socket
 import struct
 import time
 
 import pytest
+from kafka.record.util import calc_crc32c, encode_varint
 
 from support.producers import RawProducer
 
@@ -16,34 +16,10 @@ NOW = int(time.time() * 1000)  # of the import: hours may pass until a batch is 
 DAY = 86_400_000
 
 
-def crc32c(data):
-    crc = 0xFFFFFFFF
-    for byte in data:
-        crc ^= byte
-        for _ in range(8):
-            crc = crc >> 1 ^ (0x82F63B78 if crc & 1 else 0)
-    return ~crc & 0xFFFFFFFF
-
-
-def uvarint(n):
-    out = b""
-    while n >= 0x80:
-        out += bytes([n & 0x7F | 0x80])
-        n >>= 7
-    return out + bytes([n])
-
-
-def read_uvarint(data, at):
-    value = shift = 0
-    while True:
-        value |= (data[at] & 0x7F) << shift
-        at, shift = at + 1, shift + 7
-        if data[at - 1] < 0x80:
-            return value, at
-
-
 def varint(n):
-    return uvarint(n << 1 if n >= 0 else (-n << 1) - 1)
+    encoded = bytearray()
+    encode_varint(n, encoded.append)
+    return bytes(encoded)
 
 
 def field(data):
@@ -63,57 +39,15 @@ def batch(*records, base_offset=0, magic=2, attributes=0, last=None, base_timest
     max_timestamp = base_timestamp if max_timestamp is None else max_timestamp
     after_crc = struct.pack(">hiqqqhii", attributes, last, base_timestamp, max_timestamp, *producer,
                             count) + body
-    head = struct.pack(">ibI", -1, magic, crc32c(after_crc) ^ wrong_crc)
+    head = struct.pack(">ibI", -1, magic, calc_crc32c(after_crc) ^ wrong_crc)
     whole = struct.pack(">qi", base_offset, len(head) + len(after_crc)) + head + after_crc
     return whole[:len(whole) - cut]
 
 
-class Client:
-    def __init__(self, node):
-        self.socket = socket.create_connection(("127.0.0.1", node.port))
-
-    def ask(self, key, version, body):
-        frame = struct.pack(">hhih4sB", key, version, 1, 4, b"test", 0) + body
-        self.socket.sendall(struct.pack(">i", len(frame)) + frame)
-        size = struct.unpack(">i", self.receive(4))[0]
-        return self.receive(size)[5:]
-
-    def receive(self, size):
-        data = b""
-        while len(data) < size:
-            more = self.socket.recv(size - len(data))
-            assert more, "the broker closed the connection"
-            data += more
-        return data
-
-    def create(self, topic, **configs):
-        named = b"".join(uvarint(len(k) + 1) + k.encode() + uvarint(len(v) + 1) + v.encode() + b"\0"
-                         for k, v in configs.items())
-        body = (b"\2" + uvarint(len(topic) + 1) + topic.encode() + struct.pack(">ih", 1, 1) + b"\1" +
-                uvarint(len(configs) + 1) + named + b"\0" + struct.pack(">ib", 30000, 0) + b"\0")
-        self.ask(19, 7, body)
-        for _ in range(200):
-            if self.produce(topic, batch(record()))[0] == NONE:
-                return
-            time.sleep(0.05)  # the leader is being made known
-        raise AssertionError(f"{topic} did not get ready")
-
-    def produce(self, topic, records):
-        """The error code and the indexes of refused records."""
-        body = (b"\0" + struct.pack(">hi", -1, 30000) + b"\2" + uvarint(len(topic) + 1) +
-                topic.encode() + b"\2" + struct.pack(">i", 0) +
-                uvarint(len(records) + 1) + records + b"\0\0\0")
-        answer = self.ask(0, 9, body)
-        at = 1 + 1 + len(topic) + 1 + 4
-        code = struct.unpack_from(">h", answer, at)[0]
-        at += 2 + 8 + 8 + 8
-        refused = [0] * (answer[at] - 1)
-        at += 1
-        for i in range(len(refused)):
-            refused[i] = struct.unpack_from(">i", answer, at)[0]
-            length, at = read_uvarint(answer, at + 4)
-            at += max(length - 1, 0) + 1
-        return code, refused
+def refusal(client, topic, records):
+    """The error code and the indexes of refused records."""
+    answer = client.produce(topic, records, version=9)
+    return answer["ErrorCode"], [error["BatchIndex"] for error in answer["RecordErrors"]]
 
 
 TWO = (record(0), record(1))
@@ -175,7 +109,7 @@ STRICTER = {
 
 
 def client_of(node):
-    client = Client(node)
+    client = RawProducer(node)
     client.create("plain")
     client.create("small", **{"max.message.bytes": "1000"})
     client.create("stamped", **{"message.timestamp.type": "LogAppendTime"})
@@ -197,30 +131,30 @@ def ours(shared_node):
 @pytest.mark.parametrize("name", CASES)
 def test_apache_kafka_refuses(kafka, name):
     topic, records, code, refused = CASES[name]
-    assert kafka.produce(topic, records) == (code, refused)
+    assert refusal(kafka, topic, records) == (code, refused)
 
 
 @pytest.mark.parametrize("name", CASES)
 def test_we_refuse_the_same(ours, name):
     topic, records, code, refused = CASES[name]
-    assert ours.produce(topic, records) == (code, refused)
+    assert refusal(ours, topic, records) == (code, refused)
 
 
 @pytest.mark.parametrize("name", STRICTER)
 def test_apache_kafka_is_more_lenient(kafka, name):
     records, _, code = STRICTER[name]
-    assert kafka.produce("plain", records)[0] == code
+    assert refusal(kafka, "plain", records)[0] == code
 
 
 @pytest.mark.parametrize("name", STRICTER)
 def test_we_are_stricter(ours, name):
     records, code, _ = STRICTER[name]
-    assert ours.produce("plain", records)[0] == code
+    assert refusal(ours, "plain", records)[0] == code
 
 
-def explanation(node, topic, records):
+def explanation(client, topic, records):
     """The texts of a refusal. The range of valid times moves with the clock: only its width is kept."""
-    answer = RawProducer(node).produce(topic, records)
+    answer = client.produce(topic, records)
     texts = [answer["ErrorMessage"], *(error["BatchIndexErrorMessage"] for error in answer["RecordErrors"])]
     return [text and re.sub(r"\[(-?\d+), (\d+)]", lambda ends: str(int(ends[2]) - int(ends[1])), text) for text in texts]
 
@@ -233,5 +167,5 @@ EXPLAINED = {
 
 
 @pytest.mark.parametrize("name", EXPLAINED)
-def test_a_refusal_has_apache_kafkas_words(kafka, ours, apache_kafka, shared_node, name):
-    assert explanation(shared_node, *EXPLAINED[name]) == explanation(apache_kafka, *EXPLAINED[name])
+def test_a_refusal_has_apache_kafkas_words(kafka, ours, name):
+    assert explanation(ours, *EXPLAINED[name]) == explanation(kafka, *EXPLAINED[name])

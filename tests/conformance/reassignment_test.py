@@ -10,7 +10,7 @@ import time
 import pytest
 from confluent_kafka import Producer
 
-from support import nodes
+from support import own_tools
 from support.clusters import Cluster, broker, controller, wait_until
 from support.nodes import Kraftlab, java
 from support.traffic import QUIET, Traffic, create_topic, metadata
@@ -23,17 +23,9 @@ def cluster(tmp_path):
         yield started
 
 
-class OurTools:
-    @staticmethod
-    def check(tool, *arguments, timeout=60):
-        ended = nodes.tool(f"{tool}.sh", *arguments, timeout=timeout)
-        assert ended.returncode == 0, f"{tool} {arguments}\n{ended.stdout}{ended.stderr}"
-        return ended.stdout
-
-
 @pytest.fixture(params=["java", "ours"])
 def tools(request):
-    return request.getfixturevalue("java_tools") if request.param == "java" else OurTools
+    return request.getfixturevalue("java_tools") if request.param == "java" else own_tools
 
 
 def partition_of(cluster, topic):
@@ -81,7 +73,7 @@ def test_a_partition_moves_under_traffic(tools, cluster, tmp_path):
         elect_preferred(tools, cluster, tmp_path / "elect.json", new)
         traffic.more(100)
     traffic.check()
-    if tools is not OurTools:
+    if tools is not own_tools:
         verify_replicas(cluster, "numbers")
 
 

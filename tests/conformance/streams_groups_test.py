@@ -7,7 +7,7 @@ pytest.importorskip("kafka.protocol.schemas", reason="needs kafka-python 3")
 
 from kafka.protocol.consumer import OffsetCommitRequest  # noqa: E402
 
-from support import nodes  # noqa: E402
+from support import nodes, own_tools  # noqa: E402
 from support.clusters import wait_until  # noqa: E402
 from support.heartbeats import RawMember, coordinator_of  # noqa: E402
 from support.members import create, fill  # noqa: E402
@@ -200,8 +200,7 @@ def administration(node, run):
 
 def test_the_tool_prints_the_same(both, java_tools):
     def native(*arguments):
-        ended = nodes.tool("kafka-streams-groups.sh", *arguments)
-        return ended.returncode, ended.stdout, ended.stderr
+        return own_tools.run("kafka-streams-groups", *arguments)
 
     def java(*arguments):
         return java_tools.run("kafka-streams-groups", *arguments)

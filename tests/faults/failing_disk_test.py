@@ -9,12 +9,10 @@ import shutil
 
 import confluent_kafka
 import pytest
-from confluent_kafka.admin import AdminClient, NewTopic
 
 from support.clusters import Cluster, broker, controller
 from support.nodes import Kraftlab
-from support.traffic import Traffic, metadata
-from support.traffic import create_topic as create
+from support.traffic import Traffic, create_topic, metadata
 
 TOPIC = "ledger"
 
@@ -44,14 +42,9 @@ def node_with(tmp_path, fault):
                                "kraftlab.evidence.path": str(tmp_path / "evidence"), "kraftlab.faults": fault})
 
 
-def create_topic(node):
-    admin = AdminClient({"bootstrap.servers": node.bootstrap})
-    admin.create_topics([NewTopic(TOPIC, 1)])[TOPIC].result(30)
-
-
 def test_a_failed_fsync_ends_the_broker_and_nothing_is_lost(tmp_path):
     with node_with(tmp_path, f"fail-sync Produce of {TOPIC} at request 2") as node:
-        create_topic(node)
+        create_topic(node.bootstrap, TOPIC)
         producer = confluent_kafka.Producer({"bootstrap.servers": node.bootstrap, "acks": "all"})
         assert [send(producer, b"one"), send(producer, b"two")] == [0, 1]
         assert node.process.wait(30) == 1
@@ -68,7 +61,7 @@ def test_a_failed_fsync_ends_the_broker_and_nothing_is_lost(tmp_path):
 
 def test_a_write_that_fails_is_an_error_that_a_client_repeats(tmp_path):
     with node_with(tmp_path, f"fail-write Produce of {TOPIC} at request 2 times 3") as node:
-        create_topic(node)
+        create_topic(node.bootstrap, TOPIC)
         producer = confluent_kafka.Producer({"bootstrap.servers": node.bootstrap, "acks": "all",
                                              "enable.idempotence": True})
         assert [send(producer, b"one"), send(producer, b"two")] == [0, 1]
@@ -79,7 +72,7 @@ def test_a_write_that_fails_is_an_error_that_a_client_repeats(tmp_path):
 
 def test_a_broker_whose_only_directory_is_removed_ends(tmp_path):
     with Kraftlab(tmp_path) as node:
-        create_topic(node)
+        create_topic(node.bootstrap, TOPIC)
         producer = confluent_kafka.Producer({"bootstrap.servers": node.bootstrap, "acks": "all"})
         assert send(producer, b"one") == 0
         shutil.rmtree(node.data, ignore_errors=True)
@@ -100,7 +93,7 @@ def test_leaders_move_from_a_directory_that_vanishes(tmp_path):
     for node_id, directory in more.items():
         cluster[node_id].properties["log.dirs"] = f"{cluster[node_id].data},{directory}"
     with cluster:
-        create(cluster.bootstrap, TOPIC, partitions=4, replicas=2)
+        create_topic(cluster.bootstrap, TOPIC, partitions=4, replicas=2)
         leaders = {number: partition.leader
                    for number, partition in metadata(cluster.bootstrap).topics[TOPIC].partitions.items()}
         partition, leader = next((number, leader) for number, leader in leaders.items()

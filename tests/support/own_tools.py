@@ -8,13 +8,13 @@ from support import nodes
 from support.java_tools import Ended
 
 
-def run(tool, *arguments, stdin=""):
-    ended = nodes.tool(f"{tool}.sh", *arguments, stdin=stdin)
+def run(tool, *arguments, stdin="", timeout=120):
+    ended = nodes.tool(f"{tool}.sh", *arguments, stdin=stdin, timeout=timeout)
     return Ended(ended.returncode, ended.stdout, ended.stderr)
 
 
-def check(tool, *arguments, stdin=""):
-    ended = run(tool, *arguments, stdin=stdin)
+def check(tool, *arguments, **options):
+    ended = run(tool, *arguments, **options)
     assert ended.code == 0, ended.out + ended.err
     return ended.out
 
