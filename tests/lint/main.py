@@ -1,4 +1,4 @@
-"""Runs the linters on every file that tests/lint/exempt.txt does not name."""
+"""Runs the linters on every file that is not exempt (project_files.py)."""
 
 import argparse
 import sys
@@ -6,7 +6,7 @@ import time
 from pathlib import Path
 
 from linters import LINTERS, Linter
-from project_files import exempt_files, is_source, new_files
+from project_files import is_source, moved_files, new_files
 from workspace import PROJECT, Workspace
 
 
@@ -43,7 +43,7 @@ def passes(linter: Linter, workspace: Workspace, files: list[str], fix: bool) ->
 
 def exempt_list_is_current() -> bool:
     """A name that stays in the list would exempt the next file of that name."""
-    gone = [name for name in exempt_files() if not (PROJECT / name).exists()]
+    gone = [name for name in moved_files() if not (PROJECT / name).exists()]
     for name in gone:
         print(f"tests/lint/exempt.txt: {name} does not exist: delete its line, or write 'NEW_NAME <- {name}'")
     return not gone

@@ -1,11 +1,14 @@
-"""Which files are linted: their language, and whether exempt.txt names them."""
+"""Which files are linted: their language, and whether they are exempt."""
 
 import os
 import re
+import subprocess
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
+RELEASE = "fa9b8ab"
 LANGUAGES = {
     **dict.fromkeys([".cc", ".cpp", ".h", ".hpp"], "c++"),
     **dict.fromkeys([".js", ".mjs", ".cjs"], "javascript"),
@@ -33,11 +36,28 @@ def is_source(name: str) -> bool:
     return not name.startswith("tests/") or bool(re.fullmatch(r"tests/lint/\w+(?<!_test)\.py", name))
 
 
-def exempt_files() -> dict[str, str]:
-    """Each exempt file's name, and the name that it had in the release."""
+def git(checkout: Path, *words: str) -> list[str]:
+    done = subprocess.run(["git", "-c", "core.quotePath=false", *words], cwd=checkout, text=True, capture_output=True)
+    if done.returncode != 0:
+        sys.exit(f"{done.stderr}lint: git's history says which files are exempt: run ./lab lint in a clone")
+    return done.stdout.splitlines()
+
+
+def moved_files() -> dict[str, str]:
+    """The name of each exempt file that has moved, and the name that it had in the release."""
     lines = (HERE / "exempt.txt").read_text().splitlines()
     entries = (line.partition(" <- ") for line in lines if line and not line.startswith("#"))
     return {name: released_name or name for name, _, released_name in entries}
+
+
+def unmoved_files(checkout: Path, release: str) -> set[str]:
+    """The release's files. A name that was deleted since belongs to a new file."""
+    commits = git(checkout, "rev-list", "HEAD")
+    if not any(commit.startswith(release) for commit in commits):
+        print(f"lint: this clone lacks {release}, so the files of its oldest commit are exempt: git fetch --unshallow")
+        release = commits[-1]
+    deleted = git(checkout, "log", "--no-renames", "--diff-filter=D", "--name-only", "--format=", f"{release}..")
+    return set(git(checkout, "ls-tree", "-r", "--name-only", release)) - set(deleted)
 
 
 def files_below(folder: Path, root: Path) -> Iterator[Path]:
@@ -48,7 +68,7 @@ def files_below(folder: Path, root: Path) -> Iterator[Path]:
 
 def new_files(paths: list[Path], root: Path) -> dict[str, list[str]]:
     """The files at or below these paths that are not exempt: by language, named from the root on."""
-    exempt = exempt_files()
+    exempt = unmoved_files(HERE.parents[1], RELEASE) | set(moved_files())
     found: dict[str, list[str]] = {}
     for file in sorted({file for path in paths for file in (files_below(path, root) if path.is_dir() else [path])}):
         name = str(file.relative_to(root))
