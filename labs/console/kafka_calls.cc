@@ -33,9 +33,13 @@ int status_of(kafka::ErrorCode code) {
   }
 }
 
-std::string too_slow(kafka::ApiKey key) {
-  return fmt::format("the broker did not answer {} within {} s", kafka::name(key),
-                     answer_ms_max / 1000);
+Refusal cannot_reach(const HostPort& broker, const kafka::Error& error) {
+  const std::string address = kafka::to_string(broker);
+  const size_t reason = error.message.starts_with(address + ": ") ? address.size() + 2 : 0;
+  return Refusal(
+      503,
+      fmt::format("the broker at {} cannot be reached: {}", address, error.message.substr(reason)),
+      start_a_broker);
 }
 
 }  // namespace
@@ -71,15 +75,11 @@ KafkaCalls::KafkaCalls(std::string_view bootstrap, std::string_view client_id)
 
 void KafkaCalls::refuse(const HostPort& to, kafka::ApiKey key, const kafka::Error& error) {
   if (error.code == kafka::ErrorCode::RequestTimedOut) {
-    throw Refusal(504, too_slow(key));
+    throw Refusal(504, fmt::format("the broker did not answer {} within {} s", kafka::name(key),
+                                   answer_ms_max / 1000));
   }
   if (error.code == kafka::ErrorCode::NetworkException) {
-    const std::string address = kafka::to_string(to);
-    const size_t reason = error.message.starts_with(address + ": ") ? address.size() + 2 : 0;
-    throw Refusal(503,
-                  fmt::format("the broker at {} cannot be reached: {}", address,
-                              error.message.substr(reason)),
-                  start_a_broker);
+    throw cannot_reach(to, error);
   }
   if (error.code == kafka::ErrorCode::UnsupportedVersion) {  // the request cannot be encoded
     throw Refusal(400, error.message);
@@ -91,7 +91,7 @@ kafka::BrokerLink KafkaCalls::link_for(const HostPort& to, kafka::ApiKey key,
                                        kafka::VersionRange versions) {
   auto link = links_.take(to, network_);
   if (!link) {
-    refuse(to, kafka::ApiKey::ApiVersions, link.error());
+    throw cannot_reach(to, link.error());
   }
   if (!link->version_for(key, versions)) {
     throw Refusal(501, fmt::format("the broker does not support {}", kafka::name(key)));
@@ -118,8 +118,7 @@ HostPort KafkaCalls::any() {
       network_.bootstrap.insert(network_.bootstrap.begin(), address);
       return address;
     }
-    const bool is_slow = link.error().code == kafka::ErrorCode::RequestTimedOut;
-    reason = is_slow ? too_slow(kafka::ApiKey::ApiVersions) : link.error().message;
+    reason = link.error().message;
   }
   throw Refusal(503, "no broker answers: " + reason, start_a_broker);
 }

@@ -160,7 +160,7 @@ def test_a_broker_that_hangs_delays_only_those_who_ask_it():
         connection, _ = broker.accept()
         with connection:
             assert console.json("GET", "/api/console")["version"]
-        assert "did not answer" not in waiting.result()["error"]  # it was still waiting, within its time limit
+        assert "time limit" not in waiting.result()["error"]  # it was still waiting
 
 
 def test_long_and_broken_requests_are_refused(console):
