@@ -20,6 +20,10 @@ STARTS = 3
 
 
 class KafkaNode(nodes.ApacheKafka):
+    def format(self):
+        """In a JVM of its own, as Apache Kafka's script does: the time counts."""
+        nodes.run(nodes.java("kafka.tools.StorageTool", "format", "-t", nodes.CLUSTER_ID, "-c", self.file), check=True)
+
     def start_command(self):
         quiet = "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"  # its first lines say that it is ready
         options = [option for option in ApacheKafka.JVM if option != quiet]
