@@ -6,7 +6,7 @@ import time
 from pathlib import Path
 
 from linters import LINTERS, Linter
-from project_files import is_source, moved_files, new_files
+from project_files import is_source, new_files
 from workspace import PROJECT, Workspace
 
 
@@ -41,19 +41,11 @@ def passes(linter: Linter, workspace: Workspace, files: list[str], fix: bool) ->
     return not findings
 
 
-def exempt_list_is_current() -> bool:
-    """A name that stays in the list would exempt the next file of that name."""
-    gone = [name for name in moved_files() if not (PROJECT / name).exists()]
-    for name in gone:
-        print(f"tests/lint/exempt.txt: {name} does not exist: delete its line, or write 'NEW_NAME <- {name}'")
-    return not gone
-
-
 def main() -> int:
     options = arguments()
     workspace = Workspace(options.root, options.tools.resolve())
     found = new_files(options.paths or [options.root], options.root)
-    failed = [] if options.paths or exempt_list_is_current() else ["exempt.txt"]
+    failed = []
     for linter in LINTERS:
         files = [name for name in found.get(linter.language, []) if is_source(name) or not linter.source_only]
         if files and linter.name in options.skip:

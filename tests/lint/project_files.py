@@ -43,21 +43,21 @@ def git(checkout: Path, *words: str) -> list[str]:
     return done.stdout.splitlines()
 
 
-def moved_files() -> dict[str, str]:
-    """The name of each exempt file that has moved, and the name that it had in the release."""
-    lines = (HERE / "exempt.txt").read_text().splitlines()
-    entries = (line.partition(" <- ") for line in lines if line and not line.startswith("#"))
-    return {name: released_name or name for name, _, released_name in entries}
-
-
-def unmoved_files(checkout: Path, release: str) -> set[str]:
-    """The release's files. A name that was deleted since belongs to a new file."""
+def exempt_files(checkout: Path, release: str) -> set[str]:
+    """The release's files, followed through their moves. A name that was given up belongs to a new file."""
     commits = git(checkout, "rev-list", "HEAD")
     if not any(commit.startswith(release) for commit in commits):
         print(f"lint: this clone lacks {release}, so the files of its oldest commit are exempt: git fetch --unshallow")
         release = commits[-1]
-    deleted = git(checkout, "log", "--no-renames", "--diff-filter=D", "--name-only", "--format=", f"{release}..")
-    return set(git(checkout, "ls-tree", "-r", "--name-only", release)) - set(deleted)
+    exempt = set(git(checkout, "ls-tree", "-r", "--name-only", release))
+    gone = ["--find-renames", "-l0", "--name-status", "--diff-filter=DR"]
+    committed = git(checkout, "log", "--reverse", "--topo-order", "--format=", *gone, f"{release}..")
+    for change in committed + git(checkout, "diff", *gone, "HEAD"):
+        _, old_name, *new_name = change.split("\t")
+        if old_name in exempt:
+            exempt.remove(old_name)
+            exempt.update(new_name)
+    return exempt
 
 
 def files_below(folder: Path, root: Path) -> Iterator[Path]:
@@ -68,7 +68,7 @@ def files_below(folder: Path, root: Path) -> Iterator[Path]:
 
 def new_files(paths: list[Path], root: Path) -> dict[str, list[str]]:
     """The files at or below these paths that are not exempt: by language, named from the root on."""
-    exempt = unmoved_files(HERE.parents[1], RELEASE) | set(moved_files())
+    exempt = exempt_files(HERE.parents[1], RELEASE)
     found: dict[str, list[str]] = {}
     for file in sorted({file for path in paths for file in (files_below(path, root) if path.is_dir() else [path])}):
         name = str(file.relative_to(root))
