@@ -6,20 +6,14 @@ import struct
 import time
 
 import pytest
-from kafka.record.util import calc_crc32c, encode_varint
+from kafka.record.util import calc_crc32c
 
-from support.producers import RawProducer
+from support.producers import RawProducer, varint
 
 NONE, UNKNOWN_SERVER_ERROR, CORRUPT_MESSAGE, MESSAGE_TOO_LARGE = 0, -1, 2, 10
 INVALID_TIMESTAMP, UNSUPPORTED_COMPRESSION_TYPE, INVALID_RECORD = 32, 76, 87
 NOW = int(time.time() * 1000)  # of the import: hours may pass until a batch is sent
 DAY = 86_400_000
-
-
-def varint(n):
-    encoded = bytearray()
-    encode_varint(n, encoded.append)
-    return bytes(encoded)
 
 
 def field(data):

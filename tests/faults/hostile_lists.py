@@ -5,23 +5,15 @@ import struct
 
 import hostile_load as hostile
 from hostile_load import array, text
+from support.heartbeats import length
 
 DELETE_TOPICS, ELECT_LEADERS, INCREMENTAL_ALTER_CONFIGS, ALTER_REASSIGNMENTS = 20, 43, 44, 45
 TIMEOUT = struct.pack(">i", 30_000)
 TOPIC = 2  # as a kind of resource
 
 
-def unsigned(value):
-    """A varint without sign, as the length of a compact array."""
-    out = bytearray()
-    while value > 0x7F:
-        out.append(value & 0x7F | 0x80)
-        value >>= 7
-    return bytes(out) + bytes([value])
-
-
 def compact(items):
-    return unsigned(len(items) + 1) + b"".join(items)
+    return length(len(items)) + b"".join(items)
 
 
 def ask(port, key, version, body):
@@ -41,7 +33,7 @@ def move_unknown_partitions(port, partitions=100_000):
     """The only version is flexible: tags (none) end the header and each part of the body."""
     to_broker_1 = compact([struct.pack(">i", 1)])
     asked = compact([struct.pack(">i", index) + to_broker_1 + b"\0" for index in range(partitions)])
-    topic = unsigned(len("nowhere") + 1) + b"nowhere" + asked + b"\0"
+    topic = length(len("nowhere")) + b"nowhere" + asked + b"\0"
     return ask(port, ALTER_REASSIGNMENTS, 0, b"\0" + TIMEOUT + compact([topic]) + b"\0")
 
 

@@ -16,6 +16,10 @@ import struct
 import time
 import zlib
 
+from kafka.record.util import calc_crc32c
+
+from support.producers import varint
+
 PRODUCE, FETCH, METADATA, CREATE_TOPICS, DESCRIBE_CONFIGS = 0, 1, 3, 19, 32
 ACKS_ALL = -1
 
@@ -36,34 +40,6 @@ def frame(key, version, body, correlation=1, client="hostile"):
     return struct.pack(">i", len(header) + len(body)) + header + body
 
 
-def crc32c_table():
-    table = []
-    for byte in range(256):
-        for _ in range(8):
-            byte = byte >> 1 ^ (0x82F63B78 if byte & 1 else 0)
-        table.append(byte)
-    return table
-
-
-CRC32C = crc32c_table()
-
-
-def crc32c(data):
-    crc = 0xFFFFFFFF
-    for byte in data:
-        crc = crc >> 8 ^ CRC32C[(crc ^ byte) & 0xFF]
-    return crc ^ 0xFFFFFFFF
-
-
-def varint(value):
-    value = value << 1 ^ value >> 63
-    out = bytearray()
-    while value > 0x7F:
-        out.append(value & 0x7F | 0x80)
-        value >>= 7
-    return bytes(out) + bytes([value])
-
-
 def record(value):
     body = b"\0" + varint(0) + varint(0) + varint(-1) + varint(len(value)) + value + varint(0)
     return varint(len(body)) + body
@@ -73,7 +49,7 @@ def batch(records, count=1, codec=0):
     """A record batch of format 2 around records that are already packed."""
     now = int(time.time() * 1000)
     body = struct.pack(">hiqqqhii", codec, count - 1, now, now, -1, -1, -1, count) + records
-    return struct.pack(">qiibI", 0, len(body) + 9, -1, 2, crc32c(body)) + body
+    return struct.pack(">qiibI", 0, len(body) + 9, -1, 2, calc_crc32c(body)) + body
 
 
 def gzip_bomb(unpacked_bytes):

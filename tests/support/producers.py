@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from kafka.record import MemoryRecords
 from kafka.record.default_records import DefaultRecordBatchBuilder
+from kafka.record.util import encode_varint
 
 from support.clusters import wait_until
 from support.schemas import ask
@@ -31,6 +32,12 @@ NOBODY = Identity()
 
 def now_ms():
     return int(time.time() * 1000)
+
+
+def varint(number):
+    encoded = bytearray()
+    encode_varint(number, encoded.append)
+    return bytes(encoded)
 
 
 def batch(values, producer=NOBODY, sequence=0, transactional=False, timestamp=None, keys=None):
