@@ -290,9 +290,7 @@ Finding work_is_committed(const History& history) {
     repeated += times > 1 ? 1 : 0;
   }
   if (repeated * 3 > history.run.list("parcels").size()) {
-    return fail_with({expected,
-                      plural("{} parcel are in packed more than once",
-                             "{} parcels are in packed more than once", repeated),
+    return fail_with({expected, msg("{} parcels are in packed more than once", repeated),
                       msg("after a rebalance, the next reader of a partition starts at the last "
                           "commit. Commit after each parcel"),
                       history.fault_line(death_fault)},

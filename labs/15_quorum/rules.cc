@@ -200,8 +200,7 @@ Finding leader_is_named(const History& history) {
           true);
     }
   }
-  return pass_with(expected,
-                   plural("{} report are right", "{} reports are right", std::size(step_names)));
+  return pass_with(expected, msg("{} reports are right", std::size(step_names)));
 }
 
 // One prediction of answers.txt against what the run has shown.
