@@ -84,7 +84,7 @@ ToolResult<> AdminClient::call(int32_t node, ApiKey key,
     forget_nodes();
     if (network_.warns && error.code != ErrorCode::LeaderNotAvailable) {
       network_.warns = false;  // one warning is enough
-      log_line(LogLevel::Warn,
+      tool_log(Severity::Warn,
                fmt::format("{}. Is a broker running there, and does one of its listeners have that "
                            "address? Trying again for {} s.",
                            error.message, api_timeout_ms_ / 1000),

@@ -43,8 +43,8 @@ ToolError client_error(const Error& error) {
 
 Result<BrokerLink> BrokerLink::open(const HostPort& address, const NetworkConfig& config,
                                     int64_t timeout_ms, int cancel_descriptor) {
-  auto connection = TRY(
-      Connection::open(address, config, add_sat(steady_clock_ms(), timeout_ms), cancel_descriptor));
+  auto connection = TRY(ClientConnection::open(
+      address, config, add_sat(steady_clock_ms(), timeout_ms), cancel_descriptor));
   BrokerLink link(std::move(connection), config);
   TRY(link.learn_versions(config.software_name, timeout_ms));
   if (config.sasl) {
@@ -53,7 +53,7 @@ Result<BrokerLink> BrokerLink::open(const HostPort& address, const NetworkConfig
   return link;
 }
 
-BrokerLink::BrokerLink(Connection connection, const NetworkConfig& config)
+BrokerLink::BrokerLink(ClientConnection connection, const NetworkConfig& config)
     : connection_(std::move(connection)),
       client_id_(config.client_id),
       idle_max_ms_(config.idle_max_ms) {}

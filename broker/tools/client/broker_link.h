@@ -65,21 +65,21 @@ class BrokerLink {
   [[nodiscard]] bool offers(ApiKey key, int16_t version) const;
   // The highest of these versions that the broker knows.
   [[nodiscard]] Result<int16_t> version_for(ApiKey key, VersionRange described) const;
-  [[nodiscard]] const Connection& connection() const { return connection_; }
+  [[nodiscard]] const ClientConnection& connection() const { return connection_; }
   // The broker has closed it, it was idle for too long, or its SASL session ends soon.
   [[nodiscard]] bool is_stale() const;
 
  private:
   using Encoder = std::function<Result<>(const RequestHeader& header, Writer& out)>;
 
-  BrokerLink(Connection connection, const NetworkConfig& config);
+  BrokerLink(ClientConnection connection, const NetworkConfig& config);
   [[nodiscard]] Result<> learn_versions(const std::string& software_name, int64_t timeout_ms);
   [[nodiscard]] Result<> log_in(const SaslLogin& login, int64_t timeout_ms);
   [[nodiscard]] Result<Pending> send_encoded(ApiKey key, VersionRange described, int64_t timeout_ms,
                                              const Encoder& encode);
   [[nodiscard]] Result<std::span<const uint8_t>> receive_body(ApiKey key, const Pending& pending);
 
-  Connection connection_;
+  ClientConnection connection_;
   std::string client_id_;
   int64_t idle_max_ms_;
   int64_t last_use_ms_ = 0;

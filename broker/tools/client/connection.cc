@@ -30,9 +30,10 @@ void set_socket_option(int fd, int level, int option, int value) {
 
 }  // namespace
 
-Result<Connection> Connection::open(const HostPort& address, const NetworkConfig& config,
-                                    int64_t deadline_ms, int cancel_descriptor) {
-  Connection connection(address, cancel_descriptor);
+Result<ClientConnection> ClientConnection::open(const HostPort& address,
+                                                const NetworkConfig& config, int64_t deadline_ms,
+                                                int cancel_descriptor) {
+  ClientConnection connection(address, cancel_descriptor);
   addrinfo hints{};
   hints.ai_family = config.address_family;
   hints.ai_socktype = SOCK_STREAM;
@@ -58,7 +59,8 @@ Result<Connection> Connection::open(const HostPort& address, const NetworkConfig
   return connection;
 }
 
-int Connection::connect(const addrinfo& target, const NetworkConfig& config, int64_t deadline_ms) {
+int ClientConnection::connect(const addrinfo& target, const NetworkConfig& config,
+                              int64_t deadline_ms) {
   if (fd_ >= 0) {
     ::close(fd_);
   }
@@ -81,7 +83,7 @@ int Connection::connect(const addrinfo& target, const NetworkConfig& config, int
   return error;
 }
 
-Result<> Connection::shake_hands(int64_t deadline_ms) {
+Result<> ClientConnection::shake_hands(int64_t deadline_ms) {
   for (;;) {
     const bool done = TRY(tls_->handshake());
     TRY(write_socket(tls_->take_output(), deadline_ms));
@@ -92,13 +94,13 @@ Result<> Connection::shake_hands(int64_t deadline_ms) {
   }
 }
 
-Connection::Connection(Connection&& other) noexcept
+ClientConnection::ClientConnection(ClientConnection&& other) noexcept
     : address_(std::move(other.address_)),
       cancel_descriptor_(other.cancel_descriptor_),
       fd_(std::exchange(other.fd_, -1)),
       tls_(std::move(other.tls_)) {}
 
-Connection& Connection::operator=(Connection&& other) noexcept {
+ClientConnection& ClientConnection::operator=(ClientConnection&& other) noexcept {
   std::swap(address_, other.address_);
   std::swap(cancel_descriptor_, other.cancel_descriptor_);
   std::swap(fd_, other.fd_);
@@ -106,13 +108,13 @@ Connection& Connection::operator=(Connection&& other) noexcept {
   return *this;
 }
 
-Connection::~Connection() {
+ClientConnection::~ClientConnection() {
   if (fd_ >= 0) {
     ::close(fd_);
   }
 }
 
-Result<> Connection::send(std::span<const uint8_t> frame, int64_t deadline_ms) {
+Result<> ClientConnection::send(std::span<const uint8_t> frame, int64_t deadline_ms) {
   if (!tls_) {
     return write_socket(frame, deadline_ms);
   }
@@ -120,7 +122,7 @@ Result<> Connection::send(std::span<const uint8_t> frame, int64_t deadline_ms) {
   return write_socket(tls_->take_output(), deadline_ms);
 }
 
-Result<Bytes> Connection::receive(int64_t deadline_ms) {
+Result<Bytes> ClientConnection::receive(int64_t deadline_ms) {
   std::array<uint8_t, 4> prefix{};
   TRY(receive_all(prefix, deadline_ms));
   const int32_t size = Reader(prefix).int32();
@@ -137,15 +139,15 @@ Result<Bytes> Connection::receive(int64_t deadline_ms) {
   return body;
 }
 
-bool Connection::wait_for_input(int64_t deadline_ms, int wake_descriptor) const {
+bool ClientConnection::wait_for_input(int64_t deadline_ms, int wake_descriptor) const {
   return (tls_ && tls_->has_input()) || wait_for(POLLIN, deadline_ms, wake_descriptor);
 }
 
-bool Connection::is_closed_by_peer() const {
+bool ClientConnection::is_closed_by_peer() const {
   return wait_for(POLLRDHUP, 0);
 }
 
-Result<> Connection::receive_all(std::span<uint8_t> bytes, int64_t deadline_ms) {
+Result<> ClientConnection::receive_all(std::span<uint8_t> bytes, int64_t deadline_ms) {
   while (!bytes.empty()) {
     const size_t count = TRY(tls_ ? tls_->read(bytes) : read_socket(bytes, deadline_ms));
     if (count == 0) {
@@ -156,14 +158,14 @@ Result<> Connection::receive_all(std::span<uint8_t> bytes, int64_t deadline_ms) 
   return {};
 }
 
-Result<> Connection::pass_input_to_tls(int64_t deadline_ms) {
+Result<> ClientConnection::pass_input_to_tls(int64_t deadline_ms) {
   std::array<uint8_t, 1 << 15> encrypted{};
   const size_t count = TRY(read_socket(encrypted, deadline_ms));
   tls_->add_input(std::span(encrypted).first(count));
   return {};
 }
 
-Result<> Connection::write_socket(std::span<const uint8_t> bytes, int64_t deadline_ms) {
+Result<> ClientConnection::write_socket(std::span<const uint8_t> bytes, int64_t deadline_ms) {
   while (!bytes.empty()) {
     const ssize_t n = ::send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
     if (n > 0) {
@@ -177,7 +179,7 @@ Result<> Connection::write_socket(std::span<const uint8_t> bytes, int64_t deadli
   return {};
 }
 
-Result<size_t> Connection::read_socket(std::span<uint8_t> bytes, int64_t deadline_ms) {
+Result<size_t> ClientConnection::read_socket(std::span<uint8_t> bytes, int64_t deadline_ms) {
   for (;;) {
     const ssize_t n = ::recv(fd_, bytes.data(), bytes.size(), 0);
     if (n > 0) {
@@ -196,14 +198,14 @@ Result<size_t> Connection::read_socket(std::span<uint8_t> bytes, int64_t deadlin
   }
 }
 
-bool Connection::wait_for(short events, int64_t deadline_ms, int wake_descriptor) const {
+bool ClientConnection::wait_for(short events, int64_t deadline_ms, int wake_descriptor) const {
   std::array<pollfd, 3> waited = {pollfd{fd_, events, 0}, pollfd{cancel_descriptor_, POLLIN, 0},
                                   pollfd{wake_descriptor, POLLIN, 0}};
   poll_until(waited, deadline_ms);
   return waited[0].revents != 0;
 }
 
-std::unexpected<Error> Connection::broken(std::string_view what) const {
+std::unexpected<Error> ClientConnection::broken(std::string_view what) const {
   return fail(ErrorCode::NetworkException, fmt::format("{}: {}", kafka::to_string(address_), what));
 }
 

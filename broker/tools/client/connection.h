@@ -1,4 +1,4 @@
-// Connection: one TCP connection to a broker, plain or with TLS, that carries frames.
+// ClientConnection: one TCP connection to a broker, plain or with TLS, that carries frames.
 //
 // Blocking on purpose: each wait has a deadline, and another thread can cancel it. Errors are
 // sentences that name the address and what the system said; after an error the connection is of no
@@ -19,18 +19,19 @@ struct addrinfo;
 
 namespace kafka {
 
-class Connection {
+class ClientConnection {
  public:
   // Tries every address that the name has. All waits end when `cancel_descriptor` (-1: none) is
   // readable. Deadlines are times of steady_clock_ms().
-  [[nodiscard]] static Result<Connection> open(const HostPort& address, const NetworkConfig& config,
-                                               int64_t deadline_ms, int cancel_descriptor);
+  [[nodiscard]] static Result<ClientConnection> open(const HostPort& address,
+                                                     const NetworkConfig& config,
+                                                     int64_t deadline_ms, int cancel_descriptor);
 
-  Connection(Connection&& other) noexcept;
-  Connection& operator=(Connection&& other) noexcept;
-  Connection(const Connection&) = delete;
-  Connection& operator=(const Connection&) = delete;
-  ~Connection();
+  ClientConnection(ClientConnection&& other) noexcept;
+  ClientConnection& operator=(ClientConnection&& other) noexcept;
+  ClientConnection(const ClientConnection&) = delete;
+  ClientConnection& operator=(const ClientConnection&) = delete;
+  ~ClientConnection();
 
   [[nodiscard]] const HostPort& address() const { return address_; }
 
@@ -44,7 +45,7 @@ class Connection {
   [[nodiscard]] bool is_closed_by_peer() const;
 
  private:
-  Connection(HostPort address, int cancel_descriptor)
+  ClientConnection(HostPort address, int cancel_descriptor)
       : address_(std::move(address)), cancel_descriptor_(cancel_descriptor) {}
   // 0, or the system's error.
   [[nodiscard]] int connect(const addrinfo& target, const NetworkConfig& config,

@@ -13,13 +13,13 @@ namespace kafka {
 
 namespace {
 
-std::string_view name(LogLevel level) {
+std::string_view name(Severity level) {
   switch (level) {
-    case LogLevel::Info:
+    case Severity::Info:
       return "INFO";
-    case LogLevel::Warn:
+    case Severity::Warn:
       return "WARN";
-    case LogLevel::Error:
+    case Severity::Error:
       return "ERROR";
   }
   return "ERROR";
@@ -27,12 +27,12 @@ std::string_view name(LogLevel level) {
 
 }  // namespace
 
-void log_line(LogLevel level, std::string_view text, std::string_view logger) {
+void tool_log(Severity level, std::string_view text, std::string_view logger) {
   std::fflush(stdout);
   log_from_worker(level, text, logger);
 }
 
-void log_from_worker(LogLevel level, std::string_view text, std::string_view logger) {
+void log_from_worker(Severity level, std::string_view text, std::string_view logger) {
   const int64_t now = wall_clock_ms();
   const std::time_t seconds = now / 1000;
   std::tm local{};

@@ -12,7 +12,7 @@
 
 namespace kafka {
 
-enum class LogLevel { Info, Warn, Error };
+enum class Severity { Info, Warn, Error };
 
 // To stderr, which may be a terminal that was closed: fmt::print would throw then, and what a tool
 // still has to finish would stay undone.
@@ -22,9 +22,9 @@ void print_error(fmt::format_string<Args...> format, Args&&... args) {
 }
 
 // One line on stderr: [2026-11-21 12:00:00,000] WARN <text> (<logger>)
-void log_line(LogLevel level, std::string_view text, std::string_view logger);
+void tool_log(Severity level, std::string_view text, std::string_view logger);
 // The same without flushing stdout first: a full pipe must not stop a client's thread.
-void log_from_worker(LogLevel level, std::string_view text, std::string_view logger);
+void log_from_worker(Severity level, std::string_view text, std::string_view logger);
 
 // "4.3.0 (kraftlab 0.1.0)": the level of Kafka that the tools speak, then who they are.
 std::string version_line();

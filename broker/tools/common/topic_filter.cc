@@ -21,7 +21,7 @@ ToolResult<TopicFilter> TopicFilter::parse(std::string_view text) {
   }
   auto pattern = JavaPattern::parse(expression);
   if (!pattern) {
-    log_line(LogLevel::Error, pattern.error().message, "org.apache.kafka.tools.filter.TopicFilter");
+    tool_log(Severity::Error, pattern.error().message, "org.apache.kafka.tools.filter.TopicFilter");
     return tool_failure("java.lang.RuntimeException", std::string(text) + " is an invalid regex.");
   }
   return TopicFilter(std::move(*pattern));

@@ -32,7 +32,7 @@ ToolResult<ConsumerSubscription> subscription_of(const Options& options, const C
 
 // What ends the reading, but not as a failure of the program.
 void say(const ToolError& error) {
-  log_line(LogLevel::Error, "Error processing message, terminating consumer process: ", logger);
+  tool_log(Severity::Error, "Error processing message, terminating consumer process: ", logger);
   print_error("{}\n", error.to_string());
 }
 
@@ -85,7 +85,7 @@ class ConsoleConsumer {
       if (formatted) {
         std::fwrite(text_.data(), 1, text_.size(), stdout);
       } else if (skip_errors_) {
-        log_line(LogLevel::Error, formatted.error().to_string(), logger);
+        tool_log(Severity::Error, formatted.error().to_string(), logger);
       } else {
         if (i + 1 < records.size()) {
           consumer_.give_back(records[i + 1]);
@@ -106,7 +106,7 @@ class ConsoleConsumer {
 };
 
 int report_unknown(const ToolError& error) {
-  log_line(LogLevel::Error, "Unknown error when running consumer: ", logger);
+  tool_log(Severity::Error, "Unknown error when running consumer: ", logger);
   print_error("{}\n", error.to_string());
   return 1;
 }

@@ -33,7 +33,7 @@ void log_delivery_failure(std::string_view topic, const ProducerRecord& record,
     return field ? fmt::format("{} bytes", field->size()) : "null";
   };
   log_from_worker(
-      LogLevel::Error,
+      Severity::Error,
       fmt::format("Error when sending message to topic {} with key: {}, value: {} with error:",
                   topic, size_of(record.key), size_of(record.value)),
       error_logger);

@@ -69,7 +69,7 @@ ToolResult<NewOffsets> in_range(AdminClient& client, const NewOffsets& wanted) {
     const int64_t low = bounds.earliest.at(partition);
     const int64_t high = bounds.latest.at(partition);
     if (offset > high || offset < low) {
-      log_line(LogLevel::Warn,
+      tool_log(Severity::Warn,
                fmt::format("New offset ({}) is {} offset for topic partition {}. Value will be set "
                            "to {}",
                            offset, offset > high ? "higher than latest" : "lower than earliest",

@@ -234,7 +234,7 @@ int run_consumer_perf_test(const Words& words) {
     }
   }
   if (options->has("print-metrics")) {
-    log_line(LogLevel::Warn, "--print-metrics shows metrics of the Java client; there are none.",
+    tool_log(Severity::Warn, "--print-metrics shows metrics of the Java client; there are none.",
              perf_logger);
   }
   heed_stop_signals();

@@ -211,7 +211,7 @@ void Accumulator::retry(const BatchPointer& batch, const Outcome& outcome, int64
     return;
   }
   log_from_worker(
-      LogLevel::Warn,
+      Severity::Warn,
       fmt::format("Got error produce response on topic-partition {}-{}, retrying ({} attempts "
                   "left). Error: {}{}",
                   topic_, batch->partition, config_.retries - batch->failures,

@@ -42,7 +42,7 @@ struct Delivery {
 };
 using OnDelivery = std::function<void(const ProducerRecord&, const Delivery&)>;
 
-struct ProducerIdentity {
+struct ProducerIdAndEpoch {
   int64_t id = no_producer_id;
   int16_t epoch = -1;
 };
@@ -54,7 +54,7 @@ struct ProducerBatch {
   int64_t created_ms = 0;
   int64_t retry_ms = 0;  // not before this time
   int64_t failures = 0;
-  ProducerIdentity producer;
+  ProducerIdAndEpoch producer;
   int32_t base_sequence = -1;
   bool is_closed = false;
   bool is_in_flight = false;
@@ -73,7 +73,7 @@ class Accumulator {
   [[nodiscard]] bool knows_partitions() const { return !queues_.empty(); }
   [[nodiscard]] int32_t leader_of(int32_t partition) const;
   [[nodiscard]] bool needs_identity() const;
-  void set_identity(ProducerIdentity identity) { identity_ = identity; }
+  void set_identity(ProducerIdAndEpoch identity) { identity_ = identity; }
   // While it is set, no batch waits for linger.ms.
   void set_flushing(bool flushing) { is_flushing_ = flushing; }
 
@@ -101,7 +101,7 @@ class Accumulator {
     int32_t leader = -1;
     int32_t in_flight_leader = -1;
     size_t in_flight = 0;
-    ProducerIdentity producer;
+    ProducerIdAndEpoch producer;
     int32_t next_sequence = 0;
     bool has_gap = false;
     bool is_acknowledged = false;  // in this epoch
@@ -122,7 +122,7 @@ class Accumulator {
   Partitioner partitioner_;
   std::vector<Queue> queues_;
   std::vector<PartitionLoad> loads_;
-  ProducerIdentity identity_;
+  ProducerIdAndEpoch identity_;
   int64_t buffered_bytes_ = 0;
   int64_t buffered_records_ = 0;
   size_t drain_turn_ = 0;

@@ -47,7 +47,7 @@ class Producer {
   ProducerState state_;
   Worker expiry_;
   CoordinatorChannel coordinator_;  // used by the tool's thread
-  ProducerIdentity identity_;
+  ProducerIdAndEpoch identity_;
   std::set<int32_t> in_transaction_;
   bool watches_topic_ = false;
   bool warned_of_wait_ = false;

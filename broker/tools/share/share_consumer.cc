@@ -74,7 +74,7 @@ ToolResult<ConsumerPlan> plan_share_consumer(const Options& options) {
 }
 
 void log_error(std::string_view sentence, const ToolError& error) {
-  log_line(LogLevel::Error, sentence, "org.apache.kafka.tools.consumer.ConsoleShareConsumer");
+  tool_log(Severity::Error, sentence, "org.apache.kafka.tools.consumer.ConsoleShareConsumer");
   print_error("{}\n", error.to_string());
 }
 

@@ -274,7 +274,7 @@ ToolResult<> run(AdminClient& client, const Options& options) {
 
 int report(const ToolError& error) {
   fmt::print("Error while executing topic command : {}\n", error.message);
-  log_line(LogLevel::Error, error.to_string() + "\n", logger);
+  tool_log(Severity::Error, error.to_string() + "\n", logger);
   return 1;
 }
 
