@@ -1,4 +1,4 @@
-// Sentences that reach a verdict as finished English text, in an evidence file or in a kafka::Error.
+// Sentences that reach a verdict as finished English text, in evidence or in a kafka::Error.
 // The writer formats one of these constants, and message_in_text() gives the message back.
 // Evidence files of released versions have these words, so a new wording is a new constant.
 #pragma once
