@@ -5,9 +5,10 @@ from pathlib import Path
 
 import pytest
 
-from lint.project_files import exempt_files, git
+from lint.project_files import exempt_files
 from support.folders import ROOT
 
+RELEASE = "fa9b8ab"
 GO = 'package main\n\nimport "fmt"\n\nfunc main() {\n\tfmt.Printf("%d\\n", 1)\n}\n'
 UNTYPED_PYTHON = "def twice(number):\n    return 2 * number\n"
 UNTYPED_JAVASCRIPT = "export function twice(number) {\n  return 2 * number;\n}\n"
@@ -69,22 +70,11 @@ def test_fix_formats_a_file(tmp_path):
     assert (tmp_path / "labs/a/main.go").read_text() == GO
 
 
-def test_only_files_of_the_release_are_exempt(tmp_path):
-    def commit(**files):
-        for file in tmp_path.glob("*.py"):
-            file.unlink()
-        for name, text in files.items():
-            (tmp_path / f"{name}.py").write_text(text)
-        git(tmp_path, "add", "--all")
-        git(tmp_path, "-c", "user.name=a", "-c", "user.email=a@example.org", "commit", "--message=files")
-        return git(tmp_path, "rev-parse", "HEAD")[0]
-
-    git(tmp_path, "init")
-    commit(kept="1")
-    release = commit(kept="1", again="2", old="3")
-    commit(kept="1", moved="3")
-    commit(kept="1", moved="3", copy="3", again="2", old="4")
-    assert exempt_files(tmp_path, release) == {"kept.py", "moved.py"}
-    assert exempt_files(tmp_path, "f" * 40) == {"kept.py"}, "a clone that lacks the release"
-    git(tmp_path, "mv", "moved.py", "staged.py")
-    assert exempt_files(tmp_path, release) == {"kept.py", "staged.py"}
+def test_only_files_of_the_release_are_exempt():
+    listed = subprocess.run(["git", "ls-tree", "-r", "--name-only", RELEASE], cwd=ROOT, text=True, capture_output=True)
+    if listed.returncode != 0:
+        pytest.skip(f"this checkout's history does not have {RELEASE}")
+    released_names = list(exempt_files().values())
+    assert len(released_names) > 1000
+    assert set(released_names) - set(listed.stdout.splitlines()) == set()
+    assert len(set(released_names)) == len(released_names), "a file moves to one place; a copy is a new file"

@@ -1,4 +1,4 @@
-"""Runs the linters on every file that is not exempt (project_files.py)."""
+"""Runs the linters on every file that tests/lint/exempt.txt does not name."""
 
 import argparse
 import sys
@@ -6,7 +6,7 @@ import time
 from pathlib import Path
 
 from linters import LINTERS, Linter
-from project_files import is_source, new_files
+from project_files import exempt_files, is_source, new_files
 from workspace import PROJECT, Workspace
 
 
@@ -41,11 +41,19 @@ def passes(linter: Linter, workspace: Workspace, files: list[str], fix: bool) ->
     return not findings
 
 
+def exempt_list_is_current() -> bool:
+    """A name that stays in the list would exempt the next file of that name."""
+    gone = [name for name in exempt_files() if not (PROJECT / name).exists()]
+    for name in gone:
+        print(f"tests/lint/exempt.txt: {name} does not exist: delete its line, or write 'NEW_NAME <- {name}'")
+    return not gone
+
+
 def main() -> int:
     options = arguments()
     workspace = Workspace(options.root, options.tools.resolve())
     found = new_files(options.paths or [options.root], options.root)
-    failed = []
+    failed = [] if options.paths or exempt_list_is_current() else ["exempt.txt"]
     for linter in LINTERS:
         files = [name for name in found.get(linter.language, []) if is_source(name) or not linter.source_only]
         if files and linter.name in options.skip:

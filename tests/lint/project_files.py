@@ -1,14 +1,11 @@
-"""Which files are linted: their language, and whether they are exempt."""
+"""Which files are linted: their language, and whether exempt.txt names them."""
 
 import os
 import re
-import subprocess
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-RELEASE = "fa9b8ab"
 LANGUAGES = {
     **dict.fromkeys([".cc", ".cpp", ".h", ".hpp"], "c++"),
     **dict.fromkeys([".js", ".mjs", ".cjs"], "javascript"),
@@ -36,28 +33,11 @@ def is_source(name: str) -> bool:
     return not name.startswith("tests/") or bool(re.fullmatch(r"tests/lint/\w+(?<!_test)\.py", name))
 
 
-def git(checkout: Path, *words: str) -> list[str]:
-    done = subprocess.run(["git", "-c", "core.quotePath=false", *words], cwd=checkout, text=True, capture_output=True)
-    if done.returncode != 0:
-        sys.exit(f"{done.stderr}lint: git's history says which files are exempt: run ./lab lint in a clone")
-    return done.stdout.splitlines()
-
-
-def exempt_files(checkout: Path, release: str) -> set[str]:
-    """The release's files, followed through their moves. A name that was given up belongs to a new file."""
-    commits = git(checkout, "rev-list", "HEAD")
-    if not any(commit.startswith(release) for commit in commits):
-        print(f"lint: this clone lacks {release}, so the files of its oldest commit are exempt: git fetch --unshallow")
-        release = commits[-1]
-    exempt = set(git(checkout, "ls-tree", "-r", "--name-only", release))
-    gone = ["--find-renames", "-l0", "--name-status", "--diff-filter=DR"]
-    committed = git(checkout, "log", "--reverse", "--topo-order", "--format=", *gone, f"{release}..")
-    for change in committed + git(checkout, "diff", *gone, "HEAD"):
-        _, old_name, *new_name = change.split("\t")
-        if old_name in exempt:
-            exempt.remove(old_name)
-            exempt.update(new_name)
-    return exempt
+def exempt_files() -> dict[str, str]:
+    """Each exempt file's name, and the name that it had in the release."""
+    lines = (HERE / "exempt.txt").read_text().splitlines()
+    entries = (line.partition(" <- ") for line in lines if line and not line.startswith("#"))
+    return {name: released_name or name for name, _, released_name in entries}
 
 
 def files_below(folder: Path, root: Path) -> Iterator[Path]:
@@ -68,7 +48,7 @@ def files_below(folder: Path, root: Path) -> Iterator[Path]:
 
 def new_files(paths: list[Path], root: Path) -> dict[str, list[str]]:
     """The files at or below these paths that are not exempt: by language, named from the root on."""
-    exempt = exempt_files(HERE.parents[1], RELEASE)
+    exempt = exempt_files()
     found: dict[str, list[str]] = {}
     for file in sorted({file for path in paths for file in (files_below(path, root) if path.is_dir() else [path])}):
         name = str(file.relative_to(root))
