@@ -80,7 +80,7 @@ bool is_in_name(char c) {
   return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_';
 }
 
-// In C++, a name outside a string is a macro.
+// In C++, a name outside a string is a macro. NAME:BOOL is a build option in CMake's cache.
 Names variables_in(std::string_view text, bool is_cpp = false) {
   Names found;
   for (const std::string_view prefix : variable_prefixes) {
@@ -88,7 +88,8 @@ Names variables_in(std::string_view text, bool is_cpp = false) {
       const char before = at == 0 ? '\n' : text[at - 1];
       const std::string_view rest = text.substr(at);
       const std::string name(rest.begin(), std::ranges::find_if_not(rest, is_in_name));
-      if (name != prefix && (is_cpp ? before == '"' || before == '$' : !is_in_name(before))) {
+      if (name != prefix && !rest.starts_with(name + ":BOOL") &&
+          (is_cpp ? before == '"' || before == '$' : !is_in_name(before))) {
         found.insert(name);
       }
     }
