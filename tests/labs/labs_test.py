@@ -85,6 +85,19 @@ def test_printing_the_answer_is_not_an_answer(lab, tmp_path):
     assert (status, verdict["outcome"]) == (1, "FAIL")
 
 
+def test_the_graders_own_requests_are_recorded_before_the_program_starts(tmp_path):
+    solution = tmp_path / "idle"
+    solution.mkdir()
+    (solution / "run").write_text("#!/bin/sh\n")
+    (solution / "run").chmod(0o755)
+    grade(tmp_path, "02", solution)
+    entries = json.loads(kraftlab(tmp_path, "evidence", "02", "--document").stdout)["entries"]
+    started = next(at for at, entry in enumerate(entries) if entry.get("is") == "started")
+    clients = {entry["client_id"] for entry in entries[:started] if entry["kind"] == "exchange"}
+    assert clients == {"adminclient-1", "console-producer"}
+    assert {entry["kind"] for entry in entries[started:]} == {"event"}
+
+
 def test_a_seed_repeats_data_and_faults(tmp_path, compiled):
     lab = ROOT / "labs/08_idempotence"
     runs = [grade(tmp_path, "08", lab / "author/wrong_retries_off.patch", seed=99, cache=compiled)[1]

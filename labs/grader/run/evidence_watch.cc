@@ -1,10 +1,12 @@
 #include "labs/grader/run/evidence_watch.h"
 
 #include <fmt/format.h>
+#include <poll.h>
 #include <sys/inotify.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <chrono>
 #include <cstdio>
 #include <fstream>
 #include <iterator>
@@ -115,10 +117,31 @@ std::string EvidenceWatch::client_of(const evidence::Entry& fault) const {
   return "";
 }
 
-std::vector<Fired> EvidenceWatch::take_fired() {
+void EvidenceWatch::clear_notifications() const {
   char events[4096];
   while (::read(fd_, events, sizeof events) > 0) {
   }
+}
+
+void EvidenceWatch::await_disconnections() {
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(10);
+  const auto count = [&](evidence::Type type) {
+    return std::ranges::count(entries_, type, &evidence::Entry::type);
+  };
+  while (follow() && std::chrono::steady_clock::now() < deadline) {  // read() reports a failure
+    const ptrdiff_t closed = count(evidence::Type::Disconnection);
+    if (closed > disconnections_ && closed == count(evidence::Type::Connection)) {
+      disconnections_ = closed;
+      return;
+    }
+    pollfd written{.fd = fd_, .events = POLLIN, .revents = 0};
+    poll(&written, 1, 100);
+    clear_notifications();
+  }
+}
+
+std::vector<Fired> EvidenceWatch::take_fired() {
+  clear_notifications();
   (void)follow();  // what cannot be read has set nothing off; read() will say so
   std::vector<Fired> fired;
   for (; looked_at_ < entries_.size(); ++looked_at_) {

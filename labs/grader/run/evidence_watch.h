@@ -8,6 +8,7 @@
 // Thread: one. POSIX (inotify).
 #pragma once
 
+#include <cstddef>
 #include <filesystem>
 #include <string>
 #include <vector>
@@ -40,6 +41,10 @@ class EvidenceWatch {
   // The faults that fired since the last call, each of the plan once.
   std::vector<Fired> take_fired();
 
+  // Waits until the evidence has a new closed connection, and no open one. Gives up after ten
+  // seconds: a broker that has stopped recording makes the verdict INCONCLUSIVE.
+  void await_disconnections();
+
  private:
   struct File {
     std::filesystem::path path;
@@ -50,6 +55,7 @@ class EvidenceWatch {
 
   Result<> follow();
   void find_files();
+  void clear_notifications() const;
   Result<> follow(File& file);
   std::string client_of(const kafka::evidence::Entry& fault) const;
 
@@ -59,6 +65,7 @@ class EvidenceWatch {
   std::vector<kafka::evidence::Entry> entries_;  // file by file, as they were read
   size_t looked_at_ = 0;                         // of entries_, for faults
   std::vector<std::string> taken_;
+  ptrdiff_t disconnections_ = 0;
 };
 
 }  // namespace kraftlab

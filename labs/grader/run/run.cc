@@ -185,7 +185,10 @@ Result<> run_sql(const Database& database, const std::string& deed) {
 Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const RunData& data,
                                  const fs::path& folder) {
   auto broker = TRY(start_broker(plan, data, folder));
-  TRY(prepare_topics(data, broker.bootstrap));
+  // The broker records a connection when it closes. That must precede the start of the program in
+  // the evidence, or the console takes the connection for the program's.
+  EvidenceWatch recorded(folder / "evidence");
+  TRY(prepare_topics(data, broker.bootstrap, [&] { recorded.await_disconnections(); }));
   const int64_t began_us = realtime_us();
   ProgramPlan program = program_plan(plan, folder, broker.bootstrap);
   std::unique_ptr<Database> database;

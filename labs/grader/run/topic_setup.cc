@@ -113,18 +113,23 @@ ToolResult<> start_from_earliest(const std::string& bootstrap, const std::string
   return check_results(response.responses);
 }
 
-ToolResult<> set_up_run(const RunData& data, const std::string& bootstrap) {
+ToolResult<> set_up_run(const RunData& data, const std::string& bootstrap,
+                        const std::function<void()>& after_step) {
   for (const TopicPlan& topic : data.topics) {
     TRY(create_planned(bootstrap, topic));
+    after_step();
     if (!topic.fill.empty()) {
       TRY(send_records(bootstrap, topic, data.list(topic.fill)));
+      after_step();
     }
   }
   for (const std::string& quota : data.list(".quotas")) {
     TRY(set_default_quota(bootstrap, quota));
+    after_step();
   }
   for (const std::string& group : data.list(".share-groups")) {
     TRY(start_from_earliest(bootstrap, group));
+    after_step();
   }
   return {};
 }
@@ -164,8 +169,9 @@ constexpr std::string_view not_prepared = "the run's topics could not be prepare
 
 }  // namespace
 
-Result<> prepare_topics(const RunData& data, const std::string& bootstrap) {
-  return with_reason(set_up_run(data, bootstrap), not_prepared);
+Result<> prepare_topics(const RunData& data, const std::string& bootstrap,
+                        const std::function<void()>& after_step) {
+  return with_reason(set_up_run(data, bootstrap, after_step), not_prepared);
 }
 
 Result<> produce_lines(const std::string& bootstrap, const TopicPlan& topic,

@@ -4,6 +4,7 @@
 // console-producer. Each step has connections of its own, which are closed when it returns.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -13,7 +14,9 @@ namespace kraftlab {
 
 // Creates and fills the run's topics. A list named `.quotas` (consumer_byte_rate=3000) applies to
 // every user. The groups in `.share-groups` start from the earliest offset.
-Result<> prepare_topics(const RunData& data, const std::string& bootstrap);
+Result<> prepare_topics(
+    const RunData& data, const std::string& bootstrap,
+    const std::function<void()>& after_step = [] {});
 
 // Writes each line as a record, and waits for the acknowledgments.
 Result<> produce_lines(const std::string& bootstrap, const TopicPlan& topic,
