@@ -72,6 +72,15 @@ def test_a_filter_says_how_much_it_searched(console):
     assert found["scanned"] == 10 and not found["more"]
 
 
+def test_json_that_is_nested_too_deeply_is_refused_or_only_text(console):
+    topic = created(console, "deep")
+    deep = '{"value":' + "[" * 200_000 + "]" * 200_000 + "}"
+    assert "1000 levels" in console.json("POST", f"{topic}/records", deep.encode(), status=400)["next"]
+    console.json("POST", f"{topic}/records", {"value": deep})
+    assert offsets(console.json("GET", f"{topic}/records?path=value&equals=7")) == []
+    assert offsets(console.json("GET", f"{topic}/records?contains=value")) == [0]
+
+
 def test_a_topic_is_described_listed_and_deleted(console):
     topic = created(console, "listed", partitions=3, **{"retention.ms": "1000000"})
     sent(console, topic, 2, partition=1)
