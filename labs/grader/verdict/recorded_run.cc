@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-
 #include "labs/grader/course/progress.h"
 #include "labs/grader/model/json_text.h"
 #include "labs/grader/model/seal.h"
