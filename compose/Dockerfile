@@ -20,7 +20,7 @@ RUN set -eu; \
         $(awk '/^[^#]/ && $2 ~ /build/ { print $1 }' labs/packages.txt); \
       cmake -S . -B /build -G Ninja -DCMAKE_BUILD_TYPE=Release -DKRAFTLAB_JUMBO=ON -DCMAKE_EXE_LINKER_FLAGS=-s \
         -DKRAFTLAB_TESTS=OFF -DKRAFTLAB_BENCH=OFF; \
-      cmake --build /build --target distribution; \
+      cmake --build /build --target distribution -j "$(./lab _jobs)"; \
       TREE=/build/kafka; \
     fi; \
     mkdir -p /image/opt /image/etc/kafka/docker /image/etc/kafka/secrets; \
