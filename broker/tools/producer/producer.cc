@@ -193,11 +193,12 @@ ToolResult<> Producer::init_transactions() {
   InitProducerIdRequest request;
   request.transactional_id = state_.config.transactional_id;
   request.transaction_timeout_ms = state_.config.transaction_timeout_ms;
-  TRY(ask_until_done([&]() -> ToolResult<> {
+  const auto init = [&]() -> ToolResult<> {
     const auto response = TRY(coordinator_.ask<InitProducerIdResponse>(request));
     identity_ = {response.producer_id, response.producer_epoch};
     return coordinator_.check(response.error_code);
-  }));
+  };
+  TRY(ask_until_done(init));
   const std::scoped_lock lock(state_.mutex);
   state_.accumulator.set_identity(identity_);
   return {};
@@ -209,7 +210,7 @@ ToolResult<> Producer::add_to_transaction(int32_t partition) {
                                           identity_.id,
                                           identity_.epoch,
                                           {{state_.accumulator.topic(), {partition}}}};
-  TRY(ask_until_done([&]() -> ToolResult<> {
+  const auto add = [&]() -> ToolResult<> {
     const auto response =
         TRY(coordinator_.ask<AddPartitionsToTxnResponse>(request, add_partitions_version_max));
     for (const auto& topic : response.results_by_topic_v3_and_below) {
@@ -218,7 +219,8 @@ ToolResult<> Producer::add_to_transaction(int32_t partition) {
       }
     }
     return {};
-  }));
+  };
+  TRY(ask_until_done(add));
   in_transaction_.insert(partition);
   return {};
 }
