@@ -28,7 +28,7 @@ run_ctest() {
   record_report "${PIPESTATUS[0]}" "$report"
 }
 
-# In the background: they need one processor, and the downloads need none.
+# In the background: they need one processor, which the downloads leave idle.
 start_fuzzers() {
   "$root/tests/fuzz/run" "$state/fuzz" >"$reports/fuzzing.log" 2>&1 &
   fuzzers=$!
@@ -107,10 +107,11 @@ run_suites() {
   ((all)) || return 0
   if [[ -z $pattern || fuzzing == *"$pattern"* ]]; then start_fuzzers; fi
   if fetch_peers; then has_peers=1; fi
-  if [[ -n $fuzzers ]]; then await_fuzzers; fi
-  ((has_peers)) || return 0
   mapfile -t suites < <(python_suites)
-  heading "the suites in Python: ${suites[*]}"
-  run_parallel_tests pytest "${suites[@]}"
-  run_timing_tests "${suites[@]}"
+  if ((has_peers)); then
+    heading "the suites in Python: ${suites[*]}"
+    run_parallel_tests pytest "${suites[@]}"
+  fi
+  if [[ -n $fuzzers ]]; then await_fuzzers; fi
+  if ((has_peers)); then run_timing_tests "${suites[@]}"; fi
 }
