@@ -1,9 +1,13 @@
 #include "broker/evidence/events.h"
 
+#include <algorithm>
 #include <cstdint>
+#include <span>
 #include <tuple>
 #include <utility>
 #include <vector>
+
+#include "broker/core/log/segment_sizes.h"
 
 namespace kafka {
 
@@ -15,8 +19,28 @@ EvidenceEvents::Written& EvidenceEvents::written_of(const Partition& partition) 
   return found->second;
 }
 
+void EvidenceEvents::note_layout(const Partition& partition, Written& written) {
+  evidence::PartitionLayout& layout = written.layout;
+  const Log& log = partition.log();
+  if (written.log.partition.topic.starts_with("__") || partition.replicas().empty() ||
+      (layout.replicas == partition.replicas() && written.segment_count == log.segment_count() &&
+       layout.segments.back() == log.active_segment_base())) {
+    return;
+  }
+  const std::vector<SegmentSize> segments = log.segment_sizes();
+  written.segment_count = segments.size();
+  layout = {partition.name(), partition.key().topic_id, partition.replicas(), {}};
+  const size_t shown = std::min(segments.size(), evidence::PartitionLayout::segments_max);
+  for (const SegmentSize& segment : std::span(segments).last(shown)) {
+    layout.segments.push_back(segment.base_offset);
+  }
+  recorder_.on_state(layout);
+}
+
 void EvidenceEvents::on_moved(const Partition& partition) {
-  evidence::LogState& state = written_of(partition).log;
+  Written& known = written_of(partition);
+  note_layout(partition, known);
+  evidence::LogState& state = known.log;
   const Log& log = partition.log();
   const std::tuple now(log.log_end_offset(), partition.high_watermark(), log.log_start_offset(),
                        log.cleaned_to());
@@ -30,7 +54,9 @@ void EvidenceEvents::on_moved(const Partition& partition) {
 }
 
 void EvidenceEvents::on_role(const Partition& partition, const std::vector<int32_t>& eligible) {
-  evidence::LeaderState& leader = written_of(partition).leader;
+  Written& known = written_of(partition);
+  note_layout(partition, known);
+  evidence::LeaderState& leader = known.leader;
   const std::vector<int32_t>& isr = partition.isr().committed();
   if (partition.leader() == leader.leader && partition.leader_epoch() == leader.leader_epoch &&
       isr == leader.isr && eligible == leader.eligible) {
@@ -89,6 +115,9 @@ void EvidenceEvents::on_groups(const std::vector<evidence::GroupState>& changed)
 
 void EvidenceEvents::repeat(const std::function<bool(const std::string& group)>& is_coordinated) {
   for (const auto& [partition, written] : written_) {
+    if (!written.layout.replicas.empty()) {
+      recorder_.on_state(written.layout);
+    }
     if (written.leader.leader_epoch >= 0) {
       recorder_.on_state(written.leader);
     }

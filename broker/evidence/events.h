@@ -42,9 +42,12 @@ class EvidenceEvents final : public ReplicaObserver {
   struct Written {
     evidence::LogState log;
     evidence::LeaderState leader;
+    evidence::PartitionLayout layout;
+    size_t segment_count = 0;
   };
 
   Written& written_of(const Partition& partition);
+  void note_layout(const Partition& partition, Written& written);
 
   EvidenceRecorder& recorder_;
   std::unordered_map<TopicIdPartition, Written> written_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "broker/base/check.h"
+#include "broker/evidence/crashes.h"
 
 namespace kafka {
 
@@ -10,6 +11,28 @@ FaultInjector::FaultInjector(FaultPlan plan, FaultEffects* effects, Fired fired)
     : plan_(std::move(plan)), effects_(effects), fired_(std::move(fired)) {
   CHECK(effects != nullptr || std::ranges::none_of(plan_.faults(), &Fault::needs_broker),
         "a plan that needs a broker, and none is here");
+  if (std::ranges::count(plan_.faults(), FaultAction::Crash, &Fault::action) > 0) {
+    crashes_ = std::make_unique<BoundaryCrashes>(plan_);
+  }
+}
+
+FaultInjector::~FaultInjector() = default;
+
+void FaultInjector::on_connection(uint64_t connection, int32_t process_group) {
+  if (crashes_) {
+    crashes_->on_connection(connection, process_group);
+  }
+}
+
+// Records a crash that is due now. True if the program must not get the answer.
+bool FaultInjector::crashes_unanswered(uint64_t connection, uint64_t sequence,
+                                       const Writer* response) {
+  const auto crash =
+      crashes_ ? crashes_->at_response(connection, sequence, response) : std::nullopt;
+  if (crash) {
+    fired_(connection, sequence, to_string(*crash));
+  }
+  return crash && !crash->is_delivery();
 }
 
 // What a fault does to the broker before the request is handled.
@@ -31,15 +54,21 @@ FaultInjector::AtRequest FaultInjector::at_request(uint64_t connection, uint64_t
   if (!request) {
     return {};  // the dispatcher closes the connection
   }
+  if (const auto crash =
+          crashes_ ? crashes_->at_request(connection, sequence, *request) : std::nullopt) {
+    fired_(connection, sequence, to_string(*crash));
+    return {.what = AtRequest::Do::Ignore};
+  }
   const auto key = static_cast<ApiKey>(request->header.api_key);
-  const Fault* fault = plan_.on_request(*request);
+  const Fault* fault =
+      crashes_ && crashes_->has_crashed(connection) ? nullptr : plan_.on_request(*request);
   if (fault != nullptr || key == ApiKey::Metadata || key == ApiKey::CreateTopics) {
     open_[{connection, sequence}] = {key, request->header.api_version, fault};
   }
   if (fault == nullptr) {
     return {};
   }
-  fired_(connection, sequence, *fault);
+  fired_(connection, sequence, fault->text);
   begin(*fault);
   switch (fault->action) {
     case FaultAction::Lose:
@@ -52,6 +81,7 @@ FaultInjector::AtRequest FaultInjector::at_request(uint64_t connection, uint64_t
     case FaultAction::MoveClock:
     case FaultAction::Rebalance:
     case FaultAction::Mark:
+    case FaultAction::Crash:
       return {};
     case FaultAction::Refuse:
       return {.what = AtRequest::Do::Close};
@@ -70,14 +100,17 @@ FaultInjector::AtRequest FaultInjector::at_request(uint64_t connection, uint64_t
 }
 
 FaultInjector::AtResponse FaultInjector::at_response(uint64_t connection, uint64_t sequence,
-                                                     std::span<const uint8_t> bytes) {
+                                                     const Writer& response) {
+  if (crashes_unanswered(connection, sequence, &response)) {
+    return {.what = AtResponse::Do::Swallow};
+  }
   const auto found = open_.find({connection, sequence});
   if (found == open_.end()) {
     return {};
   }
   const Open open = found->second;
   open_.erase(found);
-  plan_.on_response(open.key, open.version, bytes.subspan(frame_size_bytes));
+  plan_.on_response(open.key, open.version, response.bytes().subspan(frame_size_bytes));
   if (open.fault == nullptr) {
     return {};
   }
@@ -99,6 +132,7 @@ FaultInjector::AtResponse FaultInjector::at_response(uint64_t connection, uint64
     case FaultAction::MoveClock:
       break;
     case FaultAction::Mark:
+    case FaultAction::Crash:
     case FaultAction::Refuse:
     case FaultAction::Stall:
       return {};  // as it is, or never answered
@@ -109,6 +143,7 @@ FaultInjector::AtResponse FaultInjector::at_response(uint64_t connection, uint64
 }
 
 bool FaultInjector::at_no_response(uint64_t connection, uint64_t sequence) {
+  crashes_unanswered(connection, sequence, nullptr);
   const auto found = open_.extract({connection, sequence});
   const Fault* fault = found ? found.mapped().fault : nullptr;
   if (fault != nullptr && fault->action == FaultAction::Rebalance) {

@@ -9,13 +9,17 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <span>
+#include <string>
 #include <utility>
 
 #include "broker/evidence/faults.h"
 #include "protocol/wire.h"
 
 namespace kafka {
+
+class BoundaryCrashes;  // crashes.h
 
 class FaultEffects {
  public:
@@ -31,10 +35,13 @@ class FaultEffects {
 
 class FaultInjector {
  public:
-  using Fired = std::function<void(uint64_t connection, uint64_t sequence, const Fault&)>;
+  using Fired = std::function<void(uint64_t connection, uint64_t sequence, const std::string&)>;
 
   // `effects` may be null if no fault of the plan needs the broker.
   FaultInjector(FaultPlan plan, FaultEffects* effects, Fired fired);
+  ~FaultInjector();
+
+  void on_connection(uint64_t connection, int32_t process_group);
 
   struct AtRequest {
     enum class Do : uint8_t { Handle, Close, Ignore, Answer };
@@ -48,7 +55,7 @@ class FaultInjector {
     Do what = Do::Send;
     int64_t delay_ms = 0;
   };
-  AtResponse at_response(uint64_t connection, uint64_t sequence, std::span<const uint8_t> bytes);
+  AtResponse at_response(uint64_t connection, uint64_t sequence, const Writer& response);
 
   // The request was handled and needs no answer (acks=0). True: close the connection now.
   bool at_no_response(uint64_t connection, uint64_t sequence);
@@ -61,8 +68,10 @@ class FaultInjector {
   };
 
   void begin(const Fault& fault);
+  bool crashes_unanswered(uint64_t connection, uint64_t sequence, const Writer* response);
 
   FaultPlan plan_;
+  std::unique_ptr<BoundaryCrashes> crashes_;  // null: the plan has none
   FaultEffects* effects_;
   Fired fired_;
   std::map<std::pair<uint64_t, uint64_t>, Open> open_;

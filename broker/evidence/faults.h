@@ -3,6 +3,7 @@
 //
 //   fault  := action api [of TOPIC] at (request N | record N | offset N) [times N]
 //             [after MS ms] [by MS ms] [then DEED]
+//           | crash ...     at every boundary of a program's cycle: crashes.h
 //   action := lose          handled; the connection breaks before the answer
 //           | refuse        not handled; the connection breaks
 //           | stall         not handled and never answered; the connection stays open
@@ -37,6 +38,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <span>
@@ -65,7 +67,8 @@ enum class FaultAction {
   SlowDisk,
   MoveClock,
   Rebalance,
-  Mark
+  Mark,
+  Crash
 };
 
 struct Fault {
@@ -80,6 +83,10 @@ struct Fault {
   int64_t after_ms = 0;
   int64_t by_ms = 0;  // of slow-disk and move-clock
   std::string deed;   // of a mark
+  // Of a crash, whose `topic` and `nth` say when it begins:
+  std::string programs;  // NAME=VALUE; empty: all
+  std::set<std::string> reading;
+  std::set<std::string> writing;
 
   bool needs_broker() const {
     return action >= FaultAction::FailWrite && action <= FaultAction::Rebalance;
@@ -98,18 +105,23 @@ class FaultPlan {
 
   const std::vector<Fault>& faults() const { return faults_; }
 
+  // A request has a topic's name or its id, depending on its version. Empty: the id is not known.
+  std::string topic_named(const std::string& name, const Uuid& id) const;
+
  private:
   struct Progress {
     int64_t fired = 0;
     int64_t seen = 0;
-    std::set<Uuid> ids;  // of its topic
   };
 
   int64_t weight(const Fault& fault, const Progress& progress, const RequestFrame& request) const;
 
   std::vector<Fault> faults_;
   std::vector<Progress> progress_;
+  std::map<Uuid, std::string> topics_;
 };
+
+int64_t record_count(std::span<const uint8_t> records);
 
 // The whole answer, its length first, that says `error` for every partition the request names.
 // Fails for an API that no error can be made up for.

@@ -65,13 +65,10 @@ class Assembler {
     open_.erase(found);
   }
 
-  // Both are rare: nothing is kept for them.
+  // These three are rare: nothing is kept for them.
   void sent(const Entry& entry) {
-    for (Exchange& exchange : history_.exchanges | std::views::reverse) {
-      if (exchange.connection == entry.connection && exchange.sequence == entry.sequence) {
-        exchange.sent_time_us = entry.time_us;
-        return;
-      }
+    if (Exchange* exchange = exchange_of(entry)) {
+      exchange->sent_time_us = entry.time_us;
     }
   }
 
@@ -84,12 +81,21 @@ class Assembler {
   }
 
   void fault(const Entry& entry) {
-    if (auto found = open_.find({entry.connection, entry.sequence}); found != open_.end()) {
-      history_.exchanges[found->second].fault = entry.text;
+    if (Exchange* exchange = exchange_of(entry)) {
+      exchange->fault = entry.text;
     }
   }
 
  private:
+  Exchange* exchange_of(const Entry& entry) {
+    for (Exchange& exchange : history_.exchanges | std::views::reverse) {
+      if (exchange.connection == entry.connection && exchange.sequence == entry.sequence) {
+        return &exchange;
+      }
+    }
+    return nullptr;
+  }
+
   History& history_;
   uint64_t frames_ = 0;
   std::map<uint64_t, const Entry*> connections_;

@@ -147,6 +147,9 @@ void EvidenceRecorder::on_connection(uint64_t connection, std::string_view liste
       .listener = std::string(listener),
       .peer = fmt::format("{}:{}", ends.peer_host, ends.peer_port),
       .process = evidence::process_of_peer(ends)};
+  if (faults_) {
+    faults_->on_connection(connection, opened.process.group);
+  }
   if (live_) {
     live_->connections.opened(connection, std::move(opened));
   } else {
@@ -211,9 +214,10 @@ void EvidenceRecorder::on_close(uint64_t connection) {
 
 void EvidenceRecorder::set_faults(FaultPlan plan, FaultEffects* effects) {
   faults_ = std::make_unique<FaultInjector>(
-      std::move(plan), effects, [this](uint64_t connection, uint64_t sequence, const Fault& fault) {
+      std::move(plan), effects,
+      [this](uint64_t connection, uint64_t sequence, const std::string& fault) {
         evidence::Entry& entry = new_entry(evidence::Type::Fault, connection, sequence);
-        entry.text = fault.text;
+        entry.text = fault;
         add(entry);
         flush();  // whoever waits for the fault reads the file
       });

@@ -31,9 +31,9 @@ void put_number(std::string& out, std::string_view words, int64_t number) {
   out.append(words).append(digits.data(), digits.size());
 }
 
-void put_numbers(std::string& out, const std::vector<int32_t>& numbers, std::string_view between) {
+void put_numbers(std::string& out, const auto& numbers, std::string_view between) {
   std::string_view separator;
-  for (const int32_t number : numbers) {
+  for (const int64_t number : numbers) {
     put_number(out, separator, number);
     separator = between;
   }
@@ -142,6 +142,16 @@ std::optional<State> leader_in(StateLine line, TopicPartition partition) {
   return whole ? std::optional<State>(std::move(leader)) : std::nullopt;
 }
 
+std::optional<State> layout_in(StateLine line, TopicPartition partition) {
+  PartitionLayout layout{.partition = std::move(partition)};
+  std::string id;
+  const bool whole = line.take(": topic id ") && line.take_word(id) && Uuid::parse(id) &&
+                     line.take(", replicas ") && line.take(layout.replicas, ", ") &&
+                     line.take(", segments ") && line.take(layout.segments, ", ") && line.done();
+  layout.topic_id = Uuid::parse(id).value_or(Uuid{});
+  return whole ? std::optional<State>(std::move(layout)) : std::nullopt;
+}
+
 std::optional<State> duplicate_in(StateLine line, TopicPartition partition) {
   DuplicateBatch batch{.partition = std::move(partition)};
   const bool whole =
@@ -170,7 +180,7 @@ std::optional<State> partition_in(std::string_view text) {
   if (!line.take("-", partition.partition)) {
     return std::nullopt;
   }
-  for (const auto read : {log_in, leader_in, duplicate_in, truncation_in}) {
+  for (const auto read : {log_in, leader_in, layout_in, duplicate_in, truncation_in}) {
     if (std::optional<State> state = read(line, partition)) {
       return state;
     }
@@ -310,6 +320,14 @@ void encode_into(std::string& out, const LeaderState& state) {
     out.append(eligible_words);
     put_numbers(out, state.eligible, ", ");
   }
+}
+
+void encode_into(std::string& out, const PartitionLayout& layout) {
+  out += fmt::format("{}: topic id {}, replicas ", kafka::to_string(layout.partition),
+                     layout.topic_id.to_string());
+  put_numbers(out, layout.replicas, ", ");
+  out.append(", segments ");
+  put_numbers(out, layout.segments, ", ");
 }
 
 void encode_into(std::string& out, const DuplicateBatch& batch) {

@@ -6,6 +6,7 @@
 //   orders-0: log end 146, high watermark 140
 //   orders-0: log end 146, high watermark 146, log start 40, compacted to 120
 //   orders-0: leader 1, epoch 3, in sync 1, 2, eligible 3
+//   orders-0: topic id dGhpcyBpcyBhbiBpZCAhIQ, replicas 1, 2, segments 0, 40, 120
 //   orders-0: already stored 40 to 49, producer 7, epoch 0, sequence 40
 //   orders-0: truncated from 14 to 12, leader epoch 3 ends at 12
 //   quorum: leader 2, epoch 5
@@ -49,6 +50,18 @@ struct LeaderState {
   std::vector<int32_t> eligible;  // KIP-966: outside the ISR, and may lead all the same
 
   bool operator==(const LeaderState&) const = default;
+};
+
+// Only of topics that are not internal.
+struct PartitionLayout {
+  static constexpr size_t segments_max = 64;
+
+  TopicPartition partition;
+  Uuid topic_id;
+  std::vector<int32_t> replicas;
+  std::vector<int64_t> segments;  // the base offsets of the newest ones; the last is active
+
+  bool operator==(const PartitionLayout&) const = default;
 };
 
 // A retry of a batch that the log has: it was not appended again.
@@ -142,12 +155,13 @@ struct UnansweredCall {
 };
 
 using State = std::variant<LogState, LeaderState, DuplicateBatch, Truncation, QuorumState,
-                           GroupState, ProgramState, UnansweredCall>;
+                           GroupState, ProgramState, UnansweredCall, PartitionLayout>;
 
 // Appends the line. It allocates nothing once `out` is large enough, because a broker records a
 // LogState with almost every append.
 void encode_into(std::string& out, const LogState& state);
 void encode_into(std::string& out, const LeaderState& state);
+void encode_into(std::string& out, const PartitionLayout& layout);
 void encode_into(std::string& out, const DuplicateBatch& batch);
 void encode_into(std::string& out, const Truncation& truncation);
 void encode_into(std::string& out, const QuorumState& state);

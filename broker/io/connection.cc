@@ -325,7 +325,7 @@ bool Connection::fault_at_request(uint64_t sequence, std::span<const uint8_t> fr
 bool Connection::fault_at_response(uint64_t sequence, Writer& response) {
   using Do = FaultInjector::AtResponse::Do;
   const FaultInjector::AtResponse fault =
-      recorder_->faults()->at_response(info_.id, sequence, response.bytes());
+      recorder_->faults()->at_response(info_.id, sequence, response);
   if (fault.what == Do::Close) {
     close("a planned fault");
   } else if (fault.what == Do::Delay) {

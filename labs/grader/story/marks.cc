@@ -102,6 +102,9 @@ class StateReader {
   std::optional<Mark> operator()(const Event&, const LogState&) { return std::nullopt; }
   std::optional<Mark> operator()(const Event&, const DuplicateBatch&) { return std::nullopt; }
   std::optional<Mark> operator()(const Event&, const UnansweredCall&) { return std::nullopt; }
+  std::optional<Mark> operator()(const Event&, const kafka::evidence::PartitionLayout&) {
+    return std::nullopt;
+  }
 
   std::optional<Mark> operator()(const Event& event, const Truncation& cut) {
     if (cut.to > cut.from) {

@@ -71,6 +71,12 @@ struct EventJson {
                             {"isr", leader.isr},
                             {"eligible", leader.eligible}});
   }
+  Json operator()(const evidence::PartitionLayout& layout) const {
+    return partition_event("layout", layout.partition,
+                           {{"topic_id", layout.topic_id.to_string()},
+                            {"replicas", layout.replicas},
+                            {"segments", layout.segments}});
+  }
   Json operator()(const evidence::DuplicateBatch& batch) const {
     return partition_event("duplicate", batch.partition,
                            {{"base_offset", batch.base_offset},
@@ -258,12 +264,14 @@ EntryJson RunEntries::event(const evidence::Entry& entry) {
   return {entry_json("event", entry, state ? state_json(*state) : object_with("text", entry.text))};
 }
 
+// A crash after a request is recorded after its answer.
 EntryJson RunEntries::fault(const evidence::Entry& entry) const {
   const auto asked = open_.find({entry.connection, entry.sequence});
-  return asked == open_.end() ? EntryJson{}
-                              : EntryJson{.fields = object_with("fault", entry.text),
-                                          .frame = asked->second.frame,
-                                          .is_more = true};
+  const uint64_t frame = asked != open_.end() ? asked->second.frame : sent(entry).frame;
+  return frame == 0 ? EntryJson{}
+                    : EntryJson{.fields = object_with("fault", entry.text),
+                                .frame = frame,
+                                .is_more = true};
 }
 
 // Of several answers that never left, the first one: the others waited behind it.

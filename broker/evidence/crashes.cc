@@ -1,0 +1,242 @@
+#include "broker/evidence/crashes.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+
+#include "protocol/api/00_produce.h"
+#include "protocol/api/01_fetch.h"
+#include "protocol/api/08_offset_commit.h"
+#include "protocol/api/22_init_producer_id.h"
+#include "protocol/api/26_end_txn.h"
+#include "protocol/api/28_txn_offset_commit.h"
+#include "protocol/api/78_share_fetch.h"
+#include "protocol/api/79_share_acknowledge.h"
+#include "protocol/record_batch.h"
+
+namespace kafka {
+namespace {
+
+constexpr std::array<std::string_view, 3> crash_words = {": before ", ": after ", ": dropped"};
+constexpr std::string_view delivery_words = "delivery of ";
+
+// An empty message if the request is of another API, or the broker will refuse it as unreadable.
+template <class M>
+M request_as(const RequestFrame& request) {
+  return request.header.api_key == static_cast<int16_t>(M::key)
+             ? decode<M>(request.body, request.header.api_version).value_or(M{})
+             : M{};
+}
+
+// Accept, Release and Reject, as far as the request has them for this topic.
+std::set<std::string_view> acknowledgements_of(const auto& topic) {
+  constexpr std::array<std::string_view, 3> verbs = {"Accept", "Release", "Reject"};
+  std::set<std::string_view> found;
+  for (const auto& partition : topic.partitions) {
+    for (const auto& batch : partition.acknowledgement_batches) {
+      for (const int8_t type : batch.acknowledge_types) {
+        if (type >= 1 && type <= std::ssize(verbs)) {
+          found.insert(verbs[static_cast<size_t>(type - 1)]);
+        }
+      }
+    }
+  }
+  return found;
+}
+
+// Zeros take the place of records that are sent straight from a file.
+Bytes with_splices_as_zeros(const Writer& answer) {
+  const auto bytes = answer.bytes();
+  Bytes whole;
+  size_t taken = frame_size_bytes;
+  for (const Splice& splice : answer.splices()) {
+    whole.insert(whole.end(), bytes.data() + taken, bytes.data() + splice.offset);
+    whole.resize(whole.size() + static_cast<size_t>(splice.slice.length));
+    taken = splice.offset;
+  }
+  whole.insert(whole.end(), bytes.data() + taken, bytes.data() + bytes.size());
+  return whole;
+}
+
+}  // namespace
+
+bool CrashNote::is_delivery() const {
+  return step.starts_with(delivery_words);
+}
+
+std::string to_string(const CrashNote& note) {
+  return fmt::format("{}{}{}", note.plan, crash_words[static_cast<size_t>(note.when)], note.step);
+}
+
+std::optional<CrashNote> crash_in(std::string_view recorded_fault) {
+  for (size_t i = 0; recorded_fault.starts_with("crash ") && i < crash_words.size(); ++i) {
+    if (const size_t at = recorded_fault.find(crash_words[i]); at != recorded_fault.npos) {
+      return CrashNote{std::string(recorded_fault.substr(0, at)), static_cast<CrashNote::When>(i),
+                       std::string(recorded_fault.substr(at + crash_words[i].size()))};
+    }
+  }
+  return std::nullopt;
+}
+
+BoundaryCrashes::BoundaryCrashes(const FaultPlan& plan) : plan_(plan) {
+  for (const Fault& fault : plan.faults()) {
+    if (fault.action == FaultAction::Crash) {
+      progress_.push_back({.fault = &fault});
+    }
+  }
+}
+
+void BoundaryCrashes::on_connection(uint64_t connection, int32_t process_group) {
+  if (process_group > 0) {
+    process_groups_[connection] = process_group;
+  }
+}
+
+int64_t BoundaryCrashes::program_of(uint64_t connection) const {
+  const auto found = process_groups_.find(connection);
+  return found != process_groups_.end() ? found->second : -static_cast<int64_t>(connection);
+}
+
+void BoundaryCrashes::count_records(const RequestFrame& request) {
+  for (const auto& topic : request_as<ProduceRequest>(request).topic_data) {
+    for (const auto& partition : topic.partition_data) {
+      records_[plan_.topic_named(topic.name, topic.topic_id)] +=
+          record_count(partition.records.bytes);
+    }
+  }
+}
+
+bool BoundaryCrashes::has_begun(const Fault& fault) const {
+  const auto found = records_.find(fault.topic);
+  return fault.topic.empty() || (found != records_.end() && found->second >= fault.nth);
+}
+
+std::vector<std::string> BoundaryCrashes::steps_in(const RequestFrame& request,
+                                                   Progress& progress) const {
+  const Fault& fault = *progress.fault;
+  std::vector<std::string> steps;
+  const auto add = [&](std::string_view verb, const std::string& topic,
+                       const std::set<std::string>& watched) {
+    if (watched.contains(topic)) {
+      steps.push_back(fmt::format("{} {}", verb, topic));
+    }
+  };
+  const auto add_acknowledgements = [&](const auto& message) {
+    for (const auto& topic : message.topics) {
+      for (const std::string_view verb : acknowledgements_of(topic)) {
+        add(verb, plan_.topic_named("", topic.topic_id), fault.reading);
+      }
+    }
+  };
+  const auto produce = request_as<ProduceRequest>(request);
+  for (const auto& topic : produce.topic_data) {
+    add("Produce", plan_.topic_named(topic.name, topic.topic_id), fault.writing);
+  }
+  for (const auto& topic : request_as<OffsetCommitRequest>(request).topics) {
+    add("OffsetCommit", plan_.topic_named(topic.name, topic.topic_id), fault.reading);
+  }
+  const auto offsets = request_as<TxnOffsetCommitRequest>(request);
+  for (const auto& topic : offsets.topics) {
+    add("TxnOffsetCommit", topic.name, fault.reading);
+  }
+  add_acknowledgements(request_as<ShareFetchRequest>(request));
+  add_acknowledgements(request_as<ShareAcknowledgeRequest>(request));
+
+  const std::string id =
+      offsets.topics.empty() ? produce.transactional_id.value_or("") : offsets.transactional_id;
+  if (!id.empty() && !steps.empty()) {
+    progress.transactions[id].insert(steps.begin(), steps.end());
+  }
+  progress.transactions.erase(
+      request_as<InitProducerIdRequest>(request).transactional_id.value_or(""));
+  const auto end = request_as<EndTxnRequest>(request);
+  if (const auto ended = progress.transactions.extract(end.transactional_id);
+      ended && end.committed) {
+    steps.push_back(fmt::format("EndTxn of {}", fmt::join(ended.mapped(), " + ")));
+  }
+  return steps;
+}
+
+std::optional<CrashNote> BoundaryCrashes::at_request(uint64_t connection, uint64_t sequence,
+                                                     const RequestFrame& request) {
+  using When = CrashNote::When;
+  const int64_t program = program_of(connection);
+  if (const auto crash = crashed_.find(program); crash != crashed_.end()) {
+    const bool is_dropped = crash->second.when == When::After || blocked_.contains(connection);
+    return is_dropped ? std::optional(CrashNote{crash->second.plan, When::Dropped, ""})
+                      : std::nullopt;
+  }
+  count_records(request);
+  for (Progress& progress : progress_) {
+    for (const std::string& step : steps_in(request, progress)) {
+      if (!has_begun(*progress.fault) || progress.crashes[step] == 2) {
+        continue;
+      }
+      const When when = ++progress.crashes[step] == 1 ? When::Before : When::After;
+      const CrashNote& note = crashed_[program] = {progress.fault->text, when, step};
+      if (when == When::Before) {
+        blocked_.insert(connection);
+        return note;
+      }
+      unanswered_[{connection, sequence}] = note;
+      return std::nullopt;
+    }
+  }
+  const auto key = static_cast<ApiKey>(request.header.api_key);
+  if (key == ApiKey::Fetch || key == ApiKey::ShareFetch) {
+    fetches_[{connection, sequence}] = request.header;
+  }
+  return std::nullopt;
+}
+
+std::vector<std::string> BoundaryCrashes::topics_delivered(const RequestHeader& header,
+                                                           const Writer& answer) const {
+  const auto key = static_cast<ApiKey>(header.api_key);
+  const Bytes whole = with_splices_as_zeros(answer);
+  const auto frame = decode_response_frame(whole, key, header.api_version);
+  std::vector<std::string> topics;
+  const auto add = [&](const std::string& name, const auto& topic) {
+    if (std::ranges::any_of(topic.partitions,
+                            [](const auto& part) { return !part.records.bytes.empty(); })) {
+      topics.push_back(plan_.topic_named(name, topic.topic_id));
+    }
+  };
+  if (frame && key == ApiKey::Fetch) {
+    const auto fetched = decode<FetchResponse>(frame->body, header.api_version);
+    for (size_t i = 0; fetched && i < fetched->responses.size(); ++i) {
+      add(fetched->responses[i].topic, fetched->responses[i]);
+    }
+  } else if (frame) {
+    const auto fetched = decode<ShareFetchResponse>(frame->body, header.api_version);
+    for (size_t i = 0; fetched && i < fetched->responses.size(); ++i) {
+      add("", fetched->responses[i]);
+    }
+  }
+  return topics;
+}
+
+std::optional<CrashNote> BoundaryCrashes::at_response(uint64_t connection, uint64_t sequence,
+                                                      const Writer* response) {
+  if (const auto handled = unanswered_.extract({connection, sequence})) {
+    return handled.mapped();
+  }
+  const auto fetch = fetches_.extract({connection, sequence});
+  const int64_t program = program_of(connection);
+  if (!fetch || response == nullptr || crashed_.contains(program)) {
+    return std::nullopt;
+  }
+  for (const std::string& topic : topics_delivered(fetch.mapped(), *response)) {
+    const std::string step = std::string(delivery_words) + topic;
+    for (Progress& progress : progress_) {
+      const Fault& fault = *progress.fault;
+      if (fault.reading.contains(topic) && has_begun(fault) && progress.crashes[step]++ == 0) {
+        return crashed_[program] = {fault.text, CrashNote::When::After, step};
+      }
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace kafka

@@ -1,0 +1,97 @@
+// BoundaryCrashes: finds the moments at which a program must crash, for the fault `crash`.
+//
+//   crash [NAME=VALUE] [reading TOPIC,...] [writing TOPIC,...] [from record N of TOPIC]
+//   crash WORKER=mail reading invoices writing mails from record 9 of orders
+//
+// A program's cycle consists of steps, and its requests show which steps it has:
+//
+//   a delivery           records of a `reading` topic in the answer to a Fetch or ShareFetch
+//   Produce              one step for each `writing` topic
+//   a commit             OffsetCommit or TxnOffsetCommit of a `reading` topic
+//   an acknowledgement   one step for each of Accept, Release and Reject
+//   EndTxn               one step for each set of steps that a transaction commits
+//
+// The program crashes once after a delivery, and once before and once after each other step. So two
+// transactions where one belongs have two more boundaries. Crashes begin when TOPIC has got N records.
+//
+//   before   the request is lost. The program's other connections work until it is killed, so a
+//            program that does not wait for the answer runs ahead
+//   after    the broker handles the request, and drops every later one of this program
+//
+// The broker kills nobody. It records "PLAN: before Produce mails", and the grader kills and restarts
+// the program (labs/grader/run/crew.h). NAME=VALUE is a variable that tells it which programs are meant.
+//
+// Pure: requests in, decisions out.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "broker/evidence/faults.h"
+#include "protocol/wire.h"
+
+namespace kafka {
+
+// What the evidence says about a request that a crash affected.
+struct CrashNote {
+  enum class When : uint8_t { Before, After, Dropped };  // Dropped: the program had crashed already
+
+  std::string plan;
+  When when = When::Before;
+  std::string step;  // "Produce mails", "EndTxn of Produce mails", "delivery of orders"
+
+  bool is_delivery() const;
+};
+
+std::string to_string(const CrashNote& note);
+std::optional<CrashNote> crash_in(std::string_view recorded_fault);
+
+class BoundaryCrashes {
+ public:
+  explicit BoundaryCrashes(const FaultPlan& plan);  // it must live longer
+
+  // `process_group` is 0 if it is not known; then each connection counts as a program.
+  void on_connection(uint64_t connection, int32_t process_group);
+
+  // With a note, the broker must not handle the request.
+  std::optional<CrashNote> at_request(uint64_t connection, uint64_t sequence,
+                                      const RequestFrame& request);
+  // With a note, only a delivery may be sent. `response` is null for acks=0.
+  std::optional<CrashNote> at_response(uint64_t connection, uint64_t sequence,
+                                       const Writer* response);
+
+  bool has_crashed(uint64_t connection) const { return crashed_.contains(program_of(connection)); }
+
+ private:
+  using Place = std::pair<uint64_t, uint64_t>;  // connection, sequence
+  struct Progress {
+    const Fault* fault = nullptr;
+    std::map<std::string, int> crashes;                         // by step
+    std::map<std::string, std::set<std::string>> transactions;  // the steps of each open one
+  };
+
+  std::vector<std::string> steps_in(const RequestFrame& request, Progress& progress) const;
+  std::vector<std::string> topics_delivered(const RequestHeader& header,
+                                            const Writer& answer) const;
+  void count_records(const RequestFrame& request);
+  bool has_begun(const Fault& fault) const;
+  int64_t program_of(uint64_t connection) const;
+
+  const FaultPlan& plan_;
+  std::vector<Progress> progress_;
+  std::map<std::string, int64_t> records_;  // by topic
+  std::map<uint64_t, int32_t> process_groups_;
+  std::map<int64_t, CrashNote> crashed_;  // by program
+  std::set<uint64_t> blocked_;            // connections whose request was lost
+  std::map<Place, CrashNote> unanswered_;
+  std::map<Place, RequestHeader> fetches_;
+};
+
+}  // namespace kafka
