@@ -6,6 +6,7 @@
 #include <numeric>
 #include <vector>
 
+#include "broker/base/edit_distance.h"
 #include "broker/config/config_table.h"
 
 namespace kafka {
@@ -65,21 +66,6 @@ constexpr Legacy legacy_keys[] = {
 // Prefixes of settings that plugins read; Kafka keeps them without knowing them.
 constexpr std::string_view plugin_prefixes[] = {"config.providers.", "rlmm.config.", "rsm.config.",
                                                 "kraftlab."};
-
-// Levenshtein's distance.
-size_t edit_distance(std::string_view a, std::string_view b) {
-  std::vector<size_t> row(b.size() + 1);
-  std::iota(row.begin(), row.end(), size_t{0});
-  for (size_t i = 1; i <= a.size(); ++i) {
-    size_t diagonal = std::exchange(row[0], i);
-    for (size_t j = 1; j <= b.size(); ++j) {
-      size_t replaced = diagonal + (a[i - 1] == b[j - 1] ? 0 : 1);
-      diagonal = row[j];
-      row[j] = std::min({row[j] + 1, row[j - 1] + 1, replaced});
-    }
-  }
-  return row.back();
-}
 
 std::string_view nearest_key(std::string_view key) {
   constexpr size_t farthest = 3;

@@ -59,7 +59,7 @@ Message quoted(const std::vector<std::string>& lines, size_t at) {
 
 // 01.1 ------------------------------------------------------------------------------------------
 
-Finding topic_was_created(const History& history) {
+Finding topic_was_created(const Model& model) {
   using kafka::CreateTopicsRequest;
   using kafka::CreateTopicsResponse;
   Finding finding;
@@ -72,7 +72,7 @@ Finding topic_was_created(const History& history) {
   bool is_named = false;
   bool is_made = false;  // by the learner, with other sizes
   for_each<CreateTopicsRequest, CreateTopicsResponse>(
-      history, [&](const Exchange& exchange, const CreateTopicsRequest& request,
+      model, [&](const Exchange& exchange, const CreateTopicsRequest& request,
                    const CreateTopicsResponse* response) {
         for (size_t i = 0; i < request.topics.size(); ++i) {
           const auto& topic = request.topics[i];
@@ -112,7 +112,7 @@ Finding topic_was_created(const History& history) {
         }
       });
   if (!is_named) {
-    if (auto produced = first_produce(history, topic_name)) {
+    if (auto produced = first_produce(model, topic_name)) {
       finding.saw =
           msg("no CreateTopics request names cities; frame {}: Produce found cities all the same, "
               "because the broker had created it by itself (auto.create.topics.enable)",
@@ -133,9 +133,9 @@ std::vector<std::string> values_of(const std::vector<StoredRecord>& records) {
 }
 
 // The records of `cities` with the cities that were to be read, or those without.
-std::vector<StoredRecord> written(const History& history, bool were_read) {
-  const auto& more = history.run.list("more-cities");
-  std::vector<StoredRecord> stored = acknowledged_records(history, topic_name, 0);
+std::vector<StoredRecord> written(const Model& model, bool were_read) {
+  const auto& more = model.run.list("more-cities");
+  std::vector<StoredRecord> stored = acknowledged_records(model, topic_name, 0);
   std::erase_if(stored, [&](const StoredRecord& record) {
     return (std::ranges::find(more, record.value.value_or("")) != more.end()) != were_read;
   });
@@ -158,9 +158,9 @@ Message first_difference(const std::vector<StoredRecord>& stored,
   return saw;
 }
 
-Finding cities_were_written(const History& history) {
-  const std::vector<std::string>& cities = history.run.list("cities");
-  const std::vector<StoredRecord> stored = written(history, false);
+Finding cities_were_written(const Model& model) {
+  const std::vector<std::string>& cities = model.run.list("cities");
+  const std::vector<StoredRecord> stored = written(model, false);
   const Message expected =
       msg("the {} lines of cities.txt, one record each, in order", cities.size());
   if (values_of(stored) == cities) {
@@ -173,7 +173,7 @@ Finding cities_were_written(const History& history) {
   if (!stored.empty()) {
     return fail_with({expected, first_difference(stored, cities), advice, {}});
   }
-  const auto sent = sent_records(history, topic_name);
+  const auto sent = sent_records(model, topic_name);
   return fail_with({expected,
                     sent.empty() ? msg("no record was appended to cities")
                                  : msg("no record is acknowledged; of the first, {}",
@@ -184,8 +184,8 @@ Finding cities_were_written(const History& history) {
 
 // 01.3 to 01.5 ---------------------------------------------------------------------------------
 
-Finding somebody_read(const History& history) {
-  const std::vector<FetchSeen> fetches = fetches_of(history, more_name, 0);
+Finding somebody_read(const Model& model) {
+  const std::vector<FetchSeen> fetches = fetches_of(model, more_name, 0);
   Finding finding;
   finding.expected = msg("Fetch requests for more-cities from a consumer");
   finding.advice =
@@ -198,10 +198,10 @@ Finding somebody_read(const History& history) {
     return finding;
   }
   finding.outcome = Outcome::Fail;
-  const size_t writers = producer_connections(history, topic_name);
+  const size_t writers = producer_connections(model, topic_name);
   finding.saw = plural("no Fetch names more-cities; {} connection produced to cities",
                        "no Fetch names more-cities; {} connections produced to cities", writers);
-  if (auto idle = idle_producer(history)) {
+  if (auto idle = idle_producer(model)) {
     const auto& client = idle->header.client_id;
     finding.saw =
         msg("{}; after that, frame {} came from another producer (client id {}), which sent "
@@ -211,9 +211,9 @@ Finding somebody_read(const History& history) {
   return finding;
 }
 
-Finding all_was_read(const History& history) {
-  const std::vector<FetchSeen> fetches = fetches_of(history, more_name, 0);
-  const auto last = static_cast<int64_t>(history.run.list("more-cities").size()) - 1;
+Finding all_was_read(const Model& model) {
+  const std::vector<FetchSeen> fetches = fetches_of(model, more_name, 0);
+  const auto last = static_cast<int64_t>(model.run.list("more-cities").size()) - 1;
   Finding finding;
   finding.expected = msg("fetched records from offset 0 to offset {}", last);
   std::set<int64_t> covered;
@@ -241,9 +241,9 @@ Finding all_was_read(const History& history) {
   return finding;
 }
 
-Finding what_was_read_is_written(const History& history) {
-  const auto& more = history.run.list("more-cities");
-  const auto stored = written(history, true);
+Finding what_was_read_is_written(const Model& model) {
+  const auto& more = model.run.list("more-cities");
+  const auto stored = written(model, true);
   const Message expected =
       msg("the {} cities of the topic more-cities are in cities too, in order", more.size());
   if (values_of(stored) == more) {

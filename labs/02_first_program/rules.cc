@@ -41,9 +41,9 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
-Finding orders_are_this_runs(const History& history) {
-  const auto& orders = history.run.list("orders");
-  const auto sent = sent_records(history, topic_name);
+Finding orders_are_this_runs(const Model& model) {
+  const auto& orders = model.run.list("orders");
+  const auto sent = sent_records(model, topic_name);
   const Message expected = msg("Produce requests for orders with lines of this run's orders.txt");
   if (sent.empty()) {
     return fail_with({expected,
@@ -65,20 +65,20 @@ Finding orders_are_this_runs(const History& history) {
                         {}});
     }
   }
-  const std::string software = software_of(history, sent[0].connection);
+  const std::string software = software_of(model, sent[0].connection);
   return pass_with(expected,
                    msg("frame {}: the first, from {}", sent[0].frame,
                        software.empty() ? msg("a client that gave no name") : verbatim(software)));
 }
 
-Finding all_orders_are_stored(const History& history) {
-  const auto& orders = history.run.list("orders");
-  const auto stored = acknowledged_records(history, topic_name, 0);
+Finding all_orders_are_stored(const Model& model) {
+  const auto& orders = model.run.list("orders");
+  const auto stored = acknowledged_records(model, topic_name, 0);
   const Message expected = msg("the {} lines of orders.txt, once each", orders.size());
   const auto missing = missing_from(stored, orders);
   if (!missing.empty()) {
     return fail_with({expected,
-                      missing_line(missing, orders.size(), sent_records(history, topic_name)),
+                      missing_line(missing, orders.size(), sent_records(model, topic_name)),
                       msg("produce() only puts a message into a queue. Call flush() to wait until "
                           "the queue is empty, and look at the delivery reports"),
                       {}});
@@ -96,16 +96,16 @@ Finding all_orders_are_stored(const History& history) {
   return pass_with(expected, msg("offsets {} to {}", stored.front().offset, stored.back().offset));
 }
 
-bool has_member(const History& history) {
-  return std::ranges::any_of(joins_of(history), [](const Join& join) {
+bool has_member(const Model& model) {
+  return std::ranges::any_of(joins_of(model), [](const Join& join) {
     return join.group == group_name && join.error == 0;
   });
 }
 
-Finding group_reads(const History& history) {
+Finding group_reads(const Model& model) {
   const Message expected = msg("a consumer of the group shop that reads payments from offset 0 on");
-  const auto last = static_cast<int64_t>(history.run.list("payments").size()) - 1;
-  const auto fetches = fetches_of(history, payments_topic, 0);
+  const auto last = static_cast<int64_t>(model.run.list("payments").size()) - 1;
+  const auto fetches = fetches_of(model, payments_topic, 0);
   if (fetches.empty()) {
     return fail_with({expected,
                       msg("no Fetch names payments"),
@@ -131,7 +131,7 @@ Finding group_reads(const History& history) {
                           "Set it to earliest"),
                       {}});
   }
-  if (!has_member(history)) {
+  if (!has_member(model)) {
     return fail_with(
         {expected,
          msg("frame {}: the first Fetch; offsets 0 to {} came, but nobody joined the group shop",
@@ -144,9 +144,9 @@ Finding group_reads(const History& history) {
       expected, msg("frame {}: the first Fetch; offsets 0 to {} came", fetches[0].frame, reached));
 }
 
-Finding payments_are_handed_on(const History& history) {
-  const auto& payments = history.run.list("payments");
-  const auto handed_on = stored_records(history, shipping_topic);
+Finding payments_are_handed_on(const Model& model) {
+  const auto& payments = model.run.list("payments");
+  const auto handed_on = stored_records(model, shipping_topic);
   const Message expected = msg("the values of all {} payments are in shipping", payments.size());
   const auto missing = missing_from(handed_on, payments);
   if (missing.empty()) {
@@ -154,18 +154,18 @@ Finding payments_are_handed_on(const History& history) {
   }
   return fail_with(
       {expected,
-       missing_line(missing, payments.size(), sent_records(history, shipping_topic)),
+       missing_line(missing, payments.size(), sent_records(model, shipping_topic)),
        msg("send the value of each message that poll() returns to shipping. Poll until the end of "
            "the partition: each run has a different number of payments"),
        {}});
 }
 
-Finding position_is_committed(const History& history) {
-  const auto next = static_cast<int64_t>(history.run.list("payments").size());
+Finding position_is_committed(const Model& model) {
+  const auto next = static_cast<int64_t>(model.run.list("payments").size());
   const Message expected =
       msg("group shop commits offset {}: the one after the last payment", next);
   const CommitSeen* last = nullptr;
-  const auto commits = commits_of(history, payments_topic);
+  const auto commits = commits_of(model, payments_topic);
   for (const CommitSeen& commit : commits) {
     if (commit.group == group_name && commit.error == 0) {
       last = &commit;

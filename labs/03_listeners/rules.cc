@@ -44,10 +44,10 @@ struct Told {
   std::string host;
 };
 
-std::optional<Told> told_to(const History& history, const std::string& place) {
+std::optional<Told> told_to(const Model& model, const std::string& place) {
   std::optional<Told> told;
   for_each<kafka::MetadataRequest, kafka::MetadataResponse>(
-      history, [&](const Exchange& exchange, const auto&, const kafka::MetadataResponse* response) {
+      model, [&](const Exchange& exchange, const auto&, const kafka::MetadataResponse* response) {
         if (!told && exchange.header.client_id == place && response != nullptr &&
             !response->brokers.empty()) {
           const auto& broker = response->brokers.front();
@@ -58,8 +58,8 @@ std::optional<Told> told_to(const History& history, const std::string& place) {
   return told;
 }
 
-std::string deed_beginning(const History& history, const std::string& begin) {
-  for (const Deed& deed : history.deeds) {
+std::string deed_beginning(const Model& model, const std::string& begin) {
+  for (const Deed& deed : model.deeds) {
     if (deed.text.starts_with(begin)) {
       return deed.text.substr(begin.size());
     }
@@ -68,10 +68,10 @@ std::string deed_beginning(const History& history, const std::string& begin) {
 }
 
 // The addresses that a program dialled, in order, each once: "localhost:9092".
-std::vector<std::string> dialled_by(const History& history, const std::string& place) {
+std::vector<std::string> dialled_by(const Model& model, const std::string& place) {
   std::vector<std::string> dialled;
   const std::string begin = place + " dials ";
-  for (const Deed& deed : history.deeds) {
+  for (const Deed& deed : model.deeds) {
     if (deed.text.starts_with(begin) &&
         std::ranges::find(dialled, deed.text.substr(begin.size())) == dialled.end()) {
       dialled.push_back(deed.text.substr(begin.size()));
@@ -80,32 +80,32 @@ std::vector<std::string> dialled_by(const History& history, const std::string& p
   return dialled;
 }
 
-bool has_dialled(const History& history, const std::string& place, const std::string& address) {
-  const auto dialled = dialled_by(history, place);
+bool has_dialled(const Model& model, const std::string& place, const std::string& address) {
+  const auto dialled = dialled_by(model, place);
   const bool own_loopback = address.starts_with("127.0.0.1:");
   return std::ranges::find(dialled, own_loopback ? "localhost" + address.substr(9) : address) !=
          dialled.end();
 }
 
-bool reached(const History& history, const std::string& place) {
-  return std::ranges::any_of(history.exchanges, [&](const Exchange& exchange) {
+bool reached(const Model& model, const std::string& place) {
+  return std::ranges::any_of(model.exchanges, [&](const Exchange& exchange) {
     return exchange.header.client_id == place;
   });
 }
 
-std::vector<SentRecord> sent_from(const History& history, const std::string& place) {
-  std::vector<SentRecord> sent = sent_records(history, orders_topic);
+std::vector<SentRecord> sent_from(const Model& model, const std::string& place) {
+  std::vector<SentRecord> sent = sent_records(model, orders_topic);
   std::erase_if(sent, [&](const SentRecord& record) {
-    return history.exchanges.at(record.frame - 1).header.client_id != place;
+    return model.exchanges.at(record.frame - 1).header.client_id != place;
   });
   return sent;
 }
 
 // What is odd about a valid compose file, to be said behind what was seen.
-Message with_compose_remarks(const Message& saw, const History& history) {
+Message with_compose_remarks(const Message& saw, const Model& model) {
   std::vector<Message> parts = {saw};
   const std::string begin = "compose remark: ";
-  for (const Deed& deed : history.deeds) {
+  for (const Deed& deed : model.deeds) {
     if (deed.text.starts_with(begin)) {
       parts.push_back(message_in_text(deed.text.substr(begin.size())));
     }
@@ -113,10 +113,10 @@ Message with_compose_remarks(const Message& saw, const History& history) {
   return joined(parts, "; compose.yml, ");
 }
 
-Finding broker_starts(const History& history) {
+Finding broker_starts(const Model& model) {
   const Message expected = msg("the broker starts with the settings in compose.yml");
   for (const char* who : {"compose refused: ", "broker refused: "}) {
-    if (const std::string why = deed_beginning(history, who); !why.empty()) {
+    if (const std::string why = deed_beginning(model, who); !why.empty()) {
       // The run has an address of its own: whoever has the port listens on all addresses.
       if (why.find("is already in use") != std::string::npos) {
         Finding finding;
@@ -137,17 +137,17 @@ Finding broker_starts(const History& history) {
           true);
     }
   }
-  return pass_with(expected, with_compose_remarks(msg("it started"), history));
+  return pass_with(expected, with_compose_remarks(msg("it started"), model));
 }
 
-Finding bootstrap_is_reached(const History& history) {
+Finding bootstrap_is_reached(const Model& model) {
   const Message expected = msg("both programs reach the broker at their bootstrap address");
   for (const std::string place : place_names) {
-    if (reached(history, place)) {
+    if (reached(model, place)) {
       continue;
     }
-    const std::string nameless = deed_beginning(history, place + " looks up ");
-    const auto dialled = dialled_by(history, place);
+    const std::string nameless = deed_beginning(model, place + " looks up ");
+    const auto dialled = dialled_by(model, place);
     if (!nameless.empty()) {
       return fail_with(
           {expected,
@@ -166,7 +166,7 @@ Finding bootstrap_is_reached(const History& history) {
            with_compose_remarks(
                msg("{} connects to {}, but the broker received no request from it (client.id {})",
                    place, dialled[0], shown(place)),
-               history),
+               model),
            own ? msg("in a container, localhost is the container itself, and no broker listens "
                      "there. Use the name of the broker's service")
                : msg("is a listener bound to that port, is the port published (ports:), and is "
@@ -183,18 +183,18 @@ Finding bootstrap_is_reached(const History& history) {
   return pass_with(expected, msg("both programs reached it"));
 }
 
-Finding told_address_is_dialled(const History& history) {
+Finding told_address_is_dialled(const Model& model) {
   const Message expected =
       msg("orders go to the advertised address from Metadata, not to the bootstrap address");
   for (const std::string place : place_names) {
-    const auto told = told_to(history, place);
-    const auto sent = sent_from(history, place);
-    if (!sent.empty() && (!told || !has_dialled(history, place, told->address))) {
+    const auto told = told_to(model, place);
+    const auto sent = sent_from(model, place);
+    if (!sent.empty() && (!told || !has_dialled(model, place, told->address))) {
       return fail_with({expected,
                         told ? msg("frame {}: {} gets the address {}; frame {}: it sends orders, "
                                    "but has connected only to {}",
                                    told->frame, place, told->address, sent.front().frame,
-                                   fmt::to_string(fmt::join(dialled_by(history, place), ", ")))
+                                   fmt::to_string(fmt::join(dialled_by(model, place), ", ")))
                              : msg("frame {}: {} sends orders and never asked for Metadata",
                                    sent.front().frame, place),
                         msg("the bootstrap address reaches the leader only because there is one "
@@ -209,9 +209,9 @@ Finding told_address_is_dialled(const History& history) {
 
 // What is handed out to a program must have a meaning where it is. For good it has failed when the
 // program has acted on it: one that sends without dialling breaks the rule before this one.
-Finding told_well(const History& history, const std::string& place,
+Finding told_well(const Model& model, const std::string& place,
                   const std::set<std::string>& hosts, const Message& advice) {
-  const auto told = told_to(history, place);
+  const auto told = told_to(model, place);
   const Message expected =
       msg("the program {} gets an advertised address that it can reach", place);
   if (!told) {
@@ -223,9 +223,9 @@ Finding told_well(const History& history, const std::string& place,
   const Message saw =
       msg("frame {}: listener {} advertises {}", told->frame, told->listener, told->address);
   if (!hosts.contains(told->host)) {
-    const std::string looked = deed_beginning(history, place + " looks up ");
-    const bool acted = !looked.empty() || has_dialled(history, place, told->address) ||
-                       !sent_from(history, place).empty();
+    const std::string looked = deed_beginning(model, place + " looks up ");
+    const bool acted = !looked.empty() || has_dialled(model, place, told->address) ||
+                       !sent_from(model, place).empty();
     return fail_with(
         {expected,
          looked.empty()
@@ -238,29 +238,29 @@ Finding told_well(const History& history, const std::string& place,
   return pass_with(expected, saw);
 }
 
-Finding inside_is_told_well(const History& history) {
-  return told_well(history, "inside", {"broker"},
+Finding inside_is_told_well(const Model& model) {
+  return told_well(model, "inside", {"broker"},
                    msg("inside, localhost is the program's own container. Advertise broker:PORT "
                        "for this listener in KAFKA_ADVERTISED_LISTENERS. Clients outside need a "
                        "second listener with its own address"));
 }
 
-Finding outside_is_told_well(const History& history) {
-  return told_well(history, "outside", {"localhost", "127.0.0.1"},
+Finding outside_is_told_well(const Model& model) {
+  return told_well(model, "outside", {"localhost", "127.0.0.1"},
                    msg("the name broker does not exist outside. Give the published port its own "
                        "listener, and advertise localhost with that port"));
 }
 
-Finding orders_are_stored(const History& history) {
+Finding orders_are_stored(const Model& model) {
   const Message expected = msg("all orders of both programs are in the topic orders");
-  const auto stored = stored_records(history, orders_topic);
+  const auto stored = stored_records(model, orders_topic);
   for (const std::string place : place_names) {
-    auto own = sent_from(history, place);
+    auto own = sent_from(model, place);
     std::erase_if(own, [](const SentRecord& record) { return !record.is_stored(); });
-    const auto missing = missing_from(own, history.run.list(place));
+    const auto missing = missing_from(own, model.run.list(place));
     if (!missing.empty()) {
-      const auto told = told_to(history, place);
-      const size_t all = history.run.list(place).size();
+      const auto told = told_to(model, place);
+      const size_t all = model.run.list(place).size();
       const Message saw =
           missing_from(stored, missing).empty()
               ? msg("{} of {} from {} are missing (another program sent them); the first is {}",

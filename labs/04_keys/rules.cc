@@ -75,12 +75,12 @@ RunData make_data(uint64_t seed) {
 }
 
 // The records in orders that the Java producer did not write.
-std::vector<StoredRecord> stored_orders(const History& history) {
+std::vector<StoredRecord> stored_orders(const Model& model) {
   std::set<std::string> earlier;
-  for (const std::string& line : history.run.list("earlier")) {
+  for (const std::string& line : model.run.list("earlier")) {
     earlier.insert(line.substr(line.find(':') + 1));
   }
-  std::vector<StoredRecord> stored = stored_records(history, orders_topic);
+  std::vector<StoredRecord> stored = stored_records(model, orders_topic);
   std::erase_if(stored, [&](const StoredRecord& record) {
     return earlier.contains(record.value.value_or(""));
   });
@@ -91,13 +91,13 @@ std::string shown_key(const std::optional<std::string>& key) {
   return key ? shown(*key) : "null";
 }
 
-Finding all_are_stored(const History& history) {
-  const auto orders = orders_of(history.run);
+Finding all_are_stored(const Model& model) {
+  const auto orders = orders_of(model.run);
   std::vector<std::string> texts;
   for (const Order& order : orders) {
     texts.push_back(order.text);
   }
-  const auto stored = stored_orders(history);
+  const auto stored = stored_orders(model);
   const auto missing = missing_from(stored, texts);
   const Message expected =
       msg("{} records in orders: of each line, the part after the tab", orders.size());
@@ -117,18 +117,18 @@ Finding all_are_stored(const History& history) {
   }
   return fail_with(
       {expected,
-       missing_line(missing, orders.size(), sent_records(history, orders_topic)),
+       missing_line(missing, orders.size(), sent_records(model, orders_topic)),
        msg("the key is the part of the line before the tab, the value is the part after it"),
        {}});
 }
 
-Finding keys_are_customers(const History& history) {
+Finding keys_are_customers(const Model& model) {
   std::map<std::string, std::string> customer_of;
-  for (const Order& order : orders_of(history.run)) {
+  for (const Order& order : orders_of(model.run)) {
     customer_of[order.text] = order.customer;
   }
   const Message expected = msg("each record's key is its customer");
-  for (const StoredRecord& record : stored_orders(history)) {
+  for (const StoredRecord& record : stored_orders(model)) {
     const auto owner = customer_of.find(record.value.value_or(""));
     if (owner != customer_of.end() && record.key != owner->second) {
       return fail_with({expected,
@@ -142,9 +142,9 @@ Finding keys_are_customers(const History& history) {
   return pass_with(expected, msg("every key is a customer"));
 }
 
-Finding work_is_spread(const History& history) {
+Finding work_is_spread(const Model& model) {
   std::map<int32_t, size_t> counts;
-  for (const StoredRecord& record : stored_orders(history)) {
+  for (const StoredRecord& record : stored_orders(model)) {
     ++counts[record.partition];
   }
   const Message expected = msg("orders in more than one of the 3 partitions");
@@ -165,11 +165,11 @@ Finding work_is_spread(const History& history) {
        {}});
 }
 
-Finding partition_is_murmur2(const History& history) {
+Finding partition_is_murmur2(const Model& model) {
   const Message expected = msg("partition = murmur2(key) mod 3, where Java producers put that key");
   size_t wrong = 0;
   std::optional<StoredRecord> first;
-  const auto stored = stored_orders(history);
+  const auto stored = stored_orders(model);
   for (const StoredRecord& record : stored) {
     if (record.key && partition_of(*record.key, partition_count) != record.partition) {
       first = first ? first : std::optional(record);
@@ -190,13 +190,13 @@ Finding partition_is_murmur2(const History& history) {
        {}});
 }
 
-Finding customers_keep_their_order(const History& history) {
+Finding customers_keep_their_order(const Model& model) {
   std::map<std::string, std::vector<std::string>> wanted;
-  for (const Order& order : orders_of(history.run)) {
+  for (const Order& order : orders_of(model.run)) {
     wanted[order.customer].push_back(order.text);
   }
   std::map<std::string, std::vector<std::string>> found;
-  for (const StoredRecord& record : stored_orders(history)) {
+  for (const StoredRecord& record : stored_orders(model)) {
     found[record.key.value_or("")].push_back(record.value.value_or(""));
   }
   const Message expected = msg("each customer's orders are in the order of orders.txt");
@@ -215,8 +215,8 @@ Finding customers_keep_their_order(const History& history) {
       expected, plural("{} customer, each in order", "{} customers, each in order", wanted.size()));
 }
 
-Finding receipts_name_places(const History& history) {
-  const auto receipts = by_value(stored_records(history, receipts_topic));
+Finding receipts_name_places(const Model& model) {
+  const auto receipts = by_value(stored_records(model, receipts_topic));
   const Message expected = msg("for each order one receipt, PARTITION/OFFSET");
   for (const auto& [text, entries] : receipts) {
     if (entries.size() > 1) {
@@ -229,7 +229,7 @@ Finding receipts_name_places(const History& history) {
     }
   }
   std::set<std::string> places;
-  for (const StoredRecord& order : stored_orders(history)) {
+  for (const StoredRecord& order : stored_orders(model)) {
     const std::string place = fmt::format("{}/{}", order.partition, order.offset);
     places.insert(place);
     const auto receipt = receipts.find(place);
@@ -240,7 +240,7 @@ Finding receipts_name_places(const History& history) {
                ? msg("{} is at {}, and there is no such receipt ({} in receipts)",
                      shown(order.value.value_or("")), place,
                      plural("{} record", "{} records",
-                            stored_records(history, receipts_topic).size()))
+                            stored_records(model, receipts_topic).size()))
                : msg("frame {}: the receipt {} has the key {}; the customer of that order is {}",
                      receipt->second[0].frame, place, shown_key(receipt->second[0].key),
                      shown_key(order.key)),
@@ -248,7 +248,7 @@ Finding receipts_name_places(const History& history) {
                "The receipt's key is the customer"),
            {}});
     }
-    const Exchange& sent = history.exchanges.at(order.frame - 1);
+    const Exchange& sent = model.exchanges.at(order.frame - 1);
     if (receipt->second[0].arrived_us < sent.response_time_us) {
       return fail_with(
           {expected,

@@ -102,8 +102,8 @@ std::string key_of(const StoredRecord& record) {
 }
 
 // The tool that was to do the program's work; empty: none.
-std::string hidden_tool(const History& history) {
-  for (const Deed& deed : history.deeds) {
+std::string hidden_tool(const Model& model) {
+  for (const Deed& deed : model.deeds) {
     if (deed.text.starts_with(hidden_tool_deed)) {
       return deed.text.substr(std::string_view(hidden_tool_deed).size());
     }
@@ -111,8 +111,8 @@ std::string hidden_tool(const History& history) {
   return {};
 }
 
-Finding values_are_records(const History& history) {
-  const MadeLog log = make_log(history.run.seed);
+Finding values_are_records(const Model& model) {
+  const MadeLog log = make_log(model.run.seed);
   std::set<std::string> known;
   for (const auto* records : {&log.intact, &log.broken}) {
     for (const LogRecord& record : *records) {
@@ -120,8 +120,8 @@ Finding values_are_records(const History& history) {
     }
   }
   const Message expected = msg("each value in decoded is the value of one record");
-  const auto stored = stored_records(history, topic_name);
-  const std::string tool = hidden_tool(history);
+  const auto stored = stored_records(model, topic_name);
+  const std::string tool = hidden_tool(model);
   if (stored.empty() && !tool.empty()) {
     return fail_with(
         {msg("your program decodes the segments itself, and sends records to decoded"),
@@ -131,7 +131,7 @@ Finding values_are_records(const History& history) {
          {}});
   }
   if (stored.empty()) {
-    const auto sent = sent_records(history, topic_name);
+    const auto sent = sent_records(model, topic_name);
     return fail_with({expected,
                       sent.empty() ? msg("decoded is empty")
                                    : msg("no record is acknowledged; of the first, {}",
@@ -153,9 +153,9 @@ Finding values_are_records(const History& history) {
                    plural("{} record, each known", "{} records, each known", stored.size()));
 }
 
-Finding checksums_are_checked(const History& history) {
-  const MadeLog log = make_log(history.run.seed);
-  const auto decoded = by_value(stored_records(history, topic_name));
+Finding checksums_are_checked(const Model& model) {
+  const MadeLog log = make_log(model.run.seed);
+  const auto decoded = by_value(stored_records(model, topic_name));
   const Message expected =
       msg("no record of the batch whose CRC32C is wrong, and none of the batch that is cut short");
   for (const LogRecord& record : log.broken) {
@@ -172,10 +172,10 @@ Finding checksums_are_checked(const History& history) {
   return pass_with(expected, msg("the damaged batch and the one that is cut short were left out"));
 }
 
-Finding offsets_are_right(const History& history) {
+Finding offsets_are_right(const Model& model) {
   const Message expected = msg("each record's key is its offset: base offset plus delta");
-  const auto decoded = by_value(stored_records(history, topic_name));
-  for (const LogRecord& record : make_log(history.run.seed).intact) {
+  const auto decoded = by_value(stored_records(model, topic_name));
+  for (const LogRecord& record : make_log(model.run.seed).intact) {
     const auto found = decoded.find(record.value);
     if (found != decoded.end() && key_of(found->second[0]) != std::to_string(record.offset)) {
       return fail_with({expected,
@@ -190,9 +190,9 @@ Finding offsets_are_right(const History& history) {
   return pass_with(expected, msg("every offset is right"));
 }
 
-Finding nothing_is_missing(const History& history) {
-  const MadeLog log = make_log(history.run.seed);
-  const auto decoded = by_value(stored_records(history, topic_name));
+Finding nothing_is_missing(const Model& model) {
+  const MadeLog log = make_log(model.run.seed);
+  const auto decoded = by_value(stored_records(model, topic_name));
   const Message expected =
       msg("the {} records of all intact batches, each once", log.intact.size());
   size_t missing = 0;

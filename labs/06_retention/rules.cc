@@ -100,9 +100,9 @@ RunData make_data(uint64_t seed) {
 // --- what the evidence says
 
 // Of a topic's partition 0, as far as the run has come.
-kafka::evidence::LogState log_of(const History& history, std::string_view topic) {
+kafka::evidence::LogState log_of(const Model& model, std::string_view topic) {
   kafka::evidence::LogState last;
-  for (const Event& event : history.events) {
+  for (const Event& event : model.events) {
     const auto* log = std::get_if<kafka::evidence::LogState>(&event.state);
     if (log != nullptr && log->partition.topic == topic && log->partition.partition == 0) {
       last = *log;
@@ -111,10 +111,10 @@ kafka::evidence::LogState log_of(const History& history, std::string_view topic)
   return last;
 }
 
-int64_t lines_before(const History& history, const char* topic, int day) {
+int64_t lines_before(const Model& model, const char* topic, int day) {
   int64_t lines = 0;
   for (int i = 0; i < writing_days && days[i] < day; ++i) {
-    lines += std::ssize(history.run.list(list_of(topic, days[i])));
+    lines += std::ssize(model.run.list(list_of(topic, days[i])));
   }
   return lines;
 }
@@ -133,19 +133,19 @@ Change change_in(const std::string& line) {
 }
 
 // All changes of the run, in order.
-std::vector<Change> changes_of(const History& history) {
+std::vector<Change> changes_of(const Model& model) {
   std::vector<Change> changes;
   for (int i = 0; i < writing_days; ++i) {
-    for (const std::string& line : history.run.list(list_of("addresses", days[i]))) {
+    for (const std::string& line : model.run.list(list_of("addresses", days[i]))) {
       changes.push_back(change_in(line));
     }
   }
   return changes;
 }
 
-std::map<std::string, std::string> current_addresses(const History& history) {
+std::map<std::string, std::string> current_addresses(const Model& model) {
   std::map<std::string, std::string> addresses;
-  for (const Change& change : changes_of(history)) {
+  for (const Change& change : changes_of(model)) {
     if (change.event == "left") {
       addresses.erase(change.name);
     } else {
@@ -164,9 +164,9 @@ Message words_for(const std::optional<std::string>& value) {
 // --- the rules
 
 // Both topics have what the files say; without it nothing else can be judged.
-std::optional<Finding> missing_record(const History& history, const char* topic) {
-  const int64_t wanted = lines_before(history, topic, days[writing_days]);
-  const auto stored = std::ssize(acknowledged_records(history, topic, 0));
+std::optional<Finding> missing_record(const Model& model, const char* topic) {
+  const int64_t wanted = lines_before(model, topic, days[writing_days]);
+  const auto stored = std::ssize(acknowledged_records(model, topic, 0));
   if (stored == wanted) {
     return std::nullopt;
   }
@@ -177,16 +177,16 @@ std::optional<Finding> missing_record(const History& history, const char* topic)
                     {}});
 }
 
-Finding old_visits_are_deleted(const History& history) {
-  const int64_t first_day = lines_before(history, "visits", days[1]);
+Finding old_visits_are_deleted(const Model& model) {
+  const int64_t first_day = lines_before(model, "visits", days[1]);
   const Message expected =
       msg("on day 9, visits starts at offset {}: the records of day 1 are deleted, those of day 4 "
           "are not",
           first_day);
-  if (auto missing = missing_record(history, "visits")) {
+  if (auto missing = missing_record(model, "visits")) {
     return *missing;
   }
-  const int64_t start = log_of(history, "visits").log_start_offset;
+  const int64_t start = log_of(model, "visits").log_start_offset;
   if (start == first_day) {
     return pass_with(expected, msg("log start offset {}", start));
   }
@@ -205,13 +205,13 @@ Finding old_visits_are_deleted(const History& history) {
                     {}});
 }
 
-Finding addresses_are_compacted(const History& history) {
+Finding addresses_are_compacted(const Model& model) {
   const Message expected =
       msg("addresses keeps the last record of each customer, and drops the older ones");
-  if (auto missing = missing_record(history, "addresses")) {
+  if (auto missing = missing_record(model, "addresses")) {
     return *missing;
   }
-  const auto log = log_of(history, "addresses");
+  const auto log = log_of(model, "addresses");
   if (log.log_start_offset > 0) {
     return fail_with(
         {expected,
@@ -231,11 +231,11 @@ Finding addresses_are_compacted(const History& history) {
   return pass_with(expected, msg("compacted up to offset {}", log.compacted_to));
 }
 
-Finding null_deletes(const History& history) {
+Finding null_deletes(const Model& model) {
   const Message expected =
       msg("a customer who left gets a null value; an unknown address is an empty value");
-  const auto changes = changes_of(history);
-  const auto stored = acknowledged_records(history, "addresses", 0);
+  const auto changes = changes_of(model);
+  const auto stored = acknowledged_records(model, "addresses", 0);
   for (size_t i = 0; i < std::min(changes.size(), stored.size()); ++i) {
     const Change& change = changes[i];
     const StoredRecord& record = stored[i];
@@ -261,11 +261,11 @@ Finding null_deletes(const History& history) {
   return pass_with(expected, plural("{} record", "{} records", stored.size()));
 }
 
-Finding forecast_is_right(const History& history) {
+Finding forecast_is_right(const Model& model) {
   const Message expected =
       msg("the forecast for day 9: the first offset of visits, and the next offset of addresses");
   std::map<std::string, StoredRecord> forecast;
-  for (const StoredRecord& record : acknowledged_records(history, "forecast", 0)) {
+  for (const StoredRecord& record : acknowledged_records(model, "forecast", 0)) {
     forecast[record.key.value_or("")] = record;
   }
   struct Truth {
@@ -274,10 +274,10 @@ Finding forecast_is_right(const History& history) {
     Message advice;
   };
   const Truth truths[] = {
-      {"visits", log_of(history, "visits").log_start_offset,
+      {"visits", log_of(model, "visits").log_start_offset,
        msg("a closed segment is deleted when its newest record is older than retention.ms. Which "
            "days are older than seven days on day 9?")},
-      {"addresses", log_of(history, "addresses").log_end_offset,
+      {"addresses", log_of(model, "addresses").log_end_offset,
        msg("compaction removes records, and the others keep their offsets. The next record gets "
            "the offset that it would get without compaction")}};
   for (const auto& [topic, offset, advice] : truths) {
@@ -300,11 +300,11 @@ Finding forecast_is_right(const History& history) {
   return pass_with(expected, msg("{} and {}", truths[0].offset, truths[1].offset));
 }
 
-Finding book_is_right(const History& history) {
+Finding book_is_right(const Model& model) {
   const Message expected = msg("on day 9, book gets the current address of each customer");
-  const auto addresses = current_addresses(history);
+  const auto addresses = current_addresses(model);
   std::map<std::string, std::optional<std::string>> book;
-  for (const StoredRecord& record : acknowledged_records(history, "book", 0)) {
+  for (const StoredRecord& record : acknowledged_records(model, "book", 0)) {
     book[record.key.value_or("")] = record.value;
   }
   for (const auto& [name, address] : addresses) {

@@ -30,9 +30,9 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
-Finding all_are_sent(const History& history) {
-  const auto& orders = history.run.list("orders");
-  const auto sent = sent_records(history, orders_topic);
+Finding all_are_sent(const Model& model) {
+  const auto& orders = model.run.list("orders");
+  const auto sent = sent_records(model, orders_topic);
   const auto never = std::ranges::find_if(
       orders, [&](const std::string& order) { return last_sent(sent, order) == nullptr; });
   const Message expected = msg("Produce requests with all {} lines of orders.txt", orders.size());
@@ -44,12 +44,12 @@ Finding all_are_sent(const History& history) {
                                  : msg("no Produce request carried {}", shown(*never)),
                     msg("call flush() before your program ends. And do not stop at the refused "
                         "batch: send the other orders, too"),
-                    history.fault_line(0)});
+                    model.fault_line(0)});
 }
 
-Finding acks_are_all(const History& history) {
+Finding acks_are_all(const Model& model) {
   const Message expected = msg("acks = -1 (all) in every Produce request for orders");
-  const auto sent = sent_records(history, orders_topic);
+  const auto sent = sent_records(model, orders_topic);
   for (const SentRecord& record : sent) {
     if (record.acks != -1) {
       return fail_with({expected,
@@ -66,11 +66,11 @@ Finding acks_are_all(const History& history) {
                                           : msg("every request has acks = -1"));
 }
 
-Finding ledger_is_true(const History& history) {
-  const auto stored = by_value(stored_records(history, orders_topic));
-  const auto sent = sent_records(history, orders_topic);
+Finding ledger_is_true(const Model& model) {
+  const auto stored = by_value(stored_records(model, orders_topic));
+  const auto sent = sent_records(model, orders_topic);
   const Message expected = msg("the ledger has only orders that the broker has stored");
-  for (const StoredRecord& entry : stored_records(history, ledger_topic)) {
+  for (const StoredRecord& entry : stored_records(model, ledger_topic)) {
     const std::string order = entry.value.value_or("");
     if (!stored.contains(order)) {
       return fail_with({expected,
@@ -78,27 +78,27 @@ Finding ledger_is_true(const History& history) {
                             shown(order), entry.offset, fate_of(sent, order)),
                         msg("write an order to the ledger only after its delivery report arrives "
                             "without an error"),
-                        history.fault_line(0)});
+                        model.fault_line(0)});
     }
   }
   return pass_with(expected, plural("{} record in the ledger, each for a stored order",
                                     "{} records in the ledger, each for a stored order",
-                                    stored_records(history, ledger_topic).size()));
+                                    stored_records(model, ledger_topic).size()));
 }
 
-Finding ledger_is_complete(const History& history) {
-  const auto ledger = by_value(stored_records(history, ledger_topic));
+Finding ledger_is_complete(const Model& model) {
+  const auto ledger = by_value(stored_records(model, ledger_topic));
   const Message expected = msg("the ledger has every order that the broker has stored, once");
-  const auto stored = stored_records(history, orders_topic);
+  const auto stored = stored_records(model, orders_topic);
   if (stored.empty()) {
-    const auto& orders = history.run.list("orders");
+    const auto& orders = model.run.list("orders");
     return fail_with(
         {expected,
          msg("none of the {} orders is stored, so the ledger shows nothing; of the first, {}",
-             orders.size(), fate_of(sent_records(history, orders_topic), orders[0])),
+             orders.size(), fate_of(sent_records(model, orders_topic), orders[0])),
          msg("the broker refuses one batch. If all orders are in one batch, it refuses all. Send "
              "them in several batches, as the starter does"),
-         history.fault_line(0)});
+         model.fault_line(0)});
   }
   for (const StoredRecord& order : stored) {
     const auto entries = ledger.find(order.value.value_or(""));
@@ -113,11 +113,11 @@ Finding ledger_is_complete(const History& history) {
                           order.offset, Count(times)),
            msg("write one record for each delivery report without an error. Then flush again: the "
                "ledger's producer has a queue, too"),
-           history.fault_line(0)});
+           model.fault_line(0)});
     }
   }
   return pass_with(expected, msg("{} of {} orders are stored, and in the ledger",
-                                 by_value(stored).size(), history.run.list("orders").size()));
+                                 by_value(stored).size(), model.run.list("orders").size()));
 }
 
 constexpr Rule lab_rules[] = {

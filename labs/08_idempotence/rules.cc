@@ -39,9 +39,9 @@ struct Repeat {
   StoredRecord second;
 };
 
-std::optional<Repeat> first_repeat(const History& history, bool idempotent) {
+std::optional<Repeat> first_repeat(const Model& model, bool idempotent) {
   std::optional<Repeat> found;
-  for (const auto& [value, places] : by_value(acknowledged_records(history, topic_name, 0))) {
+  for (const auto& [value, places] : by_value(acknowledged_records(model, topic_name, 0))) {
     for (size_t i = 1; i < places.size(); ++i) {
       const bool both = places[0].producer_id >= 0 && places[i].producer_id >= 0;
       if (both == idempotent && (!found || places[i].offset < found->second.offset)) {
@@ -52,10 +52,10 @@ std::optional<Repeat> first_repeat(const History& history, bool idempotent) {
   return found;
 }
 
-Finding all_are_stored(const History& history) {
-  const auto& payments = history.run.list("payments");
-  const auto sent = sent_records(history, topic_name);
-  const auto missing = missing_from(stored_records(history, topic_name), payments);
+Finding all_are_stored(const Model& model) {
+  const auto& payments = model.run.list("payments");
+  const auto sent = sent_records(model, topic_name);
+  const auto missing = missing_from(stored_records(model, topic_name), payments);
   const Message expected = msg("all {} lines of payments.txt are in payments", payments.size());
   if (missing.empty()) {
     return pass_with(expected, msg("all {} are there", payments.size()));
@@ -77,13 +77,13 @@ Finding all_are_stored(const History& history) {
        : last == nullptr ? msg("read the file to its end, and call flush() there")
                          : msg("with acks=0 the broker never answers, so the client cannot know "
                                "that it has to retry. Set acks=all"),
-       was_refused ? history.fault_line(refusal_fault) : Message()});
+       was_refused ? model.fault_line(refusal_fault) : Message()});
 }
 
-Finding order_is_kept(const History& history) {
-  const auto& payments = history.run.list("payments");
+Finding order_is_kept(const Model& model) {
+  const auto& payments = model.run.list("payments");
   const Message expected = msg("payments are in the order of payments.txt");
-  const auto places = by_value(acknowledged_records(history, topic_name, 0));
+  const auto places = by_value(acknowledged_records(model, topic_name, 0));
   const StoredRecord* before = nullptr;
   for (const std::string& payment : payments) {
     const auto found = places.find(payment);
@@ -99,7 +99,7 @@ Finding order_is_kept(const History& history) {
                             before->offset, before->frame),
                         msg("while one batch waits for its retry, the client sends the next ones. "
                             "An idempotent producer keeps the order: set enable.idempotence"),
-                        history.fault_line(refusal_fault),
+                        model.fault_line(refusal_fault),
                         {as_found(here), as_found(*before)}});
     }
     before = &here;
@@ -108,25 +108,25 @@ Finding order_is_kept(const History& history) {
 }
 
 // After the lost answer somebody has to ask: the batch is sent once more, or the log is looked at.
-bool anybody_asked(const History& history, const Exchange& lost) {
-  const auto sent = sent_records(history, topic_name);
+bool anybody_asked(const Model& model, const Exchange& lost) {
+  const auto sent = sent_records(model, topic_name);
   const auto in_doubt = std::ranges::find(sent, lost.frame, &SentRecord::frame);
   return in_doubt == sent.end() ||
          std::ranges::any_of(sent,
                              [&](const SentRecord& record) {
                                return record.frame > lost.frame && record.value == in_doubt->value;
                              }) ||
-         std::ranges::any_of(history.exchanges, [&](const Exchange& exchange) {
+         std::ranges::any_of(model.exchanges, [&](const Exchange& exchange) {
            const auto api = static_cast<kafka::ApiKey>(exchange.header.api_key);
            return exchange.frame > lost.frame &&
                   (api == kafka::ApiKey::Fetch || api == kafka::ApiKey::ListOffsets);
          });
 }
 
-Finding retries_are_recognised(const History& history) {
+Finding retries_are_recognised(const Model& model) {
   const Message expected =
       msg("the retry has the same producer id and sequence, so that the broker recognizes it");
-  if (const auto repeat = first_repeat(history, false)) {
+  if (const auto repeat = first_repeat(model, false)) {
     return fail_with(
         {expected,
          msg("frame {}: producer_id = {} (none); {} is at offset {} and again at offset {}",
@@ -134,26 +134,26 @@ Finding retries_are_recognised(const History& history) {
              repeat->first.offset, repeat->second.offset),
          msg("without a producer id, the broker cannot tell a retry from a new payment. Set "
              "enable.idempotence"),
-         history.fault_line(lost_answer_fault),
+         model.fault_line(lost_answer_fault),
          {as_found(repeat->first), as_found(repeat->second)}});
   }
-  const Exchange* lost = history.fault(lost_answer_fault);
-  if (lost != nullptr && !anybody_asked(history, *lost)) {
+  const Exchange* lost = model.fault(lost_answer_fault);
+  if (lost != nullptr && !anybody_asked(model, *lost)) {
     return fail_with(
         {expected,
          msg("the client neither retried the batch of frame {} nor read the log to check",
              lost->frame),
          msg("this time only the answer was lost. If the request is lost, its payments are "
              "missing. The client cannot know which: let it retry"),
-         history.fault_line(lost_answer_fault)});
+         model.fault_line(lost_answer_fault)});
   }
   return pass_with(expected, msg("no duplicate payment from a non-idempotent producer"));
 }
 
-Finding program_sends_once(const History& history) {
+Finding program_sends_once(const Model& model) {
   const Message expected =
       msg("the program produces each payment once; the client does the retries");
-  if (const auto repeat = first_repeat(history, true)) {
+  if (const auto repeat = first_repeat(model, true)) {
     return fail_with(
         {expected,
          msg("frames {} and {}: {} has the sequence {} and then {}; it is at offset {} and again "
@@ -163,12 +163,12 @@ Finding program_sends_once(const History& history) {
              repeat->second.offset),
          msg("a payment that your program produces again gets a new sequence. The broker treats it "
              "as a new payment. Wait for the delivery report instead"),
-         history.fault_line(lost_answer_fault),
+         model.fault_line(lost_answer_fault),
          {as_found(repeat->first), as_found(repeat->second)}});
   }
   return pass_with(expected, msg("{} of {} payments, each at one offset",
-                                 by_value(acknowledged_records(history, topic_name, 0)).size(),
-                                 history.run.list("payments").size()));
+                                 by_value(acknowledged_records(model, topic_name, 0)).size(),
+                                 model.run.list("payments").size()));
 }
 
 constexpr Rule lab_rules[] = {

@@ -40,11 +40,11 @@ bool is_gzip(const std::string& value) {
   return value.starts_with("\x1f\x8b");
 }
 
-Finding values_are_readings(const History& history) {
-  const auto& readings = history.run.list("readings");
+Finding values_are_readings(const Model& model) {
+  const auto& readings = model.run.list("readings");
   const std::set<std::string> known(readings.begin(), readings.end());
   const Message expected = msg("each record's value is one line of readings.txt, unchanged");
-  const auto sent = sent_records(history, topic_name);
+  const auto sent = sent_records(model, topic_name);
   for (const SentRecord& record : sent) {
     const std::string value = record.value.value_or("");
     if (!known.contains(value)) {
@@ -63,9 +63,9 @@ Finding values_are_readings(const History& history) {
   return pass_with(expected, plural("{} record sent", "{} records sent", sent.size()));
 }
 
-Finding all_are_stored(const History& history) {
-  const auto& readings = history.run.list("readings");
-  const auto stored = stored_records(history, topic_name);
+Finding all_are_stored(const Model& model) {
+  const auto& readings = model.run.list("readings");
+  const auto stored = stored_records(model, topic_name);
   const auto missing = missing_from(stored, readings);
   const Message expected = msg("all {} lines of readings.txt, once each", readings.size());
   for (const auto& [reading, places] : by_value(stored)) {
@@ -83,7 +83,7 @@ Finding all_are_stored(const History& history) {
   }
   return fail_with(
       {expected,
-       missing_line(missing, readings.size(), sent_records(history, topic_name)),
+       missing_line(missing, readings.size(), sent_records(model, topic_name)),
        msg("if the client's queue is full, produce() fails at once (ERR__QUEUE_FULL). Call poll(), "
            "and produce the reading again. And flush before the program ends"),
        {}});
@@ -103,10 +103,10 @@ std::optional<StoredRecord> first_too_soon(std::vector<StoredRecord> stored) {
   return std::nullopt;
 }
 
-Finding readings_keep_their_pace(const History& history) {
-  const auto stored = stored_records(history, topic_name);
+Finding readings_keep_their_pace(const Model& model) {
+  const auto stored = stored_records(model, topic_name);
   const auto least =
-      static_cast<int64_t>(history.run.list("readings").size() - 1) * gap_ms * 8 / 10;
+      static_cast<int64_t>(model.run.list("readings").size() - 1) * gap_ms * 8 / 10;
   const Message expected =
       msg("a reading every {} ms: at least {} ms from the first to the last", gap_ms, least);
   for (const StoredRecord& record : stored) {
@@ -134,9 +134,9 @@ Finding readings_keep_their_pace(const History& history) {
       {expected, saw, msg("wait GAP_MS milliseconds after each reading, as a sensor does"), {}});
 }
 
-Finding requests_are_few(const History& history) {
+Finding requests_are_few(const Model& model) {
   std::set<uint64_t> frames;
-  const auto sent = sent_records(history, topic_name);
+  const auto sent = sent_records(model, topic_name);
   for (const SentRecord& record : sent) {
     frames.insert(record.frame);
   }
@@ -155,12 +155,12 @@ Finding requests_are_few(const History& history) {
                     {}});
 }
 
-Finding batches_are_compressed(const History& history) {
+Finding batches_are_compressed(const Model& model) {
   const Message expected = msg("compressed batches");
   static constexpr const char* names[] = {"none", "gzip", "snappy", "lz4", "zstd"};
   std::set<std::string> used;
   std::vector<SentRecord> plain;
-  const auto sent = sent_records(history, topic_name);
+  const auto sent = sent_records(model, topic_name);
   for (const SentRecord& record : sent) {
     used.insert(names[std::clamp(record.codec, 0, 4)]);
     if (record.codec == 0) {
@@ -179,8 +179,8 @@ Finding batches_are_compressed(const History& history) {
   return pass_with(expected, verbatim(fmt::to_string(fmt::join(used, ", "))));
 }
 
-Finding nothing_is_late(const History& history) {
-  const auto sent = sent_records(history, topic_name);
+Finding nothing_is_late(const Model& model) {
+  const auto sent = sent_records(model, topic_name);
   const Message expected =
       msg("no reading is older than {} ms when it reaches the broker", age_max_ms);
   const auto age_ms = [](const SentRecord& record) {

@@ -18,17 +18,17 @@ namespace {
 using kafka::ErrorCode;
 
 // Who left the group, and when: a request that still waits is answered UNKNOWN_MEMBER_ID then.
-std::map<std::string, int64_t> goodbyes_of(const History& history) {
+std::map<std::string, int64_t> goodbyes_of(const Model& model) {
   std::map<std::string, int64_t> goodbyes;
   for_each<kafka::LeaveGroupRequest, kafka::LeaveGroupResponse>(
-      history, [&](const Exchange& exchange, const kafka::LeaveGroupRequest& request, const auto*) {
+      model, [&](const Exchange& exchange, const kafka::LeaveGroupRequest& request, const auto*) {
         goodbyes.try_emplace(request.member_id, exchange.time_us);
         for (const auto& member : request.members) {
           goodbyes.try_emplace(member.member_id, exchange.time_us);
         }
       });
   for_each<kafka::ConsumerGroupHeartbeatRequest, kafka::ConsumerGroupHeartbeatResponse>(
-      history, [&](const Exchange& exchange, const auto& request, const auto*) {
+      model, [&](const Exchange& exchange, const auto& request, const auto*) {
         if (request.member_epoch < 0) {
           goodbyes.try_emplace(request.member_id, exchange.time_us);
         }
@@ -37,10 +37,10 @@ std::map<std::string, int64_t> goodbyes_of(const History& history) {
 }
 
 template <class Request, class Response>
-void note_removed(const History& history, const std::map<std::string, int64_t>& goodbyes,
+void note_removed(const Model& model, const std::map<std::string, int64_t>& goodbyes,
                   std::vector<Eviction>& evictions) {
   for_each<Request, Response>(
-      history, [&](const Exchange& exchange, const Request& request, const Response* response) {
+      model, [&](const Exchange& exchange, const Request& request, const Response* response) {
         const auto error =
             response != nullptr ? static_cast<ErrorCode>(response->error_code) : ErrorCode::None;
         const auto goodbye = goodbyes.find(request.member_id);
@@ -69,29 +69,29 @@ void note_return(const std::vector<Join>& joins, const Exchange& left,
 
 }  // namespace
 
-std::vector<Eviction> evictions_of(const History& history) {
+std::vector<Eviction> evictions_of(const Model& model) {
   std::vector<Eviction> evictions;
-  const auto joins = joins_of(history);
+  const auto joins = joins_of(model);
   for_each<kafka::LeaveGroupRequest, kafka::LeaveGroupResponse>(
-      history, [&](const Exchange& exchange, const auto&, const auto*) {
+      model, [&](const Exchange& exchange, const auto&, const auto*) {
         note_return(joins, exchange, evictions);
       });
   for_each<kafka::ConsumerGroupHeartbeatRequest, kafka::ConsumerGroupHeartbeatResponse>(
-      history, [&](const Exchange& exchange, const auto& request, const auto*) {
+      model, [&](const Exchange& exchange, const auto& request, const auto*) {
         if (request.member_epoch < 0) {
           note_return(joins, exchange, evictions);
         }
       });
-  const auto goodbyes = goodbyes_of(history);
-  note_removed<kafka::HeartbeatRequest, kafka::HeartbeatResponse>(history, goodbyes, evictions);
-  note_removed<kafka::SyncGroupRequest, kafka::SyncGroupResponse>(history, goodbyes, evictions);
-  note_removed<kafka::JoinGroupRequest, kafka::JoinGroupResponse>(history, goodbyes, evictions);
+  const auto goodbyes = goodbyes_of(model);
+  note_removed<kafka::HeartbeatRequest, kafka::HeartbeatResponse>(model, goodbyes, evictions);
+  note_removed<kafka::SyncGroupRequest, kafka::SyncGroupResponse>(model, goodbyes, evictions);
+  note_removed<kafka::JoinGroupRequest, kafka::JoinGroupResponse>(model, goodbyes, evictions);
   note_removed<kafka::ConsumerGroupHeartbeatRequest, kafka::ConsumerGroupHeartbeatResponse>(
-      history, goodbyes, evictions);
-  for (const CommitSeen& commit : commits_of(history, "parcels")) {
+      model, goodbyes, evictions);
+  for (const CommitSeen& commit : commits_of(model, "parcels")) {
     if (commit.error == static_cast<int16_t>(ErrorCode::UnknownMemberId)) {
       evictions.push_back({commit.frame,
-                           history.exchanges.at(commit.frame - 1).header.client_id.value_or(""),
+                           model.exchanges.at(commit.frame - 1).header.client_id.value_or(""),
                            msg("is answered {} to its {}", "UNKNOWN_MEMBER_ID", "OffsetCommit")});
     }
   }

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "labs/grader/language/message.h"
-#include "labs/grader/model/history.h"
+#include "labs/grader/model/model.h"
 
 namespace kraftlab {
 
@@ -18,6 +18,6 @@ struct Eviction {
   bool left = false;  // its own client took it out of the group
 };
 
-std::vector<Eviction> evictions_of(const History& history);
+std::vector<Eviction> evictions_of(const Model& model);
 
 }  // namespace kraftlab

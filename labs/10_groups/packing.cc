@@ -52,11 +52,11 @@ std::optional<int64_t> in_hands_since(const Receipts& receipts, const std::strin
   return since_us;
 }
 
-Received received_by(const History& history) {
-  const auto ids = topic_ids(history, parcels_topic);
+Received received_by(const Model& model) {
+  const auto ids = topic_ids(model, parcels_topic);
   Received received;
   for_each<kafka::FetchRequest, kafka::FetchResponse>(
-      history, [&](const Exchange& exchange, const auto&, const kafka::FetchResponse* response) {
+      model, [&](const Exchange& exchange, const auto&, const kafka::FetchResponse* response) {
         for (size_t t = 0; response != nullptr && t < response->responses.size(); ++t) {
           const auto& topic = response->responses[t];
           if (topic.topic != parcels_topic && !ids.contains(topic.topic_id)) {
@@ -87,16 +87,16 @@ int64_t takes_ms(const std::string& parcel) {
   return time_ms;
 }
 
-std::optional<Hasty> first_hasty(const History& history) {
-  const auto places = places_of(history.run);
-  Received received = received_by(history);
-  for (const SentRecord& record : sent_records(history, packed_topic)) {
+std::optional<Hasty> first_hasty(const Model& model) {
+  const auto places = places_of(model.run);
+  Received received = received_by(model);
+  for (const SentRecord& record : sent_records(model, packed_topic)) {
     const std::string parcel = record.value.value_or("");
     const auto place = places.find(parcel);
     if (place == places.end()) {
       continue;
     }
-    const std::string packer = history.exchanges.at(record.frame - 1).header.client_id.value_or("");
+    const std::string packer = model.exchanges.at(record.frame - 1).header.client_id.value_or("");
     const auto since_us = in_hands_since(received[place->second], packer, record.arrived_us);
     if (!since_us) {
       return Hasty{record.frame, packer, parcel, std::nullopt};
@@ -110,11 +110,11 @@ std::optional<Hasty> first_hasty(const History& history) {
   return std::nullopt;
 }
 
-std::map<std::string, size_t> packed_times(const History& history) {
+std::map<std::string, size_t> packed_times(const Model& model) {
   std::map<std::string, size_t> times;
   std::set<std::pair<int32_t, int64_t>> places;
-  for (const SentRecord& record : sent_records(history, packed_topic)) {
-    const bool muted = history.exchanges.at(record.frame - 1).fault.starts_with("mute");
+  for (const SentRecord& record : sent_records(model, packed_topic)) {
+    const bool muted = model.exchanges.at(record.frame - 1).fault.starts_with("mute");
     const bool again =
         record.is_stored() && !places.insert({record.partition, record.offset}).second;
     if ((record.is_stored() || muted) && !again) {

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "labs/grader/model/history.h"
+#include "labs/grader/model/model.h"
 
 namespace kraftlab {
 
@@ -27,10 +27,10 @@ struct Hasty {
   std::optional<int64_t> after_ms;  // since the packer got it; none: it had not
 };
 
-std::optional<Hasty> first_hasty(const History& history);
+std::optional<Hasty> first_hasty(const Model& model);
 
 // The values in `packed`, and how often each is there. A record whose answer its packer did not live to
 // see counts, too.
-std::map<std::string, size_t> packed_times(const History& history);
+std::map<std::string, size_t> packed_times(const Model& model);
 
 }  // namespace kraftlab

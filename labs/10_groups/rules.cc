@@ -62,32 +62,32 @@ bool has_joined(const std::vector<Join>& joins, const std::string& client, uint6
       joins, [&](const Join& join) { return join.client == client && join.frame < before; });
 }
 
-const std::string& client_of(const History& history, uint64_t frame) {
+const std::string& client_of(const Model& model, uint64_t frame) {
   static const std::string none;
-  const auto& client = history.exchanges.at(frame - 1).header.client_id;
+  const auto& client = model.exchanges.at(frame - 1).header.client_id;
   return client ? *client : none;
 }
 
 // The third comes when the work is well begun; whether it finds any is not its fault.
-std::vector<std::string> first_clients(const History& history) {
-  return {history.run.acts.at(0).at("CLIENT_ID"), history.run.acts.at(1).at("CLIENT_ID")};
+std::vector<std::string> first_clients(const Model& model) {
+  return {model.run.acts.at(0).at("CLIENT_ID"), model.run.acts.at(1).at("CLIENT_ID")};
 }
 
 // The first who read parcels or wrote packed ones under a name that is no packer's.
-std::optional<uint64_t> nameless_frame(const History& history) {
+std::optional<uint64_t> nameless_frame(const Model& model) {
   auto is_packer = [&](uint64_t frame) {
-    const std::string& client = client_of(history, frame);
+    const std::string& client = client_of(model, frame);
     return std::ranges::any_of(
-        history.run.acts, [&](const Environment& act) { return act.at("CLIENT_ID") == client; });
+        model.run.acts, [&](const Environment& act) { return act.at("CLIENT_ID") == client; });
   };
   for (int partition = 0; partition < partition_count; ++partition) {
-    for (const FetchSeen& fetch : fetches_of(history, parcels_topic, partition)) {
+    for (const FetchSeen& fetch : fetches_of(model, parcels_topic, partition)) {
       if (!is_packer(fetch.frame)) {
         return fetch.frame;
       }
     }
   }
-  for (const SentRecord& record : sent_records(history, packed_topic)) {
+  for (const SentRecord& record : sent_records(model, packed_topic)) {
     if (!is_packer(record.frame)) {
       return record.frame;
     }
@@ -95,22 +95,22 @@ std::optional<uint64_t> nameless_frame(const History& history) {
   return std::nullopt;
 }
 
-Finding members_join(const History& history) {
+Finding members_join(const Model& model) {
   const Message expected =
       msg("packer-1, packer-2 and later packer-3 each join a group before they fetch");
-  if (const auto frame = nameless_frame(history)) {
+  if (const auto frame = nameless_frame(model)) {
     return fail_with(
         {expected,
-         msg("frame {}: a client called {}", *frame, shown(client_of(history, *frame))),
+         msg("frame {}: a client called {}", *frame, shown(client_of(model, *frame))),
          msg("set client.id to $CLIENT_ID, in the consumer and in the producer, so the grader "
              "recognizes the packer"),
          {}},
         true);
   }
-  const auto joins = joins_of(history);
+  const auto joins = joins_of(model);
   for (int partition = 0; partition < partition_count; ++partition) {
-    for (const FetchSeen& fetch : fetches_of(history, parcels_topic, partition)) {
-      const std::string& client = client_of(history, fetch.frame);
+    for (const FetchSeen& fetch : fetches_of(model, parcels_topic, partition)) {
+      const std::string& client = client_of(model, fetch.frame);
       if (!has_joined(joins, client, fetch.frame)) {
         return fail_with({expected,
                           msg("frame {}: {} reads partition {}, and is in no group", fetch.frame,
@@ -122,8 +122,8 @@ Finding members_join(const History& history) {
       }
     }
   }
-  const Exchange* death = history.fault(death_fault);
-  for (const std::string& client : first_clients(history)) {
+  const Exchange* death = model.fault(death_fault);
+  for (const std::string& client : first_clients(model)) {
     const bool was_killed = death != nullptr && death->header.client_id == client;
     if (!was_killed && !has_joined(joins, client, UINT64_MAX)) {  // a killed one had no time
       return fail_with(
@@ -136,10 +136,10 @@ Finding members_join(const History& history) {
   return pass_with(expected, plural("{} request to join", "{} requests to join", joins.size()));
 }
 
-Finding one_group(const History& history) {
+Finding one_group(const Model& model) {
   const Message expected = msg("all packers are members of one group");
   std::optional<Join> first;
-  for (const Join& join : joins_of(history)) {
+  for (const Join& join : joins_of(model)) {
     if (first && join.group != first->group) {
       return fail_with(
           {expected,
@@ -155,11 +155,11 @@ Finding one_group(const History& history) {
   return pass_with(expected, first ? verbatim(shown(first->group)) : msg("nobody joined"));
 }
 
-Finding nobody_is_idle(const History& history) {
+Finding nobody_is_idle(const Model& model) {
   const Message expected =
       msg("no generation has more members than parcels has partitions ({})", partition_count);
   size_t most = 0;
-  for (const Join& join : joins_of(history)) {
+  for (const Join& join : joins_of(model)) {
     if (join.members > static_cast<size_t>(partition_count)) {
       return fail_with(
           {expected,
@@ -174,10 +174,10 @@ Finding nobody_is_idle(const History& history) {
   return pass_with(expected, msg("at most {} members", most));
 }
 
-Finding nobody_is_evicted(const History& history) {
+Finding nobody_is_evicted(const Model& model) {
   const Message expected =
       msg("the packer of the parcel that takes {} ms stays in the group", slow_ms);
-  const auto evictions = evictions_of(history);
+  const auto evictions = evictions_of(model);
   if (evictions.empty()) {
     return pass_with(expected, msg("no running member left the group or was removed"));
   }
@@ -186,7 +186,7 @@ Finding nobody_is_evicted(const History& history) {
   int32_t patience = 0;
   int32_t session = 0;
   std::string_view request;
-  for (const Join& join : joins_of(history)) {
+  for (const Join& join : joins_of(model)) {
     if (join.client == first.client && join.frame < first.frame) {
       patience = join.rebalance_timeout_ms;
       session = join.session_timeout_ms;
@@ -200,7 +200,7 @@ Finding nobody_is_evicted(const History& history) {
          msg("the coordinator got no heartbeat for {} ms. With group.protocol=consumer the broker "
              "sets this time. The client sends heartbeats while your program polls or works: do "
              "not suspend the whole process",
-             session_timeout_of(history.run)),
+             session_timeout_of(model.run)),
          {}},
         true);
   }
@@ -223,9 +223,9 @@ Finding nobody_is_evicted(const History& history) {
       true);
 }
 
-Finding all_are_packed(const History& history) {
-  const auto& parcels = history.run.list("parcels");
-  const auto packed = packed_times(history);
+Finding all_are_packed(const Model& model) {
+  const auto& parcels = model.run.list("parcels");
+  const auto packed = packed_times(model);
   const Message expected =
       msg("all {} parcels are in packed, also those of the killed packer", parcels.size());
   std::vector<std::string> missing;
@@ -246,7 +246,7 @@ Finding all_are_packed(const History& history) {
     }
     place += partition_of(line.substr(0, line.find(':')), partition_count) == partition ? 1 : 0;
   }
-  for (const CommitSeen& commit : commits_of(history, parcels_topic)) {
+  for (const CommitSeen& commit : commits_of(model, parcels_topic)) {
     if (commit.error == 0 && commit.partition == partition && commit.offset > place) {
       return fail_with({expected,
                         msg("frame {}: OffsetCommit {} of partition {}, so nobody reads offset {} "
@@ -255,29 +255,29 @@ Finding all_are_packed(const History& history) {
                             shown(missing[0].substr(missing[0].find(':') + 1))),
                         msg("pack first, then commit. The next reader of the partition starts at "
                             "the last commit"),
-                        history.fault_line(death_fault)});
+                        model.fault_line(death_fault)});
     }
   }
-  const auto joins = joins_of(history);
+  const auto joins = joins_of(model);
   const int32_t session = joins.empty() ? 0 : joins.back().session_timeout_ms;
   return fail_with(
       {expected,
        msg("{} of {} are missing; the first is {} of partition {}", missing.size(), parcels.size(),
            shown(missing[0].substr(missing[0].find(':') + 1)), partition),
-       history.fault(death_fault) != nullptr && session > 10'000
+       model.fault(death_fault) != nullptr && session > 10'000
            ? msg("nobody reads the partitions of the killed packer until its session.timeout.ms "
                  "({} ms) is over",
                  session)
            : msg("let the program run until SIGTERM comes: it may have to take over partitions"),
-       history.fault_line(death_fault)});
+       model.fault_line(death_fault)});
 }
 
-Finding work_is_committed(const History& history) {
+Finding work_is_committed(const Model& model) {
   const Message expected =
       msg("the group commits up to the end of each partition, and packs few parcels twice");
   std::map<int32_t, CommitSeen> last;
   std::map<int32_t, CommitSeen> refused;  // since the last that was done
-  for (const CommitSeen& commit : commits_of(history, parcels_topic)) {
+  for (const CommitSeen& commit : commits_of(model, parcels_topic)) {
     if (commit.error == 0) {
       last[commit.partition] = commit;
       refused.erase(commit.partition);
@@ -286,14 +286,14 @@ Finding work_is_committed(const History& history) {
     }
   }
   size_t repeated = 0;
-  for (const auto& [value, times] : packed_times(history)) {
+  for (const auto& [value, times] : packed_times(model)) {
     repeated += times > 1 ? 1 : 0;
   }
-  if (repeated * 3 > history.run.list("parcels").size()) {
+  if (repeated * 3 > model.run.list("parcels").size()) {
     return fail_with({expected, msg("{} parcels are in packed more than once", repeated),
                       msg("after a rebalance, the next reader of a partition starts at the last "
                           "commit. Commit after each parcel"),
-                      history.fault_line(death_fault)},
+                      model.fault_line(death_fault)},
                      true);
   }
   for (int32_t partition = 0; partition < partition_count; ++partition) {
@@ -323,10 +323,10 @@ Finding work_is_committed(const History& history) {
   return pass_with(expected, plural("{} parcel packed twice", "{} parcels packed twice", repeated));
 }
 
-Finding packing_takes_its_time(const History& history) {
+Finding packing_takes_its_time(const Model& model) {
   const Message expected =
       msg("a packer gets a parcel, waits for its packing time, and sends it to packed");
-  const auto hasty = first_hasty(history);
+  const auto hasty = first_hasty(model);
   if (!hasty) {
     return pass_with(expected, msg("every parcel took its time"));
   }

@@ -65,17 +65,17 @@ std::string sink_of(const std::string& source) {
 
 // The commits that the broker has carried out; one whose answer the program did not live to see
 // counts as well, and one that the broker never looked at does not.
-std::vector<CommitSeen> done_commits(const History& history, const std::string& source) {
-  std::vector<CommitSeen> commits = commits_of(history, source);
+std::vector<CommitSeen> done_commits(const Model& model, const std::string& source) {
+  std::vector<CommitSeen> commits = commits_of(model, source);
   std::erase_if(commits, [](const CommitSeen& commit) { return commit.error != 0; });
   return commits;
 }
 
-Finding positions_are_committed(const History& history) {
+Finding positions_are_committed(const Model& model) {
   const Message expected = msg("OffsetCommit requests for invoices and for adverts");
   for (const char* source : {"invoices", "adverts"}) {
-    const auto commits = commits_of(history, source);
-    if (!commits.empty() && fetches_of(history, source, 0).empty()) {
+    const auto commits = commits_of(model, source);
+    if (!commits.empty() && fetches_of(model, source, 0).empty()) {
       return fail_with({msg("the workers read invoices and adverts (Fetch), and commit offsets"),
                         msg("frame {}: OffsetCommit {} of {}, but no Fetch asked for that topic",
                             commits.front().frame, commits.front().offset, source),
@@ -85,7 +85,7 @@ Finding positions_are_committed(const History& history) {
     if (!commits.empty()) {
       continue;
     }
-    const auto effects = stored_records(history, sink_of(source));
+    const auto effects = stored_records(model, sink_of(source));
     return fail_with(
         {expected,
          msg("no OffsetCommit names {}; {} in {}", source,
@@ -96,14 +96,14 @@ Finding positions_are_committed(const History& history) {
   }
   return pass_with(expected,
                    msg("{} for invoices and {} for adverts",
-                       plural("{} commit", "{} commits", done_commits(history, "invoices").size()),
-                       plural("{} commit", "{} commits", done_commits(history, "adverts").size())));
+                       plural("{} commit", "{} commits", done_commits(model, "invoices").size()),
+                       plural("{} commit", "{} commits", done_commits(model, "adverts").size())));
 }
 
-Finding commits_name_the_next(const History& history) {
+Finding commits_name_the_next(const Model& model) {
   for (const char* source : {"invoices", "adverts"}) {
-    const auto next = static_cast<int64_t>(history.run.list(source).size());
-    const auto commits = done_commits(history, source);
+    const auto next = static_cast<int64_t>(model.run.list(source).size());
+    const auto commits = done_commits(model, source);
     const Message expected =
         msg("the last commit of {} is {}, the offset after the last record", source, next);
     if (commits.empty() || commits.back().offset != next) {
@@ -121,15 +121,15 @@ Finding commits_name_the_next(const History& history) {
                    msg("it is, for both topics"));
 }
 
-Finding no_invoice_is_lost(const History& history) {
-  const auto& invoices = history.run.list("invoices");
-  const auto sunk = by_value(stored_records(history, "sent-invoices"));
+Finding no_invoice_is_lost(const Model& model) {
+  const auto& invoices = model.run.list("invoices");
+  const auto sunk = by_value(stored_records(model, "sent-invoices"));
   const Message expected = msg("every invoice is in sent-invoices, although the worker died");
   for (size_t i = 0; i < invoices.size(); ++i) {
     if (sunk.contains(invoices[i])) {
       continue;
     }
-    const auto commits = done_commits(history, "invoices");
+    const auto commits = done_commits(model, "invoices");
     const auto past = std::ranges::find_if(
         commits, [&](const CommitSeen& c) { return c.offset > static_cast<int64_t>(i); });
     return fail_with(
@@ -140,23 +140,23 @@ Finding no_invoice_is_lost(const History& history) {
                    past->frame, past->offset, i, shown(invoices[i]))
              : msg("{} (offset {}) is not in sent-invoices", shown(invoices[i]), i),
          msg("for invoices, first send the effect and wait for its delivery report. Then commit"),
-         history.fault_line(invoice_committed)});
+         model.fault_line(invoice_committed)});
   }
   return pass_with(expected, msg("all {} invoices", invoices.size()));
 }
 
-Finding effect_comes_before_commit(const History& history) {
-  const auto& invoices = history.run.list("invoices");
+Finding effect_comes_before_commit(const Model& model) {
+  const auto& invoices = model.run.list("invoices");
   const Message expected = msg("each invoice is in sent-invoices before its offset is committed");
   std::map<std::string, const Exchange*> done;  // the first answer of its Produce
-  const auto sent = sent_records(history, "sent-invoices");
+  const auto sent = sent_records(model, "sent-invoices");
   for (const SentRecord& record : sent) {
     if (record.is_stored()) {
-      done.try_emplace(record.value.value_or(""), &history.exchanges.at(record.frame - 1));
+      done.try_emplace(record.value.value_or(""), &model.exchanges.at(record.frame - 1));
     }
   }
-  for (const CommitSeen& commit : commits_of(history, "invoices")) {
-    const Exchange& asked = history.exchanges.at(commit.frame - 1);
+  for (const CommitSeen& commit : commits_of(model, "invoices")) {
+    const Exchange& asked = model.exchanges.at(commit.frame - 1);
     const auto passed = std::min(commit.offset, static_cast<int64_t>(invoices.size()));
     for (int64_t i = 0; i < passed; ++i) {
       const auto effect = done.find(invoices[static_cast<size_t>(i)]);
@@ -167,17 +167,17 @@ Finding effect_comes_before_commit(const History& history) {
             {expected,
              effect == done.end() ? saw : msg("{} (frame {})", saw, effect->second->frame),
              msg("wait for the delivery report of the effect (flush), then commit"),
-             history.fault_line(invoice_committed)});
+             model.fault_line(invoice_committed)});
       }
     }
   }
   return pass_with(expected, msg("every commit came after its effects"));
 }
 
-Finding no_advert_is_sent_twice(const History& history) {
+Finding no_advert_is_sent_twice(const Model& model) {
   const Message expected = msg("no advert is in sent-adverts twice, although the worker died");
-  const auto sunk = by_value(stored_records(history, "sent-adverts"));
-  for (const std::string& advert : history.run.list("adverts")) {
+  const auto sunk = by_value(stored_records(model, "sent-adverts"));
+  for (const std::string& advert : model.run.list("adverts")) {
     const auto places = sunk.find(advert);
     if (places != sunk.end() && places->second.size() > 1) {
       return fail_with(
@@ -186,7 +186,7 @@ Finding no_advert_is_sent_twice(const History& history) {
                places->second[1].frame, shown(advert), places->second[0].offset,
                places->second[1].offset),
            msg("for adverts, first commit and wait for the answer. Then send the effect"),
-           history.fault_line(advert_not_committed),
+           model.fault_line(advert_not_committed),
            {as_found(places->second[0]), as_found(places->second[1])}});
     }
   }
@@ -196,16 +196,16 @@ Finding no_advert_is_sent_twice(const History& history) {
 // --- what the deaths cost
 
 // The group's committed offset in adverts when the worker died at that fault; -1: it did not.
-int64_t position_at_death(const History& history, size_t fault) {
-  const Exchange* death = history.fault(fault);
+int64_t position_at_death(const Model& model, size_t fault) {
+  const Exchange* death = model.fault(fault);
   int64_t position = death != nullptr ? 0 : -1;
-  for (const CommitSeen& commit : done_commits(history, "adverts")) {
+  for (const CommitSeen& commit : done_commits(model, "adverts")) {
     if (death != nullptr && commit.frame < death->frame) {
       position = std::max(position, commit.offset);
     }
   }
   // The broker has carried out a muted commit, and the worker did not live to hear it.
-  for (const CommitSeen& commit : commits_of(history, "adverts")) {
+  for (const CommitSeen& commit : commits_of(model, "adverts")) {
     if (death != nullptr && fault == advert_committed && commit.frame == death->frame) {
       position = std::max(position, commit.offset);
     }
@@ -213,11 +213,11 @@ int64_t position_at_death(const History& history, size_t fault) {
   return position;
 }
 
-Finding few_invoices_are_repeated(const History& history) {
+Finding few_invoices_are_repeated(const Model& model) {
   const Message expected = msg("a crash repeats at most {} invoices", at_risk_max);
   Message first;
   int64_t repeated = 0;
-  for (const auto& [invoice, places] : by_value(stored_records(history, "sent-invoices"))) {
+  for (const auto& [invoice, places] : by_value(stored_records(model, "sent-invoices"))) {
     if (places.size() > 1) {
       first = repeated++ == 0 ? msg("{} is at offsets {} and {} of sent-invoices", shown(invoice),
                                     places[0].offset, places[1].offset)
@@ -228,7 +228,7 @@ Finding few_invoices_are_repeated(const History& history) {
     return fail_with(
         {expected, msg("{} invoices are repeated; {}", repeated, first),
          msg("a restart repeats all uncommitted work. Commit at least every 5 records"),
-         history.fault_line(invoice_not_committed)});
+         model.fault_line(invoice_not_committed)});
   }
   return pass_with(expected, repeated == 0
                                  ? msg("no invoice is repeated")
@@ -237,13 +237,13 @@ Finding few_invoices_are_repeated(const History& history) {
                                        first));
 }
 
-Finding few_adverts_are_lost(const History& history) {
+Finding few_adverts_are_lost(const Model& model) {
   const Message expected =
       msg("a crash loses at most {} adverts, and nothing else is lost", at_risk_max);
-  const auto& adverts = history.run.list("adverts");
-  const auto sunk = by_value(stored_records(history, "sent-adverts"));
-  const int64_t deaths[] = {position_at_death(history, advert_committed),
-                            position_at_death(history, advert_not_committed)};
+  const auto& adverts = model.run.list("adverts");
+  const auto sunk = by_value(stored_records(model, "sent-adverts"));
+  const int64_t deaths[] = {position_at_death(model, advert_committed),
+                            position_at_death(model, advert_not_committed)};
   Message lost;
   for (size_t i = 0; i < adverts.size(); ++i) {
     if (sunk.contains(adverts[i])) {
@@ -262,7 +262,7 @@ Finding few_adverts_are_lost(const History& history) {
                name, std::max(deaths[0], deaths[1]), sunk.size(), adverts.size()),
            msg("a crash loses adverts that are committed but unsent. Commit for at most 5 records "
                "at a time. And flush before the program ends"),
-           history.fault_line(advert_committed)});
+           model.fault_line(advert_committed)});
     }
   }
   return pass_with(expected, lost.empty()

@@ -1,5 +1,6 @@
 // Lab 12, the rules: two workers in a row, each a transaction of input offset and output. The first
-// is killed inside a transaction, and its successor is suspended inside one and replaced.
+// is suspended inside a transaction and replaced. Then more orders come, and both workers crash at
+// every boundary of their cycle.
 //
 // The note they teach: labs/12_exactly_once/README.md.
 #include "labs/12_exactly_once/rules.h"
@@ -11,280 +12,351 @@
 #include <optional>
 #include <set>
 
-#include "labs/12_exactly_once/transactions.h"
 #include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/diagnosis.h"
+#include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
 namespace {
 
-constexpr size_t crash_fault = 0;  // the planned faults
-constexpr size_t suspend_fault = 1;
+constexpr size_t suspend_fault = 0;
+constexpr int suspended_program = 1;
+
+constexpr Term transactional_id{.usual = "transactional.id",
+                                .kafka_python = "transactional_id",
+                                .franz_go = "kgo.TransactionalID"};
+constexpr Term init_transactions{.usual = "init_transactions()",
+                                 .aiokafka = "producer.start()",
+                                 .franz_go = "kgo.NewGroupTransactSession()"};
+constexpr Term send_offsets{.usual = "send_offsets_to_transaction()",
+                            .franz_go = "GroupTransactSession.End()"};
+constexpr Term commit_transaction{.usual = "commit_transaction()",
+                                  .franz_go = "session.End(ctx, kgo.TryCommit)"};
+constexpr Term read_committed{.usual = "isolation.level=read_committed",
+                              .kafka_python = "isolation_level='read_committed'",
+                              .franz_go = "kgo.FetchIsolationLevel(kgo.ReadCommitted())"};
+constexpr Term next_offset{.usual = "message.offset() + 1",
+                           .kafka_python = "record.offset + 1",
+                           .franz_go = "record.Offset + 1"};
 
 struct Stage {
   const char* worker;
   const char* source;
   const char* sink;
+  const char* prefix;  // of its output for an order
 };
-constexpr Stage stages[] = {{"invoice", "orders", "invoices"}, {"mail", "invoices", "mails"}};
+constexpr Stage stages[] = {{"invoice", "orders", "invoices", "invoice: "},
+                            {"mail", "invoices", "mails", "mail: invoice: "}};
 
 RunData make_data(uint64_t seed) {
   WordMaker make(seed);
-  RunData data{.lab = "12", .seed = seed};
-  const uint64_t count = make.number(28, 36);
-  for (uint64_t i = 0; i < count; ++i) {
-    data.lists["orders"].push_back(
-        fmt::format("order {} of {} EUR", make.word(8), make.number(1, 900)));
+  RunData data{.lab = "12", .seed = seed, .lab_version = 2};
+  for (const char* list : {"orders", ".later"}) {
+    for (uint64_t i = make.number(10, 14); i > 0; --i) {
+      const std::string id = make.word(8);
+      data.lists[list].push_back(fmt::format("order {} of {} EUR", id, make.number(1, 900)));
+    }
   }
   data.topics = {{.name = "orders", .fill = "orders", .secret = true},
                  {.name = "invoices"},
                  {.name = "mails"}};
-  const uint64_t crash = make.number(4, 9);
-  data.faults = {fmt::format("mute Produce of invoices at record {}", crash),
-                 fmt::format("delay Produce of invoices at record {} after 3000 ms",
-                             crash + make.number(7, 12))};
+  // Longer than auto.commit.interval.ms, so a consumer that commits by itself does so in every run.
+  data.faults = {
+      fmt::format("delay Produce of invoices at record {} after 5500 ms", make.number(3, 7))};
+  for (const Stage& stage : stages) {
+    data.faults.push_back(
+        fmt::format("crash WORKER={} reading {} writing {} from record {} of orders", stage.worker,
+                    stage.source, stage.sink, data.list("orders").size() + 1));
+  }
   data.together = true;
   auto act = [](const Stage& stage) {
     return Environment{{"WORKER", stage.worker}, {"SOURCE", stage.source}, {"SINK", stage.sink}};
   };
-  data.acts = {act(stages[0]), act(stages[0]), act(stages[0]), act(stages[1])};
+  data.acts = {act(stages[0]), act(stages[0]), act(stages[1])};
   return data;
 }
 
 // Whether the program that replaced the suspended one has committed something.
-bool has_taken_over(const History& history) {
-  const Exchange* suspended = history.fault(suspend_fault);
-  if (suspended == nullptr) {
-    return false;
-  }
-  const auto starts = producer_starts(history);
-  const auto records = traced_records(history, stages[0].sink);
-  const auto successor = std::ranges::find_if(
-      starts, [&](const ProducerStart& start) { return start.frame > suspended->frame; });
-  return std::ranges::any_of(records, [&](const TracedRecord& traced) {
-    return successor != starts.end() && traced.record.frame > successor->frame &&
-           traced.fate == Fate::Committed;
-  });
+bool has_taken_over(const Model& model) {
+  const Event* suspended = find_program(model, suspended_program, ProgramState::Is::Suspended);
+  return suspended != nullptr &&
+         std::ranges::any_of(model.output(stages[0].sink), [&](const Record& record) {
+           return record.arrived_us > suspended->time_us && record.program != suspended_program;
+         });
 }
 
-// What happens to the programs: the first dies in a transaction, the second is suspended in one and
-// resumed when the third does its work.
-std::vector<std::string> cue(const History& history) {
-  std::vector<std::string> deeds = {"act 4"};  // the other worker
-  if (history.fault(crash_fault) != nullptr) {
-    deeds.insert(deeds.end(), {"kill program 1", "act 2"});
+std::vector<std::string> cue(const Model& model) {
+  std::vector<std::string> deeds = {"act 3"};  // the other worker
+  if (model.fault(suspend_fault) != nullptr) {
+    deeds.insert(deeds.end(), {"suspend program 1", "act 2"});
   }
-  if (history.fault(suspend_fault) != nullptr) {
-    deeds.insert(deeds.end(), {"suspend program 2", "act 3"});
-  }
-  if (has_taken_over(history)) {
-    deeds.push_back("resume program 2");
+  if (has_taken_over(model)) {
+    deeds.push_back("resume program 1");
+    if (find_program(model, suspended_program, ProgramState::Is::Ended) != nullptr) {
+      deeds.push_back("send .later to orders");
+    }
   }
   return deeds;
 }
 
-std::string output_of(const Stage& stage, const std::string& input) {
-  return fmt::format("{}: {}", stage.worker, input);
+// For the orders that the grader has written so far.
+ExpectedTopic expected_output(const Model& model, const Stage& stage) {
+  ExpectedTopic wanted{.topic = stage.sink};
+  for (const Record& order : model.log("orders")) {
+    if (!order.by_program()) {
+      wanted.records.push_back({stage.prefix + order.value.value_or("")});
+    }
+  }
+  return wanted;
 }
 
-Finding outputs_are_transactional(const History& history) {
+// The first crash of the stage's worker after that frame.
+Message crash_after(const Model& model, const Stage& stage, Frame frame) {
+  const auto crash = std::ranges::find_if(model.crashes, [&](const Crash& one) {
+    return one.frame >= frame && one.fault == static_cast<size_t>(&stage - stages) + 1;
+  });
+  return crash != model.crashes.end() ? model.fault_line(crash->frame) : Message();
+}
+
+// The input offset that is committed together with an output; null: none.
+const Commit* commit_with(const Model& model, const Stage& stage, const Record& output) {
+  const Commit* found = nullptr;
+  for (const Commit& commit : model.commits) {
+    if (output.transaction >= 0 && commit.transaction == output.transaction &&
+        commit.topic == stage.source) {
+      found = &commit;
+    }
+  }
+  return found;
+}
+
+Finding outputs_are_transactional(const Model& model) {
   const Message expected = msg("every record of invoices and mails belongs to a transaction");
-  size_t seen = 0;
+  std::vector<Record> seen;
   for (const Stage& stage : stages) {
-    for (const TracedRecord& traced : traced_records(history, stage.sink)) {
-      ++seen;
-      if (traced.fate == Fate::Plain) {
+    for (const Record& record : model.sent(stage.sink)) {
+      seen.push_back(record);
+      if (record.transactional_id.empty()) {
         return fail_with(
             {expected,
-             msg("frame {}: {} was written to {} without a transactional id", traced.record.frame,
-                 shown(traced.record.value.value_or("")), stage.sink),
+             msg("frame {}: {} was written to {} without a transactional id", record.frame,
+                 shown(record.value.value_or("")), stage.sink),
              msg("idempotence covers the retries of one producer. It does not connect the output "
-                 "with the consumer's offset: set transactional.id and use transactions"),
-             history.fault_line(crash_fault)},
+                 "with the consumer's offset: set {} and use transactions",
+                 transactional_id)},
             true);
       }
     }
   }
-  if (producer_starts(history).empty()) {
+  if (model.producer_inits.empty()) {
     return fail_with(
-        {expected,
-         msg("no InitProducerId request has a transactional id"),
-         msg("set transactional.id and call init_transactions() when the program starts"),
-         {}});
+        {expected, msg("no InitProducerId request has a transactional id"),
+         msg("set {} and call {} when the program starts", transactional_id, init_transactions)});
   }
-  return pass_with(expected, plural("{} record", "{} records", seen));
+  return pass_with(expected, plural("{} record", "{} records", seen.size()), seen);
 }
 
-Finding offsets_are_transactional(const History& history) {
+// The run goes on until a crash has shown what that costs.
+Finding output_without_offset(const Model& model, const Stage& stage, const Record& output,
+                              const Message& expected) {
+  const Message advice =
+      msg("commit the output and its input's offset in one transaction, with {}", send_offsets);
+  for (const Difference& one : differences(model, expected_output(model, stage))) {
+    if (one.kind == Difference::Kind::Repeated && !commit_with(model, stage, one.earlier)) {
+      return fail_with({expected,
+                        msg("the transaction of frame {} was committed without an offset, so frame "
+                            "{} wrote {} again",
+                            one.earlier.frame, one.record.frame, shown(*one.record.value)),
+                        advice,
+                        crash_after(model, stage, one.earlier.frame),
+                        {as_found(one.earlier), as_found(one.record)}},
+                       true);
+    }
+  }
+  return fail_with(
+      {expected, msg("the transaction of frame {} was committed without an offset", output.frame),
+       advice});
+}
+
+Finding offsets_are_transactional(const Model& model) {
   const Message expected =
       msg("the transaction also commits the consumer's offset (TxnOffsetCommit)");
+  std::vector<Commit> commits;
   for (const Stage& stage : stages) {
-    const auto commits = commits_of(history, stage.source);
-    if (!commits.empty()) {
-      return fail_with(
-          {expected,
-           msg("frame {}: a plain OffsetCommit sets offset {} of {}", commits[0].frame,
-               commits[0].offset, stage.source),
-           msg("a crash between the two commits repeats or loses an output. Turn "
-               "enable.auto.commit off, and replace commit() with send_offsets_to_transaction()"),
-           history.fault_line(crash_fault)},
-          true);
-    }
-    const auto records = traced_records(history, stage.sink);
-    const auto committed = std::ranges::find(records, Fate::Committed, &TracedRecord::fate);
-    if (committed != records.end() && first_offset_in_transaction(history, stage.source) == 0) {
-      return fail_with({expected,
-                        msg("the transaction of frame {} was committed without an offset",
-                            committed->record.frame),
-                        msg("call send_offsets_to_transaction() before commit_transaction()"),
-                        {}});
-    }
-  }
-  return pass_with(expected, msg("no offset was committed outside of a transaction"));
-}
-
-// "a (frame 12), b (frame 31)": each transactional id with its first frame.
-Message id_list(const std::vector<ProducerStart>& starts) {
-  std::set<std::string> known;
-  std::vector<Message> list;
-  for (const ProducerStart& start : starts) {
-    if (known.insert(start.transactional_id).second) {
-      list.push_back(msg("{} (frame {})", shown(start.transactional_id), start.frame));
-    }
-  }
-  return joined(list, ", ");
-}
-
-Finding ids_are_stable(const History& history) {
-  const Message expected =
-      msg("each of the two workers has its own transactional id, and keeps it after a restart");
-  const auto starts = producer_starts(history);
-  std::map<std::string, size_t> times;
-  for (const ProducerStart& start : starts) {
-    ++times[start.transactional_id];
-  }
-  if (times.size() > std::size(stages)) {
-    return fail_with(
-        {expected, msg("InitProducerId with {} ids: {}", times.size(), id_list(starts)),
-         msg("the broker finds the dead program's transaction by its transactional id. With a new "
-             "id, that transaction stays open and blocks readers until it times out. Derive the id "
-             "from $WORKER alone"),
-         history.fault_line(crash_fault)},
-        true);
-  }
-  const Exchange* crash = history.fault(crash_fault);
-  if (times.size() == 1 && starts.size() > 1 &&
-      (crash == nullptr || starts[1].frame < crash->frame)) {
-    return fail_with({expected,
-                      msg("frames {} and {}: both workers use {}", starts[0].frame, starts[1].frame,
-                          shown(starts[0].transactional_id)),
-                      msg("the second InitProducerId fences the first producer. Put $WORKER into "
-                          "transactional.id"),
-                      {}},
-                     true);
-  }
-  return pass_with(expected, id_list(starts));
-}
-
-Finding only_committed_is_read(const History& history) {
-  const Message expected = msg("invoices is read with isolation.level = read_committed");
-  const uint64_t frame = first_uncommitted_fetch(history, "invoices");
-  const auto records = traced_records(history, "invoices");
-  const auto aborted = std::ranges::find(records, Fate::Aborted, &TracedRecord::fate);
-  if (frame != 0) {
-    const Message saw = msg("frame {}: Fetch with isolation_level = 0 (read_uncommitted)", frame);
-    return fail_with(
-        {expected,
-         aborted == records.end() ? saw
-                                  : msg("{}; the transaction of {} was aborted", saw,
-                                        shown(aborted->record.value.value_or(""))),
-         msg("read_uncommitted also returns records of open and aborted transactions. So you send "
-             "a mail for an invoice that does not exist. Set isolation.level to read_committed"),
-         history.fault_line(crash_fault)},
-        // The first fault shows what it costs.
-        aborted != records.end());
-  }
-  return pass_with(expected, msg("no Fetch asked for uncommitted records"));
-}
-
-constexpr int suspended_program = 2;
-
-// A producer that started after the suspended program continued, with an id that was in use before.
-// The other worker may still be on its way: its id is new then.
-std::optional<ProducerStart> started_again(const History& history, const Event& resumed) {
-  std::set<std::string> known;
-  for (const ProducerStart& start : producer_starts(history)) {
-    const bool is_new = known.insert(start.transactional_id).second;
-    if (start.frame > resumed.after_frame && !is_new) {
-      return start;
-    }
-  }
-  return std::nullopt;
-}
-
-Finding fenced_worker_stops(const History& history) {
-  const Message expected = msg("a replaced worker stops at the fatal error (PRODUCER_FENCED)");
-  const Event* resumed = find_program(history, suspended_program, ProgramState::Is::Resumed);
-  if (resumed == nullptr && has_taken_over(history)) {
-    return fail_with(
-        {expected, msg("the replaced worker was not resumed yet"), msg("grade again"), {}});
-  }
-  if (resumed == nullptr) {
-    return pass_with(expected, msg("no worker was replaced"));
-  }
-  const Message fault =
-      msg("program 2 was suspended in a transaction, replaced, and resumed after frame {}",
-          resumed->after_frame);
-  if (const auto again = started_again(history, *resumed)) {
-    return fail_with({expected,
-                      msg("frame {}: the replaced worker started a new producer with {}",
-                          again->frame, shown(again->transactional_id)),
-                      msg("the new producer fences the current worker, and the two can fence each "
-                          "other forever. After a fatal error, end the program"),
-                      fault},
-                     true);
-  }
-  if (find_program(history, suspended_program, ProgramState::Is::Ended) == nullptr) {
-    return fail_with({expected, msg("the replaced worker was still running when the run ended"),
-                      msg("check the result of each transaction call. After a fatal error no call "
-                          "of this producer can succeed: end the program"),
-                      fault});
-  }
-  return pass_with(expected, msg("it ended"));
-}
-
-Finding outputs_are_exactly_once(const History& history) {
-  const Message expected = msg("each order has one committed invoice and one committed mail");
-  std::vector<std::string> inputs = history.run.list("orders");
-  for (const Stage& stage : stages) {
-    std::map<std::string, std::vector<uint64_t>> frames;
-    for (const TracedRecord& traced : traced_records(history, stage.sink)) {
-      if (traced.is_visible()) {
-        frames[traced.record.value.value_or("")].push_back(traced.record.frame);
-      }
-    }
-    for (std::string& input : inputs) {
-      const std::string output = output_of(stage, input);
-      const auto found = frames.find(output);
-      if (found == frames.end()) {
-        return fail_with(
-            {expected, msg("{} is not in {}", shown(output), stage.sink),
-             msg("write \"$WORKER: \" and the value of the input, once for each input. Commit the "
-                 "offset of the next input, in the same transaction"),
-             history.fault_line(crash_fault)});
-      }
-      if (found->second.size() > 1) {
+    for (const Commit& commit : model.commits_for(stage.source)) {
+      commits.push_back(commit);
+      if (commit.transactional_id.empty()) {
         return fail_with({expected,
-                          msg("frames {} and {}: {} was committed twice", found->second[0],
-                              found->second[1], shown(output)),
-                          msg("the transaction must commit the offset to read next: the last "
-                              "input's offset plus one"),
-                          history.fault_line(crash_fault)},
+                          msg("frame {}: a plain OffsetCommit sets offset {} of {}", commit.frame,
+                              commit.offset, stage.source),
+                          msg("a crash between the two commits repeats or loses an output. Set {}, "
+                              "and commit offsets only with {}",
+                              terms::no_auto_commit, send_offsets)},
                          true);
       }
-      input = output;
+    }
+    for (const Record& output : model.output(stage.sink)) {
+      if (commit_with(model, stage, output) == nullptr) {
+        return output_without_offset(model, stage, output, expected);
+      }
     }
   }
-  return pass_with(expected, msg("{} of each", inputs.size()));
+  return pass_with(expected, msg("no offset was committed outside of a transaction"), commits);
+}
+
+Finding ids_are_stable(const Model& model) {
+  const Message expected =
+      msg("each of the two workers has its own transactional id, and keeps it after a restart");
+  const auto is_mail = [](const ProducerInit& init) { return init.program == 3; };
+  std::map<std::string, ProducerInit> first;
+  std::vector<Message> ids;
+  for (const ProducerInit& init : model.producer_inits) {
+    const auto [known, is_new] = first.try_emplace(init.transactional_id, init);
+    if (is_new) {
+      ids.push_back(msg("{} (frame {})", shown(init.transactional_id), init.frame));
+    }
+    if (init.program != 0 && known->second.program != 0 &&
+        is_mail(init) != is_mail(known->second)) {
+      return fail_with(
+          {expected,
+           msg("frames {} and {}: both workers use {}", known->second.frame, init.frame,
+               shown(init.transactional_id)),
+           msg("the second InitProducerId fences the first producer. Put $WORKER into {}",
+               transactional_id)},
+          true);
+    }
+    if (ids.size() > std::size(stages)) {
+      return fail_with(
+          {expected, msg("InitProducerId with {} ids: {}", ids.size(), joined(ids, ", ")),
+           msg("the broker finds the dead program's transaction by its transactional id. With a "
+               "new "
+               "id, that transaction stays open and blocks readers until it times out. Derive the "
+               "id "
+               "from $WORKER alone")},
+          true);
+    }
+  }
+  return pass_with(expected, joined(ids, ", "), model.producer_inits);
+}
+
+Finding only_committed_is_read(const Model& model) {
+  const Message expected = msg("invoices is read with isolation.level = read_committed");
+  const auto fetches = model.fetches_from("invoices");
+  const auto fetch = std::ranges::find(fetches, false, &Fetch::is_read_committed);
+  if (fetch == fetches.end()) {
+    return pass_with(expected, msg("no Fetch asked for uncommitted records"), fetches);
+  }
+  const auto records = model.sent("invoices");
+  const auto aborted = std::ranges::find(records, Fate::Aborted, &Record::fate);
+  const Message saw =
+      msg("frame {}: Fetch with isolation_level = 0 (read_uncommitted)", fetch->frame);
+  return fail_with(
+      {expected,
+       aborted == records.end()
+           ? saw
+           : msg("{}; the transaction of {} was aborted", saw, shown(aborted->value.value_or(""))),
+       msg("read_uncommitted also returns records of open and aborted transactions. So you send "
+           "a mail for an invoice that does not exist. Set {}",
+           read_committed)},
+      aborted != records.end());  // the first abort shows what it costs
+}
+
+Finding fenced_worker_stops(const Model& model) {
+  const Message expected = msg("a replaced worker stops at the fatal error (PRODUCER_FENCED)");
+  const Event* resumed = find_program(model, suspended_program, ProgramState::Is::Resumed);
+  if (resumed == nullptr) {
+    return not_reached(expected);
+  }
+  const Event* ended = find_program(model, suspended_program, ProgramState::Is::Ended);
+  const Message fault = msg("program 1 was suspended in a transaction, replaced, and resumed");
+  std::set<std::string> known;  // the other worker may still be on its way: its id is new then
+  for (const ProducerInit& init : model.producer_inits) {
+    if (init.error == 0 && !known.insert(init.transactional_id).second &&
+        init.program <= suspended_program && init.arrived_us > resumed->time_us &&
+        (ended == nullptr || init.arrived_us < ended->time_us)) {
+      return fail_with(
+          {expected,
+           msg("frame {}: the replaced worker started a new producer with {}", init.frame,
+               shown(init.transactional_id)),
+           msg("the new producer fences the current worker, and the two can fence each "
+               "other forever. After a fatal error, end the program"),
+           fault},
+          true);
+    }
+  }
+  if (ended != nullptr) {
+    return pass_with(expected, msg("it ended"), *ended);
+  }
+  return fail_with({expected, msg("the replaced worker was still running when the run ended"),
+                    msg("check the result of each transaction call. After a fatal error no call "
+                        "of this producer can succeed: end the program"),
+                    fault});
+}
+
+void diagnose_repeat(const Model& model, const Stage& stage, const Difference& repeat,
+                     Finding& finding) {
+  const Commit* first = commit_with(model, stage, repeat.earlier);
+  const Commit* again = commit_with(model, stage, repeat.record);
+  const auto inputs = model.log(stage.source);
+  const auto input = std::ranges::find_if(inputs, [&](const Record& one) {
+    return repeat.record.value == fmt::format("{}: {}", stage.worker, one.value.value_or(""));
+  });
+  if (first != nullptr && input != inputs.end() && first->offset == input->offset) {
+    finding.advice =
+        msg("frame {} committed offset {}, which is that input itself. Give {} the "
+            "offset to read next: {}",
+            first->frame, first->offset, send_offsets, next_offset);
+  } else if (first != nullptr && again != nullptr && first->group != again->group) {
+    finding.advice =
+        msg("the group was {}, then {}. A new group starts again: derive {} from "
+            "$WORKER alone",
+            shown(first->group), shown(again->group), terms::group_id);
+  }
+}
+
+Finding outputs_are_exactly_once(const Model& model) {
+  const Message expected = msg("each order has one committed invoice and one committed mail");
+  for (const Stage& stage : stages) {
+    const auto diagnose = [&](const Difference& difference, Finding& finding) {
+      if (difference.kind == Difference::Kind::Repeated) {
+        diagnose_repeat(model, stage, difference, finding);
+      } else if (difference.kind == Difference::Kind::Surplus) {
+        finding.advice =
+            msg("write \"{}: \" and the value of the input, and nothing else", stage.worker);
+      } else if (!diagnose_unread(model, stage.source, finding) &&
+                 !model.sent(stage.sink).empty() && model.output(stage.sink).empty()) {
+        finding.advice =
+            msg("no transaction was committed: end each one with {}", commit_transaction);
+      }
+    };
+    Finding finding = check_topic(model, expected_output(model, stage), expected, diagnose);
+    if (finding.outcome != Outcome::Pass) {
+      return finding;
+    }
+  }
+  const auto mails = model.output("mails");
+  if (mails.size() < model.run.list("orders").size() + model.run.list(".later").size()) {
+    return not_reached(expected);
+  }
+  for (const Stage& stage : stages) {  // or the next start would repeat the last output
+    const int64_t last_input = model.log(stage.source).back().offset;
+    const Commit* commit = commit_with(model, stage, model.output(stage.sink).back());
+    if (commit != nullptr && commit->offset <= last_input) {
+      return fail_with(
+          {expected,
+           msg("frame {}: the last commit of {} is {}, so a restart reads offset {} again",
+               commit->frame, stage.source, commit->offset, last_input),
+           msg("give {} the offset to read next: {}", send_offsets, next_offset)});
+    }
+  }
+  return pass_with(
+      expected, counting("{} of each, after {} crashes", mails.size(), Count(model.crashes.size())),
+      mails);
+}
+
+Finding nothing_else_changes(const Model& model) {
+  return check_scope(model, {.writes = {"invoices", "mails"}, .commits = {"orders", "invoices"}});
 }
 
 constexpr Rule lab_rules[] = {
@@ -329,13 +401,13 @@ constexpr Rule lab_rules[] = {
            "does not count, although it has an offset.\n"
            "Read on: broker/handlers/26_end_txn.cc"),
      outputs_are_exactly_once},
+    {"12.7", scope_sentence, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace
 
 LabCode exactly_once_lab() {
-  return {
-      .id = "12", .make_data = make_data, .rules = lab_rules, .make_files = nullptr, .cue = cue};
+  return {.id = "12", .make_data = make_data, .rules = lab_rules, .cue = cue, .idle_limit_s = 12};
 }
 
 }  // namespace kraftlab

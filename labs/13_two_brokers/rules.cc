@@ -48,12 +48,12 @@ bool is_refused(const SentRecord& record) {
          record.error == static_cast<int16_t>(ErrorCode::NotEnoughReplicasAfterAppend);
 }
 
-int node_of(const History& history, const SentRecord& record) {
-  return kraftlab::node_of(history.exchanges.at(record.frame - 1));
+int node_of(const Model& model, const SentRecord& record) {
+  return kraftlab::node_of(model.exchanges.at(record.frame - 1));
 }
 
-int64_t answered_us(const History& history, const SentRecord& record) {
-  return history.exchanges.at(record.frame - 1).response_time_us;
+int64_t answered_us(const Model& model, const SentRecord& record) {
+  return model.exchanges.at(record.frame - 1).response_time_us;
 }
 
 int other(int broker) {
@@ -62,21 +62,21 @@ int other(int broker) {
 
 // The broker that is to die, or has died: who last took or refused a payment until then. Not "who
 // took the morning's": on a busy machine another may lead before anything is done to the brokers.
-int leader_of(const History& history) {
-  if (const Deed* kill = find_deed(history, "kill ")) {
+int leader_of(const Model& model) {
+  if (const Deed* kill = find_deed(model, "kill ")) {
     return std::stoi(kill->text.substr(5));
   }
   int leader = 0;
-  for (const SentRecord& record : sent_records(history, topic_name)) {
-    leader = record.is_stored() || is_refused(record) ? node_of(history, record) : leader;
+  for (const SentRecord& record : sent_records(model, topic_name)) {
+    leader = record.is_stored() || is_refused(record) ? node_of(model, record) : leader;
   }
   return leader;
 }
 
 // How far the other broker had copied by then: the offset that its last Fetch asked for.
-std::optional<FollowerFetch> copied_by(const History& history, int leader, int64_t until_us) {
+std::optional<FollowerFetch> copied_by(const Model& model, int leader, int64_t until_us) {
   std::optional<FollowerFetch> furthest;
-  for (const FollowerFetch& fetch : follower_fetches(history, topic_name)) {
+  for (const FollowerFetch& fetch : follower_fetches(model, topic_name)) {
     if (fetch.leader == leader && fetch.time_us <= until_us &&
         (!furthest || fetch.offset > furthest->offset)) {
       furthest = fetch;
@@ -87,40 +87,40 @@ std::optional<FollowerFetch> copied_by(const History& history, int leader, int64
 
 // The ISR is one broker now: it has said so itself, or it refuses (when it was the controller that
 // took the other one out). Not "since the cut": on a busy machine that is written down late.
-bool is_alone(const History& history) {
-  const auto changes = isr_changes(history, topic_name);
+bool is_alone(const Model& model) {
+  const auto changes = isr_changes(model, topic_name);
   return (!changes.empty() && changes.back().isr.size() == 1) ||
-         std::ranges::any_of(sent_records(history, topic_name), is_refused);
+         std::ranges::any_of(sent_records(model, topic_name), is_refused);
 }
 
 // 1. The morning is over and copied: the network between the brokers is cut, the afternoon begins.
 // 2. The follower is out of the ISR, and the leader has taken or refused a payment since: it dies.
 // 3. The other has shown what it can do alone: the dead one is restarted and the network healed.
-std::vector<std::string> cue(const History& history) {
+std::vector<std::string> cue(const Model& model) {
   std::vector<std::string> deeds;
-  const int leader = leader_of(history);
-  const auto morning = static_cast<int64_t>(history.run.list("morning").size());
-  const auto copied = copied_by(history, leader, INT64_MAX);
-  const Deed* cut = find_deed(history, "cut ");
+  const int leader = leader_of(model);
+  const auto morning = static_cast<int64_t>(model.run.list("morning").size());
+  const auto copied = copied_by(model, leader, INT64_MAX);
+  const Deed* cut = find_deed(model, "cut ");
   if (cut == nullptr && (!copied || copied->offset < morning)) {
     return deeds;
   }
   deeds.insert(deeds.end(), {"cut 1 2", "act 2"});
-  if (cut == nullptr || !is_alone(history)) {
+  if (cut == nullptr || !is_alone(model)) {
     return deeds;
   }
-  const auto sent = sent_records(history, topic_name);
+  const auto sent = sent_records(model, topic_name);
   const bool tried = std::ranges::any_of(sent, [&](const SentRecord& record) {
-    return node_of(history, record) == leader && answered_us(history, record) >= cut->time_us &&
+    return node_of(model, record) == leader && answered_us(model, record) >= cut->time_us &&
            (record.is_stored() || is_refused(record));
   });
   if (!tried) {
     return deeds;
   }
   deeds.push_back(fmt::format("kill {}", leader));
-  const Deed* kill = find_deed(history, deeds.back());
+  const Deed* kill = find_deed(model, deeds.back());
   const bool shown = kill != nullptr && std::ranges::any_of(sent, [&](const SentRecord& record) {
-                       return node_of(history, record) == other(leader) &&
+                       return node_of(model, record) == other(leader) &&
                               record.arrived_us > kill->time_us &&
                               (record.is_stored() || is_refused(record));
                      });
@@ -131,9 +131,9 @@ std::vector<std::string> cue(const History& history) {
   return deeds;
 }
 
-Message death_line(const History& history) {
-  const Deed* cut = find_deed(history, "cut ");
-  const Deed* kill = find_deed(history, "kill ");
+Message death_line(const Model& model) {
+  const Deed* cut = find_deed(model, "cut ");
+  const Deed* kill = find_deed(model, "kill ");
   if (cut == nullptr || kill == nullptr) {
     return {};
   }
@@ -144,20 +144,20 @@ Message death_line(const History& history) {
 }
 
 // What cluster.properties says; empty if nothing. Of several lines the last counts.
-std::string setting_of(const History& history, const std::string& name) {
+std::string setting_of(const Model& model, const std::string& name) {
   const std::string words = fmt::format("setting {}=", name);
   std::string value;
-  for (const Deed& deed : history.deeds) {
+  for (const Deed& deed : model.deeds) {
     value = deed.text.starts_with(words) ? deed.text.substr(words.size()) : value;
   }
   return value;
 }
 
 // How many partitions the topic has, and the frame that first says so; 0 if none does.
-std::pair<uint64_t, size_t> partitions_told(const History& history) {
+std::pair<uint64_t, size_t> partitions_told(const Model& model) {
   std::pair<uint64_t, size_t> told;
   for_each<kafka::MetadataRequest, kafka::MetadataResponse>(
-      history, [&](const Exchange& exchange, const auto&, const kafka::MetadataResponse* response) {
+      model, [&](const Exchange& exchange, const auto&, const kafka::MetadataResponse* response) {
         for (size_t t = 0; response != nullptr && t < response->topics.size(); ++t) {
           const size_t partitions = response->topics[t].partitions.size();
           if (response->topics[t].name == topic_name && partitions > told.second) {
@@ -168,16 +168,16 @@ std::pair<uint64_t, size_t> partitions_told(const History& history) {
   return told;
 }
 
-Finding topic_has_two_replicas(const History& history) {
+Finding topic_has_two_replicas(const Model& model) {
   const Message expected = msg("payments has a replica on each of the two brokers");
-  if (const Deed* refused = find_deed(history, "settings refused: ")) {
+  if (const Deed* refused = find_deed(model, "settings refused: ")) {
     return fail_with({expected,
                       message_in_text(refused->text),
                       msg("correct that line of cluster.properties"),
                       {}},
                      true);
   }
-  if (const auto [frame, partitions] = partitions_told(history); partitions > 1) {
+  if (const auto [frame, partitions] = partitions_told(model); partitions > 1) {
     return fail_with(
         {msg("payments has a replica on each of the two brokers, and one partition"),
          msg("frame {}: Metadata names {} partitions of payments", frame, partitions),
@@ -185,7 +185,7 @@ Finding topic_has_two_replicas(const History& history) {
          {}},
         true);
   }
-  for (const LeaderTold& told : leaders_told(history, topic_name)) {
+  for (const LeaderTold& told : leaders_told(model, topic_name)) {
     if (told.replicas.size() == 1) {
       return fail_with(
           {expected,
@@ -200,7 +200,7 @@ Finding topic_has_two_replicas(const History& history) {
       return pass_with(expected, msg("frame {}: both brokers", told.frame));
     }
   }
-  const std::string factor = setting_of(history, "default.replication.factor");
+  const std::string factor = setting_of(model, "default.replication.factor");
   if (!factor.empty() && factor != "1" && factor != "2") {
     return fail_with({expected,
                       msg("the topic payments does not exist; cluster.properties says "
@@ -216,9 +216,9 @@ Finding topic_has_two_replicas(const History& history) {
                     {}});
 }
 
-Finding all_is_asked_for(const History& history) {
+Finding all_is_asked_for(const Model& model) {
   const Message expected = msg("every payment is sent with acks=all (-1)");
-  for (const SentRecord& record : sent_records(history, topic_name)) {
+  for (const SentRecord& record : sent_records(model, topic_name)) {
     if (record.acks != -1) {
       return fail_with({expected,
                         msg("frame {}: acks = {} for {}", record.frame, record.acks,
@@ -230,21 +230,21 @@ Finding all_is_asked_for(const History& history) {
     }
   }
   return pass_with(expected, plural("{} record sent with acks=all", "{} records sent with acks=all",
-                                    sent_records(history, topic_name).size()));
+                                    sent_records(model, topic_name).size()));
 }
 
-Finding nothing_acknowledged_dies(const History& history) {
+Finding nothing_acknowledged_dies(const Model& model) {
   const Message expected =
       msg("when the leader died, the other broker had every acknowledged payment");
-  const Deed* kill = find_deed(history, "kill ");
+  const Deed* kill = find_deed(model, "kill ");
   if (kill == nullptr) {
     return pass_with(expected, msg("no broker died"));
   }
-  const int leader = leader_of(history);
-  const auto copied = copied_by(history, leader, kill->time_us);
+  const int leader = leader_of(model);
+  const auto copied = copied_by(model, leader, kill->time_us);
   size_t acknowledged = 0;
-  for (const StoredRecord& record : stored_records(history, topic_name)) {
-    if (node_of(history, record) != leader || answered_us(history, record) > kill->time_us) {
+  for (const StoredRecord& record : stored_records(model, topic_name)) {
+    if (node_of(model, record) != leader || answered_us(model, record) > kill->time_us) {
       continue;
     }
     ++acknowledged;
@@ -257,7 +257,7 @@ Finding nothing_acknowledged_dies(const History& history) {
                copied ? copied->offset : 0, copied ? copied->frame : 0),
            msg("acks=all waits for the in-sync replicas, and only the leader was in sync then. Set "
                "min.insync.replicas: with fewer in-sync replicas, the leader refuses records"),
-           death_line(history)},
+           death_line(model)},
           true);
     }
   }
@@ -265,15 +265,15 @@ Finding nothing_acknowledged_dies(const History& history) {
                                  acknowledged, copied ? copied->offset : 0));
 }
 
-Finding all_arrive_at_last(const History& history) {
-  const auto stored = stored_records(history, topic_name);
+Finding all_arrive_at_last(const Model& model) {
+  const auto stored = stored_records(model, topic_name);
   const Message expected =
       msg("in the end, all payments of the morning and the afternoon are acknowledged");
   for (const char* part : {"morning", "afternoon"}) {
-    const auto missing = missing_from(stored, history.run.list(part));
+    const auto missing = missing_from(stored, model.run.list(part));
     if (!missing.empty()) {
       const std::string first = shown(missing[0]);
-      const Message fate = fate_of(sent_records(history, topic_name), missing[0]);
+      const Message fate = fate_of(sent_records(model, topic_name), missing[0]);
       return fail_with({expected,
                         std::string_view(part) == "morning"
                             ? msg("{} payments of the morning are missing; the first is {}: {}",
@@ -282,12 +282,12 @@ Finding all_arrive_at_last(const History& history) {
                                   missing.size(), first, fate),
                         msg("NOT_ENOUGH_REPLICAS ends when the follower is back. Let the client "
                             "retry, and wait in flush() until everything is stored"),
-                        death_line(history)});
+                        death_line(model)});
     }
   }
-  const Deed* cut = find_deed(history, "cut ");
-  const auto sent = sent_records(history, topic_name);
-  if (cut != nullptr && find_deed(history, "kill ") == nullptr &&
+  const Deed* cut = find_deed(model, "cut ");
+  const auto sent = sent_records(model, topic_name);
+  if (cut != nullptr && find_deed(model, "kill ") == nullptr &&
       std::ranges::none_of(
           sent, [&](const SentRecord& record) { return record.arrived_us > cut->time_us; })) {
     return fail_with(
@@ -299,7 +299,7 @@ Finding all_arrive_at_last(const History& history) {
          {}});
   }
   for (const char* deed : {"cut ", "kill ", "restart "}) {
-    if (find_deed(history, deed) == nullptr) {
+    if (find_deed(model, deed) == nullptr) {
       Finding finding;
       finding.outcome = Outcome::Inconclusive;
       finding.expected = expected;
@@ -310,12 +310,12 @@ Finding all_arrive_at_last(const History& history) {
   return pass_with(expected, msg("all {}", stored.size()));
 }
 
-Finding prediction_is_right(const History& history) {
+Finding prediction_is_right(const Model& model) {
   const Message expected = msg("the right answer to {}", question_name);
-  const auto answers = answers_of(history);
+  const auto answers = answers_of(model);
   const auto found = answers.find(question_name);
   const std::string answer = found == answers.end() ? "" : found->second;
-  const auto sent = sent_records(history, topic_name);
+  const auto sent = sent_records(model, topic_name);
   const auto refused = std::ranges::find_if(sent, is_refused);
   const Message refusal = refused == sent.end()
                               ? Message()
@@ -331,7 +331,7 @@ Finding prediction_is_right(const History& history) {
         {expected, saw,
          msg("both replicas must be in sync. While one is down, the leader refuses payments, so "
              "none can be lost. To accept payments then, you need a third broker"),
-         death_line(history)},
+         death_line(model)},
         true);
   }
   return pass_with(expected, saw);

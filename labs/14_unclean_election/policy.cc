@@ -7,10 +7,10 @@
 
 namespace kraftlab {
 
-Policy policy_of(const History& history, std::string_view topic) {
+Policy policy_of(const Model& model, std::string_view topic) {
   Policy policy;
   for_each<kafka::IncrementalAlterConfigsRequest, kafka::IncrementalAlterConfigsResponse>(
-      history, [&](const Exchange& exchange, const kafka::IncrementalAlterConfigsRequest& request,
+      model, [&](const Exchange& exchange, const kafka::IncrementalAlterConfigsRequest& request,
                    const auto*) {
         for (const auto& resource : request.resources) {
           for (const auto& config : resource.configs) {
@@ -22,7 +22,7 @@ Policy policy_of(const History& history, std::string_view topic) {
       });
   // The older request replaces all that the topic says.
   for_each<kafka::AlterConfigsRequest, kafka::AlterConfigsResponse>(
-      history,
+      model,
       [&](const Exchange& exchange, const kafka::AlterConfigsRequest& request, const auto*) {
         for (const auto& resource : request.resources) {
           if (resource.resource_name != topic || exchange.frame < policy.frame) {

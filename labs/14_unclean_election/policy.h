@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "labs/grader/model/history.h"
+#include "labs/grader/model/model.h"
 
 namespace kraftlab {
 
@@ -17,6 +17,6 @@ struct Policy {
   std::string value;
 };
 
-Policy policy_of(const History& history, std::string_view topic);
+Policy policy_of(const Model& model, std::string_view topic);
 
 }  // namespace kraftlab

@@ -59,19 +59,19 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
-bool has_all(const History& history, std::string_view topic,
+bool has_all(const Model& model, std::string_view topic,
              std::initializer_list<const char*> lists) {
-  const auto stored = stored_records(history, topic);
+  const auto stored = stored_records(model, topic);
   return std::ranges::all_of(lists, [&](const char* list) {
-    return missing_from(stored, history.run.list(list)).empty();
+    return missing_from(stored, model.run.list(list)).empty();
   });
 }
 
 // What the other broker had fetched of a topic when that deed was done:
 // the offset it asked for last.
-int64_t fetched(const History& history, std::string_view topic, int64_t until_us) {
+int64_t fetched(const Model& model, std::string_view topic, int64_t until_us) {
   int64_t furthest = 0;
-  for (const FollowerFetch& fetch : follower_fetches(history, topic)) {
+  for (const FollowerFetch& fetch : follower_fetches(model, topic)) {
     if (fetch.leader == leader_id && fetch.time_us <= until_us) {
       furthest = std::max(furthest, fetch.offset);
     }
@@ -85,11 +85,11 @@ struct Resumed {
   int64_t offset = 0;
 };
 
-std::optional<Resumed> resumed_at(const History& history) {
-  const auto ids = topic_ids(history, clicks_topic);
+std::optional<Resumed> resumed_at(const Model& model) {
+  const auto ids = topic_ids(model, clicks_topic);
   std::optional<Resumed> resumed;
   for_each<kafka::FetchRequest, kafka::FetchResponse>(
-      history, [&](const Exchange& exchange, const kafka::FetchRequest& request,
+      model, [&](const Exchange& exchange, const kafka::FetchRequest& request,
                    const kafka::FetchResponse* response) {
         if (resumed || exchange.header.client_id != "read" || node_of(exchange) != follower_id ||
             response == nullptr || response->error_code != 0) {
@@ -116,39 +116,39 @@ std::optional<Resumed> resumed_at(const History& history) {
 // 3. The reader has seen the noon: the leader dies.
 // 4. The reader goes on at the other broker: the afternoon's clicks are written.
 // 5. The reader has seen those, too: the dead broker is restarted, and the evening's bookings come.
-std::vector<std::string> cue(const History& history) {
+std::vector<std::string> cue(const Model& model) {
   std::vector<std::string> deeds;
   for (const std::string topic : {"ledger", "clicks"}) {
-    const auto size = static_cast<int64_t>(history.run.list(topic + "-morning").size());
+    const auto size = static_cast<int64_t>(model.run.list(topic + "-morning").size());
     const std::string list = topic + "-morning";
-    if (!has_all(history, topic, {list.c_str()}) || fetched(history, topic, INT64_MAX) < size) {
+    if (!has_all(model, topic, {list.c_str()}) || fetched(model, topic, INT64_MAX) < size) {
       return deeds;
     }
   }
   deeds.insert(deeds.end(), {fmt::format("cut {} {}", leader_id, follower_id), "act 2"});
-  if (!has_all(history, ledger_topic, {"ledger-noon"}) ||
-      !has_all(history, clicks_topic, {"clicks-noon"})) {
+  if (!has_all(model, ledger_topic, {"ledger-noon"}) ||
+      !has_all(model, clicks_topic, {"clicks-noon"})) {
     return deeds;
   }
   deeds.push_back("act 3");
-  if (!has_all(history, seen_topic, {"clicks-morning", "clicks-noon"})) {
+  if (!has_all(model, seen_topic, {"clicks-morning", "clicks-noon"})) {
     return deeds;
   }
   deeds.push_back(fmt::format("kill {}", leader_id));
-  if (!resumed_at(history)) {
+  if (!resumed_at(model)) {
     return deeds;
   }
   deeds.push_back("act 4");
-  if (!has_all(history, seen_topic, {"clicks-afternoon"})) {
+  if (!has_all(model, seen_topic, {"clicks-afternoon"})) {
     return deeds;
   }
   deeds.insert(deeds.end(), {"heal", fmt::format("restart {}", leader_id), "act 5"});
   return deeds;
 }
 
-Message death_line(const History& history) {
-  const Deed* cut = find_deed(history, "cut ");
-  const Deed* kill = find_deed(history, "kill ");
+Message death_line(const Model& model) {
+  const Deed* cut = find_deed(model, "cut ");
+  const Deed* kill = find_deed(model, "kill ");
   return cut == nullptr || kill == nullptr
              ? Message()
              : msg("broker 2 was cut off after frame {}, so only broker 1 has noon's records; "
@@ -158,11 +158,11 @@ Message death_line(const History& history) {
 
 // Broker 2 took what was sent while nobody had done anything to broker 1: on a machine that is too
 // busy for the heartbeats.
-std::optional<uint64_t> led_too_early(const History& history) {
+std::optional<uint64_t> led_too_early(const Model& model) {
   for (const std::string topic : {"ledger", "clicks"}) {
-    for (const SentRecord& record : stored_records(history, topic)) {
+    for (const SentRecord& record : stored_records(model, topic)) {
       const auto is_in = [&](const char* part) {
-        const auto& lines = history.run.list(topic + part);
+        const auto& lines = model.run.list(topic + part);
         return std::ranges::find(lines, record.value.value_or("")) != lines.end();
       };
       if (kafka::evidence::node_of(record.connection) == follower_id &&
@@ -174,17 +174,17 @@ std::optional<uint64_t> led_too_early(const History& history) {
   return std::nullopt;
 }
 
-Finding ledger_is_not_unclean(const History& history) {
+Finding ledger_is_not_unclean(const Model& model) {
   const Message expected =
       msg("no unclean election for ledger: only a replica with all bookings may lead it");
-  if (const Deed* refused = find_deed(history, "settings refused: ")) {
+  if (const Deed* refused = find_deed(model, "settings refused: ")) {
     return fail_with({expected,
                       message_in_text(refused->text),
                       msg("correct that line of cluster.properties"),
                       {}},
                      true);
   }
-  if (const auto frame = led_too_early(history)) {
+  if (const auto frame = led_too_early(model)) {
     Finding finding;
     finding.outcome = Outcome::Inconclusive;
     finding.expected = expected;
@@ -194,7 +194,7 @@ Finding ledger_is_not_unclean(const History& history) {
             *frame);
     return finding;
   }
-  const Policy policy = policy_of(history, ledger_topic);
+  const Policy policy = policy_of(model, ledger_topic);
   if (policy.value == "true") {
     return fail_with({expected,
                       msg("frame {}: {}=true for ledger", policy.frame, policy_name),
@@ -203,25 +203,25 @@ Finding ledger_is_not_unclean(const History& history) {
                       {}},
                      true);
   }
-  const Deed* set = find_deed(history, fmt::format("setting {}=true", policy_name));
+  const Deed* set = find_deed(model, fmt::format("setting {}=true", policy_name));
   if (set != nullptr && policy.value.empty()) {
     return fail_with({expected,
                       msg("cluster.properties sets {}", set->text.substr(8)),
                       msg("this is the default for every topic, so it applies to ledger, too. Set "
                           "it for clicks only, with kafka-configs.sh or an admin client"),
                       {}},
-                     find_deed(history, "cut ") != nullptr);
+                     find_deed(model, "cut ") != nullptr);
   }
   return pass_with(expected, policy.value.empty() ? msg("ledger has the default setting")
                                                   : msg("frame {}: the setting of ledger is {}",
                                                         policy.frame, policy.value));
 }
 
-Finding clicks_go_on(const History& history) {
+Finding clicks_go_on(const Model& model) {
   const Message expected = msg("clicks has a leader while broker 1 is dead");
-  const Deed* kill = find_deed(history, "kill ");
-  const Deed* restart = find_deed(history, "restart ");
-  for (const LeaderTold& told : leaders_told(history, clicks_topic)) {
+  const Deed* kill = find_deed(model, "kill ");
+  const Deed* restart = find_deed(model, "restart ");
+  for (const LeaderTold& told : leaders_told(model, clicks_topic)) {
     if (kill == nullptr || told.time_us < kill->time_us ||
         (restart != nullptr && told.time_us > restart->time_us)) {
       continue;
@@ -231,7 +231,7 @@ Finding clicks_go_on(const History& history) {
           {expected, msg("frame {}: the leader of clicks-0 is {} (none)", told.frame, told.leader),
            msg("broker 2 has a replica, but it is not in sync, so it cannot lead. This topic may "
                "lose records: allow an unclean election for it"),
-           death_line(history)},
+           death_line(model)},
           true);
     }
     if (told.leader == follower_id) {
@@ -243,15 +243,15 @@ Finding clicks_go_on(const History& history) {
                                           "noon to ledger and clicks, and copy the clicks to seen")
                                     : msg("after that, no client found a leader of clicks"),
                     msg("the table in the README says what to do in each STEP"),
-                    death_line(history)});
+                    death_line(model)});
 }
 
 // A Fetch of clicks by a program that does not call itself the reader.
-const Exchange* nameless_reader(const History& history) {
-  const auto ids = topic_ids(history, clicks_topic);
+const Exchange* nameless_reader(const Model& model) {
+  const auto ids = topic_ids(model, clicks_topic);
   const Exchange* found = nullptr;
   for_each<kafka::FetchRequest, kafka::FetchResponse>(
-      history, [&](const Exchange& exchange, const kafka::FetchRequest& request, const auto*) {
+      model, [&](const Exchange& exchange, const kafka::FetchRequest& request, const auto*) {
         const bool follower = request.replica_id >= 0 || request.replica_state.replica_id >= 0;
         const bool clicks = std::ranges::any_of(request.topics, [&](const auto& topic) {
           return topic.topic == clicks_topic || ids.contains(topic.topic_id);
@@ -263,25 +263,25 @@ const Exchange* nameless_reader(const History& history) {
   return found;
 }
 
-Finding reader_resumes(const History& history) {
-  const auto resumed = resumed_at(history);
-  const Deed* kill = find_deed(history, "kill ");
-  const int64_t kept = kill == nullptr ? 0 : fetched(history, clicks_topic, kill->time_us);
+Finding reader_resumes(const Model& model) {
+  const auto resumed = resumed_at(model);
+  const Deed* kill = find_deed(model, "kill ");
+  const int64_t kept = kill == nullptr ? 0 : fetched(model, clicks_topic, kill->time_us);
   const Message expected =
       msg("the reader continues at the end of the new leader's log, at offset {}", kept);
-  if (const Exchange* nameless = nameless_reader(history); !resumed && nameless != nullptr) {
+  if (const Exchange* nameless = nameless_reader(model); !resumed && nameless != nullptr) {
     return fail_with(
         {expected,
          msg("frame {}: a client called {} reads clicks", nameless->frame,
              shown(nameless->header.client_id.value_or(""))),
          msg("set client.id to $CLIENT_ID in the consumer, so that the grader knows the reader"),
-         death_line(history)});
+         death_line(model)});
   }
   if (!resumed) {
     return fail_with({expected, msg("the reader did not continue at broker 2"),
                       msg("the reader gets an error, because its offset does not exist any more. "
                           "It has to choose another one"),
-                      death_line(history)});
+                      death_line(model)});
   }
   const Message saw = msg("frame {}: it continues at offset {}", resumed->frame, resumed->offset);
   if (resumed->offset == 0) {
@@ -289,17 +289,17 @@ Finding reader_resumes(const History& history) {
         {expected, saw,
          msg("with auto.offset.reset=earliest, the reader handles everything again. Set it to "
              "error, and when the error comes, continue at the end of the log"),
-         death_line(history)},
+         death_line(model)},
         true);
   }
   return pass_with(expected, saw);
 }
 
-Finding clicks_are_seen(const History& history) {
+Finding clicks_are_seen(const Model& model) {
   const Message expected =
       msg("all clicks of the afternoon are in seen, and none of the morning twice");
-  const auto seen = by_value(stored_records(history, seen_topic));
-  for (const std::string& click : history.run.list("clicks-morning")) {
+  const auto seen = by_value(stored_records(model, seen_topic));
+  for (const std::string& click : model.run.list("clicks-morning")) {
     const auto found = seen.find(click);
     if (found != seen.end() && found->second.size() > 1) {
       return fail_with(
@@ -307,26 +307,26 @@ Finding clicks_are_seen(const History& history) {
            msg("frames {} and {}: {} is in seen twice", found->second[0].frame,
                found->second[1].frame, shown(click)),
            msg("after the error, the reader must continue, and not start at the beginning"),
-           death_line(history)},
+           death_line(model)},
           true);
     }
   }
-  for (const std::string& click : history.run.list("clicks-afternoon")) {
+  for (const std::string& click : model.run.list("clicks-afternoon")) {
     if (!seen.contains(click)) {
       return fail_with({expected, msg("{} is not in seen", shown(click)),
                         msg("send the clicks in STEP=afternoon, and let the reader run until the "
                             "grader stops it"),
-                        death_line(history)});
+                        death_line(model)});
     }
   }
   return pass_with(expected, msg("{} clicks in seen", seen.size()));
 }
 
-Finding ledger_is_whole(const History& history) {
+Finding ledger_is_whole(const Model& model) {
   const Message expected =
       msg("in the end, all bookings are in the ledger, each at its own offset");
   std::map<int64_t, SentRecord> places;
-  for (const SentRecord& record : sent_records(history, ledger_topic)) {
+  for (const SentRecord& record : sent_records(model, ledger_topic)) {
     const auto [place, is_new] = places.try_emplace(record.offset, record);
     if (record.is_stored() && !is_new && place->second.value != record.value) {
       return fail_with(
@@ -334,31 +334,31 @@ Finding ledger_is_whole(const History& history) {
            msg("frame {}: {} is at offset {}, where {} was before (frame {})", record.frame,
                shown(record.value.value_or("")), record.offset,
                shown(place->second.value.value_or("")), place->second.frame),
-           msg("the earlier booking was acknowledged, and is lost now"), death_line(history)},
+           msg("the earlier booking was acknowledged, and is lost now"), death_line(model)},
           true);
     }
   }
-  const auto stored = stored_records(history, ledger_topic);
+  const auto stored = stored_records(model, ledger_topic);
   for (const char* list : {"ledger-morning", "ledger-noon", "ledger-evening"}) {
-    const auto missing = missing_from(stored, history.run.list(list));
+    const auto missing = missing_from(stored, model.run.list(list));
     if (!missing.empty()) {
       return fail_with(
           {expected,
            msg("{} of {} are missing; the first is {}", missing.size(), list, shown(missing[0])),
            msg("the ledger has no leader until broker 1 is back. The evening's producer has to "
                "wait for it"),
-           death_line(history)});
+           death_line(model)});
     }
   }
   return pass_with(expected, msg("all {}", stored.size()));
 }
 
 // Broker 1 is back, follows broker 2, and is told where their histories part.
-Message truncation_line(const History& history) {
-  const auto ids = topic_ids(history, clicks_topic);
+Message truncation_line(const Model& model) {
+  const auto ids = topic_ids(model, clicks_topic);
   Message line;
   for_each<kafka::FetchRequest, kafka::FetchResponse>(
-      history, [&](const Exchange& exchange, const kafka::FetchRequest& request,
+      model, [&](const Exchange& exchange, const kafka::FetchRequest& request,
                    const kafka::FetchResponse* response) {
         const int32_t replica =
             request.replica_id >= 0 ? request.replica_id : request.replica_state.replica_id;
@@ -379,19 +379,19 @@ Message truncation_line(const History& history) {
   return line;
 }
 
-Finding loss_is_understood(const History& history) {
-  const Deed* kill = find_deed(history, "kill ");
-  const int64_t kept = kill == nullptr ? 0 : fetched(history, clicks_topic, kill->time_us);
-  const auto all = static_cast<int64_t>(history.run.list("clicks-morning").size() +
-                                        history.run.list("clicks-noon").size());
+Finding loss_is_understood(const Model& model) {
+  const Deed* kill = find_deed(model, "kill ");
+  const int64_t kept = kill == nullptr ? 0 : fetched(model, clicks_topic, kill->time_us);
+  const auto all = static_cast<int64_t>(model.run.list("clicks-morning").size() +
+                                        model.run.list("clicks-noon").size());
   const Message expected = msg("the right answer to {}", question_name);
   const Message shown_by =
       joined({msg("broker 1 had acknowledged {} clicks, all of them below its high watermark. "
                   "Broker 2 had fetched {} of them, and continued from there",
                   all, kept),
-              truncation_line(history)},
+              truncation_line(model)},
              "; ");
-  const auto answers = answers_of(history);
+  const auto answers = answers_of(model);
   const auto found = answers.find(question_name);
   if (found == answers.end() || found->second != "fetched") {
     return fail_with(
@@ -400,7 +400,7 @@ Finding loss_is_understood(const History& history) {
              ? msg("{}. answers.txt says nothing", shown_by)
              : msg("{}. answers.txt says {}", shown_by, shown(found->second)),
          msg("when a leader dies, a record survives only if another replica has fetched it"),
-         death_line(history)},
+         death_line(model)},
         true);
   }
   return pass_with(expected, shown_by);

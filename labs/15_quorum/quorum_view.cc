@@ -15,10 +15,10 @@ namespace {
 constexpr kafka::Uuid metadata_topic_id{0, 1};
 
 // True when the broker has had its metadata from that controller since its reign began.
-bool broker_follows(const History& history, const Reign& reign) {
+bool broker_follows(const Model& model, const Reign& reign) {
   bool follows = false;
   for_each<kafka::FetchRequest, kafka::FetchResponse>(
-      history, [&](const Exchange& exchange, const kafka::FetchRequest& request,
+      model, [&](const Exchange& exchange, const kafka::FetchRequest& request,
                    const kafka::FetchResponse* response) {
         const bool broker = request.replica_id == quorum_broker ||
                             request.replica_state.replica_id == quorum_broker;
@@ -39,10 +39,10 @@ bool is_real_vote(const kafka::VoteRequest& request) {
          !request.topics[0].partitions[0].pre_vote;
 }
 
-std::vector<Reign> reigns_of(const History& history) {
+std::vector<Reign> reigns_of(const Model& model) {
   std::vector<Reign> reigns;
   for_each<kafka::BeginQuorumEpochRequest, kafka::BeginQuorumEpochResponse>(
-      history,
+      model,
       [&](const Exchange& exchange, const kafka::BeginQuorumEpochRequest& request, const auto*) {
         for (const auto& topic : request.topics) {
           for (const auto& part : topic.partitions) {
@@ -56,31 +56,31 @@ std::vector<Reign> reigns_of(const History& history) {
   return reigns;
 }
 
-Reign reign_at(const History& history, int64_t time_us) {
+Reign reign_at(const Model& model, int64_t time_us) {
   Reign last;
-  for (const Reign& reign : reigns_of(history)) {
+  for (const Reign& reign : reigns_of(model)) {
     last = reign.time_us <= time_us ? reign : last;
   }
   return last;
 }
 
-bool is_succeeded(const History& history, const Reign& before) {
-  return std::ranges::any_of(reigns_of(history), [&](const Reign& reign) {
+bool is_succeeded(const Model& model, const Reign& before) {
+  return std::ranges::any_of(reigns_of(model), [&](const Reign& reign) {
     return reign.leader != before.leader && reign.epoch > before.epoch &&
-           broker_follows(history, reign);
+           broker_follows(model, reign);
   });
 }
 
-bool stands_again(const History& history, const Deed* death) {
-  return death != nullptr && std::ranges::any_of(reigns_of(history), [&](const Reign& reign) {
-           return reign.time_us > death->time_us && broker_follows(history, reign);
+bool stands_again(const Model& model, const Deed* death) {
+  return death != nullptr && std::ranges::any_of(reigns_of(model), [&](const Reign& reign) {
+           return reign.time_us > death->time_us && broker_follows(model, reign);
          });
 }
 
-std::optional<int> leader_told(const History& history, int64_t before_us) {
+std::optional<int> leader_told(const Model& model, int64_t before_us) {
   std::optional<int> leader;
   for_each<kafka::DescribeQuorumRequest, kafka::DescribeQuorumResponse>(
-      history,
+      model,
       [&](const Exchange& exchange, const auto&, const kafka::DescribeQuorumResponse* response) {
         if (exchange.time_us < before_us && node_of(exchange) == quorum_broker) {
           const bool answered = response != nullptr && response->error_code == 0 &&
@@ -95,20 +95,20 @@ std::optional<int> leader_told(const History& history, int64_t before_us) {
   return leader;
 }
 
-bool has_election(const History& history, int64_t from_us, int64_t to_us) {
+bool has_election(const Model& model, int64_t from_us, int64_t to_us) {
   bool found = false;
   for_each<kafka::VoteRequest, kafka::VoteResponse>(
-      history, [&](const Exchange& exchange, const kafka::VoteRequest& request, const auto*) {
+      model, [&](const Exchange& exchange, const kafka::VoteRequest& request, const auto*) {
         found |= exchange.time_us > from_us && exchange.time_us < to_us && is_real_vote(request);
       });
   return found;
 }
 
-std::optional<Creation> creation_of(const History& history, const std::string& topic,
+std::optional<Creation> creation_of(const Model& model, const std::string& topic,
                                     int64_t since_us) {
   std::optional<Creation> creation;
   for_each<kafka::CreateTopicsRequest, kafka::CreateTopicsResponse>(
-      history, [&](const Exchange& exchange, const kafka::CreateTopicsRequest& request,
+      model, [&](const Exchange& exchange, const kafka::CreateTopicsRequest& request,
                    const kafka::CreateTopicsResponse* response) {
         for (size_t i = 0; i < request.topics.size(); ++i) {
           if (request.topics[i].name == topic && node_of(exchange) == quorum_broker &&

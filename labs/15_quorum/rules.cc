@@ -42,8 +42,8 @@ RunData make_data(uint64_t seed) {
 }
 
 // The runbook's last words in a step: "one_dead leader=2".
-std::optional<SentRecord> report_of(const History& history, const std::string& step) {
-  for (const SentRecord& record : stored_records(history, events_topic)) {
+std::optional<SentRecord> report_of(const Model& model, const std::string& step) {
+  for (const SentRecord& record : stored_records(model, events_topic)) {
     if (record.value && record.value->starts_with(step + " ")) {
       return record;
     }
@@ -60,18 +60,18 @@ int64_t time_of(const Deed* deed) {
 // 3. Another leads: act 3. It is reported: that leader is killed, too. Two of three are dead:
 // act 4.
 // 4. It is reported: both are restarted. Somebody leads: act 5.
-std::vector<std::string> cue(const History& history) {
+std::vector<std::string> cue(const Model& model) {
   std::vector<std::string> deeds;
   const auto reign_when = [&](const char* step) {
-    const auto report = report_of(history, step);
-    return report ? reign_at(history, report->arrived_us) : Reign{};
+    const auto report = report_of(model, step);
+    return report ? reign_at(model, report->arrived_us) : Reign{};
   };
   const Reign first = reign_when("healthy");
   if (first.leader == 0) {
     return deeds;
   }
   deeds.push_back(fmt::format("cut {}", first.leader));
-  if (!is_succeeded(history, first)) {
+  if (!is_succeeded(model, first)) {
     return deeds;
   }
   deeds.push_back("act 2");
@@ -81,7 +81,7 @@ std::vector<std::string> cue(const History& history) {
   }
   deeds.push_back("heal");
   deeds.push_back(fmt::format("kill {}", second.leader));
-  if (!is_succeeded(history, second)) {
+  if (!is_succeeded(model, second)) {
     return deeds;
   }
   deeds.push_back("act 3");
@@ -92,12 +92,12 @@ std::vector<std::string> cue(const History& history) {
   const std::string last_death = fmt::format("kill {}", third.leader);
   deeds.push_back(last_death);
   deeds.push_back("act 4");
-  if (!report_of(history, "two_dead")) {
+  if (!report_of(model, "two_dead")) {
     return deeds;
   }
   deeds.push_back(fmt::format("restart {}", second.leader));
   deeds.push_back(fmt::format("restart {}", third.leader));
-  if (stands_again(history, find_deed(history, last_death))) {
+  if (stands_again(model, find_deed(model, last_death))) {
     deeds.push_back("act 5");
   }
   return deeds;
@@ -117,9 +117,9 @@ Message deed_message(const std::string& deed) {
   return deed == "heal" ? msg("heal") : verbatim(deed);
 }
 
-Message trouble_line(const History& history) {
+Message trouble_line(const Model& model) {
   std::vector<Message> deeds;
-  for (const Deed& deed : history.deeds) {
+  for (const Deed& deed : model.deeds) {
     if (!deed.text.starts_with("answer ") && !deed.text.starts_with("setting ")) {
       deeds.push_back(msg("{} (after frame {})", deed_message(deed.text), deed.after_frame));
     }
@@ -128,9 +128,9 @@ Message trouble_line(const History& history) {
 }
 
 // When the runbook first asked for the quorum after that time; INT64_MAX if it did not.
-int64_t asked_after(const History& history, int64_t since_us) {
+int64_t asked_after(const Model& model, int64_t since_us) {
   int64_t first_us = INT64_MAX;
-  for (const Exchange& exchange : history.exchanges) {
+  for (const Exchange& exchange : model.exchanges) {
     if (exchange.header.api_key == static_cast<int16_t>(kafka::ApiKey::DescribeQuorum) &&
         exchange.time_us > since_us) {
       first_us = std::min(first_us, exchange.time_us);
@@ -139,15 +139,15 @@ int64_t asked_after(const History& history, int64_t since_us) {
   return first_us;
 }
 
-Finding quorum_is_asked(const History& history) {
+Finding quorum_is_asked(const Model& model) {
   const Message expected =
       msg("in each step, the runbook asks for the quorum (DescribeQuorum), and then sends its "
           "report to the topic events");
   size_t asked = 0;
-  int64_t from_us = history.end ? history.end->began_us : 0;
+  int64_t from_us = model.end ? model.end->began_us : 0;
   for (const std::string step : step_names) {
-    const auto report = report_of(history, step);
-    if (!report || asked_after(history, from_us) >= report->arrived_us) {
+    const auto report = report_of(model, step);
+    if (!report || asked_after(model, from_us) >= report->arrived_us) {
       return fail_with(
           {expected,
            msg("step {}: {}", step,
@@ -158,7 +158,7 @@ Finding quorum_is_asked(const History& history) {
            msg("run kafka-metadata-quorum.sh --bootstrap-server $BOOTSTRAP describe --status. Then "
                "send \"$STEP leader=N\" (or leader=none) to events. Put a timeout around each "
                "command: without a quorum, some never end"),
-           trouble_line(history)},
+           trouble_line(model)},
           report.has_value());
     }
     from_us = report->arrived_us;
@@ -167,22 +167,22 @@ Finding quorum_is_asked(const History& history) {
   return pass_with(expected, msg("{} reports", asked));
 }
 
-Finding leader_is_named(const History& history) {
+Finding leader_is_named(const Model& model) {
   const Message expected =
       msg("each report names the leading controller, or none if there was none");
-  int64_t since_us = history.end ? history.end->began_us : 0;
+  int64_t since_us = model.end ? model.end->began_us : 0;
   for (const std::string step : step_names) {
-    const auto report = report_of(history, step);
+    const auto report = report_of(model, step);
     if (!report) {
       continue;  // rule 1 has said so
     }
-    const auto told = leader_told(history, report->arrived_us);
-    const int64_t asked_us = asked_after(history, std::exchange(since_us, report->arrived_us));
-    if (!told && has_election(history, asked_us, report->arrived_us) &&
+    const auto told = leader_told(model, report->arrived_us);
+    const int64_t asked_us = asked_after(model, std::exchange(since_us, report->arrived_us));
+    if (!told && has_election(model, asked_us, report->arrived_us) &&
         *report->value == step + " leader=none") {
       continue;
     }
-    const Reign reign = reign_at(history, report->arrived_us);
+    const Reign reign = reign_at(model, report->arrived_us);
     const std::string truth = step == "two_dead" ? "none"
                               : told             ? std::to_string(*told)
                                                  : std::to_string(reign.leader);
@@ -196,7 +196,7 @@ Finding leader_is_named(const History& history) {
                          reign.frame, reign.epoch)),
            msg("take LeaderId from the answer to DescribeQuorum. If no answer comes in time, "
                "report leader=none"),
-           trouble_line(history)},
+           trouble_line(model)},
           true);
     }
   }
@@ -212,8 +212,8 @@ struct Prediction {
 };
 
 // A wrong one does not end the run: the verdict is to judge all of them.
-Finding hold_against(const History& history, const Prediction& prediction) {
-  const auto answers = answers_of(history);
+Finding hold_against(const Model& model, const Prediction& prediction) {
+  const auto answers = answers_of(model);
   const auto found = answers.find(prediction.name);
   const std::string answer = found == answers.end() ? "" : found->second;
   const Message expected = msg("the right answer to {}", prediction.name);
@@ -224,18 +224,18 @@ Finding hold_against(const History& history, const Prediction& prediction) {
          answer.empty()
              ? msg("answers.txt has no {}. {}", prediction.name, prediction.shown_by)
              : msg("answers.txt says {}. {}", prediction.name + "=" + answer, prediction.shown_by),
-         prediction.advice, trouble_line(history)});
+         prediction.advice, trouble_line(model)});
   }
   finding.is_prediction = true;
   return finding;
 }
 
-Finding majority_is_understood(const History& history) {
+Finding majority_is_understood(const Model& model) {
   // Every election was won with the votes of two: the winner's own and one granted to it.
   size_t granted = 0;
   uint64_t frame = 0;
   for_each<kafka::VoteRequest, kafka::VoteResponse>(
-      history, [&](const Exchange& exchange, const kafka::VoteRequest& request,
+      model, [&](const Exchange& exchange, const kafka::VoteRequest& request,
                    const kafka::VoteResponse* response) {
         if (is_real_vote(request) && response != nullptr && !response->topics.empty() &&
             !response->topics[0].partitions.empty() &&
@@ -244,7 +244,7 @@ Finding majority_is_understood(const History& history) {
           ++granted;
         }
       });
-  return hold_against(history, {"deaths_that_two_voters_survive", "0",
+  return hold_against(model, {"deaths_that_two_voters_survive", "0",
                                 msg("Frame {}: with two of three controllers, one got the vote of "
                                     "the other and led. With one of three, nobody led",
                                     frame),
@@ -252,10 +252,10 @@ Finding majority_is_understood(const History& history) {
                                     "voters, dead ones included. What is a majority of 2?")});
 }
 
-Finding producing_goes_on(const History& history) {
-  const auto report = report_of(history, "two_dead");
+Finding producing_goes_on(const Model& model) {
+  const auto report = report_of(model, "two_dead");
   return hold_against(
-      history,
+      model,
       {"producing_without_quorum", "yes",
        report ? msg("Frame {}: two controllers were dead, and the broker stored {} at offset {}",
                     report->frame, shown(*report->value), report->offset)
@@ -264,37 +264,37 @@ Finding producing_goes_on(const History& history) {
            "only decide which broker that is")});
 }
 
-Finding deciding_stops(const History& history) {
+Finding deciding_stops(const Model& model) {
   int64_t since_us = 0;  // when the step began: when the one before was reported
   int64_t two_dead_us = 0;
   for (size_t step = 0; step < std::size(step_names); ++step) {
-    const std::string& topic = history.run.acts.at(step).at("TOPIC");
-    const auto creation = creation_of(history, topic, since_us);
+    const std::string& topic = model.run.acts.at(step).at("TOPIC");
+    const auto creation = creation_of(model, topic, since_us);
     if (!creation) {
       return fail_with(
           {msg("in each step, the runbook tries to create the topic $TOPIC"),
            msg("step {}: no CreateTopics request of that step names {}", step_names[step], topic),
            msg("kafka-topics.sh --create --topic $TOPIC, with a timeout around it"),
-           trouble_line(history)});
+           trouble_line(model)});
     }
-    const auto report = report_of(history, step_names[step]);
+    const auto report = report_of(model, step_names[step]);
     const bool had_no_quorum =
         std::string_view(step_names[step]) == "two_dead" ||
-        has_election(history, history.exchanges.at(creation->frame - 1).time_us,
+        has_election(model, model.exchanges.at(creation->frame - 1).time_us,
                      report ? report->arrived_us : INT64_MAX);
     if (!had_no_quorum && !creation->done) {
       return fail_with({msg("with a quorum, $TOPIC is created"),
                         msg("frame {}: step {}: the request to create {} was not answered in time",
                             creation->frame, step_names[step], topic),
                         msg("is the timeout around the command too short?"),
-                        trouble_line(history)});
+                        trouble_line(model)});
     }
     two_dead_us = std::string_view(step_names[step]) == "two_dead" ? since_us : two_dead_us;
     since_us = report ? report->arrived_us : since_us;
   }
-  const auto creation = creation_of(history, history.run.acts.at(3).at("TOPIC"), two_dead_us);
+  const auto creation = creation_of(model, model.run.acts.at(3).at("TOPIC"), two_dead_us);
   return hold_against(
-      history,
+      model,
       {"topics_created_without_quorum", "no",
        creation->done
            ? msg("Frame {}: two controllers were dead, and the topic was created", creation->frame)
@@ -304,13 +304,13 @@ Finding deciding_stops(const History& history) {
            "has it")});
 }
 
-Finding isolated_leader_is_powerless(const History& history) {
-  const Deed* cut = find_deed(history, "cut ");
-  const auto reigns = reigns_of(history);
+Finding isolated_leader_is_powerless(const Model& model) {
+  const Deed* cut = find_deed(model, "cut ");
+  const auto reigns = reigns_of(model);
   const auto next = std::ranges::find_if(
       reigns, [&](const Reign& reign) { return reign.time_us > time_of(cut); });
   return hold_against(
-      history, {"isolated_leader_decides", "no",
+      model, {"isolated_leader_decides", "no",
                 next == reigns.end()
                     ? msg("No controller was isolated")
                     : msg("Frame {}: controller {} was cut off, and controller {} led in epoch {}",

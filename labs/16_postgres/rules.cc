@@ -91,9 +91,9 @@ RunData make_data(uint64_t seed) {
 }
 
 // The rows of a table as the grader last saw them: the deed "orders: kfmwqzr qxhplta".
-std::vector<std::string> rows_of(const History& history, const std::string& table) {
+std::vector<std::string> rows_of(const Model& model, const std::string& table) {
   std::vector<std::string> rows;
-  for (const Deed& deed : history.deeds) {
+  for (const Deed& deed : model.deeds) {
     if (deed.text.starts_with(table + ": ")) {
       std::istringstream text(deed.text.substr(table.size() + 2));
       rows.clear();
@@ -105,18 +105,18 @@ std::vector<std::string> rows_of(const History& history, const std::string& tabl
   return rows;
 }
 
-bool is_of_branch(const History& history, const SentRecord& record) {
-  const auto& branch = history.run.list(branch_list);
+bool is_of_branch(const Model& model, const SentRecord& record) {
+  const auto& branch = model.run.list(branch_list);
   return std::ranges::find(branch, record.value.value_or("")) != branch.end();
 }
 
 // The shop's events in the log, with the frames that sent them. A killed relay never saw the answer to
 // its last one.
-std::map<std::string, std::vector<uint64_t>> published(const History& history) {
+std::map<std::string, std::vector<uint64_t>> published(const Model& model) {
   std::map<std::string, std::vector<uint64_t>> frames;
-  for (const SentRecord& record : sent_records(history, events_topic)) {
-    const std::string& fault = history.exchanges.at(record.frame - 1).fault;
-    if ((record.is_stored() || fault.starts_with("mute")) && !is_of_branch(history, record)) {
+  for (const SentRecord& record : sent_records(model, events_topic)) {
+    const std::string& fault = model.exchanges.at(record.frame - 1).fault;
+    if ((record.is_stored() || fault.starts_with("mute")) && !is_of_branch(model, record)) {
       frames[order_in(record.value.value_or("")).id].push_back(record.frame);
     }
   }
@@ -125,29 +125,29 @@ std::map<std::string, std::vector<uint64_t>> published(const History& history) {
 
 // Each fault kills the relay, and another one starts. The late order is committed once that relay has
 // published something.
-std::vector<std::string> cue(const History& history) {
+std::vector<std::string> cue(const Model& model) {
   std::vector<std::string> deeds = {"act 2", "act 3"};
-  if (history.fault(appended_fault) != nullptr) {
+  if (model.fault(appended_fault) != nullptr) {
     deeds.insert(deeds.end(), {"kill program 2", "act 4"});
   }
-  const Exchange* lost = history.fault(lost_fault);
+  const Exchange* lost = model.fault(lost_fault);
   if (lost == nullptr) {
     return deeds;
   }
   deeds.insert(deeds.end(), {"kill program 4", "act 5"});
   const bool continues = std::ranges::any_of(
-      published(history), [&](const auto& event) { return event.second.back() > lost->frame; });
+      published(model), [&](const auto& event) { return event.second.back() > lost->frame; });
   if (continues) {
     deeds.push_back("sql commit prepared 'late'");
   }
   return deeds;
 }
 
-Finding shop_writes_to_one_place(const History& history) {
+Finding shop_writes_to_one_place(const Model& model) {
   const Message expected = msg("only the relay writes to events");
-  for (const SentRecord& record : sent_records(history, events_topic)) {
-    const std::string client = history.exchanges.at(record.frame - 1).header.client_id.value_or("");
-    if (client == "relay" || is_of_branch(history, record)) {
+  for (const SentRecord& record : sent_records(model, events_topic)) {
+    const std::string client = model.exchanges.at(record.frame - 1).header.client_id.value_or("");
+    if (client == "relay" || is_of_branch(model, record)) {
       continue;
     }
     const bool is_named = client == "shop" || client == "sink";
@@ -159,10 +159,10 @@ Finding shop_writes_to_one_place(const History& history) {
              ? msg("a crash between the two writes leaves an order without an event. Insert the "
                    "event into outbox, in the transaction of the order. The relay publishes it")
              : msg("the grader tells the programs apart by client.id: set it to $ROLE"),
-         history.fault_line(appended_fault)},
+         model.fault_line(appended_fault)},
         true);
   }
-  if (rows_of(history, "orders").empty()) {
+  if (rows_of(model, "orders").empty()) {
     return fail_with({expected,
                       msg("the table orders is empty"),
                       msg("the program with ROLE=shop inserts each line of $LAB_DATA/orders.txt"),
@@ -171,11 +171,11 @@ Finding shop_writes_to_one_place(const History& history) {
   return pass_with(expected, msg("nobody else did"));
 }
 
-Finding accepted_orders_are_stored(const History& history) {
+Finding accepted_orders_are_stored(const Model& model) {
   const Message expected = msg("every order up to {} is in the table orders", amount_max);
-  const auto rows = rows_of(history, "orders");
+  const auto rows = rows_of(model, "orders");
   size_t accepted = 0;
-  for (const std::string& line : history.run.list("orders")) {
+  for (const std::string& line : model.run.list("orders")) {
     const Order order = order_in(line);
     if (order.amount > amount_max) {
       continue;
@@ -193,14 +193,14 @@ Finding accepted_orders_are_stored(const History& history) {
 }
 
 // An event that belongs to no row, such as that of the refused order; empty: there is none.
-Message event_without_order(const History& history) {
-  std::vector<std::string> known = {order_in(history.run.list(late_list).at(0)).id};
-  for (const std::string& line : history.run.list("orders")) {
+Message event_without_order(const Model& model) {
+  std::vector<std::string> known = {order_in(model.run.list(late_list).at(0)).id};
+  for (const std::string& line : model.run.list("orders")) {
     if (order_in(line).amount <= amount_max) {
       known.push_back(order_in(line).id);
     }
   }
-  for (const auto& [id, frames] : published(history)) {
+  for (const auto& [id, frames] : published(model)) {
     if (std::ranges::find(known, id) == known.end()) {
       return msg("frame {}: the event {} has no order", frames[0], shown(id));
     }
@@ -209,8 +209,8 @@ Message event_without_order(const History& history) {
 }
 
 // "kfmwqzr|745|746": an order, its transaction, and that of its event. Empty: they have the same one.
-Message shown_apart(const History& history) {
-  const auto apart = rows_of(history, "apart");
+Message shown_apart(const Model& model) {
+  const auto apart = rows_of(model, "apart");
   if (apart.empty()) {
     return {};
   }
@@ -221,9 +221,9 @@ Message shown_apart(const History& history) {
              apart[0].substr(second + 1));
 }
 
-Finding orders_and_events_agree(const History& history) {
+Finding orders_and_events_agree(const Model& model) {
   const Message expected = msg("each order has an event, and each event has an order");
-  if (const Message apart = shown_apart(history); !apart.empty()) {
+  if (const Message apart = shown_apart(model); !apart.empty()) {
     return fail_with({expected,
                       apart,
                       msg("a crash between the two transactions leaves an order without an event. "
@@ -231,7 +231,7 @@ Finding orders_and_events_agree(const History& history) {
                       {}},
                      true);
   }
-  if (const Message event = event_without_order(history); !event.empty()) {
+  if (const Message event = event_without_order(model); !event.empty()) {
     return fail_with({expected,
                       event,
                       msg("the database refused that order. Insert order and event in one "
@@ -239,30 +239,30 @@ Finding orders_and_events_agree(const History& history) {
                       {}},
                      true);
   }
-  const auto events = published(history);
+  const auto events = published(model);
   if (events.empty()) {
     return fail_with({expected,
                       msg("the relay has published nothing"),
                       msg("select the rows of outbox that are not sent, and publish each one"),
                       {}});
   }
-  const auto rows = rows_of(history, "orders");
-  const std::string late = order_in(history.run.list(late_list).at(0)).id;
+  const auto rows = rows_of(model, "orders");
+  const std::string late = order_in(model.run.list(late_list).at(0)).id;
   for (const std::string& id : rows) {
     if (id != late && !events.contains(id)) {
       return fail_with({expected, msg("the order {} has no event", shown(id)),
                         msg("a relay was killed before the broker had this event. Set sent = true "
                             "after the broker's answer, not before"),
-                        history.fault_line(lost_fault)});
+                        model.fault_line(lost_fault)});
     }
   }
   return pass_with(expected, msg("{} orders, {} events", rows.size(), events.size()));
 }
 
-Finding late_order_is_published(const History& history) {
+Finding late_order_is_published(const Model& model) {
   const Message expected = msg("an order that is committed late has an event, too");
-  const std::string late = order_in(history.run.list(late_list).at(0)).id;
-  const auto rows = rows_of(history, "orders");
+  const std::string late = order_in(model.run.list(late_list).at(0)).id;
+  const auto rows = rows_of(model, "orders");
   if (std::ranges::find(rows, late) == rows.end()) {
     return fail_with(
         {expected,
@@ -270,7 +270,7 @@ Finding late_order_is_published(const History& history) {
          msg("after a restart, the relay continues with the rows that are not sent"),
          {}});
   }
-  if (!published(history).contains(late)) {
+  if (!published(model).contains(late)) {
     return fail_with(
         {expected,
          msg("{} is row 1 of outbox, was committed after the rows 2 to {}, and has no event",
@@ -283,19 +283,19 @@ Finding late_order_is_published(const History& history) {
 }
 
 // Order id -> the amounts of its invoices. A row is "kfmwqzr|17".
-std::map<std::string, std::vector<std::string>> invoices_in(const History& history) {
+std::map<std::string, std::vector<std::string>> invoices_in(const Model& model) {
   std::map<std::string, std::vector<std::string>> invoices;
-  for (const std::string& row : rows_of(history, "invoices")) {
+  for (const std::string& row : rows_of(model, "invoices")) {
     const size_t bar = row.find('|');
     invoices[row.substr(0, bar)].push_back(row.substr(std::min(bar, row.size() - 1) + 1));
   }
   return invoices;
 }
 
-Finding orders_have_one_invoice(const History& history) {
+Finding orders_have_one_invoice(const Model& model) {
   const Message expected = msg("each order has one invoice, with its amount");
-  const auto invoices = invoices_in(history);
-  const auto events = published(history);
+  const auto invoices = invoices_in(model);
+  const auto events = published(model);
   for (const auto& [id, amounts] : invoices) {
     const auto event = events.find(id);
     if (amounts.size() > 1) {
@@ -308,13 +308,13 @@ Finding orders_have_one_invoice(const History& history) {
           {expected, saw,
            msg("the second relay did not know that the broker had the event. Insert the order's id "
                "into handled, in the transaction of the invoice. If the id exists, skip the event"),
-           history.fault_line(appended_fault)},
+           model.fault_line(appended_fault)},
           true);
     }
   }
   size_t checked = 0;
   for (const char* list : {"orders", late_list, branch_list}) {
-    for (const std::string& line : history.run.list(list)) {
+    for (const std::string& line : model.run.list(list)) {
       const Order order = order_in(line);
       const auto found = invoices.find(order.id);
       if (order.amount > amount_max) {

@@ -72,10 +72,10 @@ struct Use {
 };
 
 // The records of the topic, as the grader wrote them.
-std::vector<Use> uses_of(const History& history) {
+std::vector<Use> uses_of(const Model& model) {
   std::vector<Use> uses;
   std::map<int32_t, int64_t> next;
-  for (const std::string& line : history.run.list("usage")) {
+  for (const std::string& line : model.run.list("usage")) {
     const size_t colon = line.find(':');
     Use use{line.substr(0, colon), line.substr(colon + 1)};
     use.partition = partition_of(use.customer, partition_count);
@@ -86,9 +86,9 @@ std::vector<Use> uses_of(const History& history) {
 }
 
 // The last offset that the group committed in each partition.
-std::map<int32_t, CommitSeen> positions_of(const History& history) {
+std::map<int32_t, CommitSeen> positions_of(const Model& model) {
   std::map<int32_t, CommitSeen> positions;
-  for (const CommitSeen& commit : commits_of(history, usage_topic)) {
+  for (const CommitSeen& commit : commits_of(model, usage_topic)) {
     if (commit.error == 0) {
       positions[commit.partition] = commit;
     }
@@ -97,8 +97,8 @@ std::map<int32_t, CommitSeen> positions_of(const History& history) {
 }
 
 // The commit that says that the group is done with this record; nullopt: none does.
-std::optional<CommitSeen> commit_beyond(const History& history, const Use& use) {
-  for (const CommitSeen& commit : commits_of(history, usage_topic)) {
+std::optional<CommitSeen> commit_beyond(const Model& model, const Use& use) {
+  for (const CommitSeen& commit : commits_of(model, usage_topic)) {
     if (commit.error == 0 && commit.partition == use.partition && commit.offset > use.offset) {
       return commit;
     }
@@ -106,12 +106,12 @@ std::optional<CommitSeen> commit_beyond(const History& history, const Use& use) 
   return std::nullopt;
 }
 
-Finding quota_stays(const History& history) {
+Finding quota_stays(const Model& model) {
   const Message expected = msg("nobody changes the quota consumer_byte_rate");
   int seen = 0;
   uint64_t changed = 0;
   for_each<kafka::AlterClientQuotasRequest, kafka::AlterClientQuotasResponse>(
-      history, [&](const Exchange& exchange, const auto&, const auto*) {
+      model, [&](const Exchange& exchange, const auto&, const auto*) {
         if (++seen == 2) {  // the first one set it
           changed = exchange.frame;
         }
@@ -132,10 +132,10 @@ struct ThrottledFetch {
   int32_t wait_ms = 0;
 };
 
-std::optional<ThrottledFetch> first_throttled(const History& history) {
+std::optional<ThrottledFetch> first_throttled(const Model& model) {
   std::optional<ThrottledFetch> first;
   for_each<kafka::FetchRequest, kafka::FetchResponse>(
-      history, [&](const Exchange& exchange, const auto&, const kafka::FetchResponse* response) {
+      model, [&](const Exchange& exchange, const auto&, const kafka::FetchResponse* response) {
         if (!first && response != nullptr && response->throttle_time_ms > 0) {
           first = {exchange.frame, response->throttle_time_ms};
         }
@@ -143,12 +143,12 @@ std::optional<ThrottledFetch> first_throttled(const History& history) {
   return first;
 }
 
-Finding records_are_read_once(const History& history) {
+Finding records_are_read_once(const Model& model) {
   const Message expected =
       msg("the service fetches the {} records of usage once, or a few of them again", record_count);
   size_t read = 0;
   for (int partition = 0; partition < partition_count; ++partition) {
-    for (const FetchSeen& fetch : fetches_of(history, usage_topic, partition)) {
+    for (const FetchSeen& fetch : fetches_of(model, usage_topic, partition)) {
       read += fetch.first_returned < 0
                   ? 0
                   : static_cast<size_t>(fetch.last_returned - fetch.first_returned + 1);
@@ -158,7 +158,7 @@ Finding records_are_read_once(const History& history) {
   if (read <= reads_max * record_count) {
     return pass_with(expected, saw);
   }
-  const auto throttled = first_throttled(history);
+  const auto throttled = first_throttled(model);
   return fail_with({expected,
                     throttled ? msg("{}; the answer of frame {} has throttle_time_ms = {}", saw,
                                     throttled->frame, throttled->wait_ms)
@@ -169,10 +169,10 @@ Finding records_are_read_once(const History& history) {
                    throttled.has_value());
 }
 
-Finding nobody_waits_for_a_partition(const History& history) {
+Finding nobody_waits_for_a_partition(const Model& model) {
   const Message expected =
       msg("the group has at most {} members, one for each partition", partition_count);
-  for (const Join& join : joins_of(history)) {
+  for (const Join& join : joins_of(model)) {
     if (join.members > static_cast<size_t>(partition_count)) {
       return fail_with(
           {expected,
@@ -188,17 +188,17 @@ Finding nobody_waits_for_a_partition(const History& history) {
 }
 
 // The record that a partition's reader does not get past; nullptr: it is another reason.
-const Use* obstacle_before(const History& history, const std::vector<Use>& uses, const Use& use) {
+const Use* obstacle_before(const Model& model, const std::vector<Use>& uses, const Use& use) {
   const auto found = std::ranges::find_if(uses, [&](const Use& other) {
     return other.partition == use.partition && other.offset < use.offset && other.is_broken() &&
-           !commit_beyond(history, other);
+           !commit_beyond(model, other);
   });
   return found == uses.end() ? nullptr : &*found;
 }
 
-Failure missing_bill(const History& history, const std::vector<Use>& uses, const Use& use,
+Failure missing_bill(const Model& model, const std::vector<Use>& uses, const Use& use,
                      const std::string& bill) {
-  if (const auto commit = commit_beyond(history, use)) {
+  if (const auto commit = commit_beyond(model, use)) {
     return {.expected = {},
             .saw = msg("frame {}: the group commits offset {} of partition {}, but {} for offset "
                        "{} is not in bills",
@@ -208,7 +208,7 @@ Failure missing_bill(const History& history, const std::vector<Use>& uses, const
                     "it. Begin at the earliest offset, and commit after the bill is written"),
             .fault = {}};
   }
-  if (const Use* obstacle = obstacle_before(history, uses, use)) {
+  if (const Use* obstacle = obstacle_before(model, uses, use)) {
     return {.expected = {},
             .saw = msg("partition {}: the service does not get past offset {}, whose value is {}",
                        use.partition, obstacle->offset, shown(obstacle->value)),
@@ -223,11 +223,11 @@ Failure missing_bill(const History& history, const std::vector<Use>& uses, const
           .fault = {}};
 }
 
-Finding uses_are_billed(const History& history) {
+Finding uses_are_billed(const Model& model) {
   const Message expected =
       msg("for each record of usage with a number, bills has the customer's total");
-  const auto billed = by_value(stored_records(history, "bills"));
-  const std::vector<Use> uses = uses_of(history);
+  const auto billed = by_value(stored_records(model, "bills"));
+  const std::vector<Use> uses = uses_of(model);
   std::map<std::string, uint64_t> totals;
   for (const Use& use : uses) {
     if (use.is_broken()) {
@@ -237,23 +237,23 @@ Finding uses_are_billed(const History& history) {
     total += std::stoull(use.value.substr(5));  // "used N MB"
     const std::string bill = fmt::format("{}: {} MB", use.customer, total);
     if (!billed.contains(bill)) {
-      Failure failure = missing_bill(history, uses, use, bill);
+      Failure failure = missing_bill(model, uses, use, bill);
       failure.expected = expected;
-      return fail_with(std::move(failure), commit_beyond(history, use).has_value());
+      return fail_with(std::move(failure), commit_beyond(model, use).has_value());
     }
   }
   return pass_with(expected, plural("{} bill", "{} bills", billed.size()));
 }
 
-Finding broken_records_are_kept(const History& history) {
+Finding broken_records_are_kept(const Model& model) {
   const Message expected =
       msg("rejected has each record without a number, key and value unchanged");
   std::map<std::string, int> rejected;
-  for (const StoredRecord& record : stored_records(history, "rejected")) {
+  for (const StoredRecord& record : stored_records(model, "rejected")) {
     ++rejected[record.key.value_or("") + ":" + record.value.value_or("")];
   }
   size_t kept = 0;
-  for (const Use& use : uses_of(history)) {
+  for (const Use& use : uses_of(model)) {
     if (!use.is_broken()) {
       continue;
     }
@@ -264,20 +264,20 @@ Finding broken_records_are_kept(const History& history) {
                         msg("the service must keep this record, so that somebody can repair it "
                             "later. Write it to rejected before you commit its offset"),
                         {}},
-                       commit_beyond(history, use).has_value());
+                       commit_beyond(model, use).has_value());
     }
     ++kept;
   }
   return pass_with(expected, plural("{} record", "{} records", kept));
 }
 
-Finding lag_is_zero(const History& history) {
+Finding lag_is_zero(const Model& model) {
   const Message expected = msg("the group's lag is 0 in every partition");
   std::map<int32_t, int64_t> ends;
-  for (const Use& use : uses_of(history)) {
+  for (const Use& use : uses_of(model)) {
     ends[use.partition] = use.offset + 1;
   }
-  const auto positions = positions_of(history);
+  const auto positions = positions_of(model);
   for (const auto& [partition, end] : ends) {
     const auto position = positions.find(partition);
     const int64_t committed = position == positions.end() ? 0 : position->second.offset;
@@ -303,10 +303,10 @@ std::string busiest_customer(const std::vector<Use>& uses) {
       ->first;
 }
 
-Finding cause_is_named(const History& history) {
+Finding cause_is_named(const Model& model) {
   const Message expected =
       msg("the last record of report names the customer with the most records in usage");
-  const auto reports = stored_records(history, "report");
+  const auto reports = stored_records(model, "report");
   if (reports.empty()) {
     return fail_with(
         {expected,
@@ -315,7 +315,7 @@ Finding cause_is_named(const History& history) {
          {}});
   }
   const std::string named = reports.back().value.value_or("");
-  const std::string busiest = busiest_customer(uses_of(history));
+  const std::string busiest = busiest_customer(uses_of(model));
   if (named != busiest) {
     return fail_with({expected,
                       msg("frame {}: {}", reports.back().frame, shown(named)),

@@ -22,10 +22,10 @@ std::string total_line(const std::string& order) {
 }
 
 // When the first answer left that confirms each value.
-std::map<std::string, int64_t> confirmations(const History& history, std::string_view topic) {
+std::map<std::string, int64_t> confirmations(const Model& model, std::string_view topic) {
   std::map<std::string, int64_t> times;
-  for (const SentRecord& record : sent_records(history, topic)) {
-    const int64_t sent_us = history.exchanges.at(record.frame - 1).sent_time_us;
+  for (const SentRecord& record : sent_records(model, topic)) {
+    const int64_t sent_us = model.exchanges.at(record.frame - 1).sent_time_us;
     if (record.is_stored() && sent_us != 0) {
       int64_t& first = times.try_emplace(record.value.value_or(""), sent_us).first->second;
       first = std::min(first, sent_us);
@@ -49,8 +49,8 @@ void add_reply(QueuedOrder& order, const Acknowledgement& said) {
 }
 
 // In one ShareFetch, the acknowledgements come before the acquisitions.
-void follow_orders(const History& history, std::vector<QueuedOrder>& orders) {
-  const auto ids = topic_ids(history, "orders");
+void follow_orders(const Model& model, std::vector<QueuedOrder>& orders) {
+  const auto ids = topic_ids(model, "orders");
   const auto for_orders_in = [&](const auto& ranges, auto note) {
     for (const auto& range : ranges) {
       for (QueuedOrder& order : orders) {
@@ -60,7 +60,7 @@ void follow_orders(const History& history, std::vector<QueuedOrder>& orders) {
       }
     }
   };
-  for (const Exchange& exchange : history.exchanges) {
+  for (const Exchange& exchange : model.exchanges) {
     for_orders_in(acknowledgements_in(exchange), add_reply);
     for_orders_in(acquisitions_in(exchange), [](QueuedOrder& order, const Acquisition& delivery) {
       order.deliveries.push_back(delivery);
@@ -91,11 +91,11 @@ const WorkerReply* QueuedOrder::first(AcknowledgeType type) const {
   return found == replies.end() ? nullptr : &*found;
 }
 
-std::vector<QueuedOrder> queued_orders(const History& history) {
-  const auto done = confirmations(history, "done");
-  const auto rejected = confirmations(history, "rejected");
+std::vector<QueuedOrder> queued_orders(const Model& model) {
+  const auto done = confirmations(model, "done");
+  const auto rejected = confirmations(model, "rejected");
   std::vector<QueuedOrder> orders;
-  for (const std::string& line : history.run.list("orders")) {
+  for (const std::string& line : model.run.list("orders")) {
     QueuedOrder order{.offset = std::ssize(orders), .value = line};
     order.result = order.is_poison() ? line : total_line(line);
     const auto& written = order.is_poison() ? rejected : done;
@@ -104,7 +104,7 @@ std::vector<QueuedOrder> queued_orders(const History& history) {
     }
     orders.push_back(std::move(order));
   }
-  follow_orders(history, orders);
+  follow_orders(model, orders);
   return orders;
 }
 

@@ -35,6 +35,6 @@ struct QueuedOrder {
 };
 
 // By offset. They point into the history.
-std::vector<QueuedOrder> queued_orders(const History& history);
+std::vector<QueuedOrder> queued_orders(const Model& model);
 
 }  // namespace kraftlab

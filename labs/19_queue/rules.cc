@@ -52,8 +52,8 @@ std::string worker_of(const Exchange& exchange) {
 }
 
 // The run goes on until a second member has joined: the verdict then shows the idle ones.
-Finding read_with_fetch(const History& history, const Message& expected, uint64_t frame) {
-  const std::vector<Join> joins = joins_of(history);
+Finding read_with_fetch(const Model& model, const Message& expected, uint64_t frame) {
+  const std::vector<Join> joins = joins_of(model);
   const auto largest = std::ranges::max_element(joins, {}, &Join::members);
   const bool is_crowded = largest != joins.end() && largest->members > 1;
   return fail_with(
@@ -67,14 +67,14 @@ Finding read_with_fetch(const History& history, const Message& expected, uint64_
       is_crowded || joins.empty());
 }
 
-Finding workers_share_the_partition(const History& history) {
+Finding workers_share_the_partition(const Model& model) {
   const Message expected = msg("the workers read orders as members of the share group GROUP");
   const Message advice = msg(
       "give each worker's share consumer the value of GROUP as its group, and the topic orders");
-  if (const auto fetches = fetches_of(history, "orders", 0); !fetches.empty()) {
-    return read_with_fetch(history, expected, fetches.front().frame);
+  if (const auto fetches = fetches_of(model, "orders", 0); !fetches.empty()) {
+    return read_with_fetch(model, expected, fetches.front().frame);
   }
-  for (const Exchange& exchange : history.exchanges) {
+  for (const Exchange& exchange : model.exchanges) {
     const auto heartbeat = request_in<kafka::ShareGroupHeartbeatRequest>(exchange);
     if (heartbeat && heartbeat->group_id != group_name) {
       return fail_with({expected,
@@ -86,7 +86,7 @@ Finding workers_share_the_partition(const History& history) {
     }
   }
   std::set<std::string> members;
-  for (const QueuedOrder& order : queued_orders(history)) {
+  for (const QueuedOrder& order : queued_orders(model)) {
     for (const Acquisition& delivery : order.deliveries) {
       members.insert(delivery.member);
     }
@@ -98,10 +98,10 @@ Finding workers_share_the_partition(const History& history) {
                    msg("workers that acquired orders of the one partition: {}", members.size()));
 }
 
-Finding workers_take_few(const History& history) {
+Finding workers_take_few(const Model& model) {
   const Message expected = msg("one ShareFetch acquires at most {} orders", acquired_max);
   int64_t most = 0;
-  for (const Exchange& exchange : history.exchanges) {
+  for (const Exchange& exchange : model.exchanges) {
     int64_t acquired = 0;
     for (const Acquisition& range : acquisitions_in(exchange)) {
       acquired += range.size();
@@ -125,10 +125,10 @@ bool bank_was_busy(const QueuedOrder& order, const WorkerReply& reply) {
 }
 
 // Rules 4 and 5 judge the deliveries that fail.
-Finding work_comes_first(const History& history) {
+Finding work_comes_first(const Model& model) {
   const Message expected =
       msg("a worker accepts an order after the broker has confirmed its total in done");
-  for (const QueuedOrder& order : queued_orders(history)) {
+  for (const QueuedOrder& order : queued_orders(model)) {
     for (const WorkerReply& reply : order.replies) {
       if (reply.type != Accept || order.is_poison() || bank_was_busy(order, reply) ||
           order.was_written_before(reply)) {
@@ -150,10 +150,10 @@ Finding work_comes_first(const History& history) {
 
 // The slow worker and the killed one may lose an order before they can release it, so one release
 // is enough.
-Finding failed_orders_are_released(const History& history) {
+Finding failed_orders_are_released(const Model& model) {
   const Message expected = msg("when the bank is busy, the worker releases the order");
   size_t released = 0;
-  for (const QueuedOrder& order : queued_orders(history)) {
+  for (const QueuedOrder& order : queued_orders(model)) {
     for (const WorkerReply& reply : order.replies) {
       if (!bank_was_busy(order, reply)) {
         continue;
@@ -212,18 +212,18 @@ Finding judge_poison(const QueuedOrder& order, const Message& expected) {
        {}});
 }
 
-Finding poison_is_rejected(const History& history) {
-  const auto orders = queued_orders(history);
+Finding poison_is_rejected(const Model& model) {
+  const auto orders = queued_orders(model);
   const auto poison = std::ranges::find_if(orders, &QueuedOrder::is_poison);
   return judge_poison(
       poison == orders.end() ? QueuedOrder{} : *poison,
       msg("a worker copies the order without a price to rejected, and then rejects it"));
 }
 
-Finding all_orders_are_done(const History& history) {
+Finding all_orders_are_done(const Model& model) {
   const Message expected = msg("each order with a price is in done, and a worker has accepted it");
   size_t taken_over = 0;
-  for (const QueuedOrder& order : queued_orders(history)) {
+  for (const QueuedOrder& order : queued_orders(model)) {
     if (order.is_poison()) {
       continue;
     }
@@ -242,7 +242,7 @@ Finding all_orders_are_done(const History& history) {
                             order.deliveries.size()),
                         msg("the orders of a slow or dead worker come back when its lock expires. "
                             "Keep reading until the grader stops the worker"),
-                        history.fault_line(1)});
+                        model.fault_line(1)});
     }
     taken_over += order.deliveries.size() > 1 && order.first(Release) == nullptr ? 1 : 0;
   }

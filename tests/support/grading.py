@@ -5,6 +5,7 @@ import functools
 import importlib.util
 import json
 import os
+import re
 import shutil
 import subprocess
 import tomllib
@@ -111,6 +112,9 @@ def verdicts_in(text):
 
 def check_verdict(verdict, solution):
     detail = json.dumps(verdict, indent=1)
+    for finding in verdict["findings"]:
+        named = {int(frame) for frame in re.findall(r"\b[Ff]rames? (\d+)", finding["saw"])} - {0}
+        assert named <= set(finding["frames"]), f"a frame is named, but not as a Frame: {detail}"
     if solution["expect"] == "pass":
         assert verdict["outcome"] == "PASS", detail
         return
@@ -118,3 +122,4 @@ def check_verdict(verdict, solution):
     failed = next(f for f in verdict["findings"] if f["outcome"] == "FAIL")
     assert failed["rule"] == solution["rule"], detail
     assert failed["saw"] and failed["expected"] and failed["advice"], detail
+    assert solution.get("says", "") in f"{failed['saw']}\n{failed['advice']}", detail

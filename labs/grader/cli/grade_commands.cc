@@ -215,11 +215,16 @@ int grade_lab(const Places& places, const std::string& wanted, const GradeOption
   if (!needs_sandbox(graded->plan.solution)) {
     compile_go_ahead(graded->plan);
   }
+  const Translation words = translation_of(places, &graded->lab);
+  if (!graded->plan.quiet) {
+    graded->plan.announce = [&](const Message& line) {
+      fmt::print(stderr, "lab: {}\n", folded(words(line), columns_of_output(), 5));
+    };
+  }
   Outcome worst = Outcome::Pass;
   for (int run = 0; run < options.runs; ++run) {
     graded->plan.seed = seed_of_run(options, run);
     if (!graded->plan.quiet && !graded->lab.notice.empty()) {
-      const Translation words = translation_of(places, &graded->lab);
       fmt::print("{}\n\n", folded(words(graded->lab.notice), columns_of_output(), 0));
       std::fflush(stdout);
     }

@@ -3,6 +3,9 @@
 #include <fmt/args.h>
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <iterator>
+
 namespace kraftlab {
 namespace {
 
@@ -46,6 +49,29 @@ std::string Message::text(const Lookup& lookup) const {
       const fmt::format_error&) {  // a translator's mistake must not cost a learner the verdict
     return fmt::vformat(untranslated(id_, plural_id_, count), arguments);
   }
+}
+
+std::vector<uint64_t> Message::frames() const {
+  std::vector<uint64_t> all;
+  if (frame_ != 0) {
+    all.push_back(frame_);
+  }
+  for (const Message& argument : arguments_) {
+    std::ranges::copy(argument.frames(), std::back_inserter(all));
+  }
+  return all;
+}
+
+std::vector<const Term*> Message::spell_for(Client client) {
+  std::vector<const Term*> changed;
+  if (term_ != nullptr && term_->in(client) != text_) {
+    text_ = term_->in(client);
+    changed.push_back(term_);
+  }
+  for (Message& argument : arguments_) {
+    std::ranges::copy(argument.spell_for(client), std::back_inserter(changed));
+  }
+  return changed;
 }
 
 Message joined(const std::vector<Message>& parts, const Message& separator) {

@@ -2,6 +2,7 @@
 // finding gives English for JSON, and the learner's language for the terminal (language.h).
 //
 //   msg("frame {}: {}", frame, msg("no answer"))   an argument is a number, a string or a message
+//   msg("call {}", terms::flush)                   or a term, which each client spells its own way
 //   plural("{} record", "{} records", n)           the first argument chooses the form
 //   counting("at most {} members", Count{n})       one form in English, several in a translation
 //   msgid("the topic exists")                      only marks a constant, such as a rule's sentence
@@ -19,7 +20,16 @@
 #include <string_view>
 #include <vector>
 
+#include "labs/grader/language/client.h"
+
 namespace kraftlab {
+
+// The number of a request in its run, from 1; 0: none. A message remembers the frames that it names,
+// so the story marks exactly those.
+struct Frame {
+  uint64_t number = 0;
+  constexpr operator uint64_t() const { return number; }
+};
 
 // The argument that chooses a message's plural form.
 struct Count {
@@ -37,11 +47,16 @@ class Message {
   Message(const char* id, std::vector<Message> arguments);  // without an id: one after the other
   explicit Message(std::string_view text);
   explicit Message(Count count);
+  explicit Message(Frame frame) : text_(std::to_string(frame.number)), frame_(frame) {}
+  explicit Message(const Term& term) : text_(term.usual), term_(&term) {}
   explicit Message(std::integral auto number) : text_(std::to_string(number)) {}
 
   bool empty() const { return id_ == nullptr && text_.empty() && arguments_.empty(); }
   std::string english() const;
   std::string text(const Lookup& lookup) const;
+  std::vector<uint64_t> frames() const;
+  // Spells its terms as the client does. Returns those that differ from the usual spelling.
+  std::vector<const Term*> spell_for(Client client);
 
  private:
   const char* id_ = nullptr;  // null: text_, or the arguments in a row
@@ -49,6 +64,8 @@ class Message {
   std::vector<Message> arguments_;
   std::string text_;
   std::optional<uint64_t> count_;
+  Frame frame_;
+  const Term* term_ = nullptr;
 };
 
 // A message id with one {} for each argument; any other does not compile.

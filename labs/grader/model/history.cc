@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "broker/evidence/format.h"
+#include "broker/evidence/crashes.h"
 #include "labs/grader/model/seal.h"
 
 namespace kraftlab {
@@ -19,7 +20,8 @@ bool is_description(const evidence::Entry& entry) {
 
 const Exchange* History::fault(size_t n) const {
   for (const Exchange& exchange : exchanges) {
-    if (n < run.faults.size() && exchange.fault == run.faults[n]) {
+    if (n < run.faults.size() && (exchange.fault == run.faults[n] ||
+                                  exchange.fault.starts_with(run.faults[n] + ": "))) {
       return &exchange;
     }
   }
@@ -28,13 +30,18 @@ const Exchange* History::fault(size_t n) const {
 
 Message History::fault_line(size_t n) const {
   const Exchange* exchange = fault(n);
-  if (exchange == nullptr) {
-    return {};
-  }
+  return exchange != nullptr ? fault_line(Frame{exchange->frame}) : Message();
+}
+
+Message History::fault_line(Frame frame) const {
+  const Exchange* exchange = &exchanges.at(frame - 1);
   const std::string api(kafka::name(static_cast<kafka::ApiKey>(exchange->header.api_key)));
   const std::string& plan = exchange->fault;
   const std::string what = plan.substr(0, plan.find(' '));
-  const uint64_t frame = exchange->frame;
+  const auto crash = kafka::crash_in(plan);
+  if (crash && crash->is_delivery()) {
+    return msg("the program was killed after frame {} ({}) delivered records (fired)", frame, api);
+  }
   if (what == "lose") {
     return msg("the answer to frame {} ({}) was lost after the broker handled it (fired)", frame,
                api);
@@ -44,11 +51,11 @@ Message History::fault_line(size_t n) const {
     return msg("frame {} ({}) was rejected with {} (fired)", frame, api,
                plan.substr(begin, plan.find(' ', begin) - begin));
   }
-  if (what == "mute") {
+  if (what == "mute" || (crash && crash->when == kafka::CrashNote::When::After)) {
     return msg("the program was killed after frame {} ({}) was handled, before the answer (fired)",
                frame, api);
   }
-  if (what == "stall") {
+  if (what == "stall" || crash) {
     return msg("the program was killed before the broker handled frame {} ({}) (fired)", frame,
                api);
   }

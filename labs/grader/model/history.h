@@ -29,6 +29,8 @@ struct History : kafka::evidence::History {
   // "the answer to frame 118 (Produce) was lost after the broker handled it (fired)";
   // empty if it did not.
   Message fault_line(size_t n) const;
+  // The same for the fault or crash that this request set off.
+  Message fault_line(Frame frame) const;
 };
 
 // nullopt if the exchange is of another API, or `body` cannot be read.

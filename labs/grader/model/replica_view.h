@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "labs/grader/model/history.h"
+#include "labs/grader/model/model.h"
 
 namespace kraftlab {
 

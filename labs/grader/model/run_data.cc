@@ -58,6 +58,8 @@ std::string to_json(const RunEnd& end) {
                       {"exit_code", start.exit_code},
                       {"timed_out", start.timed_out},
                       {"killed", start.killed},
+                      {"stopped", start.stopped},
+                      {"idle", start.idle},
                       {"duration_ms", start.duration_ms}});
   }
   return nlohmann::json{{"version", 2},
@@ -66,6 +68,7 @@ std::string to_json(const RunEnd& end) {
                         {"duration_ms", end.duration_ms},
                         {"began_us", end.began_us},
                         {"outcome", end.outcome},
+                        {"client", end.client},
                         {"starts", starts}}
       .dump();
 }
@@ -103,10 +106,12 @@ Result<RunEnd> parse_run_end(std::string_view json) {
     end.duration_ms = object.at("duration_ms").get<int64_t>();
     end.began_us = object.value("began_us", end.began_us);
     end.outcome = object.value("outcome", "");
+    end.client = object.value("client", "");
     for (const auto& start : object.value("starts", nlohmann::json::array())) {
       end.starts.push_back({start.at("act").get<int>(), start.at("exit_code").get<int>(),
                             start.at("timed_out").get<bool>(), start.at("killed").get<bool>(),
-                            start.at("duration_ms").get<int64_t>()});
+                            start.at("duration_ms").get<int64_t>(), start.value("stopped", false),
+                            start.value("idle", false)});
     }
     return end;
   });

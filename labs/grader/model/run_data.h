@@ -29,6 +29,9 @@ struct TopicPlan {
   bool operator==(const TopicPlan&) const = default;
 };
 
+// Of the grader's requests once the programs have started.
+inline constexpr const char* grader_client_id = "kraftlab-grader";
+
 using Environment = std::map<std::string, std::string>;
 
 struct RunData {
@@ -61,6 +64,8 @@ struct Start {
   bool timed_out = false;  // the lab's time limit passed; the program was stopped
   bool killed = false;     // by the grader, because a fault said so
   int64_t duration_ms = 0;
+  bool stopped = false;  // by the grader, because the verdict was certain
+  bool idle = false;     // it was stopped because it made no progress
 
   bool operator==(const Start&) const = default;
 };
@@ -72,6 +77,7 @@ struct RunEnd {
   int64_t began_us = 0;     // when the first was started: what came before is the grader's own
   std::vector<Start> starts;
   std::string outcome;  // of the verdict that the run got: "PASS"; empty: not recorded
+  std::string client;   // that the program's files name (language/client.h); empty: none
 };
 
 std::string to_json(const RunData& data);

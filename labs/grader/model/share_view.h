@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "labs/grader/model/history.h"
+#include "labs/grader/model/model.h"
 #include "protocol/uuid.h"
 
 namespace kraftlab {

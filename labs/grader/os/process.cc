@@ -219,7 +219,7 @@ void Process::signal_group(int signal) const {
   }
 }
 
-void kill_all_with(const std::string& variable) {
+void signal_all_with(const std::string& variable, int signal) {
   namespace fs = std::filesystem;
   std::error_code error;  // a process may end while we look
   for (fs::directory_iterator entry("/proc", error), end; !error && entry != end;
@@ -228,7 +228,7 @@ void kill_all_with(const std::string& variable) {
     if (pid > 0 && pid != getpid() &&
         ('\0' + read_file(entry->path() / "environ")).find('\0' + variable + '\0') !=
             std::string::npos) {
-      kill(pid, SIGKILL);
+      kill(pid, signal);
     }
   }
 }

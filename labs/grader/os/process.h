@@ -66,9 +66,9 @@ class Process {
   int exit_code_ = -1;
 };
 
-// Kills whatever has this in its environment, such as "LAB_DATA=/x/lab-data": what a program left
+// Signals whatever has this in its environment, such as "LAB_START=4711-1": what a program left
 // behind in a session of its own, where no signal to its group comes.
-void kill_all_with(const std::string& variable);
+void signal_all_with(const std::string& variable, int signal);
 
 // Waits until a file that `writer` fills has the text; false when the writer ends or time is up
 // before that. Woken by the file's changes.

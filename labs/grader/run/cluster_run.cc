@@ -137,8 +137,8 @@ Result<RunEnd> run_beside_cluster(const RunPlan& plan, const LabCode& lab, const
   TRY(prepare_topics(data, cluster->bootstrap()));
   const int64_t began_us = realtime_us();
   const ProgramPlan program = program_plan(plan, folder, cluster->bootstrap());
-  auto end =
-      run_crew({.program = program, .settled = is_settled, .deed = do_deed, .cue = lab.cue}, data);
+  auto end = run_crew(
+      {.program = program, .deed = do_deed, .cue = lab.cue, .idle_limit_s = lab.idle_limit_s}, data);
   if (end) {
     end->began_us = began_us;
   }

@@ -114,7 +114,7 @@ Result<RunEnd> run_composed(const RunPlan& plan, RunData data, const fs::path& f
   }
   ProgramPlan program = program_plan(plan, folder, "");
   program.environment.erase("BOOTSTRAP");
-  auto end = run_crew({.program = program, .settled = is_settled}, data);
+  auto end = run_crew({.program = program}, data);
   for (Process& recorder : broker->recorders) {
     TRY(stop_broker(recorder));
   }

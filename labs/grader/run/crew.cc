@@ -1,24 +1,21 @@
 #include "labs/grader/run/crew.h"
 
-#include <fmt/format.h>
 #include <poll.h>
-#include <signal.h>
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <optional>
-#include <variant>
+#include <thread>
+#include <utility>
 
-#include "labs/grader/os/process.h"
+#include "broker/evidence/crashes.h"
 #include "labs/grader/run/evidence_watch.h"
-#include "labs/grader/run/run_kit.h"
-#include "labs/sandbox/sandbox.h"
+#include "labs/grader/run/run_monitor.h"
+#include "labs/grader/verdict/rule.h"
 
 namespace kraftlab {
 namespace {
 
-namespace fs = std::filesystem;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 using std::chrono::steady_clock;
@@ -26,7 +23,9 @@ using std::chrono::steady_clock;
 constexpr milliseconds look_interval{100};
 constexpr seconds first_cue_max{3};  // so long may pass without a program before the first cue
 constexpr seconds cue_max{10};       // and before the next
-constexpr seconds stop_max{3};
+constexpr milliseconds run_ahead{50};  // a program lives so long after its request was lost
+constexpr milliseconds pass_margin{200};
+constexpr milliseconds own_end_max{2000};
 
 // What a fault's text says is to be done; empty if the broker has done all of it.
 std::string deed_of(const std::string& fault) {
@@ -45,39 +44,13 @@ std::optional<size_t> act_named(const std::string& deed, std::string_view word) 
   return error == std::errc{} && end == last && act > 0 ? std::optional(act - 1) : std::nullopt;
 }
 
-bool is_write(const Exchange& exchange) {
-  constexpr std::array writes = {kafka::ApiKey::Produce, kafka::ApiKey::OffsetCommit,
-                                 kafka::ApiKey::TxnOffsetCommit, kafka::ApiKey::EndTxn};
-  return std::ranges::find(writes, static_cast<kafka::ApiKey>(exchange.header.api_key)) !=
-         writes.end();
-}
-
-// Whether the programs have stopped writing: to topics, or to the tables that the grader watches. A program
-// that has started after the last write may still be compiling.
-bool is_idle(const History& history, seconds limit) {
-  int64_t written_us = 0;
-  for (const Exchange& exchange : history.exchanges) {
-    written_us = is_write(exchange) ? exchange.time_us : written_us;
-  }
-  for (const Deed& deed : history.deeds) {
-    written_us = std::max(written_us, deed.time_us);
-  }
-  for (const Event& event : history.events) {
-    const auto* program = std::get_if<ProgramState>(&event.state);
-    if (program != nullptr && program->is == ProgramState::Is::Started &&
-        event.time_us > written_us) {
-      return false;
-    }
-  }
-  return written_us > 0 && std::chrono::microseconds(realtime_us() - written_us) > limit;
-}
-
 class Crew {
  public:
   Crew(const CrewPlan& plan, const RunData& data)
       : plan_(plan),
-        acts_(data.acts.empty() ? std::vector<Environment>{{}} : data.acts),
-        watch_(plan.program.evidence) {
+        programs_(plan.program, data),
+        watch_(plan.program.evidence),
+        monitor_(plan.program.time_limit_s) {
     for (const std::string& fault : data.faults) {
       if (const auto act = act_named(deed_of(fault), "start ")) {
         awaited_.push_back(*act);
@@ -86,103 +59,125 @@ class Crew {
   }
 
   Result<RunEnd> run() {
-    for (size_t act = 0; act < acts_.size(); ++act) {
+    for (size_t act = 0; act < programs_.acts(); ++act) {
       if (((plan_.in_turn || plan_.cue != nullptr) && act > 0) ||
           std::ranges::find(awaited_, act) != awaited_.end()) {
         continue;
       }
-      TRY(start(act));
+      TRY(programs_.start(act));
     }
     const Deadline deadline = began_ + seconds(plan_.program.time_limit_s);
-    while (steady_clock::now() < deadline) {
-      const auto more = TRY(goes_on());
-      if (!more) {
-        break;
-      }
+    while (why_over_ == nullptr) {
       wait(deadline);
+      TRY(look());
       for (const Fired& fired : watch_.take_fired()) {
         TRY(obey(fired));
       }
-      TRY(look());
+      const bool more = TRY(goes_on());
+      if (!more) {
+        break;
+      }
+      why_over_ = steady_clock::now() >= deadline ? &Start::timed_out : why_over_;
     }
-    return finish(steady_clock::now() >= deadline);
+    return finish();
   }
 
  private:
-  struct Member {
-    Process process;
-    Start start;
-    steady_clock::time_point began;
-    bool ended = false;
-  };
+  using Member = Programs::Member;
+  using Members = std::vector<size_t>;
 
-  Result<> start(size_t act) {
-    const fs::path folder = fs::absolute(plan_.program.solution);
-    Command command{.arguments = {(folder / "run").string()},
-                    .environment = acts_.at(act),
-                    .folder = folder,
-                    .output = plan_.program.output};
-    command.environment.insert(plan_.program.environment.begin(), plan_.program.environment.end());
-    if (needs_sandbox(folder)) {
-      command.arguments = enclosed(folder / "run", command.environment);
-    }
-    auto process = TRY(Process::start(command));
-    members_.push_back({std::move(process), {.act = static_cast<int>(act)}, steady_clock::now()});
-    return note(members_.back(), ProgramState::Is::Started);
-  }
-
-  Result<> obey(const Fired& fired) {
-    if (fired.fault.starts_with("stall ") || fired.fault.starts_with("mute ")) {
-      return kill_members(fired.client_id);
-    }
-    const auto act = act_named(deed_of(fired.fault), "start ");
-    return act ? start(*act) : Result<>{};
-  }
-
-  Result<> carry_out(const std::string& deed) {
-    if (const auto act = act_named(deed, "act ")) {
-      return start(*act);
-    }
-    if (const auto act = act_named(deed, "kill program ")) {
-      return each_of(*act, [this](Member& member) { return kill(member); });
-    }
-    if (const auto act = act_named(deed, "suspend program ")) {
-      return each_of(*act, [this](Member& member) {
-        member.process.signal_group(SIGSTOP);
-        return note(member, ProgramState::Is::Suspended);
-      });
-    }
-    if (const auto act = act_named(deed, "resume program ")) {
-      return each_of(*act, [this](Member& member) {
-        member.process.signal_group(SIGCONT);
-        return note(member, ProgramState::Is::Resumed);
-      });
-    }
-    return plan_.deed(deed);
-  }
-
-  // The programs of an act that still run: one, unless it was killed and started again.
-  Result<> each_of(size_t act, const std::function<Result<>(Member&)>& action) {
-    for (Member& member : members_) {
-      if (!member.ended && static_cast<size_t>(member.start.act) == act) {
-        TRY(action(member));
+  Members running(const std::function<bool(const Member&)>& is_meant) const {
+    Members found;
+    for (size_t i = 0; i < programs_.members().size(); ++i) {
+      if (!programs_.members()[i].ended && is_meant(programs_.members()[i])) {
+        found.push_back(i);
       }
+    }
+    return found;
+  }
+
+  Members running_act(size_t act) const {
+    return running([&](const Member& one) { return static_cast<size_t>(one.start.act) == act; });
+  }
+
+  Members running_with(const std::string& variable) const {
+    return running([&](const Member& one) {
+      return plan_.in_turn || variable.empty() || programs_.has_variable(one, variable);
+    });
+  }
+
+  Result<> each_of(const Members& members, Result<> (Programs::*action)(size_t)) {
+    for (const size_t member : members) {
+      TRY((programs_.*action)(member));
     }
     return {};
   }
 
-  // Into the evidence, for the rules and for whoever looks at the run.
-  Result<> note(const Member& member, ProgramState::Is is, int status = 0) {
-    return add_event(plan_.program.evidence.parent_path(),
-                     ProgramState{.program = member.start.act + 1,
-                                  .process = member.process.pid(),
-                                  .is = is,
-                                  .status = status});
+  Result<> crash(const Members& members) {
+    TRY(each_of(members, &Programs::kill));
+    for (const size_t member : members) {
+      TRY(programs_.start(static_cast<size_t>(programs_.members()[member].start.act)));
+    }
+    return {};
+  }
+
+  // The program that sent the request. If that is not known, all that the plan names.
+  Result<> crash_at(const Fired& fired, const kafka::CrashNote& note) {
+    if (note.when == kafka::CrashNote::When::Before) {
+      std::this_thread::sleep_for(run_ahead);
+    }
+    const auto is_sender = [&](const Member& one) { return one.process.pid() == fired.process_group; };
+    if (std::ranges::any_of(programs_.members(), is_sender)) {
+      return crash(running(is_sender));
+    }
+    const auto planned = TRY(kafka::FaultPlan::parse(note.plan));
+    const Members named = running_with("CLIENT_ID=" + fired.client_id);
+    return crash(named.empty() ? running_with(planned.faults().at(0).programs) : named);
+  }
+
+  Result<> obey(const Fired& fired) {
+    if (const auto note = kafka::crash_in(fired.fault)) {
+      return note->when == kafka::CrashNote::When::Dropped ? Result<>{} : crash_at(fired, *note);
+    }
+    if (fired.fault.starts_with("stall ") || fired.fault.starts_with("mute ")) {
+      const Members meant = running_with("CLIENT_ID=" + fired.client_id);
+      return plan_.in_turn ? crash(meant) : each_of(meant, &Programs::kill);
+    }
+    const auto act = act_named(deed_of(fired.fault), "start ");
+    return act ? programs_.start(*act) : Result<>{};
+  }
+
+  Result<> carry_out(const std::string& deed) {
+    if (const auto act = act_named(deed, "act ")) {
+      return programs_.start(*act);
+    }
+    if (!deed.starts_with("sql ") && !deed.starts_with("send ")) {
+      announce(msg("planned step: {}. Errors from your client are expected now", deed));
+    }
+    if (const auto act = act_named(deed, "kill program ")) {
+      return each_of(running_act(*act), &Programs::kill);
+    }
+    if (const auto act = act_named(deed.substr(0, deed.find(':')), "crash program ")) {
+      return crash(running_act(*act));
+    }
+    if (const auto act = act_named(deed, "suspend program ")) {
+      return each_of(running_act(*act), &Programs::suspend);
+    }
+    if (const auto act = act_named(deed, "resume program ")) {
+      return each_of(running_act(*act), &Programs::resume);
+    }
+    return plan_.deed(deed);
+  }
+
+  void announce(const Message& line) const {
+    if (plan_.program.announce != nullptr) {
+      plan_.program.announce(line);
+    }
   }
 
   // Everything that is due and not done.
-  Result<> follow_cue(const History& history) {
-    for (const std::string& deed : plan_.cue(history)) {
+  Result<> follow_cue(const Model& model) {
+    for (const std::string& deed : plan_.cue(model)) {
       if (std::ranges::find(done_, deed) != done_.end()) {
         continue;
       }
@@ -193,98 +188,76 @@ class Crew {
     return {};
   }
 
-  Result<> kill_members(const std::string& client_id) {
-    for (Member& member : members_) {
-      const Environment& environment = acts_.at(static_cast<size_t>(member.start.act));
-      const auto named = environment.find("CLIENT_ID");
-      const bool is_meant =
-          plan_.in_turn || (named != environment.end() && named->second == client_id);
-      if (!member.ended && is_meant) {
-        TRY(kill(member));
-      }
-    }
-    return {};
-  }
-
-  Result<> kill(Member& member) {
-    member.process.signal_group(SIGKILL);
-    member.process.wait_until(steady_clock::now() + stop_max);
-    member.start.killed = true;
-    set_end(member);
-    return note(member, ProgramState::Is::Killed);
-  }
-
-  static void set_end(Member& member) {
-    member.ended = true;
-    member.start.exit_code = member.process.exit_code();
-    member.start.duration_ms = since(member.began);
-  }
-
-  static int64_t since(steady_clock::time_point began) {
-    return std::chrono::duration_cast<milliseconds>(steady_clock::now() - began).count();
-  }
-
-  Result<bool> any_runs() {
-    for (Member& member : members_) {
-      if (!member.ended && member.process.wait_until(steady_clock::now())) {
-        set_end(member);
-        TRY(note(member, ProgramState::Is::Ended, member.start.exit_code));
-      }
-    }
-    return std::ranges::any_of(members_, [](const Member& member) { return !member.ended; });
-  }
-
   Result<bool> goes_on() {
-    const bool running = TRY(any_runs());
-    if (running) {
+    const bool is_running = TRY(programs_.any_runs());
+    if (is_running || why_over_ != nullptr) {
       last_sign_ = steady_clock::now();
-      return !settled_;
+      return why_over_ == nullptr;
     }
     if (plan_.in_turn) {
       return start_next();
     }
     const auto patience = done_.empty() ? first_cue_max : cue_max;
-    return !settled_ && plan_.cue != nullptr && steady_clock::now() - last_sign_ < patience;
+    return plan_.cue != nullptr && steady_clock::now() - last_sign_ < patience;
   }
 
-  // In turn: the act that was killed again, or the next one. False: there is none.
+  // In turn. False: there is no more act.
   Result<bool> start_next() {
-    const Start& last = members_.back().start;
-    const size_t next = static_cast<size_t>(last.act) + (last.killed ? 0 : 1);
-    if (next >= acts_.size()) {
+    const size_t next = static_cast<size_t>(programs_.members().back().start.act) + 1;
+    if (next >= programs_.acts()) {
       return false;
     }
-    if (!last.killed && plan_.before != nullptr) {
+    if (plan_.before != nullptr) {
       TRY(plan_.before(next));
     }
-    TRY(start(next));
+    TRY(programs_.start(next));
     return true;
   }
 
   // The whole history is read for it: at most every look_interval, and less often the longer it takes.
   Result<> look() {
     const auto now = steady_clock::now();
-    if (now < next_look_ || (plan_.settled == nullptr && plan_.cue == nullptr)) {
+    if (now < next_look_) {
       return {};
     }
     if (plan_.before_look != nullptr) {
       TRY(plan_.before_look());
     }
     const auto file = watch_.read();
-    const auto history = file ? read_history(*file) : std::unexpected(file.error());
-    const auto took = steady_clock::now() - now;
-    next_look_ = now + took + std::max<steady_clock::duration>(look_interval, 3 * took);
+    auto history = file ? read_history(*file) : std::unexpected(file.error());
     if (!history) {
       return {};  // a node is writing its first bytes
     }
-    settled_ = (plan_.settled != nullptr && plan_.settled(*history)) ||
-               (plan_.idle_limit_s > 0 && is_idle(*history, seconds(plan_.idle_limit_s)));
-    return plan_.cue != nullptr && !settled_ ? follow_cue(*history) : Result<>{};
+    const Model model = model_of(std::move(*history));
+    const Standing standing = standing_of(model);
+    const auto took = steady_clock::now() - now;
+    next_look_ = now + took + std::max<steady_clock::duration>(look_interval, 3 * took);
+    for (const Message& line : monitor_.look(model, standing.awaited, milliseconds_since(began_))) {
+      announce(line);
+    }
+    if (is_certain(standing.outcome, now)) {
+      why_over_ = &Start::stopped;
+    } else if (plan_.idle_limit_s > 0 && monitor_.idle_ms() > plan_.idle_limit_s * int64_t{1000}) {
+      why_over_ = &Start::idle;
+    }
+    return plan_.cue != nullptr && why_over_ == nullptr ? follow_cue(model) : Result<>{};
+  }
+
+  // A program may still spoil a pass, with a surplus record. One that should end by itself gets longer,
+  // also to print the error that explains a failure.
+  bool is_certain(Outcome outcome, steady_clock::time_point now) {
+    if (std::exchange(outcome_, outcome) != outcome) {
+      outcome_since_ = now;
+    }
+    const milliseconds margin = plan_.in_turn              ? own_end_max
+                                : outcome == Outcome::Pass ? pass_margin
+                                                           : milliseconds(0);
+    return outcome != Outcome::Inconclusive && now - outcome_since_ >= margin;
   }
 
   void wait(Deadline deadline) {
     std::vector<pollfd> ready = {{.fd = watch_.fd(), .events = POLLIN, .revents = 0}};
-    for (const Member& member : members_) {
+    for (const Member& member : programs_.members()) {
       if (!member.ended) {
         ready.push_back({.fd = member.process.pidfd(), .events = POLLIN, .revents = 0});
       }
@@ -294,49 +267,31 @@ class Crew {
          static_cast<int>(std::clamp(left, milliseconds(0), look_interval).count()));
   }
 
-  Result<RunEnd> finish(bool timed_out) {
+  Result<RunEnd> finish() {
     RunEnd end;
-    end.duration_ms = since(began_);
-    const bool still_run = TRY(any_runs());
-    for (Member& member : members_) {
-      if (!member.ended) {
-        member.process.signal_group(SIGTERM);
-        member.process.signal_group(SIGCONT);  // a suspended one hears nothing else
-      }
-    }
-    const Deadline patience = steady_clock::now() + stop_max;
-    for (Member& member : members_) {
-      if (!member.ended) {
-        member.start.timed_out = timed_out;
-        if (!member.process.wait_until(patience)) {
-          member.process.signal_group(SIGKILL);
-          member.process.wait_until(steady_clock::now() + stop_max);
-        }
-        set_end(member);
-        TRY(note(member, ProgramState::Is::Stopped));
-      }
+    end.duration_ms = milliseconds_since(began_);
+    TRY(programs_.stop_all(why_over_ != nullptr ? why_over_ : &Start::stopped));
+    for (const Member& member : programs_.members()) {
       end.starts.push_back(member.start);
+      end.timed_out = end.timed_out || member.start.timed_out;
       end.exit_code =
           plan_.in_turn ? member.start.exit_code : std::max(end.exit_code, member.start.exit_code);
     }
-    if (const auto data = plan_.program.environment.find("LAB_DATA");
-        data != plan_.program.environment.end()) {
-      kill_all_with("LAB_DATA=" + data->second);
-    }
-    end.timed_out = timed_out && still_run;
     return end;
   }
 
   const CrewPlan& plan_;
-  std::vector<Environment> acts_;
+  Programs programs_;
   EvidenceWatch watch_;
+  RunMonitor monitor_;
   std::vector<size_t> awaited_;  // acts that a fault starts
-  std::vector<Member> members_;
   steady_clock::time_point began_ = steady_clock::now();
   steady_clock::time_point next_look_ = began_;
   steady_clock::time_point last_sign_ = began_;  // when a program ran, or a cue came
   std::vector<std::string> done_;                // cues
-  bool settled_ = false;
+  Outcome outcome_ = Outcome::Inconclusive;
+  steady_clock::time_point outcome_since_ = began_;
+  bool Start::* why_over_ = nullptr;  // null: the run goes on
 };
 
 }  // namespace

@@ -11,48 +11,39 @@
 //   mark ... then start N     starts act N (from 1)
 //   stall ..., mute ...       the program whose CLIENT_ID set it off is killed, and stays dead
 //
+// In both ways, the fault `crash` (broker/evidence/crashes.h) kills a program at each boundary of its
+// cycle, and its act starts again.
+//
 // With a `cue` only the first act is started at once; what the cue says has to be done is done, in
 // its order, each once:
 //
 //   act N                     starts act N
 //   kill program N            kills the program of act N, which stays dead
+//   crash program N: WHY      kills it, and starts it again; WHY tells one such deed from another
 //   suspend program N         stops it (SIGSTOP), as a suspended machine does
 //   resume program N          lets it continue (SIGCONT)
+//   send LIST to TOPIC        the grader writes the lines of that list
 //   sql STATEMENT             is run in the run's database (labs/grader/run/database.h)
 //   others                    are done to a cluster's nodes (labs/grader/cluster/cluster.h)
 //
-// What happens to each program is written into the evidence: ProgramState in broker/evidence/state.h.
-//
-// The run ends when every program has ended (and no cue came for a while), when nothing that may
-// still come can change the verdict (`settled`), when nobody has written anything for `idle_limit_s`,
-// or at the time limit; programs that still run are then asked to stop (SIGTERM) and killed if they
-// do not.
+// The run ends when every program has ended (and no cue came for a while), when the verdict is
+// certain, when the programs have made no progress for `idle_limit_s`, or at the time limit.
 #pragma once
 
-#include <filesystem>
 #include <functional>
 
-#include "labs/grader/model/history.h"
-#include "labs/grader/model/run_data.h"
+#include "labs/grader/model/model.h"
+#include "labs/grader/run/programs.h"
 
 namespace kraftlab {
-
-struct ProgramPlan {
-  std::filesystem::path solution;  // the folder whose `run` is started
-  std::filesystem::path output;    // stdout and stderr go here; empty: ours
-  std::filesystem::path evidence;  // what the broker writes
-  Environment environment;         // of every start
-  int time_limit_s = 60;           // of all starts together
-};
 
 struct CrewPlan {
   ProgramPlan program;
   bool in_turn = false;
   std::function<Result<>(size_t act)> before = nullptr;  // in turn: between two acts
   std::function<Result<>()> before_look = nullptr;       // at the evidence: what adds to it
-  std::function<bool(const History&)> settled = nullptr;
-  std::function<Result<>(const std::string& deed)> deed = nullptr;  // to the nodes of a cluster
-  std::vector<std::string> (*cue)(const History& history) = nullptr;
+  std::function<Result<>(const std::string& deed)> deed = nullptr;  // what is not done to a program
+  std::vector<std::string> (*cue)(const Model& model) = nullptr;
   int idle_limit_s = 0;  // 0: none
 };
 

@@ -104,17 +104,21 @@ Result<std::string> EvidenceWatch::read() {
   return file;
 }
 
-// Of the request that set it off.
-std::string EvidenceWatch::client_of(const evidence::Entry& fault) const {
-  for (const evidence::Entry& entry : entries_ | std::views::reverse) {
-    if (is_request(entry) && entry.connection == fault.connection &&
-        entry.sequence == fault.sequence) {
+Fired EvidenceWatch::with_sender(const evidence::Entry& fault) const {
+  Fired fired{fault.text};
+  for (const evidence::Entry& entry : entries_) {
+    if (entry.connection != fault.connection) {
+      continue;
+    }
+    if (entry.type == evidence::Type::Connection) {
+      fired.process_group = entry.process.group;
+    } else if (is_request(entry) && entry.sequence == fault.sequence) {
       const auto* bytes = reinterpret_cast<const uint8_t*>(entry.frame.data());
       const auto frame = kafka::decode_request_frame({bytes, entry.frame.size()});
-      return frame ? frame->header.client_id.value_or("") : "";
+      fired.client_id = frame ? frame->header.client_id.value_or("") : "";
     }
   }
-  return "";
+  return fired;
 }
 
 void EvidenceWatch::clear_notifications() const {
@@ -149,7 +153,7 @@ std::vector<Fired> EvidenceWatch::take_fired() {
     if (entry.type == evidence::Type::Fault &&
         std::ranges::find(taken_, entry.text) == taken_.end()) {
       taken_.push_back(entry.text);
-      fired.push_back({entry.text, client_of(entry)});
+      fired.push_back(with_sender(entry));
     }
   }
   return fired;

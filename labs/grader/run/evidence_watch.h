@@ -24,6 +24,7 @@ using kafka::Result;
 struct Fired {
   std::string fault;
   std::string client_id;
+  int process_group = 0;  // 0: not known
 };
 
 class EvidenceWatch {
@@ -57,7 +58,7 @@ class EvidenceWatch {
   void find_files();
   void clear_notifications() const;
   Result<> follow(File& file);
-  std::string client_of(const kafka::evidence::Entry& fault) const;
+  Fired with_sender(const kafka::evidence::Entry& fault) const;
 
   std::filesystem::path evidence_;
   int fd_;

@@ -5,7 +5,9 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <sstream>
 
+#include "labs/grader/course/solution_client.h"
 #include "labs/grader/course/startable.h"
 #include "labs/grader/course/tool_shelf.h"
 #include "labs/grader/language/recorded_text.h"
@@ -181,6 +183,15 @@ Result<> run_sql(const Database& database, const std::string& deed) {
   return {};
 }
 
+// "send LIST to TOPIC"
+Result<> send_list(const RunData& data, const std::string& bootstrap, const std::string& deed) {
+  std::string word, list, topic;
+  std::istringstream(deed) >> word >> list >> word >> topic;
+  const auto planned = std::ranges::find(data.topics, topic, &TopicPlan::name);
+  return produce_lines(bootstrap, planned != data.topics.end() ? *planned : TopicPlan{topic},
+                       data.list(list));
+}
+
 // One broker, and the program beside it.
 Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const RunData& data,
                                  const fs::path& folder) {
@@ -200,18 +211,20 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
   const auto night = [&](size_t act) {
     return pass_night(data, act, {broker.process, broker.bootstrap, folder / "broker.log"});
   };
-  CrewPlan crew{.program = program, .in_turn = !data.together};
-  if (data.together) {
-    crew.settled = is_settled;
-    crew.cue = lab.cue;
-    crew.idle_limit_s = lab.idle_limit_s;
-  } else if (has_calendar(data)) {
+  CrewPlan crew{.program = program,
+                .in_turn = !data.together,
+                .cue = lab.cue,
+                .idle_limit_s = lab.idle_limit_s};
+  if (has_calendar(data)) {
     crew.before = night;
   }
   if (database) {
     crew.before_look = [&] { return database->note_rows(); };
-    crew.deed = [&](const std::string& deed) { return run_sql(*database, deed); };
   }
+  crew.deed = [&](const std::string& deed) {
+    return deed.starts_with("send ") ? send_list(data, broker.bootstrap, deed)
+                                     : run_sql(*database, deed);
+  };
   auto end = run_crew(crew, data);
   if (database) {
     TRY(database->note_rows(true));
@@ -241,6 +254,7 @@ Result<std::string> run_solution(const LabCode& lab, const RunPlan& plan) {
   auto end = TRY(!data.nodes.empty()     ? run_beside_cluster(plan, lab, data, folder)
                  : !data.compose.empty() ? run_composed(plan, data, folder)
                                          : run_beside_broker(plan, lab, data, folder));
+  end.client = name(client_in(plan.solution));
   TRY(finish_evidence(folder, end));
   fs::remove_all(folder / "data");  // the evidence is enough
   return id;

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -25,6 +26,7 @@ struct RunPlan {
   uint64_t seed = 0;
   std::optional<KafkaEngine> kafka;  // the run's broker is Apache Kafka; none: ours
   bool quiet = false;                // keep the program's output to the run's folder
+  std::function<void(const Message&)> announce = nullptr;  // what the grader does and waits for
 };
 
 // Runs the program and returns the run's id; its evidence is runs/ID/evidence. Fails only for

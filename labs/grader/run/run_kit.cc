@@ -92,7 +92,8 @@ ProgramPlan program_plan(const RunPlan& plan, const fs::path& folder,
                           {"LAB_DATA", (folder / "lab-data").string()},
                           {"LAB_CACHE", plan.cache.string()},
                           {"PATH", plan.helpers.string() + ":" + tools}},
-          .time_limit_s = plan.time_limit_s};
+          .time_limit_s = plan.time_limit_s,
+          .announce = plan.announce};
 }
 
 }  // namespace kraftlab

@@ -53,9 +53,9 @@ ToolResult<> create_planned(const std::string& bootstrap, const TopicPlan& plan)
 }
 
 ToolResult<> send_records(const std::string& bootstrap, const TopicPlan& topic,
-                          const std::vector<std::string>& lines) {
+                          const std::vector<std::string>& lines, const char* client_id) {
   auto config = TRY(kafka::ProducerConfig::make({{"bootstrap.servers", bootstrap},
-                                                 {"client.id", "console-producer"},
+                                                 {"client.id", client_id},
                                                  {"linger.ms", "1000"},
                                                  {"request.timeout.ms", "1500"},
                                                  {"max.block.ms", setup_step_ms_max},
@@ -119,7 +119,7 @@ ToolResult<> set_up_run(const RunData& data, const std::string& bootstrap,
     TRY(create_planned(bootstrap, topic));
     after_step();
     if (!topic.fill.empty()) {
-      TRY(send_records(bootstrap, topic, data.list(topic.fill)));
+      TRY(send_records(bootstrap, topic, data.list(topic.fill), "console-producer"));
       after_step();
     }
   }
@@ -176,7 +176,7 @@ Result<> prepare_topics(const RunData& data, const std::string& bootstrap,
 
 Result<> produce_lines(const std::string& bootstrap, const TopicPlan& topic,
                        const std::vector<std::string>& lines) {
-  return with_reason(send_records(bootstrap, topic, lines), not_prepared);
+  return with_reason(send_records(bootstrap, topic, lines, grader_client_id), not_prepared);
 }
 
 Result<> empty_cluster(const std::string& bootstrap) {

@@ -18,7 +18,7 @@ Result<> prepare_topics(
     const RunData& data, const std::string& bootstrap,
     const std::function<void()>& after_step = [] {});
 
-// Writes each line as a record, and waits for the acknowledgments.
+// During a run, as grader_client_id: writes each line as a record, and waits for the acknowledgments.
 Result<> produce_lines(const std::string& bootstrap, const TopicPlan& topic,
                        const std::vector<std::string>& lines);
 

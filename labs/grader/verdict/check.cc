@@ -26,6 +26,27 @@ std::string visible(char c) {
 
 }  // namespace
 
+Finding pass_with(Message expected, Message saw, const Witness& witness) {
+  if (!witness.exists) {
+    return not_reached(std::move(expected));
+  }
+  return {.expected = std::move(expected), .saw = std::move(saw), .witness = witness.frames};
+}
+
+Finding not_reached(Message expected, Message saw) {
+  if (saw.empty()) {
+    saw = msg("the run did not get far enough to show this: {}", expected);
+  }
+  return {.outcome = Outcome::Inconclusive,
+          .expected = std::move(expected),
+          .saw = std::move(saw),
+          .is_unreached = true};
+}
+
+FoundRecord as_found(const Record& record) {
+  return {record.partition, record.offset, record.frame, record.value.value_or(""), record.topic};
+}
+
 FoundRecord as_found(const SentRecord& record) {
   return {.partition = record.partition,
           .offset = record.offset,

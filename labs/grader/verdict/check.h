@@ -7,11 +7,38 @@
 #include <string>
 #include <vector>
 
+#include "labs/grader/model/model.h"
 #include "labs/grader/model/topic_view.h"
 #include "labs/grader/verdict/verdict.h"
 
 namespace kraftlab {
 
+// What shows that a rule was kept: a fact, the first and last of several, or a deed or event.
+struct Witness {
+  Witness() = default;
+  Witness(Frame frame) : frames{frame}, exists(frame != 0) {}
+  Witness(const Fact& fact) : Witness(fact.frame) {}
+  Witness(const Deed&) : exists(true) {}
+  Witness(const Event&) : exists(true) {}
+  template <class T>
+  Witness(const std::vector<T>& facts) : exists(!facts.empty()) {
+    if (exists) {
+      frames = {facts.front().frame, facts.back().frame};
+    }
+  }
+
+  std::vector<uint64_t> frames;
+  bool exists = false;
+};
+
+// No rule passes because nothing happened: without a witness this is not_reached().
+Finding pass_with(Message expected, Message saw, const Witness& witness);
+
+// The run did not get to the step that the rule is about. If another rule fails, that one decides;
+// otherwise the fault is the grader's, and the verdict is INCONCLUSIVE.
+Finding not_reached(Message expected, Message saw = {});
+
+// TRANSITION: goes when no lab calls it.
 inline Finding pass_with(Message expected, Message saw) {
   Finding finding;
   finding.expected = std::move(expected);
@@ -41,6 +68,7 @@ inline Finding fail_with(Failure failure, bool final = false) {
 }
 
 // For Failure::records.
+FoundRecord as_found(const Record& record);
 FoundRecord as_found(const SentRecord& record);
 
 // A value as a sentence can hold it: in quotes, with what nobody can see as \n, \t or \x07.

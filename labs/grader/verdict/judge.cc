@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include "labs/grader/verdict/client_names.h"
 #include "labs/grader/verdict/rule.h"
 
 namespace kraftlab {
@@ -56,13 +55,33 @@ void note_cut_request(const History& history, Verdict& verdict) {
 }
 
 // A file may lack what every real run has: an entry that another refers to, a part of a request.
-Finding finding_of(const Rule& rule, const History& history) {
+Finding finding_of(const Rule& rule, const Model& model) {
   try {
-    return rule.check(history);
+    return rule.check(model);
   } catch (const std::logic_error&) {  // at(), substr() and stoi()
     return {.outcome = Outcome::Inconclusive,
             .saw = msg("the evidence lacks something that rule {} needs", rule.id)};
   }
+}
+
+void spell_terms(Finding& finding, Client client) {
+  std::vector<Message> names;
+  for (const Term* term : finding.advice.spell_for(client)) {
+    names.push_back(msg("{} is {}", term->usual, term->in(client)));
+  }
+  finding.names = names.empty() ? Message() : msg("in {}: {}", name(client), joined(names, ", "));
+}
+
+Outcome outcome_of(const std::vector<Finding>& findings) {
+  Outcome outcome = Outcome::Pass;
+  for (const Finding& finding : findings) {
+    if (finding.is_unreached) {
+      outcome = Outcome::Inconclusive;
+    } else if (finding.outcome != Outcome::Pass) {
+      return finding.outcome;
+    }
+  }
+  return outcome;
 }
 
 struct OddEnd {
@@ -70,8 +89,8 @@ struct OddEnd {
   bool is_crash = false;
 };
 
-// The first start that did not end as a program should: at the time limit, by a signal, or with a
-// status. Programs that run together are stopped by the grader when all is decided: not that.
+// The first start that did not end as a program should: by a signal, with a status, or at a
+// limit. Programs that run together are stopped by the grader when all is decided: not that.
 OddEnd odd_end(const History& history) {
   const bool stopped_by_us = history.run.together || !history.run.nodes.empty();
   for (const Start& start : history.end->starts) {
@@ -79,10 +98,7 @@ OddEnd odd_end(const History& history) {
       continue;  // a rule says how it should end
     }
     const int signal = start.exit_code > 128 ? start.exit_code - 128 : 0;
-    if (start.timed_out) {
-      return {msg("it was stopped at the time limit, after {} s", start.duration_ms / 1000), false};
-    }
-    if (start.killed || start.exit_code == 0 ||
+    if (start.killed || start.stopped || start.idle || start.timed_out || start.exit_code == 0 ||
         (stopped_by_us && (signal == SIGTERM || signal == SIGKILL))) {
       continue;
     }
@@ -95,25 +111,34 @@ OddEnd odd_end(const History& history) {
                 start.exit_code, start.duration_ms),
             true};
   }
+  const int64_t seconds = history.end->duration_ms / 1000;
+  if (std::ranges::any_of(history.end->starts, &Start::timed_out)) {
+    return {msg("it was stopped at the time limit, after {} s", seconds)};
+  }
+  if (std::ranges::any_of(history.end->starts, &Start::idle)) {
+    return {msg("it was stopped after {} s, because it made no more progress", seconds)};
+  }
   return {};
 }
 
 }  // namespace
 
-bool is_settled(const History& history) {
-  const LabCode* lab = find_lab(history.run.lab);
+Standing standing_of(const Model& model) {
+  const LabCode* lab = find_lab(model.run.lab);
+  Standing standing{lab != nullptr ? Outcome::Pass : Outcome::Inconclusive};
   for (size_t i = 0; lab != nullptr && i < lab->rules.size(); ++i) {
-    const Finding finding = finding_of(lab->rules[i], history);
-    if (finding.outcome != Outcome::Pass) {
-      return finding.final;
+    const Finding finding = finding_of(lab->rules[i], model);
+    if (finding.outcome != Outcome::Pass && !finding.is_unreached) {
+      return {finding.final ? Outcome::Fail : Outcome::Inconclusive, finding.expected};
+    }
+    if (finding.is_unreached && standing.awaited.empty()) {
+      standing = {Outcome::Inconclusive, finding.expected};
     }
   }
-  for (size_t i = 0; i < history.run.faults.size(); ++i) {
-    if (history.fault(i) == nullptr) {
-      return false;
-    }
+  for (size_t i = 0; i < model.run.faults.size(); ++i) {
+    standing.outcome = model.fault(i) != nullptr ? standing.outcome : Outcome::Inconclusive;
   }
-  return lab != nullptr;
+  return standing;
 }
 
 Verdict judge(const History& history, std::string run_id) {
@@ -136,20 +161,15 @@ Verdict judge(const History& history, std::string run_id) {
     verdict.trouble =
         msg("the run produced more evidence than the grader keeps, so it cannot be judged");
   } else {
-    verdict.outcome = Outcome::Pass;
+    const Model model = model_of(history);
     for (const Rule& rule : lab->rules) {
-      Finding finding = finding_of(rule, history);
+      Finding finding = finding_of(rule, model);
       finding.rule = rule.id;
       finding.sentence = rule.sentence;
-      const bool decides = verdict.outcome == Outcome::Pass && finding.outcome != Outcome::Pass;
-      if (decides) {
-        verdict.outcome = finding.outcome;
-      }
-      if (finding.outcome == Outcome::Fail) {
-        finding.names = names_in(finding.advice.english(), history);
-      }
+      spell_terms(finding, model.client);
       verdict.findings.push_back(std::move(finding));
     }
+    verdict.outcome = outcome_of(verdict.findings);
     const OddEnd odd = odd_end(history);
     verdict.program = odd.text;
     verdict.crashed = odd.is_crash;

@@ -1,4 +1,4 @@
-// Rule: a pure function from a run's history to one finding, with the sentence that it checks and
+// Rule: a pure function from a run's model to one finding, with the sentence that it checks and
 // the explanation that `./lab explain` prints. LabCode: the part of a lab that is code. The rest is
 // files (lab.toml, README, hints, starter, author's solutions).
 #pragma once
@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "labs/grader/model/history.h"
+#include "labs/grader/model/model.h"
 #include "labs/grader/model/run_data.h"
 #include "labs/grader/verdict/verdict.h"
 
@@ -19,7 +19,7 @@ struct Rule {
   std::string_view id;                       // "01.2"
   std::string_view sentence;                 // msgid("each city is in the topic once")
   std::string_view explanation;              // msgid(): why it matters, and where to read on
-  Finding (*check)(const History& history);  // fills outcome, expected, saw, advice
+  Finding (*check)(const Model& model);      // fills outcome, expected, saw, advice
 };
 
 // Files that are not text: a path below LAB_DATA, and the bytes.
@@ -33,10 +33,10 @@ struct LabCode {
 
   // Of a cluster's run: what has to have been done, given what was seen so far; each deed is done
   // once. "act N" starts the lab's N-th act, the others are words of labs/grader/cluster/cluster.h.
-  std::vector<std::string> (*cue)(const History& history) = nullptr;
+  std::vector<std::string> (*cue)(const Model& model) = nullptr;
 
-  // Of programs that run until they are stopped: the run ends when nobody has written anything for this
-  // long. 0: only the time limit ends it.
+  // A program is stopped when no record has been written, delivered or committed for this long.
+  // 0: only the time limit ends it.
   int idle_limit_s = 0;
 };
 
@@ -45,11 +45,14 @@ std::span<const LabCode> all_labs();
 const LabCode* find_lab(std::string_view id);
 const Rule* find_rule(std::string_view rule_id);
 
-// True when the run of a history that is still growing may end: every rule passes, or the first
-// that fails does so for good.
-bool is_settled(const History& history);
+// How far a run is that still goes on.
+struct Standing {
+  Outcome outcome = Outcome::Inconclusive;  // Fail only if nothing that may come can undo it
+  Message awaited;                          // what the first rule that does not pass expects
+};
+Standing standing_of(const Model& model);
 
-// Judges a history: rules in order, the first Fail or Inconclusive decides.
+// The first rule that fails decides.
 Verdict judge(const History& history, std::string run_id);
 
 }  // namespace kraftlab

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <nlohmann/json.hpp>
 
 #include "labs/grader/os/text_columns.h"
@@ -105,7 +104,6 @@ std::string render_fail(const Verdict& verdict, const Finding& finding, const St
   add_line(out, style, msg("saw"), finding.saw);
   add_line(out, style, msg("program"), verdict.crashed ? Message() : verdict.program);
   add_line(out, style, msg("look at"), finding.advice);
-  add_line(out, style, {}, finding.names);
   for (const Finding& other : verdict.findings) {
     const bool is_wrong_too = finding.is_prediction && other.is_prediction && &other != &finding &&
                               other.outcome == Outcome::Fail;
@@ -135,7 +133,8 @@ Message next_after_inconclusive(const Verdict& verdict) {
 nlohmann::json records_of(const Finding& finding) {
   nlohmann::json records = nlohmann::json::array();
   for (const FoundRecord& record : finding.records) {
-    records.push_back({{"partition", record.partition},
+    records.push_back({{"topic", record.topic},
+                       {"partition", record.partition},
                        {"offset", record.offset},
                        {"frame", record.frame},
                        {"value", record.value}});
@@ -179,25 +178,16 @@ const Finding* Verdict::decisive() const {
 }
 
 std::vector<uint64_t> frames_of(const Finding& finding) {
-  constexpr std::string_view word = "frame ";
   std::vector<uint64_t> frames;
-  for (const std::string& said : {finding.saw.english(), finding.fault.english()}) {
-    const std::string_view text = said;
-    for (size_t at = text.find(word); at != text.npos; at = text.find(word, at + 1)) {
-      uint64_t frame = 0;
-      const char* const begin = text.data() + at + word.size();
-      const bool is_number =
-          std::from_chars(begin, text.data() + text.size(), frame).ec == std::errc{};
-      if (is_number && std::ranges::find(frames, frame) == frames.end()) {
-        frames.push_back(frame);
-      }
+  const auto add = [&](uint64_t frame) {
+    if (frame != 0 && std::ranges::find(frames, frame) == frames.end()) {
+      frames.push_back(frame);
     }
-  }
-  for (const FoundRecord& record : finding.records) {
-    if (record.frame != 0 && std::ranges::find(frames, record.frame) == frames.end()) {
-      frames.push_back(record.frame);
-    }
-  }
+  };
+  std::ranges::for_each(finding.saw.frames(), add);
+  std::ranges::for_each(finding.fault.frames(), add);
+  std::ranges::for_each(finding.records, add, &FoundRecord::frame);
+  std::ranges::for_each(finding.witness, add);
   return frames;
 }
 
@@ -213,7 +203,8 @@ std::string render(const Verdict& verdict, const Style& style,
   const auto [begin, end] = paint(Outcome::Inconclusive, style);
   std::string out = fmt::format("{}INCONCLUSIVE{}  {} {}   seed {}\n", begin, end, verdict.lab,
                                 verdict.title, verdict.seed);
-  add_line(out, style, msg("why"), finding != nullptr ? finding->saw : verdict.trouble);
+  add_line(out, style, msg("why"),
+           finding != nullptr && verdict.trouble.empty() ? finding->saw : verdict.trouble);
   add_line(out, style, msg("next"), next_after_inconclusive(verdict));
   add_more(out, style, more);
   return out;

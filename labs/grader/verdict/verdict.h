@@ -22,6 +22,7 @@ struct FoundRecord {
   int64_t offset = -1;  // -1: it is not stored
   uint64_t frame = 0;   // the request that sent it; 0: none did
   std::string value;
+  std::string topic = {};
 };
 
 // What one rule found.
@@ -32,8 +33,10 @@ struct Finding {
   Message fault;  // the fault that was in play; empty: none
   Message expected;
   Message saw;     // names the frame and the field
-  Message advice;  // what to look at or to change
-  Message names;   // what the program's client calls the things that the advice names
+  Message advice;  // what to change; empty if the model shows no cause
+  Message names;   // for JSON: the usual names of the advice's terms
+  std::vector<uint64_t> witness = {};     // frames that show that the rule was kept
+  bool is_unreached = false;  // Inconclusive for lack of a witness: a later Fail explains why
   std::vector<FoundRecord> records = {};  // that are missing, doubled or in the wrong place
   bool final = false;                     // a Fail that nothing which may still come can undo
   bool is_prediction =
@@ -74,7 +77,7 @@ struct VerdictLine {
 };
 
 // The frames that a finding names: those of `saw` first, so that the first one decided it, then those
-// of its records.
+// of its fault, its records and its witness.
 std::vector<uint64_t> frames_of(const Finding& finding);
 
 // The last line of a PASS is that word, with the lab; a FAIL begins with its own.

@@ -21,7 +21,7 @@ class ClusterSettings : public FolderTest {
     write("evidence", std::string(kafka::evidence::magic) + head);
     EXPECT_TRUE(run_beside_cluster(plan, lab, data, folder_).has_value());
     const auto history = read_history(read_file(folder_ / "evidence"));
-    const Finding finding = lab.rules[0].check(*history);
+    const Finding finding = lab.rules[0].check(model_of(*history));
     EXPECT_EQ(finding.outcome, Outcome::Fail);
     return finding.saw.english();
   }

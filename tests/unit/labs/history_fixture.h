@@ -24,7 +24,7 @@ class HandMadeHistory : public testing::Test {
   }
 
   Finding found_by(std::string_view rule) const {
-    return std::ranges::find(lab_.rules, rule, &Rule::id)->check(history_);
+    return std::ranges::find(lab_.rules, rule, &Rule::id)->check(model_of(history_));
   }
 
   void deed(const std::string& text) {

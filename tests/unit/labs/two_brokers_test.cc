@@ -31,7 +31,7 @@ class TwoBrokers : public testing::Test {
     history_.run = lab_.make_data(42);
   }
 
-  std::vector<std::string> deeds_due() { return lab_.cue(history_); }
+  std::vector<std::string> deeds_due() { return lab_.cue(model_of(history_)); }
 
   void deed(const std::string& text) {
     history_.deeds.push_back({now_us_++, 0, text, history_.exchanges.size()});
@@ -82,7 +82,7 @@ class TwoBrokers : public testing::Test {
   }
 
   Finding found_by(std::string_view rule) {
-    return std::ranges::find(lab_.rules, rule, &Rule::id)->check(history_);
+    return std::ranges::find(lab_.rules, rule, &Rule::id)->check(model_of(history_));
   }
 
   const LabCode& lab_;

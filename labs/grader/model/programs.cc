@@ -1,0 +1,136 @@
+// The model's programs: when each ran, whose each connection is, and where it crashed.
+#include <algorithm>
+#include <array>
+#include <set>
+#include <utility>
+#include <variant>
+
+#include "broker/evidence/crashes.h"
+#include "labs/grader/model/parts.h"
+#include "protocol/api/18_api_versions.h"
+
+namespace kraftlab {
+namespace {
+
+void read_incarnations(Model& model) {
+  using Is = ProgramState::Is;
+  for (const Event& event : model.events) {
+    const auto* state = std::get_if<ProgramState>(&event.state);
+    if (state != nullptr && state->is == Is::Started) {
+      model.incarnations.push_back({state->program, state->process, event.time_us});
+    }
+    for (Incarnation& one : model.incarnations) {
+      if (state != nullptr && one.program == state->program && one.ended_us == INT64_MAX) {
+        one.is = state->is;
+        one.status = state->status;
+        const bool is_over = one.is == Is::Killed || one.is == Is::Stopped || one.is == Is::Ended;
+        one.ended_us = is_over ? event.time_us : INT64_MAX;
+      }
+    }
+  }
+}
+
+bool has_client_id(const Model& model, const Incarnation& one, const std::string& client_id) {
+  const auto act = static_cast<size_t>(one.program - 1);
+  return act < model.run.acts.size() && model.run.acts[act].contains("CLIENT_ID") &&
+         model.run.acts[act].at("CLIENT_ID") == client_id;
+}
+
+// The nodes of a cluster use listeners of their own.
+bool is_between_nodes(const Model& model, const Exchange& exchange) {
+  return model.run.compose.empty() &&
+         (exchange.listener == "CONTROLLER" || exchange.listener == "INTERNAL");
+}
+
+// By a connection's first request. The process group decides where the broker could see it.
+std::pair<Sender, int> sender_of(const Model& model, const Exchange& first) {
+  const std::string client_id = first.header.client_id.value_or("");
+  std::vector<int> running;
+  std::vector<int> named;
+  for (int i = 0; const Incarnation& one : model.incarnations) {
+    if (one.process != 0 && one.process == first.process.group) {
+      return {Sender::Program, i};
+    }
+    if (one.started_us <= first.time_us && first.time_us <= one.ended_us) {
+      (has_client_id(model, one, client_id) ? named : running).push_back(i);
+    }
+    ++i;
+  }
+  if (is_between_nodes(model, first)) {
+    return {Sender::Node, -1};
+  }
+  const bool is_setup =
+      model.end ? first.time_us < model.end->began_us
+                : !model.incarnations.empty() && first.time_us < model.incarnations[0].started_us;
+  const auto& earliest = model.exchanges[0].process;
+  const bool is_graders_process =
+      first.process.id == 0 || !model.run.nodes.empty() || first.process == earliest;
+  const bool is_between_acts = !model.incarnations.empty() && running.empty() && named.empty();
+  if (is_setup || (client_id == grader_client_id && is_graders_process) ||
+      (client_id == "console-producer" && is_between_acts)) {  // lab 06 of earlier releases
+    return {Sender::Grader, -1};
+  }
+  const std::vector<int>& possible = named.empty() ? running : named;
+  return {Sender::Program, possible.size() == 1 ? possible[0] : -1};
+}
+
+Fact request_fact(const Model& model, const Exchange& exchange, std::pair<Sender, int> from) {
+  const auto [sender, incarnation] = from;
+  const std::string& fault = exchange.fault;
+  const auto crash = kafka::crash_in(fault);
+  const bool is_withheld =
+      fault.starts_with("mute ") || fault.starts_with("lose ") || (crash && !crash->is_delivery());
+  return {
+      .frame = {exchange.frame},
+      .connection = exchange.connection,
+      .node = kafka::evidence::node_of(exchange.connection),
+      .sender = sender,
+      .program = incarnation < 0 ? 0 : model.incarnations[static_cast<size_t>(incarnation)].program,
+      .incarnation = incarnation,
+      .client_id = exchange.header.client_id.value_or(""),
+      .arrived_us = exchange.time_us,
+      .handled_us = exchange.response_time_us,
+      .answered_us = is_withheld ? 0 : exchange.sent_time_us,
+      .error = exchange.response ? int16_t{0} : no_answer,
+      .is_dropped = fault.starts_with("stall ") || fault.starts_with("refuse ") ||
+                    fault.starts_with("error ") ||
+                    (crash && crash->when != kafka::CrashNote::When::After)};
+}
+
+// The program's files say it, even if it never connects. Else it is the last that named itself.
+Client client_used(const Model& model) {
+  Client client = client_named(model.end ? model.end->client : "");
+  if (client != Client::Unknown) {
+    return client;
+  }
+  for_each<kafka::ApiVersionsRequest, kafka::ApiVersionsResponse>(
+      model, [&](const Exchange& exchange, const kafka::ApiVersionsRequest& request, const auto*) {
+        const Client named = client_named(request.client_software_name);
+        client = named != Client::Unknown && model.fact_of(exchange).by_program() ? named : client;
+      });
+  return client;
+}
+
+}  // namespace
+
+void read_programs(Model& model) {
+  read_incarnations(model);
+  std::map<uint64_t, std::pair<Sender, int>> senders;
+  const std::vector<std::string>& planned = model.run.faults;
+  for (const Exchange& exchange : model.exchanges) {
+    if (exchange.sequence == 0 || !senders.contains(exchange.connection)) {
+      senders[exchange.connection] = sender_of(model, exchange);
+    }
+    model.requests.push_back(request_fact(model, exchange, senders[exchange.connection]));
+    const auto crash = kafka::crash_in(exchange.fault);
+    if (crash && crash->when != kafka::CrashNote::When::Dropped) {
+      model.crashes.push_back(
+          {model.requests.back(),
+           static_cast<size_t>(std::ranges::find(planned, crash->plan) - planned.begin()),
+           crash->when == kafka::CrashNote::When::After, crash->step});
+    }
+  }
+  model.client = client_used(model);
+}
+
+}  // namespace kraftlab

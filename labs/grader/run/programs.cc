@@ -1,0 +1,128 @@
+#include "labs/grader/run/programs.h"
+
+#include <fmt/format.h>
+#include <signal.h>
+#include <unistd.h>
+
+#include <algorithm>
+
+#include "labs/grader/run/run_kit.h"
+#include "labs/sandbox/sandbox.h"
+
+namespace kraftlab {
+namespace {
+
+namespace fs = std::filesystem;
+using std::chrono::steady_clock;
+
+constexpr std::chrono::seconds stop_max{3};
+
+void set_end(Programs::Member& member) {
+  member.ended = true;
+  member.start.exit_code = member.process.exit_code();
+  member.start.duration_ms = milliseconds_since(member.began);
+}
+
+// `timeout` and `setsid` put a program into another process group.
+void signal_all(const Programs::Member& member, int signal) {
+  member.process.signal_group(signal);
+  signal_all_with(member.marker, signal);
+}
+
+}  // namespace
+
+int64_t milliseconds_since(steady_clock::time_point began) {
+  return std::chrono::duration_cast<std::chrono::milliseconds>(steady_clock::now() - began).count();
+}
+
+Programs::Programs(const ProgramPlan& plan, const RunData& data)
+    : plan_(plan), acts_(data.acts.empty() ? std::vector<Environment>{{}} : data.acts) {}
+
+bool Programs::has_variable(const Member& member, const std::string& variable) const {
+  return std::ranges::any_of(acts_.at(static_cast<size_t>(member.start.act)), [&](const auto& one) {
+    return one.first + "=" + one.second == variable;
+  });
+}
+
+Result<> Programs::start(size_t act) {
+  const fs::path folder = fs::absolute(plan_.solution);
+  Command command{.arguments = {(folder / "run").string()},
+                  .environment = acts_.at(act),
+                  .folder = folder,
+                  .output = plan_.output};
+  command.environment.insert(plan_.environment.begin(), plan_.environment.end());
+  const std::string id = fmt::format("{}-{}", getpid(), realtime_us());
+  command.environment["LAB_START"] = id;
+  if (needs_sandbox(folder)) {
+    command.arguments = enclosed(folder / "run", command.environment);
+  }
+  auto process = TRY(Process::start(command));
+  members_.push_back(
+      {std::move(process), {.act = static_cast<int>(act)}, steady_clock::now(), "LAB_START=" + id});
+  return note(members_.back(), ProgramState::Is::Started);
+}
+
+Result<> Programs::kill(size_t index) {
+  Member& member = members_[index];
+  signal_all(member, SIGKILL);
+  member.process.wait_until(steady_clock::now() + stop_max);
+  member.start.killed = true;
+  set_end(member);
+  return note(member, ProgramState::Is::Killed);
+}
+
+Result<> Programs::suspend(size_t member) {
+  signal_all(members_[member], SIGSTOP);
+  return note(members_[member], ProgramState::Is::Suspended);
+}
+
+Result<> Programs::resume(size_t member) {
+  TRY(note(members_[member], ProgramState::Is::Resumed));  // before the requests that it then sends
+  signal_all(members_[member], SIGCONT);
+  return {};
+}
+
+Result<bool> Programs::any_runs() {
+  for (Member& member : members_) {
+    if (!member.ended && member.process.wait_until(steady_clock::now())) {
+      set_end(member);
+      TRY(note(member, ProgramState::Is::Ended, member.start.exit_code));
+    }
+  }
+  return !std::ranges::all_of(members_, &Member::ended);
+}
+
+Result<> Programs::stop_all(bool Start::* why) {
+  TRY(any_runs());
+  for (Member& member : members_) {
+    if (!member.ended) {
+      member.process.signal_group(SIGTERM);
+      member.process.signal_group(SIGCONT);  // a suspended one hears nothing else
+    }
+  }
+  const Deadline patience = steady_clock::now() + stop_max;
+  for (Member& member : members_) {
+    if (!member.ended) {
+      member.start.*why = true;
+      if (!member.process.wait_until(patience)) {
+        member.process.signal_group(SIGKILL);
+        member.process.wait_until(steady_clock::now() + stop_max);
+      }
+      set_end(member);
+      TRY(note(member, ProgramState::Is::Stopped));
+    }
+    if (!member.start.killed) {
+      signal_all_with(member.marker, SIGKILL);
+    }
+  }
+  return {};
+}
+
+Result<> Programs::note(const Member& member, ProgramState::Is is, int status) const {
+  return add_event(plan_.evidence.parent_path(), ProgramState{.program = member.start.act + 1,
+                                                              .process = member.process.pid(),
+                                                              .is = is,
+                                                              .status = status});
+}
+
+}  // namespace kraftlab

@@ -1,0 +1,61 @@
+// Programs: the processes of the learner's `run` in one graded run. What happens to each is written
+// into the evidence (ProgramState in broker/evidence/state.h). crew.h decides when.
+#pragma once
+
+#include <chrono>
+#include <filesystem>
+#include <functional>
+#include <vector>
+
+#include "labs/grader/model/history.h"
+#include "labs/grader/os/process.h"
+
+namespace kraftlab {
+
+struct ProgramPlan {
+  std::filesystem::path solution;  // the folder whose `run` is started
+  std::filesystem::path output;    // stdout and stderr go here; empty: ours
+  std::filesystem::path evidence;  // what the broker writes
+  Environment environment;         // of every start
+  int time_limit_s = 60;           // of all starts together
+  std::function<void(const Message&)> announce = nullptr;  // to a learner who watches the run
+};
+
+class Programs {
+ public:
+  struct Member {
+    Process process;
+    Start start;
+    std::chrono::steady_clock::time_point began;
+    std::string marker;  // in the environment of all that it has started
+    bool ended = false;
+  };
+
+  Programs(const ProgramPlan& plan, const RunData& data);
+
+  size_t acts() const { return acts_.size(); }
+  // One for each start.
+  const std::vector<Member>& members() const { return members_; }
+  // Whether its act sets this "NAME=VALUE".
+  bool has_variable(const Member& member, const std::string& variable) const;
+
+  Result<> start(size_t act);
+  Result<> kill(size_t member);
+  Result<> suspend(size_t member);
+  Result<> resume(size_t member);
+  // Notes those that have ended.
+  Result<bool> any_runs();
+  // SIGTERM, then SIGKILL. `why` is the flag that the stopped ones get.
+  Result<> stop_all(bool Start::* why);
+
+ private:
+  Result<> note(const Member& member, ProgramState::Is is, int status = 0) const;
+
+  const ProgramPlan& plan_;
+  std::vector<Environment> acts_;
+  std::vector<Member> members_;
+};
+
+int64_t milliseconds_since(std::chrono::steady_clock::time_point began);
+
+}  // namespace kraftlab

@@ -1,0 +1,36 @@
+// RunMonitor: follows a run that goes on. It knows for how long the programs have made no progress,
+// and tells the learner which faults fired and what the grader waits for.
+//
+// Pure: the time is an argument.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "labs/grader/model/model.h"
+
+namespace kraftlab {
+
+class RunMonitor {
+ public:
+  explicit RunMonitor(int time_limit_s) : time_limit_s_(time_limit_s) {}
+
+  // The lines to show now. `now_ms` counts from the start of the first program.
+  std::vector<Message> look(const Model& model, const Message& awaited, int64_t now_ms);
+
+  // Since a record was last written, delivered or committed, or the grader did something.
+  // 0 while a program that has just started may still be compiling.
+  int64_t idle_ms() const { return idle_ms_; }
+
+ private:
+  int time_limit_s_;
+  size_t steps_ = 0;
+  int64_t progress_ms_ = 0;
+  int64_t idle_ms_ = 0;
+  int64_t next_reminder_ms_ = 0;
+  std::set<std::string> announced_;  // faults
+};
+
+}  // namespace kraftlab

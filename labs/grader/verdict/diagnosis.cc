@@ -1,0 +1,135 @@
+#include "labs/grader/verdict/diagnosis.h"
+
+#include <algorithm>
+#include <cctype>
+#include <ranges>
+
+#include "broker/base/edit_distance.h"
+#include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/terms.h"
+
+namespace kraftlab {
+namespace {
+
+bool is_similar(std::string written, std::string_view topic) {
+  std::ranges::transform(written, written.begin(), [](unsigned char c) { return std::tolower(c); });
+  return kafka::edit_distance(written, topic) <= std::min<size_t>(3, topic.size() / 2);
+}
+
+bool is_planned_topic(const Model& model, std::string_view topic) {
+  return std::ranges::count(model.run.topics, topic, &TopicPlan::name) > 0;
+}
+
+bool carries(const Record& record, const ExpectedTopic& wanted, const ExpectedRecord& expected) {
+  return record.by_program() && (!expected.key || expected.key == record.key) &&
+         wanted.compared(record.value) == wanted.compared(expected.value);
+}
+
+bool diagnose_misspelling(const Model& model, std::string_view topic, Finding& finding) {
+  const Message misspelling = misspelling_of(model, topic);
+  if (!misspelling.empty()) {
+    finding.saw = misspelling;
+    finding.advice = msg("correct the topic's name: it is {}", topic);
+  }
+  return !misspelling.empty();
+}
+
+}  // namespace
+
+Message fate_line(const Model& model, const ExpectedTopic& wanted, const ExpectedRecord& missing) {
+  for (const Record& record : model.records | std::views::reverse) {
+    if (record.topic != wanted.topic || !carries(record, wanted, missing) ||
+        record.is_committed() || record.fate == Fate::Duplicate) {
+      continue;
+    }
+    if (record.fate == Fate::Open) {
+      return msg("frame {} carried it in a transaction that never ended", record.frame);
+    }
+    if (record.fate == Fate::Aborted) {
+      return msg("frame {} carried it in a transaction that was aborted", record.frame);
+    }
+    if (record.fate == Fate::Truncated) {
+      return msg("frame {} carried it, and the next leader did not have it", record.frame);
+    }
+    if (record.acks == 0) {
+      return msg("frame {} carried it with acks = 0: the client gets no confirmation",
+                 record.frame);
+    }
+    return record.error == no_answer
+               ? msg("frame {} carried it and got no answer", record.frame)
+               : msg("frame {} carried it and got {}; the client did not retry", record.frame,
+                     kafka::name(static_cast<kafka::ErrorCode>(record.error)));
+  }
+  return msg("no Produce request carried it");
+}
+
+Message misspelling_of(const Model& model, std::string_view topic) {
+  if (!model.sent(topic).empty() || !model.fetches_from(topic).empty()) {
+    return {};
+  }
+  const auto first_in = [&](const auto& facts) {
+    for (const auto& fact : facts) {
+      if (fact.by_program() && fact.topic != topic && !is_planned_topic(model, fact.topic) &&
+          is_similar(fact.topic, topic)) {
+        return msg("frame {} names the topic {}, not {}", fact.frame, shown(fact.topic), topic);
+      }
+    }
+    return Message();
+  };
+  const Message created = first_in(model.changes);
+  return created.empty() ? first_in(model.lookups) : created;
+}
+
+bool diagnose_common(const Model& model, const ExpectedTopic& wanted, const Difference& difference,
+                     Finding& finding) {
+  if (difference.kind == Difference::Kind::Surplus) {
+    std::vector<std::string> values;
+    for (const ExpectedRecord& record : wanted.records) {
+      values.push_back(record.value.value_or(""));
+    }
+    const Message unseen = unseen_difference(difference.record.value.value_or(""), values);
+    if (!unseen.empty()) {
+      finding.saw = joined({finding.saw, unseen}, ": ");
+      finding.advice = msg("remove the white space around the value before you send it");
+    }
+    return !unseen.empty();
+  }
+  if (difference.kind != Difference::Kind::Missing || !model.sent(wanted.topic).empty()) {
+    return false;
+  }
+  for (const Record& record : model.records) {
+    if (!is_planned_topic(model, record.topic) &&
+        std::ranges::count(wanted.also_in, record.topic) == 0 &&
+        carries(record, wanted, wanted.records[difference.index])) {
+      finding.saw = msg("frame {}: the records went to the topic {}, not to {}", record.frame,
+                        shown(record.topic), wanted.topic);
+      finding.advice = msg("correct the topic's name: it is {}", wanted.topic);
+      return true;
+    }
+  }
+  return diagnose_misspelling(model, wanted.topic, finding);
+}
+
+bool diagnose_unread(const Model& model, std::string_view topic, Finding& finding) {
+  const std::vector<Fetch> fetches = model.fetches_from(topic);
+  if (fetches.empty()) {
+    return diagnose_misspelling(model, topic, finding);
+  }
+  const Fetch& first = fetches.front();
+  const auto log = model.log(topic);
+  const bool is_at_end = std::ranges::none_of(log, [&](const Record& record) {
+    return record.partition == first.partition && record.offset >= first.offset &&
+           record.frame < first.frame;
+  });
+  const auto commits = model.commits_for(topic);
+  if (!is_at_end || (!commits.empty() && commits.front().frame < first.frame) ||
+      std::ranges::count(fetches, 0, &Fetch::offset) > 0) {
+    return false;
+  }
+  finding.saw = msg("frame {}: the consumer starts at offset {}, the end of {}", first.frame,
+                    first.offset, topic);
+  finding.advice = msg("to read the records that exist already, use {}", terms::from_earliest);
+  return true;
+}
+
+}  // namespace kraftlab

@@ -1,0 +1,25 @@
+// Mistakes that explain a failure in any lab. Each is named only if the model has its evidence.
+#pragma once
+
+#include <string_view>
+
+#include "labs/grader/verdict/outcome.h"
+
+namespace kraftlab {
+
+// What became of a record that is missing: "frame 12 carried it and got NOT_ENOUGH_REPLICAS".
+Message fate_line(const Model& model, const ExpectedTopic& wanted, const ExpectedRecord& missing);
+
+// If no program used `topic`, but one that the lab does not have and whose name is similar:
+// "frame 7 names the topic "citys", not cities". Else empty.
+Message misspelling_of(const Model& model, std::string_view topic);
+
+// Another topic, or white space around a value. False: neither.
+bool diagnose_common(const Model& model, const ExpectedTopic& wanted, const Difference& difference,
+                     Finding& finding);
+
+// If the programs never read the first record of `topic`, and the model shows why: a misspelled name,
+// or a start at the log end. False: it does not.
+bool diagnose_unread(const Model& model, std::string_view topic, Finding& finding);
+
+}  // namespace kraftlab

@@ -1,0 +1,60 @@
+// The terms that the advice of several labs uses. A lab keeps its other terms beside its rules.
+#pragma once
+
+#include "labs/grader/language/client.h"
+
+namespace kraftlab::terms {
+
+inline constexpr Term produce{.usual = "produce()",
+                              .shell = "kafka-console-producer.sh",
+                              .kafka_python = "producer.send()",
+                              .franz_go = "client.Produce()"};
+inline constexpr Term flush{.usual = "flush()",
+                            .cpp = "producer->flush()",
+                            .confluent_kafka = "producer.flush()",
+                            .kafka_python = "producer.flush()",
+                            .aiokafka = "await producer.flush()",
+                            .franz_go = "client.Flush(ctx)"};
+inline constexpr Term poll{.usual = "poll()",
+                           .cpp = "consumer->consume()",
+                           .aiokafka = "consumer.getone()",
+                           .franz_go = "client.PollFetches(ctx)"};
+inline constexpr Term subscribe{.usual = "subscribe()", .franz_go = "kgo.ConsumeTopics"};
+inline constexpr Term assign{.usual = "assign()", .franz_go = "kgo.ConsumePartitions"};
+inline constexpr Term commit{
+    .usual = "commit()",
+    .cpp = "consumer->commitSync(message)",
+    .confluent_kafka = "consumer.commit(message=message, asynchronous=False)",
+    .kafka_python = "consumer.commit()",
+    .aiokafka = "await consumer.commit()",
+    .franz_go = "client.CommitRecords()"};
+inline constexpr Term acks_all{.usual = "acks=all",
+                               .kafka_python = "acks='all'",
+                               .franz_go = "kgo.RequiredAcks(kgo.AllISRAcks())"};
+inline constexpr Term group_id{.usual = "group.id",
+                               .shell = "--group",
+                               .kafka_python = "group_id",
+                               .franz_go = "kgo.ConsumerGroup"};
+inline constexpr Term client_id{
+    .usual = "client.id", .kafka_python = "client_id", .franz_go = "kgo.ClientID"};
+inline constexpr Term instance_id{.usual = "group.instance.id",
+                                  .kafka_python = "group_instance_id",
+                                  .franz_go = "kgo.InstanceID"};
+inline constexpr Term from_earliest{
+    .usual = "auto.offset.reset=earliest",
+    .shell = "--from-beginning",
+    .kafka_python = "auto_offset_reset='earliest'",
+    .franz_go = "kgo.ConsumeResetOffset(kgo.NewOffset().AtStart())"};
+inline constexpr Term no_auto_commit{.usual = "enable.auto.commit=false",
+                                     .kafka_python = "enable_auto_commit=False",
+                                     .franz_go = "kgo.DisableAutoCommit()"};
+inline constexpr Term linger{
+    .usual = "linger.ms", .kafka_python = "linger_ms", .franz_go = "kgo.ProducerLinger"};
+inline constexpr Term session_timeout{.usual = "session.timeout.ms",
+                                      .kafka_python = "session_timeout_ms",
+                                      .franz_go = "kgo.SessionTimeout"};
+inline constexpr Term max_poll_interval{.usual = "max.poll.interval.ms",
+                                        .kafka_python = "max_poll_interval_ms",
+                                        .franz_go = "kgo.RebalanceTimeout"};
+
+}  // namespace kraftlab::terms
