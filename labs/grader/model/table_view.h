@@ -1,0 +1,40 @@
+// The committed rows of a run's database over time. The grader records a table as a deed whenever
+// it has changed (labs/grader/run/database.h):
+//
+//   table {"name": "invoices", "columns": ["order_id", "amount"], "rows": [["kfmwqzr", "17"]]}
+//   invoices: kfmwqzr|17 qxhplta|230        the same in version 1 of lab 16
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "labs/grader/model/history.h"
+
+namespace kraftlab {
+
+inline constexpr std::string_view table_deed_prefix = "table ";
+
+struct TableSnapshot {
+  using Row =
+      std::vector<std::string>;  // one value for each column; a boolean is "true" or "false"
+
+  std::string name;
+  std::vector<std::string> columns;
+  std::vector<Row> rows;
+  int64_t time_us = 0;  // when the grader saw it
+  uint64_t after_frame = 0;
+};
+
+// nullopt: the deed is about something else.
+std::optional<TableSnapshot> table_snapshot_in(const Deed& deed);
+
+// Of all tables, oldest first.
+std::vector<TableSnapshot> table_snapshots(const History& history);
+
+// The newest snapshot of a table. It has no rows if the grader has recorded none.
+TableSnapshot latest_table(const History& history, std::string_view name);
+
+}  // namespace kraftlab
