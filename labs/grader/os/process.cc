@@ -28,15 +28,16 @@
 namespace kraftlab {
 namespace {
 
-std::vector<std::string> merged_environment(const std::map<std::string, std::string>& added) {
+std::vector<std::string> merged_environment(const Command& command) {
   std::vector<std::string> merged;
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string text = *entry;
-    if (!added.contains(text.substr(0, text.find('=')))) {
+    const std::string name = text.substr(0, text.find('='));
+    if (!command.environment.contains(name) && (command.drops == nullptr || !command.drops(name))) {
       merged.push_back(text);
     }
   }
-  for (const auto& [name, value] : added) {
+  for (const auto& [name, value] : command.environment) {
     merged.push_back(name + "=" + value);
   }
   return merged;
@@ -131,7 +132,7 @@ void become(char* const* argv, char* const* envp, const Command& command, int ou
 
 Result<Process> Process::start(const Command& command) {
   std::vector<std::string> arguments = command.arguments;
-  std::vector<std::string> environment = merged_environment(command.environment);
+  std::vector<std::string> environment = merged_environment(command);
   const std::vector<char*> argv = as_argv(arguments);
   const std::vector<char*> envp = as_argv(environment);
   int output = -1;

@@ -33,6 +33,7 @@ struct Command {
   bool lasting = false;                            // it goes on when this program ends
   bool shares_stderr = false;                      // only stdout goes to `output`
   int input = -1;                                  // the descriptor of its stdin; -1: empty
+  bool (*drops)(std::string_view name) = nullptr;  // which of our variables it does not inherit
 };
 
 class Process {

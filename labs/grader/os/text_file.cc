@@ -1,6 +1,7 @@
 #include "labs/grader/os/text_file.h"
 
 #include <fmt/format.h>
+#include <sys/stat.h>
 
 #include <fstream>
 #include <sstream>
@@ -23,6 +24,16 @@ Result<> write_run_file(const std::filesystem::path& path, std::string_view cont
         fmt::format("cannot write {}: is the disk full or the folder read-only?", path.string()));
   }
   return {};
+}
+
+Result<> write_private_file(const std::filesystem::path& path, std::string_view content,
+                            bool append) {
+  constexpr mode_t owner_only = S_IRUSR | S_IWUSR;
+  // Some file systems have no modes. The write reports any other failure.
+  if (mknod(path.c_str(), S_IFREG | owner_only, 0) != 0) {
+    chmod(path.c_str(), owner_only);
+  }
+  return write_run_file(path, content, append);
 }
 
 }  // namespace kraftlab
