@@ -3,12 +3,15 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdio>
 #include <iostream>
 #include <nlohmann/json.hpp>
 
 #include "labs/grader/cli/command_kit.h"
 #include "labs/grader/cli/commands.h"
+#include "labs/grader/course/client_text.h"
+#include "labs/grader/course/solution_client.h"
 #include "labs/grader/os/process.h"
 #include "labs/grader/os/text_columns.h"
 #include "labs/grader/os/text_file.h"
@@ -76,9 +79,9 @@ Result<> copy_starter(const Places& places, const LabFiles& lab, const fs::path&
   if (!error && fs::exists(making / "main.go") && !fs::exists(making / "go.mod")) {
     fs::copy(places.labs() / "runtime/go", making, error);  // go.mod and go.sum
   }
-  if (!error) {
-    fs::copy_file(in_language(lab.folder / "README.md", places.language), making / "README.md",
-                  error);
+  const std::string readme = read_file(in_language(lab.folder / "README.md", places.language));
+  if (!error && !write_run_file(making / "README.md", text_for(client_in(starter), readme))) {
+    error = std::error_code(errno, std::generic_category());
   }
   if (!error) {
     fs::rename(making, folder, error);
@@ -103,60 +106,6 @@ void print_first_steps(const Places& places, const LabFiles& lab) {
   line(msgid("First"), words(lab.first_step));
   line(msgid("Then"),
        fmt::format("./lab grade {0}      {1} ./lab hint {0}", lab.id, words(msg("stuck?"))));
-}
-
-std::vector<fs::path> sorted_files_of(const fs::path& folder) {
-  std::vector<fs::path> files;
-  std::error_code error;  // the learner may have deleted the folder
-  for (const auto& entry : fs::directory_iterator(folder, error)) {
-    if (entry.is_regular_file(error)) {
-      files.push_back(entry.path());
-    }
-  }
-  std::ranges::sort(files);
-  return files;
-}
-
-// A program's language, as the extension of the source file that its `run` names. Empty: `run` is
-// the whole program.
-std::string source_extension_of(const fs::path& folder) {
-  const std::string run = read_file(folder / "run");
-  for (const fs::path& file : sorted_files_of(folder)) {
-    const std::string extension = file.extension().string();
-    const bool is_source =
-        extension == ".cc" || extension == ".go" || extension == ".py" || extension == ".ipynb";
-    if (is_source && run.contains(file.filename().string())) {
-      return extension;
-    }
-  }
-  return {};
-}
-
-// The code cells of a notebook, with an empty line between them.
-std::string code_of_notebook(const fs::path& file) {
-  const nlohmann::json notebook = nlohmann::json::parse(read_file(file));
-  std::string code;
-  for (const nlohmann::json& cell : notebook.at("cells")) {
-    if (cell.value("cell_type", "") != "code") {
-      continue;
-    }
-    code += code.empty() ? "" : "\n";
-    for (const nlohmann::json& line : cell.at("source")) {
-      code += line.get<std::string>();
-    }
-    code += code.ends_with('\n') ? "" : "\n";
-  }
-  return code;
-}
-
-void print_reference(const Places& places, const fs::path& folder) {
-  fmt::print("== {}\n", short_path(places, folder));
-  for (const fs::path& file : sorted_files_of(folder)) {
-    if (file.filename() != "go.mod" && file.filename() != "go.sum") {
-      fmt::print("-- {}\n{}\n", file.filename().string(),
-                 file.extension() == ".ipynb" ? code_of_notebook(file) : read_file(file));
-    }
-  }
 }
 
 // A lab's row in what a teacher gets.
@@ -280,72 +229,6 @@ int reset_lab(const Places& places, const std::string& wanted, const std::string
   }
   fmt::print("{}\n", words(msg("Your old files are in {}.", short_path(places, kept))));
   return start_lab(places, wanted, language);
-}
-
-int show_hint(const Places& places, const std::string& wanted) {
-  auto lab = find(places, wanted);
-  if (!lab) {
-    return refuse(lab.error().message);
-  }
-  Progress progress = progress_of(places);
-  int number = progress.hints_read(lab->id) + 1;
-  auto file = [&](int n) { return lab->folder / "hints" / fmt::format("{}.md", n); };
-  const bool all_read = !fs::exists(file(number));
-  number -= all_read ? 1 : 0;
-  if (number == 0) {
-    return refuse("this lab has no hints");
-  }
-  int count = number;
-  while (fs::exists(file(count + 1))) {
-    ++count;
-  }
-  fmt::print("{}\n\n{}", translation_of(places)(msg("Hint {} of {}", number, count)),
-             read_file(in_language(file(number), places.language)));
-  if (!all_read && !progress.note_hint(lab->id, number)) {
-    return refuse(fmt::format("cannot write to {}", places.state.string()));
-  }
-  return 0;
-}
-
-int show_solution(const Places& places, const std::string& wanted) {
-  auto lab = find(places, wanted);
-  if (!lab) {
-    return refuse(lab.error().message);
-  }
-  if (!progress_of(places).passed(lab->id)) {
-    return refuse(fmt::format(
-        "the solutions of lab {} unlock when you pass it; until then, try ./lab hint {}", lab->id,
-        lab->id));
-  }
-  if (lab->solutions.empty()) {
-    return refuse(fmt::format("this copy of the labs has no solutions for lab {}; ask your teacher",
-                              lab->id));
-  }
-  const std::string extension = source_extension_of(places.work() / lab->work_name());
-  bool printed = false;
-  std::string others;
-  for (const Solution& solution : lab->solutions) {
-    if (solution.expect != "pass") {
-      continue;
-    }
-    if (!printed && source_extension_of(solution.folder) == extension) {
-      print_reference(places, solution.folder);
-      printed = true;
-    } else {
-      others += fmt::format("  {}\n", short_path(places, solution.folder));
-    }
-  }
-  const Translation words = translation_of(places);
-  if (!printed) {
-    fmt::print("{}\n",
-               words(msg("This lab has no reference solution in your program's language.")));
-  }
-  if (!others.empty()) {
-    fmt::print("{}\n{}", words(msg("Other reference solutions:")), others);
-  }
-  fmt::print("{}\n  {}/author/wrong_*\n", words(msg("Solutions with common mistakes:")),
-             short_path(places, lab->folder));
-  return 0;
 }
 
 int show_progress(const Places& places) {

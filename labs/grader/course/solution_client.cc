@@ -23,8 +23,8 @@ Client client_in(const std::filesystem::path& solution) {
       {"lab-go", Client::FranzGo},  // a program without a client counts as its language's starter
       {"lab-cpp", Client::Cpp},
       {"lab-python", Client::ConfluentKafka},
-      {"kafka-console-", Client::Shell},
-      {"kafka-metadata-quorum", Client::Shell},
+      {"lab-notebook", Client::ConfluentKafka},
+      {"kafka-", Client::Shell},
       {"kcat ", Client::Shell},
   };
   constexpr uintmax_t source_bytes_max = 1U << 20;

@@ -1,0 +1,49 @@
+#include "labs/grader/course/client_text.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <sstream>
+#include <vector>
+
+#include "broker/base/text.h"
+
+namespace kraftlab {
+namespace {
+
+struct Alternative {
+  std::string marker;
+  std::string text;
+};
+
+std::string best_for(Client client, const std::vector<Alternative>& alternatives) {
+  const auto fit = [&](const Alternative& one) {
+    const auto names = [&](std::string_view word) {
+      return one.marker.contains(fmt::format(" {} ", word));
+    };
+    return names(name(client)) ? 2 : names(language_of(client)) ? 1 : 0;
+  };
+  return alternatives.empty() ? "" : std::ranges::max_element(alternatives, {}, fit)->text;
+}
+
+}  // namespace
+
+std::string text_for(Client client, const std::string& text) {
+  std::string kept;
+  std::vector<Alternative> alternatives;
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines, line);) {
+    const std::string_view marker = kafka::trim(line);
+    if (marker == "<!-- for all -->") {
+      kept += best_for(client, alternatives);
+      alternatives.clear();
+    } else if (marker.starts_with("<!-- for ") && marker.ends_with(" -->")) {
+      alternatives.push_back({std::string(marker)});
+    } else {
+      (alternatives.empty() ? kept : alternatives.back().text) += line + "\n";
+    }
+  }
+  return kept + best_for(client, alternatives);
+}
+
+}  // namespace kraftlab

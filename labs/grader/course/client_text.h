@@ -1,0 +1,17 @@
+// A README or a hint may have parts for some learners only:
+//
+//   <!-- for cpp python -->   begins a part for these languages, or for a client such as aiokafka
+//   <!-- for go -->           begins an alternative to it
+//   <!-- for all -->          ends the alternatives
+#pragma once
+
+#include <string>
+
+#include "labs/grader/language/client.h"
+
+namespace kraftlab {
+
+// Of each set of alternatives: the one for the client, else for its language, else the first.
+std::string text_for(Client client, const std::string& text);
+
+}  // namespace kraftlab
