@@ -1,6 +1,6 @@
 // Lab 12, the rules: two workers in a row, each a transaction of input offset and output. The first
-// is suspended inside a transaction and replaced. Then more orders come, and both workers crash at
-// every boundary of their cycle.
+// is suspended inside a transaction and replaced. Both crash at every boundary of their cycle: the
+// second meanwhile, the first when more orders come.
 //
 // The note they teach: labs/12_exactly_once/README.md.
 #include "labs/12_exactly_once/rules.h"
@@ -9,8 +9,6 @@
 
 #include <algorithm>
 #include <map>
-#include <optional>
-#include <set>
 
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
@@ -64,11 +62,12 @@ RunData make_data(uint64_t seed) {
   // Longer than auto.commit.interval.ms, so a consumer that commits by itself does so in every run.
   data.faults = {
       fmt::format("delay Produce of invoices at record {} after 5500 ms", make.number(3, 7))};
-  for (const Stage& stage : stages) {
-    data.faults.push_back(
-        fmt::format("crash WORKER={} reading {} writing {} from record {} of orders", stage.worker,
-                    stage.source, stage.sink, data.list("orders").size() + 1));
-  }
+  data.faults.push_back(
+      fmt::format("crash WORKER=invoice reading orders writing invoices from record {} of orders",
+                  data.list("orders").size() + 1));
+  data.faults.push_back(
+      fmt::format("crash WORKER=mail reading invoices writing mails from record {} of mails",
+                  make.number(2, 6)));
   data.together = true;
   auto act = [](const Stage& stage) {
     return Environment{{"WORKER", stage.worker}, {"SOURCE", stage.source}, {"SINK", stage.sink}};
@@ -270,9 +269,9 @@ Finding fenced_worker_stops(const Model& model) {
   }
   const Event* ended = find_program(model, suspended_program, ProgramState::Is::Ended);
   const Message fault = msg("program 1 was suspended in a transaction, replaced, and resumed");
-  std::set<std::string> known;  // the other worker may still be on its way: its id is new then
+  const auto invoices = model.sent("invoices");
   for (const ProducerInit& init : model.producer_inits) {
-    if (init.error == 0 && !known.insert(init.transactional_id).second &&
+    if (init.error == 0 && init.transactional_id == invoices.at(0).transactional_id &&
         init.program <= suspended_program && init.arrived_us > resumed->time_us &&
         (ended == nullptr || init.arrived_us < ended->time_us)) {
       return fail_with(

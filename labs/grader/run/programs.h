@@ -13,11 +13,11 @@
 namespace kraftlab {
 
 struct ProgramPlan {
-  std::filesystem::path solution;  // the folder whose `run` is started
-  std::filesystem::path output;    // stdout and stderr go here; empty: ours
-  std::filesystem::path evidence;  // what the broker writes
-  Environment environment;         // of every start
-  int time_limit_s = 60;           // of all starts together
+  std::filesystem::path solution;                          // the folder whose `run` is started
+  std::filesystem::path output;                            // stdout and stderr go here; empty: ours
+  std::filesystem::path evidence;                          // what the broker writes
+  Environment environment;                                 // of every start
+  int time_limit_s = 60;                                   // of all starts together
   std::function<void(const Message&)> announce = nullptr;  // to a learner who watches the run
 };
 

@@ -62,10 +62,9 @@ std::vector<Message> RunMonitor::look(const Model& model, const Message& awaited
     if (is_silent || !announced_.insert(exchange.fault).second) {
       continue;
     }
-    lines.push_back(
-        crash ? crash_line(*crash)
-              : msg("planned fault: {}. Errors from your client are expected now",
-                    model.fault_line(Frame{exchange.frame})));
+    lines.push_back(crash ? crash_line(*crash)
+                          : msg("planned fault: {}. Errors from your client are expected now",
+                                model.fault_line(Frame{exchange.frame})));
   }
   if (now_ms >= std::max(next_reminder_ms_, first_reminder_ms)) {
     next_reminder_ms_ = now_ms + reminder_interval_ms;

@@ -182,6 +182,11 @@ Finding check_scope(const Model& model, const Scope& scope) {
           commit.error == 0);
     }
   }
+  for (const Exchange& exchange : model.exchanges) {
+    if (exchange.cut && model.fact_of(exchange).by_program()) {  // judge() explains it
+      return fail_with({expected, msg("frame {} is not recorded in full", Frame{exchange.frame})});
+    }
+  }
   const auto first = std::ranges::find_if(model.requests, &Fact::by_program);
   return pass_with(expected, {}, first != model.requests.end() ? Witness(*first) : Witness());
 }
