@@ -3,9 +3,14 @@
 
 #include <gtest/gtest.h>
 
+#include "broker/evidence/crashes.h"
 #include "protocol/api/00_produce.h"
+#include "protocol/api/01_fetch.h"
 #include "protocol/api/03_metadata.h"
 #include "protocol/api/08_offset_commit.h"
+#include "protocol/api/22_init_producer_id.h"
+#include "protocol/api/26_end_txn.h"
+#include "protocol/api/28_txn_offset_commit.h"
 #include "protocol/record_batch.h"
 
 namespace kafka {
@@ -197,6 +202,82 @@ TEST(Faults, MakesUpNoAnswerForWhoWantsNone) {
   ProduceRequest request = produce("payments", 1);
   request.acks = 0;
   EXPECT_FALSE(error_answer(Sent(request, 9), ErrorCode::NotEnoughReplicas).has_value());
+}
+
+// Restarts a program until it gets through its cycle, and returns where it crashed.
+std::vector<std::string> crashes_of(const std::vector<const Sent*>& cycle) {
+  const FaultPlan plan = plan_of("crash reading in writing out");
+  BoundaryCrashes crashes(plan);
+  std::vector<std::string> seen;
+  for (uint64_t start = 1; seen.size() + 1 == start; ++start) {
+    crashes.at_request(start, 0, Sent(InitProducerIdRequest{.transactional_id = "t"}, 1));
+    for (const Sent* request : cycle) {
+      const auto before = crashes.at_request(start, 1, *request);
+      if (const auto note = before ? before : crashes.at_response(start, 1, nullptr)) {
+        EXPECT_EQ(to_string(*crash_in(to_string(*note))), to_string(*note));
+        seen.push_back(to_string(*note).substr(note->plan.size() + 2));
+        break;
+      }
+    }
+  }
+  return seen;
+}
+
+TEST(Crashes, TheBoundariesAreThoseOfTheProgram) {
+  ProduceRequest records = produce("out", 1);
+  records.transactional_id = "t";
+  const Sent output(records, 7);
+  const Sent offset(TxnOffsetCommitRequest{.transactional_id = "t", .topics = {{"in"}}}, 2);
+  const Sent end(EndTxnRequest{.transactional_id = "t", .committed = true}, 2);
+  const Sent other(produce("other", 1), 7);
+  EXPECT_EQ(crashes_of({&output, &other, &offset, &end}),
+            (std::vector<std::string>{"before Produce out", "after Produce out",
+                                      "before TxnOffsetCommit in", "after TxnOffsetCommit in",
+                                      "before EndTxn of Produce out + TxnOffsetCommit in",
+                                      "after EndTxn of Produce out + TxnOffsetCommit in"}));
+  const auto twice = crashes_of({&output, &end, &offset, &end});
+  ASSERT_EQ(twice.size(), 8u);
+  EXPECT_EQ(twice[3], "after EndTxn of Produce out");
+}
+
+TEST(Crashes, AProgramRunsAheadOfALostRequestButNotOfItsCrash) {
+  const FaultPlan plan = plan_of("crash A=b reading in writing out from record 3 of out");
+  BoundaryCrashes crashes(plan);
+  for (const int connection : {1, 2, 3, 4}) {
+    crashes.on_connection(connection, connection <= 2 ? 100 : 200);
+  }
+  const Sent output(produce("out", 2), 7);
+  const Sent offset(commit("in", 1), 7);
+  EXPECT_FALSE(crashes.at_request(1, 0, output));
+  EXPECT_EQ(crashes.at_request(1, 1, output).value().when, CrashNote::When::Before);
+  EXPECT_EQ(crashes.at_request(1, 2, output).value().when, CrashNote::When::Dropped);
+  EXPECT_FALSE(crashes.at_request(2, 0, offset));
+  EXPECT_FALSE(crashes.at_request(3, 0, output));
+  EXPECT_EQ(crashes.at_request(4, 0, offset).value().when, CrashNote::When::Dropped);
+  EXPECT_EQ(crashes.at_response(3, 0, nullptr).value().when, CrashNote::When::After);
+}
+
+TEST(Crashes, OnlyTheFirstAnswerWithRecordsIsADelivery) {
+  const FaultPlan plan = plan_of("crash reading in");
+  BoundaryCrashes crashes(plan);
+  const auto fetch = [&](uint64_t connection, const Records& records) {
+    FetchResponse response{.responses = {{.topic = "in", .partitions = {{.records = records}}}}};
+    Writer answer;
+    EXPECT_TRUE(encode_response_frame(11, 7, response, answer).has_value());
+    crashes.at_request(connection, 0, Sent(FetchRequest{}, 11));
+    return crashes.at_response(connection, 0, &answer);
+  };
+  const Records one = produce("in", 1).topic_data[0].partition_data[0].records;
+  EXPECT_FALSE(fetch(1, {}));
+  EXPECT_TRUE(fetch(1, one).value().is_delivery());
+  EXPECT_FALSE(fetch(2, one));
+}
+
+TEST(Crashes, APlanNeedsItsTopics) {
+  for (const char* text :
+       {"crash", "crash A=b", "crash reading a from record 2", "crash reading a at request 1"}) {
+    EXPECT_FALSE(FaultPlan::parse(text).has_value()) << text;
+  }
 }
 
 }  // namespace

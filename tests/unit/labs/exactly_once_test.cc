@@ -8,7 +8,10 @@ namespace {
 
 class ExactlyOnceLab : public HandMadeHistory {
  protected:
-  ExactlyOnceLab() : HandMadeHistory("12") {}
+  ExactlyOnceLab() : HandMadeHistory("12") {
+    produce(grader_client_id, "orders", history_.run.list("orders"));
+    produce(grader_client_id, "orders", history_.run.list(".later"));
+  }
 
   void start(const std::string& id) {
     kafka::InitProducerIdResponse response;
@@ -24,12 +27,13 @@ class ExactlyOnceLab : public HandMadeHistory {
   void send(const std::string& id, const std::string& topic, const std::string& value) {
     kafka::BatchBuilder builder({.transactional = true, .producer_id = id_of(id)});
     builder.add(1000, std::nullopt, kafka::bytes_of(value));
-    produce("worker", topic, builder);
+    produce("worker", topic, builder, id);
   }
 
   // The whole work of the two workers.
   void do_all() {
-    for (const std::string& order : history_.run.list("orders")) {
+    for (const Record& record : model_of(history_).log("orders")) {
+      const std::string order = *record.value;
       send("invoice", "invoices", "invoice: " + order);
       end("invoice", true);
       send("mail", "mails", "mail: invoice: " + order);
@@ -62,20 +66,25 @@ TEST_F(ExactlyOnceLab, WhatWasCommittedTwiceIsNotExactlyOnce) {
 
 TEST_F(ExactlyOnceLab, AReplacedWorkerMayNotStartAgain) {
   start("invoice");
-  program(2, ProgramState::Is::Suspended);
+  send("invoice", "invoices", "x");
+  program(1, ProgramState::Is::Suspended);
   start("invoice");
-  program(2, ProgramState::Is::Resumed);
-  program(2, ProgramState::Is::Ended);
+  EXPECT_TRUE(found_by("12.5").is_unreached);
+  program(1, ProgramState::Is::Resumed);
   start("mail");  // it was slow
+  program(1, ProgramState::Is::Ended);
   EXPECT_EQ(found_by("12.5").outcome, Outcome::Pass);
+  history_.events.pop_back();
   start("invoice");
+  program(1, ProgramState::Is::Ended);
   EXPECT_EQ(found_by("12.5").outcome, Outcome::Fail);
 }
 
 TEST_F(ExactlyOnceLab, AReplacedWorkerHasToEnd) {
   start("invoice");
-  program(2, ProgramState::Is::Suspended);
-  program(2, ProgramState::Is::Resumed);
+  send("invoice", "invoices", "x");
+  program(1, ProgramState::Is::Suspended);
+  program(1, ProgramState::Is::Resumed);
   EXPECT_EQ(found_by("12.5").outcome, Outcome::Fail);
 }
 

@@ -44,7 +44,7 @@ class HandMadeHistory : public testing::Test {
     exchange.connection = kafka::evidence::node_connection(node_, 1, 1);
     exchange.header = {static_cast<int16_t>(Request::key), version, 1, client};
     exchange.time_us = now_us_++;
-    exchange.response_time_us = now_us_++;
+    exchange.response_time_us = exchange.sent_time_us = now_us_++;
     exchange.request = body(request, version);
     exchange.response = body(response, version);
     history_.exchanges.push_back(std::move(exchange));
@@ -61,10 +61,12 @@ class HandMadeHistory : public testing::Test {
   }
 
   Exchange& produce(const std::string& client, const std::string& topic,
-                    kafka::BatchBuilder& builder) {
+                    kafka::BatchBuilder& builder,
+                    const std::optional<std::string>& transactional_id = {}) {
     const int32_t count = builder.count();
     kafka::ProduceRequest request;
     request.acks = -1;
+    request.transactional_id = transactional_id;
     auto& data = request.topic_data.emplace_back();
     data.name = topic;
     data.partition_data.emplace_back().records = kafka::Records::of(builder.build());

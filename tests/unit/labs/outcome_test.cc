@@ -1,0 +1,128 @@
+// The closed outcome, witnesses, and the diagnoses that all labs share.
+#include "labs/grader/verdict/outcome.h"
+
+#include <random>
+
+#include "labs/grader/course/client_text.h"
+#include "labs/grader/run/run_monitor.h"
+#include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/terms.h"
+#include "protocol/api/21_delete_records.h"
+#include "tests/unit/labs/history_fixture.h"
+
+namespace kraftlab {
+namespace {
+
+class ClosedOutcome : public HandMadeHistory {
+ protected:
+  ClosedOutcome() : HandMadeHistory("12") {}
+
+  Finding checked(const ExpectedTopic& wanted) const {
+    return check_topic(model_of(history_), wanted, {});
+  }
+  Finding scoped(const Scope& scope) const { return check_scope(model_of(history_), scope); }
+};
+
+TEST_F(ClosedOutcome, RandomOutputsPassExactlyIfTheyAreRight) {
+  for (unsigned seed = 0; seed < 500; ++seed) {
+    std::mt19937 random(seed);
+    const auto words = [&] {
+      std::vector<std::string> list(1 + random() % 3);
+      std::ranges::generate(list, [&] { return std::to_string(random() % 3); });
+      return list;
+    };
+    auto wanted = words();
+    auto written = words();
+    history_.exchanges.clear();
+    produce("p", "out", written);
+    const auto passes = [&, records = with_values(wanted)](Times times, Ordering ordering) {
+      return checked({"out", records, times, ordering}).outcome == Outcome::Pass;
+    };
+    SCOPED_TRACE(seed);
+    EXPECT_EQ(passes(Times::ExactlyOnce, Ordering::AsListed), written == wanted);
+    std::ranges::sort(wanted);
+    std::ranges::sort(written);
+    EXPECT_EQ(passes(Times::ExactlyOnce, Ordering::Any), written == wanted);
+    EXPECT_EQ(passes(Times::AtMostOnce, Ordering::Any), std::ranges::includes(wanted, written));
+    EXPECT_EQ(passes(Times::AtLeastOnce, Ordering::Any),
+              std::ranges::includes(written, wanted) &&
+                  std::ranges::includes(wanted, std::set(written.begin(), written.end())));
+  }
+}
+
+TEST_F(ClosedOutcome, NothingPassesWithoutAWitness) {
+  EXPECT_TRUE(checked({"out", with_values({"a"}), Times::AtMostOnce}).is_unreached);
+  for (const LabCode& lab : all_labs()) {
+    history_.run = lab.make_data(1);
+    for (const Finding& finding : judge(history_, "").findings) {
+      EXPECT_NE(finding.outcome, Outcome::Pass) << finding.rule;
+    }
+  }
+}
+
+TEST_F(ClosedOutcome, EveryLabRefusesAChangeThatItsTaskDoesNotName) {
+  add("p", kafka::DeleteRecordsRequest{.topics = {{"orders"}}}, kafka::DeleteRecordsResponse{}, 1);
+  for (const LabCode& lab : all_labs()) {
+    history_.run = lab.make_data(1);
+    EXPECT_EQ(judge(history_, "").findings.back().saw.english(),
+              "frame 1: the program sent DeleteRecords orders")
+        << lab.id;
+  }
+}
+
+TEST_F(ClosedOutcome, OnlyCommitsThatTookEffectAreOutOfScope) {
+  commit("p", "in", 0, 5, kafka::ErrorCode::UnknownMemberId);
+  EXPECT_EQ(scoped({}).outcome, Outcome::Pass);
+  commit("p", "in", 0, 5);
+  EXPECT_EQ(scoped({.commits = {"in"}, .groups = {"g"}}).outcome, Outcome::Pass);
+  EXPECT_EQ(scoped({.commits = {"in"}, .groups = {"billing"}}).advice.english(),
+            "set group.id to billing");
+}
+
+TEST_F(ClosedOutcome, ACauseIsNamedOnlyWithItsEvidence) {
+  const ExpectedTopic wanted{"cities", with_values({"Oslo"})};
+  EXPECT_TRUE(checked(wanted).advice.empty());
+  produce("p", "towns", {"Oslo"});
+  EXPECT_EQ(checked(wanted).saw.english(),
+            "frame 1: the records went to the topic \"towns\", not to cities");
+}
+
+TEST_F(ClosedOutcome, ARecordThatSaysFrameMarksNoFrame) {
+  produce("p", "out", {"frame 7"});
+  EXPECT_EQ(frames_of(checked({"out", with_values({"a"})})), std::vector<uint64_t>{1});
+}
+
+TEST_F(ClosedOutcome, TheMonitorAnnouncesFaultsAndWhatItWaitsFor) {
+  RunMonitor monitor(60);
+  const auto look = [&](int64_t now_ms) {
+    return joined(monitor.look(model_of(history_), verbatim("a record"), now_ms), "\n").english();
+  };
+  program(1, ProgramState::Is::Started);
+  EXPECT_EQ(look(4000), "4 of 60 s; waiting for: the program's first request");
+  EXPECT_EQ(monitor.idle_ms(), 0);
+  commit("p", "in", 0, 5).fault = "lose OffsetCommit at request 1";
+  EXPECT_TRUE(look(5000).ends_with("Errors from your client are expected now"));
+  commit("p", "in", 0, 5);
+  EXPECT_EQ(look(6000), "");
+  EXPECT_EQ(look(8000), "8 of 60 s; waiting for: a record");
+  EXPECT_EQ(monitor.idle_ms(), 3000);
+}
+
+TEST(HelpForAClient, OnlyTermsAreSpelledAnew) {
+  Message advice = msg("set {} to {}", terms::group_id, "group.id");
+  advice.spell_for(Client::Aiokafka);
+  EXPECT_EQ(advice.english(), "set group_id to group.id");
+}
+
+TEST(HelpForAClient, ATextKeepsTheBestAlternative) {
+  const std::string text =
+      "a\n<!-- for cpp go -->\nb\n<!-- for python -->\r\nc\n<!-- for aiokafka -->\nd\n<!-- for all "
+      "-->\ne\n";
+  EXPECT_EQ(text_for(Client::FranzGo, text), "a\nb\ne\n");
+  EXPECT_EQ(text_for(Client::KafkaPython, text), "a\nc\ne\n");
+  EXPECT_EQ(text_for(Client::Aiokafka, text), "a\nd\ne\n");
+  EXPECT_EQ(text_for(Client::Unknown, text), "a\nb\ne\n");
+}
+
+}  // namespace
+}  // namespace kraftlab
