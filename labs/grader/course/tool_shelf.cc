@@ -15,11 +15,12 @@ namespace fs = std::filesystem;
 
 constexpr const char* called_file = ".called";
 
-std::string refusal(const fs::path& shelf, const std::string& tool) {
+std::string refusal(const std::string& tool) {
   return fmt::format(
-      "#!/bin/sh\necho {0} >>'{1}'\necho '{0}: this lab hides the tool, because your program must "
+      "#!/bin/sh\necho {0} >>\"${{0%/*}}/{1}\"\n"
+      "echo '{0}: this lab hides the tool, because your program must "
       "do that work itself.' >&2\necho 'In your own shell the tool works.' >&2\nexit 1\n",
-      tool, (shelf / called_file).string());
+      tool, called_file);
 }
 
 }  // namespace
@@ -35,7 +36,7 @@ Result<> fill_shelf(const fs::path& shelf, const fs::path& dist,
     }
   }
   for (const std::string& name : hidden) {
-    TRY(write_run_file(shelf / name, refusal(shelf, name)));
+    TRY(write_run_file(shelf / name, refusal(name)));
     if (!error) {
       fs::permissions(shelf / name, fs::perms::owner_all, error);
     }

@@ -23,7 +23,6 @@ using std::chrono::steady_clock;
 constexpr milliseconds look_interval{100};
 constexpr seconds first_cue_max{3};  // so long may pass without a program before the first cue
 constexpr seconds cue_max{10};       // and before the next
-constexpr milliseconds run_ahead{50};  // a program lives so long after its request was lost
 constexpr milliseconds pass_margin{200};
 constexpr milliseconds own_end_max{2000};
 
@@ -116,7 +115,11 @@ class Crew {
   Result<> crash(const Members& members) {
     TRY(each_of(members, &Programs::kill));
     for (const size_t member : members) {
-      TRY(programs_.start(static_cast<size_t>(programs_.members()[member].start.act)));
+      const auto act = static_cast<size_t>(programs_.members()[member].start.act);
+      if (plan_.before_restart != nullptr) {
+        TRY(plan_.before_restart(act));
+      }
+      TRY(programs_.start(act));
     }
     return {};
   }
@@ -124,7 +127,7 @@ class Crew {
   // The program that sent the request. If that is not known, all that the plan names.
   Result<> crash_at(const Fired& fired, const kafka::CrashNote& note) {
     if (note.when == kafka::CrashNote::When::Before) {
-      std::this_thread::sleep_for(run_ahead);
+      std::this_thread::sleep_for(plan_.run_ahead);
     }
     const auto is_sender = [&](const Member& one) { return one.process.pid() == fired.process_group; };
     if (std::ranges::any_of(programs_.members(), is_sender)) {

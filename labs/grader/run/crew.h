@@ -30,6 +30,7 @@
 // certain, when the programs have made no progress for `idle_limit_s`, or at the time limit.
 #pragma once
 
+#include <chrono>
 #include <functional>
 
 #include "labs/grader/model/model.h"
@@ -45,6 +46,8 @@ struct CrewPlan {
   std::function<Result<>(const std::string& deed)> deed = nullptr;  // what is not done to a program
   std::vector<std::string> (*cue)(const Model& model) = nullptr;
   int idle_limit_s = 0;  // 0: none
+  std::function<Result<>(size_t act)> before_restart = nullptr;  // after a crash
+  std::chrono::milliseconds run_ahead{50};  // a program lives so long after its request was lost
 };
 
 Result<RunEnd> run_crew(const CrewPlan& plan, const RunData& data);

@@ -52,6 +52,7 @@ ToolResult<> create_planned(const std::string& bootstrap, const TopicPlan& plan)
   return kafka::create_topic(client, std::move(topic));
 }
 
+// A keyed line without a colon is a tombstone.
 ToolResult<> send_records(const std::string& bootstrap, const TopicPlan& topic,
                           const std::vector<std::string>& lines, const char* client_id) {
   auto config = TRY(kafka::ProducerConfig::make({{"bootstrap.servers", bootstrap},
@@ -69,10 +70,10 @@ ToolResult<> send_records(const std::string& bootstrap, const TopicPlan& topic,
     kafka::ProducerRecord record{.value = line};
     if (topic.keyed) {
       const size_t colon = line.find(':');
-      if (colon == std::string::npos) {
-        return kafka::tool_failure(kafka::illegal_argument, "expected KEY:VALUE, not " + line);
+      record = {.key = line.substr(0, colon)};
+      if (colon != std::string::npos) {
+        record.value = line.substr(colon + 1);
       }
-      record = {.key = line.substr(0, colon), .value = line.substr(colon + 1)};
     }
     if (!producer.send(std::move(record))) {
       break;

@@ -25,7 +25,8 @@ class ExactlyOnceLab : public HandMadeHistory {
   }
 
   void send(const std::string& id, const std::string& topic, const std::string& value) {
-    kafka::BatchBuilder builder({.transactional = true, .producer_id = id_of(id)});
+    kafka::BatchBuilder builder(
+        {.transactional = true, .producer_id = id_of(id), .producer_epoch = 0});
     builder.add(1000, std::nullopt, kafka::bytes_of(value));
     produce("worker", topic, builder, id);
   }
