@@ -11,13 +11,13 @@
 namespace kraftlab {
 
 // A running member that was removed, or that left and came back.
-struct Eviction {
+struct Dropout {
   uint64_t frame = 0;
   std::string client;
   Message how;
   bool left = false;  // its own client took it out of the group
 };
 
-std::vector<Eviction> evictions_of(const Model& model);
+std::vector<Dropout> dropouts_of(const Model& model);
 
 }  // namespace kraftlab

@@ -59,7 +59,7 @@ RunData make_data(uint64_t seed) {
 
 bool has_joined(const std::vector<Join>& joins, const std::string& client, uint64_t before) {
   return std::ranges::any_of(
-      joins, [&](const Join& join) { return join.client == client && join.frame < before; });
+      joins, [&](const Join& join) { return join.client_id == client && join.frame < before; });
 }
 
 const std::string& client_of(const Model& model, uint64_t frame) {
@@ -143,8 +143,8 @@ Finding one_group(const Model& model) {
     if (first && join.group != first->group) {
       return fail_with(
           {expected,
-           msg("frame {}: {} joins {}; frame {}: {} joins {}", first->frame, first->client,
-               shown(first->group), join.frame, join.client, shown(join.group)),
+           msg("frame {}: {} joins {}; frame {}: {} joins {}", first->frame, first->client_id,
+               shown(first->group), join.frame, join.client_id, shown(join.group)),
            msg("each group gets every parcel. The members of one group share them: use the same "
                "group.id in all programs"),
            {}},
@@ -177,17 +177,17 @@ Finding nobody_is_idle(const Model& model) {
 Finding nobody_is_evicted(const Model& model) {
   const Message expected =
       msg("the packer of the parcel that takes {} ms stays in the group", slow_ms);
-  const auto evictions = evictions_of(model);
+  const auto evictions = dropouts_of(model);
   if (evictions.empty()) {
     return pass_with(expected, msg("no running member left the group or was removed"));
   }
-  const Eviction& first = evictions.front();
+  const Dropout& first = evictions.front();
   const Message saw = msg("frame {}: {} {}", first.frame, first.client, first.how);
   int32_t patience = 0;
   int32_t session = 0;
   std::string_view request;
   for (const Join& join : joins_of(model)) {
-    if (join.client == first.client && join.frame < first.frame) {
+    if (join.client_id == first.client && join.frame < first.frame) {
       patience = join.rebalance_timeout_ms;
       session = join.session_timeout_ms;
       request = join.request;

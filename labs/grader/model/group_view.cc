@@ -1,11 +1,17 @@
 #include "labs/grader/model/group_view.h"
 
 #include <algorithm>
-#include <iterator>
+#include <set>
 #include <utility>
 
 #include "protocol/api/11_join_group.h"
+#include "protocol/api/12_heartbeat.h"
+#include "protocol/api/13_leave_group.h"
+#include "protocol/api/14_sync_group.h"
 #include "protocol/api/68_consumer_group_heartbeat.h"
+#include "protocol/api/76_share_group_heartbeat.h"
+#include "protocol/api/88_streams_group_heartbeat.h"
+#include "protocol/error.h"
 
 namespace kraftlab {
 namespace {
@@ -33,54 +39,134 @@ class Present {
   std::map<std::string, std::map<std::string, int64_t>> groups_;
 };
 
-std::vector<Join> consumer_joins(const History& history) {
-  std::vector<Join> joins;
-  Present present(int64_t{session_timeout_of(history.run)} * 1000);
-  for_each<kafka::ConsumerGroupHeartbeatRequest, kafka::ConsumerGroupHeartbeatResponse>(
-      history, [&](const Exchange& exchange, const kafka::ConsumerGroupHeartbeatRequest& request,
-                   const kafka::ConsumerGroupHeartbeatResponse* response) {
-        const std::string& group = request.group_id;
-        const bool is_well = response != nullptr && response->error_code == 0;
-        const std::string member =
-            is_well && response->member_id ? *response->member_id : request.member_id;
-        if (is_well && request.member_epoch >= 0) {
-          present.heard(group, member, exchange.time_us);
-        } else {
-          present.gone(group, member);
+// Calls `visit` with the fact, the request, and the response or null.
+template <class Request, class Response>
+void for_member_requests(const Model& model, GroupProtocol protocol, const auto& visit) {
+  for_each<Request, Response>(
+      model, [&](const Exchange& exchange, const Request& request, const Response* response) {
+        MemberFact fact{model.fact_of(exchange), protocol, kafka::name(Request::key),
+                        request.group_id, request.member_id};
+        fact.error = response != nullptr ? response->error_code : no_answer;
+        if constexpr (requires { response->member_id; }) {
+          if (response != nullptr && fact.member.empty()) {
+            fact.member = std::optional(response->member_id).value_or("");
+          }
         }
-        if (request.member_epoch == 0) {
-          joins.push_back({.frame = exchange.frame,
-                           .client = exchange.header.client_id.value_or(""),
-                           .group = group,
-                           .request = kafka::name(kafka::ConsumerGroupHeartbeatRequest::key),
-                           .rebalance_timeout_ms = request.rebalance_timeout_ms,
-                           .members = present.count(group, exchange.time_us),
-                           .generation = is_well ? response->member_epoch : -1,
-                           .error = response != nullptr ? response->error_code : int16_t{-1}});
-        }
+        visit(fact, request, response);
       });
-  return joins;
+}
+
+void for_epoch_heartbeats(const Model& model, const auto& visit) {
+  for_member_requests<kafka::ConsumerGroupHeartbeatRequest, kafka::ConsumerGroupHeartbeatResponse>(
+      model, GroupProtocol::Consumer, visit);
+  for_member_requests<kafka::ShareGroupHeartbeatRequest, kafka::ShareGroupHeartbeatResponse>(
+      model, GroupProtocol::Share, visit);
+  for_member_requests<kafka::StreamsGroupHeartbeatRequest, kafka::StreamsGroupHeartbeatResponse>(
+      model, GroupProtocol::Streams, visit);
+}
+
+template <class T>
+std::vector<T> in_frame_order(std::vector<T> facts) {
+  std::ranges::stable_sort(facts, {}, [](const T& fact) { return fact.frame.number; });
+  return facts;
+}
+
+// Every request of a member that the coordinator may answer with "you are not a member".
+std::vector<MemberFact> member_requests(const Model& model) {
+  constexpr auto classic = GroupProtocol::Classic;
+  std::vector<MemberFact> all;
+  const auto add = [&](const MemberFact& fact, const auto&, const auto*) { all.push_back(fact); };
+  for_member_requests<kafka::JoinGroupRequest, kafka::JoinGroupResponse>(model, classic, add);
+  for_member_requests<kafka::SyncGroupRequest, kafka::SyncGroupResponse>(model, classic, add);
+  for_member_requests<kafka::HeartbeatRequest, kafka::HeartbeatResponse>(model, classic, add);
+  for_epoch_heartbeats(model, add);
+  for (const Commit& commit : model.commits) {
+    const auto same = std::ranges::find(all, commit.member, &MemberFact::member);
+    all.push_back({commit, same != all.end() ? same->protocol : classic,
+                   commit.transactional_id.empty() ? "OffsetCommit" : "TxnOffsetCommit",
+                   commit.group, commit.member});
+  }
+  return in_frame_order(std::move(all));
 }
 
 }  // namespace
 
-std::vector<Join> joins_of(const History& history) {
-  std::vector<Join> joins = consumer_joins(history);
-  for_each<kafka::JoinGroupRequest, kafka::JoinGroupResponse>(
-      history, [&](const Exchange& exchange, const kafka::JoinGroupRequest& request,
-                   const kafka::JoinGroupResponse* response) {
-        joins.push_back({.frame = exchange.frame,
-                         .client = exchange.header.client_id.value_or(""),
-                         .group = request.group_id,
-                         .request = kafka::name(kafka::JoinGroupRequest::key),
-                         .session_timeout_ms = request.session_timeout_ms,
-                         .rebalance_timeout_ms = request.rebalance_timeout_ms,
-                         .members = response != nullptr ? response->members.size() : 0,
-                         .generation = response != nullptr ? response->generation_id : -1,
-                         .error = response != nullptr ? response->error_code : int16_t{-1}});
+std::vector<Join> joins_of(const Model& model) {
+  std::vector<Join> joins;
+  Present present(int64_t{session_timeout_of(model.run)} * 1000);
+  for_epoch_heartbeats(model, [&](const MemberFact& fact, const auto& request, const auto* answer) {
+    if (fact.error == 0 && request.member_epoch >= 0) {
+      present.heard(fact.group, fact.member, fact.arrived_us);
+    } else {
+      present.gone(fact.group, fact.member);
+    }
+    if (request.member_epoch == 0) {
+      joins.push_back({fact, 0, 0, present.count(fact.group, fact.arrived_us),
+                       fact.error == 0 ? answer->member_epoch : -1});
+      if constexpr (requires { request.rebalance_timeout_ms; }) {
+        joins.back().rebalance_timeout_ms = request.rebalance_timeout_ms;
+      }
+    }
+  });
+  for_member_requests<kafka::JoinGroupRequest, kafka::JoinGroupResponse>(
+      model, GroupProtocol::Classic,
+      [&](const MemberFact& fact, const auto& request, const auto* answer) {
+        const bool has_one_timeout = request.rebalance_timeout_ms < 0;  // version 0
+        joins.push_back(
+            {fact, request.session_timeout_ms,
+             has_one_timeout ? request.session_timeout_ms : request.rebalance_timeout_ms,
+             answer != nullptr ? answer->members.size() : 0,
+             answer != nullptr ? answer->generation_id : -1});
       });
-  std::ranges::sort(joins, {}, &Join::frame);
-  return joins;
+  return in_frame_order(std::move(joins));
+}
+
+std::vector<Leave> leaves_of(const Model& model) {
+  const auto joins = joins_of(model);
+  std::vector<Leave> leaves;
+  const auto add = [&](const MemberFact& left) {
+    const auto back = std::ranges::find_if(joins, [&](const Join& join) {
+      return join.frame > left.frame && join.group == left.group &&
+             join.client_id == left.client_id && join.incarnation == left.incarnation;
+    });
+    leaves.push_back({left, back != joins.end() ? back->frame : Frame{}});
+  };
+  for_epoch_heartbeats(model, [&](const MemberFact& fact, const auto& request, const auto*) {
+    if (request.member_epoch < 0) {
+      add(fact);
+    }
+  });
+  for_member_requests<kafka::LeaveGroupRequest, kafka::LeaveGroupResponse>(
+      model, GroupProtocol::Classic, [&](MemberFact fact, const auto& request, const auto*) {
+        if (request.members.empty()) {  // before version 3
+          add(fact);
+        }
+        for (const auto& member : request.members) {
+          fact.member = member.member_id;
+          add(fact);
+        }
+      });
+  return in_frame_order(std::move(leaves));
+}
+
+std::vector<MemberFact> evictions_of(const Model& model) {
+  const auto leaves = leaves_of(model);
+  std::vector<MemberFact> evictions;
+  std::set<std::string> told;
+  for (const MemberFact& fact : member_requests(model)) {
+    const auto error = static_cast<kafka::ErrorCode>(fact.error);
+    const bool is_removed = error == kafka::ErrorCode::UnknownMemberId ||
+                            error == kafka::ErrorCode::FencedMemberEpoch ||
+                            error == kafka::ErrorCode::FencedInstanceId;
+    // A request that still waits when its member leaves gets the same answer.
+    const bool has_left = std::ranges::any_of(leaves, [&](const Leave& leave) {
+      return leave.member == fact.member && leave.arrived_us <= fact.handled_us;
+    });
+    if (is_removed && !fact.member.empty() && !has_left && told.insert(fact.member).second) {
+      evictions.push_back(fact);
+    }
+  }
+  return evictions;
 }
 
 std::map<std::string, std::string> with_session_timeout(int32_t session_timeout_ms) {

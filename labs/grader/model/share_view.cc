@@ -12,10 +12,10 @@ namespace {
 using kafka::ShareFetchRequest;
 using kafka::ShareFetchResponse;
 
-int16_t acknowledge_error_in(const auto& response, const SharedRange& range) {
+int16_t acknowledge_error_in(const auto& response, const kafka::Uuid& topic_id, int32_t index) {
   for (const auto& topic : response.responses) {
     for (const auto& partition : topic.partitions) {
-      if (topic.topic_id != range.topic || partition.partition_index != range.partition) {
+      if (topic.topic_id != topic_id || partition.partition_index != index) {
         continue;
       }
       if constexpr (requires { partition.acknowledge_error_code; }) {
@@ -29,7 +29,8 @@ int16_t acknowledge_error_in(const auto& response, const SharedRange& range) {
 }
 
 // A batch has one type for all of its offsets, or one for each. The broker refuses any other.
-void add_batch(std::vector<Acknowledgement>& all, Acknowledgement one, const auto& batch) {
+template <class T>
+void add_batch(std::vector<T>& all, T one, const auto& batch) {
   one.first = batch.first_offset;
   one.last = batch.last_offset;
   const std::vector<int8_t>& types = batch.acknowledge_types;
@@ -60,9 +61,59 @@ void add_acknowledgements(std::vector<Acknowledgement>& all, const Exchange& exc
       const SharedRange range{&exchange, request->member_id.value_or(""), topic.topic_id,
                               partition.partition_index};
       const auto error =
-          response ? std::optional(acknowledge_error_in(*response, range)) : std::nullopt;
+          response ? std::optional(acknowledge_error_in(*response, range.topic, range.partition))
+                   : std::nullopt;
       for (const auto& batch : partition.acknowledgement_batches) {
         add_batch(all, {range, {}, error}, batch);
+      }
+    }
+  }
+}
+
+ShareFact share_fact(const Model& model, const Exchange& exchange, const auto& request) {
+  return {model.fact_of(exchange), request.group_id.value_or(""), request.member_id.value_or("")};
+}
+
+// Calls `visit` with each partition of each answer to a ShareFetch, and once for one that failed whole.
+void for_share_fetches(const Model& model, const auto& visit) {
+  for_each<ShareFetchRequest, ShareFetchResponse>(
+      model, [&](const Exchange& exchange, const auto& request, const ShareFetchResponse* answer) {
+        if (answer == nullptr) {
+          return;
+        }
+        ShareFact fact = share_fact(model, exchange, request);
+        if (answer->error_code != 0) {
+          fact.error = answer->error_code;
+          visit(fact, *answer, ShareFetchResponse::PartitionData{});
+        }
+        for (const auto& topic : answer->responses) {
+          fact.topic = model.topic_named("", topic.topic_id);
+          for (const auto& partition : topic.partitions) {
+            fact.partition = partition.partition_index;
+            fact.error = partition.error_code;
+            visit(fact, *answer, partition);
+          }
+        }
+      });
+}
+
+template <class Request, class Response>
+void read_acknowledgements(const Model& model, const Exchange& exchange,
+                           std::vector<AcknowledgedRange>& all) {
+  const auto request = request_in<Request>(exchange);
+  if (!request) {
+    return;
+  }
+  const auto response = response_in<Response>(exchange);
+  AcknowledgedRange range{{share_fact(model, exchange, *request)}};
+  for (const auto& topic : request->topics) {
+    range.topic = model.topic_named("", topic.topic_id);
+    for (const auto& partition : topic.partitions) {
+      range.partition = partition.partition_index;
+      range.error =
+          response ? acknowledge_error_in(*response, topic.topic_id, range.partition) : no_answer;
+      for (const auto& batch : partition.acknowledgement_batches) {
+        add_batch(all, range, batch);
       }
     }
   }
@@ -74,6 +125,38 @@ const char* verb_of(AcknowledgeType type) {
   constexpr std::array verbs = {"Skip", "Accept", "Release", "Reject", "Renew"};
   const auto index = static_cast<size_t>(type);
   return index < verbs.size() ? verbs[index] : "Acknowledge";
+}
+
+std::vector<AcquiredRange> acquisitions_of(const Model& model) {
+  std::vector<AcquiredRange> all;
+  for_share_fetches(model, [&](const ShareFact& fact, const auto& answer, const auto& partition) {
+    for (const auto& range : partition.acquired_records) {
+      all.push_back({{fact, range.first_offset, range.last_offset},
+                     range.delivery_count,
+                     answer.acquisition_lock_timeout_ms});
+    }
+  });
+  return all;
+}
+
+std::vector<AcknowledgedRange> acknowledgements_of(const Model& model) {
+  std::vector<AcknowledgedRange> all;
+  for (const Exchange& exchange : model.exchanges) {
+    read_acknowledgements<ShareFetchRequest, ShareFetchResponse>(model, exchange, all);
+    read_acknowledgements<kafka::ShareAcknowledgeRequest, kafka::ShareAcknowledgeResponse>(
+        model, exchange, all);
+  }
+  return all;
+}
+
+std::vector<ShareFact> failed_share_fetches(const Model& model) {
+  std::vector<ShareFact> all;
+  for_share_fetches(model, [&](const ShareFact& fact, const auto&, const auto&) {
+    if (fact.error != 0) {
+      all.push_back(fact);
+    }
+  });
+  return all;
 }
 
 std::vector<Acquisition> acquisitions_in(const Exchange& exchange) {
