@@ -279,7 +279,7 @@ std::string fill_holes(const Entry& response) {
   std::string frame;
   size_t taken = 0;
   for (const Hole& hole : response.holes) {
-    if (hole.position < frame.size() || hole.length > file_bytes_max) {
+    if (hole.position < frame.size() || frame.size() + hole.length > file_bytes_max) {
       return {};  // holes out of order: not ours
     }
     const size_t before = std::min(hole.position - frame.size(), response.frame.size() - taken);

@@ -78,7 +78,7 @@ void LiveFiles::delete_oldest() const {
 Result<int> LiveFiles::next() {
   delete_oldest();
   ++last_.part;
-  const int fd = ::open(path().c_str(), O_WRONLY | O_CREAT | O_EXCL | O_APPEND | O_CLOEXEC, 0644);
+  const int fd = ::open(path().c_str(), O_WRONLY | O_CREAT | O_EXCL | O_APPEND | O_CLOEXEC, 0600);
   if (fd < 0) {
     return fail(ErrorCode::KafkaStorageError,
                 fmt::format("{}: cannot be created: {}", path(), std::strerror(errno)));

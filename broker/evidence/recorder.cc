@@ -47,7 +47,7 @@ evidence::Hole hole_of(const FileSlice& slice, size_t position) {
 }  // namespace
 
 Result<std::unique_ptr<EvidenceRecorder>> EvidenceRecorder::open(const std::string& path) {
-  const int fd = ::open(path.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
+  const int fd = ::open(path.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
   if (fd < 0) {
     return fail(ErrorCode::KafkaStorageError,
                 fmt::format("kraftlab.evidence.path={}: cannot be opened to append: {}", path,
@@ -182,7 +182,8 @@ void EvidenceRecorder::on_request(uint64_t connection, uint64_t sequence,
     return;
   }
   evidence::Entry& entry = new_entry(evidence::Type::Request, connection, sequence);
-  evidence::set_request(entry, view_of(frame));
+  const auto redacted = redaction_.on_request(connection, sequence, frame);
+  evidence::set_request(entry, redacted ? view_of(*redacted) : view_of(frame));
   add(entry);
 }
 
@@ -199,10 +200,12 @@ void EvidenceRecorder::on_response(uint64_t connection, uint64_t sequence,
     entry.holes.push_back(hole_of(splice.slice, splice.offset - frame_size_bytes + before));
     before += static_cast<size_t>(splice.slice.length);
   }
+  redaction_.on_response(entry);
   add(entry);
 }
 
 void EvidenceRecorder::on_close(uint64_t connection) {
+  redaction_.on_close(connection);
   if (is_recorded(connection)) {
     add(new_entry(evidence::Type::Disconnection, connection));
     flush();

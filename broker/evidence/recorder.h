@@ -8,7 +8,8 @@
 // verdict on that file is INCONCLUSIVE, because its end is missing or it says `full`.
 //
 // It writes one file for a graded run, which ends at a size limit, or the parts of a live recording
-// (live.h), which has no end.
+// (live.h), which has no end. Only their owner can read the files that it creates, and they hold no
+// credentials (redaction.h).
 //
 // Thread: the core thread.
 #pragma once
@@ -24,6 +25,7 @@
 #include "broker/evidence/faults.h"
 #include "broker/evidence/format.h"
 #include "broker/evidence/live.h"
+#include "broker/evidence/redaction.h"
 #include "broker/evidence/state.h"
 #include "protocol/result.h"
 #include "protocol/wire.h"
@@ -112,6 +114,7 @@ class EvidenceRecorder {
   Alarm alarm_;
   bool alarm_is_set_ = false;
   std::unique_ptr<FaultInjector> faults_;
+  evidence::Redaction redaction_;
 };
 
 }  // namespace kafka

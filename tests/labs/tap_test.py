@@ -2,11 +2,12 @@
 broker's recording has what they said. KRAFTLAB_LONG=1: before Apache Kafka, too."""
 
 import json
+import re
 import subprocess
 
 import confluent_kafka
 import pytest
-from confluent_kafka.admin import AdminClient, NewTopic
+from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic
 
 from support import clusters, nodes
 from support.folders import BUILD
@@ -122,3 +123,23 @@ def test_a_java_client_stays_on_the_tap_as_well(tapped):
     fetched = [node for node, said in tap.exchanges().items()
                if any(e["client_id"] == "java-reader" and e["api"] == "Fetch" for e in said)]
     assert len(fetched) == 3
+
+
+@pytest.mark.parametrize("padding", [0, 4000], ids=["whole", "cut"])
+def test_a_recording_is_private_and_has_no_password(padding, tapped):
+    _, tap = tapped
+    settings = {"listener.name.plaintext.ssl.key.password": "open-sesame"}
+    settings |= {f"plugin.setting.{number}": "open-sesame" for number in range(padding)}
+    client = f"admin-{padding}"
+    admin = AdminClient({"bootstrap.servers": tap.bootstrap, "client.id": client})
+    entries = [ConfigEntry(name, value, incremental_operation=AlterConfigOpType.SET) for name, value in settings.items()]
+    [change] = admin.incremental_alter_configs([ConfigResource("broker", "1", incremental_configs=entries)],
+                                               validate_only=True).values()
+    change.exception(60)  # a refused change is recorded, too
+
+    def recorded():
+        return b"".join(part.read_bytes() for part in tap.live.iterdir())
+
+    clusters.wait_until(lambda: re.search(client.encode() + rb"(?s:.{1,20})listener\.name", recorded()), "the change", 60)
+    assert b"open-sesame" not in recorded()
+    assert {part.stat().st_mode & 0o777 for part in tap.live.iterdir()} == {0o600}

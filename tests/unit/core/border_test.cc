@@ -76,7 +76,7 @@ const std::vector<Room> rooms = {
     {"broker/base", {"protocol"}},
     {"broker/config", {"protocol", "broker/base"}},
     {"broker/core", {"protocol", "broker/base", "broker/config"}},
-    {"broker/evidence", {"protocol", "broker/base", "broker/core"}},
+    {"broker/evidence", {"protocol", "broker/base", "broker/config", "broker/core"}},
     {"broker/io", {"protocol", "broker/base", "broker/core", "broker/evidence"}},
     {"broker/node",
      {"protocol", "broker/base", "broker/config", "broker/core", "broker/evidence", "broker/io"}},
