@@ -19,6 +19,7 @@
 #include "labs/console/groups.h"
 #include "labs/console/records.h"
 #include "labs/console/topics.h"
+#include "labs/console/upload_limits.h"
 
 namespace kraftlab::console {
 namespace {
@@ -158,6 +159,7 @@ Answer Console::answer_api(Request request) {
                     request.path[6]);
   }
   if (is("POST", "api/runs/read")) {
+    check_upload(request.body);
     return parts_.runs.document_of(std::move(request.body), frame_in(request));
   }
   if (is("GET", "api/runs/*")) {

@@ -68,8 +68,10 @@ std::optional<Answer> Gate::check(const Request& request, const Caller& caller) 
   constexpr std::string_view scheme = "http://";
   const std::string_view page =
       caller.origin.starts_with(scheme) ? caller.origin.substr(scheme.size()) : "";
+  // Behind a forwarded port, the console's own port belongs to another program on the browser's machine.
+  const std::string port = fmt::format(":{}", plan_.port);
   const bool from_us =
-      page == caller.host || (is_ours(page) && page.ends_with(fmt::format(":{}", plan_.port)));
+      page == caller.host || (is_ours(page) && page.ends_with(port) && caller.host.ends_with(port));
   if ((writes || caller.upgrades) && !from_us) {
     throw Refusal(403, "only the console's own page may do this: the Origin is another one");
   }

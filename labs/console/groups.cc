@@ -243,6 +243,8 @@ json reset_offset(KafkaCalls& client, const std::string& id, json wanted) {
   if (!is_whole) {
     throw Refusal(400, "to set an offset takes a topic, a partition and an offset");
   }
+  number_field(wanted, "partition", 0, INT32_MAX);
+  number_field(wanted, "offset", INT64_MIN, INT64_MAX);
   const HostPort coordinator = coordinator_of(client, id);
   const auto groups = groups_at(client, coordinator);
   const auto listed = std::ranges::find(groups, id, &ListedGroup::group_id);

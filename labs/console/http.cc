@@ -45,7 +45,7 @@ std::string dumped(const json& value) {
 }
 
 Answer answer_of(const json& value, int status) {
-  return {.status = status, .body = dumped(value)};
+  return {.status = status, .body = json_line(value)};
 }
 
 Answer answer_of(const Refusal& refusal) {
@@ -92,6 +92,22 @@ json object_in(const Request& request) {
                   fmt::format("check its syntax, and nest at most {} levels", json_depth_max));
   }
   return body;
+}
+
+int64_t number_field(const json& body, const char* name, int64_t least, int64_t most) {
+  const auto value = whole_number(json_line(body.value(name, json())));
+  if (!value || *value < least || *value > most) {
+    throw Refusal(400, fmt::format("'{}' has to be a whole number from {} to {}", name, least, most));
+  }
+  return *value;
+}
+
+json object_field(const json& body, const char* name) {
+  json field = body.value(name, json());
+  if (!field.is_object() && !field.empty()) {
+    throw Refusal(400, fmt::format("'{}' has to be an object of names and values", name));
+  }
+  return field;
 }
 
 int64_t number_in(const Request& request, std::string_view name, int64_t otherwise, int64_t least,

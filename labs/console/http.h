@@ -58,6 +58,12 @@ void read_target(std::string_view target, Request& into);
 // The body as a JSON object; a Refusal says what it is instead.
 json object_in(const Request& request);
 
+// A field of a body that is a whole number from `least` to `most`; a Refusal names the field.
+int64_t number_field(const json& body, const char* name, int64_t least, int64_t most);
+
+// A field of a body that is an object; empty if it is absent.
+json object_field(const json& body, const char* name);
+
 // A whole number from `least` to `most`; a Refusal names the parameter. `otherwise` if it is absent.
 int64_t number_in(const Request& request, std::string_view name, int64_t otherwise, int64_t least,
                   int64_t most);

@@ -16,6 +16,19 @@ bool contains(std::optional<kafka::BytesView> bytes, std::string_view text) {
   return bytes && kafka::text_of(*bytes).contains(text);
 }
 
+std::vector<kafka::RecordHeader> headers_within_limit(const kafka::RecordView& record) {
+  return record.headers.size() <= headers_max ? record.headers.to_vector()
+                                              : std::vector<kafka::RecordHeader>{};
+}
+
+bool has_value_at(const json& document, const json::json_pointer& pointer) {
+  try {
+    return document.contains(pointer);
+  } catch (const json::out_of_range&) {  // an index that is too large for any array
+    return false;
+  }
+}
+
 }  // namespace
 
 json preview_of(std::optional<kafka::BytesView> bytes, size_t most) {
@@ -37,15 +50,27 @@ json preview_of(std::optional<kafka::BytesView> bytes, size_t most) {
 
 json preview_of(const kafka::RecordView& record, int32_t partition) {
   json headers = json::array();
-  for (const kafka::RecordHeader& header : record.headers.to_vector()) {
-    headers.push_back({{"key", header.key}, {"value", preview_of(header.value)}});
+  size_t bytes = 0;
+  for (const kafka::RecordHeader& header : headers_within_limit(record)) {
+    json shown = {{"key", header.key.substr(0, shown_header_bytes_max)},
+                  {"value", preview_of(header.value)}};
+    bytes += json_line(shown).size();
+    if (bytes > shown_header_bytes_max) {
+      break;
+    }
+    headers.push_back(std::move(shown));
   }
-  return {{"partition", partition},
-          {"offset", record.offset},
-          {"timestamp_ms", record.timestamp},
-          {"key", preview_of(record.key)},
-          {"value", preview_of(record.value)},
-          {"headers", std::move(headers)}};
+  const size_t omitted = static_cast<size_t>(record.headers.size()) - headers.size();
+  json preview = {{"partition", partition},
+                  {"offset", record.offset},
+                  {"timestamp_ms", record.timestamp},
+                  {"key", preview_of(record.key)},
+                  {"value", preview_of(record.value)},
+                  {"headers", std::move(headers)}};
+  if (omitted > 0) {
+    preview["headers_omitted"] = omitted;
+  }
+  return preview;
 }
 
 std::optional<std::string> bytes_in(const json& value, std::string_view what) {
@@ -104,7 +129,7 @@ RecordFilter RecordFilter::of(const Request& request) {
 bool RecordFilter::passes(const kafka::RecordView& record) const {
   if (!contains_.empty() && !contains(record.key, contains_) &&
       !contains(record.value, contains_) &&
-      !std::ranges::any_of(record.headers.to_vector(), [&](const kafka::RecordHeader& header) {
+      !std::ranges::any_of(headers_within_limit(record), [&](const kafka::RecordHeader& header) {
         return header.key.contains(contains_) || contains(header.value, contains_);
       })) {
     return false;
@@ -112,14 +137,17 @@ bool RecordFilter::passes(const kafka::RecordView& record) const {
   if (path_.empty()) {
     return true;
   }
-  const json document = parse_json(record.value ? kafka::text_of(*record.value) : "");
+  if (!record.value || record.value->size() > filtered_json_bytes_max) {
+    return false;
+  }
+  const json document = parse_json(kafka::text_of(*record.value));
   const json::json_pointer pointer(path_);
-  if (document.is_discarded() || !document.contains(pointer)) {
+  if (document.is_discarded() || !has_value_at(document, pointer)) {
     return false;
   }
   const json& found = document[pointer];
   return !equals_ || (found.is_string() ? found.get_ref<const std::string&>() == *equals_
-                                        : dumped(found) == *equals_);
+                                        : json_line(found) == *equals_);
 }
 
 }  // namespace kraftlab::console

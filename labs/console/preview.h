@@ -17,6 +17,10 @@
 namespace kraftlab::console {
 
 inline constexpr size_t preview_bytes = 1024;
+// A small compressed batch can hold a record of 100 MB, or millions of headers.
+inline constexpr size_t shown_header_bytes_max = 32 << 10;  // as JSON; the rest is "headers_omitted"
+inline constexpr int32_t headers_max = 100'000;             // of more, none is shown or searched
+inline constexpr size_t filtered_json_bytes_max = 8 << 20;  // a longer value matches no path
 
 json preview_of(std::optional<kafka::BytesView> bytes, size_t most = preview_bytes);
 json preview_of(const kafka::RecordView& record, int32_t partition);

@@ -22,7 +22,7 @@ std::optional<kafka::BytesView> view_of_bytes(const std::optional<std::string>& 
 kafka::Bytes batch_in(const json& wanted) {
   const auto key = bytes_in(wanted.value("key", json()), "key");
   const auto value = bytes_in(wanted.value("value", json()), "value");
-  const json headers = wanted.value("headers", json::object());
+  const json headers = object_field(wanted, "headers");
   std::vector<std::pair<std::string, std::optional<std::string>>> texts;
   for (const auto& [name, content] : headers.items()) {
     texts.emplace_back(name, bytes_in(content, "header " + name));
@@ -39,12 +39,11 @@ kafka::Bytes batch_in(const json& wanted) {
 }
 
 int32_t partition_in(const json& wanted, size_t partitions) {
-  const json chosen = wanted.value("partition", json());
-  if (chosen.is_number_integer()) {
-    return chosen.get<int32_t>();
+  if (!wanted.value("partition", json()).is_null()) {
+    return static_cast<int32_t>(number_field(wanted, "partition", INT32_MIN, INT32_MAX));
   }
-  if (!chosen.is_null()) {
-    throw Refusal(400, "partition has to be a number or null");
+  if (partitions == 0) {
+    throw Refusal(503, "the topic has no partitions yet");
   }
   const auto count = static_cast<int32_t>(partitions);
   if (const auto key = bytes_in(wanted.value("key", json()), "key")) {

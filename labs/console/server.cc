@@ -72,6 +72,19 @@ http::response<http::string_body> response_of(Answer answer, bool keeps_alive, b
   return response;
 }
 
+// A request past a limit gets an answer. Any other error ends the connection.
+void check_read(const beast::error_code& error, size_t body_max) {
+  if (error == http::error::header_limit) {
+    throw Refusal(431, fmt::format("the address and headers are longer than {} bytes", header_bytes_max));
+  }
+  if (error == http::error::body_limit) {
+    throw Refusal(413, fmt::format("the body is longer than {} bytes", body_max));
+  }
+  if (error) {
+    throw boost::system::system_error(error);
+  }
+}
+
 // One browser's connection.
 class Session {
  public:
@@ -100,25 +113,29 @@ class Session {
     parser.header_limit(header_bytes_max);
     parser.body_limit(boost::none);  // take_body() sets it
     stream_.expires_after(idle_max);
-    co_await http::async_read_header(stream_, buffer_, parser, use_awaitable);
+    beast::error_code error;
+    co_await http::async_read_header(stream_, buffer_, parser,
+                                     asio::redirect_error(use_awaitable, error));
     stream_.expires_after(request_max);
     const bool upgrades = websocket::is_upgrade(parser.get());
     Request request;
     Answer answer;
     bool refused = false;
     try {
+      check_read(error, 0);
       admit(parser, upgrades, request, answer);
       if (upgrades) {
         auto feed = application_.follow(request);
         co_await push(parser.release(), std::move(feed));
         co_return false;
       }
+      co_await http::async_read(stream_, buffer_, parser, asio::redirect_error(use_awaitable, error));
+      check_read(error, application_.body_max(request));
     } catch (const Refusal& refusal) {
       answer = answer_of(refusal);
       refused = true;
     }
     if (!refused) {
-      co_await http::async_read(stream_, buffer_, parser, use_awaitable);
       request.body = std::move(parser.get().body());
       if (answer.status == 200) {  // else the gate has answered
         stream_.expires_never();
@@ -153,7 +170,7 @@ class Session {
     }
     const size_t body_max = application_.body_max(request);
     if (parser.content_length().value_or(0) > body_max) {
-      throw Refusal(413, fmt::format("the body is longer than {} bytes", body_max));
+      check_read(http::error::body_limit, body_max);
     }
     parser.body_limit(body_max);
   }
@@ -191,8 +208,9 @@ class Session {
   // Pings are answered and the end is noticed only while somebody reads.
   static asio::awaitable<void> read_all(websocket::stream<beast::tcp_stream>& browser) {
     beast::flat_buffer unused;
-    while (true) {
-      co_await browser.async_read(unused, use_awaitable);
+    beast::error_code ended;  // after an exception, || would still wait for the next message
+    while (!ended) {
+      co_await browser.async_read(unused, asio::redirect_error(use_awaitable, ended));
       unused.clear();
     }
   }
@@ -250,6 +268,8 @@ class HttpServer::Listener {
       co_await session.run();
     } catch (const boost::system::system_error& end) {
       spdlog::debug("a connection ended: {}", end.what());
+    } catch (const std::exception& trouble) {
+      spdlog::error("a connection failed: {}", trouble.what());
     }
     if (--open_ == 0) {
       malloc_trim(0);  // what a long answer needed is given back

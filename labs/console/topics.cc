@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "labs/console/groups.h"
+#include "labs/grader/model/json_text.h"
 #include "protocol/api/02_list_offsets.h"
 #include "protocol/api/19_create_topics.h"
 #include "protocol/api/20_delete_topics.h"
@@ -136,11 +137,8 @@ std::string name_in(const json& wanted) {
 
 template <class Number>
 Number count_in(const json& wanted, const char* name) {
-  const json value = wanted.value(name, json(-1));  // -1: the broker's default
-  if (!value.is_number_integer() || value < -1 || value > INT16_MAX) {
-    throw Refusal(400, fmt::format("'{}' has to be a whole number, not {}", name, dumped(value)));
-  }
-  return value.get<Number>();
+  // -1: the broker's default
+  return static_cast<Number>(wanted.contains(name) ? number_field(wanted, name, -1, INT16_MAX) : -1);
 }
 
 }  // namespace
@@ -246,10 +244,10 @@ json create_topic(KafkaCalls& client, json wanted) {
   topic.name = name_in(wanted);
   topic.num_partitions = count_in<int32_t>(wanted, "partitions");
   topic.replication_factor = count_in<int16_t>(wanted, "replication_factor");
-  const json configs = wanted.value("config", json::object());
+  const json configs = object_field(wanted, "config");
   for (const auto& [name, value] : configs.items()) {
     topic.configs.push_back(
-        {.name = name, .value = value.is_string() ? value.get<std::string>() : dumped(value)});
+        {.name = name, .value = value.is_string() ? value.get<std::string>() : json_line(value)});
   }
   const HostPort broker = client.any();
   const auto reply = client.ask<kafka::CreateTopicsResponse>(broker, request);

@@ -1,11 +1,14 @@
 """The console's server, asked as its page asks it: labs/console."""
 
 import concurrent.futures
+import itertools
 import json
 import pathlib
 import socket
+import struct
 import urllib.parse
 
+import confluent_kafka
 import pytest
 
 from support import nodes
@@ -238,3 +241,59 @@ def test_a_graded_run_is_listed_and_shown(tmp_path):
         refused = console.ask("POST", "/api/runs/read", b"no evidence", Content_Type="application/octet-stream")
         assert refused.status == 404 and b"not an evidence file" in refused.body
         assert console.json("GET", "/api/runs/01-missing", status=404)["error"]
+
+
+def test_past_a_limit_the_answer_comes_before_the_rest_of_the_request(console):
+    for body, header in ((b"", {"Content_Length": "3000000"}), (b"300000\r\nabc", {"Transfer_Encoding": "chunked"})):
+        answer = console.ask("POST", "/api/topics", body, **header)
+        assert answer.status == 413 and b"2097152 bytes" in answer.body
+    assert console.ask("GET", "/api/topics?" + "a" * 20_000).status == 431
+    cut_request = struct.pack(">BqQQIIIII", 10, 0, 1, 1, 1, 0, 200 << 20, 0, 0)
+    evidence = b"KLEVID01" + (struct.pack(">I", len(cut_request)) + cut_request) * 6
+    assert "1024 MiB" in console.json("POST", "/api/runs/read", evidence, status=413)["error"]
+
+
+def test_every_field_of_a_body_may_hold_anything(console):
+    topic = created(console, "anything")
+    odd = [None, True, -2, 2**32, 2**63, 2**64, 1e308, "", "\0", "\ud800", "x" * 40_000, [], [[1]], {"": None},
+           {"base64": "="}, {"x" * 40_000: "x" * 40_000}, json.loads("[" * 500 + "]" * 500)]
+    bodies = {"/api/topics": {"name": "anything", "partitions": 1, "replication_factor": 1, "config": {}},
+              f"{topic}/records": {"partition": 0, "key": "k", "value": "v", "headers": {}},
+              "/api/groups/anything/offsets": {"topic": "anything", "partition": 0, "offset": 0}}
+    for path, body in bodies.items():
+        for field, value in itertools.product(body, odd):
+            answer = console.ask("POST", path, body | {field: value})
+            assert answer.status < 500, (path, field, str(value)[:40], answer.body)
+    console.json("POST", f"{topic}/records", {"partition": 2**32}, status=400)  # not partition 0
+
+
+def test_any_record_gives_a_short_page(shared_node):
+    with Console(bootstrap=shared_node.bootstrap) as console:
+        topic = created(console, "odd-records")
+        producer = confluent_kafka.Producer({"bootstrap.servers": shared_node.bootstrap, "compression.type": "zstd",
+                                             "message.max.bytes": 20_000_000})
+        values = [b"[" + b"0," * 5_000_000 + b"0]", b"[1e999]", b'["\xff"]', b'["\\ud800"]', b"]" + b"[" * 99_999, b"[0]"]
+        for value in values:
+            producer.produce("odd-records", value)
+        for headers in ([("", b"")] * 100_001, [("k" * 1_000_000, b"")], [("k", b"v")] * 5000):
+            producer.produce("odd-records", headers=headers)
+        assert producer.flush(60) == 0
+        page = console.ask("GET", f"{topic}/records").body
+        counts = [len(record["headers"]) + record.get("headers_omitted", 0) for record in json.loads(page)["records"]]
+        assert len(page) < 50_000 and counts == [5000, 1, 100_001] + [0] * len(values)
+        assert offsets(console.json("GET", f"{topic}/records?path=[0]&equals=0")) == [5]
+        assert offsets(console.json("GET", f"{topic}/records?path=[{'9' * 30}]")) == []
+
+
+def test_closed_pages_do_not_use_up_the_connections(tmp_path):
+    with Console("--state", str(tmp_path), "--live", str(tmp_path)) as console:
+        for path in ["/api/runs/latest", "/api/live"] * 70:
+            messages = console.listen(path)
+            assert next(messages) is None  # connected
+            messages.close()
+
+
+def test_a_forwarded_port_serves_only_its_own_page(console):
+    for origin, status in (("localhost:18088", 200), ("localhost:3000", 403), (console.host, 403)):
+        answer = console.ask("POST", "/api/topics", {"name": "forwarded"}, Host="localhost:18088", Origin=f"http://{origin}")
+        assert answer.status == status, origin

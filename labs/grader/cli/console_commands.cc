@@ -35,6 +35,8 @@ Result<> start_console(const Places& places, const Arguments& options) {
   const fs::path folder = console_folder(places);
   stop_console(places);
   fs::create_directories(folder);
+  std::error_code has_no_modes;
+  fs::permissions(folder, fs::perms::owner_all, has_no_modes);  // its log and url have the token
   Arguments line = {places.dist / "libs/kraftlab-console", "--state", places.state, "--labs",
                     program_beside("kraftlab")};
   for (const Arguments& more : {console_source(places), options}) {
