@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "broker/base/printable.h"
 #include "labs/classroom/class_runs.h"
 #include "labs/classroom/class_table.h"
 #include "labs/classroom/handed_in.h"
@@ -52,8 +53,12 @@ Result<bool> collect_lab(const Places& places, const LabFiles& lab, const fs::pa
     fs::copy(work, to, fs::copy_options::recursive | fs::copy_options::copy_symlinks, error);
   }
   if (!error && !evidence.empty()) {
-    fs::copy_file(evidence, folder / (lab.work_name() + ".evidence"),
-                  fs::copy_options::overwrite_existing, error);
+    // Unlike the original, the copy is for another user to read.
+    const fs::path copy = folder / (lab.work_name() + ".evidence");
+    if (fs::copy_file(evidence, copy, fs::copy_options::overwrite_existing, error)) {
+      const fs::perms readers = fs::perms::group_read | fs::perms::others_read;
+      fs::permissions(copy, fs::status(to).permissions() & readers, fs::perm_options::add, error);
+    }
   }
   if (error) {
     return kafka::fail(kafka::ErrorCode::KafkaStorageError,
@@ -116,7 +121,12 @@ int verify_class(const Places& places, const fs::path& folder, const ClassOption
       return refuse(ran.error().message);
     }
   }
-  fmt::print("{}\n{}\n", table_as_text(rows, columns_of_output()), summary_of(rows));
+  fmt::print("{}\n{}{}\n", table_as_text(rows, columns_of_output()),
+             grid_as_text(rows, columns_of_output()), summary_of(rows));
+  for (const auto& entry : roster_of(*catalog, folder, options.lab).unclaimed) {
+    fmt::print("Not judged, because it is in no learner's folder: {}\n",
+               kafka::printable(entry.path().filename().string()));
+  }
   if (std::ranges::any_of(rows, [](const HandedIn& row) {
         return row.verdict == "NOT RUN" && row.again.empty();
       })) {

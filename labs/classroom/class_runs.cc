@@ -63,7 +63,7 @@ void take_verdict(const Places& places, ClassRun& run) {
   }
   run.row->again = verdict.value("outcome", "");
   for (const auto& finding : verdict.value("findings", nlohmann::json::array())) {
-    if (finding.value("outcome", "") != "PASS") {
+    if (run.row->again != "PASS" && finding.value("outcome", "") == run.row->again) {
       run.row->again_rule = finding.value("rule", "");
       break;
     }

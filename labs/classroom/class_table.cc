@@ -8,6 +8,7 @@
 #include <map>
 #include <set>
 
+#include "broker/base/text.h"
 #include "labs/grader/os/text_columns.h"
 #include "labs/grader/verdict/check.h"
 
@@ -88,7 +89,7 @@ constexpr std::string_view page_head = R"(<!doctype html>
 :root { color-scheme: light dark; }
 body { font: 15px/1.5 system-ui, sans-serif; margin: 2rem; }
 table { border-collapse: collapse; }
-td:not(:last-child) { white-space: nowrap; }
+td:not(:last-child), #grid td { white-space: nowrap; }
 th, td { text-align: left; vertical-align: top; padding: .3rem .8rem .3rem 0; border-bottom: 1px solid #8884; }
 .PASS { color: #1a7f37; } .FAIL { color: #cf222e; } .other { color: #9a6700; }
 @media (prefers-color-scheme: dark) { .PASS { color: #3fb950; } .FAIL { color: #f85149; } .other { color: #d29922; } }
@@ -102,7 +103,71 @@ std::string verdict_as_html(const std::string& verdict) {
   return fmt::format("<td class=\"{}\">{}</td>", kind, escaped(verdict));
 }
 
+struct ClassGrid {
+  std::map<std::string, size_t> labs;                                  // the width of each column
+  std::map<std::string, std::map<std::string, std::string>> learners;  // their verdicts, by lab
+};
+
+// The verdict on the teacher's seed counts, if the program ran on it.
+ClassGrid grid_of(const std::vector<HandedIn>& rows) {
+  ClassGrid grid;
+  for (const HandedIn& row : rows) {
+    auto& verdicts = grid.learners[row.learner];
+    if (row.verdict == "NOTHING") {
+      continue;
+    }
+    const std::string lab = row.title.empty() ? "?" : row.lab;
+    verdicts[lab] = row.again.empty() || row.again == "NOT RUN"
+                        ? with_rule(row.verdict, row.rule)
+                        : with_rule(row.again, row.again_rule);
+    grid.labs[lab] = std::max(grid.labs[lab], verdicts[lab].size() + 2);
+  }
+  for (auto& [learner, verdicts] : grid.learners) {
+    for (const auto& [lab, width] : grid.labs) {
+      verdicts.try_emplace(lab, "-");
+    }
+  }
+  return grid;
+}
+
+std::string grid_as_html(const ClassGrid& grid) {
+  std::string table = "<table id=\"grid\">\n<tr><th>Learner";
+  for (const auto& [lab, width] : grid.labs) {
+    table += "<th>" + escaped(lab);
+  }
+  for (const auto& [learner, verdicts] : grid.learners) {
+    table += "</tr>\n<tr><td>" + escaped(learner) + "</td>";
+    for (const auto& [lab, verdict] : verdicts) {
+      table += verdict_as_html(verdict);
+    }
+  }
+  return table + "</tr>\n</table>\n";
+}
+
 }  // namespace
+
+std::string grid_as_text(const std::vector<HandedIn>& rows, size_t columns) {
+  const ClassGrid grid = grid_of(rows);
+  std::string text;
+  for (auto lab = grid.labs.begin(); lab != grid.labs.end();) {
+    std::string head = cell("LEARNER", learner_columns);
+    std::map<std::string, std::string> lines;
+    for (; lab != grid.labs.end() &&
+           (lines.empty() || columns == 0 || head.size() + lab->second <= columns);
+         ++lab) {
+      head += cell(lab->first, lab->second);
+      for (const auto& [learner, verdicts] : grid.learners) {
+        lines[learner] += cell(verdicts.at(lab->first), lab->second);
+      }
+    }
+    text += fmt::format("{}\n", kafka::trim(head));
+    for (const auto& [learner, line] : lines) {
+      text += fmt::format("{}{}\n", cell(learner, learner_columns), kafka::trim(line));
+    }
+    text += "\n";
+  }
+  return text;
+}
 
 std::string summary_of(const std::vector<HandedIn>& rows) {
   std::set<std::string> learners;
@@ -146,9 +211,10 @@ std::string table_as_text(const std::vector<HandedIn>& rows, size_t columns) {
 std::string table_as_html(const std::vector<HandedIn>& rows) {
   const bool again = ran_again(rows);
   std::string page = fmt::format(
-      "{}<h1>Results of the class</h1>\n<p>{}</p>\n<table>\n"
+      "{}<h1>Results of the class</h1>\n<p>{}</p>\n{}<h2>Each result</h2>\n<table>\n"
       "<tr><th>Learner<th>Lab<th>Verdict{}<th>Run at<th>Took<th>Notes</tr>\n",
-      page_head, escaped(summary_of(rows)), again ? "<th>On your seed" : "");
+      page_head, escaped(summary_of(rows)), grid_as_html(grid_of(rows)),
+      again ? "<th>On your seed" : "");
   for (const HandedIn& row : rows) {
     std::string notes;
     for (const std::string& note : row.notes) {

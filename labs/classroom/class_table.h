@@ -9,6 +9,8 @@
 namespace kraftlab {
 
 std::string table_as_text(const std::vector<HandedIn>& rows, size_t columns);
+// A line for each learner, a column for each lab. Labs that do not fit continue in another block.
+std::string grid_as_text(const std::vector<HandedIn>& rows, size_t columns);
 std::string table_as_html(const std::vector<HandedIn>& rows);
 std::string table_as_csv(const std::vector<HandedIn>& rows);
 

@@ -1,6 +1,7 @@
 #include "labs/classroom/handed_in.h"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -36,7 +37,10 @@ std::vector<fs::directory_entry> sorted_entries(const fs::path& folder) {
   std::vector<fs::directory_entry> entries;
   std::error_code error;  // an unreadable folder counts as empty
   for (fs::directory_iterator at(folder, error), end; !error && at != end; at.increment(error)) {
-    entries.push_back(*at);
+    // macOS adds these to an archive, with the names of the real files.
+    if (const std::string name = at->path().filename(); !name.starts_with("._") && name != "__MACOSX") {
+      entries.push_back(*at);
+    }
   }
   std::ranges::sort(entries, {}, [](const auto& entry) { return entry.path(); });
   return entries;
@@ -139,6 +143,10 @@ HandedIn judge_evidence(const fs::path& file) {
   if (fs::file_size(file, error) > kafka::evidence::file_bytes_max * 2 || error) {
     return refused(std::move(row), "INCONCLUSIVE", "the evidence cannot be read: it is too large");
   }
+  if (access(file.c_str(), R_OK) != 0) {
+    return refused(std::move(row), "INCONCLUSIVE",
+                   "only its owner may read the evidence; ./lab export --to makes a copy to hand in");
+  }
   const std::string bytes = read_file(file);
   if (!bytes.starts_with(kafka::evidence::magic)) {
     return kafka::evidence::magic.starts_with(bytes)
@@ -230,30 +238,47 @@ std::vector<HandedIn> rows_of(const std::vector<LabFiles>& catalog, const std::s
   return list;
 }
 
-// The entries of the folder; only the folder itself if its entries are labs.
-std::vector<fs::directory_entry> learners_in(const std::vector<LabFiles>& catalog,
-                                             const fs::path& folder) {
+// The entries that can hold work: not the teacher's notes, and not what tools leave behind.
+std::vector<fs::directory_entry> candidates_in(const fs::path& folder) {
   std::vector<fs::directory_entry> entries = sorted_entries(folder);
-  const bool is_one = std::ranges::any_of(entries, [&](const fs::directory_entry& entry) {
-    return std::ranges::find(catalog, entry.path().stem().string(), &LabFiles::work_name) !=
-           catalog.end();
+  std::erase_if(entries, [](const fs::directory_entry& entry) {
+    const std::string name = entry.path().filename();
+    return name.starts_with('.') || name == "__pycache__" || name == "lost+found" ||
+           !(is_plain_folder(entry) || (is_plain_file(entry) && name.ends_with(".evidence")));
   });
-  return is_one ? std::vector{fs::directory_entry(fs::canonical(folder))} : entries;
+  return entries;
 }
 
 }  // namespace
 
+Roster roster_of(const std::vector<LabFiles>& catalog, const fs::path& folder,
+                 const std::string& lab) {
+  Roster roster;
+  for (const fs::directory_entry& entry : candidates_in(folder)) {
+    const bool is_lab = std::ranges::find(catalog, entry.path().stem().string(),
+                                          &LabFiles::work_name) != catalog.end();
+    (is_lab ? roster.unclaimed : roster.learners).push_back(entry);
+  }
+  const auto is_folder_with_work = [&](const fs::directory_entry& entry) {
+    Finder found(catalog, lab);
+    found.look(entry.path());
+    return !found.evidence.empty() || !found.solutions.empty();
+  };
+  const bool is_one =
+      std::ssize(roster.unclaimed) > std::ranges::count_if(roster.learners, is_plain_file) &&
+      std::ranges::none_of(roster.learners, is_folder_with_work);
+  return is_one ? Roster{.learners = {fs::directory_entry(fs::canonical(folder))}} : roster;
+}
+
 std::vector<HandedIn> read_handed_in(const std::vector<LabFiles>& catalog, const fs::path& folder,
                                      const std::string& lab) {
   std::vector<HandedIn> all;
-  for (const fs::directory_entry& entry : learners_in(catalog, folder)) {
+  for (const fs::directory_entry& entry : roster_of(catalog, folder, lab).learners) {
     Finder found(catalog, lab);
     if (is_plain_folder(entry)) {
       found.look(entry.path());
-    } else if (is_plain_file(entry) && entry.path().extension() == ".evidence") {
-      found.evidence.push_back(entry.path());
     } else {
-      continue;  // the teacher's own notes
+      found.evidence.push_back(entry.path());
     }
     const std::string learner = kafka::printable(
         (is_plain_folder(entry) ? entry.path().filename() : entry.path().stem()).string());

@@ -39,6 +39,15 @@ struct HandedIn {
   bool passed_earlier = false;     // by a version of the lab with another task
 };
 
+struct Roster {
+  std::vector<std::filesystem::directory_entry> learners;
+  std::vector<std::filesystem::directory_entry> unclaimed;  // work on a lab, beside the learners
+};
+
+// The folder itself is the only learner if its entries are labs.
+Roster roster_of(const std::vector<LabFiles>& catalog, const std::filesystem::path& folder,
+                 const std::string& lab);
+
 // `lab`: for programs whose folder does not name one; empty: they are ignored.
 std::vector<HandedIn> read_handed_in(const std::vector<LabFiles>& catalog,
                                      const std::filesystem::path& folder, const std::string& lab);

@@ -10,7 +10,7 @@ import pytest
 import yaml
 
 from support.folders import BUILD, DIST, ROOT
-from support.grading import kraftlab
+from support.grading import kraftlab, why_no_sandbox
 
 CONSOLE = ROOT / "labs/01_first_message/author/reference_console"
 LATEST = ROOT / "labs/01_first_message/author/wrong_reads_latest"
@@ -115,3 +115,34 @@ def test_a_template_serves_three_learners_and_their_teacher(release, tmp_path):
     rows = rows_of((tmp_path / "class.csv").read_text())
     assert {name: row["verdict"] for name, row in rows.items()} == {
         "anna": "PASS", "ben": "FAIL", "carla": "NOT RUN"}
+
+
+def test_an_unpacked_release_makes_a_template_in_a_path_of_any_script(release, tmp_path):
+    folder = tmp_path / "Мои курсы" / "teacher's ল্যাব"
+    folder.mkdir(parents=True)
+    subprocess.run(["tar", "-xzf", release, "--strip-components=1"], cwd=folder, check=True)
+    own = {name: value for name, value in os.environ.items() if not name.startswith("KRAFTLAB_")}
+    course = folder.parent / "the course"
+    sandbox = [] if why_no_sandbox() else ["--sandbox"]
+    for words in ([folder / "lab", "class", "new", course, "--labs", "01"],
+                  [course / "lab", "grade", "01", "--solution", CONSOLE, *sandbox]):
+        done = subprocess.run(words, env=own, text=True, capture_output=True, timeout=120)
+        assert done.returncode == 0, done.stdout + done.stderr
+    assert not list(course.rglob("author"))
+
+
+def test_stray_files_change_no_line_of_the_grid(handed_in, tmp_path):
+    def grid(folder):
+        lines = kraftlab(tmp_path, "verify", str(folder)).stdout.split("\n\n")[1].splitlines()
+        return [line.split() for line in lines]
+
+    folder = shutil.copytree(handed_in, tmp_path / "class")
+    before = grid(folder)
+    assert before[:2] == [["LEARNER", "01", "?"], ["anna", "PASS", "-"]] and len(before) == 7
+    for name in ("01-first-message.pdf", "01-first-message.evidence", "01-first-message/run", ".git/HEAD", "class.csv",
+                 "._carla.evidence", "__MACOSX/anna/._run", "anna/._01-first-message.evidence", "anna/notes/a.txt"):
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text("stray")
+    assert grid(folder) == before
+    assert grid(folder / "anna") == [["LEARNER", "01"], ["anna", "PASS"]]
+    assert "no learner's folder: 01-first-message.evidence" in kraftlab(tmp_path, "verify", str(folder)).stdout

@@ -134,6 +134,20 @@ TEST(ClassTable, EveryLineFitsTheTerminal) {
   }
 }
 
+TEST(ClassTable, AWideGridContinuesBelowAndTheSecretSeedCounts) {
+  const std::vector<HandedIn> rows = {
+      {.learner = "anna", .lab = "01", .title = "a", .verdict = "PASS", .again = "FAIL"},
+      {.learner = "anna", .lab = "02", .title = "b", .verdict = "PASS"},
+      {.learner = "ben", .lab = "03", .title = "c", .verdict = "PASS", .again = "NOT RUN"}};
+  EXPECT_EQ(grid_as_text(rows, 32),
+            "LEARNER             01    02\n"
+            "anna                FAIL  PASS\n"
+            "ben                 -     -\n\n"
+            "LEARNER             03\n"
+            "anna                -\n"
+            "ben                 PASS\n\n");
+}
+
 class Classes : public FolderTest {
  protected:
   void hand_in(const std::string& learner, std::string_view text) const {
