@@ -60,7 +60,7 @@ bool become_user(uid_t user) {
 }  // namespace
 
 int become_enclosed(std::vector<std::string> words) {
-  if (words.size() != 3) {
+  if (words.size() < 3) {
     return 126;
   }
   std::istringstream addresses(words[0]);
@@ -83,8 +83,12 @@ int become_enclosed(std::vector<std::string> words) {
   if (!set_limits() || !become_user(static_cast<uid_t>(std::stoul(words[1])))) {
     return give_up("cannot set the limits");
   }
-  char* const program[] = {words[2].data(), nullptr};
-  execv(program[0], program);
+  std::vector<char*> program;
+  for (size_t i = 2; i < words.size(); ++i) {
+    program.push_back(words[i].data());
+  }
+  program.push_back(nullptr);
+  execv(program[0], program.data());
   return give_up(words[2]);
 }
 

@@ -12,16 +12,22 @@
 namespace kraftlab {
 namespace {
 
-// Prints the interpreter, then each path that it needs. A prefix itself may be somebody's home.
+// Prints the interpreter, then each path that it needs. A prefix may be somebody's home, and a .pth
+// file may add any project to sys.path. Only conda's `lib` belongs to the interpreter as a whole.
 constexpr const char* python_inquiry = R"py(
-import os, sys
+import glob, os, site, sys
 paths = [sys.executable]
 while os.path.islink(link := paths[-1]):
     folder = os.path.realpath(os.path.dirname(link))
     paths.append(os.path.normpath(os.path.join(folder, os.readlink(link))))
 paths += [os.path.realpath(sys.executable), os.path.join(sys.prefix, "pyvenv.cfg")]
-for prefix in (sys.prefix, sys.base_prefix, os.path.realpath(sys.base_prefix)):
-    paths += [os.path.join(prefix, "lib"), os.path.join(prefix, "lib64")]
+modules = [os.path.dirname(os.__file__), *site.getsitepackages()]
+modules += [path for path in sys.path if path.endswith("lib-dynload")]
+if os.path.isdir(os.path.join(sys.base_prefix, "conda-meta")):
+    modules.append(os.path.join(sys.base_prefix, "lib"))
+else:
+    modules += glob.glob(os.path.join(glob.escape(sys.base_prefix), "lib", "lib*.so*"))
+paths += modules + [os.path.realpath(path) for path in modules]
 system = ("/usr/", "/bin/", "/sbin/", "/lib/", "/lib64/")
 print(sys.executable)
 for path in dict.fromkeys(paths):

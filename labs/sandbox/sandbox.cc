@@ -4,7 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cstdlib>
+#include <climits>
 #include <sstream>
 #include <utility>
 
@@ -94,6 +94,7 @@ fs::path list_beside(const fs::path& home) {
 std::vector<fs::path> readable_paths(const fs::path& home, const Environment& variables) {
   std::vector<fs::path> paths;
   std::istringstream lines(read_file(list_beside(home)));
+  lines.ignore(PATH_MAX, '\n');  // LAB_PYTHON
   for (std::string line; std::getline(lines, line);) {
     paths.emplace_back(line);
   }
@@ -135,7 +136,7 @@ Result<> copy_plain(const fs::path& from, const fs::path& to) {
     } else if (type == fs::file_type::regular) {
       const uintmax_t size = at->file_size(error);
       if (size > left) {
-        return kafka::fail(kafka::ErrorCode::InvalidRequest,
+        return kafka::fail(kafka::ErrorCode::MessageTooLarge,
                            fmt::format("{} is too large to be a lab's program", from.string()));
       }
       left -= size;
@@ -194,6 +195,7 @@ Result<> sandbox_works() {
 }
 
 Result<ScratchHome> ScratchHome::make(const fs::path& solution, const fs::path& home,
+                                      const fs::path& python,
                                       const std::vector<fs::path>& readable) {
   std::error_code error;
   fs::create_directories(home, error);
@@ -202,7 +204,7 @@ Result<ScratchHome> ScratchHome::make(const fs::path& solution, const fs::path& 
                        fmt::format("cannot create {}: {}", home.string(), error.message()));
   }
   ScratchHome made(fs::canonical(home));
-  std::string list;
+  std::string list = python.string() + "\n";
   for (const fs::path& path : readable) {
     list += path.string() + "\n";
   }
@@ -229,8 +231,8 @@ bool needs_sandbox(const fs::path& solution) {
   return fs::exists(list_beside(solution.parent_path()), error);
 }
 
-std::vector<std::string> enclosed(const fs::path& run, const Environment& variables) {
-  const fs::path solution = run.parent_path();
+std::vector<std::string> enclosed(const fs::path& solution, const std::vector<std::string>& command,
+                                  const Environment& variables) {
   const fs::path home = solution.parent_path();
   const fs::path self = fs::read_symlink("/proc/self/exe");
   const std::vector<fs::path> readable = readable_paths(home, variables);
@@ -251,12 +253,11 @@ std::vector<std::string> enclosed(const fs::path& run, const Environment& variab
   }
   append(words, {"--setenv", "HOME", home.string(), "--setenv", "LAB_CACHE",
                  (home / "compiled").string(), "--setenv", "LANG", "C.UTF-8"});
-  if (const char* python = std::getenv("LAB_PYTHON"); python != nullptr) {
-    append(words, {"--setenv", "LAB_PYTHON", python});
-  }
+  const std::string list = read_file(list_beside(home));
+  append(words, {"--setenv", "LAB_PYTHON", list.substr(0, list.find('\n'))});
   append(words, {"--setenv", "PATH", path_for(variables, readable), "--", self.string(), "_inside",
-                 addresses_in(variables), std::to_string(geteuid() == 0 ? scratch_user() : 0),
-                 run.string()});
+                 addresses_in(variables), std::to_string(geteuid() == 0 ? scratch_user() : 0)});
+  words.insert(words.end(), command.begin(), command.end());
   return words;
 }
 

@@ -39,10 +39,12 @@ Result<> sandbox_works();
 
 // A temporary home with a copy of a solution, without links and devices. The file HOME.readable beside it
 // marks its program: it only ever starts in the sandbox, and may read the paths that the file lists.
+// Its first line is the program's LAB_PYTHON, and may be empty.
 class ScratchHome {
  public:
   static Result<ScratchHome> make(const std::filesystem::path& solution,
                                   const std::filesystem::path& home,
+                                  const std::filesystem::path& python,
                                   const std::vector<std::filesystem::path>& readable);
   ScratchHome(ScratchHome&& other) noexcept;
   ScratchHome& operator=(ScratchHome&&) = delete;
@@ -58,8 +60,10 @@ class ScratchHome {
 // Whether a solution's folder is in a scratch home, so that its program needs the sandbox.
 bool needs_sandbox(const std::filesystem::path& solution);
 
-// The command that starts `run` in the sandbox, with only these environment variables.
-std::vector<std::string> enclosed(const std::filesystem::path& run, const Environment& variables);
+// The command that starts `command` in the sandbox of a solution, with only these variables.
+std::vector<std::string> enclosed(const std::filesystem::path& solution,
+                                  const std::vector<std::string>& command,
+                                  const Environment& variables);
 
 // Go first compiles its standard library and downloads modules. In the sandbox there is no network and too
 // little time for that. So the labs' own starter is built once outside, and its caches are shared.

@@ -51,6 +51,15 @@ def test_an_honest_program_passes(lab, solution, tmp_path):
 
 
 @needs_sandbox
+@pytest.mark.long
+def test_a_program_is_crashed_at_its_boundaries(tmp_path):
+    verdict, log = graded(tmp_path, ROOT / "labs/12_exactly_once/author/reference_python", "12")
+    assert verdict["outcome"] == "PASS", json.dumps(verdict, indent=1) + log
+    verdict, log = graded(tmp_path, next(ROOT.glob("labs/12_exactly_once/author/wrong_two_transactions*")), "12")
+    assert verdict["outcome"] == "FAIL" and not verdict["program"], json.dumps(verdict, indent=1) + log
+
+
+@needs_sandbox
 def test_no_file_of_the_teacher_and_no_variable_can_be_read(tmp_path, monkeypatch):
     secret = tmp_path / "other-learner/answer.txt"
     secret.parent.mkdir()
@@ -77,10 +86,11 @@ def test_python_runs_and_shows_nothing_beside_it(python, tmp_path, monkeypatch):
     (home / "bin/python3").symlink_to(os.path.realpath(sys.executable))
     (home / "bin/shim").write_text(f'#!/bin/sh\nexec {home}/venv/bin/python "$@"\n')
     (home / "bin/shim").chmod(0o755)
-    for folder in (".", "bin", "venv"):
+    (next(home.glob("venv/lib/*/site-packages")) / "project.pth").write_text(str(home))
+    for folder in (".", "bin", "venv", "venv/lib"):
         (home / folder / "answer.txt").write_text("forty-two")
     monkeypatch.setattr(sys, "executable", str(home / python))  # it becomes LAB_PYTHON
-    solution = hand_in(tmp_path / "handed-in", f"""cat {home}/answer.txt {home}/*/answer.txt
+    solution = hand_in(tmp_path / "handed-in", f"""cat {home}/answer.txt {home}/*/answer.txt {home}/*/*/answer.txt
         lab-python -c 'import json, sys; print("runs as", sys.executable)' """)
     log = graded(tmp_path, solution)[1]
     assert f"runs as {home}/" in log and "forty-two" not in log, log
@@ -90,7 +100,7 @@ def test_python_runs_and_shows_nothing_beside_it(python, tmp_path, monkeypatch):
 def test_a_python_that_does_not_start_fails_no_learner(tmp_path, monkeypatch):
     monkeypatch.setattr(sys, "executable", str(tmp_path / "gone/python"))
     done = kraftlab(tmp_path, "grade", "01", "--sandbox", "--solution", str(hand_in(tmp_path / "handed-in", GIVES_UP)))
-    assert done.returncode != 0 and "set LAB_PYTHON" in done.stderr and "FAIL" not in done.stdout, done.stdout
+    assert done.returncode == 2 and "LAB_PYTHON" in done.stdout and "FAIL" not in done.stdout, done.stdout
 
 
 @needs_sandbox
@@ -147,7 +157,7 @@ def test_without_bubblewrap_nothing_is_run(tmp_path):
     refused = subprocess.run([BUILD / "kraftlab", "grade", "01", "--sandbox", "--solution",
                               ROOT / "labs/01_first_message/author/reference_console"],
                              env=dict(environment_of(tmp_path), PATH=str(tools)), capture_output=True, text=True)
-    assert refused.returncode == 1 and "apt-get install bubblewrap" in refused.stderr
+    assert refused.returncode == 2 and "apt-get install bubblewrap" in " ".join(refused.stdout.split())
     assert not (tmp_path / "runs").exists()
 
 

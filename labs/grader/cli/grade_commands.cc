@@ -66,31 +66,31 @@ void keep_verdict(const Places& places, const Verdict& verdict) {
   }
 }
 
+Result<PythonFiles> python_for_sandbox(const fs::path& venv, const fs::path& helpers) {
+  if (const std::string named = from_environment("LAB_PYTHON"); !named.empty()) {
+    return files_of_python(fs::absolute(named));
+  }
+  if (fs::exists(venv / "bin/python")) {
+    return files_of_python(venv / "bin/python");
+  }
+  // A machine needs no Python. If the program does, lab-missing says so.
+  return files_of_python(helpers / "lab-python").value_or(PythonFiles{});
+}
+
 // Puts a copy of the program into a scratch home, so that it runs in the sandbox.
 Result<std::optional<ScratchHome>> enclose(const Places& places, const LabCode& code,
                                            RunPlan& plan) {
-  if (!code.make_data(0).compose.empty()) {
-    return kafka::fail(kafka::ErrorCode::InvalidRequest,
-                       fmt::format("lab {} starts a broker from the learner's own file, and that "
-                                   "does not run in the sandbox; judge the evidence instead",
-                                   code.id));
-  }
   TRY(sandbox_works());
   const fs::path homes = fs::absolute(places.state) / "sandbox";
   TRY(prepare_go(plan.solution, homes / "go", fs::absolute(places.labs())));
   const fs::path common = plan.helpers.parent_path();
   std::vector<fs::path> readable = {plan.dist, plan.helpers, common / "go", common / "notebook.py"};
-  const std::string named = from_environment("LAB_PYTHON");
   const fs::path venv = fs::absolute(places.state) / "venv";
-  const fs::path wanted = named.empty() ? venv / "bin/python" : fs::absolute(named);
-  if (!named.empty() || fs::exists(wanted)) {
-    const PythonFiles python = TRY(files_of_python(wanted));
-    readable.insert(readable.end(), python.needed.begin(), python.needed.end());
-    setenv("LAB_PYTHON", python.interpreter.c_str(), 1);
-  }
+  const PythonFiles python = TRY(python_for_sandbox(venv, plan.helpers));
+  readable.insert(readable.end(), python.needed.begin(), python.needed.end());
   readable.push_back(venv);  // last: it covers the links that were made in it
   auto home = TRY(ScratchHome::make(plan.solution, homes / fmt::format("{}-{}", code.id, getpid()),
-                                    readable));
+                                    python.interpreter, readable));
   plan.solution = home.solution();
   return home;
 }
@@ -145,6 +145,12 @@ Result<Graded> plan_of(const Places& places, const std::string& wanted,
                .time_limit_s = lab.time_limit_s,
                .seed = 0,
                .quiet = options.json || options.runs > 1 || options.sandbox};
+  if (options.sandbox && !code->make_data(0).compose.empty()) {
+    return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                       fmt::format("lab {} starts a broker from the learner's own file, and that "
+                                   "does not run in the sandbox; judge the evidence instead",
+                                   lab.id));
+  }
   if (options.engine == "kafka") {
     if (!code->make_data(0).nodes.empty()) {
       return kafka::fail(
@@ -170,6 +176,20 @@ Result<Graded> plan_of(const Places& places, const std::string& wanted,
 uint64_t seed_of_run(const GradeOptions& options, int run) {
   static std::random_device device;
   return options.seed ? *options.seed + static_cast<uint64_t>(run) : device() % 1'000'000;
+}
+
+int report_no_sandbox(const Places& places, const Graded& graded, const GradeOptions& options,
+                      const kafka::Error& error) {
+  if (error.code == kafka::ErrorCode::MessageTooLarge) {  // the solution's fault
+    return refuse(error.message, options.json);
+  }
+  const Verdict verdict{.lab = graded.lab.id,
+                        .title = graded.lab.name,
+                        .seed = seed_of_run(options, 0),
+                        .trouble = verbatim(error.message),
+                        .is_of_machine = true};
+  show_verdict(places, verdict, options.json, {});
+  return exit_status(verdict.outcome);
 }
 
 VerdictLine next_after(const Graded& graded) {
@@ -210,7 +230,7 @@ int grade_lab(const Places& places, const std::string& wanted, const GradeOption
   auto home = options.sandbox ? enclose(places, *graded->code, graded->plan)
                               : Result<std::optional<ScratchHome>>(std::nullopt);
   if (!home) {
-    return refuse(home.error().message, options.json);
+    return report_no_sandbox(places, *graded, options, home.error());
   }
   if (!needs_sandbox(graded->plan.solution)) {
     compile_go_ahead(graded->plan);

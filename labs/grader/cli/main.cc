@@ -58,7 +58,7 @@ class CommandLine {
 
  private:
   CLI::App* add(const char* name, std::function<int()> run) {
-    CLI::App* command = app.add_subcommand(name, command_text(places_, name, "about"));
+    CLI::App* command = app.add_subcommand(name, command_text(table_, name, "about"));
     command->callback([this, run = std::move(run)] { chosen_ = run; });
     return command;
   }
@@ -172,6 +172,7 @@ class CommandLine {
   }
 
   Places places_;
+  std::string table_ = command_table(places_);
   std::function<int()> chosen_;
   std::string what_;
   std::string language_;

@@ -11,6 +11,7 @@
 #include "labs/grader/os/places.h"
 #include "labs/grader/os/process.h"
 #include "labs/grader/os/text_file.h"
+#include "labs/grader/os/user_settings.h"
 #include "labs/grader/services/broker_process.h"
 #include "labs/grader/services/daemon.h"
 
@@ -231,9 +232,11 @@ Result<> Cluster::launch(int id) {
                                     : fmt::format("kraftlab.live.path={}", live_folder().string());
   const std::vector<std::string> arguments = {(dist_ / "bin/kafka-server-start.sh").string(),
                                               file.string(), "--override", recording};
-  auto process = TRY(start_daemon(
-      {.arguments = arguments, .output = folder_of(id) / "server.log", .lasting = plan_.lasting},
-      folder_of(id) / "pid"));
+  auto process = TRY(start_daemon({.arguments = arguments,
+                                   .output = folder_of(id) / "server.log",
+                                   .lasting = plan_.lasting,
+                                   .drops = points_elsewhere},
+                                  folder_of(id) / "pid"));
   node.process.emplace(std::move(process));
   TRY(ask_links(fmt::format("node {} {}", id, node.process->pid())));
   return {};

@@ -4,9 +4,13 @@
 
 #include <algorithm>
 #include <array>
+#include <filesystem>
 #include <map>
 #include <string>
 #include <string_view>
+#include <system_error>
+
+#include "labs/grader/os/places.h"
 
 namespace kraftlab {
 
@@ -21,7 +25,14 @@ inline bool points_elsewhere(std::string_view variable) {
 
 // Without these variables, kcat reads ~/.config/kcat.conf and psql runs ~/.psqlrc.
 inline std::map<std::string, std::string> no_user_files() {
-  return {{"KCAT_CONFIG", "/dev/null"}, {"PSQLRC", "/dev/null"}};
+  std::map<std::string, std::string> variables = {{"PSQLRC", "/dev/null"}};
+  for (const char* file : {"/.config/kcat.conf", "/.config/kafkacat.conf"}) {
+    std::error_code unreadable;
+    if (std::filesystem::exists(from_environment("HOME") + file, unreadable)) {
+      variables["KCAT_CONFIG"] = "/dev/null";  // only then, because kcat announces the file
+    }
+  }
+  return variables;
 }
 
 }  // namespace kraftlab

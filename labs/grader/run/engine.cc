@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "labs/grader/os/places.h"
+#include "labs/grader/os/user_settings.h"
 #include "labs/grader/run/topic_setup.h"
 
 namespace kraftlab {
@@ -29,6 +30,11 @@ std::string java() {
     }
   }
   return {};
+}
+
+// Java's own variables may load an agent, or name a login for another cluster.
+bool configures_kafka(std::string_view variable) {
+  return points_elsewhere(variable) || (variable.contains("JAVA") && variable.ends_with("_OPTIONS"));
 }
 
 }  // namespace
@@ -63,14 +69,16 @@ Result<KafkaEngine> find_kafka(const fs::path& state) {
 
 Result<Process> start_apache_kafka(const KafkaEngine& engine, const fs::path& folder) {
   const fs::path log = folder / "broker.log";
+  // Java reads properties as ISO 8859-1, so log.dirs is relative. It decodes paths by the locale.
   auto process = Process::start(
       {.arguments = {java(), "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
                      "-Dorg.slf4j.simpleLogger.logFile=System.out", "-cp",
                      (engine.libs / "*").string(), "kafka.Kafka",
-                     (folder / "server.properties").string()},
-       .environment = {},
+                     (folder / "server.properties").string(), "--override", "log.dirs=data"},
+       .environment = {{"LC_ALL", "C.UTF-8"}},
        .folder = folder,
-       .output = log});
+       .output = log,
+       .drops = configures_kafka});
   if (process && !wait_for_text(log, "Kafka Server started", *process,
                                 steady_clock::now() + kafka_start_max)) {
     return kafka::fail(kafka::ErrorCode::BrokerNotAvailable,

@@ -6,6 +6,8 @@
 
 #include <algorithm>
 
+#include "labs/grader/course/startable.h"
+#include "labs/grader/os/user_settings.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/sandbox/sandbox.h"
 
@@ -16,6 +18,7 @@ namespace fs = std::filesystem;
 using std::chrono::steady_clock;
 
 constexpr std::chrono::seconds stop_max{3};
+constexpr std::chrono::seconds inquiry_max{60};
 
 void set_end(Programs::Member& member) {
   member.ended = true;
@@ -44,19 +47,25 @@ bool Programs::has_variable(const Member& member, const std::string& variable) c
   });
 }
 
-Result<> Programs::start(size_t act) {
+Command Programs::command_of(std::vector<std::string> arguments, Environment variables) const {
   const fs::path folder = fs::absolute(plan_.solution);
-  Command command{.arguments = {(folder / "run").string()},
-                  .environment = acts_.at(act),
-                  .folder = folder,
-                  .output = plan_.output};
-  command.environment.insert(plan_.environment.begin(), plan_.environment.end());
-  const std::string id = fmt::format("{}-{}", getpid(), realtime_us());
-  command.environment["LAB_START"] = id;
+  variables.insert(plan_.environment.begin(), plan_.environment.end());
+  variables.merge(no_user_files());
   if (needs_sandbox(folder)) {
-    command.arguments = enclosed(folder / "run", command.environment);
+    arguments = enclosed(folder, arguments, variables);
   }
-  auto process = TRY(Process::start(command));
+  return {.arguments = std::move(arguments),
+          .environment = std::move(variables),
+          .folder = folder,
+          .output = plan_.output,
+          .drops = points_elsewhere};
+}
+
+Result<> Programs::start(size_t act) {
+  const std::string id = fmt::format("{}-{}", getpid(), realtime_us());
+  Environment variables = acts_.at(act);
+  variables["LAB_START"] = id;
+  auto process = TRY(Process::start(command_of({fs::absolute(plan_.solution) / "run"}, variables)));
   members_.push_back(
       {std::move(process), {.act = static_cast<int>(act)}, steady_clock::now(), "LAB_START=" + id});
   return note(members_.back(), ProgramState::Is::Started);
@@ -115,7 +124,28 @@ Result<> Programs::stop_all(bool Start::* why) {
       signal_all_with(member.marker, SIGKILL);
     }
   }
-  return {};
+  return note_what_is_missing();
+}
+
+// The machine is asked, not the program: no exit status or message turns a FAIL into INCONCLUSIVE.
+Result<> Programs::note_what_is_missing() const {
+  const auto is_error = [](int status) { return status > 0 && status < 128; };
+  if (!is_startable(plan_.solution / "run")) {
+    return {};  // it started, and then removed itself
+  }
+  std::vector<std::string> arguments = {plan_.helpers / "lab-missing"};
+  if (std::ranges::any_of(members_,
+                          [&](const Member& one) { return is_error(one.start.exit_code); })) {
+    arguments.emplace_back("--libraries");
+  }
+  const auto [status, said] =
+      TRY(output_of(command_of(arguments, {}), steady_clock::now() + inquiry_max));
+  const auto line_at = [&](size_t at) { return said.substr(at, said.find('\n', at) - at); };
+  if (is_error(status) && needs_sandbox(fs::absolute(plan_.solution))) {
+    return add_deed(plan_.evidence.parent_path(), std::string(no_sandbox_deed) + line_at(0));
+  }
+  const size_t found = ("\n" + said).find("\n" + std::string(missing_deed));
+  return found == said.npos ? Result<>{} : add_deed(plan_.evidence.parent_path(), line_at(found));
 }
 
 Result<> Programs::note(const Member& member, ProgramState::Is is, int status) const {

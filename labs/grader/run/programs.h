@@ -19,6 +19,7 @@ struct ProgramPlan {
   Environment environment;                                 // of every start
   int time_limit_s = 60;                                   // of all starts together
   std::function<void(const Message&)> announce = nullptr;  // to a learner who watches the run
+  std::filesystem::path helpers = {};                      // labs/runtime/bin
 };
 
 class Programs {
@@ -49,6 +50,8 @@ class Programs {
   Result<> stop_all(bool Start::* why);
 
  private:
+  Command command_of(std::vector<std::string> arguments, Environment variables) const;
+  Result<> note_what_is_missing() const;
   Result<> note(const Member& member, ProgramState::Is is, int status = 0) const;
 
   const ProgramPlan& plan_;

@@ -59,7 +59,7 @@ Result<> add_event(const fs::path& folder, const kafka::evidence::State& state) 
 Result<> add_live_deed(const fs::path& live, const std::string& text) {
   const fs::path file = live / kafka::evidence::to_string({.node = 0, .start = 1, .part = 1});
   const std::string_view head = fs::exists(file) ? "" : kafka::evidence::magic;
-  return write_run_file(file, std::string(head) + deed_now(text), true);
+  return write_private_file(file, std::string(head) + deed_now(text), true);
 }
 
 void compile_go_ahead(const RunPlan& plan) {
@@ -93,7 +93,8 @@ ProgramPlan program_plan(const RunPlan& plan, const fs::path& folder,
                           {"LAB_CACHE", plan.cache.string()},
                           {"PATH", plan.helpers.string() + ":" + tools}},
           .time_limit_s = plan.time_limit_s,
-          .announce = plan.announce};
+          .announce = plan.announce,
+          .helpers = plan.helpers};
 }
 
 }  // namespace kraftlab

@@ -105,7 +105,10 @@ Result<> prepare_broker(const Places& places, uint16_t port) {
     return {};
   }
   const std::string id = TRY(new_cluster_id(places.dist));
-  if (!format_storage(places.dist, folder / "server.properties", id)) {
+  if (const auto made = format_storage(places.dist, folder / "server.properties", id); !made) {
+    if (made.error().code == kafka::ErrorCode::InvalidConfig) {
+      return made;
+    }
     fmt::print(stderr, "{}", read_file(folder / "format.log"));
     return refusal("the data folder could not be formatted",
                    "see " + (folder / "format.log").string());

@@ -5,6 +5,7 @@
 #include "broker/base/text.h"
 #include "labs/grader/language/recorded_text.h"
 #include "labs/grader/os/text_file.h"
+#include "labs/grader/os/user_settings.h"
 
 namespace kraftlab {
 
@@ -25,6 +26,13 @@ Result<std::string> new_cluster_id(const fs::path& dist) {
 
 Result<> format_storage(const fs::path& dist, const fs::path& properties,
                         const std::string& cluster_id) {
+  // In log.dirs, a comma separates folders and a backslash escapes: the data would be elsewhere.
+  if (properties.string().find_first_of(",\\") != std::string::npos) {
+    return kafka::fail(kafka::ErrorCode::InvalidConfig,
+                       "Kafka cannot keep data in a path with a comma or a backslash: " +
+                           properties.parent_path().string() +
+                           ". Set KRAFTLAB_STATE to another folder");
+  }
   const fs::path log = properties.parent_path() / "format.log";
   TRY(write_run_file(log, ""));
   // One word, because an id may begin with '-'.
@@ -32,7 +40,8 @@ Result<> format_storage(const fs::path& dist, const fs::path& properties,
                                       "--cluster-id=" + cluster_id, "-c", properties.string()},
                         .environment = {},
                         .folder = {},
-                        .output = log};
+                        .output = log,
+                        .drops = points_elsewhere};
   auto process = TRY(Process::start(command));
   if (!process.wait_until(steady_clock::now() + broker_start_max) || process.exit_code() != 0) {
     return kafka::fail(kafka::ErrorCode::KafkaStorageError,
@@ -48,7 +57,8 @@ Result<Process> launch_broker(const fs::path& dist, const fs::path& properties,
       {.arguments = {(dist / "bin/kafka-server-start.sh").string(), properties.string()},
        .environment = {},
        .folder = {},
-       .output = log});
+       .output = log,
+       .drops = points_elsewhere});
 }
 
 Result<> await_broker(Process& broker, const fs::path& log) {

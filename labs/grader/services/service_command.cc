@@ -30,7 +30,7 @@ std::optional<int> run_service_command(std::span<const ServiceCommand> commands,
   }
   const Places places;
   if (std::ranges::count(words, "--help") + std::ranges::count(words, "-h") > 0) {
-    fmt::print("usage: {}\n", command_text(places, command->name, "usage"));
+    fmt::print("usage: {}\n", command_text(command_table(places), command->name, "usage"));
     return 0;
   }
   std::setvbuf(stdout, nullptr, _IOLBF, 0);  // the programs that it starts write there, too
@@ -42,9 +42,13 @@ std::optional<int> run_service_command(std::span<const ServiceCommand> commands,
   }
 }
 
-std::string command_text(const Places& places, std::string_view command, std::string_view key) {
+std::string command_table(const Places& places) {
+  return read_file(places.labs() / "commands.txt");
+}
+
+std::string command_text(std::string_view table, std::string_view command, std::string_view key) {
   bool is_inside = false;
-  for (const std::string& line : split_at('\n', read_file(places.labs() / "commands.txt"))) {
+  for (const std::string& line : split_at('\n', table)) {
     std::istringstream rest(line);
     std::string first;
     rest >> first >> std::ws;
@@ -64,7 +68,7 @@ std::unexpected<kafka::Error> refusal(const std::string& what, const std::string
 
 std::unexpected<kafka::Error> refusal_with_usage(const Places& places, std::string_view command,
                                                  const std::string& what) {
-  return refusal(what, "usage: " + command_text(places, command, "usage"));
+  return refusal(what, "usage: " + command_text(command_table(places), command, "usage"));
 }
 
 std::string styled(std::string_view style, std::string_view text) {

@@ -28,8 +28,10 @@ std::span<const ServiceCommand> console_commands();  // cli/console_commands.cc
 std::optional<int> run_service_command(std::span<const ServiceCommand> commands,
                                        const Arguments& words);
 
-// The text behind `key` in the command's entry of labs/commands.txt; empty if there is none.
-std::string command_text(const Places& places, std::string_view command, std::string_view key);
+// The text of labs/commands.txt.
+std::string command_table(const Places& places);
+// The text behind `key` in the command's entry; empty if there is none.
+std::string command_text(std::string_view table, std::string_view command, std::string_view key);
 
 std::unexpected<kafka::Error> refusal(const std::string& what, const std::string& next_step = "");
 std::unexpected<kafka::Error> refusal_with_usage(const Places& places, std::string_view command,

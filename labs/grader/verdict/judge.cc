@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "labs/grader/course/startable.h"
 #include "labs/grader/verdict/rule.h"
 
 namespace kraftlab {
@@ -51,6 +52,27 @@ void note_cut_request(const History& history, Verdict& verdict) {
           msg("frame {} is a request of {} KB, too large to record in full: send smaller requests",
               exchange.frame, exchange.request.size() / 1024);
     }
+  }
+}
+
+// A program that the machine could not start has broken no rule.
+void note_failed_start(const History& history, Verdict& verdict) {
+  for (const Deed& deed : history.deeds) {
+    const std::string& text = deed.text;
+    const size_t colon = text.find(": ");
+    if (verdict.outcome == Outcome::Pass || colon == text.npos ||
+        !(text.starts_with(missing_deed) || text.starts_with(no_sandbox_deed))) {
+      continue;
+    }
+    const std::string detail = text.substr(colon + 2);
+    verdict.trouble =
+        text.starts_with(missing_deed)
+            ? msg("the program needs {}, which is not installed. Run: {}",
+                  text.substr(missing_deed.size(), colon - missing_deed.size()), detail)
+            : msg("the sandbox did not start: {}", detail);
+    verdict.outcome = Outcome::Inconclusive;
+    verdict.is_of_machine = true;
+    verdict.findings.clear();
   }
 }
 
@@ -175,6 +197,7 @@ Verdict judge(const History& history, std::string run_id) {
     verdict.crashed = odd.is_crash;
     note_unfired_fault(history, verdict);
     note_cut_request(history, verdict);
+    note_failed_start(history, verdict);
   }
   return verdict;
 }

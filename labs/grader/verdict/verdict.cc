@@ -125,6 +125,9 @@ Message next_after_inconclusive(const Verdict& verdict) {
     return msg("./lab grade {} makes a new run; a lab that you have passed stays passed",
                verdict.lab);
   }
+  if (verdict.is_of_machine) {
+    return msg("this is a problem of this machine, not of your solution; fix it, then grade again");
+  }
   return verdict.yours_to_mend ? msg("change that, or the grader cannot see what your program does")
                                : msg("this is a problem in the grader, not in your solution; run "
                                      "the same command again");
