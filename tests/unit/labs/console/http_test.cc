@@ -82,7 +82,7 @@ TEST(ConsoleHttp, ABodyHasAtMostAThousandLevels) {
     return Request{.body = R"({"a":"\"]\\","b":)" + std::string(levels - 1, '[') + R"("[{")" +
                            std::string(levels - 1, ']') + R"(,"c":[]})"};
   };
-  EXPECT_EQ(dumped(object_in(nested(1000))), nested(1000).body);
+  EXPECT_EQ(object_in(nested(1000)).dump(), nested(1000).body);
   EXPECT_THROW(object_in(nested(1001)), Refusal);
   EXPECT_THROW(object_in(nested(200'000)), Refusal);
 }
