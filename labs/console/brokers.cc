@@ -9,6 +9,7 @@
 #include <set>
 
 #include "labs/console/labs_program.h"
+#include "labs/grader/model/json_text.h"
 #include "protocol/api/55_describe_quorum.h"
 
 namespace kraftlab::console {
@@ -44,8 +45,8 @@ json describe_quorum(KafkaCalls& client) {
       {"leader", quorum.leader_id}, {"epoch", quorum.leader_epoch}, {"voters", std::move(voters)}};
 }
 
-// Nodes as the metadata lists them: those that the controller hears from.
-json brokers_in(const kafka::MetadataResponse& metadata) {
+// A node that is down is missing from the metadata's brokers, but it is still a replica.
+void count_partitions(json& brokers, const kafka::MetadataResponse& metadata) {
   std::map<int32_t, int> replicas;
   std::map<int32_t, int> leads;
   for (const auto& topic : metadata.topics) {
@@ -56,6 +57,15 @@ json brokers_in(const kafka::MetadataResponse& metadata) {
       }
     }
   }
+  for (json& broker : brokers) {
+    const int32_t node = broker["id"];
+    broker["partitions"] = replicas[node];
+    broker["leads"] = leads[node];
+  }
+}
+
+// Nodes as the metadata lists them: those that the controller hears from.
+json brokers_in(const kafka::MetadataResponse& metadata) {
   json brokers = json::array();
   for (const auto& broker : metadata.brokers) {
     brokers.push_back({{"id", broker.node_id},
@@ -63,9 +73,7 @@ json brokers_in(const kafka::MetadataResponse& metadata) {
                        {"port", broker.port},
                        {"rack", broker.rack ? json(*broker.rack) : json()},
                        {"alive", true},
-                       {"state", "running"},
-                       {"partitions", replicas[broker.node_id]},
-                       {"leads", leads[broker.node_id]}});
+                       {"state", "running"}});
   }
   return brokers;
 }
@@ -122,10 +130,11 @@ json with_local_nodes(const json& brokers, const LocalNodes& local) {
     const auto known = std::find_if(brokers.begin(), brokers.end(),
                                     [&](const json& broker) { return broker["id"] == node["id"]; });
     const HostPort address = addresses_of(node["address"].get_ref<const std::string&>()).at(0);
-    json broker = known != brokers.end()
-                      ? *known
-                      : json{{"id", node["id"]}, {"host", address.host}, {"port", address.port},
-                             {"rack", nullptr},  {"partitions", 0},      {"leads", 0}};
+    json broker = known != brokers.end() ? *known
+                                         : json{{"id", node["id"]},
+                                                {"host", address.host},
+                                                {"port", address.port},
+                                                {"rack", nullptr}};
     broker["state"] = local.state_of(node);
     broker["alive"] = broker["state"] != "killed";
     all.push_back(std::move(broker));
@@ -146,14 +155,12 @@ json links_of(const LocalNodes& local) {
   return links;
 }
 
-// What the brokers say; without an answer, nothing.
-json ask_brokers(KafkaCalls& client) {
-  const auto metadata = client.metadata();
-  json answer = {{"cluster_id", metadata.cluster_id.value_or("")},
-                 {"brokers", brokers_in(metadata)}};
-  answer["quorum"] = describe_quorum(client);
-  answer["controller"] = answer["quorum"].is_null() ? json() : answer["quorum"]["leader"];
-  return answer;
+json cluster_json(const kafka::MetadataResponse& metadata, json brokers, const json& quorum) {
+  count_partitions(brokers, metadata);
+  return {{"cluster_id", metadata.cluster_id.value_or("")},
+          {"brokers", std::move(brokers)},
+          {"quorum", quorum},
+          {"controller", quorum.is_null() ? json() : quorum["leader"]}};
 }
 
 struct Order {
@@ -167,7 +174,7 @@ constexpr std::array orders = {Order{"kill", "kill"},   Order{"pause", "pause"},
 void add_node(std::vector<std::string>& words, const json& wanted, const char* name) {
   const json node = wanted.value(name, json());
   if (node.is_number_integer()) {
-    words.push_back(dumped(node));
+    words.push_back(json_line(node));
   } else if (!node.is_null()) {
     throw Refusal(400, fmt::format("'{}' has to be the number of a node", name));
   }
@@ -176,22 +183,24 @@ void add_node(std::vector<std::string>& words, const json& wanted, const char* n
 }  // namespace
 
 json describe_cluster(KafkaCalls& client, std::filesystem::path program) {
-  json answer;
   if (program.empty()) {
-    answer = ask_brokers(client);
+    const auto metadata = client.metadata();
+    json answer = cluster_json(metadata, brokers_in(metadata), describe_quorum(client));
     answer["links"] = json::array();
     answer["commands"] = false;
     return answer;
   }
   const LocalNodes local = local_nodes(program);
   client.set_bootstrap(in_order_of_use(local));
+  kafka::MetadataResponse metadata;
+  json quorum;
   try {
-    answer = ask_brokers(client);
-  } catch (const Refusal&) {  // no broker answers: the nodes can be shown, and started again
-    answer = {{"cluster_id", ""}, {"brokers", json::array()}, {"quorum", nullptr}};
-    answer["controller"] = nullptr;
+    metadata = client.metadata();
+    quorum = describe_quorum(client);
+  } catch (const Refusal&) {
+    // No broker answers, or no controller: the nodes can still be shown, and started again.
   }
-  answer["brokers"] = with_local_nodes(answer["brokers"], local);
+  json answer = cluster_json(metadata, with_local_nodes(brokers_in(metadata), local), quorum);
   answer["links"] = links_of(local);
   answer["commands"] = true;
   return answer;

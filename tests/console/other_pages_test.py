@@ -80,6 +80,17 @@ def test_button_kills_a_node_and_names_the_command(console):
     assert console.asked_with("POST") == [("/api/cluster/kill", '{"node":2}')]
 
 
+def test_dead_node_keeps_its_partitions(console):
+    dead = CLUSTER["brokers"][1] | {"alive": False, "state": "killed", "leads": 0}
+    console.answers["/api/cluster"] = CLUSTER | {"brokers": [CLUSTER["brokers"][0], dead]}
+    console.open("/cluster")
+    node = console.page.get_by_role("region", name="Node 2")
+    expect(node).to_contain_text("offline replica of 4 partitions")
+    console.answers["/api/cluster"] = CLUSTER | {"cluster_id": "", "brokers": [dead | {"partitions": 0}]}
+    console.open("/cluster")
+    expect(node).to_contain_text("partitions unknown")
+
+
 def test_page_recovers_when_the_cluster_answers_again(console):
     console.missing.add("/api/cluster")
     console.open("/cluster")

@@ -38,7 +38,7 @@ export default class ClusterPlace {
     const { cluster_id: id, brokers, commands: hasCommands } = this.cluster;
     const canOrder = hasCommands && !this.app.console.read_only;
     return h('main', { class: 'list-place' },
-      h('h1', null, 'Cluster', h('small', null, `${count(brokers.length, 'node')} · id ${id}`)),
+      h('h1', null, 'Cluster', h('small', null, count(brokers.length, 'node'), id && ` · id ${id}`)),
       h('div', { class: 'nodes' }, brokers.map((broker) => this.node(broker, canOrder))),
       this.done && h('div', { class: 'note', role: 'status' },
         h('code', null, this.done.command), this.done.output && h('pre', null, this.done.output)),
@@ -56,14 +56,19 @@ export default class ClusterPlace {
   node({ id, host, port, rack, partitions, leads }, canOrder) {
     const now = this.stateOf(id);
     const isController = this.cluster.controller === id;
-    const share = partitions > 0 ? `leads ${number(leads)} of its ${count(partitions, 'partition')}`
-      : 'no partitions';
     return h('section', { key: id, class: `node ${now}`, 'aria-label': `Node ${id}` },
       h('h2', null, `Node ${id}`, isController && h('span', { class: 'tag' }, 'active controller')),
       h('p', { class: now === 'running' ? '' : 'bad' }, words[now] ?? now),
-      h('p', null, share),
+      h('p', null, this.share(now, partitions, leads)),
       h('p', { class: 'soft' }, `${host}:${port}${rack ? ` · rack ${rack}` : ''}`),
       canOrder && h('div', { class: 'orders' }, this.orders(id, now)));
+  }
+
+  share(now, partitions, leads) {
+    if (!this.cluster.cluster_id) return 'partitions unknown: no broker answers';
+    if (partitions === 0) return 'no partitions';
+    return now === 'killed' ? `offline replica of ${count(partitions, 'partition')}`
+      : `leads ${number(leads)} of its ${count(partitions, 'partition')}`;
   }
 
   orders(node, now) {
