@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "labs/grader/model/json_text.h"
+#include "labs/grader/story/pictures/pictures.h"
 #include "labs/grader/story/run_entries.h"
 
 namespace kraftlab {
@@ -94,11 +95,13 @@ std::string run_document(std::span<const evidence::Entry> entries, const Verdict
     }
     printed.add(printer.next(entry));
   }
+  auto history = read_history(std::vector(entries.begin(), entries.end()));
+  const Json drawn = history ? pictures_of(model_of(std::move(*history))) : Json::array();
   // The page reads the document while it arrives, and needs each entry on a line of its own
   // (readRun in unpack.mjs). The library has no such layout, so it prints the values only.
   std::string json = "{\"run\":" + json_line(run) + ",\n\"end\":" + json_line(end) +
                      ",\n\"verdict\":" + (verdict != nullptr ? to_json(*verdict) : "null") +
-                     ",\n\"entries\":[";
+                     ",\n\"pictures\":" + json_line(drawn) + ",\n\"entries\":[";
   printed.append_to(json);
   json += "]}\n";
   return json;

@@ -5,6 +5,7 @@
 //   end      how the learner's program ended; null: the run was cut short, or still goes on
 //   verdict  as `./lab replay --json` prints it; null without a lab. Each finding has the frames that
 //            it names; the first one decided it
+//   pictures data for the drawings next to the story: pictures/pictures.h
 //   entries  what the brokers recorded, in its order: run_entries.h says what each kind holds
 //
 // The page reads the packed form (packer.h), and asks for a whole exchange when it shows one.

@@ -42,6 +42,7 @@ export class Run {
       .sort((a, b) => a.time_us - b.time_us);
     Object.assign(this, { run, end, verdict });
     this.entries = entries;
+    this.pictures = document.pictures ?? [];
     const events = entries.filter((entry) => entry.event);  // most entries are none
     this.cast = new Cast({ run, end, entries }, known);
     const programs = this.cast.programs.moments(entries);

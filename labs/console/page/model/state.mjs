@@ -23,6 +23,7 @@ export class State {
     this.waiting = new Map();  // sent to a log and not appended yet
     this.begun = new Map();    // transactional id -> how many of its transactions have ended
     this.committed = new Map();  // transaction -> true or false, once it has ended
+    this.pending = new Map();  // transactional id -> the offset commits of its open transaction
   }
 
   clone() {
@@ -37,6 +38,7 @@ export class State {
     copy.cuts = this.cuts.slice();
     copy.begun = new Map(this.begun);
     copy.committed = new Map(this.committed);
+    copy.pending = new Map(this.pending);
     copy.waiting = new Map([...this.waiting].map(([log, sent]) => [log, sent.slice()]));
     return copy;
   }
@@ -74,6 +76,18 @@ export class State {
     const id = request.transactional_id;
     this.committed.set(this.transactionOf(request), isCommitted);
     this.begun.set(id, (this.begun.get(id) ?? 0) + 1);
+    if (isCommitted) this.pending.get(id)?.forEach((entry) => this.commit(entry));
+    this.pending.delete(id);
+  }
+
+  commit(entry) {
+    const group = entry.request.group_id;
+    for (const { topic, partition, offset, error } of committedIn(entry)) {
+      if (error !== 0) continue;
+      const { commits } = this.partition(topic, partition);
+      const track = commits.get(group)?.track ?? [];
+      commits.set(group, { group, offset, who: entry.who, track: tracked(track, entry.who, offset) });
+    }
   }
 
   // '' for records that every consumer may read, else 'open' or 'aborted'.
@@ -224,13 +238,11 @@ State.prototype.answers = {
     }
   },
   OffsetCommit(entry) {
-    const group = entry.request.group_id;
-    for (const { topic, partition, offset, error } of committedIn(entry)) {
-      if (error !== 0) continue;
-      const { commits } = this.partition(topic, partition);
-      const track = commits.get(group)?.track ?? [];
-      commits.set(group, { group, offset, who: entry.who, track: tracked(track, entry.who, offset) });
-    }
+    this.commit(entry);
+  },
+  TxnOffsetCommit(entry) {
+    const id = entry.request.transactional_id;
+    this.pending.set(id, [...(this.pending.get(id) ?? []), entry]);
   },
   EndTxn({ request, response }) {
     if (!response.error_code) this.endTransaction(request, request.committed);

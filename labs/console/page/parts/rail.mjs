@@ -50,7 +50,8 @@ export function rail(options) {
 const labelOf = ({ partition, log }) =>
   `${partition.place}: log end offset ${log.end}, high watermark ${log.highWatermark}`;
 
-const headOf = ({ hasRoof, hasFlags, isReplica }) => (hasRoof ? 20 : hasFlags || isReplica ? 16 : 2);
+export const headOf = ({ hasRoof, hasFlags, isReplica }) =>
+  (hasRoof ? (hasFlags ? 34 : 20) : hasFlags || isReplica ? 16 : 2);
 const barOf = ({ isTall }) => (isTall ? 24 : 16);
 export const heightOf = (options) =>
   headOf(options) + barOf(options) + (options.hasFlags ? 7 : 4) + (options.hasFoot ? 15 : 0);
@@ -142,17 +143,19 @@ class Rail {
 
   // Records that were written twice: an arc from the first place to the second.
   twins() {
-    return this.blocks.filter((block) => block.twin).map(({ from, to, twin }, place) => {
+    return this.blocks.filter((block) => block.twin).map(({ from, to, twin }, place, all) => {
       const a = this.x(twin.from) + Math.min(this.x(to) - this.x(from), 60) / 2;
       const b = (this.x(from) + this.x(to)) / 2;
       const y = this.top;
       const isRight = b + 190 < this.inner;
+      const isAbove = !isRight && (a < 190 || all.length > 1);  // no room beside the arc
       return h('g', { class: 'by-bad' },
         h('path', { class: 'stroke', d: `M${a} ${y - 1}C${a} ${y - 12} ${b} ${y - 12} ${b} ${y - 3}` +
           `M${b - 3.5} ${y - 6}l3.5 5l3.5 -5` }),
-        place === 0 && h('text', { class: 'strong', x: isRight ? b + 9 : a - 9, y: y - 7,
-                                   'text-anchor': isRight ? 'start' : 'end' },
-          to - from === 1 ? 'the same record twice' : `the same ${to - from} records twice`));
+        place === all.length - 1 && h('text', {
+          class: 'strong', x: isRight ? b + 9 : isAbove ? b : a - 9, y: y - (isAbove ? 13 : 7),
+          'text-anchor': isRight ? 'start' : 'end' },
+          twin.count === 1 ? 'the same record twice' : `the same ${twin.count} records twice`));
     });
   }
 
@@ -162,8 +165,8 @@ class Rail {
     const x = (this.x(known.from) + this.x(known.to)) / 2;
     const middle = Math.min(Math.max(x, 76), this.inner - 60);
     return h('g', { class: 'by-ink' },
-      h('path', { class: 'thin', d: `M${x} 14v${this.top - 15}` }),
-      h('text', { class: 'strong', x: middle, y: 11, 'text-anchor': 'middle' },
+      h('path', { class: 'thin', d: `M${x} ${this.top - 6}v5` }),
+      h('text', { class: 'strong', x: middle, y: this.top - 9, 'text-anchor': 'middle' },
         '✓ duplicate, not stored again'));
   }
 
@@ -224,7 +227,9 @@ function twinned(segments, state) {
     const before = segments[first.get(value)];
     if (before && before.frame !== segment.frame) {
       const from = before.from + before.records.findIndex((record) => record[3] === value);
-      segments[at] = { ...segment, twin: { from } };
+      const firstNew = segment.records.findIndex((record) => !first.has(record[3]));
+      const count = firstNew < 0 ? segment.to - segment.from : firstNew;
+      segments[at] = { ...segment, twin: { from, count } };
       segments[first.get(value)] = { ...before, isTwin: true };
     }
     for (const record of segment.records) {

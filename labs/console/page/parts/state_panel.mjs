@@ -1,8 +1,9 @@
 // The state at the cursor: each partition as a rail, the quorum, the groups, and the request itself.
 import { emptyLog } from '../model/state.mjs';
 import { cut, isInternal } from '../model/text.mjs';
+import { picturedIn, pictures } from '../pictures/pictures.mjs';
 import { h, measured, sizeOf } from '../view.mjs';
-import { rail, withTwins } from './rail.mjs';
+import { headOf, rail, withTwins } from './rail.mjs';
 import { who } from './who.mjs';
 
 const label_width = 108;
@@ -18,7 +19,8 @@ export function statePanel(player) {
       h('span', { class: 'aside' }, h('kbd', null, '←'), ' ', h('kbd', null, '→'), ' step  ',
         h('kbd', null, '?'), ' keys')),
     h('div', { drawn: measured('state') },
-      topics.length === 0 && h('p', { class: 'soft' }, 'No topic has records.'),
+      pictures(player, marked.marked, sizeOf('state').width),
+      topics.length + run.pictures.length === 0 && h('p', { class: 'soft' }, 'No topic has records.'),
       topics.map(([topic, partitions]) =>
         topicRails(player, state, marked, topic, partitions)),
       run.controllers > 1 && quorum(run, state, beat.settled),
@@ -44,8 +46,10 @@ function readMarks(beat) {
 
 function topicsOf(run) {
   const topics = new Map();
+  const pictured = picturedIn(run);
   let rails = 0;
   for (const partition of run.last.partitions.values()) {
+    if (pictured.has(partition.place)) continue;
     const isWritten = [...partition.logs.values()].some((log) => log.end > 0);
     if (isInternal(partition.topic) || !isWritten || ++rails > rails_max) continue;
     topics.set(partition.topic, [...(topics.get(partition.topic) ?? []), partition]);
@@ -107,9 +111,10 @@ function replicaRail(shared, state, { run, beat }, { final, now, node, isLone })
     segments.some((segment) => segment.who !== segments[0].who || segment.transaction);
   const options = { ...shared, partition: now, log, hasLetters, hasRoof: hasRoof(run, final),
                     hasFoot: hasLetters || (shared.isTall && !shared.hasFlags) };
-  const shift = shared.isReplica ? 'deep' : options.hasRoof ? 'roof' : shared.hasFlags ? 'flags' : '';
+  const label = shared.isReplica ? { class: 'label deep' }
+    : { class: 'label', style: { 'padding-top': `${headOf(options)}px` } };
   return h('div', { class: `rail ${isLone ? 'lone' : ''}` },
-    !isLone && h('div', { class: `label ${shift}` }, shared.isReplica
+    !isLone && h('div', label, shared.isReplica
       ? nodeLabel(run.nodeAt(node, beat.settled), now, node)
       : partitionLabel(run, state, now)),
     rail(options));
@@ -219,7 +224,8 @@ function records(step, state, run) {
     part.records.slice(0, records_shown).map((record, place) => h('tr', null,
       h('td', null, base === null ? '–' : base + place),
       h('td', null, valueOf(record[3]),
-        segment?.twin && h('span', { class: 'bad' }, ` also at ${segment.twin.from + place}`)))),
+        place < segment?.twin?.count &&
+          h('span', { class: 'bad' }, ` also at ${segment.twin.from + place}`)))),
     rest > 0 && h('tr', null, h('td'), h('td', { class: 'soft' }, `and ${rest} more`))));
 }
 

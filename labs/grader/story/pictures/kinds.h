@@ -1,0 +1,36 @@
+// The kinds of pictures (pictures.h), and what they share.
+#pragma once
+
+#include <cstdint>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "labs/grader/model/model.h"
+
+namespace kraftlab::pictures {
+
+using Json = nlohmann::ordered_json;
+using PartitionName = std::pair<std::string, int32_t>;
+
+// A picture with a cell for each record leaves out longer partitions. The page has rails for them.
+inline constexpr int64_t cells_max = 500;
+
+// Each appends its pictures, if the run has something to show.
+void add_segments(Json& pictures, const Model& model);
+void add_transactions(Json& pictures, const Model& model);
+void add_tables(Json& pictures, const Model& model);
+void add_lag(Json& pictures, const Model& model);
+void add_deliveries(Json& pictures, const Model& model);
+
+// The beginning of a key or value; null stays null.
+Json excerpt(const std::optional<std::string>& text);
+
+// {time_us, frame, offset, key, value}
+Json record_json(const Record& record);
+
+// A stable sort of an array by `time_us`.
+void sort_by_time(Json& list);
+
+}  // namespace kraftlab::pictures
