@@ -10,18 +10,21 @@
 #include <algorithm>
 #include <utility>
 
-#include "labs/grader/language/recorded_text.h"
 #include "labs/grader/model/replica_view.h"
 #include "labs/grader/run/cluster_run.h"
 #include "labs/grader/verdict/check.h"
-#include "protocol/api/03_metadata.h"
+#include "labs/grader/verdict/cluster_checks.h"
+#include "labs/grader/verdict/diagnosis.h"
+#include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
 namespace {
 
 using kafka::ErrorCode;
 
-constexpr std::string_view topic_name = "payments";
+constexpr const char* topic_name = "payments";
+constexpr const char* min_isr_name = "min.insync.replicas";
 constexpr const char* question_name = "writes_with_one_broker";
 
 RunData make_data(uint64_t seed) {
@@ -43,21 +46,13 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
-bool is_refused(const SentRecord& record) {
-  return record.error == static_cast<int16_t>(ErrorCode::NotEnoughReplicas) ||
-         record.error == static_cast<int16_t>(ErrorCode::NotEnoughReplicasAfterAppend);
+SteppedTopic payments(const Model& model) {
+  return {topic_name, {{1, "morning"}, {2, "afternoon", deed_time_us(model, "cut ")}}};
 }
 
-int node_of(const Model& model, const SentRecord& record) {
-  return kraftlab::node_of(model.exchanges.at(record.frame - 1));
-}
-
-int64_t answered_us(const Model& model, const SentRecord& record) {
-  return model.exchanges.at(record.frame - 1).response_time_us;
-}
-
-int other(int broker) {
-  return broker == 1 ? 2 : 1;
+// Only a leader acknowledges a record, or refuses it for lack of replicas.
+bool reached_leader(const Record& record) {
+  return record.is_acknowledged() || lacked_replicas(record);
 }
 
 // The broker that is to die, or has died: who last took or refused a payment until then. Not "who
@@ -67,66 +62,46 @@ int leader_of(const Model& model) {
     return std::stoi(kill->text.substr(5));
   }
   int leader = 0;
-  for (const SentRecord& record : sent_records(model, topic_name)) {
-    leader = record.is_stored() || is_refused(record) ? node_of(model, record) : leader;
+  for (const Record& record : model.sent(topic_name)) {
+    leader = reached_leader(record) ? record.node : leader;
   }
   return leader;
 }
 
-// How far the other broker had copied by then: the offset that its last Fetch asked for.
-std::optional<FollowerFetch> copied_by(const Model& model, int leader, int64_t until_us) {
-  std::optional<FollowerFetch> furthest;
-  for (const FollowerFetch& fetch : follower_fetches(model, topic_name)) {
-    if (fetch.leader == leader && fetch.time_us <= until_us &&
-        (!furthest || fetch.offset > furthest->offset)) {
-      furthest = fetch;
+// The first payment that the other broker took or refused after the leader's death.
+std::optional<Record> sent_to_survivor(const Model& model) {
+  for (const Record& record : model.sent(topic_name)) {
+    if (record.arrived_us > deed_time_us(model, "kill ") && record.node != leader_of(model) &&
+        reached_leader(record)) {
+      return record;
     }
   }
-  return furthest;
-}
-
-// The ISR is one broker now: it has said so itself, or it refuses (when it was the controller that
-// took the other one out). Not "since the cut": on a busy machine that is written down late.
-bool is_alone(const Model& model) {
-  const auto changes = isr_changes(model, topic_name);
-  return (!changes.empty() && changes.back().isr.size() == 1) ||
-         std::ranges::any_of(sent_records(model, topic_name), is_refused);
+  return std::nullopt;
 }
 
 // 1. The morning is over and copied: the network between the brokers is cut, the afternoon begins.
 // 2. The follower is out of the ISR, and the leader has taken or refused a payment since: it dies.
 // 3. The other has shown what it can do alone: the dead one is restarted and the network healed.
 std::vector<std::string> cue(const Model& model) {
-  std::vector<std::string> deeds;
   const int leader = leader_of(model);
-  const auto morning = static_cast<int64_t>(model.run.list("morning").size());
-  const auto copied = copied_by(model, leader, INT64_MAX);
   const Deed* cut = find_deed(model, "cut ");
-  if (cut == nullptr && (!copied || copied->offset < morning)) {
-    return deeds;
+  if (cut == nullptr && (!is_written(model, payments(model), "morning") ||
+                         follower_position(model, topic_name, leader).offset <
+                             std::ssize(model.run.list("morning")))) {
+    return {};
   }
-  deeds.insert(deeds.end(), {"cut 1 2", "act 2"});
-  if (cut == nullptr || !is_alone(model)) {
-    return deeds;
-  }
-  const auto sent = sent_records(model, topic_name);
-  const bool tried = std::ranges::any_of(sent, [&](const SentRecord& record) {
-    return node_of(model, record) == leader && answered_us(model, record) >= cut->time_us &&
-           (record.is_stored() || is_refused(record));
-  });
-  if (!tried) {
+  std::vector<std::string> deeds = {"cut 1 2", "act 2"};
+  const bool is_alone = is_leader_alone(model, topic_name);
+  const auto found_it_alone = [&](const Record& record) {
+    return record.node == leader && record.handled_us >= cut->time_us &&
+           (lacked_replicas(record) || (is_alone && record.is_acknowledged()));
+  };
+  if (cut == nullptr || std::ranges::none_of(model.sent(topic_name), found_it_alone)) {
     return deeds;
   }
   deeds.push_back(fmt::format("kill {}", leader));
-  const Deed* kill = find_deed(model, deeds.back());
-  const bool shown = kill != nullptr && std::ranges::any_of(sent, [&](const SentRecord& record) {
-                       return node_of(model, record) == other(leader) &&
-                              record.arrived_us > kill->time_us &&
-                              (record.is_stored() || is_refused(record));
-                     });
-  if (shown) {
-    deeds.push_back("heal");
-    deeds.push_back(fmt::format("restart {}", leader));
+  if (sent_to_survivor(model)) {
+    deeds.insert(deeds.end(), {"heal", fmt::format("restart {}", leader)});
   }
   return deeds;
 }
@@ -140,97 +115,104 @@ Message death_line(const Model& model) {
   return msg(
       "the brokers were cut off from each other after frame {}; after frame {} broker {} was "
       "killed",
-      cut->after_frame, kill->after_frame, kill->text.substr(5));
+      Frame{cut->after_frame}, Frame{kill->after_frame}, kill->text.substr(5));
 }
 
-// What cluster.properties says; empty if nothing. Of several lines the last counts.
-std::string setting_of(const Model& model, const std::string& name) {
-  const std::string words = fmt::format("setting {}=", name);
-  std::string value;
-  for (const Deed& deed : model.deeds) {
-    value = deed.text.starts_with(words) ? deed.text.substr(words.size()) : value;
+Failure why_no_topic(const Model& model, const Message& expected) {
+  const Message too_many =
+      msg("there are two brokers, and each can have one replica. With a larger factor, no topic "
+          "can be created");
+  if (const Message misspelling = misspelling_of(model, topic_name); !misspelling.empty()) {
+    return {expected, misspelling, msg("correct the topic's name: it is {}", topic_name)};
   }
-  return value;
-}
-
-// How many partitions the topic has, and the frame that first says so; 0 if none does.
-std::pair<uint64_t, size_t> partitions_told(const Model& model) {
-  std::pair<uint64_t, size_t> told;
-  for_each<kafka::MetadataRequest, kafka::MetadataResponse>(
-      model, [&](const Exchange& exchange, const auto&, const kafka::MetadataResponse* response) {
-        for (size_t t = 0; response != nullptr && t < response->topics.size(); ++t) {
-          const size_t partitions = response->topics[t].partitions.size();
-          if (response->topics[t].name == topic_name && partitions > told.second) {
-            told = {exchange.frame, partitions};
-          }
-        }
-      });
-  return told;
+  for (const AdminChange& change : model.changes) {
+    if (change.api == kafka::ApiKey::CreateTopics && change.topic == topic_name &&
+        change.error > 0) {
+      return {
+          expected,
+          msg("frame {}: the request to create {} got {}", change.frame, topic_name,
+              kafka::name(static_cast<ErrorCode>(change.error))),
+          change.replication_factor > 2 ? too_many : msg("correct the options of that request")};
+    }
+  }
+  const std::string factor = cluster_setting(model, "default.replication.factor");
+  if (!factor.empty() && factor != "1" && factor != "2") {
+    return {expected,
+            msg("the topic payments does not exist; cluster.properties says "
+                "default.replication.factor={}",
+                factor),
+            too_many};
+  }
+  return {expected, msg("the topic payments does not exist"),
+          cluster_setting(model, "auto.create.topics.enable") == "false"
+              ? msg("with auto.create.topics.enable=false, run has to create the topic")
+              : msg("create the topic in run, or write to payments and wait in {}", terms::flush)};
 }
 
 Finding topic_has_two_replicas(const Model& model) {
   const Message expected = msg("payments has a replica on each of the two brokers");
-  if (const Deed* refused = find_deed(model, "settings refused: ")) {
-    return fail_with({expected,
-                      message_in_text(refused->text),
-                      msg("correct that line of cluster.properties"),
-                      {}},
-                     true);
+  if (const auto refused = refused_settings(model, expected)) {
+    return *refused;
   }
-  if (const auto [frame, partitions] = partitions_told(model); partitions > 1) {
+  const Topic* topic = model.topic(topic_name);
+  if (topic == nullptr || topic->replicas.empty()) {
+    return fail_with(why_no_topic(model, expected), act_is_over(model, 1));
+  }
+  const auto lookup =
+      std::ranges::find(model.lookups, std::string(topic_name), &TopicLookup::topic);
+  const Frame asked = lookup != model.lookups.end() ? lookup->frame : Frame{};
+  const Frame frame = topic->created ? topic->created->frame : asked;
+  if (topic->partitions > 1) {
     return fail_with(
         {msg("payments has a replica on each of the two brokers, and one partition"),
-         msg("frame {}: Metadata names {} partitions of payments", frame, partitions),
-         msg("this lab judges one partition: leave num.partitions (or --partitions) at 1"),
-         {}},
+         msg("frame {}: payments has {} partitions", frame, topic->partitions),
+         msg("this lab judges one partition: leave num.partitions (or --partitions) at 1")},
         true);
   }
-  for (const LeaderTold& told : leaders_told(model, topic_name)) {
-    if (told.replicas.size() == 1) {
-      return fail_with(
-          {expected,
-           msg("frame {}: the only replica of payments is on broker {}", told.frame,
-               told.replicas[0]),
-           msg("each topic has its own replication factor. Set default.replication.factor in "
-               "cluster.properties, or --replication-factor when you create the topic"),
-           {}},
-          true);
-    }
-    if (told.replicas.size() == 2) {
-      return pass_with(expected, msg("frame {}: both brokers", told.frame));
-    }
+  if (topic->replicas.size() == 1) {
+    return fail_with(
+        {expected,
+         msg("frame {}: the only replica of payments is on broker {}", frame, topic->replicas[0]),
+         topic->created
+             ? msg("your program creates the topic. Ask for two replicas in that request")
+             : msg("each topic has its own replication factor. Set default.replication.factor in "
+                   "cluster.properties, or --replication-factor when you create the topic")},
+        true);
   }
-  const std::string factor = setting_of(model, "default.replication.factor");
-  if (!factor.empty() && factor != "1" && factor != "2") {
-    return fail_with({expected,
-                      msg("the topic payments does not exist; cluster.properties says "
-                          "default.replication.factor={}",
-                          factor),
-                      msg("there are two brokers, and each can have one replica. With a larger "
-                          "factor, no topic can be created"),
-                      {}});
-  }
-  return fail_with({expected,
-                    msg("the topic payments does not exist"),
-                    msg("write to payments, or create the topic in run"),
-                    {}});
+  return pass_with(expected, msg("frame {}: both brokers", frame), frame);
 }
 
 Finding all_is_asked_for(const Model& model) {
   const Message expected = msg("every payment is sent with acks=all (-1)");
-  for (const SentRecord& record : sent_records(model, topic_name)) {
+  const std::vector<Record> sent = model.sent(topic_name);
+  for (const Record& record : sent) {
     if (record.acks != -1) {
-      return fail_with({expected,
-                        msg("frame {}: acks = {} for {}", record.frame, record.acks,
-                            shown(record.value.value_or(""))),
-                        msg("with acks=1 the leader answers before the follower has the record. If "
-                            "the leader dies then, the record is lost. Set acks=all"),
-                        {}},
-                       true);
+      return fail_with(
+          {expected,
+           msg("frame {}: acks = {} for {}", record.frame, record.acks,
+               shown(record.value.value_or(""))),
+           record.acks == 1
+               ? msg("with acks=1 the leader answers before the follower has the record. If the "
+                     "leader dies then, the record is lost. Set {}",
+                     terms::acks_all)
+               : msg("only {} waits for the follower", terms::acks_all)},
+          true);
     }
   }
-  return pass_with(expected, plural("{} record sent with acks=all", "{} records sent with acks=all",
-                                    sent_records(model, topic_name).size()));
+  return pass_with(
+      expected,
+      plural("{} record sent with acks=all", "{} records sent with acks=all", sent.size()), sent);
+}
+
+Message min_isr_advice(const Model& model, Frame frame) {
+  if (model.config_of(topic_name, frame)[min_isr_name] == "1") {
+    return msg(
+        "payments has its own min.insync.replicas=1, which overrides cluster.properties. So the "
+        "leader accepts records while it is alone in the ISR");
+  }
+  return msg(
+      "acks=all waits for the in-sync replicas, and only the leader was in sync then. Set "
+      "min.insync.replicas: with fewer in-sync replicas, the leader refuses records");
 }
 
 Finding nothing_acknowledged_dies(const Model& model) {
@@ -238,103 +220,91 @@ Finding nothing_acknowledged_dies(const Model& model) {
       msg("when the leader died, the other broker had every acknowledged payment");
   const Deed* kill = find_deed(model, "kill ");
   if (kill == nullptr) {
-    return pass_with(expected, msg("no broker died"));
+    return not_reached(expected);
   }
-  const int leader = leader_of(model);
-  const auto copied = copied_by(model, leader, kill->time_us);
-  size_t acknowledged = 0;
-  for (const StoredRecord& record : stored_records(model, topic_name)) {
-    if (node_of(model, record) != leader || answered_us(model, record) > kill->time_us) {
+  std::vector<Record> acknowledged = model.sent(topic_name);
+  std::erase_if(acknowledged, [](const Record& record) { return !record.is_acknowledged(); });
+  for (const Record& record : acknowledged) {
+    const bool is_later = record.handled_us > kill->time_us;
+    const Fetch copied = follower_position(model, topic_name, record.node,
+                                           std::max(record.handled_us, kill->time_us));
+    if (record.offset < copied.offset) {
       continue;
     }
-    ++acknowledged;
-    if (!copied || record.offset >= copied->offset) {
-      return fail_with(
-          {expected,
-           msg("frame {}: {} was acknowledged at offset {}. The other broker had only the records "
-               "before offset {} (frame {})",
-               record.frame, shown(record.value.value_or("")), record.offset,
-               copied ? copied->offset : 0, copied ? copied->frame : 0),
-           msg("acks=all waits for the in-sync replicas, and only the leader was in sync then. Set "
-               "min.insync.replicas: with fewer in-sync replicas, the leader refuses records"),
-           death_line(model)},
-          true);
-    }
+    const std::string payment = shown(record.value.value_or(""));
+    return fail_with(
+        {is_later ? msg("both brokers have each acknowledged payment") : expected,
+         is_later
+             ? msg("frame {}: broker {} acknowledged {} alone", record.frame, record.node, payment)
+             : msg("frame {}: {} was acknowledged at offset {}. The other broker had only the "
+                   "records before offset {} (frame {})",
+                   record.frame, payment, record.offset, copied.offset, copied.frame),
+         min_isr_advice(model, record.frame),
+         death_line(model),
+         {as_found(record)}},
+        true);
   }
-  return pass_with(expected, msg("{} payments acknowledged, and the other broker had {}",
-                                 acknowledged, copied ? copied->offset : 0));
+  std::erase_if(acknowledged, [&](const Record& one) { return one.handled_us > kill->time_us; });
+  const Fetch copied = follower_position(model, topic_name, leader_of(model), kill->time_us);
+  return pass_with(expected,
+                   msg("{} payments acknowledged, and the other broker had {}", acknowledged.size(),
+                       copied.offset),
+                   acknowledged);
+}
+
+// The afternoon's program still runs, and the next move is the grader's or the cluster's.
+bool waits_for_cluster(const Model& model) {
+  const std::vector<std::string> due = cue(model);
+  if (due.size() <= 2 || find_program(model, 2, ProgramState::Is::Ended) != nullptr) {
+    return false;
+  }
+  const int dead = leader_of(model);
+  const bool is_restart = due.back().starts_with("restart ");
+  return std::ranges::none_of(leaderships(model, topic_name), [&](const Leadership& now) {
+    return now.time_us > deed_time_us(model, due.back()) &&
+           (is_restart ? now.isr.size() == 2 : now.leader > 0 && now.leader != dead);
+  });
 }
 
 Finding all_arrive_at_last(const Model& model) {
-  const auto stored = stored_records(model, topic_name);
   const Message expected =
       msg("in the end, all payments of the morning and the afternoon are acknowledged");
-  for (const char* part : {"morning", "afternoon"}) {
-    const auto missing = missing_from(stored, model.run.list(part));
-    if (!missing.empty()) {
-      const std::string first = shown(missing[0]);
-      const Message fate = fate_of(sent_records(model, topic_name), missing[0]);
-      return fail_with({expected,
-                        std::string_view(part) == "morning"
-                            ? msg("{} payments of the morning are missing; the first is {}: {}",
-                                  missing.size(), first, fate)
-                            : msg("{} payments of the afternoon are missing; the first is {}: {}",
-                                  missing.size(), first, fate),
-                        msg("NOT_ENOUGH_REPLICAS ends when the follower is back. Let the client "
-                            "retry, and wait in flush() until everything is stored"),
-                        death_line(model)});
-    }
+  Finding finding = check_steps(model, payments(model), expected);
+  if (finding.outcome != Outcome::Fail) {
+    return find_deed(model, "restart ") != nullptr ? finding : not_reached(expected);
   }
-  const Deed* cut = find_deed(model, "cut ");
-  const auto sent = sent_records(model, topic_name);
-  if (cut != nullptr && find_deed(model, "kill ") == nullptr &&
-      std::ranges::none_of(
-          sent, [&](const SentRecord& record) { return record.arrived_us > cut->time_us; })) {
-    return fail_with(
-        {expected,
-         msg("after frame {}, the network between the brokers was cut. No payment was sent after "
-             "that",
-             cut->after_frame),
-         msg("STEP=morning sends the lines of morning.txt, STEP=afternoon those of afternoon.txt"),
-         {}});
-  }
-  for (const char* deed : {"cut ", "kill ", "restart "}) {
-    if (find_deed(model, deed) == nullptr) {
-      Finding finding;
-      finding.outcome = Outcome::Inconclusive;
-      finding.expected = expected;
-      finding.saw = msg("the grader did not get to its planned step \"{}\"", deed);
-      return finding;
-    }
-  }
-  return pass_with(expected, msg("all {}", stored.size()));
+  finding.fault = death_line(model);
+  return model.end && !finding.final && waits_for_cluster(model) ? not_reached(expected) : finding;
 }
 
 Finding prediction_is_right(const Model& model) {
   const Message expected = msg("the right answer to {}", question_name);
-  const auto answers = answers_of(model);
-  const auto found = answers.find(question_name);
-  const std::string answer = found == answers.end() ? "" : found->second;
-  const auto sent = sent_records(model, topic_name);
-  const auto refused = std::ranges::find_if(sent, is_refused);
-  const Message refusal = refused == sent.end()
-                              ? Message()
-                              : msg("frame {}: {}", refused->frame,
-                                    kafka::name(static_cast<ErrorCode>(refused->error)));
-  const Message saw =
-      joined({refusal, answer.empty()
-                           ? msg("answers.txt has no answer")
-                           : msg("answers.txt says {}", answer == "no" ? answer : shown(answer))},
-             "; ");
-  if (answer != "no") {
-    return fail_with(
-        {expected, saw,
-         msg("both replicas must be in sync. While one is down, the leader refuses payments, so "
-             "none can be lost. To accept payments then, you need a third broker"),
-         death_line(model)},
-        true);
+  const auto refused = sent_to_survivor(model);
+  if (!refused || !lacked_replicas(*refused)) {
+    return not_reached(expected);
   }
-  return pass_with(expected, saw);
+  const std::string answer = answers_of(model)[question_name];
+  const Message saw = joined(
+      {msg("frame {}: {}", refused->frame, kafka::name(static_cast<ErrorCode>(refused->error))),
+       answer.empty() ? msg("answers.txt has no answer")
+                      : msg("answers.txt says {}", answer == "no" ? answer : shown(answer))},
+      "; ");
+  if (answer == "no") {
+    return pass_with(expected, saw, *refused);
+  }
+  return fail_with(
+      {expected, saw,
+       answer == "yes" ? msg("both replicas must be in sync. While one is down, the leader refuses "
+                             "payments, so "
+                             "none can be lost. To accept payments then, you need a third broker")
+                       : msg("in answers.txt, write yes or no after {}=", question_name),
+       death_line(model)},
+      true);
+}
+
+Finding nothing_else_changes(const Model& model) {
+  return check_cluster_scope(model, {.writes = {topic_name}, .manages = {topic_name}},
+                             min_isr_name);
 }
 
 constexpr Rule lab_rules[] = {
@@ -367,13 +337,13 @@ constexpr Rule lab_rules[] = {
            "writing.\n"
            "Read on: notes/isr.md"),
      prediction_is_right},
+    {"13.6", scope_sentence, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace
 
 LabCode two_brokers_lab() {
-  return {
-      .id = "13", .make_data = make_data, .rules = lab_rules, .make_files = nullptr, .cue = cue};
+  return {.id = "13", .make_data = make_data, .rules = lab_rules, .cue = cue, .idle_limit_s = 20};
 }
 
 }  // namespace kraftlab

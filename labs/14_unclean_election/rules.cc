@@ -9,23 +9,32 @@
 
 #include <algorithm>
 
-#include "broker/evidence/format.h"
-#include "labs/14_unclean_election/policy.h"
-#include "labs/grader/language/recorded_text.h"
+#include "broker/config/config_def.h"
+#include "labs/14_unclean_election/schedule.h"
 #include "labs/grader/model/replica_view.h"
 #include "labs/grader/run/cluster_run.h"
 #include "labs/grader/verdict/check.h"
-#include "protocol/api/01_fetch.h"
+#include "labs/grader/verdict/cluster_checks.h"
+#include "labs/grader/verdict/diagnosis.h"
+#include "labs/grader/verdict/outcome.h"
 
 namespace kraftlab {
 namespace {
 
-constexpr std::string_view ledger_topic = "ledger";
-constexpr std::string_view clicks_topic = "clicks";
-constexpr std::string_view seen_topic = "seen";
-constexpr int leader_id = 1;  // of both topics, and the one that dies
-constexpr int follower_id = 2;
+using namespace unclean_election;
+
 constexpr const char* question_name = "clicks_survive_up_to";
+constexpr const char* policy_name = "unclean.leader.election.enable";
+constexpr int reader_act = 3;
+
+constexpr Term no_reset{.usual = "auto.offset.reset=error",
+                        .kafka_python = "auto_offset_reset='none'",
+                        .franz_go = "kgo.ConsumeResetOffset(kgo.NoResetOffset())"};
+constexpr Term log_end{.usual = "query_watermark_offsets()",
+                       .shell = "kafka-get-offsets.sh",
+                       .confluent_kafka = "get_watermark_offsets()[1]",
+                       .kafka_python = "end_offsets()",
+                       .franz_go = "kgo.ErrDataLoss.ResetTo"};
 
 RunData make_data(uint64_t seed) {
   WordMaker make(seed);
@@ -46,9 +55,9 @@ RunData make_data(uint64_t seed) {
     data.acts.push_back({{"STEP", step}, {"CLIENT_ID", step}});
   }
   data.nodes = {"broker", "broker", "controller"};
-  data.topics = {{.name = std::string(ledger_topic), .replicas = "1:2"},
-                 {.name = std::string(clicks_topic), .replicas = "1:2"},
-                 {.name = std::string(seen_topic), .replicas = "2"}};
+  data.topics = {{.name = ledger_topic, .replicas = "1:2"},
+                 {.name = clicks_topic, .replicas = "1:2"},
+                 {.name = seen_topic, .replicas = "2"}};
   data.broker = {{"replica.lag.time.max.ms", "1000"},
                  {"replica.fetch.wait.max.ms", "200"},
                  {"replica.fetch.backoff.ms", "100"},
@@ -59,93 +68,6 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
-bool has_all(const Model& model, std::string_view topic,
-             std::initializer_list<const char*> lists) {
-  const auto stored = stored_records(model, topic);
-  return std::ranges::all_of(lists, [&](const char* list) {
-    return missing_from(stored, model.run.list(list)).empty();
-  });
-}
-
-// What the other broker had fetched of a topic when that deed was done:
-// the offset it asked for last.
-int64_t fetched(const Model& model, std::string_view topic, int64_t until_us) {
-  int64_t furthest = 0;
-  for (const FollowerFetch& fetch : follower_fetches(model, topic)) {
-    if (fetch.leader == leader_id && fetch.time_us <= until_us) {
-      furthest = std::max(furthest, fetch.offset);
-    }
-  }
-  return furthest;
-}
-
-// A Fetch of the reader for clicks that the other broker answered without error: it leads by then.
-struct Resumed {
-  uint64_t frame = 0;
-  int64_t offset = 0;
-};
-
-std::optional<Resumed> resumed_at(const Model& model) {
-  const auto ids = topic_ids(model, clicks_topic);
-  std::optional<Resumed> resumed;
-  for_each<kafka::FetchRequest, kafka::FetchResponse>(
-      model, [&](const Exchange& exchange, const kafka::FetchRequest& request,
-                   const kafka::FetchResponse* response) {
-        if (resumed || exchange.header.client_id != "read" || node_of(exchange) != follower_id ||
-            response == nullptr || response->error_code != 0) {
-          return;
-        }
-        for (const auto& topic : response->responses) {
-          for (const auto& part : topic.partitions) {
-            if (part.error_code != 0 || part.diverging_epoch.end_offset >= 0) {
-              return;  // asked for what is not there
-            }
-          }
-        }
-        for (const auto& topic : request.topics) {
-          if (topic.topic == clicks_topic || ids.contains(topic.topic_id)) {
-            resumed = Resumed{exchange.frame, topic.partitions.at(0).fetch_offset};
-          }
-        }
-      });
-  return resumed;
-}
-
-// 1. The morning is written and copied: the brokers are cut off from each other, noon begins.
-// 2. Noon is acknowledged, by the leader alone: the reader begins.
-// 3. The reader has seen the noon: the leader dies.
-// 4. The reader goes on at the other broker: the afternoon's clicks are written.
-// 5. The reader has seen those, too: the dead broker is restarted, and the evening's bookings come.
-std::vector<std::string> cue(const Model& model) {
-  std::vector<std::string> deeds;
-  for (const std::string topic : {"ledger", "clicks"}) {
-    const auto size = static_cast<int64_t>(model.run.list(topic + "-morning").size());
-    const std::string list = topic + "-morning";
-    if (!has_all(model, topic, {list.c_str()}) || fetched(model, topic, INT64_MAX) < size) {
-      return deeds;
-    }
-  }
-  deeds.insert(deeds.end(), {fmt::format("cut {} {}", leader_id, follower_id), "act 2"});
-  if (!has_all(model, ledger_topic, {"ledger-noon"}) ||
-      !has_all(model, clicks_topic, {"clicks-noon"})) {
-    return deeds;
-  }
-  deeds.push_back("act 3");
-  if (!has_all(model, seen_topic, {"clicks-morning", "clicks-noon"})) {
-    return deeds;
-  }
-  deeds.push_back(fmt::format("kill {}", leader_id));
-  if (!resumed_at(model)) {
-    return deeds;
-  }
-  deeds.push_back("act 4");
-  if (!has_all(model, seen_topic, {"clicks-afternoon"})) {
-    return deeds;
-  }
-  deeds.insert(deeds.end(), {"heal", fmt::format("restart {}", leader_id), "act 5"});
-  return deeds;
-}
-
 Message death_line(const Model& model) {
   const Deed* cut = find_deed(model, "cut ");
   const Deed* kill = find_deed(model, "kill ");
@@ -153,257 +75,247 @@ Message death_line(const Model& model) {
              ? Message()
              : msg("broker 2 was cut off after frame {}, so only broker 1 has noon's records; "
                    "broker 1 was killed after frame {}",
-                   cut->after_frame, kill->after_frame);
+                   Frame{cut->after_frame}, Frame{kill->after_frame});
 }
 
-// Broker 2 took what was sent while nobody had done anything to broker 1: on a machine that is too
-// busy for the heartbeats.
-std::optional<uint64_t> led_too_early(const Model& model) {
-  for (const std::string topic : {"ledger", "clicks"}) {
-    for (const SentRecord& record : stored_records(model, topic)) {
-      const auto is_in = [&](const char* part) {
-        const auto& lines = model.run.list(topic + part);
-        return std::ranges::find(lines, record.value.value_or("")) != lines.end();
-      };
-      if (kafka::evidence::node_of(record.connection) == follower_id &&
-          (is_in("-morning") || is_in("-noon"))) {
-        return record.frame;
-      }
-    }
-  }
-  return std::nullopt;
+Finding nothing_else_changes(const Model& model) {
+  const std::vector<std::string> topics = {ledger_topic, clicks_topic, seen_topic};
+  return check_cluster_scope(
+      model, {.writes = topics, .manages = topics, .commits = {clicks_topic}}, policy_name);
 }
 
 Finding ledger_is_not_unclean(const Model& model) {
   const Message expected =
       msg("no unclean election for ledger: only a replica with all bookings may lead it");
-  if (const Deed* refused = find_deed(model, "settings refused: ")) {
-    return fail_with({expected,
-                      message_in_text(refused->text),
-                      msg("correct that line of cluster.properties"),
-                      {}},
-                     true);
+  if (const auto refused = refused_settings(model, expected)) {
+    return *refused;
   }
-  if (const auto frame = led_too_early(model)) {
-    Finding finding;
-    finding.outcome = Outcome::Inconclusive;
-    finding.expected = expected;
-    finding.saw =
-        msg("frame {}: broker 2 led too early, while broker 1 was still running: this machine was "
-            "too busy",
-            *frame);
-    return finding;
+  const Message for_all =
+      msg("this is the default for every topic, so it applies to ledger, too. Set it for clicks "
+          "only, with kafka-configs.sh or an admin client");
+  const Message loss =
+      msg("after an unclean election, acknowledged bookings are lost. The ledger "
+          "has to wait for the broker that has them");
+  const Deed* kill = find_deed(model, "kill ");
+  const std::string own = model.config_of(ledger_topic)[policy_name];
+  if (!own.empty() && kafka::to_bool(own)) {
+    const auto change = std::ranges::find(model.changes.rbegin(), model.changes.rend(),
+                                          std::string(ledger_topic), &AdminChange::topic);
+    return fail_with(
+        {expected, msg("frame {}: {}=true for ledger", change->frame, policy_name), loss},
+        kill != nullptr);
   }
-  const Policy policy = policy_of(model, ledger_topic);
-  if (policy.value == "true") {
-    return fail_with({expected,
-                      msg("frame {}: {}=true for ledger", policy.frame, policy_name),
-                      msg("after an unclean election, acknowledged bookings are lost. The ledger "
-                          "has to wait for the broker that has them"),
-                      {}},
-                     true);
+  if (own.empty() && cluster_setting(model, policy_name) == "true") {
+    return fail_with(
+        {expected, msg("cluster.properties sets {}", std::string(policy_name) + "=true"), for_all},
+        kill != nullptr);
   }
-  const Deed* set = find_deed(model, fmt::format("setting {}=true", policy_name));
-  if (set != nullptr && policy.value.empty()) {
-    return fail_with({expected,
-                      msg("cluster.properties sets {}", set->text.substr(8)),
-                      msg("this is the default for every topic, so it applies to ledger, too. Set "
-                          "it for clicks only, with kafka-configs.sh or an admin client"),
-                      {}},
-                     find_deed(model, "cut ") != nullptr);
+  if (const auto frame = led_too_early(model);
+      frame && nothing_else_changes(model).outcome != Outcome::Fail) {
+    return {.outcome = Outcome::Inconclusive,
+            .expected = expected,
+            .saw = msg("frame {}: broker 2 led too early, while broker 1 was still running: this "
+                       "machine was too busy",
+                       *frame)};
   }
-  return pass_with(expected, policy.value.empty() ? msg("ledger has the default setting")
-                                                  : msg("frame {}: the setting of ledger is {}",
-                                                        policy.frame, policy.value));
+  if (const auto election = election_of(model, ledger_topic);
+      election && election->leader == follower_id) {
+    const bool is_default =
+        own.empty() && std::ranges::any_of(model.changes, &AdminChange::is_broker_config);
+    return fail_with(
+        {expected, msg("after frame {}, broker 2 leads {}", election->after_frame, ledger_topic),
+         is_default ? msg("your program changed the brokers' setting: {}", for_all) : loss,
+         death_line(model)},
+        true);
+  }
+  return pass_with(expected, {}, kill != nullptr ? Witness(*kill) : Witness());
 }
 
 Finding clicks_go_on(const Model& model) {
   const Message expected = msg("clicks has a leader while broker 1 is dead");
-  const Deed* kill = find_deed(model, "kill ");
-  const Deed* restart = find_deed(model, "restart ");
-  for (const LeaderTold& told : leaders_told(model, clicks_topic)) {
-    if (kill == nullptr || told.time_us < kill->time_us ||
-        (restart != nullptr && told.time_us > restart->time_us)) {
-      continue;
-    }
-    if (told.leader == -1) {
-      return fail_with(
-          {expected, msg("frame {}: the leader of clicks-0 is {} (none)", told.frame, told.leader),
-           msg("broker 2 has a replica, but it is not in sync, so it cannot lead. This topic may "
-               "lose records: allow an unclean election for it"),
-           death_line(model)},
-          true);
-    }
-    if (told.leader == follower_id) {
-      return pass_with(expected, msg("frame {}: broker 2 leads", told.frame));
+  const auto election = election_of(model, clicks_topic);
+  if (!election || election->leader == follower_id) {
+    // The first release recorded no elections.
+    const Frame frame =
+        election ? election->after_frame : resumed_at(model).value_or(Fetch{}).frame;
+    return pass_with(expected, msg("after frame {}, broker 2 leads {}", frame, clicks_topic),
+                     frame);
+  }
+  Message advice =
+      msg("broker 2 has a replica, but it is not in sync, so it cannot lead. This topic may "
+          "lose records: allow an unclean election for it, in STEP=morning");
+  for (const AdminChange& change : model.changes) {
+    if (change.api == kafka::ApiKey::AlterConfigs && change.error > 0) {
+      advice =
+          msg("your change of {} got {} (frame {}). Set {}=true for clicks", shown(change.topic),
+              kafka::name(static_cast<kafka::ErrorCode>(change.error)), change.frame, policy_name);
     }
   }
-  return fail_with({expected,
-                    kill == nullptr ? msg("the run did not get that far: first write morning and "
-                                          "noon to ledger and clicks, and copy the clicks to seen")
-                                    : msg("after that, no client found a leader of clicks"),
-                    msg("the table in the README says what to do in each STEP"),
-                    death_line(model)});
-}
-
-// A Fetch of clicks by a program that does not call itself the reader.
-const Exchange* nameless_reader(const Model& model) {
-  const auto ids = topic_ids(model, clicks_topic);
-  const Exchange* found = nullptr;
-  for_each<kafka::FetchRequest, kafka::FetchResponse>(
-      model, [&](const Exchange& exchange, const kafka::FetchRequest& request, const auto*) {
-        const bool follower = request.replica_id >= 0 || request.replica_state.replica_id >= 0;
-        const bool clicks = std::ranges::any_of(request.topics, [&](const auto& topic) {
-          return topic.topic == clicks_topic || ids.contains(topic.topic_id);
-        });
-        if (found == nullptr && clicks && !follower && exchange.header.client_id != "read") {
-          found = &exchange;
-        }
-      });
-  return found;
+  return fail_with(
+      {expected, msg("after frame {}, the leader of clicks-0 is -1 (none)", election->after_frame),
+       advice, death_line(model)},
+      true);
 }
 
 Finding reader_resumes(const Model& model) {
-  const auto resumed = resumed_at(model);
-  const Deed* kill = find_deed(model, "kill ");
-  const int64_t kept = kill == nullptr ? 0 : fetched(model, clicks_topic, kill->time_us);
+  const int64_t kept = fetched(model, clicks_topic);
   const Message expected =
       msg("the reader continues at the end of the new leader's log, at offset {}", kept);
-  if (const Exchange* nameless = nameless_reader(model); !resumed && nameless != nullptr) {
-    return fail_with(
-        {expected,
-         msg("frame {}: a client called {} reads clicks", nameless->frame,
-             shown(nameless->header.client_id.value_or(""))),
-         msg("set client.id to $CLIENT_ID in the consumer, so that the grader knows the reader"),
-         death_line(model)});
+  if (clicks_go_on(model).outcome != Outcome::Pass) {
+    return not_reached(expected);
   }
+  const Message repair =
+      msg("With {}, the reader gets an error when its offset no longer exists. "
+          "Then continue at the offset from {}",
+          no_reset, log_end);
+  const auto resumed = resumed_at(model);
   if (!resumed) {
-    return fail_with({expected, msg("the reader did not continue at broker 2"),
-                      msg("the reader gets an error, because its offset does not exist any more. "
-                          "It has to choose another one"),
-                      death_line(model)});
+    const bool has_ended = find_program(model, reader_act, ProgramState::Is::Ended) != nullptr;
+    return fail_with(
+        {expected, msg("the reader did not continue at broker 2"),
+         has_ended ? msg("the reader ended, but has to run until the grader stops it. {}", repair)
+                   : repair,
+         death_line(model)},
+        act_is_over(model, reader_act));
   }
   const Message saw = msg("frame {}: it continues at offset {}", resumed->frame, resumed->offset);
-  if (resumed->offset == 0) {
-    return fail_with(
-        {expected, saw,
-         msg("with auto.offset.reset=earliest, the reader handles everything again. Set it to "
-             "error, and when the error comes, continue at the end of the log"),
-         death_line(model)},
-        true);
+  if (resumed->offset == kept) {
+    return pass_with(expected, saw, *resumed);
   }
-  return pass_with(expected, saw);
+  return fail_with(
+      {expected, saw,
+       resumed->offset == 0
+           ? msg("the reader starts over, and handles everything again. {}", repair)
+           : msg("the reader has handled that click already. Use the offset from {} as it is",
+                 log_end),
+       death_line(model)},
+      true);
+}
+
+// Both brokers use the same offsets, so a delivery counts only from the one that took the click.
+std::optional<Record> copied_without_reading(const Model& model) {
+  const std::vector<Record> sent = model.sent(clicks_topic);
+  std::vector<Fetch> deliveries = model.fetches_from(clicks_topic);
+  std::erase_if(deliveries, [](const Fetch& fetch) { return !fetch.is_delivery(); });
+  for (const Record& copy : model.output(seen_topic)) {
+    const auto was_read = [&](const Record& click) {
+      return click.value == copy.value && std::ranges::any_of(deliveries, [&](const Fetch& fetch) {
+               return fetch.node == click.node && fetch.delivered(click.offset) &&
+                      fetch.handled_us <= copy.arrived_us;
+             });
+    };
+    if (std::ranges::none_of(sent, was_read)) {
+      return copy;
+    }
+  }
+  return std::nullopt;
+}
+
+Finding check_sent(const Model& model, const SteppedTopic& wanted, const Message& expected) {
+  Finding finding = check_steps(model, wanted, expected);
+  const auto refused = std::ranges::find_if(model.records, lacked_replicas);
+  if (finding.outcome == Outcome::Fail && refused != model.records.end()) {
+    finding.advice =
+        msg("at noon, only broker 1 is in sync. This lab needs min.insync.replicas=1 for {}",
+            refused->topic);
+  }
+  finding.fault = finding.outcome == Outcome::Fail ? death_line(model) : Message();
+  return finding;
 }
 
 Finding clicks_are_seen(const Model& model) {
   const Message expected =
-      msg("all clicks of the afternoon are in seen, and none of the morning twice");
-  const auto seen = by_value(stored_records(model, seen_topic));
-  for (const std::string& click : model.run.list("clicks-morning")) {
-    const auto found = seen.find(click);
-    if (found != seen.end() && found->second.size() > 1) {
-      return fail_with(
-          {expected,
-           msg("frames {} and {}: {} is in seen twice", found->second[0].frame,
-               found->second[1].frame, shown(click)),
-           msg("after the error, the reader must continue, and not start at the beginning"),
-           death_line(model)},
-          true);
+      msg("each click is sent to clicks, and the reader copies it to seen once");
+  const Message task =
+      msg("with STEP=read, copy each value from clicks to seen, unchanged and once. "
+          "Keep reading until the grader stops the program");
+  const SteppedTopic source = clicks(model);
+  const Finding sent = check_sent(model, source, expected);
+  if (sent.outcome == Outcome::Fail ||
+      (sent.is_unreached && act_started_us(model, reader_act) == INT64_MAX)) {
+    return sent;
+  }
+  ExpectedTopic wanted{seen_topic};
+  for (const SendingStep& step : source.steps) {
+    if (step.began_us != INT64_MAX) {
+      std::ranges::copy(with_values(model.run.list(step.list)), std::back_inserter(wanted.records));
     }
   }
-  for (const std::string& click : model.run.list("clicks-afternoon")) {
-    if (!seen.contains(click)) {
-      return fail_with({expected, msg("{} is not in seen", shown(click)),
-                        msg("send the clicks in STEP=afternoon, and let the reader run until the "
-                            "grader stops it"),
-                        death_line(model)});
-    }
+  if (Finding surplus = check_no_surplus(model, wanted, expected, task);
+      surplus.outcome == Outcome::Fail) {
+    return surplus;
   }
-  return pass_with(expected, msg("{} clicks in seen", seen.size()));
+  if (const auto copy = copied_without_reading(model)) {
+    return fail_with({expected,
+                      msg("frame {}: {} was sent to seen before any Fetch delivered it",
+                          copy->frame, shown(copy->value.value_or(""))),
+                      task,
+                      {},
+                      {as_found(*copy)}},
+                     is_recorded_by_all(model, copy->arrived_us));
+  }
+  const auto diagnose = [&](const Difference&, Finding& finding) {
+    finding.advice =
+        diagnose_unread(model, clicks_topic, finding) && model.fetches_from(clicks_topic).empty()
+            ? finding.advice
+            : msg("{}. Start at offset 0", task);
+  };
+  Finding finding = check_topic(model, wanted, expected, diagnose, {Difference::Kind::Missing});
+  finding.final = finding.outcome == Outcome::Fail && act_is_over(model, reader_act);
+  return finding.outcome == Outcome::Pass && sent.is_unreached ? sent : finding;
 }
 
 Finding ledger_is_whole(const Model& model) {
   const Message expected =
       msg("in the end, all bookings are in the ledger, each at its own offset");
-  std::map<int64_t, SentRecord> places;
-  for (const SentRecord& record : sent_records(model, ledger_topic)) {
-    const auto [place, is_new] = places.try_emplace(record.offset, record);
-    if (record.is_stored() && !is_new && place->second.value != record.value) {
-      return fail_with(
-          {expected,
-           msg("frame {}: {} is at offset {}, where {} was before (frame {})", record.frame,
-               shown(record.value.value_or("")), record.offset,
-               shown(place->second.value.value_or("")), place->second.frame),
-           msg("the earlier booking was acknowledged, and is lost now"), death_line(model)},
-          true);
-    }
-  }
-  const auto stored = stored_records(model, ledger_topic);
-  for (const char* list : {"ledger-morning", "ledger-noon", "ledger-evening"}) {
-    const auto missing = missing_from(stored, model.run.list(list));
-    if (!missing.empty()) {
-      return fail_with(
-          {expected,
-           msg("{} of {} are missing; the first is {}", missing.size(), list, shown(missing[0])),
-           msg("the ledger has no leader until broker 1 is back. The evening's producer has to "
-               "wait for it"),
-           death_line(model)});
-    }
-  }
-  return pass_with(expected, msg("all {}", stored.size()));
+  const Finding finding = check_sent(model, ledger(model), expected);
+  const Deed* restart = find_deed(model, "restart ");
+  const bool stayed_down =
+      model.end && restart != nullptr &&
+      std::ranges::none_of(leaderships(model, ledger_topic), [&](const Leadership& now) {
+        return now.time_us > restart->time_us && now.leader == leader_id;
+      });
+  return finding.outcome == Outcome::Fail && !finding.final && stayed_down ? not_reached(expected)
+                                                                           : finding;
 }
 
-// Broker 1 is back, follows broker 2, and is told where their histories part.
+// Broker 1 is back, follows broker 2, and removes what only it had.
 Message truncation_line(const Model& model) {
-  const auto ids = topic_ids(model, clicks_topic);
-  Message line;
-  for_each<kafka::FetchRequest, kafka::FetchResponse>(
-      model, [&](const Exchange& exchange, const kafka::FetchRequest& request,
-                   const kafka::FetchResponse* response) {
-        const int32_t replica =
-            request.replica_id >= 0 ? request.replica_id : request.replica_state.replica_id;
-        if (replica != leader_id || response == nullptr || !line.empty()) {
-          return;
-        }
-        for (const auto& topic : response->responses) {
-          for (const auto& part : topic.partitions) {
-            if ((topic.topic == clicks_topic || ids.contains(topic.topic_id)) &&
-                part.diverging_epoch.end_offset >= 0) {
-              line =
-                  msg("when broker 1 was back, it removed its records from offset {} on (frame {})",
-                      part.diverging_epoch.end_offset, exchange.frame);
-            }
-          }
-        }
-      });
-  return line;
+  for (const Event& event : model.events) {
+    const auto* cut = std::get_if<kafka::evidence::Truncation>(&event.state);
+    if (cut != nullptr && event.node == leader_id && cut->partition.topic == clicks_topic) {
+      return msg("when broker 1 was back, it removed its records from offset {} on", cut->to);
+    }
+  }
+  return {};
 }
 
 Finding loss_is_understood(const Model& model) {
-  const Deed* kill = find_deed(model, "kill ");
-  const int64_t kept = kill == nullptr ? 0 : fetched(model, clicks_topic, kill->time_us);
-  const auto all = static_cast<int64_t>(model.run.list("clicks-morning").size() +
-                                        model.run.list("clicks-noon").size());
   const Message expected = msg("the right answer to {}", question_name);
+  const auto resumed = resumed_at(model);
+  if (!resumed || find_deed(model, "restart ") == nullptr) {
+    return not_reached(expected);
+  }
+  const size_t all = model.run.list("clicks-morning").size() + model.run.list("clicks-noon").size();
   const Message shown_by =
       joined({msg("broker 1 had acknowledged {} clicks, all of them below its high watermark. "
                   "Broker 2 had fetched {} of them, and continued from there",
-                  all, kept),
+                  all, fetched(model, clicks_topic)),
               truncation_line(model)},
              "; ");
-  const auto answers = answers_of(model);
-  const auto found = answers.find(question_name);
-  if (found == answers.end() || found->second != "fetched") {
-    return fail_with(
-        {expected,
-         found == answers.end() || found->second.empty()
-             ? msg("{}. answers.txt says nothing", shown_by)
-             : msg("{}. answers.txt says {}", shown_by, shown(found->second)),
-         msg("when a leader dies, a record survives only if another replica has fetched it"),
-         death_line(model)},
-        true);
+  const std::string answer = answers_of(model)[question_name];
+  if (answer == "fetched") {
+    return pass_with(expected, shown_by, *resumed);
   }
-  return pass_with(expected, shown_by);
+  return fail_with(
+      {expected,
+       answer.empty() ? msg("{}. answers.txt says nothing", shown_by)
+                      : msg("{}. answers.txt says {}", shown_by, shown(answer)),
+       answer == "log_end" || answer == "high_watermark"
+           ? msg("when a leader dies, a record survives only if another replica has fetched it")
+           : msg("answer with one of the words log_end, high_watermark and fetched"),
+       death_line(model)},
+      true);
 }
 
 constexpr Rule lab_rules[] = {
@@ -425,7 +337,7 @@ constexpr Rule lab_rules[] = {
            "decides what happens next. With error, your program decides.\n"
            "Read on: broker/handlers/01_fetch.cc"),
      reader_resumes},
-    {"14.4", msgid("every click of the afternoon is read, none of the morning twice"),
+    {"14.4", msgid("every click is sent, and copied to seen once"),
      msgid("The afternoon's clicks reuse the offsets of the clicks that were lost at noon.\n"
            "Only a reader that continues at the end of the new log reads them all.\n"
            "Read on: notes/offset.md"),
@@ -441,13 +353,13 @@ constexpr Rule lab_rules[] = {
            "nothing about the other replicas.\n"
            "Read on: notes/high_watermark.md"),
      loss_is_understood},
+    {"14.7", scope_sentence, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace
 
 LabCode unclean_election_lab() {
-  return {
-      .id = "14", .make_data = make_data, .rules = lab_rules, .make_files = nullptr, .cue = cue};
+  return {.id = "14", .make_data = make_data, .rules = lab_rules, .cue = cue, .idle_limit_s = 20};
 }
 
 }  // namespace kraftlab

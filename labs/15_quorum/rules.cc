@@ -10,19 +10,30 @@
 #include <algorithm>
 #include <utility>
 
-#include "labs/15_quorum/quorum_view.h"
+#include "labs/15_quorum/schedule.h"
+#include "labs/grader/model/quorum_view.h"
 #include "labs/grader/model/replica_view.h"
 #include "labs/grader/run/cluster_run.h"
 #include "labs/grader/verdict/check.h"
-#include "protocol/api/52_vote.h"
-#include "protocol/api/55_describe_quorum.h"
+#include "labs/grader/verdict/cluster_checks.h"
+#include "labs/grader/verdict/diagnosis.h"
+#include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
 namespace {
 
-constexpr std::string_view events_topic = "events";
-constexpr const char* step_names[] = {"healthy", "leader_isolated", "one_dead", "two_dead",
-                                      "healed"};
+using namespace quorum_runbook;
+
+constexpr Term describe_quorum{
+    .usual = "kafka-metadata-quorum.sh --bootstrap-server $BOOTSTRAP describe --status",
+    .kafka_python = "admin.describe_metadata_quorum()",
+    .aiokafka = "kafka-metadata-quorum.sh --bootstrap-server $BOOTSTRAP describe --status",
+    .franz_go = "kmsg.NewPtrDescribeQuorumRequest()"};
+constexpr Term create_topic{.usual = "kafka-topics.sh --create",
+                            .confluent_kafka = "admin.create_topics()",
+                            .kafka_python = "admin.create_topics()",
+                            .franz_go = "kmsg.NewPtrCreateTopicsRequest()"};
 
 RunData make_data(uint64_t seed) {
   WordMaker make(seed);
@@ -39,68 +50,6 @@ RunData make_data(uint64_t seed) {
                  {"broker.heartbeat.interval.ms", "500"},
                  {"offsets.topic.replication.factor", "1"}};
   return data;
-}
-
-// The runbook's last words in a step: "one_dead leader=2".
-std::optional<SentRecord> report_of(const Model& model, const std::string& step) {
-  for (const SentRecord& record : stored_records(model, events_topic)) {
-    if (record.value && record.value->starts_with(step + " ")) {
-      return record;
-    }
-  }
-  return std::nullopt;
-}
-
-int64_t time_of(const Deed* deed) {
-  return deed == nullptr ? INT64_MAX : deed->time_us;
-}
-
-// 1. healthy is reported: the leading controller is cut off from everybody.
-// 2. Another leads: act 2. It is reported: the network is mended and the leader killed.
-// 3. Another leads: act 3. It is reported: that leader is killed, too. Two of three are dead:
-// act 4.
-// 4. It is reported: both are restarted. Somebody leads: act 5.
-std::vector<std::string> cue(const Model& model) {
-  std::vector<std::string> deeds;
-  const auto reign_when = [&](const char* step) {
-    const auto report = report_of(model, step);
-    return report ? reign_at(model, report->arrived_us) : Reign{};
-  };
-  const Reign first = reign_when("healthy");
-  if (first.leader == 0) {
-    return deeds;
-  }
-  deeds.push_back(fmt::format("cut {}", first.leader));
-  if (!is_succeeded(model, first)) {
-    return deeds;
-  }
-  deeds.push_back("act 2");
-  const Reign second = reign_when("leader_isolated");
-  if (second.leader == 0) {
-    return deeds;
-  }
-  deeds.push_back("heal");
-  deeds.push_back(fmt::format("kill {}", second.leader));
-  if (!is_succeeded(model, second)) {
-    return deeds;
-  }
-  deeds.push_back("act 3");
-  const Reign third = reign_when("one_dead");
-  if (third.leader == 0) {
-    return deeds;
-  }
-  const std::string last_death = fmt::format("kill {}", third.leader);
-  deeds.push_back(last_death);
-  deeds.push_back("act 4");
-  if (!report_of(model, "two_dead")) {
-    return deeds;
-  }
-  deeds.push_back(fmt::format("restart {}", second.leader));
-  deeds.push_back(fmt::format("restart {}", third.leader));
-  if (stands_again(model, find_deed(model, last_death))) {
-    deeds.push_back("act 5");
-  }
-  return deeds;
 }
 
 Message deed_message(const std::string& deed) {
@@ -121,202 +70,275 @@ Message trouble_line(const Model& model) {
   std::vector<Message> deeds;
   for (const Deed& deed : model.deeds) {
     if (!deed.text.starts_with("answer ") && !deed.text.starts_with("setting ")) {
-      deeds.push_back(msg("{} (after frame {})", deed_message(deed.text), deed.after_frame));
+      deeds.push_back(msg("{} (after frame {})", deed_message(deed.text), Frame{deed.after_frame}));
     }
   }
   return joined(deeds, ", ");
 }
 
-// When the runbook first asked for the quorum after that time; INT64_MAX if it did not.
-int64_t asked_after(const Model& model, int64_t since_us) {
-  int64_t first_us = INT64_MAX;
-  for (const Exchange& exchange : model.exchanges) {
-    if (exchange.header.api_key == static_cast<int16_t>(kafka::ApiKey::DescribeQuorum) &&
-        exchange.time_us > since_us) {
-      first_us = std::min(first_us, exchange.time_us);
-    }
+// Empty until each step has its report.
+std::vector<Record> all_reports(const Model& model) {
+  const std::vector<Record> reports = reports_of(model);
+  return reports.size() == step_names.size() ? reports : std::vector<Record>{};
+}
+
+std::vector<QuorumLookup> lookups_in(const Model& model, const Step& step) {
+  std::vector<QuorumLookup> lookups = quorum_lookups(model);
+  std::erase_if(lookups, [&](const Fact& lookup) { return !step.contains(lookup); });
+  return lookups;
+}
+
+// The grader causes no election during a step. If there is one, the machine was too busy.
+bool lacked_quorum(const Model& model, const Step& step) {
+  return step.name == step_names[two_dead] ||
+         quorum_was_interrupted(model, broker_id, act_started_us(model, step.act), step.ended_us());
+}
+
+Failure why_no_report(const Model& model, const Step& step, const Message& expected) {
+  const Message send = msg("send the value \"{} leader=N\" (or leader=none) to events", step.name);
+  Failure failure{
+      expected,
+      msg("step {}: {}", step.name,
+          msg("there is no report: no record of events begins with the name of the step")),
+      send, trouble_line(model)};
+  const auto other = std::ranges::find_if(
+      model.records, [&](const Record& record) { return step.contains(record); });
+  if (const Message misspelling = misspelling_of(model, events_topic); !misspelling.empty()) {
+    failure.saw = misspelling;
+    failure.advice = msg("correct the topic's name: it is {}", events_topic);
+  } else if (other != model.records.end()) {
+    failure.saw = msg("{}; frame {} sent {} to {}", failure.saw, other->frame,
+                      shown(other->value.value_or("")), shown(other->topic));
+  } else if (step.name == step_names[two_dead]) {
+    failure.advice =
+        find_program(model, step.act, ProgramState::Is::Ended) != nullptr
+            ? msg("without a quorum, requests fail or time out. Handle that error, and still send "
+                  "the report")
+            : msg("the runbook was still waiting. Give each request a timeout of about 5 seconds");
+  } else if (model.client != Client::Shell && model.client != Client::Unknown) {
+    failure.advice = msg("{}. Call {} before the program ends", send, terms::flush);
   }
-  return first_us;
+  return failure;
 }
 
 Finding quorum_is_asked(const Model& model) {
   const Message expected =
       msg("in each step, the runbook asks for the quorum (DescribeQuorum), and then sends its "
           "report to the topic events");
-  size_t asked = 0;
-  int64_t from_us = model.end ? model.end->began_us : 0;
-  for (const std::string step : step_names) {
-    const auto report = report_of(model, step);
-    if (!report || asked_after(model, from_us) >= report->arrived_us) {
-      return fail_with(
-          {expected,
-           msg("step {}: {}", step,
-               !report
-                   ? msg("there is no report: no record of events begins with the name of the step")
-                   : msg("frame {}: the report is {}, but nobody had asked for the quorum",
-                         report->frame, shown(*report->value))),
-           msg("run kafka-metadata-quorum.sh --bootstrap-server $BOOTSTRAP describe --status. Then "
-               "send \"$STEP leader=N\" (or leader=none) to events. Put a timeout around each "
-               "command: without a quorum, some never end"),
-           trouble_line(model)},
-          report.has_value());
-    }
-    from_us = report->arrived_us;
-    ++asked;
+  if (const auto refused = refused_settings(model, expected)) {
+    return *refused;
   }
-  return pass_with(expected, msg("{} reports", asked));
+  for (const Step& step : steps_begun(model)) {
+    if (!step.report) {
+      return fail_with(why_no_report(model, step, expected), act_is_over(model, step.act));
+    }
+    if (step.report->arrived_us < step.began_us) {
+      return fail_with({expected,
+                        msg("frame {}: {} was sent before its step", step.report->frame,
+                            shown(*step.report->value)),
+                        msg("in each step, send only the report of that step, once")},
+                       true);
+    }
+    if (lookups_in(model, step).empty()) {
+      return fail_with({expected,
+                        msg("step {}: {}", step.name,
+                            msg("frame {}: the report is {}, but nobody had asked for the quorum",
+                                step.report->frame, shown(*step.report->value))),
+                        msg("in each step, ask with {}. Use a timeout: without a quorum, the "
+                            "answer may not come",
+                            describe_quorum),
+                        trouble_line(model)},
+                       true);
+    }
+  }
+  return pass_with(expected, msg("{} reports", step_names.size()), all_reports(model));
+}
+
+std::optional<Failure> false_report(const Model& model, const Step& step, const Message& expected) {
+  const Record& report = *step.report;
+  const std::string words = step.name + " leader=";
+  const QuorumEpoch epoch = quorum_epoch_at(model, report.arrived_us);
+  const bool is_down = step.name == step_names[two_dead];
+  const std::string truth = words + (is_down ? "none" : std::to_string(epoch.leader));
+  std::vector<QuorumLookup> answers = lookups_in(model, step);
+  const auto refused = std::ranges::find_if(answers, [](const Fact& one) { return one.error > 0; });
+  const Message no_leader =
+      refused != answers.end()
+          ? msg("frame {}: DescribeQuorum got {}. Ask for partition 0 of __cluster_metadata",
+                refused->frame, kafka::name(static_cast<kafka::ErrorCode>(refused->error)))
+          : msg("the report came before the answer to DescribeQuorum. Wait longer for it");
+  std::erase_if(answers, [&](const QuorumLookup& one) {
+    return one.leader < 0 || one.handled_us > report.arrived_us;
+  });
+  const bool is_as_told = !is_down && std::ranges::any_of(answers, [&](const QuorumLookup& one) {
+    return report.value == words + std::to_string(one.leader);
+  });
+  if (is_as_told || (report.value == words + "none" && lacked_quorum(model, step))) {
+    return std::nullopt;
+  }
+  return Failure{
+      expected,
+      msg("frame {}: the report is {}; {}", report.frame, shown(*report.value),
+          is_down ? msg("two of three controllers are dead, and nobody leads")
+                  : msg("the quorum was led by controller {} (since frame {}, epoch {})",
+                        epoch.leader, epoch.frame, epoch.epoch)),
+      is_down ? msg("if no answer names a leader, send exactly {}", shown(truth))
+      : answers.empty()
+          ? no_leader
+          : msg("take only the number of LeaderId from this step's answer: send exactly {}",
+                shown(truth)),
+      trouble_line(model),
+      {as_found(report)}};
 }
 
 Finding leader_is_named(const Model& model) {
   const Message expected =
       msg("each report names the leading controller, or none if there was none");
-  int64_t since_us = model.end ? model.end->began_us : 0;
-  for (const std::string step : step_names) {
-    const auto report = report_of(model, step);
-    if (!report) {
+  ExpectedTopic wanted{events_topic};
+  for (const Step& step : steps_begun(model)) {
+    if (!step.report) {
       continue;  // rule 1 has said so
     }
-    const auto told = leader_told(model, report->arrived_us);
-    const int64_t asked_us = asked_after(model, std::exchange(since_us, report->arrived_us));
-    if (!told && has_election(model, asked_us, report->arrived_us) &&
-        *report->value == step + " leader=none") {
-      continue;
+    if (const auto failure = false_report(model, step, expected)) {
+      return fail_with(*failure, true);
     }
-    const Reign reign = reign_at(model, report->arrived_us);
-    const std::string truth = step == "two_dead" ? "none"
-                              : told             ? std::to_string(*told)
-                                                 : std::to_string(reign.leader);
-    if (*report->value != fmt::format("{} leader={}", step, truth)) {
-      return fail_with(
-          {expected,
-           msg("frame {}: the report is {}; {}", report->frame, shown(*report->value),
-               step == "two_dead"
-                   ? msg("two of three controllers are dead, and nobody leads")
-                   : msg("the quorum was led by controller {} (since frame {}, epoch {})", truth,
-                         reign.frame, reign.epoch)),
-           msg("take LeaderId from the answer to DescribeQuorum. If no answer comes in time, "
-               "report leader=none"),
-           trouble_line(model)},
-          true);
-    }
+    wanted.records.push_back({step.report->value});
   }
-  return pass_with(expected, msg("{} reports are right", std::size(step_names)));
+  const Finding surplus =
+      check_no_surplus(model, wanted, msg("events has one report for each step"),
+                       msg("in each step, send only the report of that step, once"));
+  return surplus.outcome == Outcome::Fail
+             ? surplus
+             : pass_with(expected, msg("{} reports are right", step_names.size()),
+                         all_reports(model));
 }
 
 // One prediction of answers.txt against what the run has shown.
 struct Prediction {
   std::string name;
   std::string truth;
+  Frame frame;
   Message shown_by;
   Message advice;
 };
 
-// A wrong one does not end the run: the verdict is to judge all of them.
+// None is judged before the last report: the verdict is to judge all of them.
 Finding hold_against(const Model& model, const Prediction& prediction) {
-  const auto answers = answers_of(model);
-  const auto found = answers.find(prediction.name);
-  const std::string answer = found == answers.end() ? "" : found->second;
   const Message expected = msg("the right answer to {}", prediction.name);
-  Finding finding = pass_with(expected, msg("{} is right. {}", answer, prediction.shown_by));
+  if (all_reports(model).empty()) {
+    return not_reached(expected);
+  }
+  const std::string answer = answers_of(model)[prediction.name];
+  Finding finding =
+      pass_with(expected, msg("{} is right. {}", answer, prediction.shown_by), prediction.frame);
   if (answer != prediction.truth) {
+    const bool is_readable =
+        prediction.truth == "0"
+            ? !answer.empty() && answer.find_first_not_of("0123456789") == answer.npos
+            : answer == "yes" || answer == "no";
     finding = fail_with(
         {expected,
          answer.empty()
              ? msg("answers.txt has no {}. {}", prediction.name, prediction.shown_by)
              : msg("answers.txt says {}. {}", prediction.name + "=" + answer, prediction.shown_by),
-         prediction.advice, trouble_line(model)});
+         is_readable
+             ? prediction.advice
+             : msg("answer as the question in answers.txt says: with a digit, or with yes or no")},
+        true);
   }
   finding.is_prediction = true;
   return finding;
 }
 
+// Frame 0 if the run did not get that far.
+Record report_in(const Model& model, size_t step) {
+  const std::vector<Record> reports = reports_of(model);
+  return step < reports.size() ? reports[step] : Record{};
+}
+
 Finding majority_is_understood(const Model& model) {
-  // Every election was won with the votes of two: the winner's own and one granted to it.
-  size_t granted = 0;
-  uint64_t frame = 0;
-  for_each<kafka::VoteRequest, kafka::VoteResponse>(
-      model, [&](const Exchange& exchange, const kafka::VoteRequest& request,
-                   const kafka::VoteResponse* response) {
-        if (is_real_vote(request) && response != nullptr && !response->topics.empty() &&
-            !response->topics[0].partitions.empty() &&
-            response->topics[0].partitions[0].vote_granted) {
-          frame = frame == 0 ? exchange.frame : frame;
-          ++granted;
-        }
-      });
-  return hold_against(model, {"deaths_that_two_voters_survive", "0",
-                                msg("Frame {}: with two of three controllers, one got the vote of "
-                                    "the other and led. With one of three, nobody led",
-                                    frame),
-                                msg("a leader needs the votes of a majority: more than half of all "
-                                    "voters, dead ones included. What is a majority of 2?")});
+  const Frame frame = quorum_epoch_at(model, report_in(model, one_dead).arrived_us).frame;
+  return hold_against(model, {"deaths_that_two_voters_survive", "0", frame,
+                              msg("Frame {}: with two of three controllers, one got the vote of "
+                                  "the other and led. With one of three, nobody led",
+                                  frame),
+                              msg("a leader needs the votes of a majority: more than half of all "
+                                  "voters, dead ones included. What is a majority of 2?")});
 }
 
 Finding producing_goes_on(const Model& model) {
-  const auto report = report_of(model, "two_dead");
+  const Record report = report_in(model, two_dead);
   return hold_against(
       model,
-      {"producing_without_quorum", "yes",
-       report ? msg("Frame {}: two controllers were dead, and the broker stored {} at offset {}",
-                    report->frame, shown(*report->value), report->offset)
-              : msg("Nothing was sent while two controllers were dead"),
+      {"producing_without_quorum", "yes", report.frame,
+       msg("Frame {}: two controllers were dead, and the broker stored {} at offset {}",
+           report.frame, shown(report.value.value_or("")), report.offset),
        msg("records go from the producer to the broker that leads the partition. The controllers "
            "only decide which broker that is")});
 }
 
 Finding deciding_stops(const Model& model) {
-  int64_t since_us = 0;  // when the step began: when the one before was reported
-  int64_t two_dead_us = 0;
-  for (size_t step = 0; step < std::size(step_names); ++step) {
-    const std::string& topic = model.run.acts.at(step).at("TOPIC");
-    const auto creation = creation_of(model, topic, since_us);
-    if (!creation) {
-      return fail_with(
-          {msg("in each step, the runbook tries to create the topic $TOPIC"),
-           msg("step {}: no CreateTopics request of that step names {}", step_names[step], topic),
-           msg("kafka-topics.sh --create --topic $TOPIC, with a timeout around it"),
-           trouble_line(model)});
+  Frame without_quorum;
+  for (const Step& step : steps_begun(model)) {
+    const auto first = std::ranges::find_if(model.changes, [&](const AdminChange& change) {
+      return change.api == kafka::ApiKey::CreateTopics && change.topic == step.topic;
+    });
+    if (first == model.changes.end() || !step.contains(*first)) {
+      return fail_with({msg("in each step, the runbook tries to create the topic $TOPIC"),
+                        first != model.changes.end() && first->arrived_us < step.began_us
+                            ? msg("step {}: frame {} asked to create {} before this step",
+                                  step.name, first->frame, step.topic)
+                            : msg("step {}: no CreateTopics request before the report names {}",
+                                  step.name, step.topic),
+                        msg("create this step's $TOPIC with {} and a timeout. Send the report last",
+                            create_topic),
+                        trouble_line(model)},
+                       step.report.has_value());
     }
-    const auto report = report_of(model, step_names[step]);
-    const bool had_no_quorum =
-        std::string_view(step_names[step]) == "two_dead" ||
-        has_election(model, model.exchanges.at(creation->frame - 1).time_us,
-                     report ? report->arrived_us : INT64_MAX);
-    if (!had_no_quorum && !creation->done) {
-      return fail_with({msg("with a quorum, $TOPIC is created"),
-                        msg("frame {}: step {}: the request to create {} was not answered in time",
-                            creation->frame, step_names[step], topic),
-                        msg("is the timeout around the command too short?"),
-                        trouble_line(model)});
+    without_quorum = step.name == step_names[two_dead] ? first->frame : without_quorum;
+    if (model.topic(step.topic) != nullptr || lacked_quorum(model, step)) {
+      continue;
     }
-    two_dead_us = std::string_view(step_names[step]) == "two_dead" ? since_us : two_dead_us;
-    since_us = report ? report->arrived_us : since_us;
+    const auto error = static_cast<kafka::ErrorCode>(first->error);
+    const bool is_refused = first->error > 0 && error != kafka::ErrorCode::RequestTimedOut;
+    return fail_with(
+        {msg("with a quorum, $TOPIC is created"),
+         is_refused ? msg("frame {}: the request to create {} got {}", first->frame, step.topic,
+                          kafka::name(error))
+                    : msg("frame {}: step {}: the request to create {} was not answered in time",
+                          first->frame, step.name, step.topic),
+         !is_refused ? msg("is the timeout around the command too short?")
+         : first->replication_factor > 1
+             ? msg("only brokers keep replicas, and this cluster has one. Use replication factor 1")
+             : msg("correct the options of that request"),
+         trouble_line(model)},
+        is_recorded_by_all(model, step.ended_us()));
   }
-  const auto creation = creation_of(model, model.run.acts.at(3).at("TOPIC"), two_dead_us);
   return hold_against(
       model,
-      {"topics_created_without_quorum", "no",
-       creation->done
-           ? msg("Frame {}: two controllers were dead, and the topic was created", creation->frame)
-           : msg("Frame {}: two controllers were dead, and the topic was not created",
-                 creation->frame),
+      {"topics_created_without_quorum", "no", without_quorum,
+       msg("Frame {}: two controllers were dead, and the topic was not created", without_quorum),
        msg("a topic is a record in the metadata log. It exists once a majority of the controllers "
            "has it")});
 }
 
 Finding isolated_leader_is_powerless(const Model& model) {
-  const Deed* cut = find_deed(model, "cut ");
-  const auto reigns = reigns_of(model);
-  const auto next = std::ranges::find_if(
-      reigns, [&](const Reign& reign) { return reign.time_us > time_of(cut); });
+  const QuorumEpoch before = quorum_epoch_at(model, report_in(model, 0).arrived_us);
+  const QuorumEpoch next = quorum_epoch_at(model, report_in(model, leader_isolated).arrived_us);
   return hold_against(
-      model, {"isolated_leader_decides", "no",
-                next == reigns.end()
-                    ? msg("No controller was isolated")
-                    : msg("Frame {}: controller {} was cut off, and controller {} led in epoch {}",
-                          next->frame, cut->text.substr(4), next->leader, next->epoch),
-                msg("a record is committed once a majority of the controllers has fetched it. No "
-                    "node can fetch from a cut-off leader")});
+      model, {"isolated_leader_decides", "no", next.frame,
+              msg("Frame {}: controller {} was cut off, and controller {} led in epoch {}",
+                  next.frame, before.leader, next.leader, next.epoch),
+              msg("a record is committed once a majority of the controllers has fetched it. No "
+                  "node can fetch from a cut-off leader")});
+}
+
+Finding nothing_else_changes(const Model& model) {
+  Scope scope{.writes = {events_topic}, .manages = {events_topic}};
+  for (const Step& step : steps_begun(model)) {
+    scope.manages.push_back(step.topic);
+  }
+  return check_scope(model, scope);
 }
 
 constexpr Rule lab_rules[] = {
@@ -355,13 +377,13 @@ constexpr Rule lab_rules[] = {
            "reject the old leader's requests.\n"
            "Read on: broker/core/raft/raft.h"),
      isolated_leader_is_powerless},
+    {"15.7", scope_sentence, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace
 
 LabCode quorum_lab() {
-  return {
-      .id = "15", .make_data = make_data, .rules = lab_rules, .make_files = nullptr, .cue = cue};
+  return {.id = "15", .make_data = make_data, .rules = lab_rules, .cue = cue, .idle_limit_s = 65};
 }
 
 }  // namespace kraftlab

@@ -1,9 +1,8 @@
-// What a cluster's evidence says about the replicas of one topic's partition 0:
-// how far each had copied, which were in the ISR, and which led.
+// What a cluster's nodes say about the replicas of one topic's partition 0: how far each had copied,
+// which were in the ISR, and which led. Nothing here depends on what a client asked.
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -14,37 +13,29 @@ namespace kraftlab {
 // The node that read an exchange's request.
 int node_of(const Exchange& exchange);
 
-// A follower asks its leader for what comes from this offset on: all before it, it has.
-struct FollowerFetch {
-  uint64_t frame = 0;
-  int64_t time_us = 0;
-  int leader = 0;
-  int follower = 0;
-  int64_t offset = 0;
-};
-std::vector<FollowerFetch> follower_fetches(const History& history, std::string_view topic);
+// The furthest Fetch of a follower that this leader had read by then. The follower has all records
+// before its offset. Frame 0 and offset 0 if there is none.
+Fetch follower_position(const Model& model, std::string_view topic, int leader,
+                        int64_t until_us = INT64_MAX);
 
-// The leader tells the controller who is in sync, and is answered without error.
-struct IsrChange {
-  uint64_t frame = 0;
-  int64_t time_us = 0;  // of the answer
-  std::vector<int32_t> isr;
-};
-std::vector<IsrChange> isr_changes(const History& history, std::string_view topic);
-
-// What a node answered to Metadata for the topic.
-struct LeaderTold {
-  uint64_t frame = 0;
+// A broker learns of a new leader or ISR.
+struct Leadership {
+  Frame after_frame;
   int64_t time_us = 0;
-  int by = 0;
   int32_t leader = -1;
-  int32_t leader_epoch = -1;
-  std::vector<int32_t> replicas;
   std::vector<int32_t> isr;
 };
-std::vector<LeaderTold> leaders_told(const History& history, std::string_view topic);
+// Empty in the evidence of the first release, which has no events.
+std::vector<Leadership> leaderships(const Model& model, std::string_view topic);
+
+// The ISR is a single broker now.
+bool is_leader_alone(const Model& model, std::string_view topic);
+
+// The leader refused it because of min.insync.replicas.
+bool lacked_replicas(const Record& record);
 
 // The deed with these words, or that begins with them; nullptr if it was not done.
 const Deed* find_deed(const History& history, std::string_view words);
+int64_t deed_time_us(const History& history, std::string_view words);  // INT64_MAX: not done
 
 }  // namespace kraftlab

@@ -91,17 +91,27 @@ std::string lower(std::string text) {
   return text;
 }
 
+// Reads what note() wrote.
+std::map<std::string, std::string> noted_values(const History& history, std::string_view word) {
+  std::map<std::string, std::string> values;
+  for (const Deed& deed : history.deeds) {
+    const size_t mark = deed.text.find('=');
+    if (deed.text.starts_with(word) && mark != std::string::npos) {
+      values[lower(deed.text.substr(word.size(), mark - word.size()))] =
+          lower(deed.text.substr(mark + 1));
+    }
+  }
+  return values;
+}
+
 }  // namespace
 
 std::map<std::string, std::string> answers_of(const History& history) {
-  std::map<std::string, std::string> answers;
-  for (const Deed& deed : history.deeds) {
-    const size_t mark = deed.text.find('=');
-    if (deed.text.starts_with("answer ") && mark != std::string::npos) {
-      answers[lower(deed.text.substr(7, mark - 7))] = lower(deed.text.substr(mark + 1));
-    }
-  }
-  return answers;
+  return noted_values(history, "answer ");
+}
+
+std::string cluster_setting(const History& history, const std::string& name) {
+  return noted_values(history, "setting ")[name];
 }
 
 Result<RunEnd> run_beside_cluster(const RunPlan& plan, const LabCode& lab, const RunData& data,

@@ -20,4 +20,7 @@ Result<RunEnd> run_beside_cluster(const RunPlan& plan, const LabCode& lab, const
 // "name" -> "value" of the answers in the evidence; names in lower case, values too.
 std::map<std::string, std::string> answers_of(const History& history);
 
+// What cluster.properties says, in lower case; empty if nothing. Of several lines the last counts.
+std::string cluster_setting(const History& history, const std::string& name);
+
 }  // namespace kraftlab

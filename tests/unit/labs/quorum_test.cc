@@ -1,6 +1,5 @@
 // Lab 15 on histories made by hand: a topic counts in the step whose topic it is.
 #include "protocol/api/19_create_topics.h"
-#include "protocol/api/52_vote.h"
 #include "protocol/api/55_describe_quorum.h"
 #include "tests/unit/labs/history_fixture.h"
 
@@ -26,15 +25,14 @@ class Quorum : public HandMadeHistory {
     produce("runbook", "events", {history_.run.acts.at(step).at("STEP") + " leader=1"});
   }
 
-  // The first step, in which no answer came in time, while a controller sent this request.
+  // The first step, in which no answer came in time, while a controller lost the leader.
   void unanswered_step(bool pre_vote) {
+    program(1, ProgramState::Is::Started);
     create(0, false);
     kafka::DescribeQuorumResponse response;
     response.error_code = static_cast<int16_t>(kafka::ErrorCode::RequestTimedOut);
     add("runbook", kafka::DescribeQuorumRequest{}, response, 2);
-    kafka::VoteRequest vote;
-    vote.topics.emplace_back().partitions.emplace_back().pre_vote = pre_vote;
-    add("raft", vote, kafka::VoteResponse{}, 2);
+    history_.events.push_back({now_us_++, 1, kafka::evidence::QuorumState{-1, pre_vote ? 0 : 1}});
     produce("runbook", "events", {"healthy leader=none"});
   }
 };
@@ -65,8 +63,9 @@ TEST_F(Quorum, ATopicThatWasCreatedAheadDoesNotCount) {
 TEST_F(Quorum, AnElectionThatNobodyCausedIsNotTheFaultOfTheRunbook) {
   deed("answer topics_created_without_quorum=no");
   unanswered_step(false);
-  EXPECT_EQ(found_by("15.2").outcome, Outcome::Pass);
+  EXPECT_TRUE(found_by("15.2").is_unreached);
   for (size_t step = 1; step < 5; ++step) {
+    program(static_cast<int>(step) + 1, ProgramState::Is::Started);
     create(step, step != 3);
     report(step);
   }
@@ -77,6 +76,23 @@ TEST_F(Quorum, WithoutAnElectionTheRunbookGaveUpTooEarly) {
   unanswered_step(true);
   EXPECT_EQ(found_by("15.2").outcome, Outcome::Fail);
   EXPECT_NE(found_by("15.5").saw.english().find("step healthy: the request"), std::string::npos);
+}
+
+TEST_F(Quorum, OnlyAStepThatHasBegunNeedsAReport) {
+  unanswered_step(false);
+  deed("cut 1");
+  EXPECT_TRUE(found_by("15.1").is_unreached);
+  program(2, ProgramState::Is::Started);
+  EXPECT_EQ(found_by("15.1").outcome, Outcome::Fail);
+}
+
+TEST_F(Quorum, AReportThatWasSentAheadDoesNotCount) {
+  unanswered_step(false);
+  add("runbook", kafka::DescribeQuorumRequest{}, kafka::DescribeQuorumResponse{}, 2);
+  report(1);
+  deed("cut 1");
+  program(2, ProgramState::Is::Started);
+  EXPECT_TRUE(found_by("15.1").saw.english().ends_with("was sent before its step"));
 }
 
 }  // namespace

@@ -44,7 +44,7 @@ class TwoBrokers : public testing::Test {
     exchange.connection = kafka::evidence::node_connection(node, 1, 1);
     exchange.header = {static_cast<int16_t>(Request::key), version, 1, "test"};
     exchange.time_us = now_us_++;
-    exchange.response_time_us = now_us_++;
+    exchange.sent_time_us = exchange.response_time_us = now_us_++;
     exchange.request = body_of(request, version);
     exchange.response = body_of(response, version);
     history_.exchanges.push_back(std::move(exchange));
@@ -72,13 +72,28 @@ class TwoBrokers : public testing::Test {
     add(node, request, response, 7);
   }
 
+  // Like a real follower, it names the topic only by its id. Follower -1 is a consumer.
   void follower_fetches(int leader, int follower, int64_t offset) {
     kafka::FetchRequest request;
     request.replica_id = follower;
     auto& asked = request.topics.emplace_back();
-    asked.topic = topic_;
+    asked.topic_id = topic_id_;
     asked.partitions.emplace_back().fetch_offset = offset;
-    add(leader, request, kafka::FetchResponse{}, 11);
+    open_partition(0);
+    add(leader, request, kafka::FetchResponse{}, 13);
+    history_.exchanges.back().listener = follower >= 0 ? "INTERNAL" : "PLAINTEXT";
+  }
+
+  void event(kafka::evidence::State state) {
+    history_.events.push_back({now_us_++, 2, std::move(state), history_.exchanges.size()});
+  }
+
+  void open_partition(int32_t index) {
+    event(kafka::evidence::PartitionLayout{{topic_, index}, topic_id_, {1, 2}, {0}});
+  }
+
+  void elect(int32_t leader, std::vector<int32_t> isr) {
+    event(kafka::evidence::LeaderState{{topic_, 0}, leader, 1, std::move(isr), {}});
   }
 
   Finding found_by(std::string_view rule) {
@@ -87,6 +102,7 @@ class TwoBrokers : public testing::Test {
 
   const LabCode& lab_;
   const char* topic_;
+  const kafka::Uuid topic_id_{7, 7};
   History history_;
   int64_t now_us_ = 1;
   int64_t log_end_ = 0;
@@ -107,6 +123,7 @@ class UncleanElectionLab : public TwoBrokers {
   void alter_ledger(const char* name, const char* value) {
     kafka::AlterConfigsRequest request;
     auto& resource = request.resources.emplace_back();
+    resource.resource_type = 2;
     resource.resource_name = "ledger";
     resource.configs.push_back({.name = name, .value = value});
     add(1, request, kafka::AlterConfigsResponse{}, 1);
@@ -129,36 +146,58 @@ TEST_F(TwoBrokersLab, WhoeverLeadsIsKilled) {
 
 TEST_F(UncleanElectionLab, WhatBrokerTwoTookWhileBrokerOneLivedGivesNoVerdict) {
   send(1, "ledger-morning", kafka::ErrorCode::None);
-  EXPECT_EQ(about_the_ledger().outcome, Outcome::Pass);
+  EXPECT_EQ(about_the_ledger().outcome, Outcome::Inconclusive);
+  EXPECT_TRUE(about_the_ledger().is_unreached);
+  elect(2, {2});
   send(2, "ledger-noon", kafka::ErrorCode::None);
   EXPECT_EQ(about_the_ledger().outcome, Outcome::Inconclusive);
   EXPECT_EQ(about_the_ledger().saw.english(),
-            "frame 2: broker 2 led too early, while broker 1 was still running: this machine was "
+            "frame 1: broker 2 led too early, while broker 1 was still running: this machine was "
             "too busy");
 }
 
 TEST_F(UncleanElectionLab, WhatBrokerTwoTookAfterwardsIsNoReason) {
   send(1, "ledger-morning", kafka::ErrorCode::None);
   send(1, "ledger-noon", kafka::ErrorCode::None);
+  deed("kill 1");
+  elect(-1, {});
+  elect(2, {1, 2});
   send(2, "ledger-evening", kafka::ErrorCode::None);
   EXPECT_EQ(about_the_ledger().outcome, Outcome::Pass);
 }
 
 TEST_F(UncleanElectionLab, TheOlderRequestSaysAPolicyToo) {
-  deed("setting unclean.leader.election.enable=true");
+  deed("setting unclean.leader.election.enable=True");
+  deed("kill 1");
   EXPECT_EQ(about_the_ledger().outcome, Outcome::Fail);
   alter_ledger("unclean.leader.election.enable", "false");
   EXPECT_EQ(about_the_ledger().outcome, Outcome::Pass);
   alter_ledger("retention.ms", "1000");
   EXPECT_EQ(about_the_ledger().outcome, Outcome::Fail);
-  alter_ledger("unclean.leader.election.enable", "true");
+  alter_ledger("unclean.leader.election.enable", "TRUE");
   EXPECT_NE(about_the_ledger().saw.english().find("=true for ledger"), std::string::npos);
 }
 
-TEST_F(UncleanElectionLab, AReaderWithoutItsNameIsTold) {
+TEST_F(UncleanElectionLab, AReaderNeedsNeitherItsNameNorAnAnswer) {
   topic_ = "clicks";
-  follower_fetches(2, -1, 9);  // a consumer, that is, and its client.id is "test"
-  EXPECT_NE(found_by("14.3").saw.english().find("a client called \"test\""), std::string::npos);
+  follower_fetches(1, 2, 9);
+  deed("kill 1");
+  EXPECT_TRUE(found_by("14.3").is_unreached);
+  elect(2, {2});
+  follower_fetches(2, -1, 20);
+  EXPECT_EQ(found_by("14.3").outcome, Outcome::Fail);
+  follower_fetches(2, -1, 9);
+  history_.exchanges.back().response.reset();
+  EXPECT_EQ(found_by("14.3").outcome, Outcome::Pass);
+}
+
+TEST_F(UncleanElectionLab, ElectionsAreKnownWithoutMetadataRequests) {
+  deed("kill 1");
+  elect(2, {2});
+  EXPECT_EQ(about_the_ledger().outcome, Outcome::Fail);
+  topic_ = "clicks";
+  elect(-1, {});
+  EXPECT_EQ(found_by("14.2").outcome, Outcome::Fail);
 }
 
 TEST_F(TwoBrokersLab, OnePartitionIsJudged) {
@@ -168,9 +207,8 @@ TEST_F(TwoBrokersLab, OnePartitionIsJudged) {
   topic.partitions.push_back({.partition_index = 0, .replica_nodes = {1, 2}});
   add(1, kafka::MetadataRequest{}, response, 8);
   EXPECT_EQ(found_by("13.1").outcome, Outcome::Pass);
-  topic.partitions.push_back({.partition_index = 1, .replica_nodes = {1, 2}});
-  add(1, kafka::MetadataRequest{}, response, 8);
-  EXPECT_EQ(found_by("13.1").saw.english(), "frame 2: Metadata names 2 partitions of payments");
+  open_partition(1);
+  EXPECT_EQ(found_by("13.1").saw.english(), "frame 1: payments has 2 partitions");
 }
 
 TEST_F(TwoBrokersLab, AFactorThatTwoBrokersCannotHaveIsNamed) {
@@ -183,8 +221,27 @@ TEST_F(TwoBrokersLab, AnAfternoonThatWasSentInTheMorningFails) {
   send(1, "afternoon", kafka::ErrorCode::None);
   deed("cut 1 2");
   EXPECT_EQ(found_by("13.4").outcome, Outcome::Fail);
-  send(1, "afternoon", kafka::ErrorCode::None);
-  EXPECT_EQ(found_by("13.4").outcome, Outcome::Inconclusive);  // and nobody was killed
+}
+
+TEST_F(TwoBrokersLab, AStepThatTheGraderDidNotTakeIsNotTheProgramsFault) {
+  history_.end = RunEnd{};
+  send(1, "morning", kafka::ErrorCode::None);
+  EXPECT_TRUE(found_by("13.4").is_unreached);
+  deed("cut 1 2");
+  EXPECT_EQ(found_by("13.4").outcome, Outcome::Fail);
+  send(1, "afternoon", kafka::ErrorCode::NotEnoughReplicas);
+  deed("kill 1");
+  EXPECT_TRUE(found_by("13.4").is_unreached);
+  elect(2, {2});
+  EXPECT_EQ(found_by("13.4").outcome, Outcome::Fail);
+}
+
+TEST_F(TwoBrokersLab, OnlyAPaymentWithoutAnAnswerMayBeRepeated) {
+  send(1, "morning", kafka::ErrorCode::None);
+  send(1, "morning", kafka::ErrorCode::None);
+  EXPECT_EQ(found_by("13.4").outcome, Outcome::Fail);
+  history_.exchanges[0].sent_time_us = 0;
+  EXPECT_TRUE(found_by("13.4").is_unreached);
 }
 
 }  // namespace

@@ -22,7 +22,7 @@ func check(err error) {
 
 func main() {
 	ctx := context.Background()
-	client, err := kgo.NewClient(kgo.SeedBrokers(os.Getenv("BOOTSTRAP")))
+	client, err := kgo.NewClient(kgo.SeedBrokers(os.Getenv("BOOTSTRAP")), kgo.AllowAutoTopicCreation())
 	check(err)
 	defer client.Close()
 

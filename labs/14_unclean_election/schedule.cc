@@ -1,0 +1,109 @@
+#include "labs/14_unclean_election/schedule.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <iterator>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "labs/grader/language/message.h"
+#include "labs/grader/model/model.h"
+#include "labs/grader/model/replica_view.h"
+#include "labs/grader/verdict/cluster_checks.h"
+
+namespace kraftlab::unclean_election {
+
+SteppedTopic ledger(const Model& model) {
+  return {ledger_topic,
+          {{1, "ledger-morning"},
+           {2, "ledger-noon", deed_time_us(model, "cut ")},
+           {5, "ledger-evening", deed_time_us(model, "restart ")}}};
+}
+
+SteppedTopic clicks(const Model& model) {
+  const bool is_afternoon =
+      act_started_us(model, 4) != INT64_MAX || find_deed(model, "restart ") != nullptr;
+  return {clicks_topic,
+          {{1, "clicks-morning"},
+           {2, "clicks-noon", deed_time_us(model, "cut ")},
+           {4, "clicks-afternoon", is_afternoon ? deed_time_us(model, "kill ") : INT64_MAX}},
+          true};
+}
+
+int64_t fetched(const Model& model, std::string_view topic) {
+  return follower_position(model, topic, leader_id, deed_time_us(model, "kill ")).offset;
+}
+
+std::optional<Leadership> election_of(const Model& model, std::string_view topic) {
+  for (const Leadership& now : leaderships(model, topic)) {
+    if (now.time_us > deed_time_us(model, "kill ") && now.leader != leader_id) {
+      return now;
+    }
+  }
+  return std::nullopt;
+}
+
+std::optional<Fetch> resumed_at(const Model& model) {
+  const int64_t kept = fetched(model, clicks_topic);
+  for (const Fetch& fetch : model.fetches_from(clicks_topic)) {
+    if (fetch.node == follower_id && fetch.arrived_us > deed_time_us(model, "kill ") &&
+        fetch.offset <= kept && fetch.took_effect()) {
+      return fetch;
+    }
+  }
+  return std::nullopt;
+}
+
+std::vector<std::string> cue(const Model& model) {
+  const auto is_seen = [&](const char* list) {
+    return is_written(model, {.topic = seen_topic, .may_lose = true}, list);
+  };
+  for (const SteppedTopic& one : {ledger(model), clicks(model)}) {
+    const std::string& list = one.steps[0].list;
+    if (!is_written(model, one, list) ||
+        fetched(model, one.topic) < std::ssize(model.run.list(list))) {
+      return {};
+    }
+  }
+  std::vector<std::string> deeds = {fmt::format("cut {} {}", leader_id, follower_id), "act 2"};
+  for (const SteppedTopic& one : {ledger(model), clicks(model)}) {
+    if (!is_written(model, one, one.steps[1].list) ||
+        (!is_leader_alone(model, one.topic) && find_deed(model, "kill ") == nullptr)) {
+      return deeds;
+    }
+  }
+  deeds.emplace_back("act 3");
+  if (!is_seen("clicks-morning") || !is_seen("clicks-noon")) {
+    return deeds;
+  }
+  deeds.push_back(fmt::format("kill {}", leader_id));
+  if (!resumed_at(model)) {
+    return deeds;
+  }
+  deeds.emplace_back("act 4");
+  if (is_seen("clicks-afternoon")) {
+    deeds.insert(deeds.end(), {"heal", fmt::format("restart {}", leader_id), "act 5"});
+  }
+  return deeds;
+}
+
+std::optional<Frame> led_too_early(const Model& model) {
+  const auto last =
+      std::ranges::find_if(model.requests.rbegin(), model.requests.rend(), &Fact::by_program);
+  const int64_t until_us =
+      std::min(deed_time_us(model, "kill "), last != model.requests.rend() ? last->arrived_us : 0);
+  for (const char* topic : {ledger_topic, clicks_topic}) {
+    for (const Leadership& now : leaderships(model, topic)) {
+      if (now.leader == follower_id && now.time_us < until_us) {
+        return now.after_frame;
+      }
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace kraftlab::unclean_election
