@@ -22,7 +22,9 @@ func check(err error) {
 
 func main() {
 	ctx := context.Background()
-	client, err := kgo.NewClient(kgo.SeedBrokers(os.Getenv("BOOTSTRAP")), kgo.AllowAutoTopicCreation())
+	client, err := kgo.NewClient(kgo.SeedBrokers(os.Getenv("BOOTSTRAP")),
+		kgo.AllowAutoTopicCreation(),
+		kgo.MaxVersions(nil)) // by default, franz-go refuses to send DescribeQuorum
 	check(err)
 	defer client.Close()
 
