@@ -350,8 +350,8 @@ constexpr Rule lab_rules[] = {
      quorum_is_asked},
     {"15.2", msgid("the reports name the controller that led"),
      msgid("A new leader announces itself to the other controllers with BeginQuorumEpoch\n"
-           "(API key 53). This rule compares each report with the last such request before\n"
-           "it.\n"
+           "(API key 53). Only the leader answers DescribeQuorum. This rule compares each\n"
+           "report with the answers that the runbook got in that step.\n"
            "Read on: notes/controller.md"),
      leader_is_named},
     {"15.3", msgid("prediction: how many of two voters may fail"),
