@@ -1,6 +1,7 @@
 #include "labs/console/live_feed.h"
 
 #include <fmt/format.h>
+#include <spdlog/spdlog.h>
 #include <unistd.h>
 
 #include <boost/asio/co_spawn.hpp>
@@ -13,6 +14,7 @@
 #include <iterator>
 #include <set>
 
+#include "labs/grader/story/live_story.h"
 #include "labs/grader/story/live_watch.h"
 #include "labs/grader/story/run_entries.h"
 #include "protocol/api_keys.h"
@@ -44,6 +46,8 @@ bool is_needed_later(const evidence::Entry& entry) {
       return true;
     case evidence::Type::Request:
       return asks_for_names(entry);
+    case evidence::Type::Event:  // a PartitionLayout
+      return entry.text.contains(": topic id ");
     default:
       return false;
   }
@@ -52,11 +56,11 @@ bool is_needed_later(const evidence::Entry& entry) {
 }  // namespace
 
 void BatchQueue::push(std::shared_ptr<const LiveBatch> batch) {
-  bytes_ += batch->entries.size();
+  bytes_ += batch->entries.size() + batch->rows.size();
   batches_.push_back(std::move(batch));
   while (bytes_ > bytes_max_ && batches_.size() > 1) {
     const LiveBatch& oldest = *batches_.front();
-    bytes_ -= oldest.entries.size();
+    bytes_ -= oldest.entries.size() + oldest.rows.size();
     skipped_ += oldest.count + oldest.skipped;
     batches_.pop_front();
   }
@@ -65,13 +69,16 @@ void BatchQueue::push(std::shared_ptr<const LiveBatch> batch) {
 // An entry is printed once for all browsers, so a message only joins texts that are JSON already.
 std::string BatchQueue::message() const {
   std::string message = "{\"entries\":[";
+  std::string rows;
   size_t skipped = skipped_;
   for (const auto& batch : batches_) {
     message += message.ends_with('[') || batch->entries.empty() ? "" : ",";
     message += batch->entries;
+    rows += rows.empty() || batch->rows.empty() ? "" : ",";
+    rows += batch->rows;
     skipped += batch->skipped;
   }
-  return message + fmt::format("],\"skipped\":{}}}", skipped);
+  return message + fmt::format(R"(],"rows":[{}],"skipped":{}}})", rows, skipped);
 }
 
 void BatchQueue::clear() {
@@ -151,9 +158,12 @@ class LiveFeed::Recording {
       if (!is_shown && !is_needed_later(entries[i])) {
         ++batch->skipped;
       } else if (!is_known(entries[i])) {
-        add(printer_.next(entries[i]), is_shown, *batch);
+        EntryJson printed = printer_.next(entries[i]);
+        story_.add(entries[i], printed.frame);
+        add(std::move(printed), is_shown, *batch);
       }
     }
+    add_rows(*batch);
     if (batch->count + batch->skipped == 0) {
       return;
     }
@@ -180,9 +190,22 @@ class LiveFeed::Recording {
     }
   }
 
+  void add_rows(LiveBatch& batch) {
+    const auto rows = story_.take();
+    if (!rows) {
+      spdlog::warn("a part of the live recording cannot be read: {}", rows.error().message);
+      return;
+    }
+    for (const StoryRow& row : *rows) {
+      batch.rows += batch.rows.empty() ? "" : ",";
+      batch.rows += json_line(row_json(row));
+    }
+  }
+
   LiveWatch watch_;
   asio::posix::stream_descriptor written_;  // readable when something was
   RunEntries printer_;
+  LiveStory story_;
   std::set<uint64_t> connections_;  // open ones
   BatchQueue recent_{history_bytes_max};
   std::set<Follower*> followers_;

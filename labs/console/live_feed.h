@@ -1,7 +1,9 @@
-// LiveFeed: a live recording for the browsers that follow it. Each gets messages like these:
+// LiveFeed: a live recording for the browsers that follow it. Each gets messages like this:
 //
-//   {"entries": [...], "skipped": 0}    entries as labs/grader/story/run_entries.h describes them
-//   {"entries": [...], "skipped": 40}   so many more came, which this browser does not get
+//   {"entries": [...], "rows": [...], "skipped": 40}
+//
+// labs/grader/story/run_entries.h describes the entries, and live_story.h the rows that tell them.
+// `skipped` counts the entries that this browser does not get.
 //
 // A busy broker writes more than a person can look at, and a browser can be slow. Both cost entries,
 // and never the broker's time or the console's memory: what waits for a browser has a limit, and the
@@ -28,6 +30,7 @@ struct LiveBatch {
   std::string entries;  // JSON objects with commas between them
   size_t count = 0;
   size_t skipped = 0;
+  std::string rows = {};  // as `entries`
 };
 
 // The newest batches, up to so many bytes.

@@ -6,7 +6,6 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <chrono>
-#include <fstream>
 #include <iterator>
 #include <vector>
 
@@ -71,7 +70,7 @@ class LatestRun : public Feed {
     }
     last_ = newest();
     const json latest = {{"id", last_}};
-    co_return dumped(latest);
+    co_return json_line(latest);
   }
 
  private:
@@ -94,8 +93,7 @@ class KeptFile {
   KeptFile(fs::path path, const std::string& bytes) : path_(std::move(path)) {
     std::error_code error;  // the write tells
     fs::create_directories(path_.parent_path(), error);
-    std::ofstream out(path_, std::ios::binary);
-    if (!(out << bytes << std::flush)) {
+    if (!write_private_file(path_, bytes)) {
       throw Refusal(507, fmt::format("{} cannot be written", path_.string()), "is the disk full?");
     }
   }

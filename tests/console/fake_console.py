@@ -29,7 +29,7 @@ class FakeConsole:
         self.answers = {
             "/api/console": {"version": "1", "bootstrap": "127.0.0.1:9092", "read_only": False,
                              "live": True, "cluster": False},
-            "/api/live/history": {"run": None, "end": None, "verdict": None, "entries": []},
+            "/api/live/history": {"entries": [], "rows": []},
         }
         page.on("pageerror", lambda error: self.trouble.append(str(error)))
         page.on("console", self.note)

@@ -51,10 +51,10 @@ COUNT = """async () => {
   let pictures = 0;
   const count = () => { pictures += 'first' in counted; requestAnimationFrame(count); };
   count();
-  Live.prototype.add = function (entries) {
+  Live.prototype.add = function (entries, rows) {
     counted.first ??= performance.now();
     Object.assign(counted, { last: performance.now(), events: counted.events + entries.length, pictures });
-    return add.call(this, entries);
+    return add.call(this, entries, rows);
   };
 }"""
 

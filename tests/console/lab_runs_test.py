@@ -19,8 +19,8 @@ FOLDER = ROOT / "labs"
 TOLD = """async (text) => {
   const [{ Run }, { unpack }] = await Promise.all([import('/model/run.mjs'), import('/model/unpack.mjs')]);
   const run = new Run(unpack(JSON.parse(text)));
-  const steps = run.steps.map((step) => [step.time, step.end, step.frame, step.who, step.to, step.verb,
-    step.object, step.facts, step.answer, step.tone, step.quiet, step.text, step.retryOf?.frame]);
+  const steps = run.steps.map((step) => [step.time, step.frame, step.who, step.to, step.row, step.count,
+    step.text, step.retryOf?.frame]);
   const logs = [...run.last.partitions.values()].flatMap((partition) => [...partition.logs.values()]);
   return [...steps, ...logs].map((each) => JSON.stringify(each));
 }"""

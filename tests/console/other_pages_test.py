@@ -46,7 +46,7 @@ def test_consumer_group_shows_epochs_and_how_its_partitions_moved(console):
                     for client, epoch, partitions, awaited in [
                         ("till", 2, [["orders", 0], ["orders", 1]], []),
                         ("shop", 3, [["orders", 2]], [["orders", 1]])]]}
-    console.answers["/api/live/history"]["entries"] = shared_partitions().entries
+    console.answers["/api/live/history"] = shared_partitions().message()
     console.open("/groups/readers")
     page = console.page
     expect(page.get_by_text("A rebalance stops only those that move")).to_be_visible()

@@ -1,5 +1,6 @@
 """The page on the real console, beside a real broker: what a person does with it."""
 
+import re
 import shutil
 import subprocess
 import time
@@ -84,6 +85,22 @@ def test_first_message_is_sent_from_the_page(tmp_path, page):
             page.get_by_role("button", name="Send").click()
             expect(page.get_by_role("region", name="State at the cursor")).to_contain_text(
                 "Hello, console")
+
+
+def test_rows_keep_partitions_apart_and_show_a_first_error(broker, console, page):
+    nodes.tool("kafka-topics.sh", "--bootstrap-server", broker.bootstrap, "--create", "--topic", "fold",
+               "--partitions", "2", check=True)
+    live(page, console)
+    producer = Producer({"bootstrap.servers": broker.bootstrap, "linger.ms": 1000})
+    producer.list_topics("fold", 60)
+    for partition in (0, 0, 0, 1):
+        producer.produce("fold", "x", partition=partition)
+    assert producer.flush(60) == 0
+    producer.list_topics("no spaces", 60)
+    rows = page.locator(".row")
+    expect(rows.filter(has_text="fold[0]").last).to_contain_text(re.compile("3 records.*stored at 0–2$"))
+    expect(rows.filter(has_text="fold[1]").last).to_contain_text(re.compile("1 record.*stored at 0$"))
+    expect(rows.filter(has_text="about no spaces").last).to_contain_text("INVALID_TOPIC_EXCEPTION")
 
 
 def test_markup_from_clients_stays_text(broker, console, page):

@@ -69,7 +69,7 @@ def test_rule_moves_the_cursor_to_what_decided_it(console):
     made = Recording()
     first = made.produce(["one"])
     made.wait(400)
-    second = made.produce(["two"], error=19)
+    second = made.produce(["two"], error=19, answer="NOT_ENOUGH_REPLICAS", tone="error")
     page = open_run(console, made.document(
         [finding("08.1", "FAIL", saw=f"frame {first}: one"),
          finding("08.2", "FAIL", saw=f"frame {second}: two")], "FAIL"))
@@ -94,15 +94,15 @@ def test_routine_requests_are_hidden_until_asked_for(console):
     expect(talk).to_contain_text("ApiVersions")
 
 
-def test_lab_is_recognized_though_the_start_of_the_program_is_first_in_the_file(console):
+def test_each_frame_of_a_finding_has_its_mark_and_its_link(console):
     made = Recording()
-    made.wait(5)
-    made.event(event="program", program=1, process=100, status=0, **{"is": "started"})
-    made.wait(-5)
-    made.entries.append({"kind": "connect", "time_us": made.now, "node": 0, "connection": "7"})
-    made.exchange("CreateTopics", {"topics": [{"name": "payments"}]}, {"topics": [{"num_partitions": 1}]})
-    page = open_run(console, made.document() | {"run": {"lab": "08"}})
-    expect(here(page)).to_contain_text("Prepared by the lab")
+    for value in ("one", "two", "one"):
+        made.produce([value])
+    failed = finding("12.6", "FAIL", saw="frames 1 and 3: committed twice", frames=[1, 3])
+    page = open_run(console, made.document([failed], "FAIL"))
+    expect(page.locator(".row", has_text="✕ 12.6")).to_contain_text(["stored at 0", "stored at 2"])
+    page.get_by_role("link", name="3", exact=True).click()
+    expect(here(page)).to_contain_text("stored at 2")
 
 
 def test_replicas_are_listed_under_their_partition(console):

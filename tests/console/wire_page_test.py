@@ -20,7 +20,7 @@ def test_newcomer_sends_a_first_message_and_sees_it(console):
     page.get_by_role("button", name="Send").click()
     made = Recording(topic="hello")
     made.produce(["Hello, console"])
-    console.send(entries=made.entries)
+    console.send(**made.message())
     expect(talk_of(console)).to_contain_text("Produce hello[0] · 1 record")
     expect(page.get_by_role("region", name="State at the cursor")).to_contain_text("Hello, console")
 
@@ -33,10 +33,11 @@ def test_answer_that_comes_later_completes_its_request(console):
               "response_time_us": request.pop("response_time_us")}
     console.open("/")
     expect(console.page.get_by_text("● live")).to_be_visible()
-    console.send(entries=[request])
+    console.send(entries=[request],
+                 rows=[made.rows[0] | {"id": 0, "beat": 0, "answer": "no answer", "is_unanswered": True}])
     expect(talk_of(console)).to_contain_text("no answer")
-    console.send(entries=[answer, event])
-    expect(talk_of(console)).to_contain_text("stored at 0")
+    console.send(entries=[answer, event], rows=made.rows)
+    expect(console.page.locator(".row .got")).to_have_text(["stored at 0"])
 
 
 def test_page_stands_still_after_a_step_back_and_says_what_came(console):
@@ -44,7 +45,7 @@ def test_page_stands_still_after_a_step_back_and_says_what_came(console):
     for number in range(3):
         made.produce([f"payment {number}"])
         made.wait(400)
-    console.answers["/api/live/history"]["entries"] = list(made.entries)
+    console.answers["/api/live/history"] = made.message()
     console.open("/")
     page = console.page
     expect(page.get_by_text("● live")).to_be_visible()
@@ -53,9 +54,9 @@ def test_page_stands_still_after_a_step_back_and_says_what_came(console):
     expect(page.get_by_text("‖ held")).to_be_visible()
     held = made.entries[2]["time_us"]  # the second request
     expect(page).to_have_url(re.compile(f"/#t{held}$"))
-    known = len(made.entries)
+    known = made.now
     made.produce(["later"])
-    console.send(entries=made.entries[known:])
+    console.send(**made.message(known))
     page.get_by_role("button", name="2 new events: go to the end").click()
     expect(page.locator(".beat.here")).to_contain_text("stored at 3")
     expect(page).to_have_url(re.compile("/$"))
@@ -66,7 +67,7 @@ def test_link_to_a_moment_opens_there(console):
     for number in range(3):
         made.produce([f"payment {number}"])
         made.wait(400)
-    console.answers["/api/live/history"]["entries"] = made.entries
+    console.answers["/api/live/history"] = made.message()
     console.open(f"/#t{made.entries[2]['time_us']}")
     expect(console.page.locator(".beat.here")).to_contain_text("stored at 1")
     expect(console.page.get_by_text("‖ held")).to_be_visible()
@@ -77,7 +78,7 @@ def test_record_links_to_the_request_that_wrote_it(console):
     made.produce(["a", "b"])
     made.wait(400)
     made.produce(["c"])
-    console.answers["/api/live/history"]["entries"] = made.entries
+    console.answers["/api/live/history"] = made.message()
     console.open("/#w=orders/0/1")
     expect(console.page.locator(".beat.here")).to_contain_text("stored at 0–1")
     console.answers["/api/runs"] = {"labs": [], "runs": []}
@@ -93,7 +94,7 @@ def test_events_that_the_server_left_out_are_counted(console):
     made.produce(["one"])
     console.open("/")
     expect(console.page.get_by_text("● live")).to_be_visible()
-    console.send(entries=made.entries, skipped=1234)
+    console.send(**made.message(), skipped=1234)
     expect(console.page.get_by_text("1,234 events not shown")).to_be_visible()
 
 
@@ -109,20 +110,19 @@ def test_events_left_out_before_the_history_came_are_counted(console):
     expect(console.page.get_by_text("1,234 events not shown")).to_be_visible()
 
 
-def test_two_programs_with_one_client_id_have_lanes_of_their_own(console):
-    made = Recording(client_id="rdkafka")
-    for process in [11, 12, 11]:
-        made.produce(["one"])
-        made.entries[-2] |= {"process": process, "process_group": 10, "connection": f"{process}"}
-        made.wait(400)
-    console.answers["/api/live/history"]["entries"] = made.entries
+def test_row_that_grows_replaces_itself(console):
+    made = Recording()
+    made.produce(["one"])
+    console.answers["/api/live/history"] = made.message()
     console.open("/")
-    expect(talk_of(console)).to_contain_text("A rdkafka")
-    expect(talk_of(console)).to_contain_text("B rdkafka (2)")
+    expect(talk_of(console)).to_contain_text("stored at 0")
+    made.produce(["two"])
+    console.send(entries=made.entries[2:], rows=[made.rows[0] | {"frames": [1, 2], "answer": "stored at 0–1"}])
+    expect(console.page.locator(".row")).to_have_text([re.compile("Produce ×2 .*stored at 0–1")])
 
 
 def test_partitions_of_a_consumer_group_move_one_by_one(console):
-    console.answers["/api/live/history"]["entries"] = shared_partitions().entries
+    console.answers["/api/live/history"] = shared_partitions().message()
     console.open("/")
     expect(talk_of(console)).to_contain_text("readers: epoch 2")
     expect(talk_of(console)).to_contain_text("till gives up orders[2]")
@@ -143,7 +143,7 @@ def test_rebalance_of_a_classic_group_stops_every_member(console):
                                 "protocols": [{"name": "range", "metadata": ""}]}, None, "till")
     made.wait(1000)
     made.produce(["one"])
-    console.answers["/api/live/history"]["entries"] = made.entries
+    console.answers["/api/live/history"] = made.message()
     console.open("/")
     expect(console.page.get_by_role("region", name="State at the cursor")).to_contain_text("no partitions")
 
@@ -155,7 +155,7 @@ def test_broker_with_the_id_0_is_drawn(console):
         for entry in made.entries[-2:]:
             entry["node"] = node
         made.wait(400)
-    console.answers["/api/live/history"]["entries"] = made.entries
+    console.answers["/api/live/history"] = made.message()
     console.open("/")
     expect(talk_of(console)).to_contain_text("nodes 0 1")
 

@@ -6,7 +6,7 @@ export class Follower {
   // changed(count): so many entries may have come; undefined: the whole recording is a new one.
   constructor(app, changed, isWanted = () => true) {
     Object.assign(this, { app, changed, isWanted, live: new Live(), isConnected: false });
-    this.early = [];   // entries that came before the history
+    this.early = [];   // messages that came before the history
     this.skipped = 0;  // that the server left out since the history
     this.stop = listen('/api/live', {
       message: (message) => this.receive(message),
@@ -21,20 +21,25 @@ export class Follower {
     this.early = [];
     this.skipped = 0;
     await this.app.try(async () => {
-      const { entries } = await get('/api/live/history');
+      const history = await get('/api/live/history');
       this.live = new Live();
-      this.live.add(entries.filter(this.isWanted));
-      const later = this.early.filter((entry) => !this.live.has(entry));
+      this.add(history);
+      for (const { entries, rows } of this.early) {
+        this.add({ entries: entries.filter((entry) => !this.live.has(entry)), rows });
+      }
       this.early = null;
-      this.live.add(later);
       this.changed();
     });
   }
 
-  receive({ entries = [], skipped = 0 }) {
-    const wanted = entries.filter(this.isWanted);
+  receive({ entries = [], rows = [], skipped = 0 }) {
     this.skipped += skipped;
-    if (this.early) this.early.push(...wanted);
-    else this.changed(this.live.add(wanted));
+    if (this.early) this.early.push({ entries, rows });
+    else this.changed(this.add({ entries, rows }));
+  }
+
+  // A row of requests is wanted if they are.
+  add({ entries, rows }) {
+    return this.live.add(entries.filter(this.isWanted), rows.filter((row) => row.frames || this.isWanted(row)));
   }
 }

@@ -14,6 +14,8 @@
 #include "labs/grader/cli/commands.h"
 #include "labs/grader/story/live_watch.h"
 #include "labs/grader/story/marks.h"
+#include "labs/grader/story/speakers.h"
+#include "labs/grader/story/traffic_model.h"
 
 namespace kraftlab {
 namespace {
@@ -23,8 +25,9 @@ constexpr size_t leaders_max = 12;  // with the rest it fits a terminal of 24 li
 Result<std::vector<Mark>> news(LiveWatch& watch, MarkReader& reader) {
   std::vector<Mark> marks;
   do {
-    const auto piece = TRY(kafka::evidence::history_of(watch.take()));
-    std::ranges::move(reader.take(piece), std::back_inserter(marks));
+    auto seen = TRY(kafka::evidence::history_of(watch.take()));
+    const Model piece = model_of_traffic(std::move(seen));
+    std::ranges::move(reader.take(piece, Speakers().of(piece)), std::back_inserter(marks));
   } while (watch.has_more());
   return marks;
 }

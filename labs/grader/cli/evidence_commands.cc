@@ -10,17 +10,15 @@
 #include "labs/grader/cli/command_kit.h"
 #include "labs/grader/cli/commands.h"
 #include "labs/grader/model/seal.h"
-#include "labs/grader/model/topic_view.h"
 #include "labs/grader/os/text_columns.h"
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/os/words.h"
-#include "labs/grader/story/calls.h"
 #include "labs/grader/story/describe.h"
 #include "labs/grader/story/run_document.h"
 #include "labs/grader/story/story.h"
+#include "labs/grader/story/teller.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/recorded_run.h"
-#include "protocol/api/19_create_topics.h"
 
 namespace kraftlab {
 namespace {
@@ -28,26 +26,13 @@ namespace {
 namespace fs = std::filesystem;
 
 // The records of each Produce request, by frame: the bytes of a batch say nothing to a person.
-std::map<uint64_t, std::vector<std::string>> records_by_frame(const History& history) {
-  std::set<std::string> topics;
-  for (const TopicPlan& topic : history.run.topics) {
-    topics.insert(topic.name);
-  }
-  for_each<kafka::CreateTopicsRequest, kafka::CreateTopicsResponse>(
-      history, [&](const Exchange&, const kafka::CreateTopicsRequest& request,
-                   const kafka::CreateTopicsResponse*) {
-        for (const auto& topic : request.topics) {
-          topics.insert(topic.name);
-        }
-      });
+std::map<uint64_t, std::vector<std::string>> records_by_frame(const Model& model) {
   std::map<uint64_t, std::vector<std::string>> lines;
-  for (const std::string& topic : topics) {
-    for (const SentRecord& record : sent_records(history, topic)) {
-      lines[record.frame].push_back(fmt::format(
-          "{}-{}  {}  key {}  value {}", topic, record.partition,
-          record.offset < 0 ? "not stored" : fmt::format("offset {}", record.offset),
-          record.key ? shown(*record.key) : "null", record.value ? shown(*record.value) : "null"));
-    }
+  for (const Record& record : model.records) {
+    lines[record.frame].push_back(fmt::format(
+        "{}-{}  {}  key {}  value {}", record.topic, record.partition,
+        record.offset < 0 ? "not stored" : fmt::format("offset {}", record.offset),
+        record.key ? shown(*record.key) : "null", record.value ? shown(*record.value) : "null"));
   }
   return lines;
 }
@@ -75,16 +60,11 @@ void in_order(const History& history, Show show) {
 // Prints a history for people. Routine is counted and not shown: "... 12 Fetch, 3 Metadata".
 class EvidenceReader {
  public:
-  EvidenceReader(const History& history, bool all)
-      : records_(records_by_frame(history)), all_(all) {
-    for (const Call& call : calls_of(history).calls) {
-      telling_.insert(call.exchange->frame);
-    }
-    // A verdict can name a routine request, such as a Fetch that returned no records.
-    const Verdict verdict = judge_recorded(history, {}, "");
-    if (const Finding* finding = verdict.decisive()) {
-      for (const uint64_t frame : frames_of(*finding)) {
-        telling_.insert(frame);
+  EvidenceReader(const Model& model, bool all) : records_(records_by_frame(model)), all_(all) {
+    const Story story = story_of(model, judge_recorded(model, {}, "").findings);
+    for (const StoryRow& row : story.rows) {
+      if (const Call* call = row.call(); call != nullptr && !call->is_routine) {
+        telling_.insert(call->frames.begin(), call->frames.end());
       }
     }
   }
@@ -209,7 +189,7 @@ int show_evidence(const Places& places, const std::string& run, const EvidenceOp
     in_order(*history, [](const auto& one) { fmt::print("{}\n", describe_json(one)); });
     return 0;
   }
-  EvidenceReader reader(*history, options.all);
+  EvidenceReader reader(model_of(*history), options.all);
   in_order(*history, [&](const auto& one) { reader.show(one); });
   reader.show_folded();
   fmt::print("{}",

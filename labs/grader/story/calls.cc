@@ -1,399 +1,266 @@
 #include "labs/grader/story/calls.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <functional>
 #include <map>
-#include <optional>
-#include <set>
-#include <string_view>
-#include <tuple>
 #include <utility>
-#include <variant>
 
-#include "labs/grader/model/share_view.h"
-#include "labs/grader/model/topic_view.h"
-#include "protocol/api/00_produce.h"
-#include "protocol/api/01_fetch.h"
-#include "protocol/api/08_offset_commit.h"
-#include "protocol/api/11_join_group.h"
-#include "protocol/api/12_heartbeat.h"
-#include "protocol/api/13_leave_group.h"
-#include "protocol/api/19_create_topics.h"
-#include "protocol/api/22_init_producer_id.h"
-#include "protocol/api/26_end_txn.h"
-#include "protocol/api/68_consumer_group_heartbeat.h"
-#include "protocol/api/76_share_group_heartbeat.h"
-#include "protocol/record_batch.h"
+#include "labs/grader/story/other_calls.h"
+#include "labs/grader/verdict/check.h"
 
 namespace kraftlab {
 namespace {
 
-constexpr const char* no_answer = "no answer";
-
-void set_error(Call& call, int16_t code) {
-  if (code != 0) {
-    call.tone = Call::Tone::Wrong;
-    call.answer = kafka::name(static_cast<kafka::ErrorCode>(code));
-    call.first = call.next = -1;
-  }
+template <class T>
+std::span<const T> facts_of_frame(const std::vector<T>& facts, uint64_t frame) {
+  const auto first = std::partition_point(facts.begin(), facts.end(),
+                                          [&](const T& fact) { return fact.frame < frame; });
+  return {first,
+          std::find_if(first, facts.end(), [&](const T& fact) { return fact.frame != frame; })};
 }
 
-// Of a response that says no more than whether it worked.
-template <class Response>
-void set_answer(Call& call, const std::optional<Response>& response, std::string_view fine = "") {
-  call.answer = response ? fine : no_answer;
-  call.tone = response ? Call::Tone::Ordinary : Call::Tone::Wrong;
-  set_error(call, response ? response->error_code : 0);
+// In a fact, UNKNOWN_SERVER_ERROR and no_answer are the same number.
+int16_t answered_error(const Exchange& exchange, const Fact& fact) {
+  return exchange.response ? fact.error : int16_t{0};
 }
 
-// What is in a batch, whoever numbers it: a retry has the same records at the same times.
-std::string contents_of(const kafka::Records& records) {
-  std::string contents;
-  (void)kafka::for_each_batch(records.bytes, [&](const kafka::BatchView& batch) {
-    contents += fmt::format("{} {} ", batch.base_timestamp(), batch.count());
-    contents += kafka::text_of(batch.records());
-  });
-  return contents;
+// A retry has the same records with the same timestamps.
+size_t hash_of_batch(const Call& call, std::span<const Record> records) {
+  std::string contents = call.who + call.object;
+  for (const Record& record : records) {
+    contents.append(std::to_string(record.timestamp_ms))
+        .append(record.key.value_or(""))
+        .append(1, '\0')
+        .append(record.value.value_or(""));
+  }
+  return std::hash<std::string>{}(contents);
 }
 
-// Goes through the exchanges of a run, and knows what was said before.
-class Listener {
- public:
-  explicit Listener(const History& history) : history_(history) {
-    for (const TopicPlan& topic : history.run.topics) {
-      for (const kafka::Uuid& id : topic_ids(history, topic.name)) {
-        names_[id] = topic.name;
-      }
-    }
-    for (const Event& event : history.events) {
-      if (const auto* batch = std::get_if<kafka::evidence::DuplicateBatch>(&event.state)) {
-        recognized_.insert({place(batch->partition.topic, {}, batch->partition.partition),
-                            batch->base_offset, event.time_us});
-      } else if (const auto* program = std::get_if<ProgramState>(&event.state)) {
-        programs_[program->process] = program->program;
-      }
-    }
-    for (const Exchange& exchange : history.exchanges) {
-      const auto program = programs_.find(exchange.process.group);
-      if (program != programs_.end()) {
-        users_[exchange.header.client_id.value_or("")].insert(program->second);
-      }
-    }
-  }
-
-  void hear(const Exchange& exchange) {
-    const size_t known = result_.calls.size();
-    describe(exchange);
-    for (size_t i = known; i < result_.calls.size(); ++i) {
-      Call& call = result_.calls[i];
-      call.exchange = &exchange;
-      call.client = client_of(exchange);
-      apply_fault(call);
-    }
-  }
-  Calls take() { return std::move(result_); }
-
- private:
-  void describe(const Exchange& exchange);
-  void produce(const Exchange& exchange);
-  void fetch(const Exchange& exchange);
-  void commit(const Exchange& exchange);
-  void create(const Exchange& exchange);
-  void join(const Exchange& exchange);
-  template <class Request, class Response>
-  void heartbeat(const Exchange& exchange);
-  void acknowledge(const Exchange& exchange);
-  void acquire(const Exchange& exchange);
-
-  Call& add(std::string ask) { return result_.calls.emplace_back(Call{.ask = std::move(ask)}); }
-  std::string place(const std::string& name, const kafka::Uuid& id, int32_t partition) const {
-    const auto found = names_.find(id);
-    return fmt::format("{}[{}]", name.empty() && found != names_.end() ? found->second : name,
-                       partition);
-  }
-  // The broker said so while it handled the request.
-  bool was_recognized(const Exchange& exchange, const std::string& where, int64_t offset) const {
-    const auto said = recognized_.lower_bound({where, offset, exchange.time_us});
-    return said != recognized_.end() && std::get<0>(*said) == where &&
-           std::get<1>(*said) == offset && std::get<2>(*said) <= exchange.response_time_us;
-  }
-  std::string program_of(const Exchange& exchange) const;
-  size_t client_of(const Exchange& exchange);
-  static void apply_fault(Call& call);
-
-  const History& history_;
-  std::map<kafka::Uuid, std::string> names_;
-  std::set<std::tuple<std::string, int64_t, int64_t>> recognized_;  // partition, offset, time
-  std::map<int32_t, int32_t> programs_;                             // by process group
-  std::map<std::string, std::set<int32_t>> users_;                  // programs by client id
-  std::map<std::string, int64_t> stored_;  // where a batch was stored, by partition and contents
-  Calls result_;
-};
-
-void Listener::produce(const Exchange& exchange) {
-  const auto request = request_in<kafka::ProduceRequest>(exchange);
-  const auto response = response_in<kafka::ProduceResponse>(exchange);
-  for (size_t t = 0; request && t < request->topic_data.size(); ++t) {
-    const auto& topic = request->topic_data[t];
-    for (size_t p = 0; p < topic.partition_data.size(); ++p) {
-      const auto& part = topic.partition_data[p];
-      const std::string where = place(topic.name, topic.topic_id, part.index);
-      Call& call = add("Produce " + where);
-      (void)kafka::for_each_batch(part.records.bytes, [&](const kafka::BatchView& batch) {
-        call.records += batch.count();
-      });
-      if (!response || t >= response->responses.size() ||
-          p >= response->responses[t].partition_responses.size()) {
-        call.answer = request->acks == 0 ? "no answer asked for" : no_answer;
-        call.tone = request->acks == 0 ? Call::Tone::Ordinary : Call::Tone::Wrong;
-        continue;
-      }
-      const auto& answer = response->responses[t].partition_responses[p];
-      call.first = answer.base_offset;
-      call.next = answer.base_offset + call.records;
-      call.answer = "stored at";
-      set_error(call, answer.error_code);
-      if (call.tone == Call::Tone::Wrong) {
-        continue;
-      }
-      if (was_recognized(exchange, where, answer.base_offset)) {
-        call.answer = "already stored at";
-        call.tone = Call::Tone::Recognized;
-        continue;
-      }
-      if (exchange.cut) {
-        continue;
-      }
-      const auto [before, is_new] =
-          stored_.try_emplace(where + contents_of(part.records), answer.base_offset);
-      if (!is_new) {
-        const bool is_same = before->second == answer.base_offset;
-        call.answer = is_same ? "already stored at" : "stored again at";
-        call.tone = is_same ? Call::Tone::Recognized : Call::Tone::Wrong;
-      }
-    }
-  }
-}
-
-void Listener::fetch(const Exchange& exchange) {
-  const auto response = response_in<kafka::FetchResponse>(exchange);
-  for (size_t t = 0; response && t < response->responses.size(); ++t) {
-    const auto& topic = response->responses[t];
-    for (const auto& part : topic.partitions) {
-      Call call{.ask = "Fetch " + place(topic.topic, topic.topic_id, part.partition_index),
-                .answer = "got"};
-      (void)kafka::for_each_batch(part.records.bytes, [&](const kafka::BatchView& batch) {
-        call.first = call.first < 0 ? batch.base_offset() : call.first;
-        call.next = batch.last_offset() + 1;
-        call.records += batch.count();
-      });
-      set_error(call, part.error_code);
-      if (call.records > 0 || part.error_code != 0) {
-        result_.calls.push_back(std::move(call));
-      }
-    }
-  }
-}
-
-void Listener::commit(const Exchange& exchange) {
-  const auto request = request_in<kafka::OffsetCommitRequest>(exchange);
-  const auto response = response_in<kafka::OffsetCommitResponse>(exchange);
-  for (size_t t = 0; request && t < request->topics.size(); ++t) {
-    const auto& topic = request->topics[t];
-    for (size_t p = 0; p < topic.partitions.size(); ++p) {
-      const auto& part = topic.partitions[p];
-      Call& call = add("Commit " + place(topic.name, topic.topic_id, part.partition_index));
-      call.first = part.committed_offset;
-      call.next = part.committed_offset + 1;
-      call.answer = "offset";
-      if (!response) {
-        call.answer = no_answer;
-        call.tone = Call::Tone::Wrong;
-      } else if (t < response->topics.size() && p < response->topics[t].partitions.size()) {
-        set_error(call, response->topics[t].partitions[p].error_code);
-      }
-    }
-  }
-}
-
-void Listener::create(const Exchange& exchange) {
-  const auto request = request_in<kafka::CreateTopicsRequest>(exchange);
-  const auto response = response_in<kafka::CreateTopicsResponse>(exchange);
-  for (size_t t = 0; request && t < request->topics.size(); ++t) {
-    Call& call = add("Create " + request->topics[t].name);
-    call.answer = response ? "created" : no_answer;
-    set_error(call, response && t < response->topics.size() ? response->topics[t].error_code : 0);
-  }
-}
-
-// The first JoinGroup of a member only gets it its id.
-void Listener::join(const Exchange& exchange) {
-  const auto request = request_in<kafka::JoinGroupRequest>(exchange);
-  const auto response = response_in<kafka::JoinGroupResponse>(exchange);
-  if (request && response && response->error_code != 0) {
-    return;
-  }
-  if (request) {
-    set_answer(add("Join " + request->group_id), response,
-               response ? fmt::format("generation {}", response->generation_id) : "");
-  }
-}
-
-// A member of a consumer group (KIP-848) or a share group joins and leaves with a heartbeat.
-template <class Request, class Response>
-void Listener::heartbeat(const Exchange& exchange) {
-  const auto request = request_in<Request>(exchange);
-  const auto response = response_in<Response>(exchange);
-  if (response && kafka::is_retriable(static_cast<kafka::ErrorCode>(response->error_code))) {
-    return;  // the coordinator is loading, and the client asks again
-  }
-  if (request && request->member_epoch == 0) {
-    set_answer(add("Join " + request->group_id), response,
-               response ? fmt::format("epoch {}", response->member_epoch) : "");
-  } else if (request && request->member_epoch < 0) {
-    set_answer(add("Leave " + request->group_id), response, "left");
-  } else if (request && response && response->error_code != 0) {
-    set_answer(add("Heartbeat"), response);
-  }
-}
-
-void Listener::acknowledge(const Exchange& exchange) {
-  for (const Acknowledgement& said : acknowledgements_in(exchange)) {
-    Call& call =
-        add(fmt::format("{} {}", verb_of(said.type), place("", said.topic, said.partition)));
-    call.records = said.size();
-    call.answer = said.error ? "acknowledged" : "no answer for";
-    set_error(call, said.error.value_or(0));
-    call.first = said.first;
-    call.next = said.last + 1;
-    call.is_notable = said.type != AcknowledgeType::Accept || !said.error;
-    call.is_shared = true;
-  }
-}
-
-void Listener::acquire(const Exchange& exchange) {
-  for (const Acquisition& got : acquisitions_in(exchange)) {
-    Call& call = add("ShareFetch " + place("", got.topic, got.partition));
-    call.records = got.size();
-    call.answer = got.delivery_count > 1 ? fmt::format("delivery {} of offset", got.delivery_count)
-                                         : "acquired";
-    call.first = got.first;
-    call.next = got.last + 1;
-    call.is_notable = got.delivery_count > 1;
-    call.is_shared = true;
-  }
-  if (const int16_t error = share_fetch_error(exchange); error != 0) {
-    set_error(add("ShareFetch"), error);
-  }
-}
-
-void Listener::describe(const Exchange& exchange) {
-  switch (static_cast<kafka::ApiKey>(exchange.header.api_key)) {
-    case kafka::ApiKey::Produce:
-      return produce(exchange);
-    case kafka::ApiKey::Fetch:
-      return fetch(exchange);
-    case kafka::ApiKey::OffsetCommit:
-      return commit(exchange);
-    case kafka::ApiKey::CreateTopics:
-      return create(exchange);
-    case kafka::ApiKey::JoinGroup:
-      return join(exchange);
-    case kafka::ApiKey::ConsumerGroupHeartbeat:
-      return heartbeat<kafka::ConsumerGroupHeartbeatRequest, kafka::ConsumerGroupHeartbeatResponse>(
-          exchange);
-    case kafka::ApiKey::ShareGroupHeartbeat:
-      return heartbeat<kafka::ShareGroupHeartbeatRequest, kafka::ShareGroupHeartbeatResponse>(
-          exchange);
-    case kafka::ApiKey::ShareFetch:
-    case kafka::ApiKey::ShareAcknowledge:
-      acknowledge(exchange);
-      return acquire(exchange);
-    case kafka::ApiKey::LeaveGroup:
-      if (const auto request = request_in<kafka::LeaveGroupRequest>(exchange)) {
-        set_answer(add("Leave " + request->group_id),
-                   response_in<kafka::LeaveGroupResponse>(exchange), "left");
-      }
-      return;
-    case kafka::ApiKey::Heartbeat:
-      if (const auto answer = response_in<kafka::HeartbeatResponse>(exchange);
-          answer && answer->error_code != 0 &&
-          answer->error_code != static_cast<int16_t>(kafka::ErrorCode::RebalanceInProgress)) {
-        set_answer(add("Heartbeat"), answer);
-      }
-      return;
-    case kafka::ApiKey::InitProducerId: {
-      const auto answer = response_in<kafka::InitProducerIdResponse>(exchange);
-      set_answer(add("Ask for a producer id"), answer,
-                 answer ? fmt::format("producer {}", answer->producer_id) : "");
-      return;
-    }
-    case kafka::ApiKey::EndTxn:
-      if (const auto request = request_in<kafka::EndTxnRequest>(exchange)) {
-        set_answer(add(fmt::format("{} transaction {}", request->committed ? "Commit" : "Abort",
-                                   request->transactional_id)),
-                   response_in<kafka::EndTxnResponse>(exchange), "done");
-      }
-      return;
-    default:
-      return;
-  }
-}
-
-// Which of several programs it is, if they have the same client id.
-std::string Listener::program_of(const Exchange& exchange) const {
-  const auto program = programs_.find(exchange.process.group);
-  const auto users = users_.find(exchange.header.client_id.value_or(""));
-  return program != programs_.end() && users != users_.end() && users->second.size() > 1
-             ? fmt::format(", program {}", program->second)
-             : "";
-}
-
-size_t Listener::client_of(const Exchange& exchange) {
-  const std::string software = software_of(history_, exchange.connection);
-  const std::string name = exchange.header.client_id.value_or("no client id") +
-                           (software.empty() ? "" : ", " + software) + program_of(exchange);
-  const auto found = std::ranges::find(result_.clients, name);
-  const auto place = static_cast<size_t>(found - result_.clients.begin());
-  if (found == result_.clients.end()) {
-    result_.clients.push_back(name);
-  }
-  return place;
-}
-
-// What a planned fault did to the answer.
-void Listener::apply_fault(Call& call) {
-  const std::string& fault = call.exchange->fault;
-  if (fault.empty() || fault.starts_with("mark")) {
-    return;
-  }
-  call.tone = Call::Tone::Wrong;
-  if (fault.starts_with("refuse")) {
-    call.answer = "connection closed";
-    call.first = -1;
-  } else if (fault.starts_with("mute") || fault.starts_with("stall")) {
-    call.answer = fault.starts_with("mute") ? "done, never answered" : "never answered";
-    call.first = -1;
-  }
-}
-
-// Brokers fetch from each other and ask the controller.
-bool is_between_nodes(const Exchange& exchange) {
-  return exchange.listener == "CONTROLLER" || exchange.listener == "INTERNAL";
+// A client may name any offset.
+void set_call_offsets(Call& call, int64_t first, int64_t last) {
+  call.first = first;
+  call.next = last < INT64_MAX ? last + 1 : last;
 }
 
 }  // namespace
 
-Calls calls_of(const History& history) {
-  Listener listener(history);
-  for (const Exchange& exchange : history.exchanges) {
-    const bool is_early = history.end && exchange.time_us < history.end->began_us;
-    if (!is_early && !is_between_nodes(exchange)) {
-      listener.hear(exchange);
+CallReader::CallReader(const Model& model, const MessageJson& messages, BatchAttempts& attempts)
+    : model_(model),
+      messages_(messages),
+      attempts_(attempts),
+      acknowledged_(acknowledgements_of(model)),
+      acquired_(acquisitions_of(model)) {}
+
+std::vector<Call> CallReader::of(const Exchange& exchange, const Call& like) {
+  using kafka::ApiKey;
+  if (like.api == ApiKey::Produce) {
+    produce(exchange, like);
+  } else if (like.api == ApiKey::Fetch) {
+    fetch(exchange, like);
+  } else if (like.api == ApiKey::OffsetCommit || like.api == ApiKey::TxnOffsetCommit) {
+    commit(exchange, like);
+  } else {
+    share(exchange, like);
+    change(exchange, like);
+    return with_other_calls(std::exchange(calls_, {}), exchange, like, messages_);
+  }
+  return calls_.empty() ? with_other_calls({}, exchange, like, messages_)
+                        : std::exchange(calls_, {});
+}
+
+// The model of one piece of a live recording lacks the names that earlier pieces had.
+std::string CallReader::topic_name(const std::string& name_or_id) const {
+  const std::string* name = messages_.name_of(name_or_id);
+  return name != nullptr ? *name : name_or_id;
+}
+
+Call& CallReader::add(const Call& like, const std::string& topic, int32_t partition) {
+  Call& call = calls_.emplace_back(like);
+  call.object = shown_place(topic_name(topic), partition);
+  call.is_routine = call.object.starts_with("__");
+  return call;
+}
+
+// The model has only the first records of a request that was cut.
+void CallReader::produce(const Exchange& exchange, const Call& like) {
+  auto rest = facts_of_frame(model_.records, exchange.frame);
+  while (!rest.empty() && !exchange.cut) {
+    const auto end = std::ranges::find_if(rest, [&](const Record& record) {
+      return record.partition != rest[0].partition || record.topic != rest[0].topic;
+    });
+    batch(exchange, like, {rest.begin(), end});
+    rest = {end, rest.end()};
+  }
+}
+
+void CallReader::batch(const Exchange& exchange, const Call& like,
+                       std::span<const Record> records) {
+  const Record& first = records.front();
+  Call& call = add(like, first.topic, first.partition);
+  call.records = std::ssize(records);
+  if (first.producer_id >= 0) {
+    call.sequence = first.sequence;
+    call.scope += fmt::format(" {} {}", first.producer_id, first.producer_epoch);
+  }
+  if (first.acks != -1) {
+    call.facts.push_back(fmt::format("acks={}", first.acks));
+  }
+  if (!first.transactional_id.empty()) {
+    call.facts.push_back("in " + first.transactional_id);
+  }
+  if (first.acks == 0) {
+    call.is_unanswered = false;
+    call.remark = "no answer asked for";
+  }
+  // Without an answer the model infers the offset, which takes the log's whole history.
+  if (first.offset >= 0 && (first.error == 0 || !model_.run.lab.empty())) {
+    call.answer = "stored at";
+    set_call_offsets(call, first.offset, records.back().offset);
+  }
+  link_retry(exchange, call, records);
+  if (const int16_t error = answered_error(exchange, first); error != 0) {
+    call.remark = call.first >= 0 ? "but " + call.shown_answer() : "";
+    call.set_error(error);
+  }
+  call.is_notable = call.tone != Call::Tone::Ok;
+}
+
+// Equal batches need not be retries: a client can send one value twice in a millisecond.
+void CallReader::link_retry(const Exchange& exchange, Call& call, std::span<const Record> records) {
+  const Record& first = records.front();
+  BatchAttempt& last = attempts_[hash_of_batch(call, records)];
+  const bool has_same_offset = call.first >= 0 && call.first == last.offset;
+  const bool is_known = (call.first >= 0 && first.fate == Fate::Duplicate) ||
+                        (has_same_offset && first.producer_id >= 0);
+  const bool is_retry = last.frame != 0 && last.frame != call.frames.front() &&
+                        (is_known || !last.is_settled || last.connection != first.connection);
+  call.retry_of = is_retry ? last.frame : 0;
+  if (is_known) {
+    call.answer = "already stored at";
+    call.tone = Call::Tone::Known;
+  } else if (is_retry && last.offset >= 0 && call.first >= 0 && !has_same_offset) {
+    call.answer = "stored again at";
+    call.tone = Call::Tone::Twice;
+  }
+  const bool stays =
+      call.first >= 0 && first.fate != Fate::Truncated && first.fate != Fate::Aborted;
+  const int64_t before = is_retry ? last.offset : -1;
+  if (exchange.response || !model_.run.lab.empty() || !is_retry) {  // else it may be told again
+    last = {.frame = call.frames.front(),
+            .connection = first.connection,
+            .offset = stays ? call.first : before,
+            .is_settled = answered_error(exchange, first) == 0 && exchange.fault.empty()};
+  }
+}
+
+// A range of offsets may have gaps and transaction markers, so no number of records is given.
+void CallReader::fetch(const Exchange& exchange, const Call& like) {
+  const auto fetches = facts_of_frame(model_.fetches, exchange.frame);
+  std::map<std::string, std::vector<int32_t>> empty;
+  for (const Fetch& fetch : fetches) {
+    const int16_t error = answered_error(exchange, fetch);
+    if (error == 0 && fetch.next <= fetch.first) {
+      empty[topic_name(fetch.topic)].push_back(fetch.partition);
+      continue;
+    }
+    Call& call = add(like, fetch.topic, fetch.partition);
+    call.verb = fetch.replica >= 0 ? "Replicate" : "Fetch";
+    call.answer = fetch.replica >= 0 ? "sent offset" : "got offset";  // the network may be cut
+    call.first = fetch.first;
+    call.next = fetch.next;
+    call.is_open_ended = std::cmp_greater(fetch.bytes, kafka::evidence::hole_head_bytes);
+    call.set_error(error);
+    if (error != 0) {
+      call.facts.push_back(fmt::format("from {}", fetch.offset));
     }
   }
-  return listener.take();
+  if (calls_.empty() && !empty.empty()) {
+    Call& call = calls_.emplace_back(like);
+    for (const auto& [topic, partitions] : empty) {
+      call.object += fmt::format("{}{}[{}]", call.object.empty() ? "" : ", ", topic,
+                                 fmt::join(partitions, ","));
+    }
+    if (fetches.size() == 1 && !call.rules.empty()) {
+      call.facts.push_back(fmt::format("from {}", fetches[0].offset));
+    }
+    call.answer = "no records";
+    call.is_routine = true;
+  }
+  if (!calls_.empty() && fetches[0].throttle_ms > 0) {
+    calls_[0].remark = fmt::format("throttled for {} ms", fetches[0].throttle_ms);
+    calls_[0].is_routine = false;
+  }
+}
+
+void CallReader::commit(const Exchange& exchange, const Call& like) {
+  for (const Commit& commit : facts_of_frame(model_.commits, exchange.frame)) {
+    const bool is_pending = !commit.transactional_id.empty();
+    Call& call = add(like, commit.topic, commit.partition);
+    call.verb = "Commit";
+    call.scope += " " + commit.group;
+    call.asks_offsets = true;
+    set_call_offsets(call, commit.offset, commit.offset);
+    call.facts = {is_pending ? "in " + commit.transactional_id : "group " + commit.group};
+    call.answer = is_pending ? "pending" : "committed";
+    call.set_error(answered_error(exchange, commit));
+  }
+}
+
+// Only first deliveries and accepted records fold.
+void CallReader::share(const Exchange& exchange, const Call& like) {
+  for (const AcknowledgedRange& said : facts_of_frame(acknowledged_, exchange.frame)) {
+    Call& call = add(like, said.topic, said.partition);
+    call.verb = verb_of(said.type);
+    call.time_us = exchange.time_us;
+    call.scope += " " + said.member;
+    call.asks_offsets = true;
+    set_call_offsets(call, said.first, said.last);
+    call.answer = "acknowledged";
+    call.is_notable = said.type != AcknowledgeType::Accept;
+    call.set_error(answered_error(exchange, said));
+  }
+  for (const AcquiredRange& got : facts_of_frame(acquired_, exchange.frame)) {
+    Call& call = add(like, got.topic, got.partition);
+    call.scope += " " + got.member;
+    call.is_notable = got.delivery_count > 1;
+    call.answer = call.is_notable ? fmt::format("delivery {} of offset", got.delivery_count)
+                                  : "acquired offset";
+    set_call_offsets(call, got.first, got.last);
+  }
+}
+
+// A broker's settings are left out: they may hold passwords.
+void CallReader::change(const Exchange& exchange, const Call& like) {
+  using kafka::ApiKey;
+  for (const AdminChange& change : facts_of_frame(model_.changes, exchange.frame)) {
+    Call& call = calls_.emplace_back(like);
+    call.object = change.is_broker_config ? "a broker" : topic_name(change.topic);
+    call.answer = "done";
+    if (change.api == ApiKey::CreateTopics) {
+      call.verb = "Create";
+      call.answer = "created";
+    } else if (change.api == ApiKey::DeleteTopics) {
+      call.verb = "Delete";
+      call.answer = "deleted";
+    } else if (change.api == ApiKey::AlterConfigs) {
+      call.verb = "Configure";
+    }
+    if (change.partitions > 0) {
+      call.facts.push_back(counted(static_cast<size_t>(change.partitions), "partition"));
+    }
+    if (change.replication_factor > 1) {
+      call.facts.push_back(counted(static_cast<size_t>(change.replication_factor), "replica"));
+    }
+    for (const auto& [name, value] : change.config) {
+      if (!change.topic.empty()) {
+        call.facts.push_back(fmt::format("{}={}", name, value));
+      }
+    }
+    call.set_error(answered_error(exchange, change));
+  }
 }
 
 }  // namespace kraftlab

@@ -7,32 +7,30 @@
 #include <iterator>
 #include <map>
 #include <optional>
+#include <set>
 #include <sstream>
 #include <utility>
 #include <variant>
 
+#include "broker/evidence/faults.h"
+#include "labs/grader/model/table_view.h"
+#include "labs/grader/story/group_marks.h"
+#include "labs/grader/story/speakers.h"
 #include "labs/grader/verdict/check.h"
-#include "protocol/api/68_consumer_group_heartbeat.h"
 
 namespace kraftlab {
 namespace {
 
 using kafka::evidence::DuplicateBatch;
-using kafka::evidence::GroupMember;
 using kafka::evidence::GroupState;
 using kafka::evidence::LeaderState;
 using kafka::evidence::LogState;
-using kafka::evidence::PartitionsByTopic;
 using kafka::evidence::QuorumState;
 using kafka::evidence::Truncation;
 using kafka::evidence::UnansweredCall;
 
-std::string shown_place(const kafka::TopicPartition& partition) {
-  return fmt::format("{}[{}]", partition.topic, partition.partition);
-}
-
-std::string shown_offsets(int64_t first, int64_t next) {
-  return next - first > 1 ? fmt::format("{}–{}", first, next - 1) : fmt::format("{}", first);
+std::string marked_place(const kafka::TopicPartition& partition) {
+  return shown_place(partition.topic, partition.partition);
 }
 
 Mark mark_of(const Deed& deed) {
@@ -40,7 +38,7 @@ Mark mark_of(const Deed& deed) {
   std::vector<std::string> words{std::istream_iterator<std::string>(text), {}};
   words.resize(std::max<size_t>(words.size(), 3));
   const auto& [order, node, other] = std::tie(words[0], words[1], words[2]);
-  Mark mark{.time_us = deed.time_us, .is_bad = true};
+  Mark mark{.time_us = deed.time_us, .icon = order == "kill" ? "dead" : "cut", .is_bad = true};
   if (order == "kill") {
     mark.text = fmt::format("Node {} is killed", node);
   } else if (order == "pause") {
@@ -51,6 +49,7 @@ Mark mark_of(const Deed& deed) {
     mark.text = fmt::format("The network is cut between node {} and node {}", node, other);
   } else {
     mark.is_bad = false;
+    mark.icon = "start";
     mark.text = order == "restart" ? fmt::format("Node {} restarts", node)
                 : order == "heal"  ? (node.empty() ? "The network is restored"
                                                    : fmt::format("Node {} is back", node))
@@ -59,36 +58,77 @@ Mark mark_of(const Deed& deed) {
   return mark;
 }
 
-// Clients make their member id of a name and a UUID.
-std::string shown_member(const std::string& id) {
-  constexpr size_t uuid_length = 36;
-  return id.size() > uuid_length + 1 && id[id.size() - uuid_length - 1] == '-'
-             ? id.substr(0, id.size() - uuid_length - 1)
-             : id;
-}
-
-std::string shown_cause(const std::string& what, const std::string& who) {
-  return what == "asked"          ? "the lab asked for it"
-         : what == "topics"       ? "its topics changed"
-         : what == "downgraded"   ? "its last member of the consumer protocol left"
-         : what == "expired"      ? who + " timed out"
-         : what == "resubscribed" ? who + " changed its subscription"
-                                  : who + " " + what;
-}
-
-// "orders[0,1], payments[0]": what is in `now` and not in `before`.
-std::string shown_gain(const PartitionsByTopic& before, const PartitionsByTopic& now) {
-  std::vector<std::string> gained;
-  for (auto [topic, partitions] : now) {
-    const auto known = std::ranges::find(before, topic, &PartitionsByTopic::value_type::first);
-    std::erase_if(partitions, [&](int32_t partition) {
-      return known != before.end() && std::ranges::count(known->second, partition) > 0;
-    });
-    if (!partitions.empty()) {
-      gained.push_back(fmt::format("{}[{}]", topic, fmt::join(partitions, ",")));
+// "3 days", in the largest unit that leaves no rest.
+std::string shown_jump(int64_t ms) {
+  for (const auto& [length, unit] :
+       {std::pair{86'400'000, "day"}, std::pair{3'600'000, "hour"}, std::pair{1000, "second"}}) {
+    if (ms % length == 0) {
+      return counted(static_cast<size_t>(ms / length), unit);
     }
   }
-  return fmt::format("{}", fmt::join(gained, ", "));
+  return fmt::format("{} ms", ms);
+}
+
+void add_clock_marks(const Model& piece, std::vector<Mark>& marks) {
+  for (const Exchange& exchange : piece.exchanges) {
+    if (!exchange.fault.starts_with("move-clock")) {
+      continue;
+    }
+    const auto plan = kafka::FaultPlan::parse(exchange.fault);
+    const int64_t ms = plan ? plan->faults().front().by_ms : 0;
+    if (ms != 0) {
+      marks.push_back({.time_us = exchange.time_us,
+                       .text = fmt::format("The broker's clock jumps {} {}",
+                                           shown_jump(std::abs(ms)), ms < 0 ? "back" : "ahead")});
+    }
+  }
+}
+
+void add_deed_marks(const Model& piece, std::vector<Mark>& marks) {
+  std::map<std::string, std::vector<TableSnapshot::Row>> tables;
+  Mark handed_in{.text = "Handed in"};
+  for (const Deed& deed : piece.deeds) {
+    if (deed.text.starts_with("setting ") || deed.text.starts_with("answer ")) {
+      handed_in.time_us = handed_in.list.empty() ? deed.time_us : handed_in.time_us;
+      handed_in.list.push_back(deed.text.substr(deed.text.find(' ') + 1));
+    } else if (const auto table = table_snapshot_in(deed)) {
+      const auto before = std::exchange(tables[table->name], table->rows);
+      if (before != table->rows) {
+        marks.push_back(
+            {.time_us = deed.time_us,
+             .text =
+                 fmt::format("Table {} has {}", table->name, counted(table->rows.size(), "row")),
+             .more = before.size() == table->rows.size() ? "values changed"
+                                                         : fmt::format("before: {}", before.size()),
+             .is_minor = true});
+      }
+    } else {
+      marks.push_back(mark_of(deed));
+    }
+  }
+  if (!handed_in.list.empty()) {
+    marks.push_back(std::move(handed_in));
+  }
+}
+
+// Which of a program's clients died, and at which boundary of its cycle.
+void explain_kill(Mark& mark, const Model& piece, std::span<const std::string> speakers,
+                  const ProgramState& program) {
+  const auto is_its = [&](const Fact& fact) {
+    return fact.incarnation >= 0 && fact.program == program.program &&
+           piece.incarnations[static_cast<size_t>(fact.incarnation)].ended_us == mark.time_us;
+  };
+  for (const Fact& fact : piece.requests) {
+    if (is_its(fact) && std::ranges::count(mark.killed, speakers[fact.frame - 1]) == 0) {
+      mark.killed.push_back(speakers[fact.frame - 1]);
+    }
+  }
+  for (const Crash& crash : piece.crashes) {
+    if (is_its(crash)) {
+      mark.more =
+          fmt::format("planned crash {} {}", crash.is_after ? "after" : "before", crash.step);
+    }
+  }
 }
 
 }  // namespace
@@ -99,7 +139,7 @@ class StateReader {
   StateReader(bool is_cluster, std::vector<Environment> acts)
       : is_cluster_(is_cluster), acts_(std::move(acts)) {}
 
-  std::optional<Mark> operator()(const Event&, const LogState&) { return std::nullopt; }
+  std::optional<Mark> operator()(const Event&, const GroupState&) { return std::nullopt; }
   std::optional<Mark> operator()(const Event&, const DuplicateBatch&) { return std::nullopt; }
   std::optional<Mark> operator()(const Event&, const UnansweredCall&) { return std::nullopt; }
   std::optional<Mark> operator()(const Event&, const kafka::evidence::PartitionLayout&) {
@@ -111,17 +151,19 @@ class StateReader {
       return Mark{
           .time_us = event.time_us,
           .text = fmt::format("Node {} restarts its log of {} at {}", event.node,
-                              shown_place(cut.partition), cut.to),
+                              marked_place(cut.partition), cut.to),
           .more = fmt::format("the leader's log starts there; this one ended at {}", cut.from),
+          .icon = "cut",
           .is_bad = true};
     }
     return Mark{.time_us = event.time_us,
                 .text = fmt::format("Node {} truncates {} {}", event.node,
-                                    shown_place(cut.partition), shown_offsets(cut.to, cut.from)),
+                                    marked_place(cut.partition), shown_offsets(cut.to, cut.from)),
                 .more = cut.leader_epoch < 0
                             ? fmt::format("the leader's log ends at {}", cut.leader_end)
                             : fmt::format("the leader's epoch {} ends at {}", cut.leader_epoch,
                                           cut.leader_end),
+                .icon = "cut",
                 .is_bad = true};
   }
 
@@ -132,44 +174,48 @@ class StateReader {
     quorum_ = quorum;
     return Mark{.time_us = event.time_us,
                 .text = fmt::format("Node {} leads the quorum", quorum.leader),
-                .more = fmt::format("epoch {}", quorum.epoch)};
+                .more = fmt::format("epoch {}", quorum.epoch),
+                .icon = "lead"};
   }
 
-  // A live recording repeats what it said.
-  std::optional<Mark> operator()(const Event& event, const GroupState& group) {
-    const GroupState before = std::exchange(groups_[group.group], group);
-    if (!group.exists || group.causes.empty() || group.generation == before.generation) {
-      return group.is_consumer_group ? moved(event, before, group) : std::nullopt;
+  // Each replica reports the same deletion; the first one tells it.
+  std::optional<Mark> operator()(const Event& event, const LogState& log) {
+    LogState& known = logs_.try_emplace(log.partition, log).first->second;
+    Mark mark{.time_us = event.time_us};
+    if (log.log_start_offset > known.log_start_offset) {
+      mark.text = fmt::format("The broker deletes {} {}", marked_place(log.partition),
+                              shown_offsets(known.log_start_offset, log.log_start_offset));
+      mark.more = fmt::format("the log starts at {}", log.log_start_offset);
+    } else if (log.compacted_to > known.compacted_to) {
+      mark.text = fmt::format("The broker compacts {}", marked_place(log.partition));
+      mark.more = fmt::format("offsets below {}", log.compacted_to);
+    } else {
+      return std::nullopt;
     }
-    std::vector<std::string> causes;
-    for (const auto& cause : group.causes) {
-      causes.push_back(shown_cause(cause.what, name_of(cause.member)));
-    }
-    return Mark{.time_us = event.time_us,
-                .text = fmt::format(
-                    "{}: {} {}, {}", group.group, group.is_consumer_group ? "epoch" : "generation",
-                    group.generation, counted(static_cast<size_t>(group.members), "member")),
-                .more = fmt::format("{}", fmt::join(causes, ", "))};
+    known.log_start_offset = std::max(known.log_start_offset, log.log_start_offset);
+    known.compacted_to = std::max(known.compacted_to, log.compacted_to);
+    return mark;
   }
 
   // The first start and an ordinary end go without saying.
   std::optional<Mark> operator()(const Event& event, const ProgramState& program) {
     using Is = ProgramState::Is;
-    const bool is_first = !std::exchange(any_program_, true);
+    const bool is_first = started_.empty();
+    const bool is_again = !started_.insert(program.program).second;
     const bool is_ordinary = (program.is == Is::Started && is_first) || program.is == Is::Stopped ||
                              (program.is == Is::Ended && program.status == 0);
     if (is_ordinary) {
       return std::nullopt;
     }
-    const std::string what = program.is == Is::Started     ? "starts"
+    const std::string what = program.is == Is::Started     ? (is_again ? "restarts" : "starts")
                              : program.is == Is::Resumed   ? "continues"
                              : program.is == Is::Suspended ? "is suspended"
                              : program.is == Is::Killed
                                  ? "is killed"
                                  : fmt::format("ends with status {}", program.status);
     return Mark{.time_us = event.time_us,
-                .text = fmt::format("{} {}", name_of(program.program), what),
-                .more = {},
+                .text = fmt::format("{} {}", name_of_act(acts_, program.program), what),
+                .icon = program.is == Is::Killed ? "dead" : "start",
                 .is_bad = program.is == Is::Killed || program.is == Is::Ended};
   }
 
@@ -183,7 +229,7 @@ class StateReader {
     known->second = leader;
     const std::string isr =
         leader.isr.empty() ? "none" : fmt::format("{}", fmt::join(leader.isr, ", "));
-    Mark mark{.time_us = event.time_us, .is_bad = leader.leader < 0};
+    Mark mark{.time_us = event.time_us, .icon = "lead", .is_bad = leader.leader < 0};
     if (!is_cluster_ || leader == before) {
       return std::nullopt;
     }
@@ -191,12 +237,15 @@ class StateReader {
       return std::nullopt;  // only the eligible ones changed
     }
     if (!is_new && leader.leader_epoch == before.leader_epoch) {
-      mark.text = fmt::format("In-sync replicas of {}: {}", shown_place(leader.partition), isr);
+      mark.text = fmt::format("In-sync replicas of {}: {}", marked_place(leader.partition), isr);
+      mark.more = before.isr.empty() ? "" : fmt::format("before: {}", fmt::join(before.isr, ", "));
+      mark.icon = "sync";
+      mark.is_minor = true;
       return mark;
     }
-    mark.text = leader.leader < 0
-                    ? fmt::format("{} has no leader", shown_place(leader.partition))
-                    : fmt::format("Node {} leads {}", leader.leader, shown_place(leader.partition));
+    mark.text = leader.leader < 0 ? fmt::format("{} has no leader", marked_place(leader.partition))
+                                  : fmt::format("Node {} leads {}", leader.leader,
+                                                marked_place(leader.partition));
     mark.more = fmt::format("epoch {} · in sync: {}", leader.leader_epoch, isr);
     if (!leader.eligible.empty()) {
       mark.more += fmt::format(" · eligible: {}", fmt::join(leader.eligible, ", "));
@@ -204,59 +253,23 @@ class StateReader {
     return mark;
   }
 
-  // Members of consumer groups have random ids.
-  void note_member(const std::string& member_id, const std::string& client_id) {
-    if (members_.size() >= members_max) {
-      members_.clear();  // they are shown by their ids until they are heard again
-    }
-    members_[member_id] = client_id;
+  // A live recording does not say whether it is of a cluster.
+  void note_node(int node) {
+    nodes_.insert(node);
+    is_cluster_ = is_cluster_ || nodes_.size() > 1;
   }
 
   const std::map<kafka::TopicPartition, LeaderState>& leaders() const { return leaders_; }
   const QuorumState& quorum() const { return quorum_; }
 
  private:
-  std::string name_of(const std::string& member_id) const {
-    const auto known = members_.find(member_id);
-    return known != members_.end() ? known->second : shown_member(member_id);
-  }
-
-  // A member of a consumer group got partitions, or was told to give some up.
-  std::optional<Mark> moved(const Event& event, const GroupState& before,
-                            const GroupState& now) const {
-    for (const GroupMember& member : now.assigned) {
-      const auto known = std::ranges::find(before.assigned, member.id, &GroupMember::id);
-      const GroupMember last = known != before.assigned.end() ? *known : GroupMember{};
-      const std::string got = shown_gain(last.partitions, member.partitions);
-      const std::string lost = shown_gain(last.revoking, member.revoking);
-      if (!got.empty() || !lost.empty()) {
-        return Mark{.time_us = event.time_us,
-                    .text = got.empty() ? fmt::format("{} gives up {}", name_of(member.id), lost)
-                                        : fmt::format("{} gets {}", name_of(member.id), got),
-                    .more = fmt::format("{}, epoch {}", now.group, member.epoch)};
-      }
-    }
-    return std::nullopt;
-  }
-
-  std::string name_of(int32_t program) const {
-    const auto act = static_cast<size_t>(program - 1);
-    const Environment given = act < acts_.size() ? acts_[act] : Environment{};
-    const auto named = given.find("CLIENT_ID");
-    return acts_.size() < 2       ? "The program"
-           : named == given.end() ? fmt::format("Program {}", program)
-                                  : named->second;
-  }
-
-  static constexpr size_t members_max = 10'000;
-
   bool is_cluster_;
   std::vector<Environment> acts_;
-  bool any_program_ = false;
-  QuorumState quorum_;  // with the highest epoch
+  std::set<int> nodes_;
+  std::set<int32_t> started_;  // programs
+  QuorumState quorum_;         // with the highest epoch
   std::map<kafka::TopicPartition, LeaderState> leaders_;
-  std::map<std::string, GroupState> groups_;
-  std::map<std::string, std::string> members_;  // of consumer groups: their client ids
+  std::map<kafka::TopicPartition, LogState> logs_;
 };
 
 namespace {
@@ -277,31 +290,31 @@ bool is_internal(const kafka::evidence::State& state) {
 
 struct MarkReader::Known {
   StateReader states;
+  GroupMarks groups;
 };
 
 MarkReader::MarkReader(bool is_cluster, std::vector<Environment> acts)
     : known_(std::make_unique<Known>(Known{.states = StateReader(is_cluster, std::move(acts))})) {}
 MarkReader::~MarkReader() = default;
 
-std::vector<Mark> MarkReader::take(const kafka::evidence::History& piece) {
+std::vector<Mark> MarkReader::take(const Model& piece, std::span<const std::string> speakers) {
   std::vector<Mark> marks;
-  for_each<kafka::ConsumerGroupHeartbeatRequest, kafka::ConsumerGroupHeartbeatResponse>(
-      piece, [&](const Exchange& exchange, const auto& request, const auto* response) {
-        const std::string& given = response != nullptr ? response->member_id.value_or("") : "";
-        known_->states.note_member(given.empty() ? request.member_id : given,
-                                   exchange.header.client_id.value_or(""));
-      });
-  for (const Deed& deed : piece.deeds) {
-    if (!deed.text.starts_with("setting ") && !deed.text.starts_with("answer ")) {
-      marks.push_back(mark_of(deed));
-    }
+  for (const Fact& request : piece.requests) {
+    known_->states.note_node(request.node);
   }
+  add_deed_marks(piece, marks);
+  add_clock_marks(piece, marks);
+  known_->groups.take(piece, speakers, marks);
   for (const Event& event : piece.events) {
     if (is_internal(event.state)) {
       continue;
     }
     auto mark =
         std::visit([&](const auto& state) { return known_->states(event, state); }, event.state);
+    const auto* program = std::get_if<ProgramState>(&event.state);
+    if (mark && program != nullptr && program->is == ProgramState::Is::Killed) {
+      explain_kill(*mark, piece, speakers, *program);
+    }
     if (mark) {
       marks.push_back(std::move(*mark));
     }
@@ -317,15 +330,11 @@ std::vector<std::string> MarkReader::leaders() const {
   }
   for (const auto& [partition, state] : known_->states.leaders()) {
     lines.push_back(
-        fmt::format("{}: {}, epoch {}, in sync: {}", shown_place(partition),
+        fmt::format("{}: {}, epoch {}, in sync: {}", marked_place(partition),
                     state.leader < 0 ? "no leader" : fmt::format("node {} leads", state.leader),
                     state.leader_epoch, fmt::join(state.isr, ", ")));
   }
   return lines;
-}
-
-std::vector<Mark> marks_of(const History& history) {
-  return MarkReader(!history.run.nodes.empty(), history.run.acts).take(history);
 }
 
 }  // namespace kraftlab

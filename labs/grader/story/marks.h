@@ -1,22 +1,17 @@
 // Marks: what happened in a run without a client's request. A node was killed, a partition got a new
-// leader, a log was truncated. The console's page says it in the same words.
+// leader, a log was truncated.
 #pragma once
 
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
-#include "labs/grader/model/history.h"
+#include "labs/grader/model/model.h"
+#include "labs/grader/story/rows.h"
 
 namespace kraftlab {
-
-struct Mark {
-  int64_t time_us = 0;
-  std::string text;  // "Node 1 is killed"
-  std::string more;  // "epoch 3 · in sync: 2"
-  bool is_bad = false;
-};
 
 // Reads a history in pieces, as it grows, and remembers what it has seen.
 class MarkReader {
@@ -25,8 +20,8 @@ class MarkReader {
   explicit MarkReader(bool is_cluster, std::vector<Environment> acts = {});
   ~MarkReader();
 
-  // The marks of the next piece, in the order of time.
-  std::vector<Mark> take(const kafka::evidence::History& piece);
+  // The marks of the next piece, in the order of time. `speakers`: one for each exchange.
+  std::vector<Mark> take(const Model& piece, std::span<const std::string> speakers);
 
   // Who leads what now, a line for each partition.
   std::vector<std::string> leaders() const;
@@ -35,8 +30,5 @@ class MarkReader {
   struct Known;
   std::unique_ptr<Known> known_;
 };
-
-// Of a whole run, in the order of time.
-std::vector<Mark> marks_of(const History& history);
 
 }  // namespace kraftlab

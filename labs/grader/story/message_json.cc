@@ -211,6 +211,12 @@ void MessageJson::learn(const kafka::RequestHeader& header, std::span<const uint
   }
 }
 
+void MessageJson::learn(const kafka::Uuid& id, const std::string& name) {
+  if (!id.is_zero()) {
+    topics_[id.to_string()] = name;
+  }
+}
+
 // A topic that a message names only by its id gets its name as well, right behind the id.
 void MessageJson::add_names(Json& value) const {
   for (Json& part : value) {

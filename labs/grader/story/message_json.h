@@ -42,7 +42,8 @@ class MessageJson {
  public:
   // Notes the names of the topics that the response lists with their ids.
   void learn(const kafka::RequestHeader& header, std::span<const uint8_t> response);
-  // Null if no response has listed the topic.
+  void learn(const kafka::Uuid& id, const std::string& name);
+  // Null if nothing has named the topic.
   const std::string* name_of(const std::string& topic_id) const;
 
   Json request(const kafka::RequestHeader& header, std::span<const uint8_t> body) const;
@@ -51,7 +52,8 @@ class MessageJson {
  private:
   void add_names(Json& value) const;
 
-  std::map<std::string, std::string> topics_;  // names by id
+  std::map<std::string, std::string> topics_ = {  // names by id
+      {kafka::one_uuid.to_string(), "__cluster_metadata"}};
 };
 
 }  // namespace kraftlab

@@ -7,6 +7,8 @@
 #include "labs/grader/model/json_text.h"
 #include "labs/grader/story/pictures/pictures.h"
 #include "labs/grader/story/run_entries.h"
+#include "labs/grader/story/teller.h"
+#include "labs/grader/story/traffic_model.h"
 
 namespace kraftlab {
 namespace {
@@ -79,13 +81,42 @@ class PrintedEntries {
   std::vector<size_t> places_;  // of frame 1, 2, 3 ...
 };
 
+// Also of a recording that is of no lab, or has events that only a later version can read.
+Model model_of_recording(const std::vector<evidence::Entry>& entries) {
+  if (auto history = read_history(entries)) {
+    return model_of(std::move(*history));
+  }
+  auto seen = evidence::history_of(entries);
+  if (!seen) {
+    std::vector<evidence::Entry> readable = entries;
+    std::erase_if(readable, [](const evidence::Entry& entry) {
+      return entry.type == evidence::Type::Event && !evidence::decode_state(entry.text);
+    });
+    seen = evidence::history_of(readable);
+  }
+  return model_of_traffic(std::move(seen).value());
+}
+
+void append_story(std::string& json, const Story& story) {
+  json += "{\"clients\":" + json_line(Json(story.clients)) + ",\"rows\":[";
+  const char* separator = "";
+  for (const StoryRow& row : story.rows) {
+    json.append(std::exchange(separator, ",")).append(json_line(row_json(row)));
+  }
+  json += "]}";
+}
+
 }  // namespace
 
-std::string run_document(std::span<const evidence::Entry> entries, const Verdict* verdict,
+std::string run_document(const std::vector<evidence::Entry>& entries, const Verdict* verdict,
                          EntryForm form) {
   nlohmann::json run;
   nlohmann::json end;
   RunEntries printer = form == EntryForm::Packed ? RunEntries::packed() : RunEntries();
+  const Model model = model_of_recording(entries);
+  for (const auto& [id, name] : model.topic_names) {
+    printer.learn(id, name);
+  }
   PrintedEntries printed;
   for (const evidence::Entry& entry : entries) {
     if (entry.type == evidence::Type::Run) {
@@ -95,15 +126,17 @@ std::string run_document(std::span<const evidence::Entry> entries, const Verdict
     }
     printed.add(printer.next(entry));
   }
-  auto history = read_history(std::vector(entries.begin(), entries.end()));
-  const Json drawn = history ? pictures_of(model_of(std::move(*history))) : Json::array();
+  const Json drawn = model.run.lab.empty() ? Json::array() : pictures_of(model);
   // The page reads the document while it arrives, and needs each entry on a line of its own
   // (readRun in unpack.mjs). The library has no such layout, so it prints the values only.
   std::string json = "{\"run\":" + json_line(run) + ",\n\"end\":" + json_line(end) +
                      ",\n\"verdict\":" + (verdict != nullptr ? to_json(*verdict) : "null") +
                      ",\n\"pictures\":" + json_line(drawn) + ",\n\"entries\":[";
   printed.append_to(json);
-  json += "]}\n";
+  json += "],\"story\":";
+  const auto findings = verdict != nullptr ? verdict->findings : std::vector<Finding>();
+  append_story(json, story_of(model, findings, entries));
+  json += "}\n";
   return json;
 }
 

@@ -7,6 +7,7 @@
 //            it names; the first one decided it
 //   pictures data for the drawings next to the story: pictures/pictures.h
 //   entries  what the brokers recorded, in its order: run_entries.h says what each kind holds
+//   story    the clients, and the rows that tell the entries: teller.h
 //
 // The page reads the packed form (packer.h), and asks for a whole exchange when it shows one.
 #pragma once
@@ -14,6 +15,7 @@
 #include <cstdint>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "broker/evidence/format.h"
 #include "labs/grader/verdict/verdict.h"
@@ -23,7 +25,7 @@ namespace kraftlab {
 enum class EntryForm { Whole, Packed };
 
 // `verdict`: null if there is none.
-std::string run_document(std::span<const kafka::evidence::Entry> entries, const Verdict* verdict,
+std::string run_document(const std::vector<kafka::evidence::Entry>& entries, const Verdict* verdict,
                          EntryForm form = EntryForm::Whole);
 
 // One exchange of that document, whole. Empty if the run has no such frame.

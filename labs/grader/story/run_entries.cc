@@ -257,6 +257,9 @@ EntryJson RunEntries::response(const evidence::Entry& entry) {
 
 EntryJson RunEntries::event(const evidence::Entry& entry) {
   const auto state = evidence::decode_state(entry.text);
+  if (const auto* layout = state ? std::get_if<evidence::PartitionLayout>(&*state) : nullptr) {
+    learn(layout->topic_id, layout->partition.topic);
+  }
   const auto* log = state ? std::get_if<evidence::LogState>(&*state) : nullptr;
   if (packer_ && log != nullptr && log->compacted_to == 0) {
     return {object_with("log", packer_->log(entry, *log))};
@@ -268,10 +271,10 @@ EntryJson RunEntries::event(const evidence::Entry& entry) {
 EntryJson RunEntries::fault(const evidence::Entry& entry) const {
   const auto asked = open_.find({entry.connection, entry.sequence});
   const uint64_t frame = asked != open_.end() ? asked->second.frame : sent(entry).frame;
-  return frame == 0 ? EntryJson{}
-                    : EntryJson{.fields = object_with("fault", entry.text),
-                                .frame = frame,
-                                .is_more = true};
+  return frame == 0
+             ? EntryJson{}
+             : EntryJson{
+                   .fields = object_with("fault", entry.text), .frame = frame, .is_more = true};
 }
 
 // Of several answers that never left, the first one: the others waited behind it.

@@ -45,6 +45,8 @@ class RunEntries {
   // Exchanges and log ends in the form of packer.h, except for the exchange with this frame.
   static RunEntries packed(uint64_t whole_frame = 0);
 
+  // Names a topic before the recording does.
+  void learn(const kafka::Uuid& id, const std::string& name) { messages_.learn(id, name); }
   EntryJson next(const kafka::evidence::Entry& entry);
 
  private:

@@ -3,15 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <optional>
+#include <map>
+#include <set>
+#include <span>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "labs/grader/os/text_columns.h"
-#include "labs/grader/story/calls.h"
-#include "labs/grader/story/marks.h"
-#include "labs/grader/verdict/check.h"
+#include "labs/grader/story/teller.h"
+#include "protocol/api/18_api_versions.h"
 
 namespace kraftlab {
 namespace {
@@ -19,88 +20,40 @@ namespace {
 constexpr size_t story_columns = 80;
 constexpr size_t answer_column = 49;  // where answers begin, if what was asked is short enough
 constexpr size_t rows_max = 60;
-constexpr int64_t pause_us = 300'000;  // ordinary calls after a pause are rows of their own
+constexpr size_t lead_up_rows = 4;  // shown before each frame of the failed rule
 
-// A mark, or a call, or ordinary calls of one kind.
-struct StoryRow {
-  int64_t time_us = 0;
-  std::optional<Mark> mark;
-  Call call;
-  size_t requests = 1;
-  bool is_decisive = false;
-
-  bool stands_alone() const {
-    return mark || is_decisive || call.is_notable || call.tone != Call::Tone::Ordinary ||
-           !call.exchange->fault.empty();
+// Of a long run, a reader needs the rows of the failed rule most, then whatever was not ordinary.
+int weight_of_row(const StoryRow& row, const std::string& failed_rule) {
+  if (const Mark* mark = row.mark()) {
+    return mark->is_bad ? 1 : mark->is_minor ? 3 : 2;
   }
-  bool is_like(const StoryRow& other) const {
-    return !stands_alone() && call.client == other.call.client && call.ask == other.call.ask &&
-           call.answer == other.call.answer;
+  const Call& call = std::get<Call>(row.moment);
+  if (std::ranges::count(call.rules, failed_rule) > 0) {
+    return 0;
   }
-};
-
-// A Fetch waits for records: it is told when they came.
-int64_t told_at(const Call& call) {
-  const Exchange& exchange = *call.exchange;
-  const bool waits = call.ask.starts_with("Fetch") || call.ask.starts_with("ShareFetch");
-  return waits && exchange.response ? exchange.response_time_us : exchange.time_us;
+  if (!call.fault.empty() || (call.went_wrong() && !call.is_by_node())) {
+    return 1;
+  }
+  if (call.error != 0 && call.rules.empty()) {
+    return 4;
+  }
+  return call.retry_of != 0 || !call.rules.empty() ? 2 : 3;
 }
 
-std::vector<StoryRow> rows_in_order(const Calls& calls, std::vector<Mark> marks,
-                                    uint64_t decisive) {
-  std::vector<StoryRow> rows;
-  for (const Call& call : calls.calls) {
-    rows.push_back({.time_us = told_at(call),
-                    .mark = {},
-                    .call = call,
-                    .is_decisive = call.exchange->frame == decisive});
-  }
-  for (Mark& mark : marks) {
-    const int64_t time_us = mark.time_us;
-    rows.push_back({.time_us = time_us, .mark = std::move(mark), .call = {}});
-  }
-  std::ranges::stable_sort(rows, {}, &StoryRow::time_us);
-  return rows;
-}
-
-// The order of ordinary calls is given up where there is no pause between them, and nowhere else.
-std::vector<StoryRow> fold(std::vector<StoryRow> rows) {
-  std::vector<StoryRow> folded;
-  size_t group = 0;  // where the ordinary calls begin that are still without a pause
-  int64_t last_us = 0;
-  for (StoryRow& row : rows) {
-    if (row.stands_alone() || row.time_us - last_us > pause_us) {
-      group = folded.size();
-    }
-    last_us = row.time_us;
-    const auto like =
-        std::find_if(folded.begin() + static_cast<std::ptrdiff_t>(group), folded.end(),
-                     [&](const StoryRow& one) { return one.is_like(row); });
-    if (row.stands_alone() || like == folded.end()) {
-      group += row.stands_alone() ? 1 : 0;
-      folded.push_back(std::move(row));
-      continue;
-    }
-    if (row.call.is_shared && like->call.next != row.call.first) {
-      like->call.first = -1;  // other members have the offsets in between
-    }
-    like->call.records += row.call.records;
-    like->call.next = std::max(like->call.next, row.call.next);
-    ++like->requests;
-  }
-  return folded;
-}
-
-// Of a long run, what a reader needs most: the decisive row, then whatever was not ordinary.
-std::vector<bool> shown_of(const std::vector<StoryRow>& rows) {
+std::vector<bool> shown_of(const std::vector<StoryRow>& rows, const std::string& failed_rule) {
   std::vector<bool> shown(rows.size());
-  size_t left = rows_max;
-  for (const int turn : {0, 1, 2}) {
-    for (size_t i = 0; i < rows.size() && left > 0; ++i) {
-      const int weight = rows[i].is_decisive ? 0 : rows[i].stands_alone() ? 1 : 2;
-      if (weight == turn) {
+  std::vector<int> weights;
+  for (const StoryRow& row : rows) {
+    if (weights.emplace_back(weight_of_row(row, failed_rule)) == 0) {
+      std::ranges::fill(std::span(weights).last(std::min(weights.size(), lead_up_rows + 1)), 0);
+    }
+  }
+  size_t count = 0;
+  for (const int turn : {0, 1, 2, 3, 4}) {
+    for (size_t i = 0; i < rows.size() && (turn == 0 || count < rows_max); ++i) {
+      if (weights[i] == turn) {
         shown[i] = true;
-        --left;
+        ++count;
       }
     }
   }
@@ -111,20 +64,46 @@ std::string cut_to(const std::string& text, size_t columns) {
   return columns_in(text) <= columns ? text : std::string(clipped(text, columns - 1)) + "…";
 }
 
-std::string answer_of(const Call& call) {
-  std::string answer = call.answer;
-  if (call.first >= 0) {
-    answer += call.next - call.first > 1 ? fmt::format(" {}–{}", call.first, call.next - 1)
-                                         : fmt::format(" {}", call.first);
+// A client's letter, a node's number, or a dot for the lab.
+std::string sign_of_speaker(const Story& story, const std::string& who) {
+  if (!who.starts_with(client_speaker_prefix)) {
+    return who == lab_speaker ? "·" : who.substr(1);
   }
-  const std::string& fault = call.exchange->fault;
-  return answer + (fault.starts_with("lose")    ? ", answer lost"
-                   : fault.starts_with("delay") ? ", answered late"
-                                                : "");
+  const auto place = std::ranges::find(story.clients, who.substr(client_speaker_prefix.size())) -
+                     story.clients.begin();
+  return {place < 26 ? static_cast<char>('A' + place) : '+'};
 }
 
-char client_letter(size_t client) {
-  return static_cast<char>('A' + std::min<size_t>(client, 25));
+// "  A  shop, librdkafka 2.0.2"
+std::string legend_of(const Story& story, const Model& model) {
+  std::map<std::string, std::string> software;
+  std::set<std::string> heard;
+  for (const StoryRow& row : story.rows) {
+    if (const Call* call = row.call()) {
+      const auto hello =
+          request_in<kafka::ApiVersionsRequest>(model.exchanges[call->frames.front() - 1]);
+      if (hello && !hello->client_software_name.empty()) {
+        software[call->who] =
+            fmt::format(", {} {}", hello->client_software_name, hello->client_software_version);
+      }
+      if (!call->is_routine && !call->who.starts_with(client_speaker_prefix)) {
+        heard.insert(call->who);
+      }
+    }
+  }
+  std::string legend;
+  const auto add = [&](const std::string& who, const std::string& name) {
+    legend +=
+        cut_to(fmt::format("  {}  {}", sign_of_speaker(story, who), name), story_columns) + "\n";
+  };
+  for (const std::string& name : story.clients) {
+    const std::string who = std::string(client_speaker_prefix) + name;
+    add(who, name + software[who]);
+  }
+  for (const std::string& who : heard) {
+    add(who, who == lab_speaker ? "the lab" : "node " + who.substr(1));
+  }
+  return legend;
 }
 
 // Two parts of a row: side by side, or the second one below if it does not fit.
@@ -140,61 +119,67 @@ std::string side_by_side(std::string line, const std::string& second, size_t col
   return line.append(begin - used, ' ') + second;
 }
 
-std::string text_of(const StoryRow& row, int64_t began_us) {
-  const double seconds = static_cast<double>(row.time_us - began_us) / 1e6;
-  if (row.mark) {
-    const std::string line =
-        fmt::format("{:>8.3f}      {} {}", seconds, row.mark->is_bad ? "✕" : "▸", row.mark->text);
-    return row.mark->more.empty() ? cut_to(line, story_columns)
-                                  : side_by_side(line, "· " + row.mark->more, 0);
+std::string drawn_mark(const Mark& mark, double seconds) {
+  std::string line =
+      fmt::format("{:>8.3f}      {} {}", seconds, mark.is_bad ? "✕" : "▸", mark.text);
+  line = mark.more.empty() ? cut_to(line, story_columns) : side_by_side(line, "· " + mark.more, 0);
+  for (const std::string& item : mark.list) {
+    line += "\n" + cut_to(fmt::format("{:18}{}", "", item), story_columns);
   }
-  std::string line = fmt::format("{:>8.3f} {:>4} {} {}", seconds, row.call.exchange->frame,
-                                 client_letter(row.call.client), row.call.ask);
-  if (row.call.records > 0) {
-    line += " · " + counted(static_cast<size_t>(row.call.records), "record");
+  return line;
+}
+
+// The facts after the first are left out where they do not fit.
+std::string drawn_call(const Story& story, const Call& call, double seconds) {
+  const char* sign = call.went_wrong() ? "✕ " : call.tone == Call::Tone::Known ? "✓ " : "  ";
+  const std::string answer = sign + call.shown_answer();
+  const std::string times = call.frames.size() > 1 ? fmt::format(" ×{}", call.frames.size()) : "";
+  std::string line = fmt::format("{:>8.3f} {:>4} {} {} {}", seconds, call.frames.front(),
+                                 sign_of_speaker(story, call.who), call.verb, call.object);
+  const size_t rest = columns_in(times + answer);
+  for (bool is_first = true; const std::string& fact : call.shown_facts()) {
+    const std::string longer = fmt::format("{} · {}", line, fact);
+    if (std::exchange(is_first, false) || columns_in(longer) + rest < story_columns) {
+      line = longer;
+    }
   }
-  if (row.requests > 1) {
-    line += fmt::format(" ×{}", row.requests);
-  }
-  const char* sign = row.call.tone == Call::Tone::Wrong        ? "✕ "
-                     : row.call.tone == Call::Tone::Recognized ? "✓ "
-                                                               : "  ";
-  return side_by_side(std::move(line), sign + answer_of(row.call), answer_column);
+  return side_by_side(line + times, answer, answer_column);
 }
 
 }  // namespace
 
 std::string tell_run(const History& history, const Verdict& verdict) {
-  const Finding* finding = verdict.outcome == Outcome::Fail ? verdict.decisive() : nullptr;
-  const std::vector<uint64_t> frames =
-      finding != nullptr ? frames_of(*finding) : std::vector<uint64_t>{};
-  const Calls calls = calls_of(history);
-  const std::vector<StoryRow> rows =
-      fold(rows_in_order(calls, marks_of(history), frames.empty() ? 0 : frames.front()));
-  if (rows.empty()) {
-    return "  The program sent no requests to the broker.\n";
-  }
-  std::string story;
-  for (size_t i = 0; i < calls.clients.size(); ++i) {
-    story +=
-        cut_to(fmt::format("  {}  {}", client_letter(i), calls.clients[i]), story_columns) + "\n";
-  }
-  story += "\n seconds frame\n";
-  const std::vector<bool> shown = shown_of(rows);
+  const Model model = model_of(history);
+  Story story = story_of(model, verdict.findings);
+  std::string text = story.clients.empty() ? "  The program sent no requests to the broker.\n" : "";
+  text += legend_of(story, model);
+  std::vector<StoryRow>& rows = story.rows;
+  std::erase_if(rows, [](const StoryRow& row) { return row.call() && row.call()->is_routine; });
+  text += rows.empty() ? "" : "\n seconds frame\n";
+  const Finding* failed = verdict.outcome == Outcome::Fail ? verdict.decisive() : nullptr;
+  const std::vector<bool> shown = shown_of(rows, failed != nullptr ? failed->rule : "");
   size_t hidden = 0;
   for (size_t i = 0; i < rows.size(); ++i) {
     hidden += shown[i] ? 0 : 1;
     if (hidden > 0 && (shown[i] || i + 1 == rows.size())) {
-      story += fmt::format("{:>14} {} more\n", "…", std::exchange(hidden, 0));
+      text += fmt::format("{:>14} {} more\n", "…", std::exchange(hidden, 0));
     }
-    if (shown[i]) {
-      story += text_of(rows[i], rows.front().time_us) + "\n";
+    if (!shown[i]) {
+      continue;
     }
-    if (rows[i].is_decisive) {
-      story += fmt::format("{:>14} ✕ rule {} failed here\n", "", finding->rule);
+    const double seconds =
+        static_cast<double>(time_of_moment(rows[i].moment) - time_of_moment(rows[0].moment)) / 1e6;
+    const Call* call = rows[i].call();
+    text += call != nullptr ? drawn_call(story, *call, seconds)
+                            : drawn_mark(std::get<Mark>(rows[i].moment), seconds);
+    text += "\n";
+    if (call != nullptr && failed != nullptr && std::ranges::count(call->rules, failed->rule) > 0) {
+      const bool decided = call->frames.front() == frames_of(*failed).front();
+      text += fmt::format("{:>14} ✕ rule {} {}\n", "", failed->rule,
+                          decided ? "failed here" : "also refers to this frame");
     }
   }
-  return story;
+  return text;
 }
 
 }  // namespace kraftlab

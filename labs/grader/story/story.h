@@ -1,12 +1,10 @@
 // The story of a run in the terminal: who asked for what, what the broker answered, and what happened
-// to nodes and partitions in between. It tells what the console's page shows, in 80 columns:
+// to nodes and partitions in between. It draws the rows of teller.h in 80 columns:
 //
 //    seconds frame
 //      0.412   12 A Produce payments[0] · 10 records ✕ stored at 10–19, answer lost
 //      0.920   19 A Produce payments[0] · 10 records ✓ already stored at 10–19
 //      1.310      ✕ Node 1 is killed
-//
-// Ordinary calls that follow each other without a pause are one line for each client and partition.
 #pragma once
 
 #include <string>
@@ -16,7 +14,7 @@
 
 namespace kraftlab {
 
-// The frame that decided a failed verdict is marked, and never left out.
+// The frames of the rule that failed are marked, and never left out.
 std::string tell_run(const History& history, const Verdict& verdict);
 
 }  // namespace kraftlab

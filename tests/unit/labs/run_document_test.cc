@@ -112,9 +112,9 @@ TEST(RunDocument, AFindingHasTheFramesThatItNamesAndTheDecisiveOneFirst) {
   Verdict verdict;
   verdict.findings.push_back({.rule = "08.3",
                               .sentence = {},
-                              .fault = verbatim("the answer to frame 12 (Produce) was lost"),
+                              .fault = msg("the answer to frame {} was lost", Frame{12}),
                               .expected = {},
-                              .saw = verbatim("frame 23 stored again what frame 12 had stored"),
+                              .saw = msg("frame {} repeated frame {}", Frame{23}, Frame{12}),
                               .advice = {}});
   const auto document = nlohmann::json::parse(run_document({}, &verdict));
   EXPECT_EQ(document["verdict"]["findings"][0]["frames"], nlohmann::json({23, 12}));

@@ -1,22 +1,11 @@
 // Cast: who takes part in a recording. Nodes, the clients of the reader's programs, and the lab
 // itself, which prepares topics. Each client has a letter and a hue; its letter never changes while
 // a live recording grows, because `known` is the cast of the last drawing.
-import { Programs, seatsIn } from './programs.mjs';
 import { replicaOf } from './messages.mjs';
 import { isInternal } from './text.mjs';
 
 const lanes_max = 8;  // more clients than that share the last lane
 const hues = 5;
-
-const stem = (name) => name.replace(/\d+$/, '');
-const ending = (name) => Number(/\d+$/.exec(name)?.[0] ?? 0);
-
-// "packer-10" comes after "packer-9"; otherwise in the order of their first requests.
-function inOrder(names) {
-  const stems = [...new Set(names.map(stem))];
-  return stems.flatMap((each) =>
-    names.filter((name) => stem(name) === each).sort((a, b) => ending(a) - ending(b)));
-}
 
 // A live recording does not say which nodes are controllers: those that talk as such.
 function votersIn(entries) {
@@ -24,21 +13,27 @@ function votersIn(entries) {
   return new Set(own.flatMap((entry) => [entry.node, replicaOf(entry)]).filter((node) => node >= 0));
 }
 
+// A row says whose its requests are (labs/grader/story/speakers.h).
+export function noteSpeaker({ who, frames }, exchanges) {
+  frames?.forEach((frame) => {
+    const exchange = exchanges.get(frame);
+    if (exchange) exchange.speaker = who;
+  });
+}
+
 export class Cast {
-  constructor(document, known) {
-    const { run, end, entries } = document;
+  constructor(document, exchanges, known) {
+    const { run, story, entries } = document;
     this.roles = run?.nodes ?? [];
     // What the lab did has node 0; so has a broker that is alone, and one with the id 0.
     this.nodesSeen = new Set();
     entries.forEach((entry) => entry.kind === 'exchange' && this.nodesSeen.add(entry.node));
     this.isCluster = this.roles.length > 0 || this.nodesSeen.size > 1;
     this.voters = this.isCluster && this.roles.length === 0 ? votersIn(entries) : new Set();
-    this.programs = new Programs(run, end, entries);
-    this.seats = seatsIn(entries, known?.seats);
     this.actors = new Map();
     this.members = new Map();  // a group member's id -> its actor's id
     this.addNodes();
-    this.addSpeakers(entries, known?.names ?? []);
+    this.addSpeakers(story, exchanges, known?.names ?? []);
   }
 
   get all() { return [...this.actors.values()]; }
@@ -46,7 +41,6 @@ export class Cast {
   get nodes() { return this.all.filter((actor) => actor.node !== undefined); }
   of(id) { return this.actors.get(id); }
   nameOf(id) { return this.actors.get(id)?.name ?? id; }
-  nodeOf(id) { return this.actors.get(id)?.node; }
   nodeAt(entry) { return this.isCluster ? entry.node : 0; }
 
   addNodes() {
@@ -62,27 +56,16 @@ export class Cast {
     }
   }
 
-  addSpeakers(entries, known) {
-    const names = new Set(known);
-    const latest = new Map();  // connection -> an exchange of it
-    entries.forEach((entry) => {
-      if (entry.kind !== 'exchange') return;
-      const like = latest.get(entry.connection);
-      if (like && like.listener === entry.listener && like.client_id === entry.client_id &&
-          replicaOf(like) === replicaOf(entry)) {
-        entry.who = like.who;
-        entry.to = like.to;
-        return;
-      }
-      latest.set(entry.connection, entry);
-      entry.who = this.speakerOf(entry);
-      entry.to = `n${this.nodeAt(entry)}`;
-      if (entry.who.startsWith('c:')) names.add(entry.who.slice(2));
-      if (entry.who === 'lab') this.addLab();
-    });
-    this.names = known.length > 0 ? [...names] : inOrder([...names]);
+  addSpeakers({ clients = [], rows }, exchanges, known) {
+    const names = new Set([...known, ...clients]);
+    rows.forEach((row) => noteSpeaker(row, exchanges));
+    for (const speaker of new Set(Array.from(exchanges.values(), (entry) => entry.speaker))) {
+      if (speaker?.startsWith('c:')) names.add(speaker.slice(2));
+      if (speaker === 'lab') this.addLab();
+    }
+    this.names = [...names];
     this.names.forEach((name, place) => this.addClient(name, place));
-    entries.forEach((entry) => this.note(entry));
+    exchanges.forEach((entry) => this.note(entry));
   }
 
   addLab() {
@@ -103,19 +86,10 @@ export class Cast {
     });
   }
 
-  // Followers and controllers say their id; so does the client id of a broker's own requests.
-  speakerOf(entry) {
-    const replica = replicaOf(entry);
-    if (entry.listener === 'CONTROLLER' || entry.listener === 'INTERNAL' || replica >= 0) {
-      const said = replica >= 0 ? replica : Number(/(\d+)/.exec(entry.client_id)?.[1] ?? 0);
-      return this.actors.has(`n${said}`) ? `n${said}` : this.nodes[0].id;
-    }
-    return this.programs.isOfLab(entry) ? 'lab' : `c:${this.seats.nameOf(entry)}`;
-  }
-
   note(entry) {
-    if (entry.kind !== 'exchange') return;
-    if (!this.actors.has(entry.who)) entry.who = 'others';
+    const { speaker } = entry;
+    entry.to = `n${this.nodeAt(entry)}`;
+    entry.who = this.actors.has(speaker) ? speaker : speaker?.startsWith('n') ? entry.to : 'others';
     if (entry.api === 'JoinGroup' && entry.response?.member_id) {
       this.members.set(entry.response.member_id, entry.who);
     } else if (entry.api === 'ConsumerGroupHeartbeat') {

@@ -3,6 +3,10 @@
 // Entries come one after another; an answer comes as { kind: "more", frame } and adds its fields to
 // its exchange. What is dropped leaves the last word on each log, leader, group and committed offset
 // behind, so that the state at the cursor stays whole. Such entries are `kept`: they are no steps.
+//
+// Rows come with their entries, and again when they grow (labs/grader/story/live_story.h).
+import { noteSpeaker } from './cast.mjs';
+
 const entries_max = 3000;
 const entries_after_cut = 2000;
 
@@ -26,13 +30,14 @@ export class Live {
   constructor() {
     this.entries = [];
     this.exchanges = new Map();
+    this.rows = new Map();  // by id
     this.kept = new Map();
     this.dropped = 0;  // entries that this page or the server left out
     this.newest = 0;
   }
 
   // Returns how many steps may have come.
-  add(entries) {
+  add(entries, rows) {
     let added = 0;
     for (const entry of entries) {
       if (entry.kind === 'more') this.complete(entry);
@@ -42,6 +47,9 @@ export class Live {
         if (entry.kind === 'exchange') this.exchanges.set(entry.frame, entry);
         ++added;
       }
+    }
+    for (const row of rows) {
+      if (!row.frames || this.exchanges.has(row.frames.at(-1))) this.rows.set(row.id, row);
     }
     if (this.entries.length > entries_max) this.cut();
     return added;
@@ -60,14 +68,21 @@ export class Live {
   cut() {
     const old = this.entries.splice(0, this.entries.length - entries_after_cut);
     this.dropped += old.length;
+    this.rows.forEach((row) => noteSpeaker(row, this.exchanges));
     for (const entry of old) {
       if (entry.kind === 'exchange') this.exchanges.delete(entry.frame);
       const subject = subjectOf(entry);
       if (subject) this.kept.set(subject, { ...entry, kept: true });
     }
+    for (const { id, frames, time_us: time } of this.rows.values()) {
+      if (frames ? !this.exchanges.has(frames.at(-1)) : time < this.entries[0].time_us) this.rows.delete(id);
+    }
   }
 
   document() {
-    return { run: null, end: null, verdict: null, entries: [...this.kept.values(), ...this.entries] };
+    const rows = [...this.rows.values()].filter((row) =>
+      !(row.is_unanswered && this.exchanges.get(row.frames[0]).response));
+    return { run: null, end: null, verdict: null, story: { rows },
+             entries: [...this.kept.values(), ...this.entries] };
   }
 }

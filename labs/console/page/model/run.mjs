@@ -3,22 +3,10 @@
 // with forEach: in code that runs once, for...of makes an object for each element.
 import { beatsOf } from './beats.mjs';
 import { Cast, controllersOf, livesOf, livesOfNodes } from './cast.mjs';
-import { Steps } from './steps.mjs';
+import { linesOf } from './steps.mjs';
 import { placeOf } from './messages.mjs';
 import { clock, span } from './text.mjs';
 import { Timeline } from './timeline.mjs';
-
-// The frames that a finding names; the first one decided it.
-function readFindings(verdict) {
-  const ruled = new Map();
-  const findings = (verdict?.findings ?? []).map((finding) => {
-    const frame = finding.frames[0] ?? 0;
-    const read = { ...finding, frame };
-    if (frame) ruled.set(frame, [...(ruled.get(frame) ?? []), read]);
-    return read;
-  });
-  return { findings, ruled };
-}
 
 // The furthest log end of each partition: the scale of its drawing, so that nothing jumps.
 function extentsIn(events, state) {
@@ -36,7 +24,7 @@ function extentsIn(events, state) {
 export class Run {
   // known: the cast of another drawing of the same recording
   constructor(document, known) {
-    const { run, end, verdict } = document;
+    const { run, end, verdict, story } = document;
     // The grader and the broker write the same file, so it is not in the order of time.
     const entries = document.entries.filter((entry) => entry.time_us)
       .sort((a, b) => a.time_us - b.time_us);
@@ -44,17 +32,21 @@ export class Run {
     this.entries = entries;
     this.pictures = document.pictures ?? [];
     const events = entries.filter((entry) => entry.event);  // most entries are none
-    this.cast = new Cast({ run, end, entries }, known);
-    const programs = this.cast.programs.moments(entries);
-    this.timeline = new Timeline(entries, events, programs, this.cast);
+    const exchanges = new Map();
+    entries.forEach((entry) => entry.kind === 'exchange' && exchanges.set(entry.frame, entry));
+    this.cast = new Cast({ run, story, entries }, exchanges, known);
+    const deaths = story.rows.filter((row) => row.killed).map(({ time_us, killed }) =>
+      ({ kind: 'program', is: 'killed', time_us, actors: killed }));
+    this.timeline = new Timeline(entries, events, deaths, this.cast);
     this.start = entries.find((entry) => !entry.kept)?.time_us ?? end?.began_us ?? 0;
-    this.finish = this.timeline.moments.at(-1)?.time ?? this.start;
-    const { findings, ruled } = readFindings(verdict);
-    this.findings = findings;
-    this.steps = new Steps({ moments: this.timeline.moments, events, cast: this.cast, ruled }).all;
+    // The first frame that a finding names decided it.
+    this.findings = (verdict?.findings ?? []).map((each) => ({ ...each, frame: each.frames[0] ?? 0 }));
+    this.lines = linesOf(story.rows, exchanges);
+    this.steps = this.lines.flatMap((line) => line.steps).sort((a, b) => a.time - b.time);
+    this.finish = Math.max(this.timeline.moments.at(-1)?.time ?? this.start, this.steps.at(-1)?.time ?? 0);
     this.shown = this.steps.filter((step) => !step.quiet);
-    this.hidden = this.steps.length - this.shown.length;
-    this.readLives(programs.filter(({ is }) => is === 'killed'));
+    this.hidden = new Set(this.steps.filter((step) => step.quiet).map((step) => step.frame)).size;
+    this.readLives(deaths);
     this.last = this.timeline.at(Infinity).clone();
     this.extents = extentsIn(events, this.last);
     this.place = this.makeAxis();
@@ -73,7 +65,7 @@ export class Run {
 
   beats(withRoutine = false) {
     if (!this.beatsShown.has(withRoutine)) {
-      const beats = beatsOf(this.steps, withRoutine);
+      const beats = beatsOf(this.lines, withRoutine);
       if (beats.length > 0) beats.at(-1).settled = Math.max(beats.at(-1).settled, this.finish);
       this.beatsShown.set(withRoutine, beats);
     }
@@ -81,13 +73,13 @@ export class Run {
   }
 
   readLives(deaths) {
-    for (const actor of this.cast.clients) {
+    for (const actor of this.cast.all.filter(({ node }) => node === undefined)) {
       // Others have no lane until routine requests are shown.
       actor.isHeard = this.shown.some((step) => step.who === actor.id);
       actor.lives = livesOf(actor, this.entries, deaths);
     }
     const changes = this.steps.filter((step) =>
-      step.type === 'mark' && (step.isDeed || step.icon === 'lead' || step.icon === 'sync'));
+      step.type === 'mark' && step.icon !== 'note' && step.icon !== 'group');
     this.nodeLives = livesOfNodes(this.cast, [this.start, ...changes.map((step) => step.time)],
                                   this.timeline);
     this.controllers = controllersOf(this.cast);
@@ -104,12 +96,12 @@ export class Run {
     return axisOf(shown.map((step) => step.time), this.start, this.finish, first?.time ?? Infinity);
   }
 
-  // Where a reader begins: at what decided the first broken rule; after a PASS at the retry that
+  // Where a reader begins: if no frame decided a FAIL, at the end; after a PASS at the retry that
   // the broker recognized, or at the first death.
   opening(beats = this.beats()) {
     const worth = beats.find((beat) => beat.steps.some((step) =>
       step.tone === 'known' || step.icon === 'dead'));
-    return worth ?? beats.at(-1);
+    return (this.verdict?.outcome !== 'FAIL' && worth) || beats.at(-1);
   }
 }
 

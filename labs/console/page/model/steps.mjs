@@ -1,58 +1,58 @@
-// Steps: the moments of a recording that are worth a row, in their order.
-import { callOf, SentBatches } from './calls.mjs';
-import { Marks } from './marks.mjs';
-import { span } from './text.mjs';
+// Steps: the rows of a story (labs/grader/story/rows.h), tied to the entries that they tell. A row of
+// folded requests has a step for each. All words are the row's.
+import { fetchedIn, producedIn } from './messages.mjs';
 
 const waitsForData = ({ api }) => api === 'Fetch' || api === 'ShareFetch';
-const none = [];
-const waits_us = 100_000;  // others did not wait for such an answer: it is a row of its own
 
-// The answer of a call that took long, where it came.
-function lateAnswer(step) {
-  const reply = { ...step, isLate: true, time: step.end, verb: 'Answer',
-                  object: `after ${span(step.end - step.time)}`, facts: [], key: '', call: step,
-                  retryOf: undefined };
-  Object.assign(step, { waits: true, tone: 'wait', answer: 'waits …', rules: [] });
-  return reply;
+class CallStep {
+  constructor(row, exchange) {
+    const time = (waitsForData(exchange) && exchange.response_time_us) || exchange.time_us;
+    this.row = row;
+    this.exchange = exchange;
+    this.time = Math.min(Math.max(time, row.time_us), row.last_us);
+    this.retryOf = undefined;
+  }
+
+  get type() { return 'call'; }
+  get frame() { return this.exchange.frame; }
+  get api() { return this.exchange.api; }
+  get who() { return this.exchange.who; }
+  get to() { return this.exchange.to; }
+  get tone() { return this.row.tone; }
+  get quiet() { return this.row.is_routine; }
+  get fault() { return this.row.fault; }
+  get rules() { return this.row.rules; }
+  get isLate() { return this.row.is_late; }
+  get parts() { return this.partsOf('Produce', producedIn); }
+  get got() { return this.partsOf('Fetch', fetchedIn); }
+  get count() { return (this.parts ?? this.got)?.[0].count; }
+
+  // What the request has for the row's partition.
+  partsOf(api, read) {
+    const parts = this.api === api ? read(this.exchange).filter(({ place }) => place === this.row.object) : [];
+    return parts.length > 0 ? parts : undefined;
+  }
 }
 
-export class Steps {
-  // ruled: frame -> findings that it decided
-  constructor({ moments, events, cast, ruled }) {
-    Object.assign(this, { cast, ruled });
-    this.context = { sent: new SentBatches(), joined: new Set() };
-    this.marks = new Marks(cast, events.some(({ causes }) => causes?.length > 0));
-    this.late = new Map();  // exchange -> the step of its answer
-    this.all = [];
-    moments.forEach((moment) => this.add(moment));
-    this.all.sort((a, b) => a.time - b.time);
-  }
+function stepsOf(row, exchanges) {
+  if (!row.frames) return [{ ...row, type: 'mark', time: row.time_us }];
+  const steps = [];
+  row.frames.forEach((frame) => {
+    const exchange = exchanges.get(frame);
+    if (exchange && !exchange.kept) steps.push(new CallStep(row, exchange));
+  });
+  return steps;
+}
 
-  add(moment) {
-    const { kind, entry } = moment;
-    const mark = this.marks.of(moment);
-    if (entry.kept) return;  // from before what is shown: model/live.mjs
-    // A Fetch waits for data: it is told when they come.
-    const speaks = waitsForData(entry) && entry.response ? kind === 'answer' : kind === 'request';
-    if (speaks) this.call(entry);
-    if (kind === 'answer' && this.late.has(entry)) this.all.push(this.late.get(entry));
-    if (mark) this.all.push(mark);
-  }
-
-  call(entry) {
-    const from = this.cast.nodeOf(entry.who);
-    this.context.isNode = from !== undefined;
-    const step = callOf(entry, this.context);
-    if (entry.never_arrived && !step.quiet) {
-      step.tone = 'lost';
-      step.answer += ', never arrived';
-    }
-    if (waitsForData(entry)) step.time = step.end;
-    step.rules = this.ruled.get(entry.frame) ?? none;
-    if (step.rules.length > 0) step.quiet = false;
-    if (!step.quiet && step.api === 'Produce' && step.end - step.time > waits_us) {
-      this.late.set(entry, lateAnswer(step));
-    }
-    this.all.push(step);
-  }
+// [{ row, steps }]. A live recording may have dropped the first requests of a row.
+export function linesOf(rows, exchanges) {
+  const lines = rows.map((row) => ({ row, steps: stepsOf(row, exchanges) }))
+    .filter(({ steps }) => steps.length > 0);
+  const retried = new Set(rows.map((row) => row.retry_of).filter(Boolean));
+  const tries = new Map();
+  lines.forEach(({ row, steps }) => {
+    if (row.retry_of) steps[0].retryOf = tries.get(`${row.retry_of} ${row.object}`);
+    steps.forEach((step) => retried.has(step.frame) && tries.set(`${step.frame} ${row.object}`, step));
+  });
+  return lines;
 }

@@ -1,14 +1,12 @@
 // Timeline: everything that happened, in order, and the state at any moment of it. An answer is a
 // moment of its own. Copies of the state are kept on the way, so that a step back is short, too.
 import { Readers } from './groups.mjs';
-import { placeOf, producedIn } from './messages.mjs';
 import { State } from './state.mjs';
 
 const copy_every = 4096;  // moments
 
 export class Timeline {
   constructor(entries, events, programs, cast) {
-    if (events.some(({ event }) => event === 'duplicate' || event === 'unanswered')) linkEvents(entries);
     this.moments = [];
     entries.concat(programs).forEach((entry) => {
       const kind = entry.kind === 'exchange' ? 'request' : entry.kind;
@@ -50,36 +48,4 @@ export class Timeline {
     this.state = this.copies[copy].clone();
     this.applied = copy * copy_every;
   }
-}
-
-const batchOf = (node, place, { producer_id: id, producer_epoch: epoch, sequence }) =>
-  `${node}|${place}|${id}|${epoch}|${sequence}`;
-const callOf = (entry) => `${entry.client_id}|${entry.correlation_id}`;
-
-// What the brokers' events say about single requests. A batch that came again was recognized; a
-// node got no answer to what it had asked. Both are noted in the exchange: `recognized`, `never_arrived`.
-function linkEvents(entries) {
-  const last = new Map();  // batch or call -> its latest exchange
-  for (const entry of entries) {
-    if (entry.kind === 'exchange') {
-      last.set(callOf(entry), entry);
-      if (entry.api !== 'Produce') continue;
-      for (const { place, batch } of producedIn(entry)) {
-        if (batch?.producer_id >= 0) last.set(batchOf(entry.node, place, batch), entry);
-      }
-    } else if (entry.kind === 'deed' && entry.text.startsWith('restart')) {
-      forget(last, `n${entry.text.split(' ')[1]}`);
-    } else if (entry.event === 'duplicate') {
-      const retry = last.get(batchOf(entry.node, placeOf(entry.topic, entry.partition), entry));
-      if (retry) retry.recognized = true;
-    } else if (entry.event === 'unanswered') {
-      const asked = last.get(callOf(entry));
-      if (asked) asked.never_arrived = true;
-    }
-  }
-}
-
-// A node that restarts counts its requests from 1 again.
-function forget(last, node) {
-  for (const [key, { who }] of last) if (who === node) last.delete(key);
 }

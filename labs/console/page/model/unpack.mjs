@@ -41,16 +41,6 @@ function partsOf(row, first, width, partAt, other) {
   return parts;
 }
 
-function topicsIn(asked) {
-  const topics = [];
-  for (let at = 6; at < asked.length; at += 3) {
-    if (asked[at].topic_id) continue;
-    if (topics.at(-1)?.name !== asked[at]) topics.push({ name: asked[at], partitions: [] });
-    topics.at(-1).partitions.push({ partition: asked[at + 1] });
-  }
-  return topics;
-}
-
 const readers = {
   Produce(exchange, asked, told) {
     exchange.request = { acks: asked[0], transactional_id: asked[1] };
@@ -59,8 +49,7 @@ const readers = {
   },
   Fetch(exchange, asked, told) {
     exchange.request = { replica_id: asked[0], max_wait_ms: asked[1], min_bytes: asked[2],
-                         max_bytes: asked[3], isolation_level: asked[4], session_id: asked[5],
-                         topics: topicsIn(asked) };
+                         max_bytes: asked[3], isolation_level: asked[4], session_id: asked[5] };
     exchange.response = told && { error_code: told[0] };
     exchange.parts = partsOf(told, 1, 6, fetchedAt, asked);
   },
@@ -73,7 +62,8 @@ function exchangeOf({ asks, gets, cut, fault, sent_time_us, is_unsent }, time, s
     kind: 'exchange', time_us: time, frame: asks[1], correlation_id: asks[3],
     node, connection, listener, peer, process, process_group, client_id, api, version,
     request: asks[4], response: gets?.[1], response_time_us: gets && time + gets[0],
-    is_brief: api in readers, cut, fault, sent_time_us, is_unsent, who: '', to: '', parts: undefined,
+    is_brief: api in readers, cut, fault, sent_time_us, is_unsent, speaker: '', who: '', to: '',
+    parts: undefined,
   };
   // A message that could not be read is an object that says so.
   if (Array.isArray(asks[4])) readers[api](exchange, asks[4], gets?.[1]);
@@ -115,7 +105,9 @@ export async function readRun(response) {
   for (;;) {
     const { value, done } = await reader.read();
     if (done) return unpack(JSON.parse(text), next, entries);
-    text += decoder.decode(value, { stream: true });
+    const more = decoder.decode(value, { stream: true });
+    text += more;
+    if (!more.includes('\n')) continue;  // the story is one long line
     const from = text.indexOf(entries_begin) + entries_begin.length;
     const to = text.lastIndexOf(',\n');
     if (from < entries_begin.length || to < from) continue;

@@ -62,7 +62,7 @@ function tags({ reader: { topic } }, record) {
   const held = topic.partitions.find((each) => each.index === partition)?.stable ?? Infinity;
   return [
     preview?.cut && h('span', { class: 'soft' }, `… ${sizeText(preview.size)} `),
-    headers.length > 0 && h('span', { class: 'soft' }, ` +${count(headers.length, 'header')}`),
+    headers.length > 0 && h('span', { class: 'soft' }, ` +${count(headers.length + (record.headers_omitted ?? 0), 'header')}`),
     aborted && h('span', { class: 'tag bad' }, 'aborted'),
     transactional && offset >= held &&
       h('span', { class: 'tag', title: 'read_committed consumers do not get this record yet' },
@@ -78,6 +78,8 @@ function details(place, record, columns) {
       h('dt', null, 'Key'), h('dd', null, whole(place, record, 'key', key)),
       headers.map((header) => [h('dt', null, `Header ${header.key}`),
                                h('dd', null, cell(header.value, place.format, true))]),
+      record.headers_omitted > 0 && [h('dt', null, 'Not shown'),
+                                     h('dd', null, count(record.headers_omitted, 'more header'))],
       h('dt', null, 'Value'), h('dd', null, whole(place, record, 'value', value)))));
 }
 

@@ -2,6 +2,7 @@
 // generations, one for each node, one for each client. A click or a drag moves the cursor.
 import { count, cut } from '../model/text.mjs';
 import { h, measured, sizeOf } from '../view.mjs';
+import { signOf } from './verdict.mjs';
 import { hue } from './who.mjs';
 
 const left = 108;  // for the names
@@ -13,12 +14,6 @@ const nodes_max = 9;
 const row_height = 5;  // of a group's partition
 const rows_max = 8;
 
-const faults = {
-  lose: 'answer lost', refuse: 'connection closed', stall: 'never answered', mute: 'never answered',
-  delay: 'answered late', twice: 'answered twice', error: 'rejected', 'fail-write': 'disk fails',
-  'fail-sync': 'disk fails', 'slow-disk': 'slow disk', 'move-clock': 'clock jumps',
-  rebalance: 'rebalance',
-};
 const went_wrong = new Set(['twice', 'error', 'lost', 'silent']);
 const cross = (x, y, size) =>
   `M${x - size} ${y - size}l${2 * size} ${2 * size}m0 ${-2 * size}l${-2 * size} ${2 * size}`;
@@ -74,7 +69,7 @@ class Strip {
   lanesOf() {
     const { run } = this;
     const hit = run.steps.filter((step) => step.fault && !step.isLate);
-    const generations = run.steps.filter((step) => step.group);
+    const generations = run.steps.filter((step) => step.word);
     const groups = [...new Set(generations.map((step) => step.group))].slice(0, 4);
     const nodes = run.cast.nodes.filter(({ node }) => this.isEventful(node)).slice(0, nodes_max);
     return [
@@ -105,8 +100,7 @@ class Strip {
   // The rules of the verdict, where they were decided.
   rules() {
     const decided = this.run.findings.filter((finding) => finding.frame).map((finding) => {
-      const step = this.run.steps.find((each) =>
-        each.frame === finding.frame && (each.isLate || !each.waits));
+      const step = this.run.steps.findLast((each) => each.frame === finding.frame);
       return step && { finding, x: this.x(step.time) };
     }).filter(Boolean).sort((a, b) => a.x - b.x);
     let edge = 0;
@@ -117,20 +111,21 @@ class Strip {
       return h('g', { class: isBad ? 'by-bad' : 'by-soft' },
         h('path', { class: 'dotted', d: `M${x} ${head - 2}V${this.height - 20}` }),
         h('text', { class: 'strong', x: at, y: 13, 'text-anchor': 'middle' },
-          `${isBad ? '✕' : '✓'} ${finding.rule}`));
+          `${signOf(finding.outcome)} ${finding.rule}`));
     });
   }
 
   faults(steps, y) {
     let edge = 0;
-    return [this.name('faults', y), steps.map((step) => {
+    return [this.name('faults', y), steps.map((step, place) => {
       const x = this.x(step.time);
-      const word = faults[step.fault.split(' ')[0]] ?? step.fault;
+      const word = step.fault;
       const length = 16 + word.length * 6;
       const isLeft = x + length > this.width && x - length > edge;
-      const hasRoom = x >= edge;
-      if (hasRoom) edge = isLeft ? x : x + length;
-      return h('g', { class: 'by-bad' }, h('title', null, step.fault),
+      const next = steps[place + 1] ? this.x(steps[place + 1].time) : this.width;
+      const hasRoom = isLeft || x + length <= next;
+      edge = hasRoom && !isLeft ? x + length : x;
+      return h('g', { class: 'by-bad' }, h('title', null, step.exchange.fault),
         h('path', { class: 'block', d: `M${x} ${y - 4.5}l4.5 4.5l-4.5 4.5l-4.5 -4.5z` }),
         hasRoom && h('text', { x: isLeft ? x - 8 : x + 8, y: y + 4,
                                'text-anchor': isLeft ? 'end' : 'start' }, word));

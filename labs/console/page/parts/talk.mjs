@@ -1,7 +1,8 @@
 // Talk: the conversation. Beside each row are the lanes of who spoke, with an arrow from one to the
 // other; retries are tied to their first try, as commits in a graph.
-import { count, offsets } from '../model/text.mjs';
+import { count } from '../model/text.mjs';
 import { h, measured, sizeOf } from '../view.mjs';
+import { signOf } from './verdict.mjs';
 import { hue, who } from './who.mjs';
 
 const first_lane = 96;
@@ -78,66 +79,41 @@ function beatView(player, lanes, beat) {
     const top = beat.kind === 'mark' ? 7 : padding + place * line_height + 3;
     const style = { left: `${lanes.width}px`, top: `${top}px` };
     const [step] = line.steps;
-    return step.type === 'mark' ? markRow(run, step, style) : callRow(line, style);
+    return step.type === 'mark' ? markRow(run, step, style) : callRow(run, line.row, style);
   }));
 }
 
 function markRow(run, step, style) {
   const lines = linesOf(step);
   const sign = step.icon === 'dead' || step.icon === 'cut' ? '✕ ' : '';
-  const classes = `row mark ${step.isBad ? 'bad' : ''} ${step.isMinor ? 'minor' : ''}`;
+  const classes = `row mark ${step.is_bad ? 'bad' : ''} ${step.is_minor ? 'minor' : ''}`;
   return h('div', { class: classes, style },
     h('span', null, `${sign}${step.text}`),
     step.more && h('span', { class: 'more' }, step.more),
     step.list && h('span', { class: lines ? 'more lines' : 'more members-row' },
       step.list.map((line) => h('span', null, line))),
     step.members && h('span', { class: 'more members-row' }, step.members.map((member) =>
-      h('span', null, who(run.cast.of(member.who)), ' ', assigned(member)))));
+      h('span', null, who(run.cast.of(run.cast.members.get(member.id))), ' ', assigned(member)))));
 }
 
 export const assigned = ({ partitions }) =>
   partitions.map(([topic, indexes]) => `${topic} ${indexes.join(' ')}`).join(', ') || 'no partitions';
 
-// Several calls of one kind read as one.
-function factsOf({ steps }, total) {
-  const [first] = steps;
-  const last = steps.at(-1);
-  if (steps.length === 1) return first.facts;
-  if (first.api === 'Produce') {
-    return [count(total, 'record'), ...first.facts.slice(1).map((fact) =>
-      fact.replace(/^seq (\d+)$/, (_, seq) => `seq ${offsets(+seq, +seq + total)}`))];
-  }
-  if (first.isShared) return [];
-  if (first.api === 'OffsetCommit') return [`offset ${first.till}–${last.till}`];
-  return first.facts;
-}
-
-function answerOf({ steps }, total) {
-  const [first] = steps;
-  if (steps.length === 1) return first.answer;
-  if (first.api === 'Produce') return `stored at ${offsets(first.from, steps.at(-1).till)}`;
-  return first.api === 'Fetch' || first.isShared ? count(total, 'record') : first.answer;
-}
-
-function callRow(line, style) {
-  const [step] = line.steps;
-  const total = line.steps.reduce((sum, each) => sum + (each.count ?? 0), 0);
-  const facts = factsOf(line, total);
-  const answer = answerOf(line, total);
-  const sign = signs[step.tone];
-  const rules = step.rules ?? [];  // what decided a rule is never folded
-  return h('div', { class: `row ${step.tone}`, style },
-    h('span', { class: 'ask' },
-      h('b', null, step.verb),
-      line.steps.length > 1 && h('small', null, ` ×${line.steps.length}`),
-      ` ${step.object}`,
+function callRow(run, { frames, verb, object, facts, answer, tone, rules: ruled }, style) {
+  const sign = signs[tone];
+  const rules = run.findings.filter((finding) => ruled?.includes(finding.rule));
+  return h('div', { class: `row ${tone}`, style },
+    h('span', { class: 'ask', title: [`${verb} ${object}`, ...facts].join(' · ') },
+      h('b', null, verb),
+      frames.length > 1 && h('small', null, ` ×${frames.length}`),
+      ` ${object}`,
       facts.length > 0 && h('span', { class: 'facts' }, ` · ${facts.join(' · ')}`)),
     h('span', { class: 'got' },
       sign && `${sign} `,
       answer && h(/^[A-Z_]{6,}$/.test(answer) ? 'code' : 'span', null, answer),
       rules.map((finding) => h('span', {
         class: `tag ${finding.outcome === 'FAIL' ? 'bad' : ''}`, title: finding.sentence,
-      }, `${finding.outcome === 'FAIL' ? '✕' : '✓'} ${finding.rule}`))));
+      }, `${signOf(finding.outcome)} ${finding.rule}`))));
 }
 
 // Lanes, arrows and threads of what is shown.

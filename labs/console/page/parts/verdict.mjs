@@ -5,10 +5,12 @@ import { h } from '../view.mjs';
 const signs = { PASS: '✓', FAIL: '✕' };
 const words = { PASS: 'Passed', FAIL: 'Failed' };
 
-// "frame 15" becomes a link to that frame.
+export const signOf = (outcome) => signs[outcome] ?? '?';
+
+// "frame 15", and each number of "frames 80 and 141", becomes a link to that frame.
 function linked(text, player) {
-  return text.split(/(frame \d+)/i).map((part) => {
-    const frame = /^frame (\d+)$/i.exec(part)?.[1];
+  return text.split(/(frames? \d+|(?<=frames (?:\d+(?:, | and | to ))+)\d+)/i).map((part, place) => {
+    const frame = place % 2 === 1 && /\d+/.exec(part)[0];
     return frame
       ? h('a', { class: 'link', href: `#f${frame}`, onclick: player.follow(Number(frame)) }, part)
       : part;
@@ -26,7 +28,7 @@ function ruleButton(finding, player) {
   return h('button', { class: finding.outcome === 'FAIL' ? 'rule by-bad' : 'rule',
                        'aria-pressed': `${isChosen}`, title: finding.sentence,
                        onclick: () => player.choose(isChosen ? null : finding.rule) },
-           `${signs[finding.outcome] ?? '?'} ${finding.rule}`);
+           `${signOf(finding.outcome)} ${finding.rule}`);
 }
 
 const records = (step) => count(step.count, 'record');
@@ -38,17 +40,17 @@ const sentences = {
     return `${why}${client} sent the same ${records(step)} again. The broker stored them twice.`;
   },
   error: (step, client) => `The broker rejected ${records(step)} of ${client}.` +
-    (step.retried ? '' : ' They were not sent again.'),
+    (step.row.is_retried ? '' : ' They were not sent again.'),
   lost: (step, client) => `The broker got ${records(step)} of ${client}, and the answer was lost.` +
-    (step.retried ? '' : ' They were not sent again.'),
+    (step.row.is_retried ? '' : ' They were not sent again.'),
 };
 
 // The request that decided a rule, as a sentence for a reader who does not know Kafka yet. Undefined
 // where the drawing says it better.
 function happened(run, frame) {
-  const step = run.steps.find((each) => each.frame === frame && !each.isLate);
+  const step = run.steps.find((each) => each.frame === frame && !each.isLate && each.tone in sentences);
   return step?.api === 'Produce' && step.count > 0
-    ? sentences[step.tone]?.(step, run.cast.nameOf(step.who)) : undefined;
+    ? sentences[step.tone](step, run.cast.nameOf(step.who)) : undefined;
 }
 
 const plainly = (sentence) => sentence && h('p', { class: 'happened' }, sentence);
@@ -59,8 +61,8 @@ function reasons(finding, player) {
   return h('dl', { class: 'reasons' },
     fact('Expected', capital(finding.expected)),
     fact('Saw', linked(capital(finding.saw), player)),
-    finding.advice && finding.outcome !== 'PASS' ? fact('Look at', capital(finding.advice))
-      : fact('Injected fault', finding.fault && linked(capital(cut(finding.fault, 300)), player)));
+    finding.outcome !== 'PASS' && fact('Look at', capital(finding.advice)),
+    fact('Injected fault', finding.fault && linked(capital(cut(finding.fault, 300)), player)));
 }
 
 export function verdict(player) {
@@ -71,7 +73,7 @@ export function verdict(player) {
   return h('section', { class: `verdict ${outcome === 'FAIL' ? 'failed' : ''}`,
                         'aria-label': 'Verdict' },
     h('h1', null,
-      h('i', { 'aria-hidden': 'true' }, signs[outcome] ?? '?'), headline(run, finding),
+      h('i', { 'aria-hidden': 'true' }, signOf(outcome)), headline(run, finding),
       h('span', { class: 'rules' }, run.findings.map((each) => ruleButton(each, player)))),
     finding?.outcome === 'FAIL' && plainly(happened(run, finding.frame)),
     finding && reasons(finding, player));

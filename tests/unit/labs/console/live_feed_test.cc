@@ -16,19 +16,19 @@ TEST(ConsoleLive, BatchesAreOneMessage) {
   queue.push(batch("{},{}", 2));
   queue.push(batch("", 0, 5));
   queue.push(batch("{}", 1));
-  EXPECT_EQ(queue.message(), R"({"entries":[{},{},{}],"skipped":5})");
+  EXPECT_EQ(queue.message(), R"({"entries":[{},{},{}],"rows":[],"skipped":5})");
   queue.clear();
   EXPECT_TRUE(queue.is_empty());
-  EXPECT_EQ(queue.message(), R"({"entries":[],"skipped":0})");
+  EXPECT_EQ(queue.message(), R"({"entries":[],"rows":[],"skipped":0})");
 }
 
 TEST(ConsoleLive, TheOldestBatchesGoAndAreCounted) {
   BatchQueue queue(10);
   queue.push(batch("{\"a\":1}", 1, 2));
   queue.push(batch("{\"b\":2}", 1));
-  EXPECT_EQ(queue.message(), R"({"entries":[{"b":2}],"skipped":3})");
+  EXPECT_EQ(queue.message(), R"({"entries":[{"b":2}],"rows":[],"skipped":3})");
   queue.push(batch("{\"a long one\":3}", 1));
-  EXPECT_EQ(queue.message(), R"({"entries":[{"a long one":3}],"skipped":4})");
+  EXPECT_EQ(queue.message(), R"({"entries":[{"a long one":3}],"rows":[],"skipped":4})");
 }
 
 }  // namespace

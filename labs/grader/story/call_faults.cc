@@ -1,0 +1,107 @@
+#include "labs/grader/story/call_faults.h"
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <string_view>
+
+#include "broker/evidence/crashes.h"
+
+namespace kraftlab {
+namespace {
+
+struct FaultWords {
+  std::string_view action;  // broker/evidence/faults.h
+  std::string_view words;
+  Call::Tone tone = Call::Tone::Ok;  // Ok: the call keeps its own
+  bool is_remark = true;
+};
+
+constexpr auto fault_words = std::to_array<FaultWords>({
+    {"lose", "answer lost", Call::Tone::Lost},
+    {"refuse", "connection closed", Call::Tone::Lost},
+    {"stall", "never answered", Call::Tone::Silent},
+    {"mute", "never answered", Call::Tone::Silent},
+    {"delay", "answered late"},
+    {"twice", "answered twice"},
+    {"error", "rejected", Call::Tone::Ok, false},
+    {"fail-write", "disk fails", Call::Tone::Ok, false},
+    {"fail-sync", "disk fails", Call::Tone::Ok, false},
+    {"slow-disk", "slow disk"},
+    {"move-clock", "clock jumps", Call::Tone::Ok, false},
+    {"rebalance", "rebalance", Call::Tone::Ok, false},
+});
+
+void remark_on_call(Call& call, std::string_view remark, Call::Tone tone) {
+  call.remark = remark;
+  call.tone = tone == Call::Tone::Ok ? call.tone : tone;
+}
+
+void tell_crash(Call& call, const kafka::CrashNote& crash) {
+  using When = kafka::CrashNote::When;
+  call.fault = crash.when == When::Dropped ? "" : "crash";
+  if (crash.when == When::After) {
+    call.answer = call.answer.empty() ? "handled" : call.answer;
+    remark_on_call(call, "then the crash", Call::Tone::Silent);
+  } else {
+    remark_on_call(call, "lost in the crash", Call::Tone::Silent);
+  }
+}
+
+}  // namespace
+
+// A node that restarts counts its requests from 1 again, so the search ends at a restart.
+CallFaults::CallFaults(const Model& model) : model_(model) {
+  for (const Event& event : model.events) {
+    const auto* missed = std::get_if<kafka::evidence::UnansweredCall>(&event.state);
+    if (missed == nullptr) {
+      continue;
+    }
+    uint64_t earliest = 0;
+    for (const Deed& deed : model.deeds) {
+      if (deed.time_us < event.time_us && deed.text == "restart " + std::to_string(event.node)) {
+        earliest = deed.after_frame;
+      }
+    }
+    for (uint64_t frame = event.after_frame; frame > earliest; --frame) {
+      const kafka::RequestHeader& header = model.exchanges[frame - 1].header;
+      if (header.correlation_id == missed->correlation_id &&
+          header.client_id == missed->client_id) {
+        never_arrived_.insert(frame);
+        break;
+      }
+    }
+  }
+}
+
+void CallFaults::apply(const Exchange& exchange, Call& call) const {
+  if (call.is_unanswered) {
+    // Only the log can show what an unanswered request did. Outside a lab the answer may still come.
+    call.answer = call.records > 0 ? call.answer : "";
+    remark_on_call(
+        call, "no answer",
+        call.is_routine || model_.run.lab.empty() ? Call::Tone::Wait : Call::Tone::Silent);
+  } else if (exchange.response && exchange.sent_time_us == 0) {
+    remark_on_call(call, "but the client had left", Call::Tone::Lost);
+  } else if (never_arrived_.contains(exchange.frame)) {
+    remark_on_call(call, "never arrived", Call::Tone::Lost);
+  }
+  if (exchange.fault.empty()) {
+    return;
+  }
+  const std::string action = exchange.fault.substr(0, exchange.fault.find(' '));
+  const auto* known = std::ranges::find(fault_words, action, &FaultWords::action);
+  if (const auto crash = kafka::crash_in(exchange.fault)) {
+    tell_crash(call, *crash);
+  } else if (known != fault_words.end()) {
+    call.fault = known->words;
+    if (call.answer.empty()) {
+      call.answer = model_.fact_of(exchange).is_dropped ? "not handled" : "handled";
+    }
+    if (known->is_remark && (known->tone != Call::Tone::Ok || call.remark.empty())) {
+      remark_on_call(call, known->words, known->tone);
+    }
+  }
+}
+
+}  // namespace kraftlab

@@ -1,0 +1,52 @@
+// RowFolder: makes rows of calls and marks, and groups the rows into beats.
+//
+// A beat is a mark, a call that stands alone, or ordinary calls without a pause. Inside a beat, calls
+// fold into one row only if that row is still true: the same program, node, request, partition and
+// result, and adjoining offsets. A call whose offsets do not adjoin begins the next beat.
+//
+// Routine calls never end or prolong a beat of other calls, so hiding them changes no other row.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "labs/grader/story/rows.h"
+
+namespace kraftlab {
+
+class RowFolder {
+ public:
+  explicit RowFolder(size_t beat_calls_max = SIZE_MAX) : beat_calls_max_(beat_calls_max) {}
+
+  // In the order of time.
+  void add(Moment moment);
+  // A beat of its own that does not end the open one: for a row that will be replaced.
+  void add_aside(Moment moment);
+  // The rows that are new or have grown since the last time, by id.
+  std::vector<StoryRow> take();
+
+ private:
+  struct Beat {
+    uint64_t number = 0;  // 0: none is open
+    int64_t last_us = 0;
+    size_t calls = 0;
+    bool is_routine = false;
+    std::multimap<std::string, uint64_t> rows;  // their ids, by object
+  };
+
+  bool continues_beat(const Call& call) const;
+  StoryRow* row_like(const Call& call);
+  uint64_t add_row(uint64_t beat, Moment moment);
+
+  size_t beat_calls_max_;
+  uint64_t beats_ = 0;
+  uint64_t ids_ = 0;
+  Beat open_;
+  std::map<uint64_t, StoryRow> rows_;  // those of the open beat, and those not taken yet
+  std::set<uint64_t> changed_;
+};
+
+}  // namespace kraftlab

@@ -1,0 +1,104 @@
+#include "labs/grader/story/speakers.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace kraftlab {
+namespace {
+
+std::string role_in_act(const Environment& act) {
+  for (const char* variable : {"CLIENT_ID", "WORKER", "ROLE"}) {
+    if (const auto found = act.find(variable); found != act.end()) {
+      return found->second;
+    }
+  }
+  return "";
+}
+
+// A node's client id has its number: "raft-client-2".
+std::string node_speaker(const Fact& fact) {
+  constexpr const char* digits = "0123456789";
+  const std::string& id = fact.client_id;
+  const size_t begin = id.find_first_of(digits);
+  return "n" + (begin == std::string::npos
+                    ? std::to_string(fact.node)
+                    : id.substr(begin, id.find_first_not_of(digits, begin) - begin));
+}
+
+}  // namespace
+
+std::string name_of_act(const std::vector<Environment>& acts, int program) {
+  if (acts.size() < 2) {
+    return "The program";
+  }
+  const size_t act = static_cast<size_t>(program) - 1;
+  const std::string role = act < acts.size() ? role_in_act(acts[act]) : "";
+  if (role.empty()) {
+    return fmt::format("Program {}", program);
+  }
+  return std::ranges::count(acts, role, role_in_act) > 1 ? fmt::format("{}-{}", role, program)
+                                                         : role;
+}
+
+std::vector<std::string> Speakers::of(const Model& model) {
+  std::vector<std::string> speakers(model.exchanges.size());
+  for (const Fetch& fetch : model.fetches) {
+    if (fetch.replica >= 0) {
+      speakers[fetch.frame - 1] = fmt::format("n{}", fetch.replica);
+    }
+  }
+  for (size_t i = 0; i < speakers.size(); ++i) {
+    const Fact& fact = model.requests[i];
+    if (!speakers[i].empty()) {
+      continue;
+    }
+    if (fact.sender == Sender::Node) {
+      speakers[i] = node_speaker(fact);
+    } else if (fact.sender == Sender::Grader) {
+      speakers[i] = lab_speaker;
+    } else {
+      speakers[i] = std::string(client_speaker_prefix) + client_name(model, model.exchanges[i]);
+    }
+  }
+  for (auto& [client, seats] : seats_) {
+    std::ranges::for_each(seats, [&](Seat& seat) { release(seat, INT64_MAX); });
+    while (!seats.empty() && seats.back().connections.empty()) {
+      seats.pop_back();
+    }
+  }
+  std::erase_if(seats_, [](const auto& client) { return client.second.empty(); });
+  closed_.clear();
+  return speakers;
+}
+
+std::string Speakers::client_name(const Model& model, const Exchange& exchange) {
+  const Fact& fact = model.requests[exchange.frame - 1];
+  const std::string id = fact.client_id.empty() ? "client" : fact.client_id;
+  if (!model.run.lab.empty()) {
+    const bool has_company = model.run.together && model.run.acts.size() > 1 && fact.program > 0;
+    return has_company ? name_of_act(model.run.acts, fact.program) : id;
+  }
+  const std::string process = exchange.process.id != 0
+                                  ? std::to_string(exchange.process.id)
+                                  : exchange.peer.substr(0, exchange.peer.rfind(':'));
+  std::vector<Seat>& seats = seats_[id];
+  auto seat = std::ranges::find(seats, process, &Seat::process);
+  if (seat == seats.end()) {
+    std::ranges::for_each(seats, [&](Seat& one) { release(one, exchange.time_us); });
+    seat = std::ranges::find_if(seats, [](const Seat& one) { return one.connections.empty(); });
+    seat = seat == seats.end() ? seats.emplace(seat) : seat;
+    seat->process = process;
+  }
+  seat->connections.insert(exchange.connection);
+  return seat == seats.begin() ? id : fmt::format("{} ({})", id, seat - seats.begin() + 1);
+}
+
+void Speakers::release(Seat& seat, int64_t time_us) const {
+  std::erase_if(seat.connections, [&](uint64_t connection) {
+    const auto closed = closed_.find(connection);
+    return closed != closed_.end() && closed->second <= time_us;
+  });
+}
+
+}  // namespace kraftlab

@@ -1,0 +1,46 @@
+// Speakers: whose each request is, as a story names it: "lab", "n2" for node 2, "c:shop" for a client.
+//
+// A client is named by its client id. The programs of a lab that run together have their own names.
+// Outside a lab, processes that use one client id at the same time are "shop" and "shop (2)"; one
+// that comes after another has left takes over its name, as after a restart.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "labs/grader/model/model.h"
+
+namespace kraftlab {
+
+inline constexpr std::string_view lab_speaker = "lab";
+inline constexpr std::string_view client_speaker_prefix = "c:";
+
+// "packer-1", "invoice-2", "Program 3", or "The program" if there is only one.
+std::string name_of_act(const std::vector<Environment>& acts, int program);
+
+class Speakers {
+ public:
+  // Before the requests of that time are asked for.
+  void note_closed(uint64_t connection, int64_t time_us) { closed_[connection] = time_us; }
+
+  // One for each exchange.
+  std::vector<std::string> of(const Model& model);
+
+ private:
+  struct Seat {
+    std::string process;
+    std::set<uint64_t> connections;
+  };
+
+  std::string client_name(const Model& model, const Exchange& exchange);
+  void release(Seat& seat, int64_t time_us) const;
+
+  std::map<uint64_t, int64_t> closed_;
+  std::map<std::string, std::vector<Seat>> seats_;  // by client id
+};
+
+}  // namespace kraftlab

@@ -1,0 +1,192 @@
+#include "labs/grader/story/teller.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <deque>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "labs/grader/story/call_faults.h"
+#include "labs/grader/verdict/check.h"
+
+namespace kraftlab {
+namespace {
+
+constexpr int64_t late_answer_us = 100'000;    // much may happen meanwhile
+constexpr size_t batch_attempts_max = 20'000;  // that a live recording remembers
+
+// A fetch waits for records, so it is told when they come.
+Call blank_call(const Exchange& exchange, const Fact& fact) {
+  Call call{.node = fact.node, .api = static_cast<kafka::ApiKey>(exchange.header.api_key)};
+  const bool waits = call.api == kafka::ApiKey::Fetch || call.api == kafka::ApiKey::ShareFetch;
+  call.end_us = std::max({exchange.time_us, exchange.response_time_us, exchange.sent_time_us});
+  call.time_us = waits ? call.end_us : exchange.time_us;
+  call.scope = std::to_string(fact.incarnation) + ' ' + std::to_string(exchange.process.id);
+  call.verb = kafka::name(call.api);
+  call.is_unanswered = !exchange.response;
+  return call;
+}
+
+// Leaves only the request in `call`.
+Call split_late_answer(Call& call) {
+  call.is_notable = true;
+  Call late = call;
+  late.is_late = true;
+  late.verb = "Answer";
+  late.facts = {fmt::format("after {} ms", (call.end_us - call.time_us) / 1000)};
+  late.time_us = late.last_us = call.end_us;
+  late.records = 0;
+  late.sequence = -1;
+  call.tone = Call::Tone::Wait;
+  call.answer = "waits …";
+  call.remark.clear();
+  call.first = call.next = -1;
+  call.end_us = call.time_us;
+  return late;
+}
+
+bool is_preparation(const Model& model, const Fact& fact) {
+  return fact.sender == Sender::Grader && model.end && fact.arrived_us < model.end->began_us;
+}
+
+// One mark stands for all that the grader did before the first program began.
+Mark preparation_mark(const Model& model) {
+  Mark mark{.text = "Prepared by the lab"};
+  for (const Fact& request : model.requests) {
+    if (is_preparation(model, request)) {
+      mark.time_us = std::max(mark.time_us, request.handled_us);
+    }
+  }
+  for (const AdminChange& change : model.changes) {
+    if (!is_preparation(model, change) || change.api != kafka::ApiKey::CreateTopics ||
+        change.error != 0) {
+      continue;
+    }
+    std::string& line = mark.list.emplace_back(change.topic);
+    const auto add = [&](int64_t count, const char* noun) {
+      line += count > 0 ? " · " + counted(static_cast<size_t>(count), noun) : "";
+    };
+    add(change.partitions, "partition");
+    add(change.replication_factor > 1 ? change.replication_factor : 0, "replica");
+    add(std::ranges::count_if(model.records,
+                              [&](const Record& record) {
+                                return is_preparation(model, record) && record.is_committed() &&
+                                       record.topic == change.topic;
+                              }),
+        "record");
+  }
+  return mark;
+}
+
+void note_retried_calls(std::deque<Moment>& moments) {
+  std::set<std::pair<uint64_t, std::string>> retried;
+  for (const Moment& moment : moments) {
+    if (const Call* call = std::get_if<Call>(&moment); call != nullptr && call->retry_of != 0) {
+      retried.emplace(call->retry_of, call->object);
+    }
+  }
+  for (Moment& moment : moments) {
+    if (Call* call = std::get_if<Call>(&moment); call != nullptr && !retried.empty()) {
+      call->is_retried = retried.contains({call->frames.front(), call->object});
+    }
+  }
+}
+
+// In the order of their first rows, except that "packer-2" follows "packer-1".
+std::vector<std::string> clients_in_rows(const std::vector<StoryRow>& rows) {
+  std::map<std::string, size_t> stems;
+  std::set<std::tuple<size_t, size_t, std::string>> sorted;
+  for (const StoryRow& row : rows) {
+    const Call* call = row.call();
+    if (call != nullptr && call->who.starts_with(client_speaker_prefix)) {
+      const std::string name = call->who.substr(client_speaker_prefix.size());
+      const std::string stem = name.substr(0, name.find_last_not_of("0123456789") + 1);
+      sorted.emplace(stems.try_emplace(stem, stems.size()).first->second, name.size(), name);
+    }
+  }
+  std::vector<std::string> clients;
+  clients.reserve(sorted.size());
+  for (const auto& [stem, length, name] : sorted) {
+    clients.push_back(name);
+  }
+  return clients;
+}
+
+}  // namespace
+
+void Teller::note(const kafka::evidence::Entry& entry) {
+  if (entry.type == kafka::evidence::Type::Disconnection) {
+    speakers_.note_closed(entry.connection, entry.time_us);
+  }
+}
+
+void Teller::tell(const Model& piece, std::span<const uint64_t> frames, const RulesByFrame& rules,
+                  const std::function<void(Moment)>& told) {
+  for (const auto& [id, name] : piece.topic_names) {
+    messages_.learn(id, name);
+  }
+  if (attempts_.size() > batch_attempts_max) {
+    attempts_.clear();
+  }
+  const std::vector<std::string> speakers = speakers_.of(piece);
+  const CallFaults faults(piece);
+  CallReader reader(piece, messages_, attempts_);
+  std::deque<Moment> moments;
+  if (Mark prepared = preparation_mark(piece); !prepared.list.empty()) {
+    moments.emplace_back(std::move(prepared));
+  }
+  for (size_t i = 0; i < piece.exchanges.size(); ++i) {
+    const Exchange& exchange = piece.exchanges[i];
+    Call like = blank_call(exchange, piece.requests[i]);
+    like.frames = {frames.empty() ? exchange.frame : frames[i]};
+    like.who = speakers[i];
+    if (const auto found = rules.find(like.frames.front()); found != rules.end()) {
+      like.rules = found->second;
+    }
+    for (Call& call : reader.of(exchange, like)) {
+      faults.apply(exchange, call);
+      call.last_us = call.time_us;
+      call.is_routine = (call.is_routine || is_preparation(piece, piece.requests[i])) &&
+                        call.error == 0 && call.fault.empty() && call.rules.empty();
+      if (call.api == kafka::ApiKey::Produce && !call.is_routine &&
+          call.end_us - call.time_us > late_answer_us) {
+        moments.emplace_back(split_late_answer(call));
+      }
+      moments.emplace_back(std::move(call));
+    }
+  }
+  note_retried_calls(moments);
+  for (Mark& mark : marks_.take(piece, speakers)) {
+    moments.emplace_back(std::move(mark));
+  }
+  std::multimap<int64_t, Moment*> by_time;
+  for (Moment& moment : moments) {
+    by_time.emplace_hint(by_time.end(), time_of_moment(moment), &moment);
+  }
+  for (const auto& [time_us, moment] : by_time) {
+    told(std::move(*moment));
+  }
+}
+
+Story story_of(const Model& model, std::span<const Finding> findings,
+               std::span<const kafka::evidence::Entry> entries) {
+  RulesByFrame rules;
+  for (const Finding& finding : findings) {
+    for (const uint64_t frame : frames_of(finding)) {
+      rules[frame].push_back(finding.rule);
+    }
+  }
+  Teller teller(model.run);
+  for (const kafka::evidence::Entry& entry : entries) {
+    teller.note(entry);
+  }
+  RowFolder folder;
+  teller.tell(model, {}, rules, [&](Moment moment) { folder.add(std::move(moment)); });
+  Story story{.rows = folder.take()};
+  story.clients = clients_in_rows(story.rows);
+  return story;
+}
+
+}  // namespace kraftlab
