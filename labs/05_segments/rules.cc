@@ -10,12 +10,14 @@
 
 #include "labs/grader/course/tool_shelf.h"
 #include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/terms.h"
 #include "protocol/record_batch.h"
 
 namespace kraftlab {
 namespace {
 
-constexpr std::string_view topic_name = "decoded";
+constexpr const char* topic_name = "decoded";
 constexpr int segment_count = 3;
 constexpr int batches_each = 4;
 
@@ -23,13 +25,16 @@ struct LogRecord {
   int64_t offset;
   std::string value;
   Message place;  // "00000000000000000000.log, the batch at byte 210 (gzip)"
+  int64_t base_offset;
+  bool is_compressed;
+  int batch = 0;  // counted through all files
 };
 
 // A partition's files, and what a reader has to make of them.
 struct MadeLog {
   BinaryFiles files;
   std::vector<LogRecord> intact;
-  std::vector<LogRecord> broken;  // of the batch whose checksum is wrong
+  std::vector<LogRecord> broken;  // of the batch whose checksum is wrong, then of the torn one
 };
 
 struct Batch {
@@ -43,13 +48,15 @@ Batch make_batch(WordMaker& make, int64_t& offset, bool compressed, const Messag
                                .partition_leader_epoch = 0,
                                .codec = compressed ? kafka::Codec::Gzip : kafka::Codec::None});
   Batch batch;
+  const int64_t base_offset = offset;
   const uint64_t count = make.number(3, 7);
   for (uint64_t i = 0; i < count; ++i) {
     const std::string value =
         fmt::format("{} pays {} to {}", make.word(7), make.number(1, 9000), make.word(9));
     builder.add_at(offset, 1'700'000'000'000 + offset, std::nullopt, kafka::bytes_of(value));
-    batch.records.push_back(
-        {offset, value, compressed ? joined({place, verbatim("(gzip)")}, " ") : place});
+    batch.records.push_back({offset, value,
+                             compressed ? joined({place, verbatim("(gzip)")}, " ") : place,
+                             base_offset, compressed});
     offset += i + 1 < count && make.number(0, 5) == 0 ? 2 : 1;
   }
   batch.bytes = builder.build();
@@ -68,6 +75,9 @@ MadeLog make_log(uint64_t seed) {
       const int number = segment * batches_each + i;
       Batch batch = make_batch(make, offset, number != broken_at && i % 2 == 1,
                                msg("{}, the batch at byte {}", name, file.size()));
+      for (LogRecord& record : batch.records) {
+        record.batch = number;
+      }
       const bool is_last = number + 1 == segment_count * batches_each;
       if (number == broken_at) {
         batch.bytes[batch.bytes.size() - 3] ^= 0x20;  // a letter of the last value
@@ -93,12 +103,8 @@ RunData make_data(uint64_t seed) {
   for (const auto& [name, bytes] : make_files(seed)) {
     data.lists["segments"].push_back(name);
   }
-  data.topics = {{.name = std::string(topic_name)}};
+  data.topics = {{.name = topic_name}};
   return data;
-}
-
-std::string key_of(const StoredRecord& record) {
-  return record.key.value_or("null");
 }
 
 // The tool that was to do the program's work; empty: none.
@@ -111,115 +117,200 @@ std::string hidden_tool(const Model& model) {
   return {};
 }
 
-Finding values_are_records(const Model& model) {
-  const MadeLog log = make_log(model.run.seed);
-  std::set<std::string> known;
-  for (const auto* records : {&log.intact, &log.broken}) {
-    for (const LogRecord& record : *records) {
-      known.insert(record.value);
+ExpectedTopic values_of(const std::vector<LogRecord>& records) {
+  ExpectedTopic wanted{.topic = topic_name};
+  for (const LogRecord& record : records) {
+    wanted.records.push_back({record.value});
+  }
+  return wanted;
+}
+
+ExpectedTopic with_offsets(const std::vector<LogRecord>& records) {
+  ExpectedTopic wanted{.topic = topic_name};
+  for (const LogRecord& record : records) {
+    wanted.records.push_back({record.value, std::to_string(record.offset)});
+  }
+  return wanted;
+}
+
+const LogRecord* origin_of(const Record& record, const std::vector<LogRecord>& records) {
+  const auto found = std::ranges::find(records, record.value.value_or(""), &LogRecord::value);
+  return found != records.end() ? &*found : nullptr;
+}
+
+Message torn_advice() {
+  return msg(
+      "the file ends before its last batch does. If fewer than 12 + length bytes are left, leave "
+      "out the whole batch");
+}
+
+// `all` ends with the record that the crash has cut.
+Message value_advice(const std::string& value, const std::vector<LogRecord>& all) {
+  constexpr size_t near_miss_bytes = 8;
+  if (value.starts_with("b'")) {
+    return msg("this is how Python prints bytes. Send the bytes themselves, without str()");
+  }
+  if (!value.empty() && all.back().value.starts_with(value)) {
+    return torn_advice();
+  }
+  for (const LogRecord& record : all) {
+    if (value.contains(record.value) && value.size() <= record.value.size() + near_miss_bytes) {
+      return msg(
+          "the value has extra bytes. The varint before a value is its length: take exactly that "
+          "many bytes");
     }
   }
+  return msg(
+      "a segment is a series of batches, not text. A batch is a 61-byte header, then the records, "
+      "maybe compressed");
+}
+
+Finding values_are_records(const Model& model) {
   const Message expected = msg("each value in decoded is the value of one record");
-  const auto stored = stored_records(model, topic_name);
-  const std::string tool = hidden_tool(model);
-  if (stored.empty() && !tool.empty()) {
+  const bool is_empty = model.output(topic_name).empty();
+  if (const std::string tool = hidden_tool(model); is_empty && !tool.empty()) {
     return fail_with(
         {msg("your program decodes the segments itself, and sends records to decoded"),
          msg("decoded is empty; the program called {}, which this lab hides from it", tool),
          msg("read the bytes of the files in your own code. In your shell, the tool works: compare "
-             "your result with what it prints"),
-         {}});
+             "your result with what it prints")});
   }
-  if (stored.empty()) {
-    const auto sent = sent_records(model, topic_name);
-    return fail_with({expected,
-                      sent.empty() ? msg("decoded is empty")
-                                   : msg("no record is acknowledged; of the first, {}",
-                                         fate_of(sent, sent.front().value.value_or(""))),
-                      msg("send one record to decoded for each record that you find in the files"),
-                      {}});
+  const MadeLog log = make_log(model.run.seed);
+  if (is_empty) {
+    return check_topic(model, values_of(log.intact), expected, [](const auto&, Finding& finding) {
+      finding.advice =
+          msg("send each record to decoded, and call {} at the end. If your program skips every "
+              "batch, test its CRC32C with the README's example",
+              terms::flush);
+    });
   }
-  for (const StoredRecord& record : stored) {
-    if (!known.contains(record.value.value_or(""))) {
-      return fail_with({expected,
-                        msg("frame {}: {} is not the value of a record", record.frame,
-                            shown(record.value.value_or(""))),
-                        msg("a segment is a series of batches, not text. A batch is a 61-byte "
-                            "header, then the records, maybe compressed"),
-                        {}});
-    }
-  }
-  return pass_with(expected,
-                   plural("{} record, each known", "{} records, each known", stored.size()));
+  std::vector<LogRecord> all = log.intact;
+  all.insert(all.end(), log.broken.begin(), log.broken.end());
+  const auto diagnose = [&](const Difference& one, Finding& finding) {
+    const std::string value = one.record.value.value_or("");
+    finding.saw = msg("frame {}: {} is not the value of a record", one.record.frame, shown(value));
+    finding.advice = value_advice(value, all);
+  };
+  return check_topic(model, values_of(all), expected, diagnose, {Difference::Kind::Surplus});
 }
 
 Finding checksums_are_checked(const Model& model) {
   const MadeLog log = make_log(model.run.seed);
-  const auto decoded = by_value(stored_records(model, topic_name));
   const Message expected =
       msg("no record of the batch whose CRC32C is wrong, and none of the batch that is cut short");
-  for (const LogRecord& record : log.broken) {
-    if (const auto found = decoded.find(record.value); found != decoded.end()) {
+  const auto decoded = model.output(topic_name);
+  for (const Record& record : decoded) {
+    if (const LogRecord* origin = origin_of(record, log.broken)) {
       return fail_with(
           {expected,
-           msg("frame {}: {} is in decoded; it comes from {}", found->second[0].frame,
-               shown(record.value), record.place),
-           msg("calculate the CRC32C from byte 21 of the batch to its end, and compare it with the "
-               "number at byte 17. If they differ, leave out the whole batch"),
-           {}});
+           msg("frame {}: {} is in decoded; it comes from {}", record.frame, shown(origin->value),
+               origin->place),
+           origin->batch == log.broken.back().batch
+               ? torn_advice()
+               : msg("calculate the CRC32C from byte 21 of the batch to its end, and compare it "
+                     "with the number at byte 17. If they differ, leave out the whole batch"),
+           {},
+           {as_found(record)}},
+          true);
     }
   }
-  return pass_with(expected, msg("the damaged batch and the one that is cut short were left out"));
+  return pass_with(expected, msg("the damaged batch and the one that is cut short were left out"),
+                   decoded);
+}
+
+Message key_advice(const Record& record, const LogRecord& origin) {
+  const std::string key = record.key.value_or("");
+  if (key.empty() || key.find_first_not_of("-0123456789") != std::string::npos) {
+    return msg("send the offset as the key, in decimal digits: \"{}\"", origin.offset);
+  }
+  if (key == std::to_string(origin.offset - origin.base_offset)) {
+    return msg("this key is only the offset delta. Add the base offset of the batch, {}",
+               origin.base_offset);
+  }
+  if (key == std::to_string(2 * origin.offset - origin.base_offset)) {
+    return msg(
+        "the offset delta is {}, and your program added twice as much. Decode it as a zigzag "
+        "varint",
+        origin.offset - origin.base_offset);
+  }
+  return msg(
+      "a record stores only its distance from the base offset of its batch. Add the two; do not "
+      "count, because offsets may have gaps");
 }
 
 Finding offsets_are_right(const Model& model) {
+  const MadeLog log = make_log(model.run.seed);
   const Message expected = msg("each record's key is its offset: base offset plus delta");
-  const auto decoded = by_value(stored_records(model, topic_name));
-  for (const LogRecord& record : make_log(model.run.seed).intact) {
-    const auto found = decoded.find(record.value);
-    if (found != decoded.end() && key_of(found->second[0]) != std::to_string(record.offset)) {
-      return fail_with({expected,
-                        msg("frame {}: {} has the key {}, but its offset is {}; it comes from {}",
-                            found->second[0].frame, shown(record.value),
-                            shown(key_of(found->second[0])), record.offset, record.place),
-                        msg("a record stores only its distance from the base offset of its batch. "
-                            "Add the two; do not count, because offsets may have gaps"),
-                        {}});
+  std::vector<Record> right;
+  for (const Record& record : model.output(topic_name)) {
+    const LogRecord* origin = origin_of(record, log.intact);
+    if (origin == nullptr) {
+      continue;  // an earlier rule has failed
+    }
+    if (record.key != std::to_string(origin->offset)) {
+      return fail_with(
+          {expected,
+           msg("frame {}: {} has the key {}, but its offset is {}; it comes from {}", record.frame,
+               shown(origin->value), record.key ? shown(*record.key) : "null", origin->offset,
+               origin->place),
+           key_advice(record, *origin),
+           {},
+           {as_found(record)}},
+          true);
+    }
+    right.push_back(record);
+  }
+  return pass_with(expected, msg("every offset is right"), right);
+}
+
+void diagnose_missing(const Model& model, const MadeLog& log, Finding& finding) {
+  std::vector<LogRecord> missing;
+  for (const Difference& one : differences(model, with_offsets(log.intact))) {
+    if (one.kind == Difference::Kind::Missing) {
+      missing.push_back(log.intact[one.index]);
     }
   }
-  return pass_with(expected, msg("every offset is right"));
+  const auto are_exactly = [&](const auto& is_meant) {
+    return std::ranges::all_of(missing, is_meant) &&
+           std::ranges::count_if(log.intact, is_meant) == std::ssize(missing);
+  };
+  const LogRecord& first = missing.at(0);
+  finding.saw = msg("{} records are missing; the first is at offset {}, in {}", missing.size(),
+                    first.offset, first.place);
+  if (are_exactly([](const LogRecord& one) { return one.is_compressed; })) {
+    finding.advice =
+        msg("only the compressed batches are missing. Check the CRC32C first, then decompress from "
+            "byte 61 with gzip");
+  } else if (are_exactly([](const LogRecord& one) { return one.batch >= batches_each; })) {
+    finding.advice = msg("only the first file was decoded: read all segment files");
+  } else if (are_exactly([](const LogRecord& one) { return one.batch % batches_each > 0; })) {
+    finding.advice =
+        msg("only the first batch of each file was decoded. The next batch begins 12 + length "
+            "bytes later");
+  } else if (first.batch == log.broken.front().batch + 1 && first.offset == first.base_offset) {
+    finding.advice = msg("do not stop at the damaged batch: use its length to find the next one");
+  } else {
+    finding.advice =
+        msg("send every record of every intact batch, and call {} at the end", terms::flush);
+  }
 }
 
 Finding nothing_is_missing(const Model& model) {
   const MadeLog log = make_log(model.run.seed);
-  const auto decoded = by_value(stored_records(model, topic_name));
   const Message expected =
       msg("the {} records of all intact batches, each once", log.intact.size());
-  size_t missing = 0;
-  const LogRecord* first = nullptr;
-  for (const LogRecord& record : log.intact) {
-    if (!decoded.contains(record.value)) {
-      first = first == nullptr ? &record : first;
-      ++missing;
+  const auto diagnose = [&](const Difference& one, Finding& finding) {
+    if (one.kind == Difference::Kind::Missing) {
+      diagnose_missing(model, log, finding);
+    } else if (one.kind == Difference::Kind::Repeated) {
+      finding.advice = msg("send each record once");
     }
-  }
-  if (first != nullptr) {
-    return fail_with(
-        {expected,
-         msg("{} records are missing; the first is at offset {}, in {}", missing, first->offset,
-             first->place),
-         msg("read all segment files. After a damaged batch, use its length to find the next one"),
-         {}});
-  }
-  for (const auto& [value, places] : decoded) {
-    if (places.size() > 1) {
-      return fail_with({expected,
-                        msg("{} was sent {} times", shown(value), places.size()),
-                        msg("send each record once"),
-                        {}});
-    }
-  }
-  return pass_with(expected, plural("{} record", "{} records", decoded.size()));
+  };
+  return check_topic(model, with_offsets(log.intact), expected, diagnose);
+}
+
+Finding nothing_else_changes(const Model& model) {
+  return check_scope(model, {.writes = {topic_name}, .commits = {topic_name}});
 }
 
 constexpr Rule lab_rules[] = {
@@ -250,12 +341,17 @@ constexpr Rule lab_rules[] = {
            "compressed. The header of a batch is never compressed.\n"
            "Read on: broker/core/log/segment.h, notes/log_on_disk.md"),
      nothing_is_missing},
+    {"05.5", scope_sentence, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace
 
 LabCode segments_lab() {
-  return {"05", make_data, lab_rules, make_files};
+  return {.id = "05",
+          .make_data = make_data,
+          .rules = lab_rules,
+          .make_files = make_files,
+          .idle_limit_s = 20};
 }
 
 }  // namespace kraftlab
