@@ -5,337 +5,340 @@
 // The note they teach: labs/06_retention/README.md.
 #include "labs/06_retention/rules.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
-#include <map>
+#include <iterator>
 #include <optional>
 
+#include "labs/06_retention/book.h"
+#include "labs/06_retention/days.h"
 #include "labs/grader/run/calendar.h"
 #include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
 namespace {
 
-constexpr int days[] = {1, 4, 7,
-                        9};  // the program writes on the first three, and reads on the last
-constexpr int writing_days = 3;
+using book::words_for;
+using days::make_data;
+using Kind = Difference::Kind;
 
-std::string list_of(const char* topic, int day) {
-  return fmt::format("{}-{}", topic, day);
+constexpr int64_t week_ms = 7 * calendar_day_ms;  // the default of retention.ms and segment.ms
+
+constexpr Term null_value{.usual = "null",
+                          .cpp = "std::nullopt",
+                          .confluent_kafka = "None",
+                          .kafka_python = "None",
+                          .franz_go = "nil"};
+
+int64_t visits_setting_ms(const Model& model, const std::string& name) {
+  const std::string value = model.config_of("visits")[name];
+  return value.empty() ? week_ms : std::stoll(value);
 }
 
-// --- the run's data
+// The rules are about day 9, so each waits for it. A program that has moved the clock itself fails
+// the last rule.
+template <Finding (*check)(const Model&)>
+Finding on_last_day(const Model& model) {
+  const Message expected = msg("the program ends on each day, so that the next day can begin");
+  if (!model.output(calendar_topic).empty()) {
+    return not_reached(msg("only the grader writes to calendar"));
+  }
+  if (days::last_morning(model) != 0) {
+    return check(model);
+  }
+  if (model.end && !model.end->timed_out && std::ranges::none_of(model.end->starts, &Start::idle)) {
+    return not_reached(expected);
+  }
+  return fail_with({expected,
+                    msg("it was still running on day {}", days::day_of(model, UINT64_MAX)),
+                    msg("send the records of $DAY, call {}, and exit", terms::flush)});
+}
 
-// Customers move, have no known address, or leave. Each of these happens on each day but the first,
-// where all arrive, and some twice.
-class Customers {
- public:
-  explicit Customers(WordMaker& make) : make_(make) {
-    const uint64_t count = make.number(9, 14);
-    for (uint64_t i = 0; i < count; ++i) {
-      names_.push_back(make.word(7));
+// The topic has one partition, and forgets only by the settings that it got on day 1.
+std::optional<Finding> wrong_setup(const Model& model, const std::string& topic) {
+  const Message expected = msg("{} has one partition, and forgets by its settings of day 1", topic);
+  if (const Topic* made = model.topic(topic); made != nullptr && made->partitions > 1) {
+    return fail_with({expected, counting("{} has {} partitions", topic, Count(made->partitions)),
+                      msg("create it with one partition: each partition has its own offsets")},
+                     true);
+  }
+  for (const AdminChange& change : model.changes) {
+    if (change.topic != topic || !change.took_effect()) {
+      continue;
+    }
+    if (change.api == kafka::ApiKey::DeleteRecords || change.api == kafka::ApiKey::DeleteTopics) {
+      return fail_with(
+          {expected, msg("frame {}: the program sent {}", change.frame, kafka::name(change.api)),
+           msg("delete nothing yourself: with the right settings, the broker does it")},
+          true);
+    }
+    const int day = days::day_of(model, change.frame);
+    if (day > 1 && change.config != model.config_of(topic, change.frame)) {
+      return fail_with(
+          {expected, msg("frame {}: the program changed the settings on day {}", change.frame, day),
+           msg("give the topic all its settings on day 1, and leave them")},
+          change.error == 0);
     }
   }
-
-  std::vector<std::string> first_day() {
-    std::vector<std::string> lines;
-    for (const std::string& name : names_) {
-      lines.push_back(moved(name));
-    }
-    for (size_t i = 0; i < 3; ++i) {
-      lines.push_back(moved(names_[i]));
-    }
-    return lines;
-  }
-
-  std::vector<std::string> later_day() {
-    std::vector<std::string> lines = {moved(pick()), moved(names_.front())};
-    lines.push_back("left " + take());
-    lines.push_back("unknown " + take());
-    lines.push_back(moved(pick()));
-    return lines;
-  }
-
- private:
-  std::string moved(const std::string& name) {
-    return fmt::format("moved {} {} {}", name, make_.number(1, 99), make_.word(9));
-  }
-  // Not the first: that one moves every day. Nor the last, who never does.
-  const std::string& pick() { return names_[make_.number(1, names_.size() - 2)]; }
-  std::string take() {
-    const auto taken =
-        names_.begin() + static_cast<std::ptrdiff_t>(make_.number(1, names_.size() - 2));
-    std::string name = *taken;
-    names_.erase(taken);
-    return name;
-  }
-
-  WordMaker& make_;
-  std::vector<std::string> names_;
-};
-
-RunData make_data(uint64_t seed) {
-  WordMaker make(seed);
-  RunData data{.lab = "06", .seed = seed};
-  Customers customers(make);
-  for (int i = 0; i < writing_days; ++i) {
-    const uint64_t count = make.number(8, 20);
-    auto& visits = data.lists[list_of("visits", days[i])];
-    for (uint64_t n = 0; n < count; ++n) {
-      visits.push_back(fmt::format("{} looked at {}", make.word(6), make.word(8)));
-    }
-    data.lists[list_of("addresses", days[i])] =
-        i == 0 ? customers.first_day() : customers.later_day();
-  }
-  data.topics = {{.name = "forecast"}, {.name = "book"}};
-  for (const int day : days) {
-    data.acts.push_back({{"DAY", std::to_string(day)}});
-  }
-  data.acts.back()["LAB_DATA"] = "";  // the book is to be made from the topic, not from the files
-  add_calendar(data, days);
-  return data;
+  return std::nullopt;
 }
 
-// --- what the evidence says
-
-// Of a topic's partition 0, as far as the run has come.
-kafka::evidence::LogState log_of(const Model& model, std::string_view topic) {
-  kafka::evidence::LogState last;
-  for (const Event& event : model.events) {
-    const auto* log = std::get_if<kafka::evidence::LogState>(&event.state);
-    if (log != nullptr && log->partition.topic == topic && log->partition.partition == 0) {
-      last = *log;
+// If the program's settings never reached the topic, advice about their values would mislead.
+Message settings_advice(const Model& model, const std::string& topic, Message otherwise) {
+  const Topic* made = model.topic(topic);
+  if (made == nullptr || made->created || !model.config_of(topic).empty()) {
+    return otherwise;
+  }
+  for (const auto& [name, other] : model.topics) {
+    if (other.created && other.created->by_program() && name != "visits" && name != "addresses") {
+      return msg("the program created {}, so {} has the default settings. Correct the name",
+                 shown(name), topic);
     }
   }
-  return last;
+  return msg(
+      "the broker created {} automatically, with the default settings. Create it under this name, "
+      "and wait for the result before you send records",
+      topic);
 }
 
-int64_t lines_before(const Model& model, const char* topic, int day) {
-  int64_t lines = 0;
-  for (int i = 0; i < writing_days && days[i] < day; ++i) {
-    lines += std::ssize(model.run.list(list_of(topic, days[i])));
+void diagnose_visit(const Model& model, const ExpectedTopic&, const Difference& one,
+                    Finding& finding) {
+  if (one.kind == Kind::Missing &&
+      model.config_of("visits")["cleanup.policy"].contains("compact")) {
+    finding.advice = msg(
+        "a compacted topic refuses records without a key. Use cleanup.policy=delete for visits");
   }
-  return lines;
 }
 
-struct Change {
-  std::string event;  // moved, unknown, left
-  std::string name;
-  std::string address;
-};
-
-Change change_in(const std::string& line) {
-  const size_t name = line.find(' ') + 1;
-  const size_t end = line.find(' ', name);
-  return {line.substr(0, name - 1), line.substr(name, end - name),
-          end == line.npos ? "" : line.substr(end + 1)};
-}
-
-// All changes of the run, in order.
-std::vector<Change> changes_of(const Model& model) {
-  std::vector<Change> changes;
-  for (int i = 0; i < writing_days; ++i) {
-    for (const std::string& line : model.run.list(list_of("addresses", days[i]))) {
-      changes.push_back(change_in(line));
+// The topic has the records of the three files, each from its own day.
+Finding check_files(const Model& model, ExpectedTopic wanted, decltype(diagnose_visit) diagnose) {
+  const Message expected = msg("one record in {} for each line of its three files", wanted.topic);
+  std::vector<int> due;
+  for (const int day : days::writing) {
+    std::ranges::copy(days::records_for(model.run, wanted.topic, day),
+                      std::back_inserter(wanted.records));
+    due.resize(wanted.records.size(), day);
+  }
+  const Message advice =
+      msg("on each day, send one record for each line of that day's file, in order. Then call {}",
+          terms::flush);
+  Finding finding =
+      check_topic(model, wanted, expected, [&](const Difference& one, Finding& found) {
+        found.advice = advice;
+        diagnose(model, wanted, one, found);
+      });
+  if (finding.outcome != Outcome::Pass) {
+    return finding;
+  }
+  for (const Record& record : model.output(wanted.topic)) {
+    const auto listed = std::ranges::find_if(wanted.records, [&](const ExpectedRecord& one) {
+      return one.value == record.value && (!one.key || one.key == record.key);
+    });
+    const int own_day = due.at(static_cast<size_t>(listed - wanted.records.begin()));
+    if (const int day = days::day_of(model, record.frame); day != own_day) {
+      return fail_with(
+          {expected,
+           msg("frame {}: a line of day {} was sent on day {}", record.frame, own_day, day),
+           advice},
+          true);
     }
   }
-  return changes;
+  return finding;
 }
 
-std::map<std::string, std::string> current_addresses(const Model& model) {
-  std::map<std::string, std::string> addresses;
-  for (const Change& change : changes_of(model)) {
-    if (change.event == "left") {
-      addresses.erase(change.name);
-    } else {
-      addresses[change.name] = change.address;
-    }
+bool keeps_a_week(const Model& model) {
+  return visits_setting_ms(model, "retention.ms") / calendar_day_ms == 7;
+}
+
+Message retention_advice(const Model& model, bool is_early) {
+  auto config = model.config_of("visits");
+  if (!keeps_a_week(model)) {
+    return msg("retention.ms is {}. Set it to seven days, in milliseconds", config["retention.ms"]);
   }
-  return addresses;
-}
-
-Message words_for(const std::optional<std::string>& value) {
-  return !value           ? verbatim("null")
-         : value->empty() ? msg("empty (0 bytes)")
-                          : verbatim(shown(*value));
-}
-
-// --- the rules
-
-// Both topics have what the files say; without it nothing else can be judged.
-std::optional<Finding> missing_record(const Model& model, const char* topic) {
-  const int64_t wanted = lines_before(model, topic, days[writing_days]);
-  const auto stored = std::ssize(acknowledged_records(model, topic, 0));
-  if (stored == wanted) {
-    return std::nullopt;
+  if (config.contains("cleanup.policy") && !config["cleanup.policy"].contains("delete")) {
+    return msg("only cleanup.policy=delete removes records by their age: use it for visits");
   }
-  return fail_with({msg("one record in {} for each line of its three files", topic),
-                    msg("{} lines, and {} in partition 0", wanted,
-                        plural("{} record", "{} records", static_cast<size_t>(stored))),
-                    msg("create the topic with one partition, and send each line once, on its day"),
-                    {}});
+  if (config["message.timestamp.type"] == "CreateTime") {
+    return msg("remove message.timestamp.type: the days pass only on the broker's clock");
+  }
+  if (is_early && config.contains("retention.bytes")) {
+    return msg("retention.bytes deletes by size, however new the records are: remove it");
+  }
+  if (visits_setting_ms(model, "segment.ms") > calendar_day_ms) {
+    return msg(
+        "Kafka deletes whole segments, never single records. The segment with day 1 also has newer "
+        "records. Set segment.ms, so that a new segment begins each day");
+  }
+  return msg(
+      "keep records for seven days (retention.ms), and begin a new segment each day (segment.ms)");
 }
 
 Finding old_visits_are_deleted(const Model& model) {
-  const int64_t first_day = lines_before(model, "visits", days[1]);
+  if (auto wrong = wrong_setup(model, "visits")) {
+    return *wrong;
+  }
+  if (Finding files = check_files(model, {.topic = "visits"}, diagnose_visit);
+      files.outcome != Outcome::Pass) {
+    return files;
+  }
   const Message expected =
-      msg("on day 9, visits starts at offset {}: the records of day 1 are deleted, those of day 4 "
-          "are not",
-          first_day);
-  if (auto missing = missing_record(model, "visits")) {
-    return *missing;
+      msg("visits keeps seven days: all records on day 7, and those of days 4 and 7 on day 9");
+  const auto visits = model.output("visits");
+  for (const int day : {days::writing.back(), days::reading}) {
+    const int64_t start = days::log_on(model, "visits", day).log_start_offset;
+    for (const Record& visit : visits) {
+      const int written = days::day_of(model, visit.frame);
+      const bool is_deleted = visit.offset < start;
+      if (is_deleted != (day - written > 7)) {
+        return fail_with(
+            {expected,
+             is_deleted
+                 ? msg("on day {}, visits starts at offset {}: records of day {} are deleted", day,
+                       start, written)
+                 : msg("on day {}, visits starts at offset {}: records of day {} still exist", day,
+                       start, written),
+             settings_advice(model, "visits", retention_advice(model, is_deleted))},
+            true);
+      }
+    }
   }
-  const int64_t start = log_of(model, "visits").log_start_offset;
-  if (start == first_day) {
-    return pass_with(expected, msg("log start offset {}", start));
-  }
-  if (start == 0) {
+  if (!keeps_a_week(model)) {
     return fail_with(
-        {expected,
-         msg("visits still starts at offset 0"),
-         msg("Kafka deletes whole segments, never single records. The segment with day 1 also has "
-             "newer records. Set segment.ms, so that a new segment begins each day"),
-         {}});
+        {expected, msg("day 1 is deleted, but the topic's retention is not seven days"),
+         retention_advice(model, false)},
+        true);
   }
-  return fail_with({expected,
-                    msg("visits starts at offset {}", start),
-                    msg("keep records for seven days (retention.ms), and begin a new segment each "
-                        "day (segment.ms)"),
-                    {}});
+  return pass_with(
+      expected,
+      msg("log start offset {}", days::log_on(model, "visits", days::reading).log_start_offset),
+      visits);
 }
 
 Finding addresses_are_compacted(const Model& model) {
   const Message expected =
       msg("addresses keeps the last record of each customer, and drops the older ones");
-  if (auto missing = missing_record(model, "addresses")) {
-    return *missing;
+  if (auto wrong = wrong_setup(model, "addresses")) {
+    return *wrong;
   }
-  const auto log = log_of(model, "addresses");
-  if (log.log_start_offset > 0) {
+  const auto records = model.output("addresses");
+  if (records.empty() ||
+      days::day_of(model, records.front().frame) == days::day_of(model, records.back().frame)) {
+    return not_reached(expected);  // no segment could be closed; the next rule says what is missing
+  }
+  const auto log = days::log_on(model, "addresses", days::reading);
+  if (std::ranges::any_of(book::current_addresses(model), [&](const auto& entry) {
+        return entry.second.offset < log.log_start_offset;
+      })) {
     return fail_with(
         {expected,
          msg("the records before offset {} are deleted, so customers who have not moved since then "
              "have no address",
              log.log_start_offset),
-         msg("cleanup.policy=delete removes records by their age. Set cleanup.policy=compact"),
-         {}});
+         msg("cleanup.policy=delete removes records by their age. Set cleanup.policy=compact")},
+        true);
   }
   if (log.compacted_to == 0) {
-    return fail_with({expected,
-                      msg("all {} records still exist", log.log_end_offset),
-                      msg("set cleanup.policy=compact. The active segment is never compacted: set "
-                          "segment.ms, too"),
-                      {}});
+    const Message advice = model.config_of("addresses")["cleanup.policy"].contains("compact")
+                               ? msg("the active segment is never compacted. Begin a new one each "
+                                     "day (segment.ms), and keep the other defaults")
+                               : msg("set cleanup.policy=compact. The active segment is never "
+                                     "compacted: set segment.ms, too");
+    return fail_with({expected, msg("when day 9 begins, no record has been compacted"),
+                      settings_advice(model, "addresses", advice)},
+                     true);
   }
-  return pass_with(expected, msg("compacted up to offset {}", log.compacted_to));
+  return pass_with(expected, msg("compacted up to offset {}", log.compacted_to), records);
+}
+
+void diagnose_address(const Model& model, const ExpectedTopic& wanted, const Difference& one,
+                      Finding& finding) {
+  const Record& record = one.record;
+  const auto is_listed_with = [&](const std::optional<std::string>& value) {
+    return one.kind == Kind::Surplus &&
+           std::ranges::any_of(wanted.records, [&](const auto& listed) {
+             return listed.key == record.key && listed.value == value;
+           });
+  };
+  const auto sent_for = [&](const char* event) {
+    return msg("frame {}: \"{} {}\" was sent with the value {}", record.frame, event,
+               record.key.value_or(""), words_for(record.value));
+  };
+  const Message tombstone =
+      msg("only a null value is a tombstone, and deletes the key. For a customer who left, send {} "
+          "as the value",
+          null_value);
+  const bool is_address = record.value && record.value->contains(' ');
+  if (std::ranges::any_of(model.sent("addresses"), [](const Record& sent) { return !sent.key; })) {
+    finding.advice =
+        msg("a compacted topic refuses records without a key: use the customer's name");
+  } else if (!is_address && is_listed_with(std::nullopt)) {
+    finding.saw = sent_for("left");
+    finding.advice = tombstone;
+  } else if (!is_address && is_listed_with("")) {
+    finding.saw = sent_for("unknown");
+    finding.advice =
+        msg("for an unknown address, send an empty value. Null would delete the customer");
+  } else if (one.kind == Kind::Surplus) {
+    finding.advice = msg("the key is the line's second word, and the value is the whole rest");
+  } else if (one.kind == Kind::Missing && !wanted.records[one.index].value) {
+    finding.advice = tombstone;
+  }
 }
 
 Finding null_deletes(const Model& model) {
-  const Message expected =
-      msg("a customer who left gets a null value; an unknown address is an empty value");
-  const auto changes = changes_of(model);
-  const auto stored = acknowledged_records(model, "addresses", 0);
-  for (size_t i = 0; i < std::min(changes.size(), stored.size()); ++i) {
-    const Change& change = changes[i];
-    const StoredRecord& record = stored[i];
-    const std::optional<std::string> wanted =
-        change.event == "left" ? std::nullopt : std::optional(change.address);
-    if (record.key != change.name) {
-      return fail_with(
-          {msg("the key is the customer's name, and the records are in the order of the files"),
-           msg("frame {}: offset {} has the key {}, not {}", record.frame, record.offset,
-               words_for(record.key), shown(change.name)),
-           msg("compaction keeps the last record of each key"),
-           {}});
-    }
-    if (record.value != wanted) {
-      return fail_with({expected,
-                        msg("frame {}: \"{} {}\" was sent with the value {}", record.frame,
-                            change.event, change.name, words_for(record.value)),
-                        msg("only a null value is a tombstone. Compaction removes it later, "
-                            "together with the key. An empty value is a value, and stays"),
-                        {}});
-    }
-  }
-  return pass_with(expected, plural("{} record", "{} records", stored.size()));
+  return check_files(model,
+                     {.topic = "addresses", .ordering = Ordering::AsListed, .also_in = {"visits"}},
+                     diagnose_address);
 }
 
 Finding forecast_is_right(const Model& model) {
   const Message expected =
       msg("the forecast for day 9: the first offset of visits, and the next offset of addresses");
-  std::map<std::string, StoredRecord> forecast;
-  for (const StoredRecord& record : acknowledged_records(model, "forecast", 0)) {
-    forecast[record.key.value_or("")] = record;
-  }
-  struct Truth {
-    const char* topic;
-    int64_t offset;
-    Message advice;
-  };
-  const Truth truths[] = {
-      {"visits", log_of(model, "visits").log_start_offset,
-       msg("a closed segment is deleted when its newest record is older than retention.ms. Which "
-           "days are older than seven days on day 9?")},
-      {"addresses", log_of(model, "addresses").log_end_offset,
-       msg("compaction removes records, and the others keep their offsets. The next record gets "
-           "the offset that it would get without compaction")}};
-  for (const auto& [topic, offset, advice] : truths) {
-    const auto found = forecast.find(topic);
-    if (found == forecast.end()) {
-      return fail_with({expected,
-                        msg("no record in forecast has the key {}", topic),
-                        msg("on day 7, send two records to forecast: the keys are visits and "
-                            "addresses, the values are offsets"),
-                        {}});
-    }
-    if (found->second.value != std::to_string(offset)) {
-      return fail_with({expected,
-                        msg("frame {}: the forecast for {} is {}; on day 9 it was {}",
-                            found->second.frame, topic, words_for(found->second.value), offset),
-                        advice,
-                        {}});
-    }
-  }
-  return pass_with(expected, msg("{} and {}", truths[0].offset, truths[1].offset));
-}
-
-Finding book_is_right(const Model& model) {
-  const Message expected = msg("on day 9, book gets the current address of each customer");
-  const auto addresses = current_addresses(model);
-  std::map<std::string, std::optional<std::string>> book;
-  for (const StoredRecord& record : acknowledged_records(model, "book", 0)) {
-    book[record.key.value_or("")] = record.value;
-  }
-  for (const auto& [name, address] : addresses) {
-    const auto found = book.find(name);
-    if (found == book.end()) {
-      return fail_with({expected,
-                        msg("{} of {} customers are in book; {} is missing", book.size(),
-                            addresses.size(), name),
-                        msg("read addresses from the first offset to the end. Offsets that "
-                            "compaction removed are skipped: a gap is not a loss"),
-                        {}});
-    }
-    if (found->second != address) {
+  const Message task =
+      msg("on day 7, send two records to forecast: the keys are visits and addresses, the values "
+          "are offsets");
+  for (const Record& record : model.output("forecast")) {
+    if (days::day_of(model, record.frame) == days::reading) {
       return fail_with(
           {expected,
-           msg("{} lives at {}, and book has {}", name, words_for(address),
-               words_for(found->second)),
-           msg("a compacted topic may still have older records of a key: the last one counts"),
-           {}});
+           msg("frame {}: the forecast was sent on day 9, so it predicts nothing", record.frame),
+           task},
+          true);
     }
   }
-  for (const auto& [name, address] : book) {
-    if (!addresses.contains(name)) {
-      return fail_with({expected,
-                        msg("{} has left, and is still in book", name),
-                        msg("a null value deletes the key. Tombstones stay in the log for "
-                            "delete.retention.ms, so that readers see them"),
-                        {}});
+  const int64_t start = days::log_on(model, "visits", days::reading).log_start_offset;
+  const int64_t end = days::log_on(model, "addresses", days::reading).log_end_offset;
+  const ExpectedTopic wanted{
+      "forecast", {{std::to_string(start), "visits"}, {std::to_string(end), "addresses"}}};
+  return check_topic(model, wanted, expected, [&](const Difference& one, Finding& finding) {
+    const Record& record = one.record;
+    const bool is_visits = record.key == "visits";
+    finding.advice = task;
+    if (one.kind != Kind::Surplus || (!is_visits && record.key != "addresses")) {
+      return;
     }
-  }
-  return pass_with(expected, plural("{} customer", "{} customers", book.size()));
+    const int64_t offset = is_visits ? start : end;
+    finding.saw = msg("frame {}: the forecast for {} is {}; on day 9 it was {}", record.frame,
+                      *record.key, words_for(record.value), offset);
+    if (record.value == std::to_string(offset - 1) || record.value == std::to_string(offset + 1)) {
+      finding.advice = msg("offsets begin at 0, so the record after the first N has offset N");
+    } else if (is_visits) {
+      finding.advice =
+          msg("a closed segment is deleted when its newest record is older than retention.ms. "
+              "Which days are older than seven days on day 9?");
+    } else {
+      finding.advice =
+          msg("compaction removes records, and the others keep their offsets. The next record gets "
+              "the offset that it would get without compaction");
+    }
+  });
+}
+
+Finding nothing_else_changes(const Model& model) {
+  const std::vector<std::string> topics = {"visits", "addresses", "forecast", "book"};
+  return check_scope(model,
+                     {.writes = topics, .manages = {"visits", "addresses"}, .commits = topics});
 }
 
 constexpr Rule lab_rules[] = {
@@ -344,37 +347,38 @@ constexpr Rule lab_rules[] = {
            "looks at the newest record of each. With the default segment.ms, a segment may\n"
            "collect records for seven days, so its oldest records stay for two weeks.\n"
            "Read on: notes/retention.md, broker/core/log/retention.cc"),
-     old_visits_are_deleted},
+     on_last_day<old_visits_are_deleted>},
     {"06.2", msgid("addresses is compacted"),
      msgid("cleanup.policy=delete deletes records by age, whatever they contain.\n"
            "cleanup.policy=compact keeps the last record of each key for as long as the\n"
            "topic exists. It never touches the active segment.\n"
            "Read on: notes/compaction.md"),
-     addresses_are_compacted},
+     on_last_day<addresses_are_compacted>},
     {"06.3", msgid("null deletes a key, an empty value does not"),
      msgid("A record with a null value is a tombstone: the key is deleted. Compaction first\n"
            "removes the older records of the key. After delete.retention.ms, it removes the\n"
            "tombstone, too. An empty value has 0 bytes, and is the key's last value like any\n"
            "other.\n"
            "Read on: notes/compaction.md"),
-     null_deletes},
+     on_last_day<null_deletes>},
     {"06.4", msgid("the forecast is right"),
      msgid("Neither retention nor compaction changes the offset of a record that stays.\n"
            "Retention moves the log start offset forward, by whole segments. Compaction\n"
            "leaves gaps.\n"
            "Read on: notes/offset.md, notes/compaction.md"),
-     forecast_is_right},
+     on_last_day<forecast_is_right>},
     {"06.5", msgid("the address book is complete"),
      msgid("A compacted topic is a table that you can read from the beginning at any time.\n"
            "The reader has to accept gaps, older records of a key, and tombstones.\n"
            "Read on: notes/compaction.md"),
-     book_is_right},
+     on_last_day<book::check>},
+    {"06.6", scope_sentence, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace
 
 LabCode retention_lab() {
-  return {"06", make_data, lab_rules};
+  return {.id = "06", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 35};
 }
 
 }  // namespace kraftlab

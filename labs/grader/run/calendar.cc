@@ -3,8 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
+#include <utility>
 
+#include "labs/grader/os/text_file.h"
 #include "labs/grader/run/topic_setup.h"
 
 namespace kraftlab {
@@ -12,9 +13,28 @@ namespace {
 
 using std::chrono::steady_clock;
 
-constexpr std::string_view calendar_topic = "calendar";
-constexpr int64_t day_ms = 24 * 60 * 60 * 1000;
 constexpr std::chrono::seconds night_max{60};
+constexpr std::chrono::milliseconds night_look_interval{10};
+
+std::string morning_list_prefix(const std::string& day) {
+  return fmt::format(".day-{}-", day);
+}
+
+// A later move counts, too: a program that writes to the calendar moves the clock ahead of the
+// grader, and the broker reports only the last of several moves.
+bool await_cleanup(const CalendarBroker& broker, size_t move, size_t last_move) {
+  const Deadline deadline = steady_clock::now() + night_max;
+  while (steady_clock::now() < deadline &&
+         !broker.process.wait_until(steady_clock::now() + night_look_interval)) {
+    const std::string log = read_file(broker.log);
+    for (size_t later = move; later <= last_move; ++later) {
+      if (log.contains(fmt::format("caught up with move {} of the clock", later))) {
+        return true;
+      }
+    }
+  }
+  return false;
+}
 
 }  // namespace
 
@@ -22,7 +42,8 @@ void add_calendar(RunData& data, std::span<const int> days) {
   data.topics.push_back({.name = std::string(calendar_topic)});
   for (size_t i = 1; i < days.size(); ++i) {
     data.faults.push_back(fmt::format("move-clock Produce of {} at record {} by {} ms",
-                                      calendar_topic, i, (days[i] - days[i - 1]) * day_ms));
+                                      calendar_topic, i,
+                                      (days[i] - days[i - 1]) * calendar_day_ms));
   }
   data.broker["log.message.timestamp.type"] = "LogAppendTime";
   data.broker["log.initial.task.delay.ms"] = "100";
@@ -35,15 +56,26 @@ bool has_calendar(const RunData& data) {
   return std::ranges::find(data.topics, calendar_topic, &TopicPlan::name) != data.topics.end();
 }
 
+void add_morning_records(RunData& data, int day, const std::string& topic,
+                         std::vector<std::string> lines) {
+  data.lists[morning_list_prefix(std::to_string(day)) + topic] = std::move(lines);
+}
+
 Result<> pass_night(const RunData& data, size_t act, CalendarBroker broker) {
   const std::string& day = data.acts.at(act).at("DAY");
   TRY(produce_lines(broker.bootstrap, {.name = std::string(calendar_topic)}, {"day " + day}));
-  const std::string done = fmt::format("caught up with move {} of the clock", act);
-  if (!wait_for_text(broker.log, done, broker.process, steady_clock::now() + night_max)) {
+  if (!await_cleanup(broker, act, data.acts.size() - 1)) {
     return kafka::fail(kafka::ErrorCode::RequestTimedOut,
                        fmt::format("the broker did not finish retention and compaction before day "
                                    "{}: {}",
                                    day, last_lines(broker.log)));
+  }
+  const std::string prefix = morning_list_prefix(day);
+  for (const auto& [list, lines] : data.lists) {
+    if (list.starts_with(prefix)) {
+      TRY(produce_lines(broker.bootstrap, {.name = list.substr(prefix.size()), .keyed = true},
+                        lines));
+    }
   }
   return {};
 }

@@ -2,7 +2,8 @@
 //
 //   act 1       night: the grader writes "day 4" to the topic `calendar`;      act 2
 //   (DAY=1) ──▶ a planned fault moves the broker's clock by three days;    ──▶ (DAY=4) ──▶ ...
-//               the broker deletes and compacts what is due by then
+//               the broker deletes and compacts what is due by then;
+//               the grader writes the morning's records, if the lab has any
 //
 // The programs keep the real clock. The run's topics have LogAppendTime, so the records' timestamps
 // come from the broker.
@@ -10,15 +11,25 @@
 
 #include <filesystem>
 #include <span>
+#include <string>
+#include <string_view>
+#include <vector>
 
 #include "labs/grader/model/run_data.h"
 #include "labs/grader/os/process.h"
 
 namespace kraftlab {
 
+inline constexpr std::string_view calendar_topic = "calendar";
+inline constexpr int64_t calendar_day_ms = int64_t{24} * 60 * 60 * 1000;
+
 // For a run with one act on each of these days.
 void add_calendar(RunData& data, std::span<const int> days);
 bool has_calendar(const RunData& data);
+
+// Records that are in no file of LAB_DATA. Each line is KEY:VALUE, or KEY for a tombstone.
+void add_morning_records(RunData& data, int day, const std::string& topic,
+                         std::vector<std::string> lines);
 
 struct CalendarBroker {
   Process& process;
