@@ -7,14 +7,29 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/diagnosis.h"
+#include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
 namespace {
 
-constexpr std::string_view orders_topic = "orders";
-constexpr std::string_view ledger_topic = "ledger";
+constexpr const char* orders_topic = "orders";
+constexpr const char* ledger_topic = "ledger";
+
+using Kind = Difference::Kind;
+
+constexpr Term batch_size{.usual = "batch.num.messages=10",
+                          .shell = "--batch-size 400",
+                          .kafka_python = "batch_size=400",
+                          .aiokafka = "max_batch_size=400",
+                          .franz_go = "client.Flush(ctx)"};
+constexpr Term no_idempotence{.usual = "enable.idempotence=false",
+                              .kafka_python = "enable_idempotence=False",
+                              .franz_go = "kgo.DisableIdempotentWrite()"};
 
 RunData make_data(uint64_t seed) {
   WordMaker make(seed);
@@ -24,100 +39,182 @@ RunData make_data(uint64_t seed) {
     data.lists["orders"].push_back(
         fmt::format("order {} for {} EUR", make.word(8), make.number(1, 900)));
   }
-  data.topics = {{.name = std::string(orders_topic)}, {.name = std::string(ledger_topic)}};
+  data.topics = {{.name = orders_topic}, {.name = ledger_topic}};
   data.faults = {
       fmt::format("error POLICY_VIOLATION Produce of orders at record {}", make.number(15, 45))};
   return data;
 }
 
-Finding all_are_sent(const Model& model) {
-  const auto& orders = model.run.list("orders");
-  const auto sent = sent_records(model, orders_topic);
-  const auto never = std::ranges::find_if(
-      orders, [&](const std::string& order) { return last_sent(sent, order) == nullptr; });
-  const Message expected = msg("Produce requests with all {} lines of orders.txt", orders.size());
-  if (never == orders.end()) {
-    return pass_with(expected, msg("frame {}: the first", sent[0].frame));
+std::vector<Record> refused_batch(const Model& model) {
+  std::vector<Record> sent = model.sent(orders_topic);
+  std::erase_if(sent, [](const Record& record) { return !record.is_dropped; });
+  return sent;
+}
+
+// All but those of the refused batch. A program may send these again, and then they count.
+ExpectedTopic expected_orders(const Model& model) {
+  const auto refused = refused_batch(model);
+  const auto stored = model.output(orders_topic);
+  ExpectedTopic wanted{orders_topic, with_values(model.run.list("orders"))};
+  std::erase_if(wanted.records, [&](const ExpectedRecord& order) {
+    return std::ranges::count(refused, order.value, &Record::value) > 0 &&
+           std::ranges::count(stored, order.value, &Record::value) == 0;
+  });
+  return wanted;
+}
+
+ExpectedTopic expected_ledger(const Model& model) {
+  ExpectedTopic wanted{.topic = ledger_topic};
+  for (const Record& order : model.output(orders_topic)) {
+    wanted.records.push_back({order.value});
   }
-  return fail_with({expected,
-                    sent.empty() ? msg("no Produce request names orders")
-                                 : msg("no Produce request carried {}", shown(*never)),
-                    msg("call flush() before your program ends. And do not stop at the refused "
-                        "batch: send the other orders, too"),
-                    model.fault_line(0)});
+  return wanted;
+}
+
+bool is_order(const Model& model, const Record& record) {
+  return std::ranges::count(model.run.list("orders"), record.value.value_or("")) > 0;
 }
 
 Finding acks_are_all(const Model& model) {
   const Message expected = msg("acks = -1 (all) in every Produce request for orders");
-  const auto sent = sent_records(model, orders_topic);
-  for (const SentRecord& record : sent) {
+  const auto sent = model.sent(orders_topic);
+  for (const Record& record : sent) {
     if (record.acks != -1) {
-      return fail_with({expected,
-                        msg("frame {}: acks = {}", record.frame, record.acks),
-                        record.acks == 0
-                            ? msg("with acks=0 the broker never answers, so you cannot know what "
-                                  "is stored. Set acks=all")
+      return fail_with(
+          {expected, msg("frame {}: acks = {}", record.frame, record.acks),
+           record.acks == 0 ? msg("with acks=0 the broker never answers, so you cannot know what "
+                                  "is stored. Set {}",
+                                  terms::acks_all)
                             : msg("with acks=1 the leader answers before its followers have the "
-                                  "record. If it dies then, the record is lost. Set acks=all"),
-                        {}});
+                                  "record. If it dies then, the record is lost. Set {}",
+                                  terms::acks_all)},
+          true);
     }
   }
-  return pass_with(expected, sent.empty() ? msg("no Produce request for orders, so no wrong acks")
-                                          : msg("every request has acks = -1"));
+  return pass_with(expected, msg("every request has acks = -1"), sent);
+}
+
+void diagnose_missing_order(const Model& model, Finding& finding) {
+  const auto refused = refused_batch(model);
+  finding.advice = msg("send every line, and call {} before your program ends", terms::flush);
+  if (refused.empty()) {
+    return;
+  }
+  const auto stored = model.output(orders_topic);
+  const bool has_stopped = stored.empty() || stored.back().frame < refused.front().frame;
+  finding.fault = model.fault_line(0);
+  if (has_stopped && model.client == Client::FranzGo) {
+    finding.advice =
+        msg("franz-go also fails the records that wait behind a refused batch. Flush after each "
+            "batch, and continue after an error");
+  } else if (has_stopped && refused.front().producer_id >= 0) {
+    finding.advice =
+        msg("nothing is stored after the refused batch. An idempotent producer may stop there: set "
+            "{}, and continue after an error",
+            no_idempotence);
+  } else if (has_stopped) {
+    finding.advice = msg("do not stop at the refused batch: send the other orders, too");
+  }
+}
+
+Finding all_are_sent(const Model& model) {
+  const Message expected =
+      msg("each line of orders.txt is in orders once, unless the broker refused it");
+  const Message once = msg("send each line of orders.txt once, unchanged, and nothing else");
+  Finding finding = check_topic(model, expected_orders(model), expected,
+                                [&](const Difference& one, Finding& found) {
+                                  found.advice = once;
+                                  if (one.kind == Kind::Missing) {
+                                    diagnose_missing_order(model, found);
+                                  }
+                                });
+  if (finding.outcome == Outcome::Fail) {
+    return finding;
+  }
+  std::set<std::string> seen;  // a batch of fillers would keep the fault away from the orders
+  for (const Record& record : refused_batch(model)) {
+    const std::string value = record.value.value_or("");
+    if (!is_order(model, record) || !seen.insert(value).second) {
+      return fail_with(
+          {expected,
+           msg("frame {}: the refused batch has the extra record {}", record.frame, shown(value)),
+           once, model.fault_line(0)},
+          true);
+    }
+  }
+  return finding;
 }
 
 Finding ledger_is_true(const Model& model) {
-  const auto stored = by_value(stored_records(model, orders_topic));
-  const auto sent = sent_records(model, orders_topic);
   const Message expected = msg("the ledger has only orders that the broker has stored");
-  for (const StoredRecord& entry : stored_records(model, ledger_topic)) {
-    const std::string order = entry.value.value_or("");
-    if (!stored.contains(order)) {
+  const Message wait =
+      msg("write an order to the ledger only after its delivery report arrives without an error");
+  const auto diagnose = [&](const Difference& one, Finding& finding) {
+    const Record& entry = one.record;
+    if (!is_order(model, entry)) {
+      finding.advice = msg("a record in the ledger has the same value as its order, unchanged");
+      return;
+    }
+    finding.saw =
+        msg("frame {}: {} is in the ledger, at offset {}; {}", entry.frame, shown(*entry.value),
+            entry.offset, fate_line(model, {.topic = orders_topic}, {entry.value}));
+    finding.advice = wait;
+    finding.fault = model.fault_line(0);
+  };
+  Finding finding = check_topic(model, expected_ledger(model), expected, diagnose, {Kind::Surplus});
+  if (finding.outcome != Outcome::Pass) {
+    return finding;
+  }
+  const auto orders = model.output(orders_topic);
+  for (const Record& entry : model.output(ledger_topic)) {
+    const Record& order = *std::ranges::find(orders, entry.value, &Record::value);
+    const Frame visible =
+        entry.transaction < 0
+            ? entry.frame
+            : model.transactions.at(static_cast<size_t>(entry.transaction)).ended.frame;
+    if (visible <= order.frame) {
       return fail_with({expected,
-                        msg("frame {}: {} is in the ledger, at offset {}; {}", entry.frame,
-                            shown(order), entry.offset, fate_of(sent, order)),
-                        msg("write an order to the ledger only after its delivery report arrives "
-                            "without an error"),
-                        model.fault_line(0)});
+                        msg("frame {}: {} is in the ledger before frame {} has stored it",
+                            entry.frame, shown(entry.value.value_or("")), order.frame),
+                        wait},
+                       true);
     }
   }
-  return pass_with(expected, plural("{} record in the ledger, each for a stored order",
-                                    "{} records in the ledger, each for a stored order",
-                                    stored_records(model, ledger_topic).size()));
+  return finding;
 }
 
 Finding ledger_is_complete(const Model& model) {
-  const auto ledger = by_value(stored_records(model, ledger_topic));
   const Message expected = msg("the ledger has every order that the broker has stored, once");
-  const auto stored = stored_records(model, orders_topic);
-  if (stored.empty()) {
-    const auto& orders = model.run.list("orders");
+  const size_t orders = model.run.list("orders").size();
+  // With such a batch, a program knows without any delivery report which one is refused.
+  if (const auto refused = refused_batch(model); refused.size() * 4 > orders * 3) {
     return fail_with(
-        {expected,
-         msg("none of the {} orders is stored, so the ledger shows nothing; of the first, {}",
-             orders.size(), fate_of(sent_records(model, orders_topic), orders[0])),
-         msg("the broker refuses one batch. If all orders are in one batch, it refuses all. Send "
-             "them in several batches, as the starter does"),
-         model.fault_line(0)});
+        {msg("the orders are sent in several batches"),
+         msg("frame {}: the refused batch has {} of the {} orders, so the ledger shows nothing "
+             "about delivery reports",
+             refused.front().frame, refused.size(), orders),
+         msg("send about ten orders in each batch: use {}", batch_size), model.fault_line(0)},
+        true);
   }
-  for (const StoredRecord& order : stored) {
-    const auto entries = ledger.find(order.value.value_or(""));
-    const size_t times = entries == ledger.end() ? 0 : entries->second.size();
-    if (times != 1) {
-      const std::string value = shown(order.value.value_or(""));
-      return fail_with(
-          {expected,
-           times == 0
-               ? msg("{} is at offset {} of orders, and not in the ledger", value, order.offset)
-               : counting("{} is at offset {} of orders, and {} times in the ledger", value,
-                          order.offset, Count(times)),
-           msg("write one record for each delivery report without an error. Then flush again: the "
-               "ledger's producer has a queue, too"),
-           model.fault_line(0)});
+  const auto diagnose = [&](const Difference& one, Finding& finding) {
+    finding.advice = msg("write one record for each delivery report without an error");
+    if (one.kind == Kind::Missing) {
+      const Record order = model.output(orders_topic).at(one.index);
+      finding.saw = msg("frame {}: {} is at offset {} of orders, and not in the ledger",
+                        order.frame, shown(order.value.value_or("")), order.offset);
+      finding.advice =
+          msg("wait for all delivery reports with {}, then write the ledger. Flush again after "
+              "that: the ledger's records wait in a queue, too",
+              terms::flush);
     }
-  }
-  return pass_with(expected, msg("{} of {} orders are stored, and in the ledger",
-                                 by_value(stored).size(), model.run.list("orders").size()));
+  };
+  return check_topic(model, expected_ledger(model), expected, diagnose,
+                     {Kind::Repeated, Kind::Missing});
+}
+
+Finding nothing_else_changes(const Model& model) {
+  return check_scope(
+      model, {.writes = {orders_topic, ledger_topic}, .commits = {orders_topic, ledger_topic}});
 }
 
 constexpr Rule lab_rules[] = {
@@ -130,13 +227,13 @@ constexpr Rule lab_rules[] = {
      acks_are_all},
     {"07.2", msgid("every order is sent"),
      msgid("After produce(), a message is in a queue of your process, until a Produce\n"
-           "request carries it. This rule looks for each line of orders.txt in the Produce\n"
-           "requests, whatever their answer was.\n"
+           "request carries it. This rule looks for each line of orders.txt in the topic,\n"
+           "or in the batch that the broker refused.\n"
            "Read on: notes/request_path.md"),
      all_are_sent},
     {"07.3", msgid("the ledger has no order that is not stored"),
-     msgid("In each run, the broker refuses one batch with POLICY_VIOLATION. No retry helps\n"
-           "against this error. Only the delivery reports say which orders are not stored.\n"
+     msgid("In each run, the broker refuses one batch with POLICY_VIOLATION. No client\n"
+           "retries after it. Only the delivery reports say which orders are not stored.\n"
            "This rule compares the records of `ledger` with those of `orders`.\n"
            "Read on: notes/acks.md"),
      ledger_is_true},
@@ -146,12 +243,13 @@ constexpr Rule lab_rules[] = {
            "missing.\n"
            "Read on: notes/producer.md"),
      ledger_is_complete},
+    {"07.5", scope_sentence, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace
 
 LabCode acks_lab() {
-  return {"07", make_data, lab_rules};
+  return {.id = "07", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 35};
 }
 
 }  // namespace kraftlab

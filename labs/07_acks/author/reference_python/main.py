@@ -1,0 +1,27 @@
+"""confluent-kafka: the delivery reports say which orders go into the ledger."""
+
+import os
+
+from confluent_kafka import KafkaError, Message, Producer
+
+BOOTSTRAP = os.environ["BOOTSTRAP"]
+stored: list[bytes | None] = []
+
+
+def report(error: KafkaError | None, message: Message) -> None:
+    if error is None:
+        stored.append(message.value())
+
+
+with open(os.environ["LAB_DATA"] + "/orders.txt", "rb") as file:
+    lines = file.read().splitlines()
+
+orders = Producer({"bootstrap.servers": BOOTSTRAP, "acks": "all", "batch.num.messages": 10})
+for line in lines:
+    orders.produce("orders", line, on_delivery=report)
+orders.flush()
+
+ledger = Producer({"bootstrap.servers": BOOTSTRAP})
+for order in stored:
+    ledger.produce("ledger", order)
+ledger.flush()
