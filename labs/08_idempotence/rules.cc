@@ -8,14 +8,28 @@
 
 #include <algorithm>
 
+#include "labs/grader/model/offset_lookups.h"
 #include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
 namespace {
 
-constexpr std::string_view topic_name = "payments";
+constexpr const char* topic_name = "payments";
 constexpr size_t refusal_fault = 0;  // the planned faults
 constexpr size_t lost_answer_fault = 1;
+
+using Kind = Difference::Kind;
+
+constexpr Term idempotence{.usual = "enable.idempotence=true",
+                           .kafka_python = "enable_idempotence=True"};
+constexpr Term retries{
+    .usual = "retries", .aiokafka = "enable_idempotence", .franz_go = "kgo.RecordRetries"};
+constexpr Term delivery_timeout{.usual = "delivery.timeout.ms",
+                                .kafka_python = "delivery_timeout_ms",
+                                .aiokafka = "request_timeout_ms",
+                                .franz_go = "kgo.RecordDeliveryTimeout"};
 
 RunData make_data(uint64_t seed) {
   WordMaker make(seed);
@@ -33,150 +47,187 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
-// The second place of the first value that is stored twice, with its first; nothing if none does.
-struct Repeat {
-  StoredRecord first;
-  StoredRecord second;
-};
+ExpectedTopic expected_payments(const Model& model) {
+  return {.topic = topic_name,
+          .records = with_values(model.run.list("payments")),
+          .ordering = Ordering::AsListed};
+}
 
-std::optional<Repeat> first_repeat(const Model& model, bool idempotent) {
-  std::optional<Repeat> found;
-  for (const auto& [value, places] : by_value(acknowledged_records(model, topic_name, 0))) {
-    for (size_t i = 1; i < places.size(); ++i) {
-      const bool both = places[0].producer_id >= 0 && places[i].producer_id >= 0;
-      if (both == idempotent && (!found || places[i].offset < found->second.offset)) {
-        found = {places[0], places[i]};
-      }
-    }
-  }
-  return found;
+Message turn_idempotence_on(const Model& model) {
+  return model.client == Client::FranzGo ? msg("Remove kgo.DisableIdempotentWrite()")
+                                         : msg("Set {}", idempotence);
+}
+
+std::vector<Record> attempts_at(const Model& model, const std::optional<std::string>& payment) {
+  std::vector<Record> sent = model.sent(topic_name);
+  std::erase_if(sent, [&](const Record& record) { return record.value != payment; });
+  return sent;
 }
 
 Finding all_are_stored(const Model& model) {
-  const auto& payments = model.run.list("payments");
-  const auto sent = sent_records(model, topic_name);
-  const auto missing = missing_from(stored_records(model, topic_name), payments);
-  const Message expected = msg("all {} lines of payments.txt are in payments", payments.size());
-  if (missing.empty()) {
-    return pass_with(expected, msg("all {} are there", payments.size()));
-  }
-  if (sent.empty()) {
-    return fail_with(
-        {expected,
-         msg("no Produce request names payments"),
-         msg("produce each line to payments, and call flush() before your program ends"),
-         {}});
-  }
-  const SentRecord* last = last_sent(sent, missing.front());
-  const bool was_refused = last != nullptr && last->acks != 0;
-  return fail_with(
-      {expected, missing_line(missing, payments.size(), sent),
-       was_refused
-           ? msg("the broker would accept the same batch a moment later. Let the client retry: "
-                 "look at retries and delivery.timeout.ms (in librdkafka message.timeout.ms)")
-       : last == nullptr ? msg("read the file to its end, and call flush() there")
-                         : msg("with acks=0 the broker never answers, so the client cannot know "
-                               "that it has to retry. Set acks=all"),
-       was_refused ? model.fault_line(refusal_fault) : Message()});
+  const ExpectedTopic wanted = expected_payments(model);
+  const Message expected =
+      msg("all {} lines of payments.txt are in payments", wanted.records.size());
+  const auto diagnose = [&](const Difference& one, Finding& finding) {
+    if (one.kind == Kind::Surplus) {
+      finding.advice = msg("send each line as one record, unchanged, and nothing else");
+      return;
+    }
+    const auto attempts = attempts_at(model, wanted.records[one.index].value);
+    if (attempts.empty()) {
+      finding.advice = msg("read the file to its end, and call {} there", terms::flush);
+      return;
+    }
+    const Record& last = attempts.back();
+    finding.fault = last.is_dropped ? model.fault_line(refusal_fault) : Message();
+    if (last.acks == 0) {
+      finding.advice =
+          msg("with acks=0 the broker never answers, so the client cannot know that it has to "
+              "retry. Set {}",
+              terms::acks_all);
+    } else if (last.fate == Fate::Open || last.fate == Fate::Aborted) {
+      finding.advice = msg("commit the transaction, or use none: this lab needs only idempotence");
+    } else {
+      finding.advice =
+          msg("the broker would accept the same batch a moment later. Let the client retry: look "
+              "at {} and {}, and wait with {}",
+              retries, delivery_timeout, terms::flush);
+    }
+  };
+  return check_topic(model, wanted, expected, diagnose, {Kind::Surplus, Kind::Missing});
 }
 
 Finding order_is_kept(const Model& model) {
-  const auto& payments = model.run.list("payments");
-  const Message expected = msg("payments are in the order of payments.txt");
-  const auto places = by_value(acknowledged_records(model, topic_name, 0));
-  const StoredRecord* before = nullptr;
-  for (const std::string& payment : payments) {
-    const auto found = places.find(payment);
-    if (found == places.end()) {
-      continue;  // rule 1 has said so
+  const auto diagnose = [&](const Difference& one, Finding& finding) {
+    const Record first = attempts_at(model, one.record.value).at(0);
+    if (first.frame == one.record.frame ||
+        first.frame >= attempts_at(model, one.earlier.value).at(0).frame) {
+      finding.advice =
+          msg("the payments arrived in this order before any retry. Send them in the order of the "
+              "file, with one producer");
+      return;
     }
-    const StoredRecord& here = found->second.front();
-    if (before != nullptr && here.offset < before->offset) {
-      return fail_with({expected,
-                        msg("frame {}: {} is at offset {}. The file has {} before it, but that is "
-                            "at offset {} (frame {})",
-                            here.frame, shown(payment), here.offset, shown(*before->value),
-                            before->offset, before->frame),
-                        msg("while one batch waits for its retry, the client sends the next ones. "
-                            "An idempotent producer keeps the order: set enable.idempotence"),
-                        model.fault_line(refusal_fault),
-                        {as_found(here), as_found(*before)}});
-    }
-    before = &here;
-  }
-  return pass_with(expected, msg("they are"));
+    finding.fault = model.fault_line(first.is_dropped ? refusal_fault : lost_answer_fault);
+    finding.advice = first.producer_id < 0
+                         ? msg("while one batch waits for its retry, the client sends the next "
+                               "ones. An idempotent producer keeps the order. {}",
+                               turn_idempotence_on(model))
+                         : msg("idempotence keeps the order only within one producer. Use one, and "
+                               "leave the retries to it");
+  };
+  return check_topic(model, expected_payments(model),
+                     msg("payments are in the order of payments.txt"), diagnose,
+                     {Kind::Misordered});
 }
 
-// After the lost answer somebody has to ask: the batch is sent once more, or the log is looked at.
-bool anybody_asked(const Model& model, const Exchange& lost) {
-  const auto sent = sent_records(model, topic_name);
-  const auto in_doubt = std::ranges::find(sent, lost.frame, &SentRecord::frame);
-  return in_doubt == sent.end() ||
-         std::ranges::any_of(sent,
-                             [&](const SentRecord& record) {
-                               return record.frame > lost.frame && record.value == in_doubt->value;
-                             }) ||
-         std::ranges::any_of(model.exchanges, [&](const Exchange& exchange) {
-           const auto api = static_cast<kafka::ApiKey>(exchange.header.api_key);
-           return exchange.frame > lost.frame &&
-                  (api == kafka::ApiKey::Fetch || api == kafka::ApiKey::ListOffsets);
-         });
+// The request that settles whether the batch with the lost answer is stored: its retry, or a look at
+// the log before the next payment. 0: none.
+Frame settling_request(const Model& model, const Record& in_doubt) {
+  if (const Frame retry = attempts_at(model, in_doubt.value).back().frame; retry > in_doubt.frame) {
+    return retry;
+  }
+  const auto sent = model.sent(topic_name);
+  const auto next =
+      std::ranges::find_if(sent, [&](const Record& one) { return one.frame > in_doubt.frame; });
+  const auto is_in_time = [&](const Fact& look) {
+    return look.handled_us >= in_doubt.arrived_us &&
+           (next == sent.end() || look.frame < next->frame);
+  };
+  for (const Fetch& fetch : model.fetches_from(topic_name)) {
+    if (is_in_time(fetch) && fetch.high_watermark > in_doubt.offset) {
+      return fetch.frame;
+    }
+  }
+  for (const OffsetLookup& lookup : offset_lookups(model)) {
+    if (is_in_time(lookup) && lookup.topic == topic_name && lookup.offset >= in_doubt.offset) {
+      return lookup.frame;
+    }
+  }
+  return {};
+}
+
+// A client repeats a stored batch only after its connection broke.
+bool is_plain_retry(const Difference& one) {
+  return one.kind == Kind::Repeated && one.record.producer_id < 0 &&
+         one.record.connection != one.earlier.connection;
 }
 
 Finding retries_are_recognised(const Model& model) {
   const Message expected =
       msg("the retry has the same producer id and sequence, so that the broker recognizes it");
-  if (const auto repeat = first_repeat(model, false)) {
+  const Message fault = model.fault_line(lost_answer_fault);
+  const auto found = differences(model, expected_payments(model));
+  if (const auto repeat = std::ranges::find_if(found, is_plain_retry); repeat != found.end()) {
+    const Record& again = repeat->record;
     return fail_with(
         {expected,
          msg("frame {}: producer_id = {} (none); {} is at offset {} and again at offset {}",
-             repeat->second.frame, repeat->second.producer_id, shown(*repeat->second.value),
-             repeat->first.offset, repeat->second.offset),
-         msg("without a producer id, the broker cannot tell a retry from a new payment. Set "
-             "enable.idempotence"),
-         model.fault_line(lost_answer_fault),
-         {as_found(repeat->first), as_found(repeat->second)}});
+             again.frame, again.producer_id, shown(*again.value), repeat->earlier.offset,
+             again.offset),
+         msg("without a producer id, the broker cannot tell a retry from a new payment. {}",
+             turn_idempotence_on(model)),
+         fault,
+         {as_found(repeat->earlier), as_found(again)}},
+        true);
   }
   const Exchange* lost = model.fault(lost_answer_fault);
-  if (lost != nullptr && !anybody_asked(model, *lost)) {
+  const auto sent = model.sent(topic_name);
+  const auto in_doubt = std::ranges::find_if(
+      sent, [&](const Record& one) { return lost != nullptr && one.frame == lost->frame; });
+  if (in_doubt == sent.end()) {
+    return not_reached(expected);
+  }
+  const Frame settled = settling_request(model, *in_doubt);
+  if (settled == 0) {
     return fail_with(
         {expected,
-         msg("the client neither retried the batch of frame {} nor read the log to check",
-             lost->frame),
+         msg("the client went on, and neither retried the batch of frame {} nor read the log to "
+             "check",
+             in_doubt->frame),
          msg("this time only the answer was lost. If the request is lost, its payments are "
              "missing. The client cannot know which: let it retry"),
-         model.fault_line(lost_answer_fault)});
+         fault});
   }
-  return pass_with(expected, msg("no duplicate payment from a non-idempotent producer"));
+  return pass_with(expected, msg("no duplicate payment from a non-idempotent producer"), settled);
 }
 
 Finding program_sends_once(const Model& model) {
   const Message expected =
       msg("the program produces each payment once; the client does the retries");
-  if (const auto repeat = first_repeat(model, true)) {
-    return fail_with(
-        {expected,
-         msg("frames {} and {}: {} has the sequence {} and then {}; it is at offset {} and again "
-             "at offset {}",
-             repeat->first.frame, repeat->second.frame, shown(*repeat->second.value),
-             repeat->first.sequence, repeat->second.sequence, repeat->first.offset,
-             repeat->second.offset),
-         msg("a payment that your program produces again gets a new sequence. The broker treats it "
-             "as a new payment. Wait for the delivery report instead"),
-         model.fault_line(lost_answer_fault),
-         {as_found(repeat->first), as_found(repeat->second)}});
-  }
-  return pass_with(expected, msg("{} of {} payments, each at one offset",
-                                 by_value(acknowledged_records(model, topic_name, 0)).size(),
-                                 model.run.list("payments").size()));
+  const auto diagnose = [&](const Difference& one, Finding& finding) {
+    const Record& first = one.earlier;
+    const Record& again = one.record;
+    if (first.producer_id < 0 || again.producer_id < 0) {
+      finding.advice = msg("produce each payment once");
+    } else if (first.producer_id != again.producer_id) {
+      finding.advice =
+          msg("a new producer gets a new producer id, so the broker treats its records as new "
+              "payments. Use one producer, and wait for its delivery reports");
+    } else {
+      finding.saw =
+          msg("frames {} and {}: {} has the sequence {} and then {}; it is at offset {} and again "
+              "at offset {}",
+              first.frame, again.frame, shown(*again.value), first.sequence, again.sequence,
+              first.offset, again.offset);
+      finding.advice =
+          msg("a payment that your program produces again gets a new sequence. The broker treats "
+              "it as a new payment. Wait for the delivery report instead");
+    }
+    finding.fault = model.fault_line(attempts_at(model, first.value).at(0).frame);
+  };
+  return check_topic(model, expected_payments(model), expected, diagnose, {Kind::Repeated});
+}
+
+Finding nothing_else_changes(const Model& model) {
+  return check_scope(model, {.writes = {topic_name}, .commits = {topic_name}});
 }
 
 constexpr Rule lab_rules[] = {
     {"08.1", msgid("every payment is stored"),
      msgid("In each run, the broker refuses one batch with NOT_ENOUGH_REPLICAS. It would\n"
            "accept the same batch a moment later. A client with retries turned off drops the\n"
-           "batch. This rule looks for each line of payments.txt in the Produce requests\n"
-           "that the broker answered without an error.\n"
+           "batch. This rule looks for each line of payments.txt in the topic, and allows\n"
+           "no other record there.\n"
            "Read on: notes/request_path.md"),
      all_are_stored},
     {"08.2", msgid("retries do not change the order"),
@@ -204,12 +255,13 @@ constexpr Rule lab_rules[] = {
            "the delivery report.\n"
            "Read on: notes/idempotence.md"),
      program_sends_once},
+    {"08.5", scope_sentence, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace
 
 LabCode idempotence_lab() {
-  return {"08", make_data, lab_rules};
+  return {.id = "08", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 35};
 }
 
 }  // namespace kraftlab

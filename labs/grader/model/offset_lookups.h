@@ -1,0 +1,22 @@
+// What clients were told about the ends of a partition, or about its offset at some time.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "labs/grader/model/fact.h"
+#include "labs/grader/model/model.h"
+
+namespace kraftlab {
+
+// One partition in the answer to a ListOffsets request.
+struct OffsetLookup : Fact {
+  std::string topic;
+  int32_t partition = 0;
+  int64_t offset = -1;  // -1: none
+};
+
+std::vector<OffsetLookup> offset_lookups(const Model& model);
+
+}  // namespace kraftlab
