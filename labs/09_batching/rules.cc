@@ -11,16 +11,31 @@
 #include <set>
 
 #include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
 namespace {
 
-constexpr std::string_view topic_name = "readings";
+constexpr const char* topic_name = "readings";
 constexpr int64_t gap_ms = 8;
 constexpr size_t requests_max = 50;
 constexpr int64_t age_max_ms = 1500;
-constexpr int64_t patience_ms = 600;  // a start so slow is made good for later
-constexpr int64_t clock_ms = 20;      // program and grader have one clock
+constexpr int64_t patience_ms = 600;     // a start so slow is made good for later
+constexpr int64_t clock_ms = 20;         // program and grader have one clock
+constexpr int64_t start_noted_ms = 300;  // a busy grader records a program's start so much later
+
+using Kind = Difference::Kind;
+
+constexpr Term compression{.usual = "compression.type",
+                           .shell = "--compression-codec",
+                           .kafka_python = "compression_type",
+                           .franz_go = "kgo.ProducerBatchCompression"};
+constexpr Term batch_limit{.usual = "batch.size, batch.num.messages",
+                           .shell = "--batch-size",
+                           .kafka_python = "batch_size",
+                           .aiokafka = "max_batch_size",
+                           .franz_go = "kgo.ProducerBatchMaxBytes"};
 
 RunData make_data(uint64_t seed) {
   WordMaker make(seed);
@@ -31,113 +46,151 @@ RunData make_data(uint64_t seed) {
         fmt::format("{{\"sensor\":\"{}\",\"celsius\":{}.{},\"state\":\"in range\"}}", make.word(8),
                     make.number(2, 39), make.number(0, 9)));
   }
-  data.topics = {{.name = std::string(topic_name)}};
+  data.topics = {{.name = topic_name}};
   data.acts = {{{"GAP_MS", std::to_string(gap_ms)}}};
   return data;
 }
 
-bool is_gzip(const std::string& value) {
-  return value.starts_with("\x1f\x8b");
+ExpectedTopic expected_readings(const Model& model) {
+  return {topic_name, with_values(model.run.list("readings"))};
 }
 
 Finding values_are_readings(const Model& model) {
-  const auto& readings = model.run.list("readings");
-  const std::set<std::string> known(readings.begin(), readings.end());
   const Message expected = msg("each record's value is one line of readings.txt, unchanged");
-  const auto sent = sent_records(model, topic_name);
-  for (const SentRecord& record : sent) {
-    const std::string value = record.value.value_or("");
-    if (!known.contains(value)) {
-      return fail_with(
-          {expected,
-           is_gzip(value)
-               ? msg("frame {}: a value of {} bytes is compressed with gzip", record.frame,
-                     value.size())
-               : msg("frame {}: {} is not a line of the file", record.frame, shown(value)),
-           is_gzip(value) ? msg("a small message gets even larger when it is compressed alone. Let "
-                                "the client compress whole batches: compression.type")
-                          : msg("send each line as one record"),
-           {}});
+  const auto diagnose = [](const Difference& one, Finding& finding) {
+    const std::string value = one.record.value.value_or("");
+    finding.advice = msg("send each line as one record, unchanged: the client makes the batches");
+    if (value.starts_with("\x1f\x8b")) {
+      finding.saw = msg("frame {}: a value of {} bytes is compressed with gzip", one.record.frame,
+                        value.size());
+      finding.advice =
+          msg("a small message gets even larger when it is compressed alone. Let the client "
+              "compress whole batches: {}",
+              compression);
     }
-  }
-  return pass_with(expected, plural("{} record sent", "{} records sent", sent.size()));
+  };
+  return check_topic(model, expected_readings(model), expected, diagnose, {Kind::Surplus});
+}
+
+// At this pace, the readings take more than half an hour.
+bool waits_seconds(const std::vector<Record>& stored) {
+  const auto is_sooner = [](const Record& one, const Record& next) {
+    return next.timestamp_ms < one.timestamp_ms + gap_ms * 900;
+  };
+  return stored.size() > 2 && std::ranges::adjacent_find(stored, is_sooner) == stored.end();
 }
 
 Finding all_are_stored(const Model& model) {
-  const auto& readings = model.run.list("readings");
-  const auto stored = stored_records(model, topic_name);
-  const auto missing = missing_from(stored, readings);
-  const Message expected = msg("all {} lines of readings.txt, once each", readings.size());
-  for (const auto& [reading, places] : by_value(stored)) {
-    if (missing.empty() && places.size() > 1) {
-      return fail_with({expected,
-                        msg("frame {}: {} is at offset {} and again at offset {}", places[1].frame,
-                            shown(reading), places[0].offset, places[1].offset),
-                        msg("produce each reading once"),
-                        {},
-                        {as_found(places[0]), as_found(places[1])}});
+  const ExpectedTopic wanted = expected_readings(model);
+  const Message expected = msg("all {} lines of readings.txt, once each", wanted.records.size());
+  const auto diagnose = [&](const Difference& one, Finding& finding) {
+    const auto stored = model.output(topic_name);
+    if (one.kind == Kind::Repeated) {
+      finding.advice = msg("produce each reading once");
+    } else if (waits_seconds(stored)) {
+      finding.advice = msg("the readings are seconds apart, but GAP_MS is in milliseconds");
+      finding.final = true;
+    } else if (one.index < stored.size()) {
+      finding.advice =
+          msg("later readings arrived, so this one was skipped. Check the result of {}: if the "
+              "queue is full, wait and try again",
+              terms::produce);
+    } else {
+      finding.advice =
+          msg("the last readings never left the program. Send every line, and call {} once after "
+              "the loop",
+              terms::flush);
     }
-  }
-  if (missing.empty()) {
-    return pass_with(expected, msg("all {} are stored", readings.size()));
-  }
-  return fail_with(
-      {expected,
-       missing_line(missing, readings.size(), sent_records(model, topic_name)),
-       msg("if the client's queue is full, produce() fails at once (ERR__QUEUE_FULL). Call poll(), "
-           "and produce the reading again. And flush before the program ends"),
-       {}});
+  };
+  return check_topic(model, wanted, expected, diagnose, {Kind::Repeated, Kind::Missing});
 }
 
 // The first reading that came too soon after the first of all. A client that keeps to a clock makes
 // good for what a slow start took, so the beginning is judged with some patience; the end is not.
-std::optional<StoredRecord> first_too_soon(std::vector<StoredRecord> stored) {
-  std::ranges::stable_sort(stored, {}, &StoredRecord::timestamp);
+std::optional<Record> first_too_soon(const std::vector<Record>& stored) {
   for (size_t i = 0; i < stored.size(); ++i) {
     const auto least = static_cast<int64_t>(i) * gap_ms * 8 / 10;
     const int64_t patience = i + 1 < stored.size() ? patience_ms : 0;
-    if (stored[i].timestamp - stored[0].timestamp < least - patience) {
+    if (stored[i].timestamp_ms - stored[0].timestamp_ms < least - patience) {
       return stored[i];
     }
   }
   return std::nullopt;
 }
 
-Finding readings_keep_their_pace(const Model& model) {
-  const auto stored = stored_records(model, topic_name);
-  const auto least =
-      static_cast<int64_t>(model.run.list("readings").size() - 1) * gap_ms * 8 / 10;
-  const Message expected =
-      msg("a reading every {} ms: at least {} ms from the first to the last", gap_ms, least);
-  for (const StoredRecord& record : stored) {
-    if (record.timestamp > record.arrived_us / 1000 + clock_ms) {
-      return fail_with(
-          {expected,
-           msg("frame {}: the timestamp of {} is {} ms later than its arrival", record.frame,
-               shown(record.value.value_or("")), record.timestamp - record.arrived_us / 1000),
-           msg("do not set timestamps yourself: the client uses the time of your produce call"),
-           {}});
+// Readings that the program has held back get a late timestamp, which hides their age. Then more of
+// them come at once than the sensor gives within the deadline. Empty: that does not happen.
+Message burst_in(const std::vector<Record>& stored) {
+  const auto delay_ms = [&](size_t i) {
+    return stored[i].timestamp_ms - static_cast<int64_t>(i) * gap_ms;
+  };
+  size_t latest = 0;
+  for (size_t i = 0; i < stored.size(); ++i) {
+    latest = delay_ms(i) > delay_ms(latest) ? i : latest;
+    if (delay_ms(latest) - delay_ms(i) > age_max_ms) {
+      return counting("frame {}: {} readings were produced within {} ms", stored[i].frame,
+                      Count(i - latest + 1), stored[i].timestamp_ms - stored[latest].timestamp_ms);
     }
   }
-  const auto [first, last] = std::ranges::minmax_element(stored, {}, &StoredRecord::timestamp);
-  const int64_t took = stored.empty() ? 0 : last->timestamp - first->timestamp;
+  return {};
+}
+
+// A timestamp that cannot be the time of a produce call. Empty: none.
+Message impossible_timestamp(const Model& model) {
+  const int64_t started_ms =
+      model.incarnations.empty() ? 0 : model.incarnations.front().started_us / 1000;
+  for (const Record& record : model.output(topic_name)) {
+    const int64_t arrived_ms = record.arrived_us / 1000;
+    if (record.timestamp_ms > arrived_ms + clock_ms) {
+      return msg("frame {}: the timestamp of {} is {} ms later than its arrival", record.frame,
+                 shown(record.value.value_or("")), record.timestamp_ms - arrived_ms);
+    }
+    if (record.timestamp_ms < started_ms - start_noted_ms) {
+      return msg("frame {}: the timestamp of {} is from before the program started", record.frame,
+                 shown(record.value.value_or("")));
+    }
+  }
+  return {};
+}
+
+Finding readings_keep_their_pace(const Model& model) {
+  const auto least = static_cast<int64_t>(model.run.list("readings").size() - 1) * gap_ms * 8 / 10;
+  const Message expected =
+      msg("a reading every {} ms: at least {} ms from the first to the last", gap_ms, least);
+  if (const Message impossible = impossible_timestamp(model); !impossible.empty()) {
+    return fail_with(
+        {expected, impossible,
+         msg("do not set timestamps yourself: the client uses the time of your produce call")},
+        true);
+  }
+  auto stored = model.output(topic_name);
+  if (stored.empty()) {
+    return not_reached(expected);
+  }
+  std::ranges::stable_sort(stored, {}, &Record::timestamp_ms);
+  const int64_t first_ms = stored.front().timestamp_ms;
+  const int64_t took = stored.back().timestamp_ms - first_ms;
   Message saw = msg("timestamps {} ms apart", took);
   const auto soon = first_too_soon(stored);
-  if (!soon) {
-    return pass_with(expected, saw);
+  const Message burst = burst_in(stored);
+  if (!soon && burst.empty()) {
+    return pass_with(expected, saw, stored);
   }
-  if (took >= least) {
+  if (!soon) {
+    saw = burst;
+  } else if (took >= least) {
     saw = msg("{}, but in frame {}, {} is only {} ms after the first", saw, soon->frame,
-              shown(soon->value.value_or("")), soon->timestamp - first->timestamp);
+              shown(soon->value.value_or("")), soon->timestamp_ms - first_ms);
   }
   return fail_with(
-      {expected, saw, msg("wait GAP_MS milliseconds after each reading, as a sensor does"), {}});
+      {expected, saw, msg("wait GAP_MS milliseconds after each reading, as a sensor does")},
+      stored.size() >= model.run.list("readings").size());
 }
 
 Finding requests_are_few(const Model& model) {
   std::set<uint64_t> frames;
-  const auto sent = sent_records(model, topic_name);
-  for (const SentRecord& record : sent) {
+  const auto sent = model.sent(topic_name);
+  for (const Record& record : sent) {
     frames.insert(record.frame);
   }
   const Message expected = msg("at most {} Produce requests", requests_max);
@@ -146,22 +199,26 @@ Finding requests_are_few(const Model& model) {
   const Message saw = msg("{} requests for {} records: {} in each", frames.size(), sent.size(),
                           fmt::format("{:.1f}", mean));
   if (frames.size() <= requests_max) {
-    return pass_with(expected, saw);
+    return pass_with(expected, saw, sent);
   }
-  return fail_with({expected,
-                    saw,
-                    msg("a flush after each record makes one request for each record. Remove it, "
-                        "and let batches wait for more records: linger.ms"),
-                    {}});
+  return fail_with(
+      {expected, saw,
+       sent.size() < 2 * frames.size() ? msg("most readings are sent alone. Do not call {} or wait "
+                                             "for a result in the loop, and let batches wait: {}",
+                                             terms::flush, terms::linger)
+                                       : msg("the batches are too small. A batch is sent after {}, "
+                                             "when it is full ({}), or at a flush",
+                                             terms::linger, batch_limit)},
+      true);
 }
 
 Finding batches_are_compressed(const Model& model) {
   const Message expected = msg("compressed batches");
   static constexpr const char* names[] = {"none", "gzip", "snappy", "lz4", "zstd"};
   std::set<std::string> used;
-  std::vector<SentRecord> plain;
-  const auto sent = sent_records(model, topic_name);
-  for (const SentRecord& record : sent) {
+  std::vector<Record> plain;
+  const auto sent = model.sent(topic_name);
+  for (const Record& record : sent) {
     used.insert(names[std::clamp(record.codec, 0, 4)]);
     if (record.codec == 0) {
       plain.push_back(record);
@@ -173,33 +230,38 @@ Finding batches_are_compressed(const Model& model) {
         {expected,
          counting("frame {}: this batch is not compressed; {} of {} records are in such batches",
                   plain[0].frame, plain.size(), Count(sent.size())),
-         msg("set compression.type: the client compresses the records of a batch as one piece"),
-         {}});
+         msg("set {} on the producer: the client compresses the records of a batch as one piece",
+             compression)},
+        plain.size() * 5 > model.run.list("readings").size());
   }
-  return pass_with(expected, verbatim(fmt::to_string(fmt::join(used, ", "))));
+  return pass_with(expected, verbatim(fmt::to_string(fmt::join(used, ", "))), sent);
 }
 
 Finding nothing_is_late(const Model& model) {
-  const auto sent = sent_records(model, topic_name);
+  const auto sent = model.sent(topic_name);
   const Message expected =
       msg("no reading is older than {} ms when it reaches the broker", age_max_ms);
-  const auto age_ms = [](const SentRecord& record) {
-    return record.arrived_us / 1000 - record.timestamp;
+  const auto age_ms = [](const Record& record) {
+    return record.arrived_us / 1000 - record.timestamp_ms;
   };
   const auto oldest = std::ranges::max_element(sent, {}, age_ms);
   if (oldest == sent.end()) {
-    return pass_with(expected, msg("nothing was sent"));
+    return not_reached(expected);
   }
   const Message saw = msg("frame {}: {} was {} ms old", oldest->frame,
                           shown(oldest->value.value_or("")), age_ms(*oldest));
   if (age_ms(*oldest) <= age_max_ms) {
-    return pass_with(expected, msg("the oldest: {}", saw));
+    return pass_with(expected, msg("the oldest: {}", saw), *oldest);
   }
-  return fail_with({expected,
-                    saw,
-                    msg("a smaller linger.ms means less delay, but more requests. Which value "
-                        "meets both limits?"),
-                    {}});
+  return fail_with({expected, saw,
+                    msg("a smaller {} means less delay, but more requests. Which value "
+                        "meets both limits?",
+                        terms::linger)},
+                   true);
+}
+
+Finding nothing_else_changes(const Model& model) {
+  return check_scope(model, {.writes = {topic_name}, .commits = {topic_name}});
 }
 
 constexpr Rule lab_rules[] = {
@@ -240,12 +302,13 @@ constexpr Rule lab_rules[] = {
            "request.\n"
            "Read on: notes/batching.md"),
      nothing_is_late},
+    {"09.7", scope_sentence, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace
 
 LabCode batching_lab() {
-  return {"09", make_data, lab_rules};
+  return {.id = "09", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 20};
 }
 
 }  // namespace kraftlab
