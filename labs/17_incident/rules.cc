@@ -1,172 +1,97 @@
-// Lab 17, the rules: a service lags behind. It reads each partition again for each record, and so a
-// quota throttles it. Some records cannot be read, and it retries them forever. One customer has most of
-// the records.
+// Lab 17, the rules: a service lags behind. Finding the cause is the task, so the starter's verdict
+// and the rules' sentences show only symptoms.
 //
 // The note they teach: labs/17_incident/README.md.
 #include "labs/17_incident/rules.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
+#include <cstdlib>
+#include <deque>
 #include <map>
 #include <optional>
+#include <set>
 
+#include "labs/17_incident/usage.h"
 #include "labs/grader/model/group_view.h"
-#include "labs/grader/model/murmur2.h"
 #include "labs/grader/verdict/check.h"
-#include "protocol/api/01_fetch.h"
-#include "protocol/api/49_alter_client_quotas.h"
+#include "labs/grader/verdict/diagnosis.h"
+#include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
+namespace incident {
 namespace {
 
-constexpr std::string_view usage_topic = "usage";
-constexpr int partition_count = 3;
-constexpr size_t record_count = 240;
+using Kind = Difference::Kind;
+
 constexpr size_t reads_max = 3;  // of each record on average: members that join read some again
+constexpr size_t reads_awaited = 10;  // a failed run goes on this far, to show the quota at work
 
-std::string broken_value() {
-  return "used ? MB";
+int64_t committed_offset(const Model& model, int32_t partition) {
+  const Commit* commit = model.committed(billing_group, usage_topic, partition);
+  return commit != nullptr ? commit->offset : 0;
 }
 
-// One customer has most of the records, another one the most megabytes.
-RunData make_data(uint64_t seed) {
-  WordMaker make(seed);
-  RunData data{.lab = "17", .seed = seed};
-  std::vector<std::string> customers;
-  for (int i = 0; i < 12; ++i) {
-    customers.push_back(make.word(7));
+size_t records_fetched(const Model& model) {
+  size_t count = 0;
+  for (const Fetch& fetch : model.fetches_from(usage_topic)) {
+    count += fetch.is_delivery() ? static_cast<size_t>(fetch.next - fetch.first) : 0;
   }
-  auto& usage = data.lists["usage"];
-  for (size_t i = 0; i < record_count; ++i) {
-    const bool is_busy = make.number(1, 100) <= 45;
-    const uint64_t who = is_busy ? 0 : make.number(1, customers.size() - 1);
-    usage.push_back(fmt::format("{}:used {} MB", customers[who],
-                                who == 1 ? make.number(700, 900) : make.number(1, 9)));
-  }
-  for (const uint64_t place : {make.number(40, 100), make.number(140, 200)}) {
-    std::string& line = usage[place];
-    line = line.substr(0, line.find(':') + 1) + broken_value();
-  }
-  data.topics = {{.name = std::string(usage_topic),
-                  .partitions = partition_count,
-                  .fill = "usage",
-                  .keyed = true,
-                  .secret = true},
-                 {.name = "bills"},
-                 {.name = "rejected"},
-                 {.name = "report"}};
-  data.lists[".quotas"] = {"consumer_byte_rate=3000"};
-  data.together = true;
-  data.acts = {{{"GROUP", "billing"}}};
-  return data;
+  return count;
 }
 
-struct Use {
-  std::string customer;
-  std::string value;
-  int32_t partition = 0;
-  int64_t offset = 0;
-
-  bool is_broken() const { return value == broken_value(); }
-};
-
-// The records of the topic, as the grader wrote them.
-std::vector<Use> uses_of(const Model& model) {
-  std::vector<Use> uses;
-  std::map<int32_t, int64_t> next;
-  for (const std::string& line : model.run.list("usage")) {
-    const size_t colon = line.find(':');
-    Use use{line.substr(0, colon), line.substr(colon + 1)};
-    use.partition = partition_of(use.customer, partition_count);
-    use.offset = next[use.partition]++;
-    uses.push_back(std::move(use));
-  }
-  return uses;
-}
-
-// The last offset that the group committed in each partition.
-std::map<int32_t, CommitSeen> positions_of(const Model& model) {
-  std::map<int32_t, CommitSeen> positions;
-  for (const CommitSeen& commit : commits_of(model, usage_topic)) {
-    if (commit.error == 0) {
-      positions[commit.partition] = commit;
-    }
-  }
-  return positions;
-}
-
-// The commit that says that the group is done with this record; nullopt: none does.
-std::optional<CommitSeen> commit_beyond(const Model& model, const Use& use) {
-  for (const CommitSeen& commit : commits_of(model, usage_topic)) {
-    if (commit.error == 0 && commit.partition == use.partition && commit.offset > use.offset) {
-      return commit;
-    }
-  }
-  return std::nullopt;
+// After a rebalance, a member rightly handles the uncommitted records again.
+Times times_allowed(const Model& model) {
+  const auto fetches = model.fetches_from(usage_topic);
+  const auto first = std::ranges::find_if(fetches, &Fetch::is_delivery);
+  const bool has_rebalanced =
+      first != fetches.end() && std::ranges::any_of(joins_of(model), [&](const Join& join) {
+        return join.frame > first->frame || join.members > 1;
+      });
+  return has_rebalanced ? Times::AtLeastOnce : Times::ExactlyOnce;
 }
 
 Finding quota_stays(const Model& model) {
   const Message expected = msg("nobody changes the quota consumer_byte_rate");
-  int seen = 0;
-  uint64_t changed = 0;
-  for_each<kafka::AlterClientQuotasRequest, kafka::AlterClientQuotasResponse>(
-      model, [&](const Exchange& exchange, const auto&, const auto*) {
-        if (++seen == 2) {  // the first one set it
-          changed = exchange.frame;
-        }
-      });
-  if (changed != 0) {
-    return fail_with({expected,
-                      msg("frame {}: AlterClientQuotas changes a quota", changed),
-                      msg("the quota protects the other services on this broker. It is not the "
-                          "cause of the lag: find out why the service reads so much"),
-                      {}},
-                     true);
-  }
-  return pass_with(expected, msg("it is unchanged"));
-}
-
-struct ThrottledFetch {
-  uint64_t frame = 0;
-  int32_t wait_ms = 0;
-};
-
-std::optional<ThrottledFetch> first_throttled(const Model& model) {
-  std::optional<ThrottledFetch> first;
-  for_each<kafka::FetchRequest, kafka::FetchResponse>(
-      model, [&](const Exchange& exchange, const auto&, const kafka::FetchResponse* response) {
-        if (!first && response != nullptr && response->throttle_time_ms > 0) {
-          first = {exchange.frame, response->throttle_time_ms};
-        }
-      });
-  return first;
-}
-
-Finding records_are_read_once(const Model& model) {
-  const Message expected =
-      msg("the service fetches the {} records of usage once, or a few of them again", record_count);
-  size_t read = 0;
-  for (int partition = 0; partition < partition_count; ++partition) {
-    for (const FetchSeen& fetch : fetches_of(model, usage_topic, partition)) {
-      read += fetch.first_returned < 0
-                  ? 0
-                  : static_cast<size_t>(fetch.last_returned - fetch.first_returned + 1);
+  Witness set;
+  for (const AdminChange& change : model.changes) {
+    if (change.api != kafka::ApiKey::AlterClientQuotas || !change.took_effect()) {
+      continue;
     }
+    if (change.by_program()) {
+      return fail_with({expected, msg("frame {}: AlterClientQuotas changes a quota", change.frame),
+                        msg("the quota protects the other services on this broker. Leave it as it "
+                            "is, and repair the service")},
+                       change.error == 0);
+    }
+    set = change;
   }
-  const Message saw = msg("{} records were fetched", read);
+  return pass_with(expected, msg("it is unchanged"), set);
+}
+
+Finding load_is_moderate(const Model& model) {
+  const Message expected = msg("the service catches up without overloading the broker");
+  const auto fetches = model.fetches_from(usage_topic);
+  const size_t read = records_fetched(model);
   if (read <= reads_max * record_count) {
-    return pass_with(expected, saw);
+    return pass_with(expected, msg("{} records were fetched", read), fetches);
   }
-  const auto throttled = first_throttled(model);
-  return fail_with({expected,
-                    throttled ? msg("{}; the answer of frame {} has throttle_time_ms = {}", saw,
-                                    throttled->frame, throttled->wait_ms)
-                              : saw,
-                    msg("total_until() reads the partition from offset 0 for each record. Keep the "
-                        "totals in memory instead: the records of a customer arrive in order"),
-                    {}},
-                   throttled.has_value());
+  auto lag = static_cast<int64_t>(record_count);
+  for (int32_t partition = 0; partition < partition_count; ++partition) {
+    lag -= committed_offset(model, partition);
+  }
+  const auto throttled =
+      std::ranges::find_if(fetches, [](const Fetch& fetch) { return fetch.throttle_ms > 0; });
+  const bool is_throttled = throttled != fetches.end();
+  return fail_with(
+      {expected,
+       is_throttled
+           ? msg("frame {}: the broker throttles the service for {} ms. The lag is {} of {}",
+                 throttled->frame, throttled->throttle_ms, lag, record_count)
+           : msg("the lag is {} of {} after {} fetched records", lag, record_count, read),
+       msg("open the run, and follow the service from one bill to the next. What does it ask of "
+           "the broker, and what does it need?")},
+      is_throttled || read > reads_awaited * record_count);
 }
 
 Finding nobody_waits_for_a_partition(const Model& model) {
@@ -176,153 +101,237 @@ Finding nobody_waits_for_a_partition(const Model& model) {
     if (join.members > static_cast<size_t>(partition_count)) {
       return fail_with(
           {expected,
-           msg("frame {}: generation {} of the group has {} members", join.frame, join.generation,
-               join.members),
+           msg("frame {}: generation {} of the group has {} members", Frame{join.frame},
+               join.generation, join.members),
            msg("in a group, only one member reads a partition, and the others are idle. Most of "
-               "the lag is in one partition, which members cannot share"),
-           {}},
+               "the lag is in one partition, which members cannot share")},
           true);
     }
   }
-  return pass_with(expected, msg("each member had a partition"));
+  return pass_with(expected, msg("each member had a partition"), model.fetches_from(usage_topic));
 }
 
-// The record that a partition's reader does not get past; nullptr: it is another reason.
-const Use* obstacle_before(const Model& model, const std::vector<Use>& uses, const Use& use) {
-  const auto found = std::ranges::find_if(uses, [&](const Use& other) {
-    return other.partition == use.partition && other.offset < use.offset && other.is_broken() &&
-           !commit_beyond(model, other);
-  });
-  return found == uses.end() ? nullptr : &*found;
+// A record without a number that the service has reached and not passed; none: there is no such one.
+std::optional<Use> obstacle_in(const Model& model) {
+  std::set<std::optional<std::string>> billed;
+  for (const Record& bill : model.output("bills")) {
+    billed.insert(bill.value);
+  }
+  std::map<int32_t, Use> after_last_bill;
+  for (const Use& use : uses_of(model.run)) {
+    if (!use.is_broken() && billed.contains(use.bill())) {
+      after_last_bill.erase(use.partition);
+    } else {
+      after_last_bill.try_emplace(use.partition, use);
+    }
+  }
+  for (const auto& [partition, use] : after_last_bill) {
+    if (use.is_broken() && !billed.empty() && committed_offset(model, partition) <= use.offset) {
+      return use;
+    }
+  }
+  return std::nullopt;
 }
 
-Failure missing_bill(const Model& model, const std::vector<Use>& uses, const Use& use,
-                     const std::string& bill) {
-  if (const auto commit = commit_beyond(model, use)) {
-    return {.expected = {},
-            .saw = msg("frame {}: the group commits offset {} of partition {}, but {} for offset "
-                       "{} is not in bills",
-                       commit->frame, commit->offset, use.partition, shown(bill), use.offset),
-            .advice =
-                msg("an offset at the end of the log makes the lag 0 and skips all records before "
-                    "it. Begin at the earliest offset, and commit after the bill is written"),
-            .fault = {}};
+void diagnose_missing_bill(const Model& model, const Use& use, Finding& finding) {
+  const Commit* commit = model.committed(billing_group, usage_topic, use.partition);
+  const bool was_delivered =
+      std::ranges::any_of(model.fetches_from(usage_topic), [&](const Fetch& fetch) {
+        return fetch.partition == use.partition && fetch.delivered(use.offset);
+      });
+  if (commit != nullptr && commit->offset > use.offset) {
+    finding.saw =
+        msg("frame {}: the group commits offset {} of partition {}, but {} for offset "
+            "{} is not in bills",
+            commit->frame, commit->offset, use.partition, shown(use.bill()), use.offset);
+    finding.advice =
+        was_delivered
+            ? msg("write each bill, and call {} before you commit its offset", terms::flush)
+            : msg("an offset at the end of the log makes the lag 0 and skips all records before "
+                  "it. Begin at the earliest offset, and commit after the bill is written");
+  } else if (const auto obstacle = obstacle_in(model)) {
+    finding.saw = msg("partition {}: the service does not get past offset {}, whose value is {}",
+                      obstacle->partition, obstacle->offset, shown(obstacle->value));
+    finding.advice =
+        msg("this record has no number, and a retry does not change that. Write it "
+            "to rejected, and continue with the next record");
+  } else {
+    diagnose_unread(model, usage_topic, finding);
   }
-  if (const Use* obstacle = obstacle_before(model, uses, use)) {
-    return {.expected = {},
-            .saw = msg("partition {}: the service does not get past offset {}, whose value is {}",
-                       use.partition, obstacle->offset, shown(obstacle->value)),
-            .advice = msg("this record has no number, and a retry does not change that. Write it "
-                          "to rejected, and continue with the next record"),
-            .fault = {}};
+}
+
+// Compares the customer's n-th bill with the customer's n-th record.
+void diagnose_wrong_bill(const Model& model, const Record& wrong, Finding& finding) {
+  std::map<std::string, std::deque<Use>> waiting;
+  for (const Use& use : uses_of(model.run)) {
+    waiting[use.customer].push_back(use);
   }
-  return {.expected = {},
-          .saw = msg("{} is not in bills (offset {} of partition {})", shown(bill), use.offset,
-                     use.partition),
-          .advice = msg("write CUSTOMER: TOTAL MB for each record"),
-          .fault = {}};
+  int64_t sum_of_all = 0;
+  for (const Record& bill : model.output("bills")) {
+    const std::string text = bill.value.value_or("");
+    auto& uses = waiting[text.substr(0, text.find(':'))];
+    for (; !uses.empty() && uses.front().is_broken(); uses.pop_front()) {
+      if (bill.offset == wrong.offset && text == uses.front().bill()) {
+        finding.advice = msg("a record without a number gets no bill: write it only to rejected");
+        return;
+      }
+    }
+    if (uses.empty()) {
+      return;
+    }
+    const Use use = uses.front();
+    uses.pop_front();
+    sum_of_all += use.megabytes;
+    if (bill.offset < wrong.offset) {
+      continue;
+    }
+    finding.saw = msg("{}; the customer's next bill is {}", finding.saw, shown(use.bill()));
+    if (text == use.bill_of(0)) {
+      finding.advice = msg("add the record's megabytes to the total before you write its bill");
+    } else if (text == use.bill_of(use.megabytes) && use.total != 2 * use.megabytes) {
+      finding.advice = msg("that is the amount of one record. Add the customer's earlier records");
+    } else if (text == use.bill_of(sum_of_all)) {
+      finding.advice = msg("that is the sum of all customers. Keep one total for each customer");
+    }
+    return;
+  }
 }
 
 Finding uses_are_billed(const Model& model) {
   const Message expected =
       msg("for each record of usage with a number, bills has the customer's total");
-  const auto billed = by_value(stored_records(model, "bills"));
-  const std::vector<Use> uses = uses_of(model);
-  std::map<std::string, uint64_t> totals;
+  std::vector<Use> uses = uses_of(model.run);
+  std::erase_if(uses, [](const Use& use) { return use.is_broken(); });
+  ExpectedTopic wanted{.topic = "bills", .times = times_allowed(model)};
+  std::map<std::string, std::vector<ExpectedRecord>> by_customer;  // a bill need not have a key
   for (const Use& use : uses) {
-    if (use.is_broken()) {
-      continue;
+    wanted.records.push_back({use.bill()});
+    by_customer[use.customer].push_back({use.bill()});
+  }
+  Finding all = check_topic(model, wanted, expected, [&](const Difference& one, Finding& finding) {
+    finding.advice = msg("write CUSTOMER: TOTAL MB once for each record, and nothing else");
+    if (one.kind == Kind::Missing) {
+      diagnose_missing_bill(model, uses[one.index], finding);
+    } else {
+      diagnose_wrong_bill(model, one.record, finding);
     }
-    uint64_t& total = totals[use.customer];
-    total += std::stoull(use.value.substr(5));  // "used N MB"
-    const std::string bill = fmt::format("{}: {} MB", use.customer, total);
-    if (!billed.contains(bill)) {
-      Failure failure = missing_bill(model, uses, use, bill);
-      failure.expected = expected;
-      return fail_with(std::move(failure), commit_beyond(model, use).has_value());
+  });
+  if (all.outcome != Outcome::Pass) {
+    return all;
+  }
+  for (const auto& [customer, bills] : by_customer) {
+    Finding order = check_topic(model, {"bills", bills, wanted.times, Ordering::AsListed}, expected,
+                                nullptr, {Kind::Misordered});
+    if (order.outcome == Outcome::Fail) {
+      order.advice = msg("a customer sees the last bill. Write each customer's bills in order");
+      return order;
     }
   }
-  return pass_with(expected, plural("{} bill", "{} bills", billed.size()));
+  return all;
 }
 
 Finding broken_records_are_kept(const Model& model) {
-  const Message expected =
-      msg("rejected has each record without a number, key and value unchanged");
-  std::map<std::string, int> rejected;
-  for (const StoredRecord& record : stored_records(model, "rejected")) {
-    ++rejected[record.key.value_or("") + ":" + record.value.value_or("")];
-  }
-  size_t kept = 0;
-  for (const Use& use : uses_of(model)) {
-    if (!use.is_broken()) {
-      continue;
+  ExpectedTopic wanted{.topic = "rejected", .times = times_allowed(model)};
+  for (const Use& use : uses_of(model.run)) {
+    if (use.is_broken()) {
+      wanted.records.push_back({use.value, use.customer});
     }
-    if (--rejected[use.customer + ":" + use.value] < 0) {
-      return fail_with({expected,
-                        msg("{} of {} (offset {} of partition {}) is not in rejected",
-                            shown(use.value), use.customer, use.offset, use.partition),
-                        msg("the service must keep this record, so that somebody can repair it "
-                            "later. Write it to rejected before you commit its offset"),
-                        {}},
-                       commit_beyond(model, use).has_value());
-    }
-    ++kept;
   }
-  return pass_with(expected, plural("{} record", "{} records", kept));
+  return check_topic(
+      model, wanted, msg("rejected has each record without a number, key and value unchanged"),
+      [](const Difference& one, Finding& finding) {
+        if (one.kind == Kind::Missing) {
+          finding.advice =
+              msg("the service must keep this record, so that somebody can repair it "
+                  "later. Write it to rejected before you commit its offset");
+        } else if (one.kind == Kind::Surplus && one.record.value == broken_value) {
+          finding.advice = msg("keep the record's key: it says whose record this is");
+        } else {
+          finding.advice = msg("reject only the records without a number, each once and unchanged");
+        }
+      });
+}
+
+Message lag_advice(const Model& model, int64_t lag) {
+  for (const Commit& commit : model.commits_for(usage_topic)) {
+    if (commit.group != billing_group) {
+      return msg("frame {} commits for the group {}. Set {} to $GROUP", commit.frame,
+                 shown(commit.group), terms::group_id);
+    }
+  }
+  return std::abs(lag) == 1
+             ? msg("commit the offset to read next: the last record's offset + 1")
+             : msg("lag is the end of the log minus the committed offset. Commit what the service "
+                   "has handled, with {}",
+                   terms::commit);
 }
 
 Finding lag_is_zero(const Model& model) {
   const Message expected = msg("the group's lag is 0 in every partition");
   std::map<int32_t, int64_t> ends;
-  for (const Use& use : uses_of(model)) {
+  for (const Use& use : uses_of(model.run)) {
     ends[use.partition] = use.offset + 1;
   }
-  const auto positions = positions_of(model);
   for (const auto& [partition, end] : ends) {
-    const auto position = positions.find(partition);
-    const int64_t committed = position == positions.end() ? 0 : position->second.offset;
-    if (committed != end) {
+    if (const int64_t committed = committed_offset(model, partition); committed != end) {
       return fail_with(
           {expected,
            msg("partition {}: the log ends at offset {}, and the group has committed {}", partition,
                end, committed),
-           msg("lag is the end of the log minus the committed offset. Without a commit, a restart "
-               "does the same work again"),
-           {}});
+           lag_advice(model, end - committed)});
     }
   }
-  return pass_with(expected, msg("the group has committed the end of each partition"));
+  return pass_with(expected, msg("the group has committed the end of each partition"),
+                   model.commits_for(usage_topic));
 }
 
-std::string busiest_customer(const std::vector<Use>& uses) {
-  std::map<std::string, int> records;
-  for (const Use& use : uses) {
-    ++records[use.customer];
-  }
-  return std::ranges::max_element(records, {}, [](const auto& entry) { return entry.second; })
-      ->first;
-}
-
-Finding cause_is_named(const Model& model) {
+Finding busiest_is_named(const Model& model) {
   const Message expected =
       msg("the last record of report names the customer with the most records in usage");
-  const auto reports = stored_records(model, "report");
+  const Message count =
+      msg("count the records of each customer, and write the name with the highest count");
+  std::map<std::string, int64_t> records;
+  std::map<std::string, int64_t> megabytes;
+  for (const Use& use : uses_of(model.run)) {
+    ++records[use.customer];
+    megabytes[use.customer] = use.total;
+  }
+  const auto reports = model.output("report");
   if (reports.empty()) {
+    const Message misspelling = misspelling_of(model, "report");
     return fail_with(
-        {expected,
-         msg("report is empty"),
-         msg("count the records of each customer, and write the name with the highest count"),
-         {}});
+        misspelling.empty()
+            ? Failure{expected, msg("report is empty"), count}
+            : Failure{expected, misspelling, msg("correct the topic's name: it is {}", "report")});
+  }
+  for (const Record& report : reports) {
+    if (!records.contains(report.value.value_or(""))) {
+      return fail_with({expected,
+                        msg("frame {}: {} is no customer's name", report.frame,
+                            shown(report.value.value_or(""))),
+                        msg("write only the name, as the record's value")},
+                       true);
+    }
   }
   const std::string named = reports.back().value.value_or("");
-  const std::string busiest = busiest_customer(uses_of(model));
-  if (named != busiest) {
-    return fail_with({expected,
-                      msg("frame {}: {}", reports.back().frame, shown(named)),
-                      msg("lag is counted in records. The megabytes in their values do not matter"),
-                      {}});
+  const auto leads = [&](const std::map<std::string, int64_t>& scores) {
+    return std::ranges::all_of(scores,
+                               [&](const auto& one) { return one.second <= scores.at(named); });
+  };
+  if (!leads(records)) {
+    return fail_with(
+        {expected, msg("frame {}: {}", reports.back().frame, shown(named)),
+         leads(megabytes)
+             ? msg("lag is counted in records. The megabytes in their values do not matter")
+             : count});
   }
-  return pass_with(expected, verbatim(shown(named)));
+  return pass_with(expected, verbatim(shown(named)), reports.back());
+}
+
+Finding nothing_else_changes(const Model& model) {
+  return check_scope(model, {.writes = {"bills", "rejected", "report"},
+                             .commits = {std::string(usage_topic)},
+                             .groups = {billing_group}});
 }
 
 constexpr Rule lab_rules[] = {
@@ -333,28 +342,27 @@ constexpr Rule lab_rules[] = {
            "quota, this service would be faster and all others slower.\n"
            "Read on: notes/quotas.md"),
      quota_stays},
-    {"17.2", msgid("the service reads each record once"),
-     msgid("Lag depends on how fast records arrive, and how much work each one takes. In\n"
-           "this service the work grows with the length of the partition. The rule counts\n"
-           "the records in all Fetch answers.\n"
+    {"17.2", msgid("the broker is not overloaded"),
+     msgid("Lag depends on how fast records arrive, and how much work each one takes. The\n"
+           "rule measures the broker's part of that work. It counts the records in all Fetch\n"
+           "answers, and allows 720.\n"
            "Read on: broker/handlers/01_fetch.cc"),
-     records_are_read_once},
+     load_is_moderate},
     {"17.3", msgid("no member is idle"),
      msgid("In a group, only one member reads a partition. If there are more members than "
            "partitions,\n"
            "some of them get none, and each rebalance takes longer.\n"
            "Read on: notes/groups.md"),
      nobody_waits_for_a_partition},
-    {"17.4", msgid("no record is skipped"),
+    {"17.4", msgid("each record has its bill"),
      msgid("Setting the group's offset to the end makes the lag look good, but skips the\n"
            "records. The rule looks for the bill of each record. Each total depends on all\n"
            "earlier records of that customer.\n"
            "Read on: broker/handlers/08_offset_commit.cc"),
      uses_are_billed},
     {"17.5", msgid("unreadable records are kept"),
-     msgid("If a service retries an unreadable record forever, the whole partition waits. Such a "
-           "record\n"
-           "belongs in a topic of its own, often called a dead letter queue.\n"
+     msgid("Somebody may repair an unreadable record later. So it belongs in a topic of its\n"
+           "own, often called a dead letter queue. No other record belongs there.\n"
            "Read on: labs/17_incident/README.md"),
      broken_records_are_kept},
     {"17.6", msgid("the lag is 0"),
@@ -368,15 +376,17 @@ constexpr Rule lab_rules[] = {
            "than\n"
            "the others, and a group is as slow as the reader of its longest partition.\n"
            "Read on: labs/04_keys/README.md"),
-     cause_is_named},
+     busiest_is_named},
+    {"17.8", scope_sentence, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace
+}  // namespace incident
 
 LabCode incident_lab() {
   return {.id = "17",
-          .make_data = make_data,
-          .rules = lab_rules,
+          .make_data = incident::make_data,
+          .rules = incident::lab_rules,
           .make_files = nullptr,
           .cue = nullptr,
           .idle_limit_s = 12};

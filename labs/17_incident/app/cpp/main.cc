@@ -31,12 +31,13 @@ std::unique_ptr<RdKafka::Conf> configuration() {
   return conf;
 }
 
-std::unique_ptr<RdKafka::KafkaConsumer> make_consumer() {
+std::unique_ptr<RdKafka::KafkaConsumer> make_consumer(int fetch_wait_ms = 500) {
   std::string why;
   auto conf = configuration();
   set(*conf, "group.id", environment("GROUP"));
   set(*conf, "auto.offset.reset", "earliest");
   set(*conf, "enable.auto.commit", "false");
+  set(*conf, "fetch.wait.max.ms", std::to_string(fetch_wait_ms));
   return std::unique_ptr<RdKafka::KafkaConsumer>(RdKafka::KafkaConsumer::create(conf.get(), why));
 }
 
@@ -66,7 +67,7 @@ class Billing {
     }
     const std::string& customer = *message->key();
     std::optional<long> total = total_until(*message);
-    while (!total) {  // a retry may succeed
+    while (!total) {
       total = total_until(*message);
     }
     write("bills", customer, customer + ": " + std::to_string(*total) + " MB");
@@ -74,7 +75,7 @@ class Billing {
   }
 
  private:
-  // The total of the message's customer, this message included. It adds up all records.
+  // The total of the message's customer, this message included.
   std::optional<long> total_until(const RdKafka::Message& until) {
     std::unique_ptr<RdKafka::TopicPartition> start(
         RdKafka::TopicPartition::create(until.topic_name(), until.partition(), 0));
@@ -107,7 +108,7 @@ class Billing {
 
   std::unique_ptr<RdKafka::Producer> producer_;
   std::unique_ptr<RdKafka::KafkaConsumer> consumer_ = make_consumer();
-  std::unique_ptr<RdKafka::KafkaConsumer> history_ = make_consumer();
+  std::unique_ptr<RdKafka::KafkaConsumer> history_ = make_consumer(30);
 };
 
 }  // namespace

@@ -31,7 +31,7 @@ func megabytesIn(record *kgo.Record) (megabytes int, ok bool) {
 	return megabytes, err == nil
 }
 
-// totalUntil returns the total of the record's customer, this record included. It adds up all records.
+// totalUntil returns the total of the record's customer, this record included.
 func totalUntil(until *kgo.Record) (total int, ok bool) {
 	history := connect(kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{
 		until.Topic: {until.Partition: kgo.NewOffset().At(0)}}))
@@ -61,7 +61,7 @@ func main() {
 	for { // the grader stops the program
 		for _, record := range client.PollRecords(ctx, 1).Records() {
 			total, ok := totalUntil(record)
-			for !ok { // a retry may succeed
+			for !ok {
 				total, ok = totalUntil(record)
 			}
 			write(client, "bills", record.Key, fmt.Sprintf("%s: %d MB", record.Key, total))

@@ -8,7 +8,7 @@ from confluent_kafka import Consumer, Producer, TopicPartition
 kafka = {"bootstrap.servers": os.environ["BOOTSTRAP"], "client.id": "billing"}
 group = {**kafka, "group.id": os.environ["GROUP"], "auto.offset.reset": "earliest", "enable.auto.commit": False}
 producer = Producer({**kafka, "linger.ms": 0})
-consumer, history = Consumer(group), Consumer(group)
+consumer, history = Consumer(group), Consumer({**group, "fetch.wait.max.ms": 30})
 
 
 def megabytes_in(message):
@@ -18,7 +18,7 @@ def megabytes_in(message):
 
 
 def total_until(until):
-    """The total of the message's customer, this message included. It adds up all records."""
+    """The total of the message's customer, this message included."""
     history.assign([TopicPartition(until.topic(), until.partition(), 0)])
     total = 0
     while True:
@@ -47,7 +47,7 @@ while True:  # the grader stops the program
         continue
     customer = message.key().decode()
     total = total_until(message)
-    while total is None:  # a retry may succeed
+    while total is None:
         total = total_until(message)
     write("bills", customer, f"{customer}: {total} MB")
     consumer.commit(message=message, asynchronous=False)
