@@ -54,6 +54,12 @@ std::optional<TableSnapshot> table_in_words(const std::string& text) {
   return table;
 }
 
+// Rules ask many times a second, so a deed that lacks the name is not parsed.
+std::optional<TableSnapshot> snapshot_named(const Deed& deed, std::string_view name) {
+  auto table = deed.text.contains(name) ? table_snapshot_in(deed) : std::nullopt;
+  return table && table->name == name ? std::move(table) : std::nullopt;
+}
+
 }  // namespace
 
 std::optional<TableSnapshot> table_snapshot_in(const Deed& deed) {
@@ -71,10 +77,10 @@ std::optional<TableSnapshot> table_snapshot_in(const Deed& deed) {
   return table;
 }
 
-std::vector<TableSnapshot> table_snapshots(const History& history) {
+std::vector<TableSnapshot> table_snapshots(const History& history, std::string_view name) {
   std::vector<TableSnapshot> snapshots;
   for (const Deed& deed : history.deeds) {
-    if (auto table = table_snapshot_in(deed)) {
+    if (auto table = name.empty() ? table_snapshot_in(deed) : snapshot_named(deed, name)) {
       snapshots.push_back(std::move(*table));
     }
   }
@@ -83,10 +89,7 @@ std::vector<TableSnapshot> table_snapshots(const History& history) {
 
 TableSnapshot latest_table(const History& history, std::string_view name) {
   for (const Deed& deed : std::views::reverse(history.deeds)) {
-    if (!deed.text.contains(name)) {
-      continue;  // rules ask many times a second, and parsing is what takes the time
-    }
-    if (auto table = table_snapshot_in(deed); table && table->name == name) {
+    if (auto table = snapshot_named(deed, name)) {
       return std::move(*table);
     }
   }

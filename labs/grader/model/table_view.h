@@ -31,8 +31,8 @@ struct TableSnapshot {
 // nullopt: the deed is about something else.
 std::optional<TableSnapshot> table_snapshot_in(const Deed& deed);
 
-// Of all tables, oldest first.
-std::vector<TableSnapshot> table_snapshots(const History& history);
+// Oldest first; without a name, of all tables.
+std::vector<TableSnapshot> table_snapshots(const History& history, std::string_view name = {});
 
 // The newest snapshot of a table. It has no rows if the grader has recorded none.
 TableSnapshot latest_table(const History& history, std::string_view name);

@@ -13,7 +13,10 @@
 #include <sstream>
 #include <utility>
 
+#include "labs/grader/model/table_view.h"
 #include "labs/grader/os/text_file.h"
+#include "labs/grader/os/user_settings.h"
+#include "labs/grader/run/database_schema.h"
 #include "labs/grader/run/run_kit.h"
 
 namespace kraftlab {
@@ -23,10 +26,13 @@ namespace fs = std::filesystem;
 using std::chrono::steady_clock;
 
 constexpr std::chrono::seconds database_patience{60};
-constexpr std::chrono::milliseconds rows_interval{500};
+constexpr std::chrono::milliseconds rows_interval{150};
+constexpr std::chrono::seconds quiet_after{2};
+constexpr std::chrono::milliseconds quiet_rows_interval{600};  // each look starts a psql
 
 // $1: PostgreSQL's programs, $2: the folder, $3: by how much the server's priority is lower than the
-// grader's. Stdin is a pipe that closes when the grader ends, however it ends.
+// grader's, $4: SQL that creates the programs' users.
+// Stdin is a pipe that closes when the grader ends, however it ends.
 // A statement that waits for a lock fails after 5 s, because a lab may keep a transaction open. Memory and
 // connections are limited, because a program in the sandbox can send any statement.
 constexpr const char* keeper = R"sh(
@@ -36,14 +42,16 @@ exec 3<&0 </dev/null
 ulimit -d 250000
 mkdir "$2/socket"
 "$1/initdb" --no-sync --no-locale --encoding=UTF8 --username=postgres --pgdata "$2/data"
-echo 'local shop shop trust' >"$2/data/pg_hba.conf"
-"$1/postgres" --single -D "$2/data" postgres <<END
-create role shop login
-create database shop owner shop
+echo 'local shop +lab trust' >"$2/data/pg_hba.conf"
+"$1/postgres" --single -F -D "$2/data" postgres <<END
+create role lab
+create role grader login in role lab, pg_signal_backend, pg_read_all_stats
+create database shop owner lab
+$4
 END
 nice -n "$3" "$1/postgres" -D "$2/data" -k "$2/socket" -c listen_addresses= -c fsync=off \
   -c lc_messages=C -c max_prepared_transactions=4 -c lock_timeout=5s -c max_connections=20 \
-  -c max_parallel_workers=0 -c shared_buffers=16MB -c min_wal_size=32MB -c max_wal_size=64MB &
+  -c jit=off -c max_parallel_workers=0 -c shared_buffers=16MB -c min_wal_size=32MB -c max_wal_size=64MB &
 server=$!
 (
   read -r -u 3 || while kill -INT $server 2>/dev/null; do sleep 0.1; done  # it ignores INT at first
@@ -105,27 +113,25 @@ Result<fs::path> make_folder() {
   return fs::path(name);
 }
 
-// PGSERVICE, PGHOSTADDR or PGPORT would lead the grader and the program to the user's own server.
-void forget_postgres_variables() {
-  std::vector<std::string> names;
-  for (char** entry = environ; *entry != nullptr; ++entry) {
-    if (const std::string_view text = *entry; text.starts_with("PG")) {
-      names.emplace_back(text.substr(0, text.find('=')));
-    }
+// For PostgreSQL's single-user mode, which reads one statement a line.
+std::string create_users(const std::vector<std::string>& users) {
+  std::string sql;
+  for (const std::string& user : users) {
+    sql += fmt::format("create role {0} login in role lab\nalter role {0} set role lab\n", user);
   }
-  for (const std::string& name : names) {
-    unsetenv(name.c_str());
-  }
+  return sql;
 }
 
-Result<Process> start_keeper(const fs::path& folder, const fs::path& log, int pipe, int niceness) {
+Result<Process> start_keeper(const fs::path& folder, const fs::path& log, int pipe, int niceness,
+                             const std::vector<std::string>& users) {
   std::vector<std::string> command = {"/bin/bash",
                                       "-c",
                                       keeper,
                                       "keeper",
                                       find_programs().string(),
                                       folder.string(),
-                                      std::to_string(niceness)};
+                                      std::to_string(niceness),
+                                      create_users(users)};
   if (geteuid() == 0) {
     const passwd* user = TRY(database_user());
     const std::vector<std::string> other = {
@@ -133,8 +139,12 @@ Result<Process> start_keeper(const fs::path& folder, const fs::path& log, int pi
         std::to_string(user->pw_gid), "--clear-groups"};
     command.insert(command.begin(), other.begin(), other.end());
   }
-  return Process::start(
-      {.arguments = command, .folder = folder, .output = log, .lasting = true, .input = pipe});
+  return Process::start({.arguments = command,
+                         .folder = folder,
+                         .output = log,
+                         .lasting = true,
+                         .input = pipe,
+                         .drops = points_elsewhere});
 }
 
 }  // namespace
@@ -154,19 +164,22 @@ bool Database::is_installed() {
   return !find_programs().empty();
 }
 
-Result<std::unique_ptr<Database>> Database::start(const std::vector<std::string>& setup,
-                                                  const fs::path& run_folder, int niceness) {
+Result<std::unique_ptr<Database>> Database::start(const RunData& data, const fs::path& run_folder,
+                                                  int niceness) {
   if (!is_installed()) {
     return trouble("this lab needs PostgreSQL, which is not installed: apt-get install postgresql");
   }
-  forget_postgres_variables();
+  std::vector<std::string> users;
+  for (const Environment& act : data.acts) {
+    users.push_back(act.at("PGUSER"));
+  }
   auto folder = TRY(make_folder());
   int ends[2] = {-1, -1};
   if (pipe2(ends, O_CLOEXEC) != 0) {
     return trouble("cannot create a pipe for PostgreSQL");
   }
   const fs::path log = run_folder / "postgres.log";
-  auto process = start_keeper(folder, log, ends[0], niceness);
+  auto process = start_keeper(folder, log, ends[0], niceness, users);
   close(ends[0]);
   if (!process) {
     close(ends[1]);
@@ -178,23 +191,14 @@ Result<std::unique_ptr<Database>> Database::start(const std::vector<std::string>
                      steady_clock::now() + database_patience)) {
     return trouble("PostgreSQL did not start: " + last_lines(log));
   }
-  TRY(database->set_up(setup));
+  database->users_ = std::move(users);
+  TRY(database->change(
+      fmt::format("{}{}", grader_schema, fmt::join(data.list(".database"), "\n"))));
   return database;
 }
 
-Result<> Database::set_up(const std::vector<std::string>& setup) {
-  constexpr std::string_view watch = "-- watch ";
-  for (const std::string& line : setup) {
-    if (const size_t colon = line.find(": "); line.starts_with(watch) && colon != line.npos) {
-      watched_[line.substr(watch.size(), colon - watch.size())] = line.substr(colon + 2);
-    }
-  }
-  TRY(query(fmt::format("{}", fmt::join(setup, "\n"))));
-  return {};
-}
-
 Environment Database::environment() const {
-  return {{"PGHOST", (folder_ / "socket").string()}, {"PGUSER", "shop"}, {"PGDATABASE", "shop"}};
+  return {{"PGHOST", (folder_ / "socket").string()}, {"PGDATABASE", "shop"}};
 }
 
 // Debian's /usr/bin/psql is a script that finds the real one. That takes four times as long as a query.
@@ -208,37 +212,73 @@ Result<std::string> Database::query(const std::string& sql) const {
   const fs::path script = run_folder_ / "psql.sql";
   TRY(write_run_file(script, sql));
   TRY(write_run_file(answer, ""));
-  auto psql = TRY(Process::start(
-      {.arguments = {(find_programs() / "psql").string(), "--no-psqlrc", "--quiet", "--tuples-only",
-                     "--no-align", "--set", "ON_ERROR_STOP=1", "--file", script.string()},
-       .environment = environment(),
-       .folder = run_folder_,
-       .output = answer}));
+  auto psql = TRY(
+      Process::start({.arguments = {(find_programs() / "psql").string(), "--no-psqlrc", "--quiet",
+                                    "--tuples-only", "--no-align", "--username=grader", "--set",
+                                    "ON_ERROR_STOP=1", "--file", script.string()},
+                      .environment = environment(),
+                      .folder = run_folder_,
+                      .output = answer,
+                      .drops = points_elsewhere}));
   if (!psql.wait_until(steady_clock::now() + database_patience) || psql.exit_code() != 0) {
     return trouble("a query of the grader failed: " + last_lines(answer));
   }
   return read_file(answer);
 }
 
-Result<> Database::note_rows(bool now) {
-  if (!now && steady_clock::now() < next_look_) {
-    return {};
-  }
-  std::string script = "begin isolation level repeatable read;\n";  // all tables at the same moment
-  for (const auto& [name, sql] : watched_) {
-    script += fmt::format("{} \\g psql.{}.out\n", sql, name);
-  }
-  TRY(query(script + "commit;\n"));
-  for (const auto& [name, sql] : watched_) {
-    std::string rows = read_file(run_folder_ / fmt::format("psql.{}.out", name));
-    std::ranges::replace(rows, '\n', ' ');
-    if (noted_[name] != rows) {
-      TRY(add_deed(run_folder_, fmt::format("{}: {}", name, rows)));
-      noted_[name] = std::move(rows);
+// One call of changed_tables() sees all tables at the same moment.
+Result<> Database::change(const std::string& sql) {
+  std::istringstream lines(TRY(query(
+      sql + ";\nbegin isolation level repeatable read; select grader.changed_tables(); commit;")));
+  for (std::string line; std::getline(lines, line);) {
+    last_news_ = steady_clock::now();
+    if (line.starts_with("held ")) {
+      TRY(note_held(line));
+    } else if (line.starts_with('{')) {
+      TRY(add_deed(run_folder_, std::string(table_deed_prefix) + line));
     }
   }
-  next_look_ = steady_clock::now() + rows_interval;
   return {};
+}
+
+Result<> Database::note_held(const std::string& line) {
+  HeldCommit held;
+  std::string word, user, moment;
+  std::istringstream words(line);
+  std::getline(words >> word >> user >> held.backend >> moment >> std::ws, held.crash.tables);
+  const auto act = static_cast<size_t>(std::ranges::find(users_, user) - users_.begin());
+  held.crash.program = static_cast<int>(act) + 1;
+  held.crash.is_after = moment == "after";
+  const bool is_new = act < users_.size() && held_.try_emplace(act, held).second;
+  return is_new ? add_deed(run_folder_, crash_deed(held.crash)) : Result<>{};
+}
+
+Result<> Database::look() {
+  if (steady_clock::now() < next_look_) {
+    return {};
+  }
+  TRY(change("table grader.held"));
+  const auto now = steady_clock::now();
+  next_look_ = now + (now - last_news_ < quiet_after ? rows_interval : quiet_rows_interval);
+  return {};
+}
+
+Result<> Database::settle_crash(size_t act) {
+  const auto held = held_.extract(act);
+  std::string sql = fmt::format("insert into grader.crashes values ('{}', nullif('{}', ''));",
+                                users_.at(act), held ? held.mapped().crash.tables : "");
+  if (held && held.mapped().crash.is_after) {
+    sql += fmt::format("call grader.let_commit({});", held.mapped().backend);
+  }
+  return change(sql + fmt::format("call grader.end_sessions('{}')", users_.at(act)));
+}
+
+Result<> Database::finish() {
+  std::string sql;
+  for (const std::string& user : users_) {
+    sql += fmt::format("call grader.end_sessions('{}');", user);
+  }
+  return change(sql);
 }
 
 }  // namespace kraftlab

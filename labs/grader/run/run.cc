@@ -18,6 +18,7 @@
 #include "labs/grader/run/composed_run.h"
 #include "labs/grader/run/crew.h"
 #include "labs/grader/run/database.h"
+#include "labs/grader/run/dead_members.h"
 #include "labs/grader/run/evidence_watch.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/topic_setup.h"
@@ -31,6 +32,7 @@ namespace fs = std::filesystem;
 using std::chrono::steady_clock;
 
 constexpr int port_tries = 5;
+constexpr std::chrono::milliseconds database_run_ahead{400};  // a program may have to start psql
 
 std::string properties(const fs::path& folder, const RunData& data, uint16_t port,
                        uint16_t controller_port) {
@@ -140,9 +142,9 @@ Result<fs::path> prepare(const RunPlan& plan, const LabCode& lab, const RunData&
     written = write_binary_files(folder / "lab-data", lab.make_files(plan.seed));
   }
   if (written) {
-    written = write_run_file(folder / "evidence",
-                             std::string(kafka::evidence::magic) +
-                                 entry_text(kafka::evidence::Type::Run, to_json(data)));
+    written = write_private_file(folder / "evidence",
+                                 std::string(kafka::evidence::magic) +
+                                     entry_text(kafka::evidence::Type::Run, to_json(data)));
   }
   if (!written) {
     return std::unexpected(written.error());
@@ -177,10 +179,17 @@ Result<> finish_evidence(const fs::path& folder, const RunEnd& end) {
   return write_run_file(folder / "evidence", whole + sealed_end(whole, end));
 }
 
-// A deed of the grader's: "sql STATEMENT".
-Result<> run_sql(const Database& database, const std::string& deed) {
-  TRY(database.query(deed.substr(deed.find(' ') + 1)));
-  return {};
+// A list named `.consumer` has the number of the only program that joins groups.
+void add_database(CrewPlan& crew, Database& database, const RunData& data,
+                  const std::string& bootstrap) {
+  database.announce_in(crew.program.environment);
+  crew.run_ahead = database_run_ahead;
+  crew.before_look = [&] { return database.look(); };
+  crew.before_restart = [&](size_t act) -> Result<> {
+    TRY(database.settle_crash(act));
+    const bool is_consumer = data.list(".consumer") == std::vector{std::to_string(act + 1)};
+    return is_consumer ? remove_group_members(bootstrap) : Result<>{};
+  };
 }
 
 // "send LIST to TOPIC"
@@ -205,8 +214,7 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
   std::unique_ptr<Database> database;
   if (!data.list(".database").empty()) {
     const int niceness = needs_sandbox(fs::absolute(plan.solution)) ? sandbox_niceness : 0;
-    database = TRY(Database::start(data.list(".database"), folder, niceness));
-    database->announce_in(program.environment);
+    database = TRY(Database::start(data, folder, niceness));
   }
   const auto night = [&](size_t act) {
     return pass_night(data, act, {broker.process, broker.bootstrap, folder / "broker.log"});
@@ -219,15 +227,15 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
     crew.before = night;
   }
   if (database) {
-    crew.before_look = [&] { return database->note_rows(); };
+    add_database(crew, *database, data, broker.bootstrap);
   }
   crew.deed = [&](const std::string& deed) {
     return deed.starts_with("send ") ? send_list(data, broker.bootstrap, deed)
-                                     : run_sql(*database, deed);
+                                     : database->change(deed.substr(deed.find(' ') + 1));
   };
   auto end = run_crew(crew, data);
   if (database) {
-    TRY(database->note_rows(true));
+    TRY(database->finish());
   }
   if (end) {
     end->began_us = began_us;

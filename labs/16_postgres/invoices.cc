@@ -1,0 +1,146 @@
+#include "labs/16_postgres/invoices.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "labs/16_postgres/tables.h"
+#include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/diagnosis.h"
+
+namespace kraftlab::postgres {
+namespace {
+
+bool is_handled(const Model& model, const std::string& order) {
+  return std::ranges::any_of(latest_table(model, "handled").rows,
+                             [&](const auto& row) { return row.at(0) == id_of(order); });
+}
+
+bool commits_handled_alone(const Model& model) {
+  return std::ranges::count(commit_crashes(model), "handled", &CommitCrash::tables) > 0;
+}
+
+Message one_transaction_advice() {
+  return msg(
+      "the sink writes handled and invoices in two transactions. Write both in one: then a "
+      "crash leaves both or neither");
+}
+
+Failure surplus_invoice(const Orders& due, const std::string& invoice) {
+  const auto order = std::ranges::find(due, id_of(invoice), id_of);
+  if (order == due.end()) {
+    return {.saw = msg("the invoice {} belongs to no order", shown(invoice)),
+            .advice = msg("write the id and the amount of each event, and no other invoice")};
+  }
+  return {.saw = msg("the invoice of {} says {}", shown(*order), shown(invoice)),
+          .advice = msg("the amount is the second word of the event")};
+}
+
+Failure repeated_invoice(const Model& model, const std::string& order, int64_t count) {
+  Failure failure{.saw = msg("{} has {} invoices", shown(id_of(order)), count)};
+  const auto events = events_of(model, order);
+  if (std::ssize(events) >= count) {
+    failure.saw = msg("{}; its event was sent in frames {} and {}", failure.saw, events[0]->frame,
+                      events[1]->frame);
+    failure.records = {as_found(*events[0]), as_found(*events[1])};
+  } else {
+    failure.fault = commit_crash_line(model, sink_program, "invoices", true);
+  }
+  failure.advice =
+      commits_handled_alone(model) ? one_transaction_advice()
+      : is_handled(model, order)
+          ? msg("its id is in handled. Insert the invoice only if that id was new")
+          : msg("an event can arrive again, also after a restart. Insert the order's id into "
+                "handled, in the transaction of the invoice. If the id exists, skip the event");
+  return failure;
+}
+
+Finding missing_invoice(const Model& model, const std::string& order, const Message& expected) {
+  Finding finding =
+      fail_with({expected, msg("{} has no invoice", shown(id_of(order))),
+                 msg("write an invoice for each event. Commit its offset after that")});
+  const Record& event = *events_of(model, order).at(0);
+  finding.records = {as_found(event)};
+  const auto commits = model.commits_for(events_topic);
+  const auto beyond = std::ranges::find_if(commits, [&](const Commit& commit) {
+    return commit.effective != 0 && commit.offset > event.offset;
+  });
+  if (diagnose_unread(model, events_topic, finding)) {
+    return finding;
+  }
+  if (model.fetches_from(events_topic).empty()) {
+    finding.advice = msg("no program has read events. The branch's orders are only in that topic");
+  } else if (is_handled(model, order) && commits_handled_alone(model)) {
+    finding.saw = msg("{} is in handled, but has no invoice", shown(id_of(order)));
+    finding.advice = one_transaction_advice();
+    finding.fault = commit_crash_line(model, sink_program, "handled", true);
+  } else if (beyond != commits.end()) {
+    finding.saw = msg("{}; its event is at offset {}, and frame {} committed offset {}",
+                      finding.saw, event.offset, beyond->frame, beyond->offset);
+    finding.advice = msg("commit the offset only after the database has committed the invoice");
+  } else if (has_returned(model, sink_program)) {
+    finding.advice = msg("the sink has ended. Keep it running: more events come later");
+  }
+  return finding;
+}
+
+// A wrong invoice counts even if it is deleted later: others could read it.
+std::optional<Failure> wrong_invoice(const Model& model, const Orders& due,
+                                     const Orders& invoices) {
+  for (const std::string& invoice : invoices) {
+    if (!has(due, invoice)) {
+      return surplus_invoice(due, invoice);
+    }
+    if (const auto count = std::ranges::count(invoices, invoice); count > 1) {
+      return repeated_invoice(model, invoice, count);
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+Finding orders_have_one_invoice(const Model& model) {
+  const Message expected = msg("each order has one invoice, with its amount");
+  Orders due = model.run.list("branch");
+  for (const Orders& more : {accepted_orders(model.run), other_orders(model.run)}) {
+    due.insert(due.end(), more.begin(), more.end());
+  }
+  Orders invoices;
+  std::map<std::string, int64_t> first_seen_us;
+  for (const TableSnapshot& table : table_snapshots(model, "invoices")) {
+    invoices = orders_in(table);
+    if (auto failure = wrong_invoice(model, due, invoices)) {
+      failure->expected = expected;
+      return fail_with(std::move(*failure), true);
+    }
+    for (const std::string& invoice : invoices) {
+      first_seen_us.try_emplace(invoice, table.time_us);
+    }
+  }
+  for (const std::string& order : due) {
+    const auto events = events_of(model, order);
+    if (events.empty()) {
+      return not_reached(expected);
+    }
+    if (!has(invoices, order)) {
+      return missing_invoice(model, order, expected);
+    }
+    if (first_seen_us.at(order) < events[0]->arrived_us) {
+      return fail_with({expected,
+                        msg("{} had its invoice before frame {} published its event",
+                            shown(id_of(order)), events[0]->frame),
+                        msg("the sink must take its orders from the topic events")},
+                       true);
+    }
+  }
+  if (commit_crash_line(model, sink_program, "invoices", true).empty()) {
+    return not_reached(expected, msg("the grader could not hold a commit of the sink. Connect as "
+                                     "$PGUSER, and leave the triggers of invoices in place"));
+  }
+  return pass_with(expected, plural("{} invoice", "{} invoices", due.size()),
+                   *events_of(model, due.back()).at(0));
+}
+
+}  // namespace kraftlab::postgres

@@ -1,0 +1,11 @@
+// Lab 16: the rule about the sink.
+#pragma once
+
+#include "labs/grader/model/model.h"
+#include "labs/grader/verdict/verdict.h"
+
+namespace kraftlab::postgres {
+
+Finding orders_have_one_invoice(const Model& model);
+
+}  // namespace kraftlab::postgres

@@ -1,0 +1,199 @@
+#include "labs/16_postgres/scenario.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <sstream>
+
+#include "labs/grader/model/commit_crash.h"
+#include "labs/grader/model/group_view.h"
+#include "labs/grader/verdict/check.h"
+
+namespace kraftlab::postgres {
+namespace {
+
+constexpr size_t late_index = 3;  // in other_orders()
+
+// labs/grader/run/database_schema.h explains the schema `grader`.
+constexpr const char* tables = R"sql(
+set role lab;
+create table orders (id text primary key, amount int not null check (amount <= 900),
+                     txid bigint not null default txid_current());
+create table outbox (id bigserial primary key, event text not null,
+                     sent boolean not null default false,
+                     txid bigint not null default txid_current());
+create table invoices (order_id text not null, amount int not null);
+create table handled (order_id text primary key);
+reset role;
+call grader.trace('orders'); call grader.trace('outbox');
+call grader.trace('invoices'); call grader.trace('handled');
+insert into grader.watched values
+  ('orders', 'select id, amount, txid from orders order by txid, id'),
+  ('outbox', 'select id, event, sent, txid from outbox order by id'),
+  ('invoices', 'select order_id, amount from invoices order by order_id, amount'),
+  ('handled', 'select order_id from handled order by order_id'),
+  ('apart', $$select o.content->>'id' as id, min(o.txid) as order_txid, min(e.txid) as event_txid
+              from grader.writes o left join grader.writes e
+                on e.relation = 'outbox' and strpos(e.content->>'event', o.content->>'id') > 0
+              where o.relation = 'orders' and o.content is not null
+              group by 1 having min(o.txid) is distinct from min(e.txid) order by 2, 1$$),
+  ('other_writers', $$select distinct program, relation from grader.writes
+                      where (relation = 'invoices' and program <> 'sink') or
+                            (relation = 'orders' and program not in ('shop', 'grader'))
+                      order by 1, 2$$),
+  ('added_tables', $$select tablename from pg_tables where tableowner = 'lab' and
+                       schemaname !~ '^pg_temp' and
+                       tablename not in ('orders', 'outbox', 'invoices', 'handled') order by 1$$);
+)sql";
+
+// The shop crashes before its first commit and after its last, so it need not know where to resume.
+// The relay's crashes at Produce come first: a held commit would hide that it does not wait for the
+// broker's answer.
+constexpr const char* crashes_due = R"sql(
+create or replace function grader.is_due(who text, moment text) returns boolean language sql as $$
+  select case who when 'shop' then moment = 'before' or (select count(*) from public.orders) >= {}
+                  when 'relay' then (select count(*) from grader.crashes where program = who) >= 2
+                  else true end $$;
+)sql";
+
+// Returns when the relay has selected its rows and waits to mark them, or after a second. If the
+// relay itself has locked the outbox, no order can be placed between those two statements.
+constexpr const char* await_marking = R"sql(
+do $$ begin
+  set local lock_timeout = '200ms';
+  lock table outbox in share mode;
+  for i in 1..100 loop
+    exit when exists (select from pg_locks where relation = 'outbox'::regclass and not granted);
+    perform pg_sleep(0.01);
+  end loop;
+exception when lock_not_available then
+  raise log 'the outbox is locked';
+end $$;
+)sql";
+
+int amount_of(const std::string& order) {
+  return std::stoi(order.substr(order.find(' ')));
+}
+
+std::string begin_order(const std::string& order) {
+  return fmt::format(
+      "begin; insert into orders values ('{}', {}); insert into outbox (event) values ('{}');",
+      id_of(order), amount_of(order), order);
+}
+
+// One deed commits the late order and the next one.
+std::string commit_deed(const RunData& run, const std::string& order) {
+  const std::string& next = run.list(".others").at(late_index + 1);
+  return order == late_order(run) || order == next
+             ? fmt::format("sql commit prepared 'late'; {}{}commit", begin_order(next),
+                           await_marking)
+             : fmt::format("sql {} commit", begin_order(order));
+}
+
+}  // namespace
+
+std::string id_of(const std::string& order) {
+  return order.substr(0, order.find(' '));
+}
+
+std::string with_single_spaces(const std::string& event) {
+  std::string text;
+  std::istringstream words(event);
+  for (std::string word; words >> word;) {
+    text += text.empty() ? word : " " + word;
+  }
+  return text;
+}
+
+Orders accepted_orders(const RunData& run) {
+  Orders orders = run.list("orders");
+  std::erase_if(orders, [](const std::string& order) { return amount_of(order) > amount_max; });
+  return orders;
+}
+
+Orders other_orders(const RunData& run) {
+  return run.list(".others");
+}
+
+const std::string& late_order(const RunData& run) {
+  return run.list(".others").at(late_index);
+}
+
+const std::string& last_order(const RunData& run) {
+  return run.list(".others").at(late_index + 2);
+}
+
+std::vector<const Record*> events_of(const Model& model, const std::string& order) {
+  const std::string id = id_of(order);
+  std::vector<const Record*> events;
+  for (const Record& record : model.records) {
+    if (record.is_committed() && record.topic == events_topic && record.value &&
+        record.value->contains(id) && with_single_spaces(*record.value) == order) {
+      events.push_back(&record);
+    }
+  }
+  return events;
+}
+
+RunData make_data(uint64_t seed) {
+  WordMaker make(seed);
+  RunData data{.lab = "16", .seed = seed, .lab_version = 2};
+  const auto add = [&](const char* list, uint64_t count, uint64_t lowest = 1,
+                       uint64_t highest = amount_max) {
+    for (; count > 0; --count) {
+      const std::string id = make.word(7);
+      data.lists[list].push_back(fmt::format("{} {}", id, make.number(lowest, highest)));
+    }
+  };
+  add("orders", make.number(5, 8));
+  add("orders", 1, 1000, 5000);
+  add("orders", make.number(5, 8));
+  add("branch", make.number(3, 4));
+  add(".others", late_index + 3);
+  data.lists[".repeated"] = {data.list("branch").front()};
+  data.lists[".database"] = {tables, fmt::format(crashes_due, accepted_orders(data).size()),
+                             begin_order(late_order(data)) + " prepare transaction 'late';"};
+  data.lists[".consumer"] = {std::to_string(sink_program)};
+  data.topics = {{.name = events_topic, .fill = "branch", .secret = true}};
+  data.faults = {fmt::format("crash ROLE=relay writing events from record {} of events",
+                             data.list("branch").size() + 1),
+                 "crash ROLE=sink reading events"};
+  data.broker = with_session_timeout(2'000);
+  data.together = true;
+  for (const char* role : {"shop", "relay", "sink"}) {
+    data.acts.push_back({{"ROLE", role}, {"PGUSER", role}});
+  }
+  return data;
+}
+
+std::vector<std::string> cue(const Model& model) {
+  std::vector<std::string> deeds = {"act 2", "act 3"};
+  for (const CommitCrash& crash : commit_crashes(model)) {
+    deeds.push_back(crash_deed(crash));
+  }
+  bool has_repeats = false;
+  for (const std::string& order : accepted_orders(model.run)) {
+    const size_t copies = events_of(model, order).size();
+    if (copies == 0) {
+      return deeds;
+    }
+    has_repeats = has_repeats || copies > 1;
+  }
+  for (const std::string& order : other_orders(model.run)) {
+    if (order == last_order(model.run)) {
+      deeds.emplace_back("crash program 2: it has published every order");
+      // The relay's repeats follow their originals at once, so a sink's memory is enough for them.
+      // Behind a relay that never repeats an event, a sink need not recognize one.
+      if (has_repeats) {
+        deeds.emplace_back("send .repeated to events");
+      }
+    }
+    deeds.push_back(commit_deed(model.run, order));
+    if (events_of(model, order).empty()) {
+      break;
+    }
+  }
+  return deeds;
+}
+
+}  // namespace kraftlab::postgres

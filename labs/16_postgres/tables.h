@@ -1,0 +1,46 @@
+// Lab 16: what its rules ask about the database and the programs.
+#pragma once
+
+#include <algorithm>
+#include <string>
+
+#include "labs/16_postgres/scenario.h"
+#include "labs/grader/model/commit_crash.h"
+#include "labs/grader/model/table_view.h"
+
+namespace kraftlab::postgres {
+
+inline bool has(const Orders& orders, const std::string& order) {
+  return std::ranges::find(orders, order) != orders.end();
+}
+
+// The rows of `orders` or `invoices`.
+inline Orders orders_in(const TableSnapshot& table) {
+  Orders orders;
+  for (const auto& row : table.rows) {
+    orders.push_back(row.at(0) + " " + row.at(1));
+  }
+  return orders;
+}
+
+// The program's first crash before or after a commit that wrote this table; empty: it had none.
+inline Message commit_crash_line(const Model& model, int program, const char* table,
+                                 bool is_after) {
+  for (const CommitCrash& crash : commit_crashes(model)) {
+    if (crash.program == program && crash.is_after == is_after && crash.tables.contains(table)) {
+      const std::string& role = model.run.acts.at(static_cast<size_t>(program - 1)).at("ROLE");
+      return is_after ? msg("the {} was killed after its commit to {}", role, crash.tables)
+                      : msg("the {} was killed before its commit to {}", role, crash.tables);
+    }
+  }
+  return {};
+}
+
+// Whether the program's last start ended by itself, without an error.
+inline bool has_returned(const Model& model, int program) {
+  return std::ranges::any_of(model.incarnations, [&](const Incarnation& one) {
+    return one.program == program && one.is == ProgramState::Is::Ended && one.status == 0;
+  });
+}
+
+}  // namespace kraftlab::postgres
