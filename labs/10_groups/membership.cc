@@ -2,26 +2,109 @@
 
 #include <algorithm>
 
+#include "labs/10_groups/packing.h"
 #include "labs/grader/model/group_view.h"
+#include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/terms.h"
 #include "protocol/error.h"
 
 namespace kraftlab {
+namespace {
+
+constexpr Term heartbeat_interval{.usual = "heartbeat.interval.ms",
+                                  .kafka_python = "heartbeat_interval_ms",
+                                  .franz_go = "kgo.HeartbeatInterval"};
+
+// A running member that was removed, or that left and continued.
+struct Dropout : MemberFact {
+  Message how;
+  bool has_left = false;  // its own client took it out of the group
+};
+
+bool is_slow_parcel(const Record& record) {
+  return takes_ms(record.value.value_or("")) == slow_ms;
+}
 
 std::vector<Dropout> dropouts_of(const Model& model) {
   std::vector<Dropout> all;
+  const auto packed = model.sent(packed_topic);
+  const int64_t stop_us =
+      model.end ? model.end->began_us + model.end->duration_ms * 1000 : INT64_MAX;
   for (const Leave& left : leaves_of(model)) {
+    const auto is_finished_later = [&](const Record& record) {
+      return record.client_id == left.client_id && record.frame > left.frame &&
+             is_slow_parcel(record);
+    };
     if (left.rejoined != 0) {
-      all.push_back({left.frame, left.client_id,
-                     msg("leaves the group and is back at frame {}", left.rejoined), true});
+      all.push_back({left, msg("leaves the group and is back at frame {}", left.rejoined), true});
+    } else if (left.arrived_us < stop_us && std::ranges::any_of(packed, is_finished_later)) {
+      all.push_back({left, msg("leaves the group while it packs the slow parcel"), true});
     }
   }
-  for (const MemberFact& told : evictions_of(model)) {
-    all.push_back({told.frame, told.client_id,
-                   msg("is answered {} to its {}",
-                       kafka::name(static_cast<kafka::ErrorCode>(told.error)), told.request)});
+  for (const MemberFact& fact : evictions_of(model)) {
+    all.push_back(
+        {fact, msg("is answered {} to its {}",
+                   kafka::name(static_cast<kafka::ErrorCode>(fact.error)), fact.request)});
   }
-  std::ranges::stable_sort(all, {}, &Dropout::frame);
   return all;
+}
+
+// By the timeouts that the member joined with.
+void diagnose_dropout(const Model& model, const Dropout& dropout, const Join& join,
+                      Finding& finding) {
+  constexpr int32_t batch_ms = 2000;  // all other parcels together take less
+  if (join.rebalance_timeout_ms <= slow_ms + (dropout.has_left ? batch_ms : 0)) {
+    finding.saw =
+        msg("{}; its {} said {} ms", finding.saw, join.request, join.rebalance_timeout_ms);
+    finding.advice =
+        msg("a packer that does not poll for {} loses its partitions. Another packer then repeats "
+            "the parcel. Set it well above the time of the slowest parcel",
+            terms::max_poll_interval);
+  } else if (dropout.has_left) {
+    finding.advice = msg("keep one consumer subscribed until SIGTERM comes");
+  } else if (join.session_timeout_ms == 0) {
+    finding.advice =
+        msg("the coordinator got no heartbeat for {} ms. With group.protocol=consumer the broker "
+            "sets this time. The client sends heartbeats while your program polls or works: do "
+            "not suspend the whole process",
+            session_timeout_of(model.run));
+  } else {
+    finding.saw =
+        msg("{}; its JoinGroup said session.timeout.ms = {}", finding.saw, join.session_timeout_ms);
+    finding.advice =
+        msg("the coordinator got no heartbeat in that time. Set {} to a third of it or less",
+            heartbeat_interval);
+    if (model.client == Client::Aiokafka) {
+      finding.advice =
+          msg("{}. Pack with await asyncio.sleep(), because time.sleep() stops the heartbeats",
+              finding.advice);
+    }
+  }
+}
+
+}  // namespace
+
+Finding nobody_is_evicted(const Model& model) {
+  const Message expected =
+      msg("the packer of the parcel that takes {} ms stays in the group", slow_ms);
+  const auto dropouts = dropouts_of(model);
+  if (dropouts.empty()) {
+    auto slow = model.sent(packed_topic);
+    std::erase_if(slow, [](const Record& record) { return !is_slow_parcel(record); });
+    return pass_with(expected, msg("no running member left the group or was removed"), slow);
+  }
+  const Dropout& first = *std::ranges::min_element(dropouts, {}, &Dropout::arrived_us);
+  Finding finding =
+      fail_with({expected, msg("frame {}: {} {}", first.frame, first.client_id, first.how)}, true);
+  const auto joins = joins_of(model);
+  const auto join = std::ranges::find(joins, first.client_id, &Join::client_id);
+  if (first.error == static_cast<int16_t>(kafka::ErrorCode::FencedInstanceId)) {
+    finding.advice =
+        msg("two packers have the same {}. Use $CLIENT_ID, or none", terms::instance_id);
+  } else if (join != joins.end()) {
+    diagnose_dropout(model, first, *join, finding);
+  }
+  return finding;
 }
 
 }  // namespace kraftlab

@@ -3,10 +3,10 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "labs/grader/model/model.h"
 
@@ -16,21 +16,27 @@ inline constexpr std::string_view parcels_topic = "parcels";
 inline constexpr std::string_view packed_topic = "packed";
 inline constexpr int partition_count = 4;  // of parcels
 
+inline constexpr int32_t slow_ms = 4500;
+
+struct Parcel {
+  std::string value;
+  int32_t partition = 0;
+  int64_t offset = 0;
+};
+
+std::vector<Parcel> parcels_of(const RunData& run);
+
 // "parcel abc takes 20 ms": 20; 0 for any other text.
 int64_t takes_ms(const std::string& parcel);
 
 // A parcel that came back too early.
 struct Hasty {
-  uint64_t frame = 0;  // of the Produce
+  Frame frame;  // of the Produce
   std::string packer;
   std::string parcel;
   std::optional<int64_t> after_ms;  // since the packer got it; none: it had not
 };
 
 std::optional<Hasty> first_hasty(const Model& model);
-
-// The values in `packed`, and how often each is there. A record whose answer its packer did not live to
-// see counts, too.
-std::map<std::string, size_t> packed_times(const Model& model);
 
 }  // namespace kraftlab

@@ -14,6 +14,9 @@
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/model/murmur2.h"
 #include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/diagnosis.h"
+#include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
 namespace {
@@ -21,8 +24,8 @@ namespace {
 using kafka::ErrorCode;
 
 constexpr int parcels_each = 22;  // in a partition
-constexpr uint64_t slow_ms = 4500;
-constexpr size_t death_fault = 1;  // of the planned faults
+constexpr size_t late_fault = 0;  // of the planned faults
+constexpr size_t death_fault = 1;
 
 RunData make_data(uint64_t seed) {
   WordMaker make(seed);
@@ -38,7 +41,7 @@ RunData make_data(uint64_t seed) {
     if (place < parcels_each) {
       const bool slow = partition == slow_partition && place == slow_place;
       parcels.push_back(fmt::format("{}:parcel {} takes {} ms", street, make.word(8),
-                                    slow ? slow_ms : make.number(10, 25)));
+                                    slow ? uint64_t{slow_ms} : make.number(10, 25)));
       ++place;
     }
   }
@@ -62,78 +65,65 @@ bool has_joined(const std::vector<Join>& joins, const std::string& client, uint6
       joins, [&](const Join& join) { return join.client_id == client && join.frame < before; });
 }
 
-const std::string& client_of(const Model& model, uint64_t frame) {
-  static const std::string none;
-  const auto& client = model.exchanges.at(frame - 1).header.client_id;
-  return client ? *client : none;
-}
-
-// The third comes when the work is well begun; whether it finds any is not its fault.
-std::vector<std::string> first_clients(const Model& model) {
-  return {model.run.acts.at(0).at("CLIENT_ID"), model.run.acts.at(1).at("CLIENT_ID")};
-}
-
-// The first who read parcels or wrote packed ones under a name that is no packer's.
-std::optional<uint64_t> nameless_frame(const Model& model) {
-  auto is_packer = [&](uint64_t frame) {
-    const std::string& client = client_of(model, frame);
-    return std::ranges::any_of(
-        model.run.acts, [&](const Environment& act) { return act.at("CLIENT_ID") == client; });
-  };
-  for (int partition = 0; partition < partition_count; ++partition) {
-    for (const FetchSeen& fetch : fetches_of(model, parcels_topic, partition)) {
-      if (!is_packer(fetch.frame)) {
-        return fetch.frame;
-      }
-    }
-  }
-  for (const SentRecord& record : sent_records(model, packed_topic)) {
-    if (!is_packer(record.frame)) {
-      return record.frame;
-    }
-  }
-  return std::nullopt;
+// The first request that reads parcels or writes packed ones under a name that is no packer's.
+std::optional<Fact> first_nameless(const Model& model) {
+  std::vector<Fact> facts;
+  std::ranges::copy(model.fetches_from(parcels_topic), std::back_inserter(facts));
+  std::ranges::copy(model.sent(packed_topic), std::back_inserter(facts));
+  const auto found = std::ranges::find_if(facts, [&](const Fact& fact) {
+    return fact.program > 0
+               ? model.run.acts.at(static_cast<size_t>(fact.program - 1)).at("CLIENT_ID") !=
+                     fact.client_id
+               : std::ranges::count(model.run.acts, Environment{{"CLIENT_ID", fact.client_id}}) ==
+                     0;
+  });
+  return found != facts.end() ? std::optional(*found) : std::nullopt;
 }
 
 Finding members_join(const Model& model) {
   const Message expected =
       msg("packer-1, packer-2 and later packer-3 each join a group before they fetch");
-  if (const auto frame = nameless_frame(model)) {
+  if (const auto fact = first_nameless(model)) {
     return fail_with(
-        {expected,
-         msg("frame {}: a client called {}", *frame, shown(client_of(model, *frame))),
-         msg("set client.id to $CLIENT_ID, in the consumer and in the producer, so the grader "
-             "recognizes the packer"),
-         {}},
+        {expected, msg("frame {}: a client called {}", fact->frame, shown(fact->client_id)),
+         msg("set {} to $CLIENT_ID, in the consumer and in the producer, so the grader "
+             "recognizes the packer",
+             terms::client_id)},
         true);
   }
   const auto joins = joins_of(model);
-  for (int partition = 0; partition < partition_count; ++partition) {
-    for (const FetchSeen& fetch : fetches_of(model, parcels_topic, partition)) {
-      const std::string& client = client_of(model, fetch.frame);
-      if (!has_joined(joins, client, fetch.frame)) {
-        return fail_with({expected,
-                          msg("frame {}: {} reads partition {}, and is in no group", fetch.frame,
-                              client, partition),
-                          msg("call subscribe() to join the group. With assign(), nobody takes "
-                              "over the partitions of a packer that dies"),
-                          {}},
-                         true);
-      }
+  for (const Fetch& fetch : model.fetches_from(parcels_topic)) {
+    if (!has_joined(joins, fetch.client_id, fetch.frame)) {
+      return fail_with({expected,
+                        msg("frame {}: {} reads partition {}, and is in no group", fetch.frame,
+                            fetch.client_id, fetch.partition),
+                        msg("set {} and use {}. Without a group, nobody takes over the partitions "
+                            "of a packer that dies",
+                            terms::group_id, terms::subscribe)},
+                       true);
     }
   }
   const Exchange* death = model.fault(death_fault);
-  for (const std::string& client : first_clients(model)) {
+  for (const Environment& act : model.run.acts) {
+    const std::string& client = act.at("CLIENT_ID");
     const bool was_killed = death != nullptr && death->header.client_id == client;
-    if (!was_killed && !has_joined(joins, client, UINT64_MAX)) {  // a killed one had no time
-      return fail_with(
-          {expected,
-           msg("{} joined no group", client),
-           msg("subscribe to parcels, with client.id = $CLIENT_ID, and poll until SIGTERM comes"),
-           {}});
+    if (was_killed || has_joined(joins, client, UINT64_MAX)) {  // a killed one had no time
+      continue;
     }
+    const bool had_time = model.fault(late_fault) != nullptr && model.end &&
+                          std::ranges::none_of(model.end->starts, &Start::stopped);
+    if (&act == &model.run.acts.back() && !had_time) {
+      return not_reached(expected);
+    }
+    Finding finding =
+        fail_with({expected, msg("{} joined no group", client),
+                   msg("subscribe to parcels, with {} = $CLIENT_ID, and poll until SIGTERM comes",
+                       terms::client_id)});
+    diagnose_unread(model, parcels_topic, finding);
+    return finding;
   }
-  return pass_with(expected, plural("{} request to join", "{} requests to join", joins.size()));
+  return pass_with(expected, plural("{} request to join", "{} requests to join", joins.size()),
+                   joins);
 }
 
 Finding one_group(const Model& model) {
@@ -146,20 +136,22 @@ Finding one_group(const Model& model) {
            msg("frame {}: {} joins {}; frame {}: {} joins {}", first->frame, first->client_id,
                shown(first->group), join.frame, join.client_id, shown(join.group)),
            msg("each group gets every parcel. The members of one group share them: use the same "
-               "group.id in all programs"),
+               "{} in all programs",
+               terms::group_id),
            {}},
           true);
     }
     first = first.value_or(join);
   }
-  return pass_with(expected, first ? verbatim(shown(first->group)) : msg("nobody joined"));
+  return first ? pass_with(expected, verbatim(shown(first->group)), *first) : not_reached(expected);
 }
 
 Finding nobody_is_idle(const Model& model) {
   const Message expected =
       msg("no generation has more members than parcels has partitions ({})", partition_count);
   size_t most = 0;
-  for (const Join& join : joins_of(model)) {
+  const auto joins = joins_of(model);
+  for (const Join& join : joins) {
     if (join.members > static_cast<size_t>(partition_count)) {
       return fail_with(
           {expected,
@@ -171,156 +163,123 @@ Finding nobody_is_idle(const Model& model) {
     }
     most = std::max(most, join.members);
   }
-  return pass_with(expected, msg("at most {} members", most));
+  return pass_with(expected, msg("at most {} members", most), joins);
 }
 
-Finding nobody_is_evicted(const Model& model) {
-  const Message expected =
-      msg("the packer of the parcel that takes {} ms stays in the group", slow_ms);
-  const auto evictions = dropouts_of(model);
-  if (evictions.empty()) {
-    return pass_with(expected, msg("no running member left the group or was removed"));
+ExpectedTopic expected_packed(const Model& model, Times times) {
+  ExpectedTopic wanted{.topic = std::string(packed_topic), .times = times};
+  for (const Parcel& parcel : parcels_of(model.run)) {
+    wanted.records.push_back({parcel.value});
   }
-  const Dropout& first = evictions.front();
-  const Message saw = msg("frame {}: {} {}", first.frame, first.client, first.how);
-  int32_t patience = 0;
-  int32_t session = 0;
-  std::string_view request;
-  for (const Join& join : joins_of(model)) {
-    if (join.client_id == first.client && join.frame < first.frame) {
-      patience = join.rebalance_timeout_ms;
-      session = join.session_timeout_ms;
-      request = join.request;
-    }
-  }
-  if (!first.left && patience > static_cast<int32_t>(slow_ms) && session == 0) {
-    return fail_with(
-        {expected,
-         saw,
-         msg("the coordinator got no heartbeat for {} ms. With group.protocol=consumer the broker "
-             "sets this time. The client sends heartbeats while your program polls or works: do "
-             "not suspend the whole process",
-             session_timeout_of(model.run)),
-         {}},
-        true);
-  }
-  if (!first.left && patience > static_cast<int32_t>(slow_ms)) {
-    return fail_with(
-        {expected,
-         msg("{}; its JoinGroup said session.timeout.ms = {}", saw, session),
-         msg("the coordinator got no heartbeat in that time. The client sends one every "
-             "heartbeat.interval.ms. Set it to a third of session.timeout.ms or less"),
-         {}},
-        true);
-  }
-  return fail_with(
-      {expected,
-       msg("{}; its {} said {} ms", saw, request, patience),
-       msg("if your program does not poll for max.poll.interval.ms, its client leaves the group. "
-           "Another packer then repeats the parcel. Set it above the time of the slowest parcel. "
-           "Or pack in another thread, pause the partitions, and continue polling"),
-       {}},
-      true);
+  return wanted;
 }
 
-Finding all_are_packed(const Model& model) {
-  const auto& parcels = model.run.list("parcels");
-  const auto packed = packed_times(model);
-  const Message expected =
-      msg("all {} parcels are in packed, also those of the killed packer", parcels.size());
-  std::vector<std::string> missing;
-  for (const std::string& line : parcels) {
-    if (!packed.contains(line.substr(line.find(':') + 1))) {
-      missing.push_back(line);
-    }
-  }
-  if (missing.empty()) {
-    return pass_with(expected, msg("all {} are there", parcels.size()));
-  }
-  const std::string key = missing[0].substr(0, missing[0].find(':'));
-  const int32_t partition = partition_of(key, partition_count);
-  int64_t place = 0;  // of the missing one in its partition
-  for (const std::string& line : parcels) {
-    if (line == missing[0]) {
-      break;
-    }
-    place += partition_of(line.substr(0, line.find(':')), partition_count) == partition ? 1 : 0;
-  }
-  for (const CommitSeen& commit : commits_of(model, parcels_topic)) {
-    if (commit.error == 0 && commit.partition == partition && commit.offset > place) {
-      return fail_with({expected,
-                        msg("frame {}: OffsetCommit {} of partition {}, so nobody reads offset {} "
-                            "again; but {} is not in packed",
-                            commit.frame, commit.offset, partition, place,
-                            shown(missing[0].substr(missing[0].find(':') + 1))),
-                        msg("pack first, then commit. The next reader of the partition starts at "
-                            "the last commit"),
-                        model.fault_line(death_fault)});
+std::string group_of_packers(const Model& model) {
+  const auto joins = joins_of(model);
+  return joins.empty() ? "" : joins.front().group;
+}
+
+Finding nothing_else_changes(const Model& model) {
+  return check_scope(model, {.writes = {std::string(packed_topic)},
+                             .commits = {std::string(parcels_topic)},
+                             .groups = {group_of_packers(model)}});
+}
+
+void diagnose_unpacked(const Model& model, const Parcel& parcel, Finding& finding) {
+  finding.fault = model.fault_line(death_fault);
+  for (const Commit& commit : model.commits_for(parcels_topic)) {
+    if (commit.effective != 0 && commit.partition == parcel.partition &&
+        commit.offset > parcel.offset) {
+      finding.saw =
+          msg("frame {}: OffsetCommit {} of partition {}, so nobody reads offset {} "
+              "again; but {} is not in packed",
+              commit.frame, commit.offset, parcel.partition, parcel.offset, shown(parcel.value));
+      finding.advice =
+          msg("send the parcel, wait with {}, and then commit. The next reader of the partition "
+              "starts at the last commit",
+              terms::flush);
+      return;
     }
   }
   const auto joins = joins_of(model);
   const int32_t session = joins.empty() ? 0 : joins.back().session_timeout_ms;
-  return fail_with(
-      {expected,
-       msg("{} of {} are missing; the first is {} of partition {}", missing.size(), parcels.size(),
-           shown(missing[0].substr(missing[0].find(':') + 1)), partition),
-       model.fault(death_fault) != nullptr && session > 10'000
-           ? msg("nobody reads the partitions of the killed packer until its session.timeout.ms "
-                 "({} ms) is over",
-                 session)
-           : msg("let the program run until SIGTERM comes: it may have to take over partitions"),
-       model.fault_line(death_fault)});
+  if (std::ranges::count(model.incarnations, ProgramState::Is::Ended, &Incarnation::is) > 0) {
+    finding.advice =
+        msg("let the program run until SIGTERM comes: it may have to take over partitions");
+  } else if (model.fault(death_fault) != nullptr && session > 10'000) {
+    finding.advice =
+        msg("nobody reads the partitions of the killed packer until its {} ({} ms) is over",
+            terms::session_timeout, session);
+  }
+}
+
+Finding all_are_packed(const Model& model) {
+  const auto parcels = parcels_of(model.run);
+  const auto diagnose = [&](const Difference& difference, Finding& finding) {
+    if (difference.kind == Difference::Kind::Surplus) {
+      finding.advice = msg("send the parcel's value to packed, unchanged, and nothing else");
+    } else if (!diagnose_unread(model, parcels_topic, finding)) {
+      diagnose_unpacked(model, parcels.at(difference.index), finding);
+    }
+  };
+  return check_topic(
+      model, expected_packed(model, Times::AtLeastOnce),
+      msg("all {} parcels are in packed, also those of the killed packer", parcels.size()),
+      diagnose);
+}
+
+// `last` is the partition's commit that counts, or null. It is not at the end.
+Failure uncommitted(const Model& model, int32_t partition, const Commit* last,
+                    const Message& expected) {
+  auto commits = model.commits_for(parcels_topic);
+  std::erase_if(commits, [&](const Commit& commit) { return commit.partition != partition; });
+  if (!commits.empty() && commits.back().error > 0) {
+    const Commit& refused = commits.back();
+    return {
+        expected,
+        msg("frame {}: the commit of offset {} in partition {} failed with {}, and none followed",
+            refused.frame, refused.offset, partition,
+            kafka::name(static_cast<ErrorCode>(refused.error))),
+        msg("the broker refuses commits while the group rebalances. Wait for the "
+            "answer. If it is an error, commit again after the next poll")};
+  }
+  if (last == nullptr) {
+    return {expected, msg("nobody committed partition {}", partition),
+            msg("commit after each packed parcel, with {}", terms::commit)};
+  }
+  return {expected,
+          msg("frame {}: in partition {}, the last commit is {} of {}", last->frame, partition,
+              last->offset, parcels_each),
+          msg("after each packed parcel, commit its offset plus one: the offset to read next")};
 }
 
 Finding work_is_committed(const Model& model) {
   const Message expected =
       msg("the group commits up to the end of each partition, and packs few parcels twice");
-  std::map<int32_t, CommitSeen> last;
-  std::map<int32_t, CommitSeen> refused;  // since the last that was done
-  for (const CommitSeen& commit : commits_of(model, parcels_topic)) {
-    if (commit.error == 0) {
-      last[commit.partition] = commit;
-      refused.erase(commit.partition);
-    } else if (commit.error > 0) {
-      refused[commit.partition] = commit;
+  std::set<size_t> repeated;
+  for (const Difference& one : differences(model, expected_packed(model, Times::AtMostOnce))) {
+    if (one.kind == Difference::Kind::Repeated) {
+      repeated.insert(one.index);
     }
   }
-  size_t repeated = 0;
-  for (const auto& [value, times] : packed_times(model)) {
-    repeated += times > 1 ? 1 : 0;
-  }
-  if (repeated * 3 > model.run.list("parcels").size()) {
-    return fail_with({expected, msg("{} parcels are in packed more than once", repeated),
+  if (repeated.size() * 3 > model.run.list("parcels").size()) {
+    return fail_with({expected, msg("{} parcels are in packed more than once", repeated.size()),
                       msg("after a rebalance, the next reader of a partition starts at the last "
                           "commit. Commit after each parcel"),
                       model.fault_line(death_fault)},
                      true);
   }
+  const std::string group = group_of_packers(model);
+  std::vector<Commit> ends;
   for (int32_t partition = 0; partition < partition_count; ++partition) {
-    const auto found = last.find(partition);
-    const bool at_end = found != last.end() && found->second.offset == parcels_each;
-    if (const auto no = refused.find(partition); !at_end && no != refused.end()) {
-      return fail_with({expected,
-                        msg("frame {}: the commit of offset {} in partition {} failed with {}, and "
-                            "none followed",
-                            no->second.frame, no->second.offset, partition,
-                            kafka::name(static_cast<ErrorCode>(no->second.error))),
-                        msg("the broker refuses commits while the group rebalances. Wait for the "
-                            "answer. If it is an error, commit again after the next poll"),
-                        {}});
+    const Commit* last = model.committed(group, parcels_topic, partition);
+    if (last == nullptr || last->offset != parcels_each) {
+      return fail_with(uncommitted(model, partition, last, expected));
     }
-    if (!at_end) {
-      return fail_with(
-          {expected,
-           found == last.end()
-               ? msg("nobody committed partition {}", partition)
-               : msg("frame {}: in partition {}, the last commit is {} of {}", found->second.frame,
-                     partition, found->second.offset, parcels_each),
-           msg("commit the offset after each packed parcel, before the next poll"),
-           {}});
-    }
+    ends.push_back(*last);
   }
-  return pass_with(expected, plural("{} parcel packed twice", "{} parcels packed twice", repeated));
+  return pass_with(
+      expected, plural("{} parcel packed twice", "{} parcels packed twice", repeated.size()), ends);
 }
 
 Finding packing_takes_its_time(const Model& model) {
@@ -328,7 +287,7 @@ Finding packing_takes_its_time(const Model& model) {
       msg("a packer gets a parcel, waits for its packing time, and sends it to packed");
   const auto hasty = first_hasty(model);
   if (!hasty) {
-    return pass_with(expected, msg("every parcel took its time"));
+    return pass_with(expected, msg("every parcel took its time"), model.output(packed_topic));
   }
   const Message seen =
       msg("frame {}: {} sends {}", hasty->frame, hasty->packer, shown(hasty->parcel));
@@ -385,6 +344,7 @@ constexpr Rule lab_rules[] = {
            "the parcel's value.\n"
            "Read on: notes/consumer_group.md"),
      packing_takes_its_time},
+    {"10.8", scope_sentence, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace

@@ -1,12 +1,8 @@
-// Lab 11, the rules: a worker in two modes that is killed around a commit. Invoices must not be lost,
-// adverts must not be sent twice. An effect is a record in a sink topic, so that effects and commits are
-// in one history, which the broker put in order.
+// Lab 11, the rules: a worker in two modes that crashes at every boundary of its cycle. Invoices must not
+// be lost, adverts must not be sent twice. An effect is a record in a sink topic, so the broker sees
+// the order of effects and commits.
 //
-// In each mode the worker dies twice: once the broker has carried out the commit (mute), once it never
-// will (stall). One of the two costs nothing. The other shows what the mode means: at least once repeats
-// an invoice, at most once loses an advert. A worker that commits several records at a time repeats or
-// loses several: at_risk_max are accepted. The death that costs something comes first, so that one commit
-// for the whole topic meets it.
+// The modes run in turn, because a worker may use one group and one instance id for both.
 //
 // The note they teach: labs/11_delivery/README.md.
 #include "labs/11_delivery/rules.h"
@@ -14,24 +10,26 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
+#include "labs/11_delivery/advice.h"
+#include "labs/11_delivery/mode.h"
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/diagnosis.h"
+#include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
 namespace {
 
-// The planned faults.
-constexpr size_t invoice_not_committed = 0;
-constexpr size_t invoice_committed = 1;
-constexpr size_t advert_committed = 2;
-constexpr size_t advert_not_committed = 3;
+using Kind = Difference::Kind;
 
-constexpr int64_t at_risk_max = 5;  // records that a death may repeat or lose
+constexpr int64_t at_risk_max = 5;  // records that a crash may repeat or lose
 
 RunData make_data(uint64_t seed) {
   WordMaker make(seed);
-  RunData data{.lab = "11", .seed = seed};
+  RunData data{.lab = "11", .seed = seed, .lab_version = 2};
   const uint64_t count = make.number(30, 44);
   for (uint64_t i = 0; i < count; ++i) {
     data.lists["invoices"].push_back(
@@ -42,12 +40,10 @@ RunData make_data(uint64_t seed) {
                  {.name = "adverts", .fill = "adverts", .secret = true},
                  {.name = "sent-invoices"},
                  {.name = "sent-adverts"}};
-  const auto early = [&] { return make.number(3, 8); };
-  const auto late = [&] { return make.number(16, count - 8); };
-  data.faults = {fmt::format("stall OffsetCommit of invoices at offset {}", early()),
-                 fmt::format("mute OffsetCommit of invoices at offset {}", late()),
-                 fmt::format("mute OffsetCommit of adverts at offset {}", early()),
-                 fmt::format("stall OffsetCommit of adverts at offset {}", late())};
+  for (const Mode& mode : modes) {
+    data.faults.push_back(fmt::format("crash reading {0} writing {1} from record {2} of {1}",
+                                      mode.source, mode.sink, make.number(3, 8)));
+  }
   data.broker = with_session_timeout(1'000);
   const std::string text = std::to_string(count);
   data.acts = {
@@ -59,217 +55,252 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
-std::string sink_of(const std::string& source) {
-  return "sent-" + source;
-}
-
-// The commits that the broker has carried out; one whose answer the program did not live to see
-// counts as well, and one that the broker never looked at does not.
-std::vector<CommitSeen> done_commits(const Model& model, const std::string& source) {
-  std::vector<CommitSeen> commits = commits_of(model, source);
-  std::erase_if(commits, [](const CommitSeen& commit) { return commit.error != 0; });
-  return commits;
-}
-
 Finding positions_are_committed(const Model& model) {
-  const Message expected = msg("OffsetCommit requests for invoices and for adverts");
-  for (const char* source : {"invoices", "adverts"}) {
-    const auto commits = commits_of(model, source);
-    if (!commits.empty() && fetches_of(model, source, 0).empty()) {
-      return fail_with({msg("the workers read invoices and adverts (Fetch), and commit offsets"),
-                        msg("frame {}: OffsetCommit {} of {}, but no Fetch asked for that topic",
-                            commits.front().frame, commits.front().offset, source),
-                        msg("subscribe to $SOURCE and poll"),
-                        {}});
-    }
-    if (!commits.empty()) {
+  const Message expected = msg("the workers read invoices and adverts (Fetch), and commit offsets");
+  for (const Mode& mode : modes) {
+    const auto commits = model.commits_for(mode.source);
+    const bool has_read = !model.fetches_from(mode.source).empty();
+    if (has_read && !commits.empty()) {
       continue;
     }
-    const auto effects = stored_records(model, sink_of(source));
-    return fail_with(
-        {expected,
-         msg("no OffsetCommit names {}; {} in {}", source,
-             plural("{} record", "{} records", effects.size()), sink_of(source)),
-         msg("without a commit, the group forgets how far it has read. After a restart it reads "
-             "everything again. Turn off auto-commit, and commit in your program"),
-         {}});
+    if (!mode.is_over(model)) {
+      return not_reached(expected);
+    }
+    Failure failure{expected, msg("no Fetch asked for {}", mode.source),
+                    msg("subscribe to $SOURCE and poll")};
+    if (has_read) {
+      failure.saw =
+          msg("no OffsetCommit names {}; {} in {}", mode.source,
+              plural("{} record", "{} records", model.output(mode.sink).size()), mode.sink);
+      failure.advice =
+          msg("without a commit, a restart reads everything again. Commit with {}", terms::commit);
+    }
+    return with_stall_diagnosis(model, mode, fail_with(failure, true));
   }
-  return pass_with(expected,
-                   msg("{} for invoices and {} for adverts",
-                       plural("{} commit", "{} commits", done_commits(model, "invoices").size()),
-                       plural("{} commit", "{} commits", done_commits(model, "adverts").size())));
+  const auto count = [&](const Mode& mode) {
+    return plural("{} commit", "{} commits", mode.effective_commits(model).size());
+  };
+  return pass_with(
+      expected, msg("{} for invoices and {} for adverts", count(invoice_mode), count(advert_mode)),
+      model.commits);
 }
 
 Finding commits_name_the_next(const Model& model) {
-  for (const char* source : {"invoices", "adverts"}) {
-    const auto next = static_cast<int64_t>(model.run.list(source).size());
-    const auto commits = done_commits(model, source);
+  std::vector<Commit> last;
+  for (const Mode& mode : modes) {
+    const int64_t next = std::ssize(model.run.list(mode.source));
+    const auto commits = mode.effective_commits(model);
     const Message expected =
-        msg("the last commit of {} is {}, the offset after the last record", source, next);
+        msg("the last commit of {} is {}, the offset after the last record", mode.source, next);
     if (commits.empty() || commits.back().offset != next) {
-      const int64_t said = commits.empty() ? -1 : commits.back().offset;
-      return fail_with({expected,
-                        commits.empty() ? msg("the broker carried out no commit of {}", source)
-                                        : msg("frame {}: it is {}", commits.back().frame, said),
-                        said == next - 1
-                            ? msg("commit the offset to read next: the message's offset plus one")
-                            : msg("the program ended before it had handled all COUNT records"),
-                        {}});
+      const Failure failure =
+          commits.empty()
+              ? Failure{expected, msg("the broker carried out no commit of {}", mode.source)}
+              : Failure{expected,
+                        msg("frame {}: it is {}", commits.back().frame, commits.back().offset),
+                        advice_on_last_commit(model, mode, commits)};
+      return mode.is_over(model) ? with_stall_diagnosis(model, mode, fail_with(failure, true))
+                                 : not_reached(expected);
     }
+    if (mode.program == invoice_mode.program && mode.is_over(model) && !mode.has_ended(model)) {
+      return fail_with(
+          {msg("the worker ends after the last invoice, so that the next mode can start"),
+           msg("frame {} committed the end of invoices, and the worker kept running",
+               commits.back().frame),
+           msg("end the program when the group's offset is COUNT, also right after a restart")});
+    }
+    last.push_back(commits.back());
   }
   return pass_with(msg("the last commit is the offset after the last record"),
-                   msg("it is, for both topics"));
+                   msg("it is, for both topics"), last);
+}
+
+// The run goes on to the end of the mode, because an earlier rule may have the cause.
+Finding check_sink(const Model& model, const Mode& mode, const Message& expected) {
+  const auto diagnose = [&](const Difference& one, Finding& finding) {
+    if (one.kind == Kind::Surplus) {
+      finding.advice = msg("send the value of each record to $SINK, unchanged, and nothing else");
+    } else if (one.kind == Kind::Repeated) {
+      finding.advice = advice_on_restart(model, mode);
+      const Commit* past = mode.commit_past(model, one.index);
+      if (finding.advice.empty() && (past == nullptr || past->frame > one.earlier.frame)) {
+        finding.advice = advice_on_order(mode);
+      }
+      finding.fault = crash_line_of_sender(model, one.earlier);
+    } else if (const Commit* past = mode.commit_past(model, one.index)) {
+      finding.saw = msg(
+          "frame {}: OffsetCommit {}, so nobody reads offset {} again; but {} is not in "
+          "sent-invoices",
+          past->frame, past->offset, one.index, shown(model.run.list(mode.source).at(one.index)));
+      finding.advice = advice_on_order(mode);
+      finding.fault = crash_line_of_sender(model, *past);
+    }
+  };
+  Finding finding = check_topic(model, mode.output(model, mode.times), expected, diagnose);
+  finding.final = mode.is_over(model);
+  return finding;
 }
 
 Finding no_invoice_is_lost(const Model& model) {
-  const auto& invoices = model.run.list("invoices");
-  const auto sunk = by_value(stored_records(model, "sent-invoices"));
-  const Message expected = msg("every invoice is in sent-invoices, although the worker died");
-  for (size_t i = 0; i < invoices.size(); ++i) {
-    if (sunk.contains(invoices[i])) {
-      continue;
-    }
-    const auto commits = done_commits(model, "invoices");
-    const auto past = std::ranges::find_if(
-        commits, [&](const CommitSeen& c) { return c.offset > static_cast<int64_t>(i); });
-    return fail_with(
-        {expected,
-         past != commits.end()
-             ? msg("frame {}: OffsetCommit {}, so nobody reads offset {} again; but {} is not in "
-                   "sent-invoices",
-                   past->frame, past->offset, i, shown(invoices[i]))
-             : msg("{} (offset {}) is not in sent-invoices", shown(invoices[i]), i),
-         msg("for invoices, first send the effect and wait for its delivery report. Then commit"),
-         model.fault_line(invoice_committed)});
+  return check_sink(model, invoice_mode,
+                    msg("every invoice is in sent-invoices, although the worker died"));
+}
+
+// Whether the broker had completed one step when the other arrived, or both are one transaction.
+bool is_done_before(const Model& model, const auto& first, const auto& second) {
+  if (first.transaction >= 0) {
+    return first.transaction == second.transaction ||
+           model.transactions.at(static_cast<size_t>(first.transaction)).ended.frame < second.frame;
   }
-  return pass_with(expected, msg("all {} invoices", invoices.size()));
+  return first.handled_us != 0 && first.handled_us <= second.arrived_us;
 }
 
 Finding effect_comes_before_commit(const Model& model) {
   const auto& invoices = model.run.list("invoices");
   const Message expected = msg("each invoice is in sent-invoices before its offset is committed");
-  std::map<std::string, const Exchange*> done;  // the first answer of its Produce
-  const auto sent = sent_records(model, "sent-invoices");
-  for (const SentRecord& record : sent) {
-    if (record.is_stored()) {
-      done.try_emplace(record.value.value_or(""), &model.exchanges.at(record.frame - 1));
-    }
-  }
-  for (const CommitSeen& commit : commits_of(model, "invoices")) {
-    const Exchange& asked = model.exchanges.at(commit.frame - 1);
-    const auto passed = std::min(commit.offset, static_cast<int64_t>(invoices.size()));
-    for (int64_t i = 0; i < passed; ++i) {
-      const auto effect = done.find(invoices[static_cast<size_t>(i)]);
-      if (effect == done.end() || effect->second->response_time_us > asked.time_us) {
-        const Message saw = msg("frame {}: OffsetCommit {} came before {} was stored", commit.frame,
-                                commit.offset, shown(invoices[static_cast<size_t>(i)]));
-        return fail_with(
-            {expected,
-             effect == done.end() ? saw : msg("{} (frame {})", saw, effect->second->frame),
-             msg("wait for the delivery report of the effect (flush), then commit"),
-             model.fault_line(invoice_committed)});
-      }
-    }
-  }
-  return pass_with(expected, msg("every commit came after its effects"));
-}
-
-Finding no_advert_is_sent_twice(const Model& model) {
-  const Message expected = msg("no advert is in sent-adverts twice, although the worker died");
-  const auto sunk = by_value(stored_records(model, "sent-adverts"));
-  for (const std::string& advert : model.run.list("adverts")) {
-    const auto places = sunk.find(advert);
-    if (places != sunk.end() && places->second.size() > 1) {
+  const auto effects = model.output(invoice_mode.sink);
+  for (size_t i = 0; i < invoices.size(); ++i) {
+    const Commit* commit = invoice_mode.commit_past(model, i);
+    const auto is_in_time = [&](const Record& effect) {
+      return effect.value == invoices[i] && effect.acks != 0 &&
+             is_done_before(model, effect, *commit);
+    };
+    if (commit != nullptr && std::ranges::none_of(effects, is_in_time)) {
       return fail_with(
           {expected,
-           msg("frames {} and {}: {} is at offsets {} and {}", places->second[0].frame,
-               places->second[1].frame, shown(advert), places->second[0].offset,
-               places->second[1].offset),
-           msg("for adverts, first commit and wait for the answer. Then send the effect"),
-           model.fault_line(advert_not_committed),
-           {as_found(places->second[0]), as_found(places->second[1])}});
+           msg("frame {}: OffsetCommit {} came before the broker had confirmed {}", commit->frame,
+               commit->offset, shown(invoices[i])),
+           std::ranges::count(effects, 0, &Record::acks) > 0
+               ? msg("with acks=0 the broker confirms nothing. Use {}", terms::acks_all)
+               : advice_on_order(invoice_mode)},
+          invoice_mode.is_over(model));
     }
   }
-  return pass_with(expected, plural("{} advert, each once", "{} adverts, each once", sunk.size()));
+  return pass_with(expected, msg("every commit came after its effects"),
+                   invoice_mode.effective_commits(model));
 }
 
-// --- what the deaths cost
-
-// The group's committed offset in adverts when the worker died at that fault; -1: it did not.
-int64_t position_at_death(const Model& model, size_t fault) {
-  const Exchange* death = model.fault(fault);
-  int64_t position = death != nullptr ? 0 : -1;
-  for (const CommitSeen& commit : done_commits(model, "adverts")) {
-    if (death != nullptr && commit.frame < death->frame) {
-      position = std::max(position, commit.offset);
+// A worker that acts first can avoid a repeat by reading its sink. A local file does not count: it
+// outlives these crashes, but not a move to another machine.
+Finding no_advert_is_sent_twice(const Model& model) {
+  Finding finding = check_sink(model, advert_mode,
+                               msg("no advert is in sent-adverts twice, although the worker died"));
+  if (finding.outcome != Outcome::Pass || !model.fetches_from(advert_mode.sink).empty()) {
+    return finding;
+  }
+  const auto& adverts = model.run.list("adverts");
+  for (const Record& effect : model.output(advert_mode.sink)) {
+    const auto offset =
+        static_cast<size_t>(std::ranges::find(adverts, effect.value) - adverts.begin());
+    const Commit* commit = advert_mode.commit_past(model, offset);
+    if (commit == nullptr || !is_done_before(model, *commit, effect)) {
+      return fail_with(
+          {msg("each advert is sent after its offset is committed"),
+           msg("frame {} sends {} before that. A worker on another machine could send it again",
+               effect.frame, shown(adverts.at(offset))),
+           advice_on_order(advert_mode)},
+          advert_mode.is_over(model));
     }
   }
-  // The broker has carried out a muted commit, and the worker did not live to hear it.
-  for (const CommitSeen& commit : commits_of(model, "adverts")) {
-    if (death != nullptr && fault == advert_committed && commit.frame == death->frame) {
-      position = std::max(position, commit.offset);
-    }
-  }
-  return position;
+  return finding;
 }
 
 Finding few_invoices_are_repeated(const Model& model) {
   const Message expected = msg("a crash repeats at most {} invoices", at_risk_max);
-  Message first;
-  int64_t repeated = 0;
-  for (const auto& [invoice, places] : by_value(stored_records(model, "sent-invoices"))) {
-    if (places.size() > 1) {
-      first = repeated++ == 0 ? msg("{} is at offsets {} and {} of sent-invoices", shown(invoice),
-                                    places[0].offset, places[1].offset)
-                              : first;
+  auto repeats = differences(model, invoice_mode.output(model, Times::AtMostOnce));
+  std::erase_if(repeats, [](const Difference& one) { return one.kind != Kind::Repeated; });
+  if (repeats.empty()) {
+    return pass_with(expected, msg("no invoice is repeated"), model.output(invoice_mode.sink));
+  }
+  const auto line = [](const Difference& one) {
+    return msg("{} is at offsets {} and {} of sent-invoices", shown(one.record.value.value_or("")),
+               one.earlier.offset, one.record.offset);
+  };
+  const auto start_of = [](const Difference& one) { return one.record.incarnation; };
+  for (const Difference& one : repeats) {
+    const int64_t count = std::ranges::count(repeats, start_of(one), start_of);
+    if (count > at_risk_max) {
+      Message advice = advice_on_restart(model, invoice_mode);
+      if (advice.empty() && start_of(one) != one.earlier.incarnation) {
+        const Commit* past = invoice_mode.commit_past(model, one.index);
+        advice =
+            past != nullptr && past->frame < one.record.frame
+                ? msg("this invoice was committed already. Start from the group's offset")
+                : msg("a restart repeats all uncommitted work. Commit at least every 5 records");
+      }
+      return fail_with({expected,
+                        msg("{} invoices are repeated; {}", count, line(one)),
+                        advice,
+                        crash_line_of_sender(model, one.earlier),
+                        {as_found(one.earlier), as_found(one.record)}},
+                       invoice_mode.is_over(model));
     }
   }
-  if (repeated > at_risk_max) {
-    return fail_with(
-        {expected, msg("{} invoices are repeated; {}", repeated, first),
-         msg("a restart repeats all uncommitted work. Commit at least every 5 records"),
-         model.fault_line(invoice_not_committed)});
-  }
-  return pass_with(expected, repeated == 0
-                                 ? msg("no invoice is repeated")
-                                 : msg("{}. It was stored, and the worker died before the commit. "
-                                       "This is what you chose: at least once",
-                                       first));
+  return pass_with(expected,
+                   msg("{}. It was stored, and the worker died before the commit. This is what you "
+                       "chose: at least once",
+                       line(repeats[0])),
+                   repeats[0].record);
+}
+
+// Whether the advert is among the last that a worker committed before it crashed.
+bool is_lost_in_crash(const Model& model, const Commit& past, size_t offset) {
+  const Commit* later = advert_mode.commit_past(model, offset + at_risk_max);
+  return crash_of_sender(model, past) != nullptr &&
+         (later == nullptr || later->incarnation != past.incarnation);
 }
 
 Finding few_adverts_are_lost(const Model& model) {
   const Message expected =
       msg("a crash loses at most {} adverts, and nothing else is lost", at_risk_max);
-  const auto& adverts = model.run.list("adverts");
-  const auto sunk = by_value(stored_records(model, "sent-adverts"));
-  const int64_t deaths[] = {position_at_death(model, advert_committed),
-                            position_at_death(model, advert_not_committed)};
+  const ExpectedTopic all = advert_mode.output(model, Times::AtLeastOnce);
+  const auto arrived = model.output(advert_mode.sink);
   Message lost;
-  for (size_t i = 0; i < adverts.size(); ++i) {
-    if (sunk.contains(adverts[i])) {
+  for (const Difference& one : differences(model, all)) {
+    if (one.kind != Kind::Missing) {
       continue;
     }
-    const auto offset = static_cast<int64_t>(i);
-    const bool by_death = std::ranges::any_of(deaths, [&](int64_t position) {
-      return offset < position && offset >= position - at_risk_max;
-    });
-    const Message name = msg("{} (offset {}) is not in sent-adverts", shown(adverts[i]), i);
+    const Message name = msg("{} (offset {}) is not in sent-adverts",
+                             shown(model.run.list("adverts").at(one.index)), one.index);
     lost = lost.empty() ? name : lost;
-    if (!by_death) {
-      return fail_with(
-          {expected,
-           msg("{}. When the worker died, the group had committed {}; {} of {} adverts arrived",
-               name, std::max(deaths[0], deaths[1]), sunk.size(), adverts.size()),
-           msg("a crash loses adverts that are committed but unsent. Commit for at most 5 records "
-               "at a time. And flush before the program ends"),
-           model.fault_line(advert_committed)});
+    const Commit* past = advert_mode.commit_past(model, one.index);
+    if (past != nullptr && is_lost_in_crash(model, *past, one.index)) {
+      continue;
+    }
+    if (!advert_mode.is_over(model)) {
+      return not_reached(expected);
+    }
+    Finding finding = fail_with(
+        {expected, msg("{}; {} of {} adverts arrived", name, arrived.size(), all.records.size())},
+        true);
+    if (!diagnose_common(model, all, one, finding) && past != nullptr) {
+      finding.fault = crash_line_of_sender(model, *past);
+      finding.advice =
+          std::cmp_greater(past->offset, one.index + at_risk_max)
+              ? msg("frame {} committed offset {}. Commit for at most 5 records at a time",
+                    past->frame, past->offset)
+              : msg("after each commit, send its adverts and wait for them with {}", terms::flush);
+    }
+    return finding;
+  }
+  return pass_with(expected,
+                   lost.empty() ? msg("no advert is lost")
+                                : msg("{}. Its offset was committed, and the worker died before it "
+                                      "sent the advert. This is what you chose: at most once",
+                                      lost),
+                   arrived);
+}
+
+Finding nothing_else_changes(const Model& model) {
+  Scope scope;
+  for (const Mode& mode : modes) {
+    scope.writes.emplace_back(mode.sink);
+    scope.commits.emplace_back(mode.source);
+    if (const auto commits = model.commits_for(mode.source); !commits.empty()) {
+      scope.groups.push_back(commits.front().group);
     }
   }
-  return pass_with(expected, lost.empty()
-                                 ? msg("no advert is lost")
-                                 : msg("{}. Its offset was committed, and the worker died before "
-                                       "it sent the advert. This is what you chose: at most once",
-                                       lost));
+  return check_scope(model, scope);
 }
 
 constexpr Rule lab_rules[] = {
@@ -290,7 +321,7 @@ constexpr Rule lab_rules[] = {
            "Read on: notes/delivery.md"),
      no_invoice_is_lost},
     {"11.4", msgid("at least once: the effect comes before the commit"),
-     msgid("A worker can die at any commit, not only at the two where the grader killed it.\n"
+     msgid("A worker can die at any commit, not only where the grader killed it.\n"
            "So the order has to be right every time. This rule checks that the broker\n"
            "answered the effect's Produce request before the commit arrived.\n"
            "Read on: notes/delivery.md"),
@@ -312,12 +343,14 @@ constexpr Rule lab_rules[] = {
            "With one commit for the whole topic, that is everything.\n"
            "Read on: notes/delivery.md"),
      few_adverts_are_lost},
+    {"11.8", scope_sentence, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace
 
 LabCode delivery_lab() {
-  return {"11", make_data, lab_rules};
+  // A worker that is no static member waits for its session timeout after each crash.
+  return {.id = "11", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 35};
 }
 
 }  // namespace kraftlab

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <set>
 #include <sstream>
@@ -13,6 +14,7 @@ namespace kraftlab {
 namespace {
 
 constexpr uint64_t order_count = 30;
+constexpr uint64_t later_count = 8;
 
 std::string total_line(const std::string& order) {
   std::string name, times;
@@ -24,9 +26,12 @@ std::string total_line(const std::string& order) {
 // When the first answer left that confirms each value.
 std::map<std::string, int64_t> confirmations(const Model& model, std::string_view topic) {
   std::map<std::string, int64_t> times;
-  for (const SentRecord& record : sent_records(model, topic)) {
-    const int64_t sent_us = model.exchanges.at(record.frame - 1).sent_time_us;
-    if (record.is_stored() && sent_us != 0) {
+  for (const Record& record : model.output(topic)) {
+    const Fact& last = record.transaction < 0
+                           ? static_cast<const Fact&>(record)
+                           : model.transactions.at(static_cast<size_t>(record.transaction)).ended;
+    if (last.is_acknowledged()) {
+      const int64_t sent_us = last.answered_us;
       int64_t& first = times.try_emplace(record.value.value_or(""), sent_us).first->second;
       first = std::min(first, sent_us);
     }
@@ -35,55 +40,65 @@ std::map<std::string, int64_t> confirmations(const Model& model, std::string_vie
 }
 
 // It answers the last delivery that this member had received.
-void add_reply(QueuedOrder& order, const Acknowledgement& said) {
-  int16_t count = 0;
-  for (const Acquisition& delivery : order.deliveries) {
-    if (delivery.member == said.member &&
-        delivery.exchange->response_time_us <= said.exchange->time_us) {
-      count = delivery.delivery_count;
+void add_reply(QueuedOrder& order, const AcknowledgedRange& said) {
+  const AcquiredRange* last = nullptr;
+  for (const AcquiredRange& delivery : order.deliveries) {
+    if (delivery.member == said.member && delivery.frame < said.frame &&
+        delivery.handled_us <= said.arrived_us) {
+      last = &delivery;
     }
   }
-  if (count > 0) {
-    order.replies.push_back({said, count});
+  if (last != nullptr) {
+    const bool is_locked = said.arrived_us < last->handled_us + last->lock_ms * int64_t{1000};
+    order.replies.push_back(
+        {said, last->delivery_count, said.error == 0 || (said.error == no_answer && is_locked)});
   }
 }
 
-// In one ShareFetch, the acknowledgements come before the acquisitions.
 void follow_orders(const Model& model, std::vector<QueuedOrder>& orders) {
-  const auto ids = topic_ids(model, "orders");
   const auto for_orders_in = [&](const auto& ranges, auto note) {
     for (const auto& range : ranges) {
       for (QueuedOrder& order : orders) {
-        if (ids.contains(range.topic) && range.contains(order.offset)) {
+        if (range.contains(order.offset) && range.topic == "orders") {
           note(order, range);
         }
       }
     }
   };
-  for (const Exchange& exchange : model.exchanges) {
-    for_orders_in(acknowledgements_in(exchange), add_reply);
-    for_orders_in(acquisitions_in(exchange), [](QueuedOrder& order, const Acquisition& delivery) {
-      order.deliveries.push_back(delivery);
-    });
-  }
+  auto acquisitions = acquisitions_of(model);
+  std::ranges::stable_sort(acquisitions, {}, &AcquiredRange::handled_us);  // a fetch may wait
+  for_orders_in(acquisitions, [](QueuedOrder& order, const AcquiredRange& delivery) {
+    order.deliveries.push_back(delivery);
+  });
+  for_orders_in(acknowledgements_of(model), add_reply);
 }
 
 }  // namespace
 
-// The faults hit the first orders. The last one is paid by card, so that a worker without a fault
-// gets the first delivery of at least one such order.
-std::vector<std::string> make_queued_orders(uint64_t seed) {
+// A crash can take the first delivery of any card order among the first ones. The later orders come
+// when those crashes are over.
+std::map<std::string, std::vector<std::string>> make_queued_orders(uint64_t seed) {
   WordMaker make(seed);
-  const std::set<uint64_t> by_card = {make.number(8, 12), make.number(13, 19), order_count - 1};
+  const std::set<uint64_t> by_card = {make.number(8, 12), make.number(13, 19), order_count - 1,
+                                      order_count + 1, order_count + later_count - 1};
   const uint64_t poison = make.number(22, 27);
-  std::vector<std::string> orders;
-  for (uint64_t i = 0; i < order_count; ++i) {
+  std::map<std::string, std::vector<std::string>> lists;
+  for (uint64_t i = 0; i < order_count + later_count; ++i) {
     const std::string name = make.word(6);
     const std::string price = i == poison ? "?" : std::to_string(make.number(11, 99));
-    orders.push_back(fmt::format("{}: {} x {} EUR {}", name, make.number(2, 9), price,
-                                 by_card.contains(i) ? "card" : "cash"));
+    lists[i < order_count ? "orders" : ".later"].push_back(
+        fmt::format("{}: {} x {} EUR {}", name, make.number(2, 9), price,
+                    by_card.contains(i) ? "card" : "cash"));
   }
-  return orders;
+  return lists;
+}
+
+const WorkerReply* QueuedOrder::settlement() const {
+  const auto found = std::ranges::find_if(replies, [&](const WorkerReply& reply) {
+    return (reply.type == AcknowledgeType::Accept || reply.type == AcknowledgeType::Reject) &&
+           reply.is_in_time && reply.took_effect() && reply.member == deliveries.back().member;
+  });
+  return found == replies.end() ? nullptr : &*found;
 }
 
 const WorkerReply* QueuedOrder::first(AcknowledgeType type) const {
@@ -95,7 +110,9 @@ std::vector<QueuedOrder> queued_orders(const Model& model) {
   const auto done = confirmations(model, "done");
   const auto rejected = confirmations(model, "rejected");
   std::vector<QueuedOrder> orders;
-  for (const std::string& line : model.run.list("orders")) {
+  std::vector<std::string> lines = model.run.list("orders");
+  std::ranges::copy(model.run.list(".later"), std::back_inserter(lines));
+  for (const std::string& line : lines) {
     QueuedOrder order{.offset = std::ssize(orders), .value = line};
     order.result = order.is_poison() ? line : total_line(line);
     const auto& written = order.is_poison() ? rejected : done;
@@ -106,6 +123,16 @@ std::vector<QueuedOrder> queued_orders(const Model& model) {
   }
   follow_orders(model, orders);
   return orders;
+}
+
+ExpectedTopic expected_results(const std::vector<QueuedOrder>& orders, const std::string& topic) {
+  ExpectedTopic wanted{.topic = topic, .times = Times::AtLeastOnce};
+  for (const QueuedOrder& order : orders) {
+    if (order.is_poison() == (topic == "rejected")) {
+      wanted.records.push_back({order.result});
+    }
+  }
+  return wanted;
 }
 
 }  // namespace kraftlab

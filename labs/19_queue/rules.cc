@@ -1,5 +1,6 @@
 // Lab 19, the rules: three workers share the orders of one partition. One worker is slower than its
-// acquisition lock, and one is killed. Some orders fail once, and one fails every time.
+// acquisition lock, and workers crash at every boundary of their cycle.
+// Some orders fail once, and one fails every time.
 //
 // The note they teach: notes/share_groups.md.
 #include "labs/19_queue/rules.h"
@@ -9,9 +10,11 @@
 #include <algorithm>
 
 #include "labs/19_queue/orders.h"
+#include "labs/19_queue/releases.h"
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/check.h"
-#include "protocol/api/76_share_group_heartbeat.h"
+#include "labs/grader/verdict/diagnosis.h"
+#include "labs/grader/verdict/outcome.h"
 
 namespace kraftlab {
 namespace {
@@ -20,23 +23,28 @@ using enum AcknowledgeType;
 
 constexpr const char* group_name = "checkout";
 constexpr int64_t acquired_max = 5;
-constexpr int16_t delivery_limit = 5;  // the default of group.share.delivery.count.limit
+// Each crash costs a delivery, so the default of 5 would archive orders of a correct worker.
+constexpr int16_t delivery_limit = 10;
+
+constexpr Term share_consumer{.usual = "ShareConsumer", .franz_go = "kgo.ShareGroup"};
+constexpr Term max_records{.usual = "max.poll.records", .franz_go = "kgo.ShareMaxRecords"};
 
 RunData make_data(uint64_t seed) {
-  RunData data{.lab = "19", .seed = seed};
-  data.lists["orders"] = make_queued_orders(seed);
+  RunData data{.lab = "19", .seed = seed, .lab_version = 2};
+  data.lists = make_queued_orders(seed);
   data.lists[".share-groups"] = {group_name};
   data.topics = {{.name = "orders", .fill = "orders", .secret = true, .unbatched = true},
                  {.name = "done"},
                  {.name = "rejected"}};
   data.faults = {"delay Produce of done at record 2 after 3000 ms",
-                 "stall Produce of done at record 6"};
+                 "crash reading orders writing done,rejected from record 7 of done"};
   data.together = true;
   for (const char* worker : {"worker-1", "worker-2", "worker-3"}) {
     data.acts.push_back({{"GROUP", group_name}, {"CLIENT_ID", worker}});
   }
   data.broker = {{"group.share.record.lock.duration.ms", "2000"},
                  {"group.share.min.record.lock.duration.ms", "2000"},
+                 {"group.share.delivery.count.limit", std::to_string(delivery_limit)},
                  {"group.share.heartbeat.interval.ms", "200"},
                  {"group.share.min.heartbeat.interval.ms", "200"},
                  {"group.share.assignment.interval.ms", "0"},
@@ -47,13 +55,20 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
-std::string worker_of(const Exchange& exchange) {
-  return exchange.header.client_id.value_or("");
+std::vector<std::string> cue(const Model& model) {
+  std::vector<std::string> deeds = {"act 2", "act 3"};
+  std::vector<QueuedOrder> orders = queued_orders(model);
+  orders.resize(model.run.list("orders").size());
+  if (std::ranges::count(orders, nullptr, &QueuedOrder::settlement) == 0) {
+    deeds.emplace_back("send .later to orders");
+  }
+  return deeds;
 }
 
 // The run goes on until a second member has joined: the verdict then shows the idle ones.
-Finding read_with_fetch(const Model& model, const Message& expected, uint64_t frame) {
-  const std::vector<Join> joins = joins_of(model);
+Finding read_with_fetch(const Model& model, const Message& expected, Frame frame) {
+  std::vector<Join> joins = joins_of(model);
+  std::erase_if(joins, [](const Join& join) { return join.protocol == GroupProtocol::Share; });
   const auto largest = std::ranges::max_element(joins, {}, &Join::members);
   const bool is_crowded = largest != joins.end() && largest->members > 1;
   return fail_with(
@@ -62,7 +77,8 @@ Finding read_with_fetch(const Model& model, const Message& expected, uint64_t fr
                         largest->frame, largest->members)
                   : msg("frame {}: a worker reads orders with Fetch", frame),
        msg("a consumer group gives a partition to one member, and the others are idle. Use a share "
-           "consumer: ShareConsumer in Python, kgo.ShareGroup in Go"),
+           "consumer: {}",
+           share_consumer),
        {}},
       is_crowded || joins.empty());
 }
@@ -71,183 +87,213 @@ Finding workers_share_the_partition(const Model& model) {
   const Message expected = msg("the workers read orders as members of the share group GROUP");
   const Message advice = msg(
       "give each worker's share consumer the value of GROUP as its group, and the topic orders");
-  if (const auto fetches = fetches_of(model, "orders", 0); !fetches.empty()) {
+  if (const auto fetches = model.fetches_from("orders"); !fetches.empty()) {
     return read_with_fetch(model, expected, fetches.front().frame);
   }
-  for (const Exchange& exchange : model.exchanges) {
-    const auto heartbeat = request_in<kafka::ShareGroupHeartbeatRequest>(exchange);
-    if (heartbeat && heartbeat->group_id != group_name) {
-      return fail_with({expected,
-                        msg("frame {}: {} joins the group {}", exchange.frame, worker_of(exchange),
-                            shown(heartbeat->group_id)),
-                        advice,
-                        {}},
-                       true);
+  const auto joins = joins_of(model);
+  for (const Join& join : joins) {
+    if (join.group != group_name) {
+      return fail_with(
+          {expected,
+           msg("frame {}: {} joins the group {}", join.frame, join.client_id, shown(join.group)),
+           advice},
+          true);
     }
   }
-  std::set<std::string> members;
-  for (const QueuedOrder& order : queued_orders(model)) {
-    for (const Acquisition& delivery : order.deliveries) {
-      members.insert(delivery.member);
+  const auto acquisitions = acquisitions_of(model);
+  if (acquisitions.empty()) {
+    Finding finding = fail_with({expected, msg("no ShareFetch acquired an order"), advice});
+    diagnose_unread(model, "orders", finding);
+    return finding;
+  }
+  for (int worker = 1; worker <= std::ssize(model.run.acts); ++worker) {
+    const auto may_be_its = [&](const Join& join) {
+      return join.program == worker || join.program == 0;
+    };
+    if (std::ranges::none_of(joins, may_be_its)) {
+      return fail_with({expected, msg("worker-{} never joined the group", worker), advice});
     }
   }
-  if (members.empty()) {
-    return fail_with({expected, msg("no ShareFetch acquired an order"), advice, {}});
+  std::set<int> workers;
+  for (const AcquiredRange& range : acquisitions) {
+    workers.insert(range.program);
   }
   return pass_with(expected,
-                   msg("workers that acquired orders of the one partition: {}", members.size()));
+                   msg("workers that acquired orders of the one partition: {}", workers.size()),
+                   acquisitions);
 }
 
 Finding workers_take_few(const Model& model) {
   const Message expected = msg("one ShareFetch acquires at most {} orders", acquired_max);
+  const auto acquisitions = acquisitions_of(model);
+  std::map<uint64_t, int64_t> by_frame;
   int64_t most = 0;
-  for (const Exchange& exchange : model.exchanges) {
-    int64_t acquired = 0;
-    for (const Acquisition& range : acquisitions_in(exchange)) {
-      acquired += range.size();
-    }
-    if (acquired > acquired_max) {
+  for (const AcquiredRange& range : acquisitions) {
+    most = std::max(most, by_frame[range.frame] += range.size());
+  }
+  for (const AcquiredRange& range : acquisitions) {
+    if (by_frame[range.frame] > acquired_max) {
       return fail_with({expected,
-                        msg("frame {}: {} acquires {} orders at once", exchange.frame,
-                            worker_of(exchange), acquired),
+                        msg("frame {}: {} acquires {} orders at once", range.frame, range.client_id,
+                            by_frame[range.frame]),
                         msg("if this worker is slow, all of them wait for its lock to expire. "
-                            "Lower the limit, which defaults to 500: max.poll.records"),
-                        {}},
+                            "Lower the limit, which defaults to 500: {}",
+                            max_records)},
                        true);
     }
-    most = std::max(most, acquired);
   }
-  return pass_with(expected, msg("the largest one acquired {}", most));
+  return pass_with(expected, msg("the largest one acquired {}", most), acquisitions);
 }
 
-bool bank_was_busy(const QueuedOrder& order, const WorkerReply& reply) {
-  return order.is_by_card() && reply.delivery_count == 1;
+// An acknowledgement came without the order's result. That may have gone to another topic.
+Finding unwritten(const Model& model, const QueuedOrder& order, Failure failure) {
+  Finding finding = fail_with(std::move(failure), true);
+  diagnose_common(model, expected_results({order}, order.is_poison() ? "rejected" : "done"), {},
+                  finding);
+  return finding;
 }
 
 // Rules 4 and 5 judge the deliveries that fail.
 Finding work_comes_first(const Model& model) {
+  const auto orders = queued_orders(model);
+  const auto diagnose = [](const Difference&, Finding& finding) {
+    finding.advice = msg("write to done only the line that charge returns");
+  };
+  Finding totals =
+      check_topic(model, expected_results(orders, "done"),
+                  msg("done has only the totals of orders"), diagnose, {Difference::Kind::Surplus});
+  if (totals.outcome == Outcome::Fail) {
+    return totals;
+  }
   const Message expected =
       msg("a worker accepts an order after the broker has confirmed its total in done");
-  for (const QueuedOrder& order : queued_orders(model)) {
+  std::vector<WorkerReply> accepted;
+  for (const QueuedOrder& order : orders) {
     for (const WorkerReply& reply : order.replies) {
-      if (reply.type != Accept || order.is_poison() || bank_was_busy(order, reply) ||
-          order.was_written_before(reply)) {
+      if (reply.type != Accept || order.is_poison() ||
+          (order.is_by_card() && reply.delivery_count == 1)) {
         continue;
       }
-      return fail_with(
-          {expected,
-           msg("frame {}: {} accepts offset {} before {} is confirmed in done",
-               reply.exchange->frame, worker_of(*reply.exchange), order.offset,
-               shown(order.result)),
-           msg("the broker never delivers an accepted order again, so a crash now loses it. Write "
-               "this line, wait for the broker's answer, and then accept"),
-           {}},
-          true);
-    }
-  }
-  return pass_with(expected, msg("no order was accepted early"));
-}
-
-// The slow worker and the killed one may lose an order before they can release it, so one release
-// is enough.
-Finding failed_orders_are_released(const Model& model) {
-  const Message expected = msg("when the bank is busy, the worker releases the order");
-  size_t released = 0;
-  for (const QueuedOrder& order : queued_orders(model)) {
-    for (const WorkerReply& reply : order.replies) {
-      if (!bank_was_busy(order, reply)) {
-        continue;
+      if (!order.was_written_before(reply)) {
+        return unwritten(model, order,
+                         {expected,
+                          msg("frame {}: {} accepts offset {} before {} is confirmed in done",
+                              reply.frame, reply.client_id, order.offset, shown(order.result)),
+                          msg("the broker never delivers an accepted order again, so a crash now "
+                              "loses it. Write "
+                              "this line, wait for the broker's answer, and then accept")});
       }
-      if (reply.type == Accept || reply.type == Reject) {
-        return fail_with({expected,
-                          msg("frame {}: {} sends {} for the first delivery of {}",
-                              reply.exchange->frame, worker_of(*reply.exchange),
-                              reply.type == Accept ? "ACCEPT" : "REJECT", shown(order.value)),
-                          msg("ACCEPT and REJECT are final, and a client may accept by default. "
-                              "The second delivery would succeed: acknowledge with RELEASE"),
-                          {}},
-                         true);
-      }
-      released += reply.type == Release && reply.error == 0 ? 1 : 0;
+      accepted.push_back(reply);
     }
   }
-  if (released == 0) {
-    return fail_with({expected,
-                      msg("no worker released a card order before its lock expired"),
-                      msg("a worker that waits for the bank handles no other order. Acknowledge "
-                          "with RELEASE, and continue with the next order"),
-                      {}});
-  }
-  return pass_with(expected, msg("card orders released: {}", released));
-}
-
-Finding judge_poison(const QueuedOrder& order, const Message& expected) {
-  const Message advice =
-      msg("no retry gives this order a price. Write it to rejected, wait for the broker's answer, "
-          "and acknowledge with REJECT");
-  for (const WorkerReply& reply : order.replies) {
-    const uint64_t frame = reply.exchange->frame;
-    if (reply.type == Reject && order.was_written_before(reply)) {
-      return pass_with(expected, msg("frame {}: offset {} is rejected at delivery {}", frame,
-                                     order.offset, reply.delivery_count));
-    }
-    Message saw;
-    if (reply.type == Reject) {
-      saw = msg("frame {}: REJECT for {}, which is not in rejected yet", frame, shown(order.value));
-    } else if (reply.type == Accept) {
-      saw = msg("frame {}: ACCEPT for {}, as if it had succeeded", frame, shown(order.value));
-    } else if (reply.type == Release && reply.delivery_count >= delivery_limit) {
-      saw =
-          msg("frame {}: {} is released at delivery {}, the limit. The broker archives it silently",
-              frame, shown(order.value), reply.delivery_count);
-    }
-    if (!saw.empty()) {
-      return fail_with({expected, saw, advice, {}}, true);
-    }
-  }
-  return fail_with(
-      {expected,
-       msg("no worker rejected {} (deliveries: {})", shown(order.value), order.deliveries.size()),
-       advice,
-       {}});
+  return pass_with(expected, msg("no order was accepted early"), accepted);
 }
 
 Finding poison_is_rejected(const Model& model) {
+  const Message expected =
+      msg("a worker copies the order without a price to rejected, and then rejects it");
+  const Message advice =
+      msg("no retry gives this order a price. Write it to rejected unchanged, wait for the "
+          "broker's answer, "
+          "and acknowledge with REJECT");
   const auto orders = queued_orders(model);
   const auto poison = std::ranges::find_if(orders, &QueuedOrder::is_poison);
-  return judge_poison(
-      poison == orders.end() ? QueuedOrder{} : *poison,
-      msg("a worker copies the order without a price to rejected, and then rejects it"));
+  if (poison == orders.end() || poison->deliveries.empty()) {
+    return not_reached(expected);
+  }
+  const std::string value = shown(poison->value);
+  for (const WorkerReply& reply : poison->replies) {
+    Message saw;
+    if (reply.type == Reject && !poison->was_written_before(reply)) {
+      saw = msg("frame {}: REJECT for {}, which is not in rejected yet", reply.frame, value);
+    } else if (reply.type == Accept) {
+      saw = msg("frame {}: ACCEPT for {}, as if it had succeeded", reply.frame, value);
+    } else if (reply.type == Release && reply.delivery_count >= delivery_limit) {
+      saw =
+          msg("frame {}: {} is released at delivery {}, the limit. The broker archives it silently",
+              reply.frame, value, reply.delivery_count);
+    }
+    if (!saw.empty()) {
+      return unwritten(model, *poison, {expected, saw, advice});
+    }
+  }
+  if (const WorkerReply* reply = poison->settlement()) {
+    return pass_with(expected,
+                     msg("frame {}: offset {} is rejected at delivery {}", reply->frame,
+                         poison->offset, reply->delivery_count),
+                     *reply);
+  }
+  if (model.end && std::ranges::any_of(model.end->starts, &Start::stopped)) {
+    return not_reached(expected);  // another rule ended the run
+  }
+  return fail_with({expected,
+                    msg("no worker rejected {} (deliveries: {})", value, poison->deliveries.size()),
+                    advice});
+}
+
+Message advice_on_unaccepted(const QueuedOrder& order) {
+  if (order.replies.empty() && !order.deliveries.empty() && order.written_us) {
+    return msg("its total is in done, but the broker needs an ACCEPT, too");
+  }
+  if (!order.replies.empty() && order.replies.back().type == Release &&
+      order.replies.back().delivery_count > 1) {
+    return msg(
+        "the bank is busy only at the first delivery. Charge the order, and acknowledge with "
+        "ACCEPT");
+  }
+  return msg(
+      "orders can arrive or come back at any time. Keep reading until the grader stops the worker");
 }
 
 Finding all_orders_are_done(const Model& model) {
   const Message expected = msg("each order with a price is in done, and a worker has accepted it");
+  const Message retry =
+      msg("the delivery count also grows when a worker is slow or dies. Try each "
+          "delivery, and reject only an order that cannot succeed");
+  auto orders = queued_orders(model);
+  const auto diagnose = [&](const Difference& surplus, Finding& finding) {
+    const auto order = std::ranges::find(orders, surplus.record.value, &QueuedOrder::value);
+    finding.advice = order != orders.end() && order->deliveries.size() > 1
+                         ? retry
+                         : msg("write to rejected only the order without a price, unchanged");
+  };
+  Finding copies = check_topic(model, expected_results(orders, "rejected"),
+                               msg("rejected has only the order without a price"), diagnose,
+                               {Difference::Kind::Surplus});
+  if (copies.outcome == Outcome::Fail) {
+    return copies;
+  }
+  std::erase_if(orders, [](const QueuedOrder& order) { return order.is_poison(); });
+  const int64_t written = std::ssize(model.log("orders"));
   size_t taken_over = 0;
-  for (const QueuedOrder& order : queued_orders(model)) {
-    if (order.is_poison()) {
-      continue;
-    }
+  std::vector<WorkerReply> accepted;
+  for (const QueuedOrder& order : orders) {
     if (const WorkerReply* reply = order.first(Reject)) {
       return fail_with({expected,
-                        msg("frame {}: {} rejects {} at delivery {}", reply->exchange->frame,
-                            worker_of(*reply->exchange), shown(order.value), reply->delivery_count),
-                        msg("the delivery count also grows when a worker is slow or dies. Try each "
-                            "delivery, and reject only an order that cannot succeed"),
-                        {}},
+                        msg("frame {}: {} rejects {} at delivery {}", reply->frame,
+                            reply->client_id, shown(order.value), reply->delivery_count),
+                        retry},
                        true);
     }
-    if (order.first(Accept) == nullptr) {
+    if (order.offset >= written) {
+      return not_reached(expected);
+    }
+    if (order.settlement() == nullptr) {
       return fail_with({expected,
                         msg("no worker accepted {} (deliveries: {})", shown(order.value),
                             order.deliveries.size()),
-                        msg("the orders of a slow or dead worker come back when its lock expires. "
-                            "Keep reading until the grader stops the worker"),
-                        model.fault_line(1)});
+                        advice_on_unaccepted(order)});
     }
+    accepted.push_back(*order.settlement());
     taken_over += order.deliveries.size() > 1 && order.first(Release) == nullptr ? 1 : 0;
   }
   return pass_with(expected,
-                   msg("orders delivered again after a slow or dead worker: {}", taken_over));
+                   msg("orders delivered again after a slow or dead worker: {}", taken_over),
+                   accepted);
+}
+
+Finding nothing_else_changes(const Model& model) {
+  return check_scope(model, {.writes = {"done", "rejected"}});
 }
 
 constexpr Rule lab_rules[] = {
@@ -277,7 +323,7 @@ constexpr Rule lab_rules[] = {
            "Read on: notes/share_groups.md"),
      failed_orders_are_released},
     {"19.5", msgid("the poison order is kept and rejected"),
-     msgid("A poison record fails at every delivery. After 5 deliveries\n"
+     msgid("A poison record fails at every delivery. At the delivery limit\n"
            "(share.delivery.count.limit) the broker archives it. REJECT archives it at\n"
            "once. In both cases the broker copies it nowhere, so the worker must keep it\n"
            "for whoever repairs it.\n"
@@ -289,6 +335,7 @@ constexpr Rule lab_rules[] = {
            "least once. The broker refuses the late ACCEPT with INVALID_RECORD_STATE.\n"
            "Read on: notes/share_groups.md"),
      all_orders_are_done},
+    {"19.7", scope_sentence, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace
@@ -298,7 +345,7 @@ LabCode queue_lab() {
           .make_data = make_data,
           .rules = lab_rules,
           .make_files = nullptr,
-          .cue = nullptr,
+          .cue = cue,
           .idle_limit_s = 10};
 }
 

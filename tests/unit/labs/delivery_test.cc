@@ -22,18 +22,23 @@ class Delivery : public HandMadeHistory {
   // All adverts are sent but those from `missing` on, before `found`.
   void adverts(int64_t died_at, size_t missing, size_t found) {
     const auto& all = history_.run.list("adverts");
+    history_.events.clear();
+    program(2, ProgramState::Is::Started);
     commit("worker", "adverts", 0, died_at - 1);
-    commit("worker", "adverts", 0, died_at).fault = history_.run.faults.at(2);
+    commit("worker", "adverts", 0, died_at).fault =
+        history_.run.faults.at(1) + ": after OffsetCommit adverts";
     history_.exchanges.back().response.reset();
     for (size_t i = 0; i < all.size(); ++i) {
       if (i < missing || i >= found) {
         produce("worker", "sent-adverts", {all[i]});
       }
     }
+    program(2, ProgramState::Is::Ended);
   }
 };
 
 TEST_F(Delivery, APositionThatNobodyHasReadToIsNone) {
+  program(1, ProgramState::Is::Ended);
   commit("worker", "invoices", 0, 1);
   commit("worker", "adverts", 0, 1);
   EXPECT_EQ(found_by("11.1").outcome, Outcome::Fail);
@@ -79,6 +84,16 @@ TEST_F(Delivery, ARepeatedInvoiceIsNamedAndManyAreTooMany) {
   produce("worker", "sent-invoices", invoices);
   produce("worker", "sent-invoices", invoices);
   EXPECT_EQ(found_by("11.6").outcome, Outcome::Fail);
+}
+
+TEST_F(Delivery, EachRestartMayRepeatAFew) {
+  const auto& invoices = history_.run.list("invoices");
+  for (int start = 0; start < 3; ++start) {
+    program(1, ProgramState::Is::Started);
+    produce("worker", "sent-invoices", {invoices.begin(), invoices.begin() + 5});
+    program(1, ProgramState::Is::Killed);
+  }
+  EXPECT_EQ(found_by("11.6").outcome, Outcome::Pass);
 }
 
 }  // namespace

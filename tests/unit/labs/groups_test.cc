@@ -1,5 +1,6 @@
 // Lab 10 on histories made by hand: who was put out and who left,
 // and what a verdict says of commits.
+#include "labs/10_groups/packing.h"
 #include "labs/grader/model/murmur2.h"
 #include "protocol/api/01_fetch.h"
 #include "protocol/api/11_join_group.h"
@@ -64,17 +65,27 @@ class Groups : public HandMadeHistory {
     return line.substr(line.find(':') + 1);
   }
 
-  void fetch_first_parcel(const std::string& client) {
-    const std::string& line = history_.run.list("parcels").front();
+  Parcel slow_parcel() const {
+    return std::ranges::max(parcels_of(history_.run), {},
+                            [](const Parcel& one) { return takes_ms(one.value); });
+  }
+
+  // The answer has the whole batch, also the records before `offset`.
+  void fetch(const std::string& client, int32_t partition, int64_t offset = 0) {
+    kafka::FetchRequest request;
+    request.topics.push_back(
+        {.topic = "parcels", .partitions = {{.partition = partition, .fetch_offset = offset}}});
     kafka::FetchResponse response;
     auto& topic = response.responses.emplace_back();
     topic.topic = "parcels";
     auto& part = topic.partitions.emplace_back();
-    part.partition_index = partition_of(line.substr(0, line.find(':')), 4);
+    part.partition_index = partition;
     kafka::BatchBuilder builder;
-    builder.add(1000, std::nullopt, kafka::bytes_of(first_parcel()));
+    for (int i = 0; i < 22; ++i) {
+      builder.add(1000, std::nullopt, kafka::bytes_of("parcel"));
+    }
     part.records = kafka::Records::of(builder.build());
-    add(client, kafka::FetchRequest{}, response, 11);
+    add(client, request, response, 11);
   }
 };
 
@@ -83,7 +94,9 @@ TEST_F(Groups, MembersOfTheConsumerProtocolAreMembers) {
   EXPECT_NE(found_by("10.1").saw.english().find("packer-2"), std::string::npos)
       << found_by("10.1").saw.english();
   beat("packer-2", 0);
+  beat("packer-3", 0);
   beat("packer-1", 1);
+  produce("packer-1", "packed", {slow_parcel().value});
   EXPECT_EQ(found_by("10.1").outcome, Outcome::Pass);
   EXPECT_EQ(found_by("10.2").outcome, Outcome::Pass);
   EXPECT_EQ(found_by("10.4").outcome, Outcome::Pass);
@@ -121,9 +134,10 @@ TEST_F(Groups, AMemberOfTheConsumerProtocolThatIsFencedWasSilent) {
 
 // The JoinGroup of a member that leaves while it waits is answered so.
 TEST_F(Groups, WhoLeavesWhileItJoinsIsNotPutOut) {
+  produce("packer-1", "packed", {slow_parcel().value});
   join("member", 3000, unknown_member);
   leave("member");
-  history_.exchanges[0].response_time_us = now_us_;
+  history_.exchanges[1].response_time_us = now_us_;
   EXPECT_EQ(found_by("10.4").outcome, Outcome::Pass);
 }
 
@@ -148,6 +162,7 @@ TEST_F(Groups, ACommitThatPassesAParcelWhichWasNeverPackedIsNamed) {
 }
 
 TEST_F(Groups, ACommitThatWasRefusedIsNamedUntilAnotherIsDone) {
+  join("member", 3000);
   for (int32_t partition = 1; partition < 4; ++partition) {
     commit("packer-1", "parcels", partition, 22);
   }
@@ -164,7 +179,7 @@ TEST_F(Groups, AParcelTakesItsTimeBetweenFetchAndProduce) {
   EXPECT_NE(found_by("10.7").saw.english().find("had not sent it"), std::string::npos);
   history_.exchanges.clear();
 
-  fetch_first_parcel("packer-1");
+  fetch("packer-1", parcels_of(history_.run)[0].partition);
   produce("packer-1", "packed", {first_parcel()});
   const Finding hasty = found_by("10.7");
   EXPECT_EQ(hasty.outcome, Outcome::Fail);
@@ -175,14 +190,26 @@ TEST_F(Groups, AParcelTakesItsTimeBetweenFetchAndProduce) {
 }
 
 TEST_F(Groups, AParcelsTimeStartsAgainWhenItComesBackFromAnotherPacker) {
-  fetch_first_parcel("packer-1");
-  fetch_first_parcel("packer-2");
+  const Parcel slow = slow_parcel();
+  fetch("packer-1", slow.partition);
+  fetch("packer-2", slow.partition);
   now_us_ += 5'000'000;
-  fetch_first_parcel("packer-1");
-  produce("packer-1", "packed", {first_parcel()});
+  fetch("packer-1", slow.partition);
+  produce("packer-1", "packed", {slow.value});
   EXPECT_EQ(found_by("10.7").outcome, Outcome::Fail);
   history_.exchanges.back().time_us += 5'000'000;
   EXPECT_EQ(found_by("10.7").outcome, Outcome::Pass);
+}
+
+TEST_F(Groups, AParcelThatIsBeingPackedKeepsItsTimeThroughRebalances) {
+  for (const Parcel& parcel : {slow_parcel(), parcels_of(history_.run)[0]}) {
+    fetch("packer-1", parcel.partition, parcel.offset);
+    fetch("packer-2", parcel.partition, parcel.offset);
+    now_us_ += 5'000'000;
+    fetch("packer-1", parcel.partition, parcel.offset);
+    produce("packer-1", "packed", {parcel.value});
+    EXPECT_EQ(found_by("10.7").outcome, Outcome::Pass);
+  }
 }
 
 }  // namespace

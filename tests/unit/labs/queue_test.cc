@@ -35,7 +35,8 @@ class Queue : public HandMadeHistory {
 
 TEST_F(Queue, ATotalCountsFromWhenItsAnswerLeaves) {
   fetch("a", {}, {{0, 0, 1}});
-  const size_t write = produce("a", "done", {queued_orders(history_)[0].result}).frame - 1;
+  const size_t write =
+      produce("a", "done", {queued_orders(model_of(history_))[0].result}).frame - 1;
   const int64_t accepted_us = fetch("a", {{0, 0, {accept}}}, {}).time_us;
   history_.exchanges[write].sent_time_us = accepted_us - 1;
   EXPECT_EQ(found_by("19.3").outcome, Outcome::Pass);
@@ -59,9 +60,21 @@ TEST_F(Queue, AReleaseAfterTheLockExpiredDoesNotCountAndDoesNotEndTheRun) {
 }
 
 TEST_F(Queue, ImpossibleBatchesAcknowledgeNothing) {
-  const Exchange& exchange = fetch(
-      "a", {{0, INT64_MAX, {accept}}, {5, 4, {accept}}, {0, 9, {accept, release}}, {0, 0, {}}}, {});
-  EXPECT_TRUE(acknowledgements_in(exchange).empty());
+  fetch("a", {{0, INT64_MAX, {accept}}, {5, 4, {accept}}, {0, 9, {accept, release}}, {0, 0, {}}},
+        {});
+  EXPECT_TRUE(acknowledgements_of(model_of(history_)).empty());
+}
+
+TEST_F(Queue, AnAcceptThatIsRefusedOrLostSettlesNothing) {
+  fetch("a", {}, {{0, 2, 1}});
+  fetch("a", {{0, 0, {accept}}}, {}, kafka::ErrorCode::InvalidRecordState);
+  fetch("a", {{1, 1, {accept}}}, {}).fault = history_.run.faults[1] + ": before Accept orders";
+  history_.exchanges.back().response.reset();
+  fetch("a", {{2, 2, {accept}}}, {});
+  const auto orders = queued_orders(model_of(history_));
+  EXPECT_EQ(orders[0].settlement(), nullptr);
+  EXPECT_EQ(orders[1].settlement(), nullptr);
+  EXPECT_NE(orders[2].settlement(), nullptr);
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
 // Lab 11. A worker: reads SOURCE, and for each message has an effect, a record in SINK.
-// It is killed twice in each mode, and started again.
+// It is killed often in each mode, and started again.
 #include <librdkafka/rdkafkacpp.h>
 
 #include <cstdlib>

@@ -1,4 +1,4 @@
-// Lab 11. A worker: reads SOURCE, and for each record has an effect, a record in SINK. It is killed twice
+// Lab 11. A worker: reads SOURCE, and for each record has an effect, a record in SINK. It is killed often
 // in each mode, and started again.
 package main
 

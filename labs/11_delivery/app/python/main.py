@@ -1,4 +1,4 @@
-"""Lab 11. A worker: reads SOURCE, and for each message has an effect, a record in SINK. It is killed twice
+"""Lab 11. A worker: reads SOURCE, and for each message has an effect, a record in SINK. It is killed often
 in each mode, and started again."""
 import os
 
@@ -30,6 +30,7 @@ def commit(message):
 
 # After a restart the group may have committed the end already: then there is nothing to wait for.
 following = max(consumer.committed([TopicPartition(source, 0)])[0].offset, 0)
+producer.list_topics(sink)  # otherwise the first effect can wait a second for this lookup
 consumer.subscribe([source])
 while following < count:
     message = consumer.poll(1)

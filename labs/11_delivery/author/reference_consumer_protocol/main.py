@@ -32,6 +32,7 @@ def start(consumer, partitions):
 
 steps = [act, commit] if os.environ["MODE"] == "at-least-once" else [commit, act]
 position = 0
+producer.list_topics(sink)  # otherwise the first effect can wait a second for this lookup
 consumer.subscribe([source], on_assign=start)
 while position < count:
     message = consumer.poll(0.2)

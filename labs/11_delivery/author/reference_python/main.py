@@ -24,6 +24,7 @@ def commit(messages):
 
 steps = [act, commit] if os.environ["MODE"] == "at-least-once" else [commit, act]
 position = max(consumer.committed([TopicPartition(source, 0)])[0].offset, 0)
+producer.list_topics(sink)  # otherwise the first effect can wait a second for this lookup
 consumer.subscribe([source])
 while position < count:
     messages = [m for m in consumer.consume(5, timeout=0.2) if not m.error()]

@@ -54,6 +54,7 @@ consumer = ShareConsumer({
     "group.id": os.environ["GROUP"],
     "share.acknowledgement.mode": "explicit",
 })
+producer.list_topics("done")  # otherwise the first write can wait a second for this lookup
 consumer.subscribe(["orders"])
 while True:  # the grader stops the program
     for message in consumer.poll(1):

@@ -58,6 +58,7 @@ consumer = ShareConsumer({
     "share.acknowledgement.mode": "explicit",
     "max.poll.records": 1,
 })
+producer.list_topics("done")  # otherwise the first write can wait a second for this lookup
 consumer.subscribe(["orders"])
 while True:  # the grader stops the program
     for message in consumer.poll(1):

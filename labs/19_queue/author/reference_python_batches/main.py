@@ -28,6 +28,7 @@ kafka = {"bootstrap.servers": os.environ["BOOTSTRAP"], "client.id": os.environ["
 producer = Producer(kafka)
 consumer = ShareConsumer({**kafka, "group.id": os.environ["GROUP"], "share.acknowledgement.mode": "explicit",
                           "max.poll.records": 5})
+producer.list_topics("done")  # otherwise the first write can wait a second for this lookup
 consumer.subscribe(["orders"])
 while True:
     outcomes = [(order, outcome_of(order)) for order in consumer.poll(1) if not order.error()]

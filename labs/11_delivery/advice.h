@@ -1,0 +1,17 @@
+// Lab 11: the known mistakes that explain a failure.
+#pragma once
+
+#include "labs/11_delivery/mode.h"
+
+namespace kraftlab {
+
+// Adds why a worker did not get to the end of its source, if the model shows it.
+Finding with_stall_diagnosis(const Model& model, const Mode& mode, Finding finding);
+// The last of `commits` is not the end of the source.
+Message advice_on_last_commit(const Model& model, const Mode& mode,
+                              const std::vector<Commit>& commits);
+// Empty unless the commits show why a restart began too early.
+Message advice_on_restart(const Model& model, const Mode& mode);
+Message advice_on_order(const Mode& mode);
+
+}  // namespace kraftlab

@@ -1,0 +1,36 @@
+// Lab 11: the worker's two modes, and what the model says about each.
+#pragma once
+
+#include <array>
+#include <vector>
+
+#include "labs/grader/verdict/outcome.h"
+
+namespace kraftlab {
+
+struct Mode {
+  int program;
+  const char* source;
+  const char* sink;
+  Times times;
+
+  // A record's index is its offset in the source.
+  ExpectedTopic output(const Model& model, Times how_often) const;
+  std::vector<Commit> effective_commits(const Model& model) const;
+  // The first effective commit beyond that offset; null: none.
+  const Commit* commit_past(const Model& model, size_t offset) const;
+
+  bool has_ended(const Model& model) const;  // by itself
+  // The worker has had its chance: it ended, or it was stopped at a limit.
+  bool is_over(const Model& model) const;
+};
+
+inline constexpr Mode invoice_mode{1, "invoices", "sent-invoices", Times::AtLeastOnce};
+inline constexpr Mode advert_mode{2, "adverts", "sent-adverts", Times::AtMostOnce};
+inline constexpr std::array modes = {invoice_mode, advert_mode};
+
+// The crash that ended the sender of this request; null and empty: none.
+const Crash* crash_of_sender(const Model& model, const Fact& fact);
+Message crash_line_of_sender(const Model& model, const Fact& fact);
+
+}  // namespace kraftlab
