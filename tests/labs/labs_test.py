@@ -44,8 +44,17 @@ def test_solution_is_judged_as_its_lab_says(lab, folder, solution, tmp_path, com
         assert again.returncode == done.returncode
         assert json.loads(again.stdout) == verdict
     check_fits(tmp_path, verdicts[-1])
+    if solution["expect"] == "pass":
+        check_mutants(tmp_path, verdicts[-1])
     for language in languages_of(folder):
         check_translation(tmp_path, verdicts[-1], language)
+
+
+def check_mutants(state, verdict):
+    """The same run fails with a wrong, surplus or missing output."""
+    evidence = state / "runs" / verdict["run"] / "evidence"
+    judged = subprocess.check_output([BUILD / "model-probe", "mutants", evidence], text=True)
+    assert "caught" in judged and "missed" not in judged, judged
 
 
 def check_fits(state, verdict):

@@ -1,0 +1,67 @@
+"""What every lab must have: help in each starter's language, references in several clients, known mistakes."""
+
+import re
+
+import pytest
+
+from support.grading import LABS, kraftlab, skip_without
+
+each_lab = pytest.mark.parametrize("folder, lab", LABS, ids=[folder.name for folder, _ in LABS])
+LIBRARIES = {
+    "librdkafka": r"confluent_kafka|librdkafka|kcat ",
+    "franz-go": r"franz-go",
+    "kafka-python": r"from kafka\b",
+    "aiokafka": r"from aiokafka",
+}
+CODE = {"cpp": r"RdKafka::|std::|\w->\w", "python": r"\bimport |\bNone\b|\bTrue\b|\bFalse\b", "go": r"\bkgo\.| := "}
+MAIN_FILES = {"cpp": "main.cc", "python": "main.py", "go": "main.go", "notebook": "orders.ipynb", "sh": "run"}
+
+
+@each_lab
+def test_no_rule_decodes_a_request(folder, lab):
+    assert not [file.name for file in folder.glob("*.[ch]*") if "protocol/api/" in file.read_text()]
+
+
+@each_lab
+def test_references_use_three_libraries_and_old_protocol_versions(folder, lab):
+    sources = "".join(file.read_text() for file in folder.glob("author/reference_*/*") if file.is_file())
+    used = {name for name, pattern in LIBRARIES.items() if re.search(pattern, sources)}
+    if lab["id"] == "19":  # the others have no share consumer
+        assert used >= {"librdkafka", "franz-go"}
+    else:
+        assert len(used) >= 3 and ("aiokafka" in used or "api_version" in sources)
+
+
+@each_lab
+def test_each_beginners_mistake_has_the_words_that_name_it(folder, lab):
+    assert {f"author/{path.name}" for path in (folder / "author").iterdir()} <= {s["path"] for s in lab["solutions"]}
+    mistakes = [solution for solution in lab["solutions"] if "/mistake_" in solution["path"]]
+    assert len(mistakes) >= (10 if lab["id"] <= "04" else 5)
+    assert all(mistake.get("says") for mistake in mistakes)
+
+
+@each_lab
+def test_alternatives_cover_every_starter(folder, lab):
+    starters = {starter.name for starter in (folder / "app").iterdir()} - {"notebook"}
+    for file in [*folder.glob("README*.md"), *folder.glob("hints/*.md")]:
+        for part in file.read_text().split("<!-- for all -->"):
+            named = set(" ".join(re.findall(r"(?m)^ *<!-- for (.*) -->$", part)).split())
+            assert not named or starters <= named <= starters | {"kafka-python", "aiokafka"}, file
+
+
+@each_lab
+def test_steps_hints_and_solution_are_in_the_starters_language(folder, lab, tmp_path):
+    skip_without("go")
+    for starter in (folder / "app").iterdir():
+        state = tmp_path / starter.name
+        assert kraftlab(state, "start", lab["id"], "--in", starter.name).returncode == 0
+        [readme] = state.glob("work/*/README.md")
+        hints = [kraftlab(state, "hint", lab["id"]).stdout for _ in folder.glob("hints/?.md")]
+        own = starter.name.replace("notebook", "python")
+        foreign = "|".join(["<!--", *(pattern for language, pattern in CODE.items() if language != own)])
+        assert not re.findall(f".*(?:{foreign}).*", readme.read_text() + "".join(hints)), starter.name
+        with (state / "progress.tsv").open("a") as progress:
+            progress.write(f"passed\t{lab['id']}\t2026-01-01T00:00:00Z\trun\n")
+        solution = kraftlab(state, "solution", lab["id"]).stdout
+        assert f"-- {MAIN_FILES[starter.name]}\n" in solution, starter.name
+        assert own != "python" or not re.search("from (aio)?kafka", solution)

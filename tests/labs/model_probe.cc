@@ -1,0 +1,91 @@
+// model-probe: shows the grader's model to the tests in Python.
+//
+//   model-probe facts EVIDENCE     the committed records and offsets that the model finds
+//   model-probe mutants EVIDENCE   spoils a passed run's output in many ways, and judges each again
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+#include <set>
+
+#include "labs/grader/os/text_file.h"
+#include "labs/grader/verdict/rule.h"
+
+namespace {
+
+using namespace kraftlab;
+
+void print_facts(const Model& model) {
+  for (const Record& record : model.records) {
+    if (record.is_committed()) {
+      fmt::print("record {} {} {} {}\n", record.topic, record.partition, record.offset,
+                 record.value.value_or("null"));
+    }
+  }
+  for (const Commit& commit : model.commits) {
+    if (model.committed(commit.group, commit.topic, commit.partition) == &commit) {
+      fmt::print("offset {} {} {} {}\n", commit.group, commit.topic, commit.partition,
+                 commit.offset);
+    }
+  }
+}
+
+void try_mutant(Model model, const std::string& name, const std::function<void(Model&)>& mutate) {
+  mutate(model);
+  const bool fails = std::ranges::any_of(find_lab(model.run.lab)->rules, [&](const Rule& rule) {
+    return rule.check(model).outcome == Outcome::Fail;
+  });
+  fmt::print("{}: {}\n", fails ? "caught" : "missed", name);
+}
+
+void try_mutants_of(const Model& model, const std::string& topic) {
+  const std::vector<Record> output = model.output(topic);
+  for (const size_t i : std::set<size_t>{0, output.size() / 2, output.size() - 1}) {
+    try_mutant(model, fmt::format("record {} of {} is wrong", i, topic), [&](Model& mutant) {
+      for (Record& record : mutant.records) {
+        if (record.topic == topic && record.partition == output[i].partition &&
+            record.offset == output[i].offset) {
+          record.value = "wrong";
+        }
+      }
+    });
+  }
+  for (const std::string& target : {topic, topic + "-copy"}) {
+    try_mutant(model, "a surplus record in " + target, [&](Model& mutant) {
+      Record& record = mutant.records.emplace_back(output.back());
+      record.topic = target;
+      record.key = record.value = "surplus";
+      ++record.offset;
+    });
+  }
+  try_mutant(model, "nothing is stored in " + topic, [&](Model& mutant) {
+    for (Record& record : mutant.records) {
+      if (record.by_program() && record.topic == topic) {
+        record.fate = Fate::NotStored;
+        record.error = static_cast<int16_t>(kafka::ErrorCode::InvalidRecord);
+        record.offset = -1;
+      }
+    }
+  });
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  if (argc != 3) {
+    fmt::print(stderr, "usage: model-probe facts|mutants EVIDENCE\n");
+    return 2;
+  }
+  const auto entries = kafka::evidence::read_all(read_file(argv[2])).value();
+  if (std::string_view(argv[1]) == "facts") {
+    print_facts(model_of({kafka::evidence::history_of(entries).value()}));
+    return 0;
+  }
+  const Model model = model_of(read_history(entries).value());
+  for (const auto& [name, topic] : model.topics) {
+    if (!model.output(name).empty()) {
+      try_mutants_of(model, name);
+    }
+  }
+  return 0;
+}
