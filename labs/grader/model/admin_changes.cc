@@ -85,9 +85,6 @@ void read_creations(Model& model, const Exchange& exchange, AdminChange change) 
     }
     model.changes.push_back(change);
   }
-  for (const auto& result : results) {
-    model.topic_names[result.topic_id] = result.name;
-  }
 }
 
 void read_new_partitions(Model& model, const Exchange& exchange, AdminChange change) {

@@ -106,12 +106,29 @@ class LogFollower {
     return next != reports.end() && next->second - count >= end ? end : -1;
   }
 
+  // Its node has cut it off, or will when it restarts, because another node took over without it.
   bool was_truncated(const Record& record) const {
-    return std::ranges::any_of(model_.events, [&](const Event& event) {
+    std::map<int, int64_t> log_ends;
+    for (const Event& event : model_.events) {
+      const auto* log = std::get_if<LogState>(&event.state);
+      if (log != nullptr && is_in(record, log->partition)) {
+        log_ends[event.node] = log->log_end_offset;
+      }
+      if (event.after_frame < record.frame) {
+        continue;
+      }
       const auto* cut = std::get_if<kafka::evidence::Truncation>(&event.state);
-      return cut != nullptr && event.node == record.node && event.after_frame >= record.frame &&
-             is_in(record, cut->partition) && cut->to <= record.offset && record.offset < cut->from;
-    });
+      if (cut != nullptr && event.node == record.node && is_in(record, cut->partition) &&
+          cut->to <= record.offset && record.offset < cut->from) {
+        return true;
+      }
+      const auto* role = std::get_if<kafka::evidence::LeaderState>(&event.state);
+      if (role != nullptr && role->leader == event.node && event.node != record.node &&
+          is_in(record, role->partition) && log_ends[event.node] <= record.offset) {
+        return true;
+      }
+    }
+    return false;
   }
 
   void place(Record& record) {

@@ -5,6 +5,7 @@
 
 #include "labs/grader/model/parts.h"
 #include "protocol/api/03_metadata.h"
+#include "protocol/api/19_create_topics.h"
 
 namespace kraftlab {
 namespace {
@@ -38,6 +39,13 @@ void read_topics(Model& model) {
           model.lookups.push_back(std::move(lookup));
         }
       });
+  for (const Exchange& exchange : model.exchanges) {
+    if (const auto created = response_in<kafka::CreateTopicsResponse>(exchange)) {
+      for (const auto& topic : created->topics) {
+        model.topic_names[topic.topic_id] = topic.name;
+      }
+    }
+  }
   for (const Event& event : model.events) {
     if (const auto* layout = std::get_if<kafka::evidence::PartitionLayout>(&event.state)) {
       note_partition(model, layout->partition.topic, layout->topic_id, layout->partition.partition,

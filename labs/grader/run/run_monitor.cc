@@ -27,10 +27,14 @@ size_t steps_of(const Model& model) {
   for (const Fact& request : model.requests) {
     connected.insert(request.incarnation);
   }
+  std::set<std::string_view> deeds;
+  for (const Deed& deed : model.deeds) {
+    deeds.insert(deed.text);
+  }
   const auto appended =
       std::ranges::count_if(model.records, [](const Record& record) { return record.offset >= 0; });
   return deliveries.size() + commits.size() + connected.size() + static_cast<size_t>(appended) +
-         model.changes.size() + model.deeds.size();
+         model.changes.size() + deeds.size();
 }
 
 Message crash_line(const kafka::CrashNote& crash) {
