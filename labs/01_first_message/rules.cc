@@ -7,27 +7,35 @@
 // The note they teach: labs/01_first_message/README.md.
 #include "labs/01_first_message/rules.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
-#include <optional>
 #include <random>
 #include <set>
 #include <string>
 #include <vector>
 
-#include "labs/grader/model/topic_view.h"
+#include "labs/grader/verdict/basic_mistakes.h"
 #include "labs/grader/verdict/check.h"
-#include "protocol/api/00_produce.h"
-#include "protocol/api/01_fetch.h"
-#include "protocol/api/19_create_topics.h"
+#include "labs/grader/verdict/diagnosis.h"
+#include "labs/grader/verdict/outcome.h"
 
 namespace kraftlab {
 namespace {
 
-constexpr std::string_view topic_name = "cities";
-constexpr std::string_view more_name = "more-cities";
+constexpr const char* topic_name = "cities";
+constexpr const char* more_name = "more-cities";
 constexpr size_t city_count = 12;
+
+constexpr Term create_topic{.usual = "CreateTopics",
+                            .shell = "kafka-topics.sh --create",
+                            .cpp = "rd_kafka_CreateTopics()",
+                            .confluent_kafka = "admin.create_topics([...])[\"cities\"].result()",
+                            .kafka_python = "admin.create_topics()",
+                            .franz_go = "kmsg.CreateTopicsRequest"};
+constexpr Term one_partition{
+    .usual = "num_partitions=1", .shell = "--partitions 1", .franz_go = "NumPartitions = 1"};
+constexpr Term one_replica{.usual = "replication_factor=1",
+                           .shell = "--replication-factor 1",
+                           .franz_go = "ReplicationFactor = 1"};
 
 // Invented names, so that nobody has them in a file already.
 RunData make_data(uint64_t seed) {
@@ -53,209 +61,155 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
-Message quoted(const std::vector<std::string>& lines, size_t at) {
-  return at < lines.size() ? verbatim(shown(lines[at])) : msg("nothing");
-}
-
-// 01.1 ------------------------------------------------------------------------------------------
-
-Finding topic_was_created(const Model& model) {
-  using kafka::CreateTopicsRequest;
-  using kafka::CreateTopicsResponse;
-  Finding finding;
-  finding.expected = msg("CreateTopics for cities with 1 partition and replication factor 1");
-  finding.outcome = Outcome::Fail;
-  finding.saw = msg("no CreateTopics request names cities");
-  finding.advice =
-      msg("use kafka-topics.sh --create. An automatically created topic gets the broker's default "
-          "number of partitions");
-  bool is_named = false;
-  bool is_made = false;  // by the learner, with other sizes
-  for_each<CreateTopicsRequest, CreateTopicsResponse>(
-      model, [&](const Exchange& exchange, const CreateTopicsRequest& request,
-                   const CreateTopicsResponse* response) {
-        for (size_t i = 0; i < request.topics.size(); ++i) {
-          const auto& topic = request.topics[i];
-          if (topic.name != topic_name || finding.outcome == Outcome::Pass) {
-            continue;
-          }
-          const int16_t error = response != nullptr && i < response->topics.size()
-                                    ? response->topics[i].error_code
-                                    : int16_t{-1};
-          const bool is_there = error == static_cast<int16_t>(kafka::ErrorCode::TopicAlreadyExists);
-          if (is_there && is_made) {
-            continue;
-          }
-          is_named = true;
-          finding.saw = msg(
-              "frame {}: CreateTopics num_partitions = {}, replication_factor = {}, answered {}",
-              exchange.frame,
-              topic.assignments.empty() ? topic.num_partitions
-                                        : static_cast<int32_t>(topic.assignments.size()),
-              topic.replication_factor, kafka::name(static_cast<kafka::ErrorCode>(error)));
-          const bool is_placed = !topic.assignments.empty();  // --replica-assignment 1
-          const bool sizes_fit =
-              is_placed ? topic.assignments.size() == 1
-                        : (topic.num_partitions == 1 || topic.num_partitions == -1) &&
-                              (topic.replication_factor == 1 || topic.replication_factor == -1);
-          if (error == 0 && sizes_fit && !request.validate_only) {
-            finding.outcome = Outcome::Pass;
-          } else if (error == 0 && !request.validate_only) {
-            is_made = true;
-            finding.advice =
-                msg("one partition, one replica: --partitions 1 --replication-factor 1");
-          } else if (is_there) {
-            finding.advice =
-                msg("the topic already existed. The broker creates a topic when a producer or "
-                    "consumer first uses it. Create it first");
-          }
-        }
-      });
-  if (!is_named) {
-    if (auto produced = first_produce(model, topic_name)) {
-      finding.saw =
-          msg("no CreateTopics request names cities; frame {}: Produce found cities all the same, "
-              "because the broker had created it by itself (auto.create.topics.enable)",
-              *produced);
+Finding topic_was_not_requested(const Model& model, const Message& expected) {
+  const auto stored = model.output(topic_name);
+  for (const AdminChange& change : model.changes) {
+    if (change.by_program() && change.api == kafka::ApiKey::CreateTopics) {
+      return fail_with({expected,
+                        msg("frame {} names the topic {}, not {}", change.frame,
+                            shown(change.topic), topic_name),
+                        msg("correct the topic's name: it is {}", topic_name)},
+                       !stored.empty());
     }
   }
-  return finding;
+  const Message saw =
+      stored.empty()
+          ? joined({msg("no CreateTopics request names cities"), misspelling_of(model, topic_name)},
+                   "; ")
+          : msg("no CreateTopics request names cities; frame {}: Produce found cities all the "
+                "same, "
+                "because the broker had created it by itself (auto.create.topics.enable)",
+                stored.front().frame);
+  return fail_with(
+      {expected, saw,
+       msg("first create the topic on the broker at $BOOTSTRAP, and wait for the answer: {}",
+           create_topic)},
+      !stored.empty());
 }
 
-// 01.2 ------------------------------------------------------------------------------------------
-
-std::vector<std::string> values_of(const std::vector<StoredRecord>& records) {
-  std::vector<std::string> values;
-  for (const StoredRecord& record : records) {
-    values.push_back(record.value.value_or(""));
+Message advice_for_creation(kafka::ErrorCode error) {
+  switch (error) {
+    case kafka::ErrorCode::TopicAlreadyExists:
+      return msg(
+          "the topic already existed. The broker creates a topic when a producer or "
+          "consumer first uses it. Create it first");
+    case kafka::ErrorCode::InvalidReplicationFactor:
+      return msg("each replica needs its own broker, and this cluster has one. Use {}",
+                 one_replica);
+    default:
+      return msg("create the topic with {} and {}, and no other settings", one_partition,
+                 one_replica);
   }
-  return values;
 }
 
-// The records of `cities` with the cities that were to be read, or those without.
-std::vector<StoredRecord> written(const Model& model, bool were_read) {
-  const auto& more = model.run.list("more-cities");
-  std::vector<StoredRecord> stored = acknowledged_records(model, topic_name, 0);
-  std::erase_if(stored, [&](const StoredRecord& record) {
-    return (std::ranges::find(more, record.value.value_or("")) != more.end()) != were_read;
+Finding topic_was_created(const Model& model) {
+  const Message expected = msg("CreateTopics for cities with 1 partition and replication factor 1");
+  const AdminChange* request = nullptr;  // the first that succeeded, or else the last
+  for (const AdminChange& change : model.changes) {
+    if (change.api == kafka::ApiKey::CreateTopics && change.topic == topic_name &&
+        (request == nullptr || !request->took_effect())) {
+      request = &change;
+    }
+  }
+  if (request == nullptr) {
+    return topic_was_not_requested(model, expected);
+  }
+  const auto error = static_cast<kafka::ErrorCode>(request->error);
+  const Message saw =
+      msg("frame {}: CreateTopics num_partitions = {}, replication_factor = {}, answered {}",
+          request->frame, request->partitions, request->replication_factor,
+          request->error == no_answer ? msg("nothing") : verbatim(kafka::name(error)));
+  const Topic* topic = model.topic(topic_name);
+  if (topic == nullptr || !topic->created || request->partitions > 1) {
+    return fail_with({expected, saw, advice_for_creation(error)}, topic != nullptr);
+  }
+  if (topic->partitions != 1) {
+    return fail_with(
+        {expected, msg("{}; later the topic got more partitions", saw), advice_for_creation(error)},
+        true);
+  }
+  return pass_with(expected, saw, *request);
+}
+
+// `cities` has two lists, which may interleave. This is the run without the other list's records.
+// A record with no city in it counts as copied if the whole file was written before it.
+Model with_only_list(Model model, const std::string& list) {
+  const auto& file = model.run.list("cities");
+  std::set<std::string> unwritten(file.begin(), file.end());
+  const auto delivery = std::ranges::find_if(model.fetches, &Fetch::is_delivery);
+  std::vector<Record> kept;
+  for (const Record& record : model.records) {
+    const std::string value = record.value.value_or("");
+    const auto is_in_value = [&](const std::string& city) { return value.contains(city); };
+    const bool is_late =
+        unwritten.empty() && delivery != model.fetches.end() && delivery->frame < record.frame;
+    const bool is_copied = std::ranges::none_of(file, is_in_value) &&
+                           (is_late || std::ranges::any_of(model.run.list(more_name), is_in_value));
+    unwritten.erase(value);
+    if (record.topic != topic_name || is_copied == (list == more_name)) {
+      kept.push_back(record);
+    }
+  }
+  model.records = std::move(kept);
+  return model;
+}
+
+Finding list_was_written(const Model& whole, const std::string& list, const Message& expected) {
+  const Model model = with_only_list(whole, list);
+  const ExpectedTopic wanted{.topic = topic_name,
+                             .records = with_values(model.run.list(list)),
+                             .ordering = Ordering::AsListed};
+  return check_topic(model, wanted, expected, [&](const Difference& difference, Finding& finding) {
+    diagnose_producer(model, wanted, difference, finding);
+    const std::string value = difference.record.value.value_or("");
+    if (value.ends_with("cities.txt")) {
+      finding.advice = msg("this is the file's name. Send the lines that are in the file");
+    } else if (value.starts_with("Processed a total of")) {
+      finding.advice = msg(
+          "the consumer prints this to its standard error. Keep that out of the pipe: remove 2>&1");
+    }
   });
-  return stored;
-}
-
-// "frame 9: 13 records; the first difference is at place 2: "a" where "b" belongs"
-Message first_difference(const std::vector<StoredRecord>& stored,
-                         const std::vector<std::string>& wanted) {
-  const auto values = values_of(stored);
-  const size_t same =
-      static_cast<size_t>(std::ranges::mismatch(values, wanted).in1 - values.begin());
-  Message saw = msg("{} records; the first difference is at place {}: {} where {} belongs",
-                    values.size(), same + 1, quoted(values, same), quoted(wanted, same));
-  if (same < stored.size()) {
-    saw = joined(
-        {msg("frame {}: {}", stored[same].frame, saw), unseen_difference(values[same], wanted)},
-        "; ");
-  }
-  return saw;
 }
 
 Finding cities_were_written(const Model& model) {
-  const std::vector<std::string>& cities = model.run.list("cities");
-  const std::vector<StoredRecord> stored = written(model, false);
-  const Message expected =
-      msg("the {} lines of cities.txt, one record each, in order", cities.size());
-  if (values_of(stored) == cities) {
-    return pass_with(expected, msg("{} records at offsets {} to {}", stored.size(),
-                                   stored.front().offset, stored.back().offset));
-  }
-  const Message advice =
-      msg("kafka-console-producer.sh sends each line of its input as one message: ... --topic "
-          "cities < \"$LAB_DATA/cities.txt\"");
-  if (!stored.empty()) {
-    return fail_with({expected, first_difference(stored, cities), advice, {}});
-  }
-  const auto sent = sent_records(model, topic_name);
-  return fail_with({expected,
-                    sent.empty() ? msg("no record was appended to cities")
-                                 : msg("no record is acknowledged; of the first, {}",
-                                       fate_of(sent, sent.front().value.value_or(""))),
-                    advice,
-                    {}});
+  const Message expected = msg("the {} lines of cities.txt, one record each, in order", city_count);
+  return is_still_reading(model, more_name) ? not_reached(expected)
+                                            : list_was_written(model, "cities", expected);
 }
 
-// 01.3 to 01.5 ---------------------------------------------------------------------------------
-
 Finding somebody_read(const Model& model) {
-  const std::vector<FetchSeen> fetches = fetches_of(model, more_name, 0);
-  Finding finding;
-  finding.expected = msg("Fetch requests for more-cities from a consumer");
-  finding.advice =
-      msg("a broker sends records only to a consumer that asks for them. Does your program start a "
-          "consumer, and does it read the topic more-cities?");
-  if (!fetches.empty()) {
-    finding.outcome = Outcome::Pass;
-    finding.saw =
-        msg("frame {}: Fetch from offset {}", fetches.front().frame, fetches.front().offset);
+  Finding finding =
+      check_fetched(model, more_name, msg("Fetch requests for more-cities from a consumer"));
+  const auto stored = model.output(topic_name);
+  if (finding.outcome != Outcome::Fail || stored.empty() ||
+      std::ranges::count(model.requests, "console-consumer", &Fact::client_id) > 0) {
     return finding;
   }
-  finding.outcome = Outcome::Fail;
-  const size_t writers = producer_connections(model, topic_name);
-  finding.saw = plural("no Fetch names more-cities; {} connection produced to cities",
-                       "no Fetch names more-cities; {} connections produced to cities", writers);
-  if (auto idle = idle_producer(model)) {
-    const auto& client = idle->header.client_id;
-    finding.saw =
-        msg("{}; after that, frame {} came from another producer (client id {}), which sent "
-            "nothing: is the second command a producer too?",
-            finding.saw, idle->frame, client ? verbatim(*client) : msg("none"));
+  const auto second = std::ranges::find_if(model.requests, [&](const Fact& request) {
+    return request.client_id == "console-producer" && request.frame > stored.back().frame &&
+           request.connection > stored.back().connection;
+  });
+  if (second != model.requests.end()) {
+    finding.saw = msg("{}; frame {} is from a second producer, which sent nothing", finding.saw,
+                      second->frame);
   }
   return finding;
 }
 
 Finding all_was_read(const Model& model) {
-  const std::vector<FetchSeen> fetches = fetches_of(model, more_name, 0);
-  const auto last = static_cast<int64_t>(model.run.list("more-cities").size()) - 1;
-  Finding finding;
-  finding.expected = msg("fetched records from offset 0 to offset {}", last);
-  std::set<int64_t> covered;
-  for (const FetchSeen& fetch : fetches) {
-    for (int64_t offset = fetch.first_returned; offset <= fetch.last_returned; ++offset) {
-      covered.insert(offset);
-    }
-  }
-  covered.erase(covered.upper_bound(last), covered.end());
-  covered.erase(covered.begin(), covered.lower_bound(0));
-  if (covered.size() == static_cast<size_t>(last + 1)) {
-    finding.outcome = Outcome::Pass;
-    finding.saw = msg("frame {}: the first Fetch asks from offset {}; all {} came",
-                      fetches.front().frame, fetches.front().offset, last + 1);
-    return finding;
-  }
-  finding.outcome = Outcome::Fail;
-  const int64_t begin = fetches.empty() ? -1 : fetches.front().offset;
-  finding.saw = msg("frame {}: the first Fetch asks from offset {}; {} of {} records came",
-                    fetches.empty() ? 0 : fetches.front().frame, begin, covered.size(), last + 1);
-  finding.advice = begin > 0 ? msg("the consumer started at the end of the log, and no new records "
-                                   "arrived. Add --from-beginning")
-                             : msg("the consumer ended before it had read everything: look at "
-                                   "--max-messages and --timeout-ms");
-  return finding;
+  return check_all_delivered(model, more_name,
+                             msg("fetched records from offset 0 to offset {}", city_count - 1));
 }
 
 Finding what_was_read_is_written(const Model& model) {
-  const auto& more = model.run.list("more-cities");
-  const auto stored = written(model, true);
-  const Message expected =
-      msg("the {} cities of the topic more-cities are in cities too, in order", more.size());
-  if (values_of(stored) == more) {
-    return pass_with(expected,
-                     msg("{} records, the last at offset {}", stored.size(), stored.back().offset));
-  }
-  return fail_with(
-      {expected,
-       first_difference(stored, more),
-       msg("write every city that the consumer prints into cities. A pipe connects the two tools: "
-           "kafka-console-consumer.sh ... | kafka-console-producer.sh ..."),
-       {}});
+  return list_was_written(
+      model, more_name,
+      msg("the {} cities of the topic more-cities are in cities too, in order", city_count));
+}
+
+Finding nothing_else_changes(const Model& model) {
+  return check_scope(
+      model, {.writes = {topic_name}, .manages = {topic_name}, .commits = {more_name, topic_name}});
 }
 
 constexpr Rule lab_rules[] = {
@@ -268,9 +222,8 @@ constexpr Rule lab_rules[] = {
            "Read on: broker/handlers/19_create_topics.cc, broker/node/metadata/auto_create.h"),
      topic_was_created},
     {"01.2", msgid("every city of the file is written once, in order"),
-     msgid("A record is written when the broker has answered its Produce request (API key 0)\n"
-           "without an error. This rule takes the records of all such requests for partition\n"
-           "0 of `cities`, and compares their values with the lines of cities.txt.\n"
+     msgid("A producer sends records in Produce requests (API key 0). This rule compares\n"
+           "the records that the broker stored in `cities` with the lines of cities.txt.\n"
            "Read on: notes/request_path.md, protocol/record_batch.h"),
      cities_were_written},
     {"01.3", msgid("a consumer reads"),
@@ -292,12 +245,13 @@ constexpr Rule lab_rules[] = {
            "into `cities` has read them.\n"
            "Read on: notes/topic.md"),
      what_was_read_is_written},
+    {"01.6", scope_sentence, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace
 
 LabCode first_message_lab() {
-  return {"01", make_data, lab_rules};
+  return {.id = "01", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 35};
 }
 
 }  // namespace kraftlab

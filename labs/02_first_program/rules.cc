@@ -9,15 +9,26 @@
 #include <algorithm>
 
 #include "labs/grader/model/group_view.h"
+#include "labs/grader/verdict/basic_mistakes.h"
 #include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
 namespace {
 
-constexpr std::string_view topic_name = "orders";
-constexpr std::string_view payments_topic = "payments";
-constexpr std::string_view shipping_topic = "shipping";
-constexpr std::string_view group_name = "shop";
+constexpr const char* topic_name = "orders";
+constexpr const char* payments_topic = "payments";
+constexpr const char* shipping_topic = "shipping";
+constexpr const char* group_name = "shop";
+
+constexpr Term commit_position{.usual = "commit()",
+                               .shell = "--group shop",
+                               .cpp = "consumer->commitSync()",
+                               .confluent_kafka = "consumer.commit(asynchronous=False)",
+                               .kafka_python = "consumer.commit()",
+                               .aiokafka = "await consumer.commit()",
+                               .franz_go = "client.CommitUncommittedOffsets(ctx)"};
 
 RunData make_data(uint64_t seed) {
   WordMaker make(seed);
@@ -41,154 +52,121 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
-Finding orders_are_this_runs(const Model& model) {
-  const auto& orders = model.run.list("orders");
-  const auto sent = sent_records(model, topic_name);
-  const Message expected = msg("Produce requests for orders with lines of this run's orders.txt");
-  if (sent.empty()) {
-    return fail_with({expected,
-                      msg("no Produce request names orders"),
-                      msg("produce() only puts a message into a queue. The client sends it later, "
-                          "in the background. Call flush() before your program ends"),
-                      {}});
-  }
-  for (const SentRecord& record : sent) {
-    if (std::ranges::find(orders, record.value.value_or("")) == orders.end()) {
-      const Message unseen = unseen_difference(record.value.value_or(""), orders);
-      return fail_with({expected,
-                        joined({msg("frame {}: {} is not a line of this run's orders.txt",
-                                    record.frame, shown(record.value.value_or(""))),
-                                unseen},
-                               "; "),
-                        msg("each run has different orders. Read them from $LAB_DATA/orders.txt, "
-                            "and send each line without its line end"),
-                        {}});
+// What is left of a JSON text, however a library has printed it.
+std::string letters_of(std::string text) {
+  std::erase_if(text, [](char c) { return c < 'a' || c > 'z'; });
+  return text;
+}
+
+Finding check_list(const Model& model, const std::string& list, const std::string& topic,
+                   const Message& expected, const std::vector<Difference::Kind>& kinds = {}) {
+  const auto& values = model.run.list(list);
+  const ExpectedTopic wanted{.topic = topic, .records = with_values(values)};
+  const auto diagnose = [&](const Difference& difference, Finding& finding) {
+    diagnose_producer(model, wanted, difference, finding);
+    if (difference.kind == Difference::Kind::Missing && difference.index > 0 &&
+        topic == shipping_topic) {
+      finding.advice =
+          msg("forward every payment up to the end of the partition: their number "
+              "differs in each run. Then call {}",
+              terms::flush);
     }
+    if (difference.kind != Difference::Kind::Surplus) {
+      return;
+    }
+    const std::string value = difference.record.value.value_or("");
+    if (std::ranges::count(model.run.list("payments"), value) > 0) {
+      finding.advice = msg("this is a payment: send it to shipping");
+    } else if (std::ranges::count(values, letters_of(value), letters_of) > 0) {
+      finding.advice =
+          msg("the JSON was encoded again, which changed its text. Send it as you read it");
+    } else if (topic == shipping_topic && (value.empty() || value.contains("end of partition") ||
+                                           value.contains("No more messages"))) {
+      finding.advice =
+          msg("this is no payment. The end of a partition is an event: check each "
+              "message's error before you forward its value");
+    }
+  };
+  return check_topic(model, wanted, expected, diagnose, kinds);
+}
+
+Finding orders_are_this_runs(const Model& model) {
+  const Message expected = msg("Produce requests for orders with lines of this run's orders.txt");
+  if (is_still_reading(model, payments_topic)) {
+    return not_reached(expected);
   }
-  const std::string software = software_of(model, sent[0].connection);
-  return pass_with(expected,
-                   msg("frame {}: the first, from {}", sent[0].frame,
-                       software.empty() ? msg("a client that gave no name") : verbatim(software)));
+  return check_list(
+      model, "orders", topic_name, expected,
+      {model.sent(topic_name).empty() ? Difference::Kind::Missing : Difference::Kind::Surplus});
 }
 
 Finding all_orders_are_stored(const Model& model) {
-  const auto& orders = model.run.list("orders");
-  const auto stored = acknowledged_records(model, topic_name, 0);
-  const Message expected = msg("the {} lines of orders.txt, once each", orders.size());
-  const auto missing = missing_from(stored, orders);
-  if (!missing.empty()) {
-    return fail_with({expected,
-                      missing_line(missing, orders.size(), sent_records(model, topic_name)),
-                      msg("produce() only puts a message into a queue. Call flush() to wait until "
-                          "the queue is empty, and look at the delivery reports"),
-                      {}});
-  }
-  for (const auto& [value, places] : by_value(stored)) {
-    if (places.size() > 1) {
-      return fail_with({expected,
-                        msg("frame {}: {} is at offset {} and again at offset {}", places[1].frame,
-                            shown(value), places[0].offset, places[1].offset),
-                        msg("send each line once"),
-                        {},
-                        {as_found(places[0]), as_found(places[1])}});
-    }
-  }
-  return pass_with(expected, msg("offsets {} to {}", stored.front().offset, stored.back().offset));
-}
-
-bool has_member(const Model& model) {
-  return std::ranges::any_of(joins_of(model), [](const Join& join) {
-    return join.group == group_name && join.error == 0;
-  });
+  const Message expected =
+      msg("the {} lines of orders.txt, once each", model.run.list("orders").size());
+  return is_still_reading(model, payments_topic)
+             ? not_reached(expected)
+             : check_list(model, "orders", topic_name, expected);
 }
 
 Finding group_reads(const Model& model) {
   const Message expected = msg("a consumer of the group shop that reads payments from offset 0 on");
-  const auto last = static_cast<int64_t>(model.run.list("payments").size()) - 1;
-  const auto fetches = fetches_of(model, payments_topic, 0);
-  if (fetches.empty()) {
+  Finding delivery = check_all_delivered(model, payments_topic, expected);
+  std::vector<Join> joins = joins_of(model);
+  std::erase_if(joins, [](const Join& join) { return join.error != 0; });
+  if (delivery.outcome != Outcome::Pass ||
+      std::ranges::count(joins, group_name, &Join::group) > 0) {
+    return delivery;
+  }
+  if (!joins.empty()) {
     return fail_with({expected,
-                      msg("no Fetch names payments"),
-                      msg("subscribe to payments and poll. The broker sends records only to a "
-                          "consumer that asks for them"),
-                      {}});
+                      msg("frame {}: the consumer joined the group {}, not shop", joins[0].frame,
+                          shown(joins[0].group)),
+                      msg("set {} to {}", terms::group_id, group_name)});
   }
-  int64_t first = INT64_MAX;
-  int64_t reached = -1;
-  for (const FetchSeen& fetch : fetches) {
-    if (fetch.first_returned >= 0) {
-      first = std::min(first, fetch.first_returned);
-      reached = std::max(reached, fetch.last_returned);
-    }
-  }
-  if (first > 0 || reached < last) {
-    return fail_with({expected,
-                      msg("frame {}: the first Fetch asks from offset {}; the payments are at "
-                          "offsets 0 to {}, and the consumer received {}",
-                          fetches[0].frame, fetches[0].offset, last,
-                          reached < 0 ? msg("none") : msg("{} to {}", first, reached)),
-                      msg("a group without a committed offset starts where auto.offset.reset says. "
-                          "Set it to earliest"),
-                      {}});
-  }
-  if (!has_member(model)) {
-    return fail_with(
-        {expected,
-         msg("frame {}: the first Fetch; offsets 0 to {} came, but nobody joined the group shop",
-             fetches[0].frame, reached),
-         msg("set group.id to shop and call subscribe(). A consumer that calls assign() is in no "
-             "group"),
-         {}});
-  }
-  return pass_with(
-      expected, msg("frame {}: the first Fetch; offsets 0 to {} came", fetches[0].frame, reached));
+  return fail_with({expected, msg("{}, but nobody joined the group shop", delivery.saw),
+                    msg("set {} to shop and use {}. A consumer that uses {} joins no group",
+                        terms::group_id, terms::subscribe, terms::assign)});
 }
 
 Finding payments_are_handed_on(const Model& model) {
-  const auto& payments = model.run.list("payments");
-  const auto handed_on = stored_records(model, shipping_topic);
-  const Message expected = msg("the values of all {} payments are in shipping", payments.size());
-  const auto missing = missing_from(handed_on, payments);
-  if (missing.empty()) {
-    return pass_with(expected, plural("{} record", "{} records", handed_on.size()));
-  }
-  return fail_with(
-      {expected,
-       missing_line(missing, payments.size(), sent_records(model, shipping_topic)),
-       msg("send the value of each message that poll() returns to shipping. Poll until the end of "
-           "the partition: each run has a different number of payments"),
-       {}});
+  return check_list(
+      model, "payments", shipping_topic,
+      msg("the values of all {} payments are in shipping", model.run.list("payments").size()));
 }
 
 Finding position_is_committed(const Model& model) {
   const auto next = static_cast<int64_t>(model.run.list("payments").size());
   const Message expected =
       msg("group shop commits offset {}: the one after the last payment", next);
-  const CommitSeen* last = nullptr;
-  const auto commits = commits_of(model, payments_topic);
-  for (const CommitSeen& commit : commits) {
-    if (commit.group == group_name && commit.error == 0) {
-      last = &commit;
-    }
-  }
+  const Message advice =
+      msg("leave the loop at the end of the partition. Then commit with {}, "
+          "before you close the consumer",
+          commit_position);
+  const Commit* last = model.committed(group_name, payments_topic, 0);
   if (last == nullptr) {
-    return fail_with({expected,
-                      commits.empty() ? msg("no OffsetCommit names payments")
-                                      : msg("frame {}: the group {} commits, not shop",
-                                            commits[0].frame, commits[0].group),
-                      msg("commit when you have read everything, then close the consumer"),
-                      {}});
+    return fail_with(
+        {expected, msg("the group shop has no committed offset for payments"), advice});
   }
   if (last->offset != next) {
     return fail_with(
-        {expected,
-         msg("frame {}: the last OffsetCommit says {}", last->frame, last->offset),
+        {expected, msg("frame {}: the last OffsetCommit says {}", last->frame, last->offset),
          last->offset == next - 1
              ? msg("commit the offset to read next, not the offset of the last message")
-             : msg("commit after the last payment, not only before it"),
-         {}});
+             : advice});
   }
-  return pass_with(expected, msg("frame {}: OffsetCommit {}", last->frame, last->offset));
+  // Before version 3, TxnOffsetCommit names no member.
+  if (last->member.empty() && last->transactional_id.empty()) {
+    return fail_with({expected,
+                      msg("frame {}: the commit is not from a member of the group", last->frame),
+                      advice});
+  }
+  return pass_with(expected, msg("frame {}: OffsetCommit {}", last->frame, last->offset), *last);
+}
+
+Finding nothing_else_changes(const Model& model) {
+  return check_scope(model, {.writes = {topic_name, shipping_topic},
+                             .commits = {payments_topic},
+                             .groups = {group_name}});
 }
 
 constexpr Rule lab_rules[] = {
@@ -224,12 +202,13 @@ constexpr Rule lab_rules[] = {
            "is N. The broker stores it in the topic __consumer_offsets.\n"
            "Read on: broker/handlers/08_offset_commit.cc"),
      position_is_committed},
+    {"02.6", scope_sentence, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace
 
 LabCode first_program_lab() {
-  return {"02", make_data, lab_rules};
+  return {.id = "02", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 35};
 }
 
 }  // namespace kraftlab

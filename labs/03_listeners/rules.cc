@@ -8,16 +8,19 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <set>
 
+#include "labs/03_listeners/network.h"
 #include "labs/grader/language/recorded_text.h"
+#include "labs/grader/model/address_view.h"
+#include "labs/grader/verdict/basic_mistakes.h"
 #include "labs/grader/verdict/check.h"
-#include "protocol/api/03_metadata.h"
+#include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
 namespace {
 
-constexpr std::string_view orders_topic = "orders";
+constexpr const char* orders_topic = "orders";
 constexpr const char* place_names[] = {"inside", "outside"};
 
 RunData make_data(uint64_t seed) {
@@ -36,79 +39,34 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
-// The host and port that the broker handed out to the client in that place; the first of them.
-struct Told {
-  uint64_t frame = 0;
-  std::string listener;
-  std::string address;  // "broker:9092"
-  std::string host;
-};
-
-std::optional<Told> told_to(const Model& model, const std::string& place) {
-  std::optional<Told> told;
-  for_each<kafka::MetadataRequest, kafka::MetadataResponse>(
-      model, [&](const Exchange& exchange, const auto&, const kafka::MetadataResponse* response) {
-        if (!told && exchange.header.client_id == place && response != nullptr &&
-            !response->brokers.empty()) {
-          const auto& broker = response->brokers.front();
-          told = Told{exchange.frame, exchange.listener,
-                      fmt::format("{}:{}", broker.host, broker.port), broker.host};
-        }
-      });
-  return told;
+// The client id decides only where the broker could not see the process.
+template <class T>
+std::vector<T> from_place(std::vector<T> facts, const std::string& place) {
+  const int program = place == place_names[0] ? 1 : 2;
+  std::erase_if(facts, [&](const Fact& fact) {
+    return fact.program != 0 ? fact.program != program : fact.client_id != place;
+  });
+  return facts;
 }
 
 std::string deed_beginning(const Model& model, const std::string& begin) {
-  for (const Deed& deed : model.deeds) {
-    if (deed.text.starts_with(begin)) {
-      return deed.text.substr(begin.size());
-    }
-  }
-  return {};
+  const auto found = deeds_with_prefix(model, begin);
+  return found.empty() ? "" : found.front();
 }
 
-// The addresses that a program dialled, in order, each once: "localhost:9092".
 std::vector<std::string> dialled_by(const Model& model, const std::string& place) {
-  std::vector<std::string> dialled;
-  const std::string begin = place + " dials ";
-  for (const Deed& deed : model.deeds) {
-    if (deed.text.starts_with(begin) &&
-        std::ranges::find(dialled, deed.text.substr(begin.size())) == dialled.end()) {
-      dialled.push_back(deed.text.substr(begin.size()));
-    }
-  }
-  return dialled;
+  return deeds_with_prefix(model, place + " dials ");
 }
 
 bool has_dialled(const Model& model, const std::string& place, const std::string& address) {
-  const auto dialled = dialled_by(model, place);
-  const bool own_loopback = address.starts_with("127.0.0.1:");
-  return std::ranges::find(dialled, own_loopback ? "localhost" + address.substr(9) : address) !=
-         dialled.end();
-}
-
-bool reached(const Model& model, const std::string& place) {
-  return std::ranges::any_of(model.exchanges, [&](const Exchange& exchange) {
-    return exchange.header.client_id == place;
-  });
-}
-
-std::vector<SentRecord> sent_from(const Model& model, const std::string& place) {
-  std::vector<SentRecord> sent = sent_records(model, orders_topic);
-  std::erase_if(sent, [&](const SentRecord& record) {
-    return model.exchanges.at(record.frame - 1).header.client_id != place;
-  });
-  return sent;
+  return std::ranges::count(dialled_by(model, place), canonical_address(address)) > 0;
 }
 
 // What is odd about a valid compose file, to be said behind what was seen.
 Message with_compose_remarks(const Message& saw, const Model& model) {
   std::vector<Message> parts = {saw};
-  const std::string begin = "compose remark: ";
-  for (const Deed& deed : model.deeds) {
-    if (deed.text.starts_with(begin)) {
-      parts.push_back(message_in_text(deed.text.substr(begin.size())));
-    }
+  for (const std::string& remark : deeds_with_prefix(model, "compose remark: ")) {
+    parts.push_back(message_in_text(remark));
   }
   return joined(parts, "; compose.yml, ");
 }
@@ -131,150 +89,161 @@ Finding broker_starts(const Model& model) {
            std::string_view(who).starts_with("compose")
                ? msg("docker compose config shows how Docker Compose reads the file. The grader "
                      "uses `environment:` and `ports:` of the service `broker`")
-               : msg("every name in KAFKA_ADVERTISED_LISTENERS must also be in KAFKA_LISTENERS and "
-                     "in KAFKA_LISTENER_SECURITY_PROTOCOL_MAP"),
+               : msg("correct that property in compose.yml. Each listener needs its own name and "
+                     "port in KAFKA_LISTENERS, "
+                     "and an entry in KAFKA_LISTENER_SECURITY_PROTOCOL_MAP"),
            {}},
           true);
     }
   }
-  return pass_with(expected, with_compose_remarks(msg("it started"), model));
+  // The grader starts the programs only when the broker is ready.
+  const Event* started = find_program(model, 1, ProgramState::Is::Started);
+  return pass_with(expected, with_compose_remarks(msg("it started"), model),
+                   started != nullptr ? Witness(*started) : Witness(model.requests));
+}
+
+Failure bootstrap_failure(const Model& model, const std::string& place, const Message& expected) {
+  const auto dialled = dialled_by(model, place);
+  if (!dialled.empty()) {
+    const Message why = why_unreachable(model, place, dialled[0]);
+    return {
+        expected,
+        with_compose_remarks(
+            msg("{} connects to {}, but no listener for clients received its request", place,
+                dialled[0]),
+            model),
+        why.empty() ? msg("connect without TLS, and set {} to $CLIENT_ID", terms::client_id) : why};
+  }
+  if (const std::string name = deed_beginning(model, place + " looks up "); !name.empty()) {
+    return {expected, msg("{} looks up {}", place, message_in_text(name)),
+            why_unreachable(model, place, name)};
+  }
+  return {expected, msg("the program {} did not connect to any address", place),
+          model.client == Client::FranzGo
+              ? msg("set bootstrap.servers in {}.properties, and keep kgo.Dialer(dialInPlace) from "
+                    "the starter",
+                    place)
+              : msg("the grader starts run twice, with PLACE=inside and PLACE=outside. Each "
+                    "place has its own file with bootstrap.servers")};
 }
 
 Finding bootstrap_is_reached(const Model& model) {
   const Message expected = msg("both programs reach the broker at their bootstrap address");
+  std::vector<Fact> firsts;
   for (const std::string place : place_names) {
-    if (reached(model, place)) {
-      continue;
+    std::vector<Fact> requests = from_place(model.requests, place);
+    std::erase_if(requests, [&](const Fact& request) {
+      return model.exchanges.at(request.frame - 1).listener == "CONTROLLER";
+    });
+    if (requests.empty()) {
+      return fail_with(bootstrap_failure(model, place, expected),
+                       has_exhausted_addresses(model, place));
     }
-    const std::string nameless = deed_beginning(model, place + " looks up ");
-    const auto dialled = dialled_by(model, place);
-    if (!nameless.empty()) {
-      return fail_with(
-          {expected,
-           msg("{} looks up {}", place, message_in_text(nameless)),
-           place == "outside"
-               ? msg("a service's name exists only inside the container network. From your "
-                     "machine, connect to a published port on localhost")
-               : msg("inside the container network, use the name of the broker's service: broker"),
-           {}},
-          true);
-    }
-    if (!dialled.empty()) {
-      const bool own = place == "inside" && dialled[0].starts_with("localhost:");
-      return fail_with(
-          {expected,
-           with_compose_remarks(
-               msg("{} connects to {}, but the broker received no request from it (client.id {})",
-                   place, dialled[0], shown(place)),
-               model),
-           own ? msg("in a container, localhost is the container itself, and no broker listens "
-                     "there. Use the name of the broker's service")
-               : msg("is a listener bound to that port, is the port published (ports:), and is "
-                     "client.id set to $CLIENT_ID?"),
-           {}},
-          own);
-    }
-    return fail_with({expected,
-                      msg("the program {} did not connect to any address", place),
-                      msg("the grader starts run twice, with PLACE=inside and PLACE=outside. Each "
-                          "place has its own file with bootstrap.servers"),
-                      {}});
+    firsts.push_back(requests.front());
   }
-  return pass_with(expected, msg("both programs reached it"));
+  return pass_with(expected, msg("both programs reached it"), firsts);
 }
 
 Finding told_address_is_dialled(const Model& model) {
   const Message expected =
       msg("orders go to the advertised address from Metadata, not to the bootstrap address");
   for (const std::string place : place_names) {
-    const auto told = told_to(model, place);
-    const auto sent = sent_from(model, place);
-    if (!sent.empty() && (!told || !has_dialled(model, place, told->address))) {
-      return fail_with({expected,
-                        told ? msg("frame {}: {} gets the address {}; frame {}: it sends orders, "
-                                   "but has connected only to {}",
-                                   told->frame, place, told->address, sent.front().frame,
-                                   fmt::to_string(fmt::join(dialled_by(model, place), ", ")))
-                             : msg("frame {}: {} sends orders and never asked for Metadata",
-                                   sent.front().frame, place),
-                        msg("the bootstrap address reaches the leader only because there is one "
-                            "broker. A client must connect to the address from Metadata. Fix the "
-                            "advertised address instead"),
-                        {}},
-                       true);
+    const auto told = from_place(advertised_addresses_of(model), place);
+    const auto sent = from_place(model.sent(orders_topic), place);
+    const auto is_dialled = [&](const auto& one) { return has_dialled(model, place, one.address); };
+    if (!sent.empty() && std::ranges::none_of(told, is_dialled)) {
+      return fail_with(
+          {expected,
+           !told.empty() ? msg("frame {}: {} gets the address {}; frame {}: it sends orders, "
+                               "but has connected only to {}",
+                               told[0].frame, place, told[0].address, sent.front().frame,
+                               fmt::to_string(fmt::join(dialled_by(model, place), ", ")))
+                         : msg("frame {}: {} sends orders and never asked for Metadata",
+                               sent.front().frame, place),
+           msg("the bootstrap address reaches the leader only because there is one "
+               "broker. A client must connect to the address from Metadata. Fix the "
+               "advertised address instead")},
+          true);
     }
   }
-  return pass_with(expected, msg("both programs connected to the advertised address"));
+  return pass_with(expected,
+                   msg("each program that sent orders connected to the advertised address"),
+                   model.sent(orders_topic));
 }
 
-// What is handed out to a program must have a meaning where it is. For good it has failed when the
-// program has acted on it: one that sends without dialling breaks the rule before this one.
-Finding told_well(const Model& model, const std::string& place,
-                  const std::set<std::string>& hosts, const Message& advice) {
-  const auto told = told_to(model, place);
+// A wrong address ends the run once the program has acted on it: one that sends without dialling
+// breaks the rule before this one. `advice` is for a host that works only in the other place.
+Finding told_well(const Model& model, const std::string& place, std::string_view other_host,
+                  const Message& advice) {
+  const auto addresses = from_place(advertised_addresses_of(model), place);
   const Message expected =
       msg("the program {} gets an advertised address that it can reach", place);
-  if (!told) {
-    return fail_with({expected,
-                      msg("the broker sent no Metadata response to {}", place),
-                      msg("does the program ask the broker for anything?"),
-                      {}});
+  if (addresses.empty()) {
+    return fail_with({expected, msg("the broker sent no Metadata response to {}", place),
+                      msg("does the program ask the broker for anything?")});
   }
-  const Message saw =
-      msg("frame {}: listener {} advertises {}", told->frame, told->listener, told->address);
-  if (!hosts.contains(told->host)) {
+  const auto line_of = [](const AdvertisedAddress& told) {
+    return msg("frame {}: listener {} advertises {}", told.frame, told.listener, told.address);
+  };
+  for (const AdvertisedAddress& told : addresses) {
+    const Message why = why_unreachable(model, place, told.address);
+    if (why.empty()) {
+      continue;
+    }
     const std::string looked = deed_beginning(model, place + " looks up ");
-    const bool acted = !looked.empty() || has_dialled(model, place, told->address) ||
-                       !sent_from(model, place).empty();
-    return fail_with(
-        {expected,
-         looked.empty()
-             ? saw
-             : joined({saw, msg("{} looks up {}", place, message_in_text(looked))}, "; "),
-         advice,
-         {}},
-        acted);
+    const Message lookup =
+        looked.empty() ? Message() : msg("{} looks up {}", place, message_in_text(looked));
+    return fail_with({expected, joined({line_of(told), lookup}, "; "),
+                      canonical_address(told.address).starts_with(other_host)
+                          ? advice
+                          : msg("check KAFKA_ADVERTISED_LISTENERS: {}", why)},
+                     !looked.empty() || has_dialled(model, place, told.address));
   }
-  return pass_with(expected, saw);
+  return pass_with(expected, line_of(addresses.front()), addresses.front());
 }
 
 Finding inside_is_told_well(const Model& model) {
-  return told_well(model, "inside", {"broker"},
-                   msg("inside, localhost is the program's own container. Advertise broker:PORT "
-                       "for this listener in KAFKA_ADVERTISED_LISTENERS. Clients outside need a "
-                       "second listener with its own address"));
+  return told_well(
+      model, "inside", "localhost:",
+      msg("inside, localhost is the program's own container. In inside.properties, use a "
+          "listener that advertises broker:PORT in KAFKA_ADVERTISED_LISTENERS. Clients "
+          "outside need their own listener"));
 }
 
 Finding outside_is_told_well(const Model& model) {
-  return told_well(model, "outside", {"localhost", "127.0.0.1"},
-                   msg("the name broker does not exist outside. Give the published port its own "
-                       "listener, and advertise localhost with that port"));
+  return told_well(
+      model, "outside", "broker:",
+      msg("the name broker does not exist outside. In outside.properties, use a published "
+          "port whose own listener advertises localhost with that port"));
 }
 
 Finding orders_are_stored(const Model& model) {
   const Message expected = msg("all orders of both programs are in the topic orders");
-  const auto stored = stored_records(model, orders_topic);
+  ExpectedTopic wanted{.topic = orders_topic};
   for (const std::string place : place_names) {
-    auto own = sent_from(model, place);
-    std::erase_if(own, [](const SentRecord& record) { return !record.is_stored(); });
-    const auto missing = missing_from(own, model.run.list(place));
-    if (!missing.empty()) {
-      const auto told = told_to(model, place);
-      const size_t all = model.run.list(place).size();
-      const Message saw =
-          missing_from(stored, missing).empty()
-              ? msg("{} of {} from {} are missing (another program sent them); the first is {}",
-                    missing.size(), all, place, shown(missing[0]))
-              : msg("{} of {} from {} are missing; the first is {}", missing.size(), all, place,
-                    shown(missing[0]));
-      return fail_with({expected,
-                        told ? msg("{}; it got the address {}", saw, told->address) : saw,
-                        msg("does the broker listen on the advertised port? And does the program "
-                            "send all of $LAB_DATA/$PLACE.txt and flush?"),
-                        {}});
+    const auto& orders = model.run.list(place);
+    std::ranges::copy(with_values(orders), std::back_inserter(wanted.records));
+    for (const Record& record : model.output(orders_topic)) {
+      if (std::ranges::count(orders, record.value.value_or("")) > 0 &&
+          from_place<Fact>({record}, place).empty()) {
+        return fail_with(
+            {expected,
+             msg("frame {} has orders of {}, but another program sent them", record.frame, place),
+             msg("each program sends only its own file, $LAB_DATA/$PLACE.txt"),
+             {},
+             {as_found(record)}},
+            true);
+      }
     }
   }
-  return pass_with(expected, msg("the topic has all {}", stored.size()));
+  return check_topic(model, wanted, expected, [&](const Difference& difference, Finding& finding) {
+    diagnose_producer(model, wanted, difference, finding);
+  });
+}
+
+Finding nothing_else_changes(const Model& model) {
+  return check_scope(
+      model, {.writes = {orders_topic}, .manages = {orders_topic}, .commits = {orders_topic}});
 }
 
 constexpr Rule lab_rules[] = {
@@ -312,12 +281,13 @@ constexpr Rule lab_rules[] = {
            "reach that address, the broker stores nothing.\n"
            "Read on: notes/listeners.md"),
      orders_are_stored},
+    {"03.7", scope_sentence, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace
 
 LabCode listeners_lab() {
-  return {"03", make_data, lab_rules};
+  return {.id = "03", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 20};
 }
 
 }  // namespace kraftlab

@@ -10,19 +10,29 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
+#include <map>
 
 #include "labs/grader/model/murmur2.h"
+#include "labs/grader/verdict/basic_mistakes.h"
 #include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
 namespace {
 
-constexpr std::string_view orders_topic = "orders";
-constexpr std::string_view receipts_topic = "receipts";
+constexpr const char* orders_topic = "orders";
+constexpr const char* receipts_topic = "receipts";
 constexpr int partition_count = 3;
 constexpr int customer_count = 9;
 constexpr uint64_t earlier_max = 9;  // earlier orders of a customer
+
+constexpr Term key_argument{.usual = "key",
+                            .shell = "--property parse.key=true",
+                            .cpp = "produce(..., key, key_len, ...)",
+                            .confluent_kafka = "produce(..., key=customer)",
+                            .kafka_python = "send(..., key=customer)",
+                            .franz_go = "kgo.Record.Key"};
 
 // A line is "customer<TAB>order".
 struct Order {
@@ -74,52 +84,32 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
-// The records in orders that the Java producer did not write.
-std::vector<StoredRecord> stored_orders(const Model& model) {
-  std::set<std::string> earlier;
-  for (const std::string& line : model.run.list("earlier")) {
-    earlier.insert(line.substr(line.find(':') + 1));
-  }
-  std::vector<StoredRecord> stored = stored_records(model, orders_topic);
-  std::erase_if(stored, [&](const StoredRecord& record) {
-    return earlier.contains(record.value.value_or(""));
-  });
-  return stored;
-}
-
 std::string shown_key(const std::optional<std::string>& key) {
   return key ? shown(*key) : "null";
 }
 
-Finding all_are_stored(const Model& model) {
-  const auto orders = orders_of(model.run);
-  std::vector<std::string> texts;
-  for (const Order& order : orders) {
-    texts.push_back(order.text);
+// The keys have a rule of their own.
+Finding check_orders(const Model& model, Ordering ordering, const Message& expected) {
+  ExpectedTopic wanted{.topic = orders_topic, .ordering = ordering};
+  for (const Order& order : orders_of(model.run)) {
+    wanted.records.push_back({order.text});
   }
-  const auto stored = stored_orders(model);
-  const auto missing = missing_from(stored, texts);
-  const Message expected =
-      msg("{} records in orders: of each line, the part after the tab", orders.size());
-  if (missing.empty() && stored.size() == orders.size()) {
-    return pass_with(expected, msg("all {}", stored.size()));
-  }
-  for (const auto& [text, places] : by_value(stored)) {
-    const bool known = std::ranges::find(texts, text) != texts.end();
-    if (missing.empty() && (!known || places.size() > 1)) {
-      return fail_with(
-          {expected,
-           known ? msg("{} records: {} occurs {} times", stored.size(), shown(text), places.size())
-                 : msg("frame {}: {} is not an order of this run", places[0].frame, shown(text)),
-           msg("send each order of the file once, and nothing else. The value has no line end"),
-           {}});
+  return check_topic(model, wanted, expected, [&](const Difference& difference, Finding& finding) {
+    diagnose_producer(model, wanted, difference, finding);
+    const std::string value = difference.record.value.value_or("");
+    if (value.contains('\t')) {
+      finding.advice =
+          msg("the key is the part of the line before the tab, the value is the part after it");
+    } else if (value.contains('/') && value.find_first_not_of("0123456789/") == std::string::npos) {
+      finding.advice = msg("this is a receipt: send it to receipts");
     }
-  }
-  return fail_with(
-      {expected,
-       missing_line(missing, orders.size(), sent_records(model, orders_topic)),
-       msg("the key is the part of the line before the tab, the value is the part after it"),
-       {}});
+  });
+}
+
+Finding all_are_stored(const Model& model) {
+  return check_orders(model, Ordering::Any,
+                      msg("{} records in orders: of each line, the part after the tab",
+                          model.run.list("orders").size()));
 }
 
 Finding keys_are_customers(const Model& model) {
@@ -128,23 +118,28 @@ Finding keys_are_customers(const Model& model) {
     customer_of[order.text] = order.customer;
   }
   const Message expected = msg("each record's key is its customer");
-  for (const StoredRecord& record : stored_orders(model)) {
+  for (const Record& record : model.output(orders_topic)) {
     const auto owner = customer_of.find(record.value.value_or(""));
     if (owner != customer_of.end() && record.key != owner->second) {
       return fail_with({expected,
                         msg("frame {}: {} has the key {}; its customer is {}", record.frame,
                             shown(*record.value), shown_key(record.key), owner->second),
-                        msg("the client spreads records without a key over all partitions, so a "
-                            "customer's orders can get out of order"),
-                        {}});
+                        record.key ? msg("the key is the part of the line before the tab, the "
+                                         "value is the part after it")
+                                   : msg("records without a key go to any partition, so a "
+                                         "customer's orders can get out of order. Set the key: {}",
+                                         key_argument),
+                        {},
+                        {as_found(record)}},
+                       true);
     }
   }
-  return pass_with(expected, msg("every key is a customer"));
+  return pass_with(expected, msg("every key is a customer"), model.output(orders_topic));
 }
 
 Finding work_is_spread(const Model& model) {
   std::map<int32_t, size_t> counts;
-  for (const StoredRecord& record : stored_orders(model)) {
+  for (const Record& record : model.output(orders_topic)) {
     ++counts[record.partition];
   }
   const Message expected = msg("orders in more than one of the 3 partitions");
@@ -155,29 +150,47 @@ Finding work_is_spread(const Model& model) {
   const Message saw = joined(parts, ", ");
   // Another hash may leave one of three empty for nine keys; which hash it is, the next rule says.
   if (std::ranges::count_if(counts, [](const auto& c) { return c.second > 0; }) > 1) {
-    return pass_with(expected, saw);
+    return pass_with(expected, saw, model.output(orders_topic));
   }
   return fail_with(
-      {expected,
-       saw,
+      {expected, saw,
        msg("only one consumer of a group can read a partition, so one partition for everything "
-           "does not scale. Give each record a key, and let the client choose the partition"),
-       {}});
+           "does not scale. Give each record a key, and let the client choose the partition")},
+      model.output(orders_topic).size() >= model.run.list("orders").size());
+}
+
+Message advice_for_partition(const Model& model, const std::vector<Record>& stored) {
+  std::map<std::optional<std::string>, int32_t> partitions;
+  for (const Record& record : stored) {
+    if (partitions.try_emplace(record.key, record.partition).first->second != record.partition) {
+      return msg(
+          "the key {} is in several partitions. Let the client choose the partition from the key",
+          shown_key(record.key));
+    }
+  }
+  if (model.client == Client::KafkaPython || model.client == Client::Aiokafka ||
+      model.client == Client::FranzGo) {
+    return msg(
+        "your client uses Java's hash by default. Set neither a partition nor a partitioner");
+  }
+  return msg(
+      "clients do not all use the same hash. Let your client choose the partition, and look at its "
+      "setting `partitioner`: which value matches Java's hash?");
 }
 
 Finding partition_is_murmur2(const Model& model) {
   const Message expected = msg("partition = murmur2(key) mod 3, where Java producers put that key");
   size_t wrong = 0;
-  std::optional<StoredRecord> first;
-  const auto stored = stored_orders(model);
-  for (const StoredRecord& record : stored) {
+  std::optional<Record> first;
+  const auto stored = model.output(orders_topic);
+  for (const Record& record : stored) {
     if (record.key && partition_of(*record.key, partition_count) != record.partition) {
       first = first ? first : std::optional(record);
       ++wrong;
     }
   }
   if (!first) {
-    return pass_with(expected, msg("every key is where a Java producer would have put it"));
+    return pass_with(expected, msg("every key is where a Java producer would have put it"), stored);
   }
   return fail_with(
       {expected,
@@ -185,93 +198,93 @@ Finding partition_is_murmur2(const Model& model) {
                 "records differ)",
                 first->frame, shown_key(first->key), first->partition,
                 partition_of(*first->key, partition_count), wrong, Count(stored.size())),
-       msg("clients do not all use the same hash. Look for the setting `partitioner` of your "
-           "client: which of its values matches Java's hash?"),
-       {}});
+       advice_for_partition(model, stored),
+       {},
+       {as_found(*first)}},
+      true);
 }
 
 Finding customers_keep_their_order(const Model& model) {
-  std::map<std::string, std::vector<std::string>> wanted;
-  for (const Order& order : orders_of(model.run)) {
-    wanted[order.customer].push_back(order.text);
+  return check_orders(model, Ordering::ByKey,
+                      msg("each customer's orders are in the order of orders.txt"));
+}
+
+std::string receipt_for(const Record& order) {
+  return fmt::format("{}/{}", order.partition, order.offset);
+}
+
+// One receipt can fit a mistake by chance, so a mistake is named only if all receipts fit it.
+Message advice_for_receipts(const std::vector<Record>& orders,
+                            const std::vector<Record>& receipts) {
+  const auto all_are = [&](const auto& value_for) {
+    return std::ranges::all_of(receipts, [&](const Record& receipt) {
+      return std::ranges::count(orders, receipt.value.value_or(""), value_for) > 0;
+    });
+  };
+  if (orders.empty() || all_are(receipt_for)) {
+    return msg("a receipt has the same key as its order: the customer");
   }
-  std::map<std::string, std::vector<std::string>> found;
-  for (const StoredRecord& record : stored_orders(model)) {
-    found[record.key.value_or("")].push_back(record.value.value_or(""));
+  if (orders.front().acks == 0) {
+    return msg("with acks=0 the broker does not answer, so the client learns no offset. Use {}",
+               terms::acks_all);
   }
-  const Message expected = msg("each customer's orders are in the order of orders.txt");
-  for (const auto& [customer, texts] : wanted) {
-    if (found[customer] != texts) {
-      const auto [here, there] = std::ranges::mismatch(found[customer], texts);
-      return fail_with({expected,
-                        msg("orders of {}: {} is in place of {}", customer,
-                            here == found[customer].end() ? msg("nothing") : verbatim(shown(*here)),
-                            there == texts.end() ? msg("nothing") : verbatim(shown(*there))),
-                        msg("send in the order of the file, from one producer"),
-                        {}});
-    }
+  if (all_are([](const Record& order) { return std::to_string(order.offset); })) {
+    return msg(
+        "each partition has its own offsets 0, 1, 2. An offset names a record only together "
+        "with the partition");
   }
-  return pass_with(
-      expected, plural("{} customer, each in order", "{} customers, each in order", wanted.size()));
+  if (all_are([](const Record& order) {
+        return fmt::format("{}/{}", order.offset, order.partition);
+      })) {
+    return msg("the partition comes first, then the offset");
+  }
+  if (receipts.front().value.value_or("").contains("<built-in method")) {
+    return msg("partition() and offset() are methods: call them with parentheses");
+  }
+  return msg(
+      "send one receipt for each order's delivery report, such as {}. Take both numbers "
+      "from the report; do not calculate them",
+      shown(receipt_for(orders.front())));
 }
 
 Finding receipts_name_places(const Model& model) {
-  const auto receipts = by_value(stored_records(model, receipts_topic));
   const Message expected = msg("for each order one receipt, PARTITION/OFFSET");
-  for (const auto& [text, entries] : receipts) {
-    if (entries.size() > 1) {
-      return fail_with(
-          {expected,
-           msg("frame {}: two orders got the same receipt, {}", entries[1].frame, shown(text)),
-           msg("each partition has its own offsets 0, 1, 2. An offset names a record only together "
-               "with the partition"),
-           {}});
-    }
-  }
-  std::set<std::string> places;
-  for (const StoredRecord& order : stored_orders(model)) {
-    const std::string place = fmt::format("{}/{}", order.partition, order.offset);
-    places.insert(place);
-    const auto receipt = receipts.find(place);
-    if (receipt == receipts.end() || receipt->second[0].key != order.key) {
-      return fail_with(
-          {expected,
-           receipt == receipts.end()
-               ? msg("{} is at {}, and there is no such receipt ({} in receipts)",
-                     shown(order.value.value_or("")), place,
-                     plural("{} record", "{} records",
-                            stored_records(model, receipts_topic).size()))
-               : msg("frame {}: the receipt {} has the key {}; the customer of that order is {}",
-                     receipt->second[0].frame, place, shown_key(receipt->second[0].key),
-                     shown_key(order.key)),
-           msg("take partition and offset from the order's delivery report; do not calculate them. "
-               "The receipt's key is the customer"),
-           {}});
-    }
-    const Exchange& sent = model.exchanges.at(order.frame - 1);
-    if (receipt->second[0].arrived_us < sent.response_time_us) {
+  const auto orders = model.output(orders_topic);
+  const auto receipts = model.output(receipts_topic);
+  ExpectedTopic wanted{.topic = receipts_topic};
+  for (const Record& order : orders) {
+    const std::string place = receipt_for(order);
+    wanted.records.push_back({place, order.key});
+    const auto receipt = std::ranges::find(
+        receipts, place, [](const Record& one) { return one.value.value_or(""); });
+    if (receipt != receipts.end() && receipt->key == order.key &&
+        receipt->arrived_us < std::max(order.arrived_us, order.handled_us)) {
       return fail_with(
           {expected,
            msg("frame {}: the receipt {} came before the broker had answered the order (frame {})",
-               receipt->second[0].frame, place, order.frame),
+               receipt->frame, place, order.frame),
            msg("the client learns a record's offset only from the broker's answer. Wait for the "
-               "delivery report, and take the offset from it"),
-           {}});
+               "delivery report, and take the offset from it")},
+          true);
     }
   }
-  if (receipts.size() > places.size()) {
-    const auto extra = std::ranges::find_if(
-        receipts, [&](const auto& receipt) { return !places.contains(receipt.first); });
-    return fail_with(
-        {expected,
-         msg("frame {}: the receipt {} names no order ({} for {})", extra->second[0].frame,
-             shown(extra->first), plural("{} receipt", "{} receipts", receipts.size()),
-             plural("{} order", "{} orders", places.size())),
-         msg("send a receipt for each delivery report of an order, and no other"),
-         {}});
-  }
-  return pass_with(expected, plural("{} receipt, each for one order",
-                                    "{} receipts, each for one order", receipts.size()));
+  return check_topic(model, wanted, expected, [&](const Difference& difference, Finding& finding) {
+    if (difference.kind == Difference::Kind::Surplus) {
+      finding.advice = advice_for_receipts(orders, receipts);
+      return;
+    }
+    diagnose_producer(model, wanted, difference, finding);
+    if (difference.kind == Difference::Kind::Missing && finding.saw.frames().empty()) {
+      finding.advice = msg(
+          "wait for the delivery report of each order, and send its receipt. Then call {} again",
+          terms::flush);
+    }
+  });
+}
+
+Finding nothing_else_changes(const Model& model) {
+  return check_scope(
+      model, {.writes = {orders_topic, receipts_topic}, .commits = {orders_topic, receipts_topic}});
 }
 
 constexpr Rule lab_rules[] = {
@@ -313,12 +326,13 @@ constexpr Rule lab_rules[] = {
            "from the answer.\n"
            "Read on: notes/log_on_disk.md"),
      receipts_name_places},
+    {"04.7", scope_sentence, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace
 
 LabCode keys_lab() {
-  return {"04", make_data, lab_rules};
+  return {.id = "04", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 35};
 }
 
 }  // namespace kraftlab

@@ -24,11 +24,6 @@ void replace_all(std::string& text, const std::string& from, const std::string& 
   }
 }
 
-// The library that changes what names mean stands beside the program that grades.
-fs::path preload_library() {
-  return fs::read_symlink("/proc/self/exe").parent_path() / "libkraftlab-names.so";
-}
-
 }  // namespace
 
 ContainerNet::ContainerNet(ComposeService broker, uint16_t number, fs::path evidence,
@@ -110,16 +105,27 @@ std::vector<ContainerNet::Relay> ContainerNet::relays() const {
   return relays;
 }
 
+std::vector<std::string> ContainerNet::deeds() const {
+  kafka::ConfigMap written = kafka::properties_from_environment(broker_.environment);
+  std::vector<std::string> lines;
+  for (const std::string& listener : split_at(',', written["listeners"])) {
+    lines.push_back(fmt::format("the broker listens on {}", kafka::trim(listener)));
+  }
+  for (const PublishedPort& port : broker_.ports) {
+    lines.push_back(fmt::format("compose publishes {}:{}", port.host, port.container));
+  }
+  return lines;
+}
+
 Environment ContainerNet::environment(const std::string& place) const {
   Environment environment = {{"LAB_PLACE", place},
-                             {"LAB_EVIDENCE", evidence_.string()},
-                             {"LD_PRELOAD", preload_library().string()}};
+                             {"LAB_EVIDENCE", evidence_.string()}};
   if (place == "inside") {
-    environment["LAB_NAMES"] = fmt::format("localhost={0},127.0.0.1={0},broker={1}",
+    environment["LAB_NAMES"] = fmt::format("localhost={0},127.0.0.1={0},0.0.0.0={0},broker={1}",
                                            address(program_host), address(broker_host));
     return environment;
   }
-  environment["LAB_NAMES"] = fmt::format("localhost={0},127.0.0.1={0}", address(machine_host));
+  environment["LAB_NAMES"] = fmt::format("localhost={0},127.0.0.1={0},0.0.0.0={0}", address(machine_host));
   std::string& ports = environment["LAB_PORTS"];
   for (const PublishedPort& port : broker_.ports) {
     ports += fmt::format("{}{}:{}>{}:{}", ports.empty() ? "" : ",", address(machine_host),

@@ -44,7 +44,10 @@ class ContainerNet {
   };
   std::vector<Relay> relays() const;
 
-  // What a program in that place is started with.
+  // The listeners and published ports, for the evidence.
+  std::vector<std::string> deeds() const;
+
+  // What names.cc reads in a program in that place.
   Environment environment(const std::string& place) const;
 
  private:

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <cstdio>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -10,9 +12,11 @@
 #include "labs/grader/compose/compose_file.h"
 #include "labs/grader/compose/container.h"
 #include "labs/grader/os/text_file.h"
+#include "labs/grader/os/user_settings.h"
 #include "labs/grader/run/crew.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/services/broker_process.h"
+#include "labs/grader/verdict/rule.h"
 
 namespace kraftlab {
 namespace {
@@ -24,8 +28,9 @@ using kafka::ErrorCode;
 // evidence.
 Result<ComposeService> read_service(const fs::path& solution, const std::string& name,
                                     const fs::path& folder) {
-  const Variables variables =
-      TRY(with_env_file(read_file(solution / ".env"), kafka::variables_of(environ)));
+  Variables inherited = kafka::variables_of(environ);
+  std::erase_if(inherited, [](const auto& variable) { return points_elsewhere(variable.first); });
+  const Variables variables = TRY(with_env_file(read_file(solution / ".env"), inherited));
   const auto service = TRY(read_compose(read_file(solution / "compose.yml"), name, variables));
   for (const std::string& remark : service.remarks) {
     TRY(add_deed(folder, "compose remark: " + remark));
@@ -83,17 +88,39 @@ Result<Composed> start_composed(const RunPlan& plan, const fs::path& folder,
   if (written) {
     written = format_storage(plan.dist, folder / "server.properties");
   }
+  if (!written && written.error().code == ErrorCode::InvalidConfig) {  // the state folder's path
+    return kafka::fail(ErrorCode::UnknownServerError, written.error().message);
+  }
   if (!written) {
     return std::unexpected(written.error());
   }
   return plan.kafka ? start_theirs(*plan.kafka, folder, net) : start_ours(plan, folder);
 }
 
+// LD_PRELOAD splits at spaces and colons, and has no escape. So the programs load the library
+// through a descriptor that the grader keeps open.
+struct NamesLibrary {
+  std::unique_ptr<FILE, int (*)(FILE*)> file;
+
+  std::string path() const { return fmt::format("/proc/{}/fd/{}", getpid(), fileno(file.get())); }
+};
+
+// Without the library, localhost would be the user's own machine.
+Result<NamesLibrary> open_names_library() {
+  const fs::path path = fs::read_symlink("/proc/self/exe").parent_path() / "libkraftlab-names.so";
+  NamesLibrary library{{std::fopen(path.c_str(), "re"), &fclose}};
+  if (library.file == nullptr) {
+    return kafka::fail(ErrorCode::UnknownServerError, "cannot read " + path.string());
+  }
+  return library;
+}
+
 }  // namespace
 
 Result<RunEnd> run_composed(const RunPlan& plan, RunData data, const fs::path& folder) {
   const fs::path seen = folder / "evidence-255-1";  // what the programs look up and dial
-  TRY(write_run_file(seen, kafka::evidence::magic));
+  TRY(write_private_file(seen, kafka::evidence::magic));
+  const NamesLibrary library = TRY(open_names_library());
   auto service = read_service(plan.solution, data.compose, folder);
   if (!service) {
     const auto noted = add_deed(folder, "compose refused: " + service.error().message);
@@ -109,12 +136,16 @@ Result<RunEnd> run_composed(const RunPlan& plan, RunData data, const fs::path& f
         add_deed(folder, "broker refused: " + net.as_written(broker.error().message));
     return noted ? Result<RunEnd>{RunEnd{}} : std::unexpected(noted.error());
   }
+  for (const std::string& deed : net.deeds()) {
+    TRY(add_deed(folder, deed));
+  }
   for (Environment& act : data.acts) {
     act.merge(net.environment(act.at("PLACE")));
+    act["LD_PRELOAD"] = library.path();
   }
   ProgramPlan program = program_plan(plan, folder, "");
   program.environment.erase("BOOTSTRAP");
-  auto end = run_crew({.program = program}, data);
+  auto end = run_crew({.program = program, .idle_limit_s = find_lab(data.lab)->idle_limit_s}, data);
   for (Process& recorder : broker->recorders) {
     TRY(stop_broker(recorder));
   }

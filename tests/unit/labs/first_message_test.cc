@@ -48,6 +48,7 @@ class FirstMessage : public testing::Test {
     exchange.header = {static_cast<int16_t>(Request::key), version, 1, client_id};
     exchange.request = body(request, version);
     exchange.response = body(response, version);
+    exchange.time_us = exchange.response_time_us = exchange.sent_time_us = now_us_++;
     history_.exchanges.push_back(std::move(exchange));
   }
 
@@ -121,6 +122,7 @@ class FirstMessage : public testing::Test {
 
   History history_;
   int64_t next_offset_ = 0;
+  int64_t now_us_ = 1;
 };
 
 TEST_F(FirstMessage, AnAnswerInASessionIsToItsOwnConnection) {
@@ -158,7 +160,7 @@ TEST_F(FirstMessage, AMissingCityFailsRule2) {
   create_topic();
   produce({cities().begin(), cities().end() - 1});
   read_and_write_more();
-  expect_fail("01.2", "the first difference is at place 12");
+  expect_fail("01.2", "cities lacks 1 of 12 records");
 }
 
 TEST_F(FirstMessage, ARefusedProduceIsNotWritten) {
@@ -173,13 +175,13 @@ TEST_F(FirstMessage, ATwiceWrittenCityFailsRule2) {
   produce(cities());
   produce({cities().back()});
   read_and_write_more();
-  expect_fail("01.2", "13 records");
+  expect_fail("01.2", "is in cities again, at offset 12");
 }
 
 TEST_F(FirstMessage, NoConsumerFailsRule3) {
   create_topic();
   produce(cities());
-  expect_fail("01.3", "no Fetch names more-cities; 1 connection produced to cities");
+  expect_fail("01.3", "no Fetch names more-cities");
 }
 
 TEST_F(FirstMessage, ReadingFromTheEndFailsRule4) {
@@ -187,6 +189,24 @@ TEST_F(FirstMessage, ReadingFromTheEndFailsRule4) {
   produce(cities());
   fetch(12, {});
   expect_fail("01.4", "asks from offset 12; 0 of 12 records came");
+}
+
+TEST_F(FirstMessage, WaitingAtTheEndStopsTheRunEvenBeforeTheFileIsWritten) {
+  history_.end.reset();
+  create_topic();
+  fetch(12, {});
+  EXPECT_EQ(standing_of(model_of(history_)).outcome, Outcome::Inconclusive);
+  now_us_ += 7'000'000;
+  fetch(12, {});
+  EXPECT_EQ(standing_of(model_of(history_)).outcome, Outcome::Fail);
+}
+
+TEST_F(FirstMessage, ASurplusRecordAfterTheCopyFailsRule5) {
+  create_topic();
+  produce(cities());
+  read_and_write_more();
+  produce({"done"});
+  expect_fail("01.5", "\"done\" does not belong in cities");
 }
 
 TEST_F(FirstMessage, StoppingEarlyFailsRule4) {
@@ -211,16 +231,15 @@ TEST_F(FirstMessage, FetchingWithoutLookingFailsRule5) {
   create_topic();
   produce(cities());
   fetch(0, more());
-  expect_fail("01.5", "0 records; the first difference is at place 1: nothing where");
+  expect_fail("01.5", "cities lacks 12 of 12 records");
   produce(std::vector<std::string>(12, more().front()));
-  expect_fail("01.5", "the first difference is at place 2");
+  expect_fail("01.5", "is in cities again, at offset 13");
 }
 
 TEST_F(FirstMessage, ADifferenceThatNobodySeesIsNamed) {
   create_topic();
   produce({cities().front() + "\n"});
-  expect_fail("01.2", "\\n\" where \"" + cities().front() +
-                          "\" belongs; it is a line of the file with a newline (\\n) at its end");
+  expect_fail("01.2", "it is a line of the file with a newline (\\n) at its end");
 }
 
 TEST_F(FirstMessage, EvidenceWithoutAnEndIsInconclusive) {

@@ -120,6 +120,30 @@ bool as_ipv4(const sockaddr* to, socklen_t length, sockaddr_in& address) {
   return true;
 }
 
+// asyncio and Java do not look up a literal such as 127.0.0.1, so getaddrinfo() never sees it.
+void translate_literal(sockaddr_in& address) {
+  std::string host;
+  text_of(address, host);
+  const std::string own(looked_up(variable("LAB_NAMES"), host, '='));
+  if (!own.empty()) {
+    inet_pton(AF_INET, own.c_str(), &address.sin_addr);
+  }
+}
+
+using SocketCall = int(int, const sockaddr*, socklen_t);
+
+// With `address` in place of `to`, in the same family.
+int call_with(SocketCall* call, int fd, const sockaddr* to, const sockaddr_in& address) {
+  if (to->sa_family == AF_INET6) {
+    sockaddr_in6 whole;
+    std::memcpy(&whole, to, sizeof whole);
+    std::memcpy(&whole.sin6_addr.s6_addr[mapped_at], &address.sin_addr, sizeof address.sin_addr);
+    whole.sin6_port = address.sin_port;
+    return call(fd, reinterpret_cast<const sockaddr*>(&whole), sizeof whole);
+  }
+  return call(fd, reinterpret_cast<const sockaddr*>(&address), sizeof address);
+}
+
 template <class Function>
 Function* next(const char* name) {
   return reinterpret_cast<Function*>(dlsym(RTLD_NEXT, name));
@@ -149,12 +173,12 @@ extern "C" int getaddrinfo(const char* node, const char* service, const addrinfo
 }
 
 extern "C" int connect(int fd, const sockaddr* to, socklen_t length) {
-  static auto* real = next<int(int, const sockaddr*, socklen_t)>("connect");
+  static auto* real = next<SocketCall>("connect");
   sockaddr_in address;
-  const bool mapped = is_mapped(to, length);
   if (variable("LAB_NAMES").empty() || !as_ipv4(to, length, address)) {
     return real(fd, to, length);
   }
+  translate_literal(address);
   std::string host;
   const std::string dialled = text_of(address, host);
   if (host.compare(0, 4, "127.") == 0 && address.sin_port != 0) {
@@ -166,12 +190,16 @@ extern "C" int connect(int fd, const sockaddr* to, socklen_t length) {
       inet_pton(AF_INET, other.substr(0, colon).c_str(), &address.sin_addr) == 1) {
     address.sin_port = htons(static_cast<uint16_t>(std::atoi(other.c_str() + colon + 1)));
   }
-  if (mapped) {
-    sockaddr_in6 whole;
-    std::memcpy(&whole, to, sizeof whole);
-    std::memcpy(&whole.sin6_addr.s6_addr[mapped_at], &address.sin_addr, sizeof address.sin_addr);
-    whole.sin6_port = address.sin_port;
-    return real(fd, reinterpret_cast<const sockaddr*>(&whole), sizeof whole);
+  return call_with(real, fd, to, address);
+}
+
+// A program that listens on 127.0.0.1 must find itself there.
+extern "C" int bind(int fd, const sockaddr* to, socklen_t length) noexcept {
+  static auto* real = next<SocketCall>("bind");
+  sockaddr_in address;
+  if (!as_ipv4(to, length, address) || address.sin_addr.s_addr != htonl(INADDR_LOOPBACK)) {
+    return real(fd, to, length);
   }
-  return real(fd, reinterpret_cast<const sockaddr*>(&address), sizeof address);
+  translate_literal(address);
+  return call_with(real, fd, to, address);
 }

@@ -1,0 +1,25 @@
+// Lab 03's container network, as the deeds of a run tell it (labs/grader/compose/container.h).
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "labs/grader/model/model.h"
+
+namespace kraftlab {
+
+// The rest of each deed that has this prefix; in order, each once.
+std::vector<std::string> deeds_with_prefix(const Model& model, const std::string& prefix);
+
+// "127.0.0.1:9092" is "localhost:9092", as in the deeds.
+std::string canonical_address(const std::string& address);
+
+// Why "HOST:PORT" does not lead from that place to a listener for clients, and what to change.
+// Empty: it does, or the evidence is of a release that did not record the ports.
+Message why_unreachable(const Model& model, const std::string& place, const std::string& address);
+
+// The program has retried for some time, and only addresses that cannot work. One failure is not
+// enough, because bootstrap.servers may have several addresses.
+bool has_exhausted_addresses(const Model& model, const std::string& place);
+
+}  // namespace kraftlab

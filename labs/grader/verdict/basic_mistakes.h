@@ -1,0 +1,22 @@
+// The mistakes of a first producer or consumer, in a run without faults. As in diagnosis.h, each is
+// named only if the model has its evidence.
+#pragma once
+
+#include <string_view>
+
+#include "labs/grader/verdict/outcome.h"
+
+namespace kraftlab {
+
+// Gives advice for any difference of an output whose values the program only passes on.
+void diagnose_producer(const Model& model, const ExpectedTopic& wanted,
+                       const Difference& difference, Finding& finding);
+
+// The program has sent nothing, because it reads `input` first and has not got past that.
+bool is_still_reading(const Model& model, std::string_view input);
+
+// Both are about a topic of one partition that the grader has filled with the list of its name.
+Finding check_fetched(const Model& model, const std::string& topic, const Message& expected);
+Finding check_all_delivered(const Model& model, const std::string& topic, const Message& expected);
+
+}  // namespace kraftlab
