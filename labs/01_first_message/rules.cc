@@ -178,22 +178,7 @@ Finding cities_were_written(const Model& model) {
 }
 
 Finding somebody_read(const Model& model) {
-  Finding finding =
-      check_fetched(model, more_name, msg("Fetch requests for more-cities from a consumer"));
-  const auto stored = model.output(topic_name);
-  if (finding.outcome != Outcome::Fail || stored.empty() ||
-      std::ranges::count(model.requests, "console-consumer", &Fact::client_id) > 0) {
-    return finding;
-  }
-  const auto second = std::ranges::find_if(model.requests, [&](const Fact& request) {
-    return request.client_id == "console-producer" && request.frame > stored.back().frame &&
-           request.connection > stored.back().connection;
-  });
-  if (second != model.requests.end()) {
-    finding.saw = msg("{}; frame {} is from a second producer, which sent nothing", finding.saw,
-                      second->frame);
-  }
-  return finding;
+  return check_fetched(model, more_name, msg("Fetch requests for more-cities from a consumer"));
 }
 
 Finding all_was_read(const Model& model) {

@@ -86,6 +86,11 @@ void diagnose_unsent(const Model& model, const ExpectedTopic& wanted, const Expe
             "{} after the last one",
             terms::produce, terms::flush);
   }
+  if (std::ranges::none_of(model.requests, &Fact::by_program)) {
+    finding.advice =
+        msg("{}. No request reached the broker, so also check that you connect to $BOOTSTRAP",
+            finding.advice);
+  }
 }
 
 }  // namespace

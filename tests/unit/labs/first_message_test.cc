@@ -209,6 +209,13 @@ TEST_F(FirstMessage, ASurplusRecordAfterTheCopyFailsRule5) {
   expect_fail("01.5", "\"done\" does not belong in cities");
 }
 
+TEST_F(FirstMessage, OnlyAProgramWithoutRequestsIsAskedAboutItsAddress) {
+  const auto advice = [&] { return judge(history_, "test").findings.at(1).advice.english(); };
+  EXPECT_TRUE(advice().contains("$BOOTSTRAP"));
+  create_topic();
+  EXPECT_FALSE(advice().contains("$BOOTSTRAP"));
+}
+
 TEST_F(FirstMessage, StoppingEarlyFailsRule4) {
   create_topic();
   produce(cities());

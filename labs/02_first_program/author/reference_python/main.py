@@ -1,0 +1,36 @@
+"""confluent-kafka: send, flush, forward everything up to the end of the partition, commit."""
+
+import os
+from pathlib import Path
+
+from confluent_kafka import Consumer, KafkaError, KafkaException, Producer
+
+BOOTSTRAP = os.environ["BOOTSTRAP"]
+
+producer = Producer({"bootstrap.servers": BOOTSTRAP})
+for order in Path(os.environ["LAB_DATA"], "orders.txt").read_text(encoding="utf-8").splitlines():
+    producer.produce("orders", order)
+producer.flush()
+
+consumer = Consumer(
+    {
+        "bootstrap.servers": BOOTSTRAP,
+        "group.id": "shop",
+        "auto.offset.reset": "earliest",
+        "enable.auto.commit": False,
+        "enable.partition.eof": True,
+    }
+)
+consumer.subscribe(["payments"])
+while True:
+    message = consumer.poll(1.0)
+    if message is None:
+        continue
+    if error := message.error():
+        if error.code() == KafkaError._PARTITION_EOF:
+            break
+        raise KafkaException(error)
+    producer.produce("shipping", message.value())
+producer.flush()
+consumer.commit(asynchronous=False)
+consumer.close()

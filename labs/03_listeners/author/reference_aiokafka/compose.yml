@@ -1,0 +1,16 @@
+services:
+  broker:
+    image: kraftlab:latest
+    ports: 
+      - "127.0.0.1:29092:9095"  # the port of the host is not that of the container
+    environment:
+      - CLUSTER_ID=5L6g3nShT-eMCtK--X86sw
+      - KAFKA_NODE_ID=1
+      - KAFKA_PROCESS_ROLES=broker,controller
+      - KAFKA_LISTENERS=OUT://0.0.0.0:9095,IN://broker:19092,CONTROLLER://broker:9093
+      - KAFKA_ADVERTISED_LISTENERS=IN://broker:19092,OUT://127.0.0.1:29092
+      - KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=IN:PLAINTEXT,OUT:PLAINTEXT,CONTROLLER:PLAINTEXT
+      - KAFKA_INTER_BROKER_LISTENER_NAME=IN
+      - KAFKA_CONTROLLER_LISTENER_NAMES=CONTROLLER
+      - KAFKA_CONTROLLER_QUORUM_VOTERS=1@broker:9093
+      - KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=1
