@@ -13,6 +13,7 @@
 #include <variant>
 
 #include "broker/evidence/faults.h"
+#include "labs/grader/model/commit_crash.h"
 #include "labs/grader/model/table_view.h"
 #include "labs/grader/story/group_marks.h"
 #include "labs/grader/story/speakers.h"
@@ -86,6 +87,7 @@ void add_clock_marks(const Model& piece, std::vector<Mark>& marks) {
 
 void add_deed_marks(const Model& piece, std::vector<Mark>& marks) {
   std::map<std::string, std::vector<TableSnapshot::Row>> tables;
+  const std::vector<CommitCrash> crashes = commit_crashes(piece);
   Mark handed_in{.text = "Handed in"};
   for (const Deed& deed : piece.deeds) {
     if (deed.text.starts_with("setting ") || deed.text.starts_with("answer ")) {
@@ -102,6 +104,14 @@ void add_deed_marks(const Model& piece, std::vector<Mark>& marks) {
                                                          : fmt::format("before: {}", before.size()),
              .is_minor = true});
       }
+    } else if (const auto crash = std::ranges::find(crashes, deed.text, crash_deed);
+               crash != crashes.end()) {
+      marks.push_back({.time_us = deed.time_us,
+                       .text = fmt::format("{} crashes {} its database commit",
+                                           name_of_act(piece.run.acts, crash->program),
+                                           crash->is_after ? "after" : "before"),
+                       .more = "to " + crash->tables,
+                       .is_bad = true});
     } else {
       marks.push_back(mark_of(deed));
     }
