@@ -40,10 +40,6 @@ std::string_view Request::parameter(std::string_view name) const {
   return found == query.end() ? std::string_view() : std::string_view(found->second);
 }
 
-std::string dumped(const json& value) {
-  return json_line(value);
-}
-
 Answer answer_of(const json& value, int status) {
   return {.status = status, .body = json_line(value)};
 }

@@ -47,7 +47,6 @@ class Refusal : public std::runtime_error {
 };
 
 // Bytes that are not UTF-8 become U+FFFD: names and messages may come from any client.
-std::string dumped(const json& value);
 Answer answer_of(const json& value, int status = 200);
 Answer answer_of(const Refusal& refusal);
 

@@ -200,8 +200,11 @@ def test_the_console_shows_and_does_the_same(whole):
         return console.json("POST", f"/api/cluster/{name}", nodes_named)
 
     assert states() == ["running"] * 3
+    whole.tool("kafka-topics.sh", "--create", "--topic", "shown", "--replication-factor", "3")
     assert order("kill", node=2)["command"] == "./lab cluster kill 2"
     assert states() == ["running", "killed", "running"]
+    whole.until(lambda: whole.in_sync("shown", 2), "node 2 is fenced")
+    assert console.json("GET", "/api/cluster")["brokers"][1]["partitions"] > 0
     assert "up" in order("revive", node=2)["output"]
     order("cut", node=1, other=3)
     cluster = console.json("GET", "/api/cluster")

@@ -223,8 +223,9 @@ def test_the_solution_is_in_the_language_of_the_learner(language, file, code, tm
 
 
 def test_without_a_solution_in_that_language_the_others_are_named(tmp_path):
-    skip_without("go")
-    shown = solution_for(tmp_path, "06", "go", "--lang", "ru")
+    solution_for(tmp_path, "06", "python")
+    (tmp_path / "work/06-retention/run").write_text("#!/bin/sh\nexec node main.js\n")
+    shown = solution_for(tmp_path, "06", "python", "--lang", "ru")
     assert "нет эталонного решения" in shown and "author/reference_cpp\n" in shown
     assert "-- run" not in shown
 

@@ -3,12 +3,13 @@
 import os
 import random
 import subprocess
+import sys
 
 import pytest
 from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition
 
 from support import nodes
-from support.folders import BUILD
+from support.folders import BUILD, ROOT
 from support.traffic import QUIET
 
 SEEDS = 40 if os.environ.get("KRAFTLAB_LONG") else 2
@@ -17,22 +18,31 @@ QUICK = {"linger.ms": 1, "retry.backoff.ms": 5, "reconnect.backoff.ms": 5, "reco
 PLAIN = ({"acks": 0}, {"acks": 1}, {"enable.idempotence": True, "compression.type": "lz4"})
 
 
-def producer_of(node, settings):
-    producer = Producer({"bootstrap.servers": node.bootstrap, **QUICK, **settings})
+def producer_of(bootstrap, settings):
+    producer = Producer({"bootstrap.servers": bootstrap, **QUICK, **settings})
     producer.list_topics("t", 60)
     if "transactional.id" in settings:
         producer.init_transactions(60)
     return producer
 
 
-def write_at_random(node, consumer, chance):
+def consumer_of(bootstrap):
+    options = {"group.id": "g", "enable.auto.commit": False, "enable.partition.eof": True}
+    return Consumer({"bootstrap.servers": bootstrap, **options, **QUIET})
+
+
+def write_at_random(bootstrap, chance):
+    """Ends its process: librdkafka may hang when it closes a producer whose transaction is open."""
+    consumer = consumer_of(bootstrap)
+    fenced = []
+
     def send(producer, step):
         for number in range(chance.randint(1, 4)):
             producer.produce("t", f"{step}.{number}", partition=chance.choice(PARTITIONS))
         assert producer.flush(60) == 0
 
-    plain = [producer_of(node, settings) for settings in PLAIN]
-    transactional = producer_of(node, {"transactional.id": "x"})
+    plain = [producer_of(bootstrap, settings) for settings in PLAIN]
+    transactional = producer_of(bootstrap, {"transactional.id": "x"})
     for step in range(1, 30):
         offset = TopicPartition("t", chance.choice(PARTITIONS), step)
         end = chance.choice(["none"] * 5 + ["commit", "commit", "abort", "fence"])
@@ -42,10 +52,12 @@ def write_at_random(node, consumer, chance):
             transactional.send_offsets_to_transaction([offset], consumer.consumer_group_metadata(), 60)
         send(chance.choice(plain), step)
         if end == "fence":
-            transactional = producer_of(node, {"transactional.id": "x"})
+            fenced.append(transactional)
+            transactional = producer_of(bootstrap, {"transactional.id": "x"})
         elif end != "none":
             getattr(transactional, f"{end}_transaction")(60)
     plain[0].list_topics("t", 60)  # behind its last request without an answer
+    os._exit(0)
 
 
 def read_everything(consumer):
@@ -72,11 +84,15 @@ def test_the_model_has_what_a_consumer_reads(seed, tmp_path):
     evidence = tmp_path / "evidence"
     settings = {"num.partitions": 2, "kraftlab.evidence.path": evidence, "kraftlab.faults": "; ".join(faults)}
     with nodes.Kraftlab(tmp_path / "node", settings) as node:
-        options = {"group.id": "g", "enable.auto.commit": False, "enable.partition.eof": True}
-        consumer = Consumer({"bootstrap.servers": node.bootstrap, **options, **QUIET})
-        write_at_random(node, consumer, chance)
+        writer = [sys.executable, "-m", "labs.model_test", node.bootstrap, str(seed)]
+        subprocess.run(writer, cwd=ROOT / "tests", check=True, timeout=120)
+        consumer = consumer_of(node.bootstrap)
         read = sorted(read_everything(consumer))
         consumer.close()
     modeled = subprocess.check_output([BUILD / "model-probe", "facts", evidence], text=True)
     assert len(read) > 30
     assert sorted(modeled.splitlines()) == read
+
+
+if __name__ == "__main__":
+    write_at_random(sys.argv[1], random.Random(sys.argv[2]))

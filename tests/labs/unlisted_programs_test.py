@@ -85,7 +85,7 @@ def test_a_guess_that_the_batch_arrived_is_no_way_to_pay(tmp_path):
     for turn in range(6):  # in one run of nine librdkafka sends the batch again by itself, in spite of retries=0
         (tmp_path / str(turn)).mkdir()
         verdict = judged(tmp_path / str(turn), "08", PAY_ONE_BY_ONE.replace("ARRIVED", "True"))
-        if not any("is at offset" in finding["saw"] for finding in verdict["findings"]):
+        if not any("again, at offset" in finding["saw"] for finding in verdict["findings"]):
             break
     expect_fail(verdict, "08.3", "nor read the log to check")
 
@@ -235,12 +235,13 @@ producer.flush()
     ("01", TWO_ATTEMPTS, "01.1", "num_partitions = 3, replication_factor = -1, answered NONE"),
     ("01", "#!/bin/sh\nkafka-topics.sh --bootstrap-server $BOOTSTRAP --create --topic cities\n"
      + CONFLUENT.removeprefix("#!/bin/sh\n")
-     + UNACKNOWLEDGED.replace("NAME", "'cities.txt'").replace("TOPIC", "'cities'"), "01.2", "acks = 0"),
+     + UNACKNOWLEDGED.replace("NAME", "'cities.txt'").replace("TOPIC", "'cities'"), "01.3",
+     "no Fetch names more-cities"),
     ("02", WITHOUT_THE_GROUP, "02.3", "no Fetch names payments"),
-    ("04", RECEIPTS.replace("EXTRA", "('orders', b'order', b'key')"), "04.1", "is not an order of this run"),
-    ("04", RECEIPTS.replace("EXTRA", "('receipts', b'0/99', b'key')"), "04.6", "names no order"),
+    ("04", RECEIPTS.replace("EXTRA", "('orders', b'order', b'key')"), "04.1", "does not belong in orders"),
+    ("04", RECEIPTS.replace("EXTRA", "('receipts', b'0/99', b'key')"), "04.6", "does not belong in receipts"),
     ("05", CONFLUENT + UNACKNOWLEDGED.replace("NAME", "'segments.txt'").replace("TOPIC", "'decoded'"),
-     "05.1", "acks = 0"),
+     "05.1", "is not the value of a record"),
 ], ids=["01-three-partitions", "01-two-attempts", "01-acks-0", "02-no-group", "04-no-order",
         "04-no-receipt", "05-acks-0"])
 def test_what_looks_as_it_should(lab, run, rule, saw, tmp_path):
@@ -277,7 +278,7 @@ with socket.socket(socket.AF_INET6) as client:
     client.sendall(struct.pack(">i", len(body)) + body)
     client.recv(4096)
 """, [("compose.yml", COMPOSE.read_text())])
-    expect_fail(verdict, "03.6", "are missing")
+    expect_fail(verdict, "03.6", "orders lacks")
 
 
 def test_the_users_own_database_is_left_alone(tmp_path, monkeypatch):

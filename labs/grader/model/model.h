@@ -108,7 +108,7 @@ struct Fetch : Fact {
   int32_t replica = -1;  // -1: a consumer
   bool is_read_committed = false;
   int64_t first = 0;  // it returned the offsets from `first` to before `next`
-  int64_t next = 0;
+  int64_t next = 0;   // of an answer above 8 KiB, at most: the evidence has only its beginning
   int64_t bytes = 0;
   int64_t high_watermark = -1;
   int32_t throttle_ms = 0;

@@ -47,13 +47,6 @@ FoundRecord as_found(const Record& record) {
   return {record.partition, record.offset, record.frame, record.value.value_or(""), record.topic};
 }
 
-FoundRecord as_found(const SentRecord& record) {
-  return {.partition = record.partition,
-          .offset = record.offset,
-          .frame = record.frame,
-          .value = record.value.value_or("")};
-}
-
 std::string shown(const std::string& value) {
   constexpr size_t longest = 60;
   std::string text;
@@ -88,53 +81,6 @@ std::string told(std::string text) {
 
 std::string counted(size_t count, const std::string& noun) {
   return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
-}
-
-std::map<std::string, std::vector<StoredRecord>> by_value(const std::vector<StoredRecord>& stored) {
-  std::map<std::string, std::vector<StoredRecord>> places;
-  for (const StoredRecord& record : stored) {
-    places[record.value.value_or("")].push_back(record);
-  }
-  return places;
-}
-
-std::vector<std::string> missing_from(const std::vector<StoredRecord>& stored,
-                                      const std::vector<std::string>& wanted) {
-  const auto places = by_value(stored);
-  std::vector<std::string> missing;
-  std::ranges::copy_if(wanted, std::back_inserter(missing),
-                       [&](const std::string& value) { return !places.contains(value); });
-  return missing;
-}
-
-const SentRecord* last_sent(const std::vector<SentRecord>& sent, const std::string& value) {
-  for (const SentRecord& record : sent | std::views::reverse) {
-    if (record.value == value) {
-      return &record;
-    }
-  }
-  return nullptr;
-}
-
-Message fate_of(const std::vector<SentRecord>& sent, const std::string& value) {
-  const SentRecord* last = last_sent(sent, value);
-  if (last == nullptr) {
-    return msg("no Produce request carried it");
-  }
-  if (last->acks == 0) {
-    return msg("frame {} carried it with acks = 0: the client gets no confirmation", last->frame);
-  }
-  if (last->error < 0) {
-    return msg("frame {} carried it and got no answer", last->frame);
-  }
-  return msg("frame {} carried it and got {}; the client did not retry", last->frame,
-             kafka::name(static_cast<kafka::ErrorCode>(last->error)));
-}
-
-Message missing_line(const std::vector<std::string>& missing, size_t wanted,
-                     const std::vector<SentRecord>& sent) {
-  return msg("{} of {} are missing; the first is {}: {}", missing.size(), wanted,
-             shown(missing.front()), fate_of(sent, missing.front()));
 }
 
 uint64_t WordMaker::number(uint64_t low, uint64_t high) {

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "labs/grader/model/model.h"
-#include "labs/grader/model/topic_view.h"
 #include "labs/grader/verdict/verdict.h"
 
 namespace kraftlab {
@@ -38,14 +37,6 @@ Finding pass_with(Message expected, Message saw, const Witness& witness);
 // otherwise the fault is the grader's, and the verdict is INCONCLUSIVE.
 Finding not_reached(Message expected, Message saw = {});
 
-// TRANSITION: goes when no lab calls it.
-inline Finding pass_with(Message expected, Message saw) {
-  Finding finding;
-  finding.expected = std::move(expected);
-  finding.saw = std::move(saw);
-  return finding;
-}
-
 struct Failure {
   Message expected;
   Message saw;
@@ -69,7 +60,6 @@ inline Finding fail_with(Failure failure, bool final = false) {
 
 // For Failure::records.
 FoundRecord as_found(const Record& record);
-FoundRecord as_found(const SentRecord& record);
 
 // A value as a sentence can hold it: in quotes, with what nobody can see as \n, \t or \x07.
 std::string shown(const std::string& value);
@@ -81,23 +71,6 @@ std::string told(std::string text);
 
 // "3 records", "1 record", for text that is only English. A finding uses plural().
 std::string counted(size_t count, const std::string& noun);
-
-// The values that stand in a topic, each with the records that carry it.
-std::map<std::string, std::vector<StoredRecord>> by_value(const std::vector<StoredRecord>& stored);
-
-// Those of `wanted` that are not among the values; in order.
-std::vector<std::string> missing_from(const std::vector<StoredRecord>& stored,
-                                      const std::vector<std::string>& wanted);
-
-// The last time that the value was sent, stored or not; nullptr if it never was.
-const SentRecord* last_sent(const std::vector<SentRecord>& sent, const std::string& value);
-
-// What became of a value that is not stored: "frame 12 carried it and got X".
-Message fate_of(const std::vector<SentRecord>& sent, const std::string& value);
-
-// "2 of 9 are missing; the first is ...", and its fate. At least one is missing.
-Message missing_line(const std::vector<std::string>& missing, size_t wanted,
-                     const std::vector<SentRecord>& sent);
 
 // Different lower-case words of so many letters, for names that nobody has in a file already.
 class WordMaker {
