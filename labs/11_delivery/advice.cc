@@ -30,7 +30,7 @@ Message advice_on_last_commit(const Model& model, const Mode& mode,
   if (behind > 0 && std::ranges::count(sent, inputs.back(), &Record::value) == 0) {
     return msg("the program ended before it had handled all COUNT records");
   }
-  return behind < 0 || commits.front().offset == 0
+  return behind < 0 || commits.front().offset == 0 || commits.back().frame > sent.back().frame
              ? msg("commit the offset to read next: the message's offset plus one")
              : msg("before the program ends, commit the last record's offset plus one");
 }
@@ -38,10 +38,6 @@ Message advice_on_last_commit(const Model& model, const Mode& mode,
 Message advice_on_restart(const Model& model, const Mode& mode) {
   const auto commits = model.commits_for(mode.source);
   for (const Commit& commit : commits) {
-    if (commit.group != commits.front().group) {
-      return msg("the group was {}, then {}. A new group starts again: keep the same {}",
-                 shown(commits.front().group), shown(commit.group), terms::group_id);
-    }
     const auto is_next_step = [&](const Record& effect) {
       return effect.incarnation == commit.incarnation && effect.frame > commit.frame &&
              effect.is_committed();

@@ -59,6 +59,16 @@ Finding positions_are_committed(const Model& model) {
   const Message expected = msg("the workers read invoices and adverts (Fetch), and commit offsets");
   for (const Mode& mode : modes) {
     const auto commits = model.commits_for(mode.source);
+    for (const Commit& commit : commits) {
+      if (commit.group != commits.front().group) {
+        return fail_with(
+            {msg("all commits of {} are for one group", mode.source),
+             msg("frame {} names the group {}, and frame {} names {}", commits.front().frame,
+                 shown(commits.front().group), commit.frame, shown(commit.group)),
+             msg("a new group starts from the beginning. Keep the same {}", terms::group_id)},
+            true);
+      }
+    }
     const bool has_read = !model.fetches_from(mode.source).empty();
     if (has_read && !commits.empty()) {
       continue;
@@ -292,15 +302,8 @@ Finding few_adverts_are_lost(const Model& model) {
 }
 
 Finding nothing_else_changes(const Model& model) {
-  Scope scope;
-  for (const Mode& mode : modes) {
-    scope.writes.emplace_back(mode.sink);
-    scope.commits.emplace_back(mode.source);
-    if (const auto commits = model.commits_for(mode.source); !commits.empty()) {
-      scope.groups.push_back(commits.front().group);
-    }
-  }
-  return check_scope(model, scope);
+  return check_scope(model, {.writes = {invoice_mode.sink, advert_mode.sink},
+                             .commits = {invoice_mode.source, advert_mode.source}});
 }
 
 constexpr Rule lab_rules[] = {

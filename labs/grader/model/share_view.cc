@@ -29,8 +29,7 @@ int16_t acknowledge_error_in(const auto& response, const kafka::Uuid& topic_id, 
 }
 
 // A batch has one type for all of its offsets, or one for each. The broker refuses any other.
-template <class T>
-void add_batch(std::vector<T>& all, T one, const auto& batch) {
+void add_batch(std::vector<AcknowledgedRange>& all, AcknowledgedRange one, const auto& batch) {
   one.first = batch.first_offset;
   one.last = batch.last_offset;
   const std::vector<int8_t>& types = batch.acknowledge_types;
@@ -45,27 +44,6 @@ void add_batch(std::vector<T>& all, T one, const auto& batch) {
       one.last = is_last ? batch.last_offset : batch.first_offset + static_cast<int64_t>(i);
       all.push_back(one);
       one.first = one.last + 1;
-    }
-  }
-}
-
-template <class Request, class Response>
-void add_acknowledgements(std::vector<Acknowledgement>& all, const Exchange& exchange) {
-  const auto request = request_in<Request>(exchange);
-  if (!request) {
-    return;
-  }
-  const auto response = response_in<Response>(exchange);
-  for (const auto& topic : request->topics) {
-    for (const auto& partition : topic.partitions) {
-      const SharedRange range{&exchange, request->member_id.value_or(""), topic.topic_id,
-                              partition.partition_index};
-      const auto error =
-          response ? std::optional(acknowledge_error_in(*response, range.topic, range.partition))
-                   : std::nullopt;
-      for (const auto& batch : partition.acknowledgement_batches) {
-        add_batch(all, {range, {}, error}, batch);
-      }
     }
   }
 }
@@ -157,45 +135,6 @@ std::vector<ShareFact> failed_share_fetches(const Model& model) {
     }
   });
   return all;
-}
-
-std::vector<Acquisition> acquisitions_in(const Exchange& exchange) {
-  const auto request = request_in<ShareFetchRequest>(exchange);
-  const auto response = response_in<ShareFetchResponse>(exchange);
-  if (!request || !response) {
-    return {};
-  }
-  std::vector<Acquisition> all;
-  for (const auto& topic : response->responses) {
-    for (const auto& partition : topic.partitions) {
-      for (const auto& range : partition.acquired_records) {
-        all.push_back({{&exchange, request->member_id.value_or(""), topic.topic_id,
-                        partition.partition_index, range.first_offset, range.last_offset},
-                       range.delivery_count});
-      }
-    }
-  }
-  return all;
-}
-
-std::vector<Acknowledgement> acknowledgements_in(const Exchange& exchange) {
-  std::vector<Acknowledgement> all;
-  add_acknowledgements<ShareFetchRequest, ShareFetchResponse>(all, exchange);
-  add_acknowledgements<kafka::ShareAcknowledgeRequest, kafka::ShareAcknowledgeResponse>(all,
-                                                                                        exchange);
-  return all;
-}
-
-int16_t share_fetch_error(const Exchange& exchange) {
-  const auto response = response_in<ShareFetchResponse>(exchange).value_or(ShareFetchResponse{});
-  for (const auto& topic : response.responses) {
-    for (const auto& partition : topic.partitions) {
-      if (partition.error_code != 0) {
-        return partition.error_code;
-      }
-    }
-  }
-  return response.error_code;
 }
 
 }  // namespace kraftlab

@@ -3,12 +3,10 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "labs/grader/model/model.h"
-#include "protocol/uuid.h"
 
 namespace kraftlab {
 
@@ -48,33 +46,5 @@ struct AcknowledgedRange : ShareRange {
 std::vector<AcquiredRange> acquisitions_of(const Model& model);
 std::vector<AcknowledgedRange> acknowledgements_of(const Model& model);
 std::vector<ShareFact> failed_share_fetches(const Model& model);
-
-struct SharedRange {
-  const Exchange* exchange = nullptr;
-  std::string member;
-  kafka::Uuid topic;
-  int32_t partition = 0;
-  int64_t first = 0;
-  int64_t last = 0;
-
-  bool contains(int64_t offset) const { return first <= offset && offset <= last; }
-  int64_t size() const { return last - first + 1; }
-};
-
-struct Acquisition : SharedRange {
-  int16_t delivery_count = 0;
-};
-
-struct Acknowledgement : SharedRange {
-  AcknowledgeType type = AcknowledgeType::Gap;
-  std::optional<int16_t> error;  // nullopt: not answered
-};
-
-// Both are empty for requests of other APIs, and point to the exchange.
-std::vector<Acquisition> acquisitions_in(const Exchange& exchange);
-std::vector<Acknowledgement> acknowledgements_in(const Exchange& exchange);
-
-// Why a ShareFetch failed, as a whole or for a partition; 0 if it did not.
-int16_t share_fetch_error(const Exchange& exchange);
 
 }  // namespace kraftlab

@@ -1,4 +1,4 @@
-"""kafka-python, without static membership: a short session timeout instead. Sends again by hand, if a
+"""kafka-python, as a static member that takes three messages at a time. Sends again by hand, if a
 record was not stored."""
 import os
 
@@ -11,7 +11,7 @@ place = TopicPartition(source, 0)
 producer = KafkaProducer(bootstrap_servers=bootstrap, acks="all", retries=0)
 consumer = KafkaConsumer(source, bootstrap_servers=bootstrap, group_id="workers-" + source,
                          auto_offset_reset="earliest", enable_auto_commit=False, max_poll_records=3,
-                         session_timeout_ms=1000, heartbeat_interval_ms=200)
+                         group_instance_id="worker-1")
 stored = set()  # offsets: after a refused commit, their messages come again
 
 
