@@ -159,6 +159,7 @@ TEST_F(Pictures, WorkerKeepsItsTransactionsAcrossCrashesAndIds) {
 }
 
 TEST_F(Pictures, UpdatedRowKeepsItsPlaceAndCopyIsMarked) {
+  model_.deeds.push_back({0, 0, R"(table {"name":"invoices","columns":["id"],"rows":[]})"});
   for (const std::string rows :
        {R"([["1","no"],["2","no"]])", R"([["2","no"],["2","no"],["1","yes"]])"}) {
     model_.deeds.push_back(
@@ -166,7 +167,7 @@ TEST_F(Pictures, UpdatedRowKeepsItsPlaceAndCopyIsMarked) {
   }
   append("k", "event");
   append("k", "event");
-  EXPECT_EQ(column("/0/tables", "/name"), "outbox, t[0]");
+  EXPECT_EQ(column("/0/tables", "/name"), "outbox, t[0], invoices");
   EXPECT_EQ(column("/0/tables/0/rows", "/place"), "0, 1, 1, 0");
   EXPECT_EQ(column("/0/tables/0/rows", "/until_us"), "2, -, -, -");
   EXPECT_EQ(column("/0/tables/0/rows", "/is_duplicate"), "false, false, true, false");

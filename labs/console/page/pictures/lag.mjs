@@ -85,12 +85,14 @@ function throttleChart(throttles, scene) {
   const left = (begun.at(-1)?.until_us ?? 0) - scene.time;
   const words = left > 0 ? ['! throttled', `${span(left)} to go`]
     : ['not throttled', total > 0 ? `${span(total)} so far` : ''];
-  return chart('quota', words, throttles.map(({ time_us: from, until_us: to, frame }) => {
+  return chart('quota', words, throttles.map(({ time_us: from, until_us: to, frame }, at) => {
     const x = xOf(from, scene);
-    const width = Math.max(xOf(to, scene) - x - 1, 2);
+    const width = Math.max(xOf(to, scene) - x - 1, 6);
     return h('g', { class: from <= scene.time ? 'throttle' : 'throttle later' },
       h('title', null, `frame ${frame}: throttled for ${span(to - from)}`),
       h('rect', { x, width, y: height - 22, height: 22, rx: 2 }),
-      width > 46 && h('text', { class: 'ink', x: x + 4, y: height - 7 }, width > 120 && 'throttled for ', span(to - from)));
+      at === 0 && x > 170 && h('text', { class: 'strong by-bad', x: x - 6, y: height - 7, 'text-anchor': 'end' },
+        `first throttled: frame ${frame}`),
+      width > 46 && h('text', { class: 'ink', x: x + 4, y: height - 7 }, span(to - from)));
   }), scene);
 }

@@ -16,8 +16,9 @@ const rows_max = 500;
 
 /** @type {(picture: { tables: Table[] }, scene: Scene) => unknown} */
 export function tables(picture, scene) {
-  // A verdict also quotes words that are not data.
-  const quoted = scene.quoted.filter((words) => picture.tables.some(({ rows }) =>
+  // Tables have only a value's id in common. A verdict also quotes words that are not data.
+  const ids = scene.quoted.map((words) => words.split(' ')[0]);
+  const quoted = ids.filter((words) => picture.tables.some(({ rows }) =>
     rows.some(({ values }) => isQuoted(values, { ...scene, quoted: [words] }))));
   return picture.tables.map((each) => table(each, { ...scene, quoted }));
 }

@@ -139,7 +139,8 @@ class SegmentedLog {
     }
   }
 
-  // A tombstone stays for delete.retention.ms after the first cleaning that passes it.
+  // A tombstone stays for delete.retention.ms after the first cleaning that passes it. The broker
+  // reports only a cleaning's end: if the clock jumps during one, its tombstones are shown too long.
   void compact_before(int64_t offset, const Event& event) {
     const std::string setting =
         model_.config_of(name_.topic, event.after_frame + 1)["delete.retention.ms"];

@@ -1,6 +1,6 @@
 // The picture `tables`: the database's tables, and the topics in the same form for comparison.
 //
-//   tables  [{name, is_topic, columns, rows}]
+//   tables  [{name, is_topic, columns, rows, time_us}], by the time of their median row
 //     rows  [{time_us, frame, place, values, is_duplicate}], with `until_us` if it was updated or
 //           deleted. `place` orders the rows, and depends on the first column: an update keeps it
 #include <algorithm>
@@ -81,6 +81,21 @@ void add_topic_tables(Json& tables, const Model& model) {
   }
 }
 
+// Data reaches its source first, so the time of a table's median row shows its place in the flow.
+Json in_order_of_flow(Json tables) {
+  for (Json& table : tables) {
+    std::map<int64_t, int64_t> inserted_us;  // by place
+    for (const Json& row : table["rows"]) {
+      inserted_us.try_emplace(row["place"].get<int64_t>(), row["time_us"].get<int64_t>());
+    }
+    table["time_us"] = inserted_us.empty()
+                           ? INT64_MAX
+                           : std::next(inserted_us.begin(), std::ssize(inserted_us) / 2)->second;
+  }
+  sort_by_time(tables);
+  return tables;
+}
+
 }  // namespace
 
 void add_tables(Json& pictures, const Model& model) {
@@ -98,7 +113,7 @@ void add_tables(Json& pictures, const Model& model) {
   }
   if (!tables.empty()) {
     add_topic_tables(tables, model);
-    pictures.push_back({{"kind", "tables"}, {"tables", std::move(tables)}});
+    pictures.push_back({{"kind", "tables"}, {"tables", in_order_of_flow(std::move(tables))}});
   }
 }
 
