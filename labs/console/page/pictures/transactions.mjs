@@ -108,6 +108,6 @@ function written(records, isMarked) {
     h('span', { class: classes(isMarked && 'quoted') },
       ranges.map(({ name, from, to }) => `${name} ${offsets(from, to)}`).join(', ')), ' ',
     twice ? h('b', { class: 'bad' }, `! ${records.length > 1 ? `${twice.offset} ` : ''}repeats ${twice.also_at}`)
-      : h('i', null, records.length > 1 ? count(records.length, 'record') : valueText(records[0].value)),
+      : h('i', null, '· ', records.length > 1 ? count(records.length, 'record') : valueText(records[0].value)),
   ];
 }
