@@ -14,7 +14,7 @@ from support.traffic import QUIET
 
 SEEDS = 40 if os.environ.get("KRAFTLAB_LONG") else 2
 PARTITIONS = (0, 1)
-QUICK = {"linger.ms": 1, "retry.backoff.ms": 5, "reconnect.backoff.ms": 5, "reconnect.backoff.max.ms": 10, **QUIET}
+QUICK = {"linger.ms": 1, "retry.backoff.ms": 5, "metadata.recovery.strategy": "none", **QUIET}
 PLAIN = ({"acks": 0}, {"acks": 1}, {"enable.idempotence": True, "compression.type": "lz4"})
 
 

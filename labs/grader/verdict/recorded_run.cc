@@ -120,7 +120,7 @@ Message correction_of(const Verdict& verdict) {
 Result<> record_outcome(const fs::path& file, RunEnd end, Outcome outcome) {
   end.outcome = name(outcome);
   const fs::path written = fs::path(file).concat(".new");
-  TRY(write_run_file(written, with_end(read_file(file), end)));
+  TRY(write_private_file(written, with_end(read_file(file), end)));
   std::error_code error;
   fs::rename(written, file, error);
   if (error) {
