@@ -66,7 +66,10 @@ Batch make_batch(WordMaker& make, int64_t& offset, bool compressed, const Messag
 MadeLog make_log(uint64_t seed) {
   WordMaker make(seed);
   MadeLog log;
-  const auto broken_at = static_cast<int>(make.number(1, segment_count * batches_each - 2));
+  // An intact batch follows it in its file, so a reader that stops there always misses records.
+  const uint64_t broken_file = make.number(0, segment_count - 2);
+  const auto broken_at =
+      static_cast<int>(broken_file * batches_each + make.number(1, batches_each - 2));
   int64_t offset = 0;
   for (int segment = 0; segment < segment_count; ++segment) {
     const std::string name = fmt::format("{:020}.log", offset);
@@ -99,7 +102,7 @@ BinaryFiles make_files(uint64_t seed) {
 }
 
 RunData make_data(uint64_t seed) {
-  RunData data{.lab = "05", .seed = seed};
+  RunData data{.lab = "05", .seed = seed, .lab_version = 2};
   for (const auto& [name, bytes] : make_files(seed)) {
     data.lists["segments"].push_back(name);
   }

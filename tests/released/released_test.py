@@ -14,7 +14,7 @@ from support.heartbeats import coordinator_of
 from support.traffic import QUIET
 
 # The labs whose task has changed since each release.
-CHANGED = {"fa72465": {"01", "02", "04", "10", "11"}, "fa9b8ab": {"06", "11", "12", "16", "19"}}
+CHANGED = {"fa72465": {"01", "02", "04", "05", "10", "11"}, "fa9b8ab": {"05", "06", "11", "12", "16", "19"}}
 EARLIER = "an earlier version of the lab recorded this run"
 STATUS = {"PASS": 0, "FAIL": 1, "INCONCLUSIVE": 2}
 
