@@ -97,11 +97,11 @@ export class Run {
   }
 
   // Where a reader begins: if no frame decided a FAIL, at the end; after a PASS at the retry that
-  // the broker recognized, or at the first death.
+  // the broker recognized, or at the first death. A picture is complete only at the end.
   opening(beats = this.beats()) {
     const worth = beats.find((beat) => beat.steps.some((step) =>
       step.tone === 'known' || step.icon === 'dead'));
-    return (this.verdict?.outcome !== 'FAIL' && worth) || beats.at(-1);
+    return (this.verdict?.outcome !== 'FAIL' && this.pictures.length === 0 && worth) || beats.at(-1);
   }
 }
 
