@@ -285,6 +285,23 @@ Finding lag_is_zero(const Model& model) {
                    model.commits_for(usage_topic));
 }
 
+// A service may report while it counts. Its leader at any moment also leads in one partition, with or
+// without the records that have no number.
+std::set<std::string> possible_leaders(const Model& model) {
+  std::set<std::string> leaders;
+  for (const bool counts_broken : {false, true}) {
+    std::map<std::string, int64_t> records;
+    std::map<int32_t, int64_t> most;
+    for (const Use& use : uses_of(model.run)) {
+      if ((counts_broken || !use.is_broken()) && ++records[use.customer] >= most[use.partition]) {
+        most[use.partition] = records[use.customer];
+        leaders.insert(use.customer);
+      }
+    }
+  }
+  return leaders;
+}
+
 Finding busiest_is_named(const Model& model) {
   const Message expected =
       msg("the last record of report names the customer with the most records in usage");
@@ -324,6 +341,15 @@ Finding busiest_is_named(const Model& model) {
          leads(megabytes)
              ? msg("lag is counted in records. The megabytes in their values do not matter")
              : count});
+  }
+  const auto leaders = possible_leaders(model);
+  for (const Record& report : reports) {
+    if (!leaders.contains(*report.value)) {
+      return fail_with(
+          {expected,
+           msg("frame {}: {} never had the most records", report.frame, shown(*report.value)),
+           count});
+    }
   }
   return pass_with(expected, verbatim(shown(named)), reports.back());
 }
