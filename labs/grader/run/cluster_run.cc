@@ -141,6 +141,11 @@ Result<RunEnd> run_beside_cluster(const RunPlan& plan, const LabCode& lab, const
                                      .cluster_id = std::string(run_cluster_id),
                                      .recording = true}));
   const auto do_deed = [&](const std::string& deed) -> Result<> {
+    if (deed.starts_with("kill ")) {  // the others may elect a new leader before obey() returns
+      TRY(add_deed(folder, deed));
+      TRY(cluster->obey(deed));
+      return {};
+    }
     TRY(cluster->obey(deed));
     return add_deed(folder, deed);
   };
