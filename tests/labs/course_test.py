@@ -13,7 +13,7 @@ LIBRARIES = {
     "kafka-python": r"from kafka\b",
     "aiokafka": r"from aiokafka",
 }
-CODE = {"cpp": r"RdKafka::|std::|\w->\w", "python": r"\bimport |\bNone\b|\bTrue\b|\bFalse\b", "go": r"\bkgo\.| := "}
+CODE = {"cpp": r"RdKafka::|std::|\w->\w", "python": r"\bimport |\bNone\b|\bTrue\b|\bFalse\b", "go": r"\bkgo\.|err := "}
 MAIN_FILES = {"cpp": "main.cc", "python": "main.py", "go": "main.go", "notebook": "orders.ipynb", "sh": "run"}
 
 

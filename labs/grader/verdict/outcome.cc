@@ -187,6 +187,10 @@ Finding check_scope(const Model& model, const Scope& scope) {
       return fail_with({expected, msg("frame {} is not recorded in full", Frame{exchange.frame})});
     }
   }
+  if (const auto record = std::ranges::find_if(model.records, &Fact::by_program);
+      record != model.records.end()) {
+    return pass_with(expected, {}, *record);
+  }
   const auto first = std::ranges::find_if(model.requests, &Fact::by_program);
   return pass_with(expected, {}, first != model.requests.end() ? Witness(*first) : Witness());
 }
