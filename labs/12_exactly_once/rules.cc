@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
@@ -20,6 +21,9 @@ namespace {
 
 constexpr size_t suspend_fault = 0;
 constexpr int suspended_program = 1;
+// The successor's first crash waits for auto.commit.interval.ms, so a consumer that commits by itself
+// does so in every run.
+constexpr int64_t undisturbed_us = 5'200'000;
 
 constexpr Term transactional_id{.usual = "transactional.id",
                                 .kafka_python = "transactional_id",
@@ -59,9 +63,8 @@ RunData make_data(uint64_t seed) {
   data.topics = {{.name = "orders", .fill = "orders", .secret = true},
                  {.name = "invoices"},
                  {.name = "mails"}};
-  // Longer than auto.commit.interval.ms, so a consumer that commits by itself does so in every run.
   data.faults = {
-      fmt::format("delay Produce of invoices at record {} after 5500 ms", make.number(3, 7))};
+      fmt::format("delay Produce of invoices at record {} after 3000 ms", make.number(3, 7))};
   data.faults.push_back(
       fmt::format("crash WORKER=invoice reading orders writing invoices from record {} of orders",
                   data.list("orders").size() + 1));
@@ -76,13 +79,16 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
-// Whether the program that replaced the suspended one has committed something.
-bool has_taken_over(const Model& model) {
+// When the program that replaced the suspended one wrote its first committed output.
+std::optional<int64_t> takeover_time_us(const Model& model) {
   const Event* suspended = find_program(model, suspended_program, ProgramState::Is::Suspended);
-  return suspended != nullptr &&
-         std::ranges::any_of(model.output(stages[0].sink), [&](const Record& record) {
-           return record.arrived_us > suspended->time_us && record.program != suspended_program;
-         });
+  for (const Record& record : model.output(stages[0].sink)) {
+    if (suspended != nullptr && record.arrived_us > suspended->time_us &&
+        record.program != suspended_program) {
+      return record.arrived_us;
+    }
+  }
+  return std::nullopt;
 }
 
 std::vector<std::string> cue(const Model& model) {
@@ -90,9 +96,10 @@ std::vector<std::string> cue(const Model& model) {
   if (model.fault(suspend_fault) != nullptr) {
     deeds.insert(deeds.end(), {"suspend program 1", "act 2"});
   }
-  if (has_taken_over(model)) {
+  if (const auto taken_over_us = takeover_time_us(model)) {
     deeds.push_back("resume program 1");
-    if (find_program(model, suspended_program, ProgramState::Is::Ended) != nullptr) {
+    if (find_program(model, suspended_program, ProgramState::Is::Ended) != nullptr &&
+        model.requests.back().arrived_us > *taken_over_us + undisturbed_us) {
       deeds.push_back("send .later to orders");
     }
   }

@@ -6,7 +6,6 @@
 #include "labs/grader/course/first_answers.h"
 #include "labs/grader/os/text_columns.h"
 #include "labs/grader/os/words.h"
-#include "labs/grader/verdict/client_names.h"
 #include "protocol/api/18_api_versions.h"
 #include "tests/unit/labs/folder_fixture.h"
 #include "tests/unit/labs/history_fixture.h"
@@ -74,7 +73,9 @@ TEST(VerdictText, AFoldedValueKeepsItsBlanks) {
 
 class NamesOfClients : public HandMadeHistory {
  protected:
-  NamesOfClients() : HandMadeHistory("02") {}
+  NamesOfClients() : HandMadeHistory("12") { produce("me", "invoices", {"x"}); }
+
+  Finding first() const { return judge(history_, "").findings.at(0); }
 
   void client(const std::string& software) {
     kafka::ApiVersionsRequest request;
@@ -85,13 +86,13 @@ class NamesOfClients : public HandMadeHistory {
 
 TEST_F(NamesOfClients, AreThoseOfTheProgramsLanguage) {
   client("librdkafka");
-  EXPECT_EQ(names_in("set auto.offset.reset", history_).english(), "");
+  EXPECT_EQ(first().names.english(), "");
   client("kgo");
-  EXPECT_EQ(names_in("set auto.offset.reset", history_).english(),
-            "in franz-go: auto.offset.reset is kgo.ConsumeResetOffset");
+  EXPECT_EQ(first().names.english(), "in franz-go: transactional.id is kgo.TransactionalID");
   client("kafka-python");
-  EXPECT_EQ(names_in("set auto.offset.reset", history_).english(),
-            "in kafka-python: auto.offset.reset is auto_offset_reset");
+  EXPECT_EQ(first().names.english(), "in kafka-python: transactional.id is transactional_id");
+  history_.end->client = "franz-go";
+  EXPECT_TRUE(first().advice.english().contains("set kgo.TransactionalID"));
 }
 
 using FirstAnswers = FolderTest;

@@ -7,7 +7,7 @@ from kafka.errors import KafkaError
 
 bootstrap, step, topic = (os.environ[name] for name in ("BOOTSTRAP", "STEP", "TOPIC"))
 
-admin = KafkaAdminClient(bootstrap_servers=bootstrap, request_timeout_ms=3000)
+admin = KafkaAdminClient(bootstrap_servers=bootstrap, request_timeout_ms=2000)
 leader = "none"
 try:
     quorum = admin.describe_metadata_quorum()["topics"][0]["partitions"][0]
