@@ -79,8 +79,9 @@ Result<> copy_starter(const Places& places, const LabFiles& lab, const fs::path&
   if (!error && fs::exists(making / "main.go") && !fs::exists(making / "go.mod")) {
     fs::copy(places.labs() / "runtime/go", making, error);  // go.mod and go.sum
   }
-  const std::string readme = read_file(in_language(lab.folder / "README.md", places.language));
-  if (!error && !write_run_file(making / "README.md", text_for(client_in(starter), readme))) {
+  const fs::path readme = in_language(lab.folder / "README.md", places.language);
+  if (!error && fs::is_regular_file(readme, error) &&
+      !write_run_file(making / "README.md", text_for(client_in(starter), read_file(readme)))) {
     error = std::error_code(errno, std::generic_category());
   }
   if (!error) {
