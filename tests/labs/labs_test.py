@@ -183,8 +183,8 @@ def check_story(state, command):
     story, verdict = told.stdout.split("PASS", 1)
     assert verdict.splitlines()[0].startswith("  01 first-message") and len(verdict.splitlines()) == 1
     assert max(len(line) for line in story.splitlines()) <= 80
-    assert re.search(r"Create cities +created", story)
-    assert re.search(r"Fetch more-cities\[0\] · 12 records +got 0–11", story)
+    assert re.search(r"Create cities · 1 partition +created", story)
+    assert re.search(r"Fetch more-cities\[0\] +got offsets 0–11", story)
 
 
 def test_a_starter_comes_in_the_language_asked_for(tmp_path):

@@ -85,7 +85,7 @@ def test_a_guess_that_the_batch_arrived_is_no_way_to_pay(tmp_path):
     for turn in range(6):  # in one run of nine librdkafka sends the batch again by itself, in spite of retries=0
         (tmp_path / str(turn)).mkdir()
         verdict = judged(tmp_path / str(turn), "08", PAY_ONE_BY_ONE.replace("ARRIVED", "True"))
-        if not any("again, at offset" in finding["saw"] for finding in verdict["findings"]):
+        if not any("is at offset" in finding["saw"] for finding in verdict["findings"]):
             break
     expect_fail(verdict, "08.3", "nor read the log to check")
 
@@ -128,7 +128,7 @@ producer.flush()
     ("time.sleep(2.5 * (number == 250)); producer.produce('readings', reading)", "09.3",
      "after the first"),
     ("producer.produce('readings', reading); producer.produce('readings', reading); "
-     "time.sleep(0.008)", "09.2", "is at offset"),
+     "time.sleep(0.008)", "09.2", "again, at offset"),
     ("producer.produce('readings', reading)", "09.3", "ms apart"),
 ], ids=["forged", "all-but-the-last", "twice", "at-once"])
 @pytest.mark.timing

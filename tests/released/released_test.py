@@ -82,8 +82,10 @@ def test_a_run_can_be_read(release):
 def test_the_console_lists_and_shows_every_run(release):
     with release.checkout.console("127.0.0.1:1") as console:
         listed = {run["id"]: run["outcome"] for run in console.json("GET", "/api/runs")["runs"]}
-        assert listed == {run: expected_today(release, run)["outcome"] for run in release.verdicts}
-        for run, outcome in listed.items():
+        today = {run: expected_today(release, run)["outcome"] for run in release.verdicts}
+        kept = [run for run in release.verdicts if release.evidence(run).with_name("verdict.json").exists()]
+        assert listed == today | {run: release.verdicts[run]["outcome"] for run in kept}
+        for run, outcome in today.items():
             shown = console.json("GET", f"/api/runs/{run}")
             assert shown["verdict"]["outcome"] == outcome and shown["entries"], run
 

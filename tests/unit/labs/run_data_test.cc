@@ -48,7 +48,7 @@ TEST(RunDataOfEveryLab, RulesJudgeAnEmptyRunWithoutHarm) {
   for (const LabCode& lab : all_labs()) {
     History history;
     history.run = lab.make_data(1);
-    history.end = RunEnd{};
+    history.end = RunEnd{.timed_out = true};  // the program had its time, and sent nothing
     const Verdict verdict = judge(history, "empty");
     EXPECT_EQ(verdict.outcome, Outcome::Fail) << lab.id;
     EXPECT_EQ(verdict.findings.size(), lab.rules.size());
