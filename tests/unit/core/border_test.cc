@@ -119,6 +119,8 @@ const std::vector<Exception> exceptions = {
     {"labs/console/", "broker/tools/client/", "asks brokers with the tools' client"},
     {"labs/console/kafka_calls.cc", "broker/tools/common/", "reads addresses as the tools do"},
     {"labs/grader/run/topic_setup.cc", "broker/tools/", "prepares topics with the tools' client"},
+    {"labs/grader/run/dead_members.cc", "broker/tools/admin/",
+     "removes a crashed member from its group with the tools' client"},
     {"labs/proxy/", "broker/io/", "records what comes and goes, as a broker does"},
 };
 
