@@ -137,7 +137,6 @@ struct Commit : Fact {
 // An InitProducerId with a transactional id.
 struct ProducerInit : Fact {
   std::string transactional_id;
-  bool is_new_producer = true;  // false: a running producer asks for a new epoch
 };
 
 struct Transaction {

@@ -11,6 +11,7 @@
 #include "broker/config/properties.h"
 #include "labs/grader/compose/compose_file.h"
 #include "labs/grader/compose/container.h"
+#include "labs/grader/os/places.h"
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/os/user_settings.h"
 #include "labs/grader/run/crew.h"
@@ -107,7 +108,7 @@ struct NamesLibrary {
 
 // Without the library, localhost would be the user's own machine.
 Result<NamesLibrary> open_names_library() {
-  const fs::path path = fs::read_symlink("/proc/self/exe").parent_path() / "libkraftlab-names.so";
+  const fs::path path = program_beside("libkraftlab-names.so");
   NamesLibrary library{{std::fopen(path.c_str(), "re"), &fclose}};
   if (library.file == nullptr) {
     return kafka::fail(ErrorCode::UnknownServerError, "cannot read " + path.string());
