@@ -228,8 +228,9 @@ Result<std::string> Database::query(const std::string& sql) const {
 
 // One call of changed_tables() sees all tables at the same moment.
 Result<> Database::change(const std::string& sql) {
-  std::istringstream lines(TRY(query(
-      sql + ";\nbegin isolation level repeatable read; select grader.changed_tables(); commit;")));
+  const std::string answer = TRY(query(
+      sql + ";\nbegin isolation level repeatable read; select grader.changed_tables(); commit;"));
+  std::istringstream lines(answer);
   for (std::string line; std::getline(lines, line);) {
     last_news_ = steady_clock::now();
     if (line.starts_with("held ")) {
