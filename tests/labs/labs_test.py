@@ -71,6 +71,7 @@ def check_translation(state, verdict, language):
     assert verdict["outcome"] in shown and shown != english, shown
     [folder] = [folder for folder, lab in LABS if lab["id"] == verdict["lab"]]
     catalog = gettext.translation(folder.name, BUILD / "locale", [language])
+    catalog.add_fallback(gettext.translation("language", BUILD / "locale", [language]))
     failed_rules = [f for f in verdict["findings"] if f["outcome"] == "FAIL"]
     for finding in failed_rules[:1] or verdict["findings"]:
         assert "".join(catalog.gettext(finding["sentence"]).split()) in "".join(shown.split()), shown

@@ -10,6 +10,7 @@
 #include <span>
 
 #include "broker/evidence/history.h"
+#include "broker/evidence/state.h"
 #include "protocol/api/02_list_offsets.h"
 #include "protocol/api/10_find_coordinator.h"
 #include "protocol/api/11_join_group.h"
@@ -275,9 +276,14 @@ TEST_F(PlannedFaultsTest, WhatMovesIsWrittenIntoTheEvidence) {
   EXPECT_EQ(produce(client).error_code, 0);
   EXPECT_EQ(produce(client).error_code, 0);
   stop();
+  const auto layout = evidence::decode_state(recorded(evidence::Type::Event).at(1)).value();
+  const Uuid id = std::get<evidence::PartitionLayout>(layout).topic_id;
+  EXPECT_FALSE(id.is_zero());
   const std::vector<std::string> wanted = {
-      "quorum: leader 1, epoch 1", "orders-0: leader 1, epoch 0, in sync 1",
-      "orders-0: log end 1, high watermark 1", "orders-0: log end 2, high watermark 2"};
+      "quorum: leader 1, epoch 1",
+      "orders-0: topic id " + id.to_string() + ", replicas 1, segments 0",
+      "orders-0: leader 1, epoch 0, in sync 1", "orders-0: log end 1, high watermark 1",
+      "orders-0: log end 2, high watermark 2"};
   EXPECT_EQ(recorded(evidence::Type::Event), wanted);
 }
 
