@@ -76,13 +76,16 @@ const std::vector<Room> rooms = {
     {"broker/base", {"protocol"}},
     {"broker/config", {"protocol", "broker/base"}},
     {"broker/core", {"protocol", "broker/base", "broker/config"}},
+    {"broker/zookeeper", {"protocol", "broker/base", "broker/config", "broker/core"}},
     {"broker/evidence", {"protocol", "broker/base", "broker/config", "broker/core"}},
     {"broker/io", {"protocol", "broker/base", "broker/core", "broker/evidence"}},
     {"broker/node",
-     {"protocol", "broker/base", "broker/config", "broker/core", "broker/evidence", "broker/io"}},
+     {"protocol", "broker/base", "broker/config", "broker/core", "broker/zookeeper",
+      "broker/evidence", "broker/io"}},
     {"broker/handlers",
      {"protocol", "broker/base", "broker/config", "broker/core", "broker/io", "broker/node"}},
-    {"broker/tools", {"protocol", "broker/base", "broker/config", "broker/core"}},
+    {"broker/tools",
+     {"protocol", "broker/base", "broker/config", "broker/core", "broker/zookeeper"}},
     {"labs", {"protocol", "broker/base", "broker/config", "broker/core", "broker/evidence"}},
 };
 

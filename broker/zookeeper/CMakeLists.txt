@@ -1,0 +1,2 @@
+add_room(kafka_zookeeper)
+target_link_libraries(kafka_zookeeper PUBLIC kafka_core)
