@@ -119,6 +119,8 @@ const std::vector<Exception> exceptions = {
     {"broker/node/storage/failed_directories.cc", "broker/handlers/controller_decision.h",
      "asks the controller of its own process, as a request would"},
     {"broker/tools/storage.cc", "broker/io/files.h", "formats directories on a real disk"},
+    {"broker/tools/", "broker/io/user_file.h", "one reader for the files that users write"},
+    {"labs/", "broker/io/user_file.h", "one reader for the files that users write"},
     {"labs/console/", "broker/tools/client/", "asks brokers with the tools' client"},
     {"labs/console/kafka_calls.cc", "broker/tools/common/", "reads addresses as the tools do"},
     {"labs/grader/run/topic_setup.cc", "broker/tools/", "prepares topics with the tools' client"},
