@@ -3,8 +3,6 @@
 #include <fmt/core.h>
 
 #include <cstdio>
-#include <fstream>
-#include <iterator>
 #include <random>
 
 #include "broker/config/broker_config.h"
@@ -15,6 +13,7 @@
 #include "broker/io/files.h"
 #include "broker/tools/common/console.h"
 #include "broker/tools/common/feature_text.h"
+#include "broker/tools/common/given_file.h"
 #include "broker/tools/common/subcommands.h"
 #include "broker/tools/common/text.h"
 #include "broker/tools/tools.h"
@@ -105,13 +104,12 @@ int complain(std::string_view sentence) {
 // The node's configuration, or a sentence about it on stderr.
 std::optional<BrokerConfig> read_config(const ParsedCommand& command) {
   const std::string path = command.text("--config").value_or("");
-  std::ifstream file(path);
+  const auto file = read_given_file(path, {"java.nio.file.NoSuchFileException", path, {}});
   if (!file) {
-    print_uncaught({"java.nio.file.NoSuchFileException", path, {}});
+    print_uncaught(file.error());
     return std::nullopt;
   }
-  const std::string text{std::istreambuf_iterator<char>(file), {}};
-  auto properties = parse_properties(text);
+  auto properties = parse_properties(file->text);
   if (!properties) {
     complain(path + ": " + properties.error().message);
     return std::nullopt;

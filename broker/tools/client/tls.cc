@@ -10,6 +10,7 @@
 
 #include <algorithm>
 
+#include "broker/base/user_text.h"
 #include "broker/tools/common/text.h"
 
 namespace kafka {
@@ -82,6 +83,12 @@ std::optional<KeyStore> read_pkcs12(const std::string& bytes, const std::string&
   return store;
 }
 
+// PEM is text, which an editor may have saved in any encoding. Other bytes stay as they are.
+std::string as_pem_text(const std::string& bytes) {
+  const auto decoded = decode_user_text(bytes);
+  return decoded ? decoded->text : bytes;
+}
+
 // `store` is ssl.keystore or ssl.truststore. As in Java, the type JKS also opens a PKCS12 file.
 ToolResult<KeyStore> read_key_store(const ClientConfig& config, const std::string& store) {
   const std::string type = lower_case(config.text(store + ".type"));
@@ -98,8 +105,8 @@ ToolResult<KeyStore> read_key_store(const ClientConfig& config, const std::strin
                           "kraftlab's tools do not read JKS files. Convert it with keytool "
                           "-importkeystore -deststoretype PKCS12");
   }
-  if (bytes->contains("-----BEGIN")) {
-    return read_pem(*bytes, config.text("ssl.key.password"));
+  if (const std::string text = as_pem_text(*bytes); text.contains("-----BEGIN")) {
+    return read_pem(text, config.text("ssl.key.password"));
   }
   if (auto read = read_pkcs12(*bytes, config.text(store + ".password"))) {
     return std::move(*read);
@@ -141,7 +148,7 @@ ToolResult<> load_identity(SSL_CTX* context, const ClientConfig& config) {
     if (!bytes && !config.text(name).empty()) {
       return config.invalid(name, "The file cannot be read");
     }
-    pem += bytes.value_or("");
+    pem += as_pem_text(bytes.value_or(""));
   }
   if (pem.empty() && config.text("ssl.keystore.location").empty()) {
     return {};

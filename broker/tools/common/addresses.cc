@@ -5,6 +5,7 @@
 #include "broker/config/properties.h"
 #include "broker/config/quotes.h"
 #include "broker/tools/common/console.h"
+#include "broker/tools/common/given_file.h"
 #include "broker/tools/common/text.h"
 #include "protocol/wire.h"
 
@@ -34,17 +35,14 @@ std::optional<HostPort> parse_address(std::string_view text) {
 }
 
 // Java reads properties as ISO 8859-1. A file that is valid UTF-8 was surely not meant that way.
-std::string decode_properties(const std::string& path, std::string bytes) {
-  constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
-  if (!is_utf8(bytes)) {
-    return to_utf8(bytes, "ISO-8859-1").value_or(bytes);
-  }
-  if (bytes.starts_with(byte_order_mark)) {
+std::string decode_properties(const std::string& path, const UserText& file) {
+  if (file.format.encoding != TextEncoding::Utf8) {
+    warn_about_config(path + " is in UTF-16. Apache Kafka's tools would not read it.");
+  } else if (file.format.has_byte_order_mark) {
     warn_about_config(path + " begins with a byte order mark. Apache Kafka's tools would take it "
                              "for a part of the first line.");
-    bytes.erase(0, byte_order_mark.size());
   }
-  return bytes;
+  return is_utf8(file.text) ? file.text : to_utf8(file.text, "ISO-8859-1").value_or(file.text);
 }
 
 // \uD83D\uDE00 is one character. parse_properties() encodes each half on its own.
@@ -86,11 +84,8 @@ ToolResult<std::vector<HostPort>> parse_bootstrap(std::string_view text) {
 }
 
 ToolResult<ClientProperties> read_client_properties(const std::string& path) {
-  auto bytes = read_text_file(path);
-  if (!bytes) {
-    return tool_failure("java.nio.file.NoSuchFileException", path);
-  }
-  auto parsed = parse_properties(decode_properties(path, std::move(*bytes)));
+  const UserText file = TRY(read_given_file(path, {"java.nio.file.NoSuchFileException", path, {}}));
+  auto parsed = parse_properties(decode_properties(path, file));
   if (!parsed) {
     return tool_failure(illegal_argument, path + ": " + parsed.error().message);
   }

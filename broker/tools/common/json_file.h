@@ -3,12 +3,11 @@
 
 #include <fmt/core.h>
 
-#include <fstream>
-#include <iterator>
 #include <nlohmann/json.hpp>
 #include <string>
 #include <string_view>
 
+#include "broker/tools/common/given_file.h"
 #include "broker/tools/common/tool_error.h"
 
 namespace kafka {
@@ -18,12 +17,9 @@ namespace kafka {
 template <class T, class Read>
 [[nodiscard]] ToolResult<T> read_json_file(const std::string& path, std::string_view exception,
                                            Read read) {
-  std::ifstream file(path);
-  if (!file) {
-    return tool_failure("java.io.IOException", "Unable to read file " + path);
-  }
-  const std::string text{std::istreambuf_iterator<char>(file), {}};
-  const auto root = nlohmann::json::parse(text, nullptr, false);
+  const UserText file =
+      TRY(read_given_file(path, {"java.io.IOException", "Unable to read file " + path, {}}));
+  const auto root = nlohmann::json::parse(file.text, nullptr, false);
   try {
     return read(root);
   } catch (const nlohmann::json::exception& error) {

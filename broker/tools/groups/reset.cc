@@ -4,11 +4,11 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <fstream>
 
 #include "broker/tools/admin/offsets.h"
 #include "broker/tools/admin/topic_admin.h"
 #include "broker/tools/common/console.h"
+#include "broker/tools/common/given_file.h"
 #include "broker/tools/common/text.h"
 #include "broker/tools/common/time_text.h"
 #include "broker/tools/groups/csv.h"
@@ -188,14 +188,10 @@ ToolResult<Partitions> named_partitions(AdminClient& client,
 
 ToolResult<std::map<std::string, NewOffsets>> read_offsets_file(
     const std::string& path, const std::vector<std::string>& groups) {
-  std::ifstream file(path);
-  if (!file) {
-    return tool_failure("java.lang.RuntimeException",
-                        "java.io.IOException: Unable to read file " + path);
-  }
+  const UserText file = TRY(read_given_file(
+      path, {"java.lang.RuntimeException", "java.io.IOException: Unable to read file " + path, {}}));
   std::map<std::string, NewOffsets> all;
-  std::string line;
-  while (std::getline(file, line)) {
+  for (const std::string& line : split(file.text, '\n')) {
     if (trim(line).empty()) {
       continue;
     }
