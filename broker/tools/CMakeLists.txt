@@ -15,6 +15,6 @@ add_executable(kafka-first-tools main.cc first/no_more_tools.cc)
 target_link_libraries(kafka-first-tools PRIVATE kafka_first_tools)
 
 add_room(kafka_tools EXCEPT admin client common ${first_tools} console consumer producer first)
-target_link_libraries(kafka_tools PUBLIC kafka_first_tools PRIVATE Boost::headers)
+target_link_libraries(kafka_tools PUBLIC kafka_first_tools PRIVATE kafka_zookeeper Boost::headers)
 add_executable(kafka-tools main.cc)
 target_link_libraries(kafka-tools PRIVATE kafka_tools)

@@ -21,12 +21,6 @@ constexpr auto zookeeper_scripts = std::to_array<Absent>({
     {"zookeeper-server-start",
      "Kafka has run without ZooKeeper since 4.0, so there is nothing to start first; start the "
      "broker: bin/kafka-server-start.sh config/server.properties"},
-    {"zookeeper-server-stop",
-     "Kafka has run without ZooKeeper since 4.0; stop the broker: bin/kafka-server-stop.sh"},
-    {"zookeeper-shell",
-     "Kafka has run without ZooKeeper since 4.0 and keeps its metadata in a log of its own; read "
-     "it: bin/kafka-dump-log.sh --cluster-metadata-decoder --files "
-     "<log.dirs>/__cluster_metadata-0/00000000000000000000.log"},
     {"zookeeper-security-migration",
      "Kafka has run without ZooKeeper since 4.0; permissions are set by bin/kafka-acls.sh there"},
     {"kafka-preferred-replica-election",
@@ -52,24 +46,6 @@ constexpr auto not_built = std::to_array<Absent>({
     {"trogdor", "fault injection of Kafka's own system tests"},
 });
 
-// The command with --bootstrap-server where --zookeeper stood.
-std::string modern_command(std::string_view tool, const Words& words) {
-  std::string command = fmt::format("bin/{}", tool);
-  for (size_t i = 0; i < words.size(); ++i) {
-    if (words[i] == "--zookeeper") {
-      command += " --bootstrap-server localhost:9092";
-      ++i;
-    } else if (words[i].starts_with("--zookeeper=")) {
-      command += " --bootstrap-server localhost:9092";
-    } else if (words[i].find_first_of(" \"$*?[](){}|&;<>\\") != std::string::npos) {
-      command += " '" + words[i] + "'";
-    } else {
-      command += " " + words[i];
-    }
-  }
-  return command;
-}
-
 }  // namespace
 
 bool explain_absent_tool(std::string_view name, const Words&) {
@@ -87,18 +63,6 @@ bool explain_absent_tool(std::string_view name, const Words&) {
     return true;
   }
   return false;
-}
-
-bool names_zookeeper(const Words& words) {
-  return std::ranges::any_of(
-      words, [](const std::string& word) { return word.starts_with("--zookeeper"); });
-}
-
-int refuse_zookeeper(std::string_view tool, const Words& words) {
-  fmt::print(stderr,
-             "Kafka has run without ZooKeeper since 4.0 and the tools ask a broker; use: {}\n",
-             modern_command(tool, words));
-  return 1;
 }
 
 }  // namespace kafka

@@ -10,6 +10,7 @@ std::span<const Tool> first_tools() {
       {"kafka-console-consumer", run_console_consumer, "print the records of topics"},
       {"kafka-storage", run_storage, "prepare the directories of a node"},
       {"kafka-server-stop", run_server_stop, "stop the servers of this tree"},
+      {"zookeeper-server-stop", run_zookeeper_stop, "stop what zookeeper-server-start started"},
   });
   return tools;
 }

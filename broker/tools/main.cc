@@ -46,6 +46,9 @@ int list_tools() {
 }
 
 int run(std::string_view name, const Words& words) {
+  if (const auto status = run_with_zookeeper(name, words)) {
+    return *status;
+  }
   if (const Tool* tool = find_tool(name)) {
     return tool->run(words);
   }

@@ -3,6 +3,8 @@
 //
 // Apache Kafka's script signals every Kafka process of the machine that it may. This one takes
 // only those whose program is the kafka-server beside this one.
+//
+// zookeeper-server-stop.sh stops the servers that were started with --zookeeper, and only those.
 #include <fmt/core.h>
 #include <sys/types.h>
 #include <unistd.h>
@@ -18,6 +20,7 @@
 #include <optional>
 
 #include "broker/config/properties.h"
+#include "broker/io/user_file.h"
 #include "broker/tools/common/subcommands.h"
 #include "broker/tools/common/text.h"
 #include "broker/tools/tools.h"
@@ -31,6 +34,8 @@ namespace fs = std::filesystem;
 struct Server {
   pid_t pid = 0;
   std::vector<std::string> arguments;
+
+  [[nodiscard]] bool is_zookeeper() const { return std::ranges::count(arguments, "--zookeeper") > 0; }
 };
 
 // Where the program of a process stands; also when the file has been replaced since.
@@ -74,12 +79,14 @@ std::optional<std::string> property_of(const Server& server, std::string_view ke
     if (path.is_relative()) {
       path = fs::read_symlink(fmt::format("/proc/{}/cwd", server.pid), failed) / path;
     }
-    std::ifstream file(path);
-    if (!argument.ends_with(".properties") || !file) {
+    if (!lower_case(argument).ends_with(".properties")) {
       continue;
     }
-    const std::string text{std::istreambuf_iterator<char>(file), {}};
-    if (const auto parsed = parse_properties(text)) {
+    const auto file = read_user_file(path);
+    if (!file || !*file) {
+      continue;
+    }
+    if (const auto parsed = parse_properties((*file)->text)) {
       const ConfigMap map = to_config_map(*parsed);
       if (const auto found = map.find(key); found != map.end()) {
         value = found->second;
@@ -94,13 +101,15 @@ struct WantedProcess {
   std::optional<std::string> node_id;
 
   bool matches(const Server& server) const {
-    if (node_id && property_of(server, "node.id") != node_id) {
+    const auto id = property_of(server, "node.id");
+    if (server.is_zookeeper() ||
+        (node_id && (id ? id : property_of(server, "broker.id")) != node_id)) {
       return false;
     }
     if (!role) {
       return true;
     }
-    const std::string roles = property_of(server, "process.roles").value_or("");
+    const std::string roles = property_of(server, "process.roles").value_or("broker");
     const auto items = split(roles, ',');
     return std::ranges::any_of(items, [&](const std::string& item) { return trim(item) == *role; });
   }
@@ -110,6 +119,22 @@ int usage() {
   fmt::print(stderr,
              "usage: kafka-server-stop.sh [--process-role=broker|controller] [--node-id=N]\n");
   return 1;
+}
+
+// Returns the exit status; nullopt if no such server runs.
+std::optional<int> stop_servers(const auto& is_wanted) {
+  std::optional<int> status;
+  for (const Server& server : running_servers()) {
+    if (!is_wanted(server)) {
+      continue;
+    }
+    if (::kill(server.pid, SIGTERM) != 0) {
+      fmt::print(stderr, "cannot stop process {}: {}\n", server.pid, std::strerror(errno));
+      return 1;
+    }
+    status = 0;
+  }
+  return status;
 }
 
 }  // namespace
@@ -124,22 +149,19 @@ int run_server_stop(const Words& words) {
     }
     (name == "--node-id" ? wanted.node_id : wanted.role) = word.substr(equals + 1);
   }
-  int stopped = 0;
-  for (const Server& server : running_servers()) {
-    if (!wanted.matches(server)) {
-      continue;
-    }
-    if (::kill(server.pid, SIGTERM) != 0) {
-      fmt::print(stderr, "cannot stop process {}: {}\n", server.pid, std::strerror(errno));
-      return 1;
-    }
-    ++stopped;
-  }
-  if (stopped == 0) {
+  const auto status = stop_servers([&](const Server& server) { return wanted.matches(server); });
+  if (!status) {
     fmt::print("No kafka server to stop\n");
-    return 1;
   }
-  return 0;
+  return status.value_or(1);
+}
+
+int run_zookeeper_stop(const Words& /*words*/) {
+  const auto status = stop_servers([](const Server& server) { return server.is_zookeeper(); });
+  if (!status) {
+    fmt::print(stderr, "No zookeeper server to stop. To stop a broker: bin/kafka-server-stop.sh\n");
+  }
+  return status.value_or(1);
 }
 
 }  // namespace kafka

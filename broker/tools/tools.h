@@ -3,6 +3,7 @@
 // To add one: a file with its main, a row in more_tools.cc, its script's name in distribution.cmake.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -31,6 +32,9 @@ int run_share_groups(const Words& words);
 int run_storage(const Words& words);
 int run_metadata_quorum(const Words& words);
 int run_server_stop(const Words& words);
+int run_zookeeper_stop(const Words& words);
+int run_zookeeper_shell(const Words& words);
+int run_cub(const Words& words);
 int run_consumer_groups(const Words& words);
 int run_groups(const Words& words);
 int run_get_offsets(const Words& words);
@@ -55,8 +59,8 @@ int run_streams_application_reset(const Words& words);
 // True when the name is known to it.
 bool explain_absent_tool(std::string_view name, const Words& words);
 
-// A command that still names ZooKeeper: one sentence, and the command that took its place.
-bool names_zookeeper(const Words& words);
-int refuse_zookeeper(std::string_view tool, const Words& words);
+// Runs a command with --zookeeper as its Kafka 4 command, and returns the exit status. nullopt if
+// the words have no --zookeeper, or the tool never took it.
+std::optional<int> run_with_zookeeper(std::string_view tool, const Words& words);
 
 }  // namespace kafka

@@ -216,7 +216,7 @@ def run_course(tree, port, controller):
     made = shell(f"sh bin/kafka-topics.sh --create --bootstrap-server {at} --topic cities "
                  "--partitions 1 --replication-factor 1", tree)
     assert (made.returncode, made.stdout) == (0, "Created topic cities.\n")
-    old = shell("bin/kafka-topics.sh --describe --zookeeper localhost:2181 --topic cities", tree)
+    old = shell("bin/kafka-topics.sh --describe --zookeeper 127.0.0.1:1 --topic cities", tree)
     assert (old.returncode, old.stdout) == (1, "")
     assert "bin/kafka-topics.sh --describe --bootstrap-server localhost:9092 --topic cities" in old.stderr
     described = shell(f"bin/kafka-topics.sh --describe --bootstrap-server {at} --topic cities", tree)
@@ -250,8 +250,7 @@ def run_course(tree, port, controller):
 
 @pytest.mark.parametrize("script, instead", [
     ("zookeeper-server-start.sh config/zookeeper.properties", "kafka-server-start.sh config/server.properties"),
-    ("zookeeper-server-stop.sh", "kafka-server-stop.sh"),
-    ("zookeeper-shell.sh localhost:2181 ls /brokers/ids", "kafka-dump-log.sh"),
+    ("kafka-preferred-replica-election.sh", "kafka-leader-election.sh"),
     ("kafka-jmx.sh --help", "not part of this distribution"),
     ("kafka-acls.sh --list", "not part of this distribution"),
 ])

@@ -31,6 +31,8 @@ std::span<const Tool> more_tools() {
        "list, describe, reset and delete streams groups"},
       {"kafka-streams-application-reset", run_streams_application_reset,
        "reset a Kafka Streams application"},
+      {"zookeeper-shell", run_zookeeper_shell, "read the metadata as ZooKeeper's tree"},
+      {"cub", run_cub, "wait for a cluster, as in Confluent's images"},
   });
   return tools;
 }

@@ -354,10 +354,7 @@ int run_command(const Options& options, const Words& words) {
 
 int run_configs(const Words& words) {
   const OptionParser parser = config_option_parser();
-  auto options = read_command_line(parser, words, [&](const ToolError& error) {
-    return names_zookeeper(words) ? refuse_zookeeper("kafka-configs.sh", words)
-                                  : print_parse_error(parser, error, false);
-  });
+  auto options = read_command_line(parser, words);
   if (!options) {
     return options.error();
   }

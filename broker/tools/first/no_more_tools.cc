@@ -7,4 +7,8 @@ std::span<const Tool> more_tools() {
   return {};
 }
 
+std::optional<int> run_with_zookeeper(std::string_view /*tool*/, const Words& /*words*/) {
+  return std::nullopt;
+}
+
 }  // namespace kafka

@@ -282,10 +282,7 @@ int report(const ToolError& error) {
 
 int run_topics(const Words& words) {
   const OptionParser parser = topic_option_parser();
-  auto options = read_command_line(parser, words, [&](const ToolError& error) {
-    return names_zookeeper(words) ? refuse_zookeeper("kafka-topics.sh", words)
-                                  : print_parse_error(parser, error, false);
-  });
+  auto options = read_command_line(parser, words);
   if (!options) {
     return options.error();
   }
