@@ -7,6 +7,8 @@
 
 #include "broker/base/text.h"
 #include "broker/config/config_table.h"
+#include "broker/config/host_and_port.h"
+#include "broker/config/listeners.h"
 
 namespace kafka {
 
@@ -64,37 +66,78 @@ void rename_those_of_bitnami(const ConfigMap& given, Completion& whole) {
 }
 
 void replace_those_of_zookeeper(const ConfigMap& given, Completion& whole) {
-  const std::string port = whole.value("advertised.port", whole.value("port", "9092"));
-  if (whole.has("advertised.host.name")) {
-    whole.write_if_missing(
-        "advertised.listeners",
-        fmt::format("PLAINTEXT://{}:{}", whole.value("advertised.host.name", ""), port));
-  }
-  if (whole.has("port")) {
-    whole.write_if_missing(
-        "listeners",
-        fmt::format("PLAINTEXT://{}:{}", whole.value("host.name", ""), whole.value("port", "")));
+  for (const auto& [name, value] : listeners_of_host_and_port(given)) {
+    whole.write_if_missing(name, value);
   }
   for (const auto& [name, value] : given) {
-    if (name.starts_with("zookeeper.") || name == "advertised.host.name" ||
-        name == "advertised.port" || name == "host.name" || name == "port") {
+    if (name.starts_with("zookeeper.") || is_host_or_port(name)) {
       whole.remove(name);
     }
   }
 }
 
+// A list that cannot be read gets its own message at the next start.
+std::vector<QuorumVoter> voters_of(const Completion& whole) {
+  return parse_voters(whole.value("controller.quorum.voters", ""))
+      .value_or(std::vector<QuorumVoter>());
+}
+
+// The controllers that the configuration names.
+size_t quorum_size(const Completion& whole) {
+  return std::max(voters_of(whole).size(),
+                  split_list(whole.value("controller.quorum.bootstrap.servers", "")).size());
+}
+
+std::string id_of(const Completion& whole) {
+  return whole.value("node.id", whole.value("broker.id", ""));
+}
+
+bool has_role(const Completion& whole, std::string_view role) {
+  return whole.value("process.roles", "").contains(role);
+}
+
+std::optional<QuorumVoter> own_voter(const Completion& whole) {
+  for (const QuorumVoter& voter : voters_of(whole)) {
+    if (std::to_string(voter.id) == id_of(whole)) {
+      return voter;
+    }
+  }
+  return std::nullopt;
+}
+
+// A node that names no quorum is its own. Among static voters, its id says whether it is one.
 void add_identity(Completion& whole) {
-  whole.write_if_missing("process.roles", "broker,controller");
   if (whole.value("broker.id", "0").starts_with('-')) {  // "choose one for me"
     whole.remove("broker.id");
   }
-  if (!whole.has("broker.id")) {
-    whole.write_if_missing("node.id", "1");
+  const std::vector<QuorumVoter> voters = voters_of(whole);
+  if (id_of(whole).empty()) {
+    const bool is_voter = !whole.has("process.roles") || has_role(whole, "controller");
+    const int64_t id = voters.empty() ? 1
+                       : is_voter     ? voters.front().id
+                                      : std::ranges::max(voters, {}, &QuorumVoter::id).id + 1L;
+    whole.write("node.id", std::to_string(id));
+  }
+  whole.write_if_missing("process.roles",
+                         voters.empty() || own_voter(whole) ? "broker,controller" : "broker");
+  if (quorum_size(whole) == 0 && !has_role(whole, "controller")) {
+    whole.write("process.roles", "broker,controller");
   }
 }
 
-// That of the listener, or one that no other listener has.
-std::string controller_port(const std::string& listeners, const std::string& name) {
+// The port at which the quorum expects this node, if the configuration tells.
+std::optional<std::string> port_in_quorum(const Completion& whole) {
+  if (const auto voter = own_voter(whole)) {
+    return std::to_string(voter->port);
+  }
+  const auto servers = split_list(whole.value("controller.quorum.bootstrap.servers", ""));
+  return servers.empty() ? std::nullopt
+                         : std::optional(servers.front().substr(servers.front().rfind(':') + 1));
+}
+
+// That of the listener, that of the quorum, or one that no other listener has.
+std::string controller_port(const Completion& whole, const std::string& listeners,
+                            const std::string& name) {
   if (const size_t found = listeners.find(name + "://"); found != std::string::npos) {
     const std::string listener = listeners.substr(found, listeners.find(',', found) - found);
     return listener.substr(listener.rfind(':') + 1);
@@ -103,28 +146,113 @@ std::string controller_port(const std::string& listeners, const std::string& nam
   while (listeners.find(fmt::format(":{}", port)) != std::string::npos) {
     ++port;
   }
-  return std::to_string(port);
+  return port_in_quorum(whole).value_or(std::to_string(port));
 }
 
-// A node that is its own quorum: a listener for controllers, its protocol, its address.
+// That of the listener on the quorum's port, if there is one.
+std::string controller_listener_name(const Completion& whole) {
+  for (const std::string& listener : split_list(whole.value("listeners", ""))) {
+    if (has_role(whole, "controller") &&
+        listener.substr(listener.rfind(':') + 1) == port_in_quorum(whole)) {
+      return listener.substr(0, listener.find(':'));
+    }
+  }
+  return "CONTROLLER";
+}
+
+// A listener for controllers, and the quorum's address.
 void add_controller(Completion& whole) {
-  const bool is_controller =
-      whole.value("process.roles", "").find("controller") != std::string::npos;
-  whole.write_if_missing("controller.listener.names", "CONTROLLER");
   const std::string name = whole.value("controller.listener.names", "");
-  const std::string listeners = whole.value("listeners", "PLAINTEXT://:9092");
-  const std::string port = controller_port(listeners, name);
+  const std::string listeners =
+      whole.value("listeners", has_role(whole, "broker") ? "PLAINTEXT://:9092" : "");
+  const std::string port = controller_port(whole, listeners, name);
   if (!whole.has("controller.quorum.voters") && !whole.has("controller.quorum.bootstrap.servers")) {
-    whole.write("controller.quorum.voters",
-                fmt::format("{}@localhost:{}",
-                            whole.value("node.id", whole.value("broker.id", "1")), port));
+    whole.write("controller.quorum.voters", fmt::format("{}@localhost:{}", id_of(whole), port));
   }
-  if (is_controller && listeners.find(name + "://") == std::string::npos) {
-    whole.write("listeners", fmt::format("{},{}://:{}", listeners, name, port));
+  if (has_role(whole, "controller") && listeners.find(name + "://") == std::string::npos) {
+    whole.write("listeners",
+                fmt::format("{}{}{}://:{}", listeners, listeners.empty() ? "" : ",", name, port));
   }
-  const std::string protocols = whole.value("listener.security.protocol.map", "");
-  if (!protocols.empty() && protocols.find(name + ":") == std::string::npos) {
-    whole.write("listener.security.protocol.map", fmt::format("{},{}:PLAINTEXT", protocols, name));
+}
+
+// What precedes the first colon of each entry: the names in a list of listeners, or of protocols.
+std::vector<std::string> names_in(std::string_view list) {
+  std::vector<std::string> names = split_list(list);
+  for (std::string& name : names) {
+    name.erase(std::min(name.find(':'), name.size()));
+  }
+  return names;
+}
+
+// Each advertised listener is one that listens, and no client is told to connect to 0.0.0.0.
+void match_listeners(Completion& whole) {
+  const std::string controller = whole.value("controller.listener.names", "");
+  const std::string listeners = whole.value("listeners", "PLAINTEXT://:9092");
+  std::vector<std::string> advertised = split_list(whole.value("advertised.listeners", ""));
+  if (!whole.has("listeners") && !advertised.empty() &&
+      names_in(whole.value("advertised.listeners", "")) != names_in(listeners)) {
+    for (std::string& one : advertised) {
+      one = fmt::format("{}://:{}", one.substr(0, one.find(':')), one.substr(one.rfind(':') + 1));
+    }
+    whole.write("listeners", join_with(",", advertised));
+  } else if (constexpr std::string_view any = "//0.0.0.0:";
+             advertised.empty() && listeners.contains(any)) {
+    for (std::string one : split_list(listeners)) {
+      if (const size_t at = one.find(any); at != std::string::npos) {
+        one.replace(at, any.size(), "//localhost:");
+      }
+      if (!one.starts_with(controller + "://")) {
+        advertised.push_back(std::move(one));
+      }
+    }
+    whole.write("advertised.listeners", join_with(",", advertised));
+  }
+}
+
+// Each listener has a protocol, and brokers have a listener on which they reach each other.
+void add_protocols(Completion& whole) {
+  constexpr std::string_view map = "listener.security.protocol.map";
+  const std::string controller = whole.value("controller.listener.names", "");
+  std::vector<std::string> names = names_in(whole.value("listeners", "PLAINTEXT"));
+  std::erase(names, controller);
+  const auto known = names_in(*find_broker_config(map)->default_value);
+  const auto is_protocol = [&](const std::string& name) {
+    return std::ranges::count(known, name) > 0;
+  };
+  if (!names.empty() && std::ranges::count(names, "PLAINTEXT") == 0 &&
+      !whole.has("security.inter.broker.protocol")) {
+    whole.write_if_missing("inter.broker.listener.name", names.front());
+  }
+  if (!whole.has(map) && std::ranges::all_of(names, is_protocol)) {
+    return;
+  }
+  names.push_back(controller);
+  for (const std::string& name : names) {
+    std::vector<std::string> entries = split_list(whole.value(map, ""));
+    if (std::ranges::count(names_in(whole.value(map, "")), name) == 0) {
+      entries.push_back(fmt::format("{}:{}", name, is_protocol(name) ? name : "PLAINTEXT"));
+      whole.write(map, join_with(",", entries));
+    }
+  }
+}
+
+// A topic with more replicas than there are brokers cannot be created, and without the internal
+// topics no group can read and no transaction can begin. The only brokers that are known are the
+// voters, if they have both roles. A value that somebody set for an existing quorum stays.
+void fit_replication(Completion& whole, bool had_quorum) {
+  const auto brokers = static_cast<int64_t>(
+      has_role(whole, "controller") ? std::max<size_t>(quorum_size(whole), 1) : 1);
+  for (const char* name :
+       {"offsets.topic.replication.factor", "transaction.state.log.replication.factor",
+        "transaction.state.log.min.isr", "share.coordinator.state.topic.replication.factor",
+        "share.coordinator.state.topic.min.isr", "default.replication.factor",
+        "min.insync.replicas"}) {
+    const ConfigDef& def = *find_broker_config(name);
+    const std::string value = whole.value(name, *def.default_value);
+    if (has_role(whole, "broker") && !(had_quorum && whole.has(name)) && check_value(def, value) &&
+        to_int(value) > brokers) {
+      whole.write(name, std::to_string(brokers));
+    }
   }
 }
 
@@ -159,11 +287,15 @@ std::optional<std::string> complaint_about_missing(const ConfigMap& properties,
   rename_those_of_bitnami(properties, whole);
   const ConfigMap renamed = whole.values();
   replace_those_of_zookeeper(renamed, whole);
+  const bool had_quorum = quorum_size(whole) > 0;
   add_identity(whole);
-  add_controller(whole);
-  if (of_zookeeper) {  // one node can hold one copy, and without these topics no group can commit
-    whole.write_if_missing("offsets.topic.replication.factor", "1");
+  whole.write_if_missing("controller.listener.names", controller_listener_name(whole));
+  if (has_role(whole, "broker")) {
+    match_listeners(whole);
   }
+  add_controller(whole);
+  add_protocols(whole);
+  fit_replication(whole, had_quorum);
   std::string text = fmt::format("Missing required configuration: {}.", join_with(", ", missing));
   if (of_zookeeper) {
     text +=

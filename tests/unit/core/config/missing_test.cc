@@ -4,6 +4,9 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <utility>
+
 #include "broker/config/properties.h"
 #include "tests/unit/core/config/node_properties.h"
 
@@ -72,6 +75,62 @@ TEST(Missing, WhatTheMessageSaysIsEnoughForEveryImagesFile) {
   }
 }
 
+// Each way to leave lines out of a configuration that works.
+TEST(Missing, WhateverIsLeftOutTheAdviceGivesABrokerOnWhichGroupsWork) {
+  const Variables of_one_node = {{"KAFKA_NODE_ID", "5"},
+                                 {"KAFKA_PROCESS_ROLES", "broker,controller"},
+                                 {"KAFKA_LISTENERS", "PLAINTEXT://:9092,QUORUM://:29093"},
+                                 {"KAFKA_CONTROLLER_QUORUM_VOTERS", "5@kafka:29093"},
+                                 {"KAFKA_CONTROLLER_LISTENER_NAMES", "QUORUM"}};
+  const Variables of_three_old_brokers = {{"KAFKA_BROKER_ID", "2"},
+                                          {"KAFKA_ZOOKEEPER_CONNECT", "zookeeper:2181"},
+                                          {"KAFKA_PORT", "9093"},
+                                          {"KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR", "3"},
+                                          {"KAFKA_DEFAULT_REPLICATION_FACTOR", "3"},
+                                          {"KAFKA_MIN_INSYNC_REPLICAS", "2"}};
+  const Variables of_a_broker = {{"KAFKA_NODE_ID", "1"},
+                                 {"KAFKA_PROCESS_ROLES", "broker"},
+                                 {"KAFKA_CONTROLLER_QUORUM_VOTERS", "9@controller:9093"},
+                                 {"KAFKA_CONTROLLER_LISTENER_NAMES", "CONTROLLER"}};
+  const Variables of_two_networks = {
+      {"KAFKA_ZOOKEEPER_CONNECT", "zookeeper:2181"},
+      {"KAFKA_LISTENERS", "IN://0.0.0.0:9093,OUT://0.0.0.0:9092"},
+      {"KAFKA_ADVERTISED_LISTENERS", "IN://kafka:9093,OUT://localhost:9092"}};
+  int advised = 0;
+  for (const Variables& whole :
+       {of_one_node, of_bitnami_with_kraft, of_three_old_brokers, of_a_broker, of_two_networks,
+        of_confluentinc, of_wurstmeister, of_bitnami}) {
+    for (unsigned kept = 1; kept < 1U << whole.size(); ++kept) {
+      Variables given;
+      for (unsigned bit = 1; const auto& variable : whole) {
+        if ((kept & std::exchange(bit, bit * 2)) != 0) {
+          given.insert(variable);
+        }
+      }
+      const std::string message = complaint(given);
+      if (!message.contains("Write these lines:\n  KAFKA_")) {
+        continue;
+      }
+      ++advised;
+      SCOPED_TRACE(testing::PrintToString(given) + "\n" + message);
+      const auto parsed =
+          parse_broker_config(properties_from_environment(corrected(given, message)));
+      ASSERT_TRUE(parsed) << parsed.error().message;
+      const BrokerConfig& config = parsed->config;
+      for (const Listener& advertised : config.advertised_listeners) {
+        EXPECT_EQ(std::ranges::count(config.listeners, advertised.name, &Listener::name), 1);
+      }
+      EXPECT_EQ(std::max({config.offsets_topic_replication_factor, config.min_insync_replicas,
+                          config.transaction_state_log_replication_factor,
+                          config.transaction_state_log_min_isr, config.default_replication_factor,
+                          config.share_coordinator_state_topic_replication_factor,
+                          config.share_coordinator_state_topic_min_isr}),
+                1);
+    }
+  }
+  EXPECT_GT(advised, 200);
+}
+
 TEST(Missing, AnOldComposeFileIsAnsweredInItsOwnWords) {
   EXPECT_EQ(
       complaint(of_confluentinc),
@@ -86,6 +145,10 @@ TEST(Missing, AnOldComposeFileIsAnsweredInItsOwnWords) {
       "PLAINTEXT://0.0.0.0:9092,PLAINTEXT_HOST://0.0.0.0:9093,CONTROLLER://:9094\n"
       "  KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: "
       "PLAINTEXT:PLAINTEXT,PLAINTEXT_HOST:PLAINTEXT,CONTROLLER:PLAINTEXT\n"
+      "  KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR: 1\n"
+      "  KAFKA_TRANSACTION_STATE_LOG_MIN_ISR: 1\n"
+      "  KAFKA_SHARE_COORDINATOR_STATE_TOPIC_REPLICATION_FACTOR: 1\n"
+      "  KAFKA_SHARE_COORDINATOR_STATE_TOPIC_MIN_ISR: 1\n"
       "Remove these, which have no effect any more: KAFKA_ZOOKEEPER_CONNECT\n"
       "Or start from compose/one-broker/docker-compose.yml (several brokers: "
       "compose/two-brokers/docker-compose.yml), which is complete");
