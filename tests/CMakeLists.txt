@@ -59,6 +59,7 @@ target_sources(unit_evidence PRIVATE unit/core/group/transcript_fixture.cc
 foreach(tests unit_core unit_evidence)
   target_link_libraries(${tests} PRIVATE transcript)
 endforeach()
+room_tests(unit_zookeeper kafka_zookeeper unit/zookeeper)
 room_tests(unit_node kafka_node unit/node)
 room_tests(unit_tools kafka_tools unit/tools)
 foreach(tests unit_core unit_node unit_tools)

@@ -18,12 +18,23 @@ target_compile_definitions(fuzz_protocol PUBLIC KRAFTLAB_SOURCE_DIR="${CMAKE_SOU
 target_link_options(fuzz_protocol PUBLIC ${SANITIZE})
 target_link_libraries(fuzz_protocol PUBLIC ZLIB::ZLIB PkgConfig::CODECS ${SNAPPY_LIBRARY})
 
-foreach(name frame message batch)
+# What ZooKeeper's interface needs of the broker, as one unit: the whole core would take minutes.
+set(broker ${CMAKE_SOURCE_DIR}/broker)
+file(GLOB_RECURSE zookeeper CONFIGURE_DEPENDS ${broker}/base/*.cc ${broker}/config/*.cc ${broker}/zookeeper/*.cc)
+add_library(fuzz_zookeeper STATIC EXCLUDE_FROM_ALL ${zookeeper} ${broker}/core/controller/image.cc
+            ${broker}/core/controller/image_update.cc ${broker}/core/controller/topic_name.cc)
+set_target_properties(fuzz_zookeeper PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
+target_compile_options(fuzz_zookeeper PRIVATE -fsanitize=fuzzer-no-link -w)
+target_compile_options(fuzz_zookeeper PRIVATE ${SANITIZE} -O0)
+target_link_libraries(fuzz_zookeeper PUBLIC fuzz_protocol fmt::fmt PkgConfig::RE2)
+
+foreach(name frame message batch zookeeper)
   add_executable(fuzz-${name} ${name}_fuzz.cc)
   target_compile_options(fuzz-${name} PRIVATE -fsanitize=fuzzer)
   target_link_options(fuzz-${name} PRIVATE -fsanitize=fuzzer)
   target_link_libraries(fuzz-${name} PRIVATE fuzz_protocol)
 endforeach()
+target_link_libraries(fuzz-zookeeper PRIVATE fuzz_zookeeper)
 
 add_executable(fuzz-seeds seeds.cc)
 target_link_libraries(fuzz-seeds PRIVATE fuzz_protocol)

@@ -1,10 +1,11 @@
 // fuzz-seeds DIR: writes what the fuzzers start from, made of the golden bytes, into DIR/frame,
-// DIR/message and DIR/batch.
+// DIR/message and DIR/batch; and a session of each kind into DIR/zookeeper.
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
 #include <map>
 
+#include "broker/zookeeper/wire.h"
 #include "tests/support/codecs/codecs.h"
 #include "tests/support/codecs/golden_lines.h"
 #include "tests/support/source_folder.h"
@@ -46,6 +47,34 @@ void write_seeds(const fs::path& root) {
   }
 }
 
+void write_zookeeper_seeds(const fs::path& folder) {
+  using namespace zookeeper;
+  int count = 0;
+  const auto session = [&](Op op, const auto&... body) {
+    Writer frames;
+    frames.raw(frame_of(ConnectRequest{}));
+    frames.raw(frame_of(RequestHeader{1, Op::GetChildren2}, ReadRequest{"/config/topics", true}));
+    frames.raw(frame_of(RequestHeader{2, op}, body...));
+    write(folder / std::to_string(++count), frames.take());
+  };
+  const std::string replicas = R"({"version":1,"partitions":{"0":[1],"1":[1]}})";
+  for (const Op op : {Op::Exists, Op::GetData, Op::GetChildren, Op::GetAcl, Op::Delete, Op::Close}) {
+    session(op, ReadRequest{"/brokers/topics/t", true});
+  }
+  session(Op::SetWatches, SetWatchesRequest{0, {"/controller"}, {"/a"}, {"/brokers"}});
+  session(Op::Create, CreateRequest{"/brokers/topics/u", replicas, {Acl{}}});
+  session(Op::Create2, CreateRequest{"/admin/delete_topics/t"});
+  session(Op::Create, CreateRequest{"/config/topics/u", R"({"config":{"retention.ms":"1"}})"});
+  session(Op::Create, CreateRequest{"/config/brokers/<default>", R"({"config":{"a":"1"}})"});
+  session(Op::Create, CreateRequest{"/config/users/a%20b/clients/c", R"({"config":{"a":"1.5"}})"});
+  session(Op::SetData, SetDataRequest{"/brokers/topics/t", replicas});
+  session(Op::SetData, SetDataRequest{"/brokers/seqid"});
+  session(Op::SetData,
+          SetDataRequest{"/zookeeper/kraft/brokers",
+                         R"({"version":1,"chroot":"/k","config":{},"generated_ids":0})"});
+  write(folder / "ruok", {'r', 'u', 'o', 'k'});
+}
+
 }  // namespace
 }  // namespace kafka
 
@@ -55,10 +84,11 @@ int main(int argc, char** argv) {
     return 2;
   }
   const std::filesystem::path root = argv[1];
-  for (const char* name : {"frame", "message", "batch"}) {
+  for (const char* name : {"frame", "message", "batch", "zookeeper"}) {
     std::filesystem::create_directories(root / name);
   }
   kafka::write_seeds(root);
+  kafka::write_zookeeper_seeds(root / "zookeeper");
   const auto golden = source_folder() / "tests/golden/record_batches";
   for (const auto& entry : std::filesystem::directory_iterator(golden)) {
     std::filesystem::copy_file(entry.path(), root / "batch" / entry.path().filename(),
