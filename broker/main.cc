@@ -1,6 +1,7 @@
 // kafka-server: one node, in the foreground, until a signal.
 //
 //   kafka-server server.properties [--override key=value]... [--from-environment]
+//   kafka-server --zookeeper zookeeper.properties
 //
 // Properties come from the file, then KAFKA_* variables if asked for (as the Docker image does),
 // then --override; the last one wins. Exit code 1 and one sentence when it cannot start.
@@ -11,8 +12,6 @@
 #include <cstdio>
 #include <cstdlib>
 #include <exception>
-#include <fstream>
-#include <iterator>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -21,7 +20,9 @@
 #include "broker/config/broker_config.h"
 #include "broker/config/properties.h"
 #include "broker/io/log_format.h"
+#include "broker/io/user_file.h"
 #include "broker/node/node.h"
+#include "broker/node/zookeeper/join.h"
 
 extern char** environ;
 
@@ -33,6 +34,8 @@ constexpr std::string_view usage =
     "  server.properties    the configuration of this node, in Kafka's format\n"
     "  --override k=v       sets or replaces a property; may be repeated\n"
     "  --from-environment   reads KAFKA_* variables too: KAFKA_NUM_PARTITIONS is num.partitions\n"
+    "  --log-level LEVEL    leaves out log lines below DEBUG, INFO (default), WARN, ERROR or FATAL\n"
+    "  --zookeeper          reads a zookeeper.properties, and serves ZooKeeper's interface\n"
     "  --version            prints the version\n"
     "  --help               prints this\n";
 
@@ -40,6 +43,7 @@ struct Arguments {
   std::string file;
   std::vector<std::string> overrides;
   bool from_environment = false;
+  bool is_zookeeper = false;
 };
 
 int complain(std::string_view sentence) {
@@ -64,6 +68,15 @@ std::optional<Arguments> parse_arguments(int count, char** values, int& exit_cod
     }
     if (argument == "--from-environment") {
       arguments.from_environment = true;
+    } else if (argument == "--zookeeper") {
+      arguments.is_zookeeper = true;
+    } else if (argument == "--log-level" && i + 1 < count) {
+      const std::optional<LogLevel> level = parse_log_level(values[++i]);
+      if (!level) {
+        exit_code = complain(fmt::format("Unknown log level {}\n{}", values[i], usage));
+        return std::nullopt;
+      }
+      set_log_level(*level);
     } else if (argument == "--override" && i + 1 < count) {
       arguments.overrides.emplace_back(values[++i]);
     } else if (argument.starts_with("--override=")) {
@@ -83,14 +96,13 @@ std::optional<Arguments> parse_arguments(int count, char** values, int& exit_cod
 }
 
 Result<ConfigMap> read_properties(const Arguments& arguments) {
-  std::ifstream file(arguments.file, std::ios::binary);
+  const std::optional<UserText> file = TRY(read_user_file(arguments.file));
   if (!file) {
-    return fail(
-        ErrorCode::InvalidConfig,
-        fmt::format("Cannot read {}: give the path of a server.properties", arguments.file));
+    return fail(ErrorCode::InvalidConfig,
+                fmt::format("Cannot read {}: give the path of a {}.properties", arguments.file,
+                            arguments.is_zookeeper ? "zookeeper" : "server"));
   }
-  const std::string text{std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
-  const Result<std::vector<Property>> parsed = parse_properties(text);
+  const Result<std::vector<Property>> parsed = parse_properties(file->text);
   if (!parsed) {
     return fail(ErrorCode::InvalidConfig,
                 fmt::format("{}: {}", arguments.file, parsed.error().message));
@@ -116,26 +128,29 @@ void end_at_signals() {
   }
 }
 
+Result<std::unique_ptr<Node>> start_node(const ConfigMap& given) {
+  const ConfigMap from_variables = properties_from_environment(variables_of(environ));
+  const ConfigMap properties = TRY(join_zookeeper(given, from_variables));
+  ParsedBrokerConfig parsed = TRY(parse_broker_config(properties, from_variables));
+  for (const std::string& warning : parsed.warnings) {
+    log_warn("org.apache.kafka.common.config.AbstractConfig", "{}", warning);
+  }
+  Result<std::unique_ptr<Node>> node = Node::start(std::move(parsed.config));
+  if (!node) {
+    log_fatal("kafka.Kafka$", "Exiting Kafka due to a failed start");
+  }
+  return node;
+}
+
 int serve(const Arguments& arguments) {
   end_at_signals();
   const Result<ConfigMap> properties = read_properties(arguments);
   if (!properties) {
     return complain(properties.error().message);
   }
-  Result<ParsedBrokerConfig> parsed =
-      parse_broker_config(*properties, properties_from_environment(variables_of(environ)));
-  if (!parsed) {
-    return complain(parsed.error().message);
-  }
-  for (const std::string& warning : parsed->warnings) {
-    log_warn("org.apache.kafka.common.config.AbstractConfig", "{}", warning);
-  }
-  Result<std::unique_ptr<Node>> node = Node::start(std::move(parsed->config));
-  if (!node) {
-    log_fatal("kafka.Kafka$", "Exiting Kafka due to a failed start");
-    return complain(node.error().message);
-  }
-  return (*node)->run();
+  const Result<std::unique_ptr<Node>> node =
+      arguments.is_zookeeper ? start_zookeeper(*properties) : start_node(*properties);
+  return node ? (*node)->run() : complain(node.error().message);
 }
 
 }  // namespace

@@ -22,7 +22,6 @@ constexpr std::string_view zookeeper_note =
     "and controller.quorum.bootstrap.servers";
 
 constexpr Legacy legacy_keys[] = {
-    {"zookeeper.connect", zookeeper_note},
     {"advertised.host.name", "use advertised.listeners, as in PLAINTEXT://host:9092"},
     {"advertised.port", "use advertised.listeners, as in PLAINTEXT://host:9092"},
     {"auto.include.jmx.reporter", "use metric.reporters"},
@@ -84,7 +83,7 @@ std::string_view nearest_key(std::string_view key) {
 }  // namespace
 
 std::optional<std::string> note_on_key(std::string_view key) {
-  if (find_broker_config(key) != nullptr ||
+  if (find_broker_config(key) != nullptr || key == "zookeeper.connect" ||  // node/zookeeper/join.h
       std::ranges::any_of(plugin_prefixes,
                           [&](std::string_view prefix) { return key.starts_with(prefix); })) {
     return std::nullopt;

@@ -84,16 +84,6 @@ ConfigMap configs_after(const ConfigMap& before, const std::vector<MetadataRecor
   return after;
 }
 
-std::optional<LogLevel> parse_level(std::string_view text) {
-  for (LogLevel level :
-       {LogLevel::Debug, LogLevel::Info, LogLevel::Warn, LogLevel::Error, LogLevel::Fatal}) {
-    if (text == level_name(level)) {
-      return level;
-    }
-  }
-  return text == "TRACE" ? std::optional(LogLevel::Debug) : std::nullopt;  // the finest there is
-}
-
 // Loggers live in the process, not in the metadata. There is one, and it always has a level.
 Result<> alter_logger(const ConfigAlteration& alteration, bool validate_only) {
   std::optional<LogLevel> level;
@@ -107,7 +97,7 @@ Result<> alter_logger(const ConfigAlteration& alteration, bool validate_only) {
     if (op.kind != ConfigOp::Kind::Set) {
       return refuse_resource("Log levels can be set and not appended to or subtracted from");
     }
-    level = parse_level(*op.value);
+    level = parse_log_level(*op.value);
     if (!level) {
       return fail(ErrorCode::InvalidConfig,
                   fmt::format("Cannot set the log level of {} to {} as it is not a supported log "

@@ -192,6 +192,7 @@ void Connection::handle_frames() {
   }
   held_back_ = is_paused();
   if (!closed_ && reader_.refused_length()) {
+    owner_.on_invalid_length(*this, *reader_.refused_length());
     close(fmt::format("a request of {} bytes was announced; socket.request.max.bytes allows less",
                       *reader_.refused_length()));
   }
@@ -283,6 +284,17 @@ void Connection::reply(uint64_t sequence, Writer&& response) {
 void Connection::send_delayed(uint64_t sequence, Writer&& response) {
   outbox_.fill(sequence, std::move(response));
   answered();
+}
+
+void Connection::push(std::span<const uint8_t> bytes) {
+  Writer writer = take_writer();
+  writer.raw(bytes);
+  send_delayed(outbox_.open_slot(), std::move(writer));
+}
+
+void Connection::close_after_sending() {
+  outbox_.flush(*stream_);
+  close("");
 }
 
 // Outside of its own turn the owner has to call flush().

@@ -36,6 +36,8 @@ class ConnectionOwner {
   virtual ~ConnectionOwner() = default;
   // A whole request. The owner answers it through the connection, in this call or later.
   virtual void on_frame(Connection& connection, uint64_t sequence, std::span<uint8_t> frame) = 0;
+  // No frame may have this length. The connection is closed after this call.
+  virtual void on_invalid_length(Connection& connection, int32_t length) = 0;
   // The connection has ended; the owner deletes it after the event, not inside this call.
   virtual void on_closed(Connection& connection, std::string_view reason) = 0;
   // A response was filled outside the connection's own turn: call flush() before the event ends.
@@ -72,6 +74,11 @@ class Connection : public ReadyHandler, public RequestHolder {
   void reply_nothing(uint64_t sequence);
   void send_delayed(uint64_t sequence, Writer&& response);  // what a planned fault held back
   void flush();
+
+  // For ZooKeeper's protocol, which has smaller frames, and sends what no request has asked for.
+  void set_max_frame_bytes(int32_t bytes) { reader_.set_max_frame_bytes(bytes); }
+  void push(std::span<const uint8_t> bytes);
+  void close_after_sending();
 
   // Until release() the next frames wait, and the bytes of the last frame stay valid.
   void hold() { held_ = true; }

@@ -25,6 +25,8 @@ class FrameReader {
  public:
   explicit FrameReader(int32_t max_frame_bytes) : max_frame_bytes_(max_frame_bytes) {}
 
+  void set_max_frame_bytes(int32_t bytes) { max_frame_bytes_ = bytes; }
+
   enum class Status {
     Full,    // as many bytes as were asked for: there may be more
     Some,    // fewer: the socket was empty

@@ -51,6 +51,16 @@ std::string_view level_name(LogLevel level) {
   return "INFO";
 }
 
+std::optional<LogLevel> parse_log_level(std::string_view text) {
+  for (LogLevel level :
+       {LogLevel::Debug, LogLevel::Info, LogLevel::Warn, LogLevel::Error, LogLevel::Fatal}) {
+    if (text == level_name(level)) {
+      return level;
+    }
+  }
+  return text == "TRACE" ? std::optional(LogLevel::Debug) : std::nullopt;  // the finest there is
+}
+
 bool logs(LogLevel level) {
   return level >= lowest;
 }

@@ -12,6 +12,7 @@
 
 #include <fmt/format.h>
 
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -23,6 +24,7 @@ enum class LogLevel { Debug, Info, Warn, Error, Fatal };
 void set_log_level(LogLevel level);
 LogLevel log_level();
 std::string_view level_name(LogLevel level);  // as Kafka prints it: INFO
+std::optional<LogLevel> parse_log_level(std::string_view text);
 bool logs(LogLevel level);
 
 // Lines go to this function instead of stdout: a simulation adds them to its trace.

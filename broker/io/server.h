@@ -37,6 +37,8 @@ class RequestSink {
   virtual ~RequestSink() = default;
   // One request without its length. The sink may change the frame until it returns.
   virtual void on_request(Caller& connection, uint64_t sequence, std::span<uint8_t> frame) = 0;
+  // Four bytes that are no valid length. The connection is closed after this call.
+  virtual void on_invalid_length(const Caller& /*connection*/, int32_t /*length*/) {}
   virtual void on_disconnect(const Caller& connection) = 0;
 };
 
@@ -87,6 +89,7 @@ class Server : public ConnectionOwner {
   void mute(uint64_t connection_id, int64_t duration_ms);
   // Null if the connection is closed.
   Caller* caller_of(uint64_t connection_id);
+  Connection* find(uint64_t connection_id);
 
   // Sends answers that were made outside a connection's own turn, and removes closed connections.
   // True if it handled more requests. The node calls it at the end of every event.
@@ -120,6 +123,9 @@ class Server : public ConnectionOwner {
 
   // ConnectionOwner
   void on_frame(Connection& connection, uint64_t sequence, std::span<uint8_t> frame) override;
+  void on_invalid_length(Connection& connection, int32_t length) override {
+    sink_.on_invalid_length(connection.info(), length);
+  }
   void on_closed(Connection& connection, std::string_view reason) override;
   void on_answered_later(Connection& connection) override;
   void on_frames_left(Connection& connection) override;
@@ -129,8 +135,6 @@ class Server : public ConnectionOwner {
   void on_unsent(Connection& connection, size_t bytes, bool progress) override;
   size_t requests_in_flight_max() const override { return in_flight_max_; }
   int64_t now_ms() const override { return now_ms_; }
-
-  Connection* find(uint64_t connection_id);
 
   EventLoop& loop_;
   Timers& timers_;

@@ -17,6 +17,7 @@
 #include "broker/io/request.h"
 #include "broker/node/node.h"
 #include "broker/node/parts.h"
+#include "broker/node/zookeeper/zookeeper_driver.h"
 
 namespace kafka {
 
@@ -31,7 +32,15 @@ VersionRange served_versions(const ApiInfo& api, bool on_controller_listener, bo
 }  // namespace
 
 void NodeParts::on_request(Caller& connection, uint64_t sequence, std::span<uint8_t> frame) {
-  dispatch(connection, sequence, frame);
+  if (!zookeeper_driver || !zookeeper_driver->takes(connection, sequence, frame)) {
+    dispatch(connection, sequence, frame);
+  }
+}
+
+void NodeParts::on_invalid_length(const Caller& connection, int32_t length) {
+  if (zookeeper_driver) {
+    zookeeper_driver->on_invalid_length(connection.id, length);
+  }
 }
 
 void NodeParts::call_here(Caller& from, std::span<uint8_t> frame, LocalCalls::Done done) {
@@ -100,6 +109,9 @@ void NodeParts::on_disconnect(const Caller& connection) {
   failures->on_disconnect(connection);
   lost_clients->on_disconnect(connection);
   departures.on_disconnect(connection.id, metadata.kraft().image(), now_ms);
+  if (zookeeper_driver) {
+    zookeeper_driver->on_disconnect(connection.id);
+  }
 }
 
 }  // namespace kafka

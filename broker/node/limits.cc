@@ -27,6 +27,7 @@
 #include "broker/io/server.h"
 #include "broker/io/unsent_answers.h"
 #include "broker/node/metadata/auto_create.h"
+#include "broker/zookeeper/service.h"
 
 namespace kafka {
 
@@ -152,6 +153,19 @@ constexpr Limit table[] = {
      "POLICY_VIOLATION until some are removed.", "no limit"},
     {"producers that one partition remembers", ProducerStates::producers_max, number, "",
      "The producer that was idle for the longest time is forgotten.", "no limit"},
+
+    // --- ZooKeeper's interface; the last column describes ZooKeeper
+    {"one request to ZooKeeper's port", zookeeper::frame_bytes_max, size, "",
+     "The connection is closed.", "the same"},
+    {"ZooKeeper sessions", zookeeper::Sessions::sessions_max, number, "",
+     "A session without a connection expires, or the new connection is closed.", "no limit"},
+    {"a znode's path", zookeeper::path_bytes_max, size, "", "BadArguments", "no limit"},
+    {"watches of one connection", zookeeper::Watches::connection_bytes_max, size, "",
+     "The connection is closed.", "no limit"},
+    {"watches of all connections", zookeeper::Watches::total_bytes_max, size, "",
+     "The connection that asks for more is closed.", "no limit"},
+    {"znodes in /config/topics whose topic does not exist yet",
+     zookeeper::Service::pending_configs_max, number, "", "The oldest one is deleted.", "no limit"},
 
     // --- what the broker notes about its clients
     {"clients that are measured for one kind of quota", Quotas::clients_max, number, "",

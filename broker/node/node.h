@@ -67,6 +67,9 @@ struct GroupOutput;
 struct ShareStateOutput;
 struct TransactionOutput;
 struct NodeParts;
+namespace zookeeper {
+struct SessionTimeouts;
+}
 
 // Identifies a timer, to cancel it; 0 is no timer.
 using TimerId = uint64_t;
@@ -81,6 +84,10 @@ class Node {
   ~Node();
   Node(const Node&) = delete;
   Node& operator=(const Node&) = delete;
+
+  // Before run(), on a controller that is the only voter: its listener also speaks ZooKeeper's
+  // protocol (node/zookeeper/).
+  Result<> serve_zookeeper(const zookeeper::SessionTimeouts& timeouts);
 
   // Serves until a signal (SIGINT, SIGTERM, SIGHUP) or stop(), then shuts down cleanly.
   // Returns the exit code of the process.

@@ -15,6 +15,7 @@
 #include "broker/node/coordinators/share_partitions.h"
 #include "broker/node/network_settings.h"
 #include "broker/node/node.h"
+#include "broker/node/zookeeper/zookeeper_driver.h"
 
 namespace kafka {
 
@@ -116,6 +117,9 @@ void NodeParts::on_metadata(const MetadataDelta& delta) {
     loop.post([this] { register_alone_again(); });
   }
   controller_registration->on_metadata();
+  if (zookeeper_driver) {
+    zookeeper_driver->on_metadata(delta);
+  }
 }
 
 void NodeParts::on_leader_moved(bool became_active) {

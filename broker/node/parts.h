@@ -74,6 +74,7 @@ class SharePartitions;
 class ShareStateShard;
 class TransactionCoordinator;
 class TransactionShard;
+class ZooKeeperDriver;
 
 struct NodeParts : public RequestSink {
   NodeParts(BrokerConfig configuration, std::unique_ptr<Host> the_host);
@@ -86,6 +87,7 @@ struct NodeParts : public RequestSink {
   void on_request(Caller& connection, uint64_t sequence, std::span<uint8_t> frame) override;
   void call_here(Caller& from, std::span<uint8_t> frame, LocalCalls::Done done);
   void close_connection(const ReplyTo& to, std::string_view reason);
+  void on_invalid_length(const Caller& connection, int32_t length) override;
   void on_disconnect(const Caller& connection) override;
 
   // each_event.cc
@@ -97,7 +99,8 @@ struct NodeParts : public RequestSink {
   // What became committed: logs are opened and removed, roles set, configurations reloaded.
   void publish(const MetadataDelta& delta);  // publisher.cc
   bool is_published() const { return unpublished_.empty(); }
-  Result<> open_logs();  // publisher.cc: of everything in the image
+  Result<> open_logs();                    // publisher.cc: of everything in the image
+  void reconfigure(BrokerConfig changed);  // publisher.cc
   // failed_directories.cc
   void look_after_directories();
   void report_directories();
@@ -163,6 +166,7 @@ struct NodeParts : public RequestSink {
   std::unique_ptr<CoordinatorDriver<ShareStateShard>> share_driver;
   std::unique_ptr<SharePartitions> share_partitions;
   std::vector<PartitionListener*> partition_listeners;
+  std::unique_ptr<ZooKeeperDriver> zookeeper_driver;  // only after Node::serve_zookeeper()
   SlowEvents slow_events;
   Turns turns;
   Node* node = nullptr;
@@ -229,7 +233,6 @@ struct NodeParts : public RequestSink {
   void remove_log(const Unpublished& removed);
   void remove_unpublished_logs();
   void reload_configs(const MetadataDelta& delta);
-  void reconfigure(BrokerConfig changed);
   void remove_topics(const MetadataDelta& delta);
   Result<> apply_partition(const TopicImage& topic, int32_t index);
   TopicReplicas& topic_replicas(const TopicImage& topic);

@@ -36,6 +36,7 @@
 #include "broker/node/node.h"
 #include "broker/node/parts.h"
 #include "broker/node/storage/producer_expiry.h"
+#include "broker/zookeeper/properties.h"
 
 namespace kafka {
 
@@ -333,6 +334,9 @@ void NodeParts::start_serving() {
 void NodeParts::say_started() const {
   if (serving && heeds_signals) {
     log_info(server_logger, "[KafkaRaftServer nodeId={}] Kafka Server started", config.node_id);
+    if (zookeeper::has_joined(config)) {  // scripts of that time wait for this line
+      log_info("kafka.server.KafkaServer", "[KafkaServer id={}] started", config.node_id);
+    }
   }
 }
 

@@ -18,7 +18,7 @@ set(TOOL_SCRIPTS
     kafka-producer-perf-test kafka-consumer-perf-test kafka-verifiable-producer
     kafka-verifiable-consumer kafka-streams-application-reset kafka-streams-groups
     # gone with ZooKeeper
-    zookeeper-server-start zookeeper-server-stop zookeeper-shell zookeeper-security-migration
+    zookeeper-server-stop zookeeper-shell zookeeper-security-migration
     kafka-preferred-replica-election
     # not built
     connect-distributed connect-mirror-maker connect-plugin-path connect-standalone kafka-acls
@@ -37,6 +37,7 @@ endfunction()
 
 set(SCRIPTS ${CMAKE_SOURCE_DIR}/broker/tools/bin)
 tree_file(${SCRIPTS}/kafka-server-start.sh bin/kafka-server-start.sh)
+tree_file(${SCRIPTS}/kafka-server-start.sh bin/zookeeper-server-start.sh)
 foreach(name ${TOOL_SCRIPTS})
   tree_file(${SCRIPTS}/kafka-tool.sh bin/${name}.sh)
 endforeach()

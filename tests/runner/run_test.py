@@ -32,6 +32,7 @@ class Project:
         self.script(".lab/venv/bin/python", f'exec {sys.executable} "$@" -n 0')
         for name in ("tests/conformance/pom.xml", "tests/clients/requirements.txt", ".lab/venv/requirements.txt"):
             self.write(name, "")
+        self.write("tests/zookeeper/pom.xml", "")
         self.unit_test("true")
         self.python_tests("def test_fine(): pass")
 

@@ -65,7 +65,8 @@ class JavaTools:
             cls.instance = cls.instance or cls()
             return cls.instance
 
-    def __init__(self):
+    def __init__(self, jars=None):
+        self.jars = jars
         self.temporary = tempfile.TemporaryDirectory(prefix="java-tools-")
         self.folder = pathlib.Path(self.temporary.name)
         self.program("conformance/java/JavaTools.java")
@@ -80,7 +81,7 @@ class JavaTools:
         return name
 
     def start(self):
-        command = nodes.java("JavaTools", classes=self.folder)
+        command = nodes.java("JavaTools", classes=self.folder, jars=self.jars)
         command[1:1] = ["-Djava.security.manager=allow", "-Dfile.encoding=UTF-8"]
         self.log = open(self.folder / "log", "a")
         self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE,

@@ -81,6 +81,8 @@ def without_port(text, port, name):
 class Node:
     """One combined node (broker and controller). Subclasses say how to format and start it."""
 
+    ready_line = READY
+
     def __init__(self, folder, properties=None, ports=None, format_options=()):
         self.folder = pathlib.Path(folder)
         self.folder.mkdir(parents=True, exist_ok=True)
@@ -141,7 +143,7 @@ class Node:
                 out.write(line)
                 out.flush()
                 tail.append(line.decode(errors="replace"))
-                if READY in tail[-1]:
+                if self.ready_line in tail[-1]:
                     ready.set()
                     ended_or_ready.set()
                 del tail[:-30]
@@ -238,16 +240,16 @@ def compile_java(source, folder):
                    check=True, capture_output=True, text=True)
 
 
-def java(main, *arguments, classes=""):
+def java(main, *arguments, classes="", jars=None):
     """A command line that runs a class of Apache Kafka, or of the folder `classes`. Its log goes to stderr
-    or, for the server, stdout."""
+    or, for the server, stdout. `jars` is the folder of another release."""
     log = ["-Dorg.slf4j.simpleLogger.logFile=System.out"] if main == "kafka.Kafka" else [
         "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"]
     quick = [*QUICK_JVM, "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"]
-    if libs() and (libs() / CLASS_ARCHIVE).exists():
+    if not jars and libs() and (libs() / CLASS_ARCHIVE).exists():
         quick += [f"-XX:SharedArchiveFile={libs() / CLASS_ARCHIVE}", "-Xlog:cds=off"]
     return ["java", "-Xmx512m", *quick, *log,
-            "-cp", f"{libs()}/*:{classes}".removesuffix(":"), main, *map(str, arguments)]
+            "-cp", f"{jars or libs()}/*:{classes}".removesuffix(":"), main, *map(str, arguments)]
 
 
 def run(command, stdin=None, timeout=120, check=False):

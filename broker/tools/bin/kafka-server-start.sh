@@ -2,6 +2,7 @@
 # Starts a broker or controller in the foreground:
 #   kafka-server-start.sh [-daemon] server.properties [--override property=value]*
 # -daemon starts it in the background; its output goes to logs/kafkaServer.out (or $LOG_DIR).
+# As zookeeper-server-start.sh, it starts the controller that answers in ZooKeeper's place.
 self=$0
 case $self in */*) ;; *) [ -e "$self" ] || self=$(command -v -- "$self") ;; esac
 while [ -L "$self" ]; do
@@ -9,6 +10,10 @@ while [ -L "$self" ]; do
   case $link in /*) self=$link ;; *) self=${self%/*}/$link ;; esac
 done
 case $self in */*) base=${self%/*}/.. ;; *) base=.. ;; esac
+case $self in
+  *zookeeper-server-start.sh) kind=zookeeper out=zookeeper.out ;;
+  *) kind=server out=kafkaServer.out ;;
+esac
 
 daemon=
 while :; do
@@ -20,7 +25,7 @@ while :; do
   esac
 done
 if [ $# -eq 0 ]; then
-  echo "USAGE: $0 [-daemon] server.properties [--override property=value]*" >&2
+  echo "USAGE: $0 [-daemon] $kind.properties [--override property=value]*" >&2
   exit 1
 fi
 
@@ -34,10 +39,11 @@ case $1 in
        set -- "$file" "$@"
      fi ;;
 esac
+if [ "$kind" = zookeeper ]; then set -- --zookeeper "$@"; fi
 
 if [ -z "$daemon" ]; then
   exec "$base/libs/kafka-server" "$@"
 fi
 logs=${LOG_DIR:-$base/logs}
 mkdir -p "$logs" || exit 1
-nohup "$base/libs/kafka-server" "$@" >"$logs/kafkaServer.out" 2>&1 </dev/null &
+nohup "$base/libs/kafka-server" "$@" >"$logs/$out" 2>&1 </dev/null &

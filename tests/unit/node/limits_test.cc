@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <functional>
 #include <iterator>
 #include <map>
 
@@ -36,6 +37,7 @@
 #include "tests/unit/node/group_fixture.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/share_limits_fixture.h"
+#include "tests/unit/node/zookeeper_limits_fixture.h"
 
 namespace kafka {
 namespace {
@@ -610,7 +612,8 @@ class LimitsTest : public ShareLimits {
 
 TEST_F(LimitsTest, EachIsReachedAndDoesWhatTheTableSays) {
   using T = LimitsTest;
-  std::map<std::string_view, void (LimitsTest::*)()> checks = {
+  const auto alone = [](void (*check)()) { return [check](LimitsTest*) { check(); }; };
+  std::map<std::string_view, std::function<void(LimitsTest*)>> checks = {
       {"connections", &T::connections},
       {"connections of one address", &T::connections_of_one_address},
       {"new connections above a quota, each kept open for a moment", &T::connections_above_a_quota},
@@ -659,6 +662,13 @@ TEST_F(LimitsTest, EachIsReachedAndDoesWhatTheTableSays) {
       {"changes by one administrative request", &T::administrative_changes},
       {"ACLs, quotas, credentials, tokens and configurations", &T::settings},
       {"producers that one partition remembers", &T::producers},
+      {"one request to ZooKeeper's port", alone(zookeeper::reach_frame_limit)},
+      {"ZooKeeper sessions", alone(zookeeper::reach_session_limit)},
+      {"a znode's path", alone(zookeeper::reach_path_limit)},
+      {"watches of one connection", alone(zookeeper::reach_watch_limit_of_one)},
+      {"watches of all connections", alone(zookeeper::reach_watch_limit_of_all)},
+      {"znodes in /config/topics whose topic does not exist yet",
+       alone(zookeeper::reach_pending_config_limit)},
       {"clients that are measured for one kind of quota", &T::measured_clients},
       {"clients watched for an unreachable address", &T::lost_clients},
       {"the evidence of one run of a lab", &T::evidence_of_a_run},
@@ -668,7 +678,7 @@ TEST_F(LimitsTest, EachIsReachedAndDoesWhatTheTableSays) {
     SCOPED_TRACE(limit.name);
     const auto check = checks.extract(limit.name);
     ASSERT_TRUE(check) << "the table has a limit that nobody reaches here";
-    (this->*check.mapped())();
+    check.mapped()(this);
   }
   EXPECT_TRUE(checks.empty()) << checks.begin()->first << " is not in the table";
 }
