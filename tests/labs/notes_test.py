@@ -17,6 +17,7 @@ import pytest
 
 from support import nodes
 from support.folders import BUILD, DIST, ROOT
+from support.zookeeper import shell_on_a_new_machine
 
 KRAFTLAB = BUILD / "kraftlab"
 
@@ -44,6 +45,7 @@ NOTES = {note.stem: commands_of(note) for note in sorted((ROOT / "notes").glob("
 NOTES = {name: commands for name, commands in NOTES.items() if commands}
 # They show what holds for only a few seconds.
 AGAINST_THE_CLOCK = {"compaction", "high_watermark", "isr", "rebalance", "retention"}
+OF_ZOOKEEPER = "kraft_and_zookeeper"  # it starts its own servers, on their usual ports
 assert AGAINST_THE_CLOCK < NOTES.keys(), 'no commands were found under "## See it"'
 
 
@@ -65,11 +67,11 @@ def pause_after(command):
         'sleep 0.2; done; done\n') or ""
 
 
-def typed(commands, environment, folder):
+def typed(commands, environment, folder, shell=("bash",)):
     """What each command prints, all typed into one shell."""
     end = "=== end of output"
     script = "".join(f"{command}\n{pause_after(command)}echo '{end}'\n" for command, _ in commands)
-    done = subprocess.run(["bash"], input=script, env=environment, cwd=folder, text=True, timeout=280,
+    done = subprocess.run(shell, input=script, env=environment, cwd=folder, text=True, timeout=280,
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
     return done.stdout.split(end + "\n")[:len(commands)]
 
@@ -104,7 +106,7 @@ def skip_without_tools(commands):
 
 def notes(on_a_cluster):
     return [pytest.param(name, marks=[pytest.mark.timing] if name in AGAINST_THE_CLOCK else [])
-            for name, commands in NOTES.items() if needs_cluster(commands) == on_a_cluster]
+            for name, commands in NOTES.items() if needs_cluster(commands) == on_a_cluster and name != OF_ZOOKEEPER]
 
 
 @pytest.mark.parametrize("name", notes(on_a_cluster=False))
@@ -137,6 +139,11 @@ def test_a_note_shows_what_three_nodes_do(name, tmp_path):
         compare(name, NOTES[name], typed(NOTES[name], environment, folder))
     finally:
         subprocess.run([KRAFTLAB, "cluster", "reset"], env=environment, check=True, capture_output=True)
+
+
+def test_a_note_shows_one_topic_as_znodes_and_as_records(tmp_path):
+    commands = NOTES[OF_ZOOKEEPER]
+    compare(OF_ZOOKEEPER, commands, typed(commands, os.environ, tmp_path, shell_on_a_new_machine()))
 
 
 TRANSLATED = [note.name for note in sorted((ROOT / "notes").glob("*.*.md"))]

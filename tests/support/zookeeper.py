@@ -4,12 +4,14 @@ with ZooKeeper(folder) as zookeeper, OldBroker(other_folder, zookeeper.address, 
 """
 
 import contextlib
+import os
 import socket
 
 import pytest
 from kazoo.client import KazooClient
 
 from support import nodes
+from support.grading import skip_without_sandbox
 
 
 def old_jars():
@@ -18,6 +20,16 @@ def old_jars():
     if not jars or not jars.is_dir():
         pytest.skip("the jars of Kafka 2.8.2 are not here")
     return jars
+
+
+def shell_on_a_new_machine():
+    """The command line of a shell in /tmp/kafka, with its own ports, processes and /tmp. They end with it."""
+    skip_without_sandbox()
+    command = ["bwrap", *([] if os.geteuid() == 0 else ["--unshare-user"]), "--unshare-pid", "--unshare-net"]
+    command += ["--die-with-parent", "--ro-bind", "/", "/", "--proc", "/proc", "--dev", "/dev", "--tmpfs", "/tmp"]
+    for folder in ("bin", "libs", "config"):
+        command += ["--ro-bind", nodes.dist() / folder, f"/tmp/kafka/{folder}"]
+    return [*command, "--chdir", "/tmp/kafka", "bash"]
 
 
 class Unformatted(nodes.Node):
@@ -69,7 +81,7 @@ class RealZooKeeper(ZooKeeper):
 
     def start_command(self):
         command = nodes.java("org.apache.zookeeper.server.ZooKeeperServerMain", self.file, jars=old_jars())
-        return with_log(command)
+        return [word for word in command if not word.endswith("defaultLogLevel=warn")]
 
 
 class OldBroker(Unformatted):
@@ -96,7 +108,3 @@ class RealOldBroker(OldBroker):
 
     def start_command(self):
         return nodes.java("kafka.Kafka", self.file, jars=old_jars())
-
-
-def with_log(command):
-    return [word for word in command if not word.endswith("defaultLogLevel=warn")]
