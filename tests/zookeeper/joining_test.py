@@ -186,3 +186,19 @@ def test_both_read_a_file_that_notepad_saved(tmp_path, encoding):
         saved_by_notepad(OldBroker(tmp_path / "broker", zookeeper.address, {"broker.id": 7})),
     ):
         assert ids(zookeeper) == ["7"]
+
+
+@pytest.mark.long
+def test_apache_kafka_4_continues_with_the_same_directories(zookeeper, tmp_path, kafka_libs):
+    with OldBroker(tmp_path / "broker", zookeeper.address, {"broker.id": 0}) as broker:
+        tool("console-producer", broker, "--topic", "t", stdin="one\n", check=True)
+    zookeeper.stop()
+    quorum = {"controller.quorum.voters": f"999999@{zookeeper.address}", "controller.listener.names": "CONTROLLER"}
+    controller = nodes.ApacheKafka(
+        zookeeper.folder,
+        {**quorum, "process.roles": "controller", "node.id": 999999, "listeners": f"CONTROLLER://{zookeeper.address}"},
+    )
+    del controller.properties["advertised.listeners"]
+    own = {**quorum, "process.roles": "broker", "node.id": 0, "listeners": f"PLAINTEXT://{broker.bootstrap}"}
+    with controller, nodes.ApacheKafka(broker.folder, own, (broker.port, broker.controller_port)):
+        assert read_in_a_group(broker, "t", 1) == ["one"]
