@@ -1,285 +1,383 @@
 #include "labs/modernize/broker_service.h"
 
 #include <fmt/format.h>
+#include <fnmatch.h>
 
 #include <algorithm>
-#include <array>
 
+#include "broker/base/text.h"
 #include "broker/config/properties.h"
-#include "labs/modernize/modernize.h"
+#include "labs/modernize/service_commands.h"
+#include "labs/modernize/shell_words.h"
+#include "labs/modernize/vendors.h"
 
 namespace kraftlab {
 namespace {
 
 constexpr std::string_view data_folder = "/var/lib/kafka/data";
-constexpr std::array old_data_folders = {
-    "/var/lib/kafka/data", "/var/lib/kafka", "/bitnami/kafka",  "/bitnami",
-    "/kafka/data",         "/kafka",         "/tmp/kafka-logs", "/data"};
+constexpr std::string_view todays_start = "/etc/kafka/docker/run";
 
-// Variables that were settings under names of an image's own: spotify, debezium, landoop.
-constexpr std::array other_names = {
-    std::pair("ADVERTISED_HOST", "advertised.host.name"),
-    std::pair("ADVERTISED_HOST_NAME", "advertised.host.name"),
-    std::pair("ADV_HOST", "advertised.host.name"),
-    std::pair("ADVERTISED_PORT", "advertised.port"),
-    std::pair("ADVERTISED_LISTENERS", "advertised.listeners"),
-    std::pair("LISTENERS", "listeners"),
-    std::pair("HOST_NAME", "host.name"),
-    std::pair("BROKER_ID", "broker.id"),
-    std::pair("BROKER_PORT", "port"),
-    std::pair("ZOOKEEPER_CONNECT", "zookeeper.connect"),
-    std::pair("NUM_PARTITIONS", "num.partitions"),
-    std::pair("LOG_RETENTION_HOURS", "log.retention.hours"),
-    std::pair("LOG_RETENTION_BYTES", "log.retention.bytes"),
-    std::pair("AUTO_CREATE_TOPICS", "auto.create.topics.enable"),
-};
-
-struct OfImage {
-  std::string_view beginning;
-  std::string_view why;
-};
-constexpr std::array of_images = {
-    OfImage{"HOSTNAME_COMMAND", "NOT TRANSLATED: write the host in KAFKA_ADVERTISED_LISTENERS"},
-    OfImage{"PORT_COMMAND", "NOT TRANSLATED: write the port in KAFKA_ADVERTISED_LISTENERS"},
-    OfImage{"BROKER_ID_COMMAND", "NOT TRANSLATED: give each broker its own KAFKA_NODE_ID"},
-    OfImage{"CUSTOM_INIT_SCRIPT", "NOT TRANSLATED: the image apache/kafka runs no such script"},
-    OfImage{"KAFKA_CREATE_TOPICS_SEPARATOR", "a separate service creates the topics"},
-    OfImage{"ALLOW_PLAINTEXT_LISTENER", "a plaintext listener needs no permission"},
-    OfImage{"BITNAMI_", "only Bitnami's image had it"},
-    OfImage{"KAFKA_ENABLE_KRAFT", "Kafka 4 always runs with KRaft"},
-    OfImage{"CONFLUENT_", "only Confluent's image has it"},
-    OfImage{"CONNECT_", "NOT TRANSLATED: Kafka Connect is not in this image"},
-    OfImage{"REST_PORT", "NOT TRANSLATED: the REST proxy is not in this image"},
-    OfImage{"REGISTRY_PORT", "NOT TRANSLATED: the schema registry is not in this image"},
-    OfImage{"WEB_PORT", "NOT TRANSLATED: the web page is not in this image"},
-    OfImage{"ZK_PORT", "Kafka 4 has no ZooKeeper"},
-    OfImage{"RUNTESTS", "only fast-data-dev had it"},
-    OfImage{"RUNNING_SAMPLEDATA", "only fast-data-dev had it"},
-    OfImage{"SAMPLEDATA", "only fast-data-dev had it"},
-    OfImage{"FORWARDLOGS", "only fast-data-dev had it"},
-    OfImage{"DISABLE", "only fast-data-dev had it"},
-    OfImage{"CONNECTORS", "only fast-data-dev had it"},
-};
-
-// "kafka" of "- kafka:/data", "/data" of it.
-std::pair<std::string, std::string> ends_of(const YamlNode& volume) {
-  if (volume.kind == YamlNode::Kind::Map) {
-    return {volume.value_of("source"), volume.value_of("target")};
-  }
-  const size_t middle = volume.text.find(':');
-  if (middle == std::string::npos) {
-    return {"", volume.text};
-  }
-  const std::string target = volume.text.substr(middle + 1);
-  return {volume.text.substr(0, middle), target.substr(0, target.find(':'))};
+bool is_in_rows(std::string_view kind, std::string_view vendor, const std::string& name) {
+  return std::ranges::any_of(broker_rows(kind, vendor), [&](const Words& row) {
+    return std::ranges::any_of(row, [&](const std::string& pattern) {
+      return ::fnmatch(pattern.c_str(), name.c_str(), 0) == 0;
+    });
+  });
 }
 
-std::string setting_name(const std::string& variable) {
-  for (const auto& [old_name, setting] : other_names) {
-    if (variable == old_name) {
-      return setting;
+bool is_within(const std::string& path, const std::string& folder) {
+  return !folder.empty() && (path == folder || path.starts_with(folder + "/"));
+}
+
+// The broker's start in a script becomes that of apache/kafka.
+Rewritten with_todays_start(std::string_view script) {
+  std::string words(script);
+  std::ranges::replace_if(words, [](char c) { return c == '"' || c == '\''; }, ' ');
+  TextChanges changes;
+  Rewritten made;
+  for (const ShellWord& word : shell_words(words)) {
+    if (starts_old_broker(word.text)) {
+      changes.replace(word.begin, word.end, std::string(todays_start));
+      made.why.push_back(fmt::format("{} replaces {}", todays_start, word.text));
     }
   }
-  const std::string_view bitnami = "KAFKA_CFG_";
-  const std::string plain =
-      variable.starts_with(bitnami) ? "KAFKA_" + variable.substr(bitnami.size()) : variable;
-  const kafka::ConfigMap read = kafka::properties_from_environment({{plain, "x"}});
-  return read.empty() ? "" : read.begin()->first;
+  made.text = changes.apply_to(script);
+  return made;
 }
 
 }  // namespace
 
-std::vector<Variable> variables_in(const YamlNode& service) {
-  std::vector<Variable> variables;
-  const auto found = std::ranges::find(service.children, "environment", &YamlNode::key);
-  if (found == service.children.end()) {
-    return variables;
+BrokerService::BrokerService(const Service& service)
+    : service_(&service), vendor_(broker_vendor(service.text("image"))) {
+  for (const auto& [name, value] : service.variables()) {
+    read_variable(name, value);
   }
-  for (const YamlNode& child : found->children) {
-    const size_t mark = child.text.find('=');
-    const bool is_list = found->kind == YamlNode::Kind::List;
-    variables.push_back(
-        is_list && mark != std::string::npos
-            ? Variable{child.text.substr(0, mark), child.text.substr(mark + 1), child.beside}
-        : is_list ? Variable{child.text, "", child.beside}
-                  : Variable{child.key, child.text, child.beside});
+  read_overrides();
+}
+
+void BrokerService::read_variable(const std::string& name, std::string value) {
+  const std::string today = todays_variable(name, *service_);
+  const kafka::ConfigMap setting = kafka::properties_from_environment({{today, ""}});
+  const auto is_command = [&](const Words& row) { return row.at(0) == name; };
+  if (std::ranges::any_of(broker_rows("command", vendor_), is_command) ||
+      name == "CUSTOM_INIT_SCRIPT") {
+    outcomes_.push_back(
+        {name, "", "",
+         "NOT TRANSLATED: apache/kafka runs no such command; write its result into the settings"});
+  } else if (today.starts_with("KAFKA_CREATE_TOPICS")) {
+    outcomes_.push_back({name, "", "", "a separate service creates the topics"});
+  } else if (today != name && service_->variables().contains(today)) {
+    outcomes_.push_back({name, "", "", today + " is set, too"});
+  } else if (setting.empty() && (name.starts_with("KAFKA_") ||
+                                 !is_in_rows("ignore", vendor_, name) || name == "JMX_PORT")) {
+    outcomes_.push_back({name, today, value, today == name ? "" : "was " + name});
+  } else if (is_in_rows("ignore", vendor_, name)) {
+    const bool is_security =
+        name.contains("USER") || name.contains("PASSWORD") || name.contains("TLS");
+    outcomes_.push_back(
+        {name, "", "",
+         fmt::format("{}only the old image reads it", is_security ? "NOT TRANSLATED: " : "")});
+  } else {
+    std::string why;
+    for (size_t at = value.find("_{"); at != std::string::npos; at = value.find("_{", at)) {
+      const size_t size = std::min(value.find('}', at), value.size()) - at + 1;
+      const std::string command = value.substr(at, size);
+      const std::string instead = command.contains("PORT") ? "9094" : "localhost";
+      why = fmt::format("NOT TRANSLATED: {} stands in for {}", instead, command);
+      value.replace(at, size, instead);
+    }
+    given_.push_back({.name = setting.begin()->first, .value = value, .why = why});
+    names_.push_back(name);
+  }
+}
+
+// kafka-server-start.sh FILE --override listeners=$${KAFKA_LISTENERS}
+void BrokerService::read_overrides() {
+  std::string script = service_->script();
+  std::ranges::replace_if(script, [](char c) { return c == '"' || c == '\''; }, ' ');
+  const std::vector<ShellWord> words = shell_words(script);
+  for (size_t i = 1; i < words.size(); ++i) {
+    const auto property = kafka::parse_override(words[i].text);
+    if (words[i - 1].text != "--override" || !property) {
+      continue;
+    }
+    const std::string value = property->value.starts_with("$$")
+                                  ? interpolated(property->value.substr(1), service_->variables())
+                                  : property->value;
+    if (const auto found = std::ranges::find(given_, property->key, &Setting::name);
+        found == given_.end()) {
+      given_.push_back({.name = property->key, .value = value, .why = "was an --override"});
+      names_.emplace_back();
+    } else if (found->value != value) {
+      *found = {.name = property->key, .value = value, .why = "was an --override"};
+    }
+  }
+}
+
+std::string BrokerService::id() const {
+  const std::string node = value_in(given_, "node.id");
+  const std::string id(kafka::trim(node.empty() ? value_in(given_, "broker.id") : node));
+  return id.starts_with('-') ? "" : id;
+}
+
+std::string BrokerService::obstacle() const {
+  if (!service_->unread.empty()) {
+    return service_->unread.front() +
+           " cannot be read; run ./lab modernize FILE with that file in its place";
+  }
+  const std::string listeners = value_in(given_, "listeners");
+  if (!listeners_in(listeners.empty() ? value_in(given_, "advertised.listeners") : listeners,
+                    service_->known)) {
+    return "its listeners are not known; write them as NAME://host:port, or give their variable a "
+           "value in .env";
+  }
+  for (const Mount& mount : service_->mounts()) {
+    if (mount.target.ends_with("/server.properties") &&
+        value_in(given_, "zookeeper.connect").empty()) {
+      return fmt::format(
+          "its settings are in {}; run ./lab modernize on that file, and mount it at "
+          "/mnt/shared/config/server.properties of {}",
+          mount.source, todays_image);
+    }
+  }
+  return "";
+}
+
+bool BrokerService::holds_data(const Mount& mount) const {
+  Words folders = split_at(value_in(given_, "log.dirs") + "," + value_in(given_, "log.dir"), ",");
+  for (const char* kind : {"volume", "stores"}) {
+    for (const Words& row : broker_rows(kind, vendor_)) {
+      folders.push_back(row.at(0));
+    }
+  }
+  return mount.target != "/tmp" && std::ranges::any_of(folders, [&](const std::string& folder) {
+           return is_within(interpolated(folder, service_->known), mount.target);
+         });
+}
+
+void BrokerService::translate(Seat seat, const std::string& cluster_id) {
+  seat_ = std::move(seat);
+  if (std::ranges::any_of(service_->mounts(),
+                          [&](const Mount& each) { return holds_data(each); })) {
+    seat_.data = data_folder;
+  } else if (!(value_in(given_, "log.dirs") + value_in(given_, "log.dir")).empty()) {
+    // Compose hands the old container's anonymous volume on to the new one.
+    seat_.data = fmt::format("{}/kraft", data_folder);
+  }
+  settings_ = todays_settings(given_, seat_);
+  for (size_t i = 0; i < settings_.size(); ++i) {
+    const Setting& setting = settings_[i];
+    const std::string old_name = i < names_.size() ? names_[i] : "";
+    const bool is_renamed = old_name.empty() || setting.name != given_[i].name;
+    const std::string name =
+        is_renamed ? kafka::environment_name(setting.name) : todays_variable(old_name, *service_);
+    const bool is_quiet = !setting.why.empty() || name == old_name;
+    outcomes_.push_back({old_name, setting.left_out ? "" : name, setting.value,
+                         is_quiet ? setting.why : "was " + old_name});
+  }
+  if (!cluster_id.empty() && !variables_after().contains("CLUSTER_ID")) {
+    outcomes_.push_back({"", "CLUSTER_ID", cluster_id, "each cluster in this file needs its own"});
+  }
+}
+
+std::string BrokerService::address() const {
+  const std::string inner = inner_address(settings_, seat_);
+  const auto listeners = listeners_in(value_in(settings_, "listeners"), seat_.known);
+  const bool has_port = listeners && !listeners->empty();
+  return !inner.empty() ? inner
+                        : seat_.hosts.front() + ":" + (has_port ? listeners->front().port : "9092");
+}
+
+Variables BrokerService::variables_after() const {
+  Variables variables;
+  for (const Outcome& each : outcomes_) {
+    if (!each.name.empty()) {
+      variables[each.name] = each.value;
+    }
   }
   return variables;
 }
 
-BrokerService::BrokerService(YamlNode& service)
-    : service_(service), variables_(variables_in(service)) {
-  read_environment();
-}
-
-std::string BrokerService::value_of(std::string_view setting, std::string_view otherwise) const {
-  const auto found = std::ranges::find(settings_, setting, &Setting::name);
-  return found == settings_.end() ? std::string(otherwise) : found->value;
-}
-
-std::string BrokerService::listeners() const {
-  return value_of("listeners", "") + "," + value_of("advertised.listeners", "");
-}
-
-void BrokerService::read_environment() {
-  for (size_t i = 0; i < variables_.size(); ++i) {
-    const auto& [name, value, beside] = variables_[i];
-    const auto own = std::ranges::find_if(
-        of_images, [&](const OfImage& each) { return name.starts_with(each.beginning); });
-    if (name == "KAFKA_CREATE_TOPICS" || name == "CREATE_TOPICS") {
-      topics_ = value;
-      left_out_.push_back(name + " is left out: a separate service creates the topics");
-    } else if (own != of_images.end()) {
-      left_out_.push_back(fmt::format("{} is left out: {}", name, own->why));
-    } else if (name == "KAFKA_KRAFT_CLUSTER_ID") {
-      kept_.push_back({"CLUSTER_ID", value, beside});
-    } else if (const std::string setting = setting_name(name); setting.empty()) {
-      kept_.push_back({name, value, beside});
+void BrokerService::record_variables(const BrokerService* base, ComposeChanges& changes) const {
+  Variables inherited = service_->inherited;
+  if (base != nullptr) {
+    std::erase_if(inherited, [&](const auto& each) {
+      return base->service().variables().contains(each.first);
+    });
+    Variables of_base = base->variables_after();
+    of_base.merge(inherited);
+    inherited = std::move(of_base);
+  }
+  const Variables& own = service_->own;
+  const Variables after = variables_after();
+  for (const auto& [old_name, name, value, why] : outcomes_) {
+    const bool goes = !old_name.empty() && !after.contains(old_name);
+    const bool is_renamed =
+        goes && !name.empty() && own.contains(old_name) && !inherited.contains(old_name);
+    const Variables& source = own.contains(name) ? own : inherited;
+    const bool is_secret =
+        (name.contains("PASSWORD") || name.contains("JAAS")) && !own.contains(old_name);
+    if (name.empty() || (!is_renamed && source.contains(name) && source.at(name) == value)) {
+      if (!name.empty() && why.contains(not_translated)) {
+        changes.comment(service_->path({"environment", name}), why);
+      }
+    } else if (is_secret) {  // it stays out of the compose file
+      changes.mark(service_->path(),
+                   fmt::format("rename {} to {} in the file that sets it", old_name, name));
+      continue;
     } else {
-      settings_.push_back(
-          {.name = setting, .value = value, .why = {}, .line = static_cast<int>(i) + 1});
+      changes.set(service_->path({"environment", name}), value, why, is_renamed ? old_name : "");
+    }
+    if (goes && !is_renamed && (own.contains(old_name) || inherited.contains(old_name))) {
+      changes.unset(*service_, old_name, inherited.contains(old_name),
+                    name.empty() ? why : name + " replaces it");
+    }
+  }
+  for (const auto& [name, value] : inherited) {
+    if (!after.contains(name) && !service_->variables().contains(name)) {
+      changes.unset(*service_, name, true, "it is only for the service that this one extends");
     }
   }
 }
 
-void BrokerService::write_environment(const std::vector<Setting>& settings) {
-  YamlNode environment{.kind = YamlNode::Kind::Map, .key = "environment", .text = {}};
-  for (const auto& [name, value, beside] : kept_) {
-    environment.children.push_back(yaml_text(name, value, beside));
+void BrokerService::record_volumes(std::set<std::string>& volumes, ComposeChanges& changes) const {
+  constexpr std::string_view why = "Kafka 4 cannot read the data of a ZooKeeper cluster";
+  bool has_new = false;
+  for (const Mount& mount : service_->mounts()) {
+    const bool is_of_image = std::ranges::any_of(
+        Words{"/opt/bitnami", "/bitnami", "/etc/confluent", "/docker-entrypoint-initdb.d",
+              "/opt/kafka/config"},
+        [&](const std::string& folder) { return is_within(mount.target, folder); });
+    if (!holds_data(mount)) {
+      if (is_of_image || mount.target.ends_with("/server.properties")) {
+        changes.mark(service_->path({"volumes", mount.key}),
+                     mount.target + " belongs to the old image");
+      }
+    } else if (!has_new) {
+      has_new = true;
+      std::string name = service_->name + "-data";
+      while (!volumes.insert(name).second) {
+        name += "-kraft";
+      }
+      changes.add_item(service_->path({"volumes"}), fmt::format("{}:{}", name, data_folder),
+                       fmt::format("a new volume in place of {}: {}",
+                                   mount.source.empty() ? mount.target : mount.source, why),
+                       mount.key);
+      changes.set({"volumes", name}, {}, "for the data of " + service_->name);
+    } else if (!mount.key.empty()) {
+      changes.leave_out(service_->path({"volumes", mount.key}), why);
+    }
   }
-  for (const Setting& setting : settings) {
-    const Variable old =
-        setting.line > 0 ? variables_[static_cast<size_t>(setting.line) - 1] : Variable{};
-    const std::string name = kafka::environment_name(setting.name);
-    if (setting.left_out) {
-      left_out_.push_back(
-          fmt::format("{} is left out: {}", old.name.empty() ? name : old.name, setting.why));
+}
+
+void BrokerService::record_commands(const OldCluster& cluster, ComposeChanges& changes) const {
+  const auto rewrite = [&](std::string_view text) {
+    Rewritten start = with_todays_start(text);
+    Rewritten made = for_cluster(start.text, cluster, Place::TodaysImage);
+    std::ranges::move(start.why, std::back_inserter(made.why));
+    return made;
+  };
+  const std::string old = service_->script();
+  const std::string script = rewrite(old).text;
+  // A broker that waited for ZooKeeper would now wait for itself.
+  const bool waits =
+      for_cluster(old, cluster, Place::Machine).text != todays_command(old, cluster.address).text;
+  const bool is_only_start = script == todays_start || old == "start";
+  const bool stays = !is_only_start && script.contains(todays_start) && !waits &&
+                     cluster.zookeeper_in(script).empty() && runs_in_todays_image(script, {"run"});
+  for (const char* key : {"entrypoint", "command"}) {
+    const YamlNode* command = service_->field(key);
+    if (command == nullptr) {
       continue;
     }
-    std::string why = setting.why;
-    if (why.empty()) {
-      why = old.name.empty() || old.name == name ? old.beside : "was " + old.name;
-    }
-    environment.children.push_back(yaml_text(name, setting.value, why));
-  }
-  if (!environment.children.empty()) {
-    environment.children.front().above = left_out_;
-  }
-  YamlNode& old = service_.at("environment", YamlNode::Kind::Map);
-  environment.above = old.above;
-  old = std::move(environment);
-}
-
-// Replaces the volume that held the old data by a new one.
-bool BrokerService::takes_data_volume(const std::string& name) {
-  YamlNode* volumes = service_.find("volumes");
-  if (volumes == nullptr) {
-    return false;
-  }
-  const std::string logs = value_of("log.dirs", value_of("log.dir", ""));
-  bool found = false;
-  std::vector<YamlNode> kept;
-  for (YamlNode& volume : volumes->children) {
-    const auto [source, target] = ends_of(volume);
-    const bool is_data = std::ranges::find(old_data_folders, target) != old_data_folders.end() ||
-                         (!target.empty() && logs.starts_with(target));
-    if (target == "/var/run/docker.sock") {
-      left_out_.push_back("the volume docker.sock is left out: only HOSTNAME_COMMAND needed it");
-    } else if (!is_data) {
-      kept.push_back(std::move(volume));
-    } else if (!found) {
-      found = true;
-      kept.push_back(
-          yaml_text("", fmt::format("{}:{}", name, data_folder),
-                    "a new volume: Kafka 4 cannot read the data of a ZooKeeper cluster"));
+    const std::string why =
+        is_only_start
+            ? "the new image starts the broker by itself"
+            : "NOT TRANSLATED: it belongs to the old image; the new image starts the broker";
+    if (stays) {
+      changes.mark(service_->path({key}),
+                   "only Kafka's programs were changed; check the rest against the new image");
+      change_command(*command, service_->path({key}), rewrite, changes);
+    } else if (service_->owns(key)) {
+      changes.leave_out(service_->path({key}), why);
+    } else if (service_->base.empty()) {
+      changes.set(service_->path({key}),
+                  Words{key == std::string_view("command") ? std::string(todays_start) : "env"},
+                  why);
     }
   }
-  volumes->children = std::move(kept);
-  if (volumes->children.empty()) {
-    service_.remove("volumes");
-  }
-  return found;
 }
 
-// Leaves out the ports of ZooKeeper and of other programs that some images ran beside Kafka.
-void BrokerService::keep_ports() {
-  YamlNode* ports = service_.find("ports");
-  if (ports == nullptr) {
+void BrokerService::record_health_check(const OldCluster& cluster, ComposeChanges& changes) const {
+  const YamlNode* health = service_->field("healthcheck");
+  const YamlNode* test = health == nullptr ? nullptr : health->find("test");
+  if (test == nullptr) {
     return;
   }
-  constexpr std::array others = {"2181", "3030", "8081", "8082", "8083",
-                                 "9581", "9582", "9583", "9584", "9585"};
-  std::vector<YamlNode> kept;
-  std::vector<std::string> removed;
-  for (YamlNode& port : ports->children) {
-    const std::string target = port.kind == YamlNode::Kind::Map
-                                   ? port.value_of("target")
-                                   : port.text.substr(port.text.rfind(':') + 1);
-    if (std::ranges::find(others, target) != others.end() ||
-        port.text.find('-') != std::string::npos) {
-      removed.push_back(fmt::format("port {} is left out: nothing listens on it", port.text));
-      continue;
-    }
-    if (port.text == port_) {
-      port = yaml_text("", port_ + ":" + port_, "the port in KAFKA_ADVERTISED_LISTENERS");
-      port.quoted = true;
-    }
-    kept.push_back(std::move(port));
-  }
-  ports->children = std::move(kept);
-  ports->above.insert(ports->above.end(), removed.begin(), removed.end());
-  if (ports->children.empty()) {
-    service_.remove("ports");
-  }
-}
-
-// The old images had programs for it that apache/kafka does not have.
-void BrokerService::check_health() {
-  YamlNode* health = service_.find("healthcheck");
-  if (health == nullptr || health->find("test") == nullptr) {
+  OldCluster itself = cluster;
+  itself.address = address();
+  const auto rewrite = [&](std::string_view text) {
+    return for_cluster(text, itself, Place::TodaysImage);
+  };
+  Words words = test->texts();
+  std::erase_if(words, [](const std::string& each) { return each.starts_with("CMD"); });
+  const std::string old = kafka::join_with(" ", words);
+  const Rewritten made = rewrite(old);
+  const YamlPath path = service_->path({"healthcheck", "test"});
+  if (runs_in_todays_image(old) && cluster.zookeeper_in(made.text).empty() &&
+      !made.text.contains("2181") && !kafka::join_with("", made.why).contains(not_translated) &&
+      !made.text.starts_with("true")) {
+    change_command(*test, path, rewrite, changes);
     return;
   }
-  YamlNode test = yaml_text(
-      "test",
-      fmt::format("/opt/kafka/bin/kafka-broker-api-versions.sh --bootstrap-server localhost:{}",
-                  port_),
-      "this tool is in the image");
-  *health->find("test") = std::move(test);
+  const std::string ask =
+      inner_address(settings_, seat_).empty()
+          ? "nc -z " + kafka::join_with(" ", split_at(address(), ":"))
+          : "/opt/kafka/bin/kafka-broker-api-versions.sh --bootstrap-server " + address();
+  changes.set(path, ask, "the old test needs ZooKeeper or a program of the old image:\n  " + old);
 }
 
-void BrokerService::replace_image() {
-  std::vector<std::string> removed;
-  for (const char* own : {"build", "command", "entrypoint"}) {
-    if (service_.find(own) != nullptr) {
-      service_.remove(own);
-      removed.push_back(fmt::format("{} is left out: it belongs to the old image", own));
+// wurstmeister's image asked Docker which port it had published, and advertised that.
+void BrokerService::record_ports(ComposeChanges& changes) const {
+  const YamlNode* ports = service_->layers.front()->find("ports");
+  if (ports != nullptr && value_in(given_, "advertised.listeners").empty() && seat_.brokers == 1 &&
+      std::ranges::count(ports->entries(), "9092",
+                         [](const YamlNode* each) { return item_key(*each); }) > 0 &&
+      !value_in(given_, "advertised.host.name").empty() &&
+      value_in(given_, "advertised.port").empty()) {
+    changes.add_item(service_->path({"ports"}), "9092:9092",
+                     "the port in KAFKA_ADVERTISED_LISTENERS", "9092");
+  }
+}
+
+void BrokerService::record(const OldCluster& cluster, const BrokerService* base,
+                           std::set<std::string>& volumes, ComposeChanges& changes) const {
+  replace_image(*service_, changes);
+  if (service_->owns("build")) {
+    changes.leave_out(service_->path({"build"}),
+                      "NOT TRANSLATED: the new image lacks what this build added");
+  } else if (service_->field("build") != nullptr && base == nullptr) {
+    changes.mark(service_->path({"extends"}),
+                 "remove `build` from the service that this one extends");
+  }
+  for (const Words& programs : broker_rows("bundles", vendor_)) {
+    if (programs.size() > 1) {
+      changes.mark(service_->path(), "the new image has only Kafka; the old one also ran " +
+                                         kafka::join_with(", ", programs));
     }
   }
-  YamlNode& image = service_.at("image", YamlNode::Kind::Text);
-  image.beside = fmt::format("{}; kraftlab:latest works, too",
-                             image.text.empty() ? "was built here" : "was " + image.text);
-  image.text = todays_image;
-  image.quoted = false;
-  image.above.insert(image.above.end(), removed.begin(), removed.end());
-}
-
-std::string BrokerService::modernize(Seat seat) {
-  const std::string volume = seat.host + "-data";
-  const bool has_volume = takes_data_volume(volume);
-  if (has_volume || !value_of("log.dirs", value_of("log.dir", "")).empty()) {
-    seat.data = data_folder;
+  const YamlNode* deploy = service_->field("deploy");
+  const std::string copies =
+      service_->text("scale") + (deploy == nullptr ? "" : deploy->text_of("replicas"));
+  if (!copies.empty() && copies != "1") {
+    changes.mark(service_->path(),
+                 "each node needs its own KAFKA_NODE_ID, so write a service for each replica");
   }
-  const std::vector<Setting> settings = todays_settings(settings_, seat);
-  const auto listeners = std::ranges::find(settings, "listeners", &Setting::name);
-  if (listeners != settings.end()) {
-    const std::string first = listeners->value.substr(0, listeners->value.find(','));
-    port_ = first.substr(first.rfind(':') + 1);
-  }
-  replace_image();
-  keep_ports();
-  check_health();
-  write_environment(settings);
-  return has_volume ? volume : "";
+  record_commands(cluster, changes);
+  record_health_check(cluster, changes);
+  record_variables(base, changes);
+  record_volumes(volumes, changes);
+  record_ports(changes);
 }
 
 }  // namespace kraftlab

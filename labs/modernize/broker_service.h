@@ -1,54 +1,59 @@
 // One service of a compose file that is a Kafka broker, whichever image it was written for. Pure.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
-#include "labs/modernize/settings.h"
-#include "labs/modernize/yaml_text.h"
+#include "labs/modernize/cluster.h"
 
 namespace kraftlab {
 
-struct Variable {
-  std::string name;
-  std::string value;
-  std::string beside;  // its author's comment
-};
-
-// `environment:`, written as a map or as a list of NAME=value.
-std::vector<Variable> variables_in(const YamlNode& service);
-
 class BrokerService {
  public:
-  explicit BrokerService(YamlNode& service);
+  explicit BrokerService(const Service& service);
 
-  // The old values: read them before modernize().
-  std::string id() const { return value_of("broker.id", value_of("node.id", "")); }
-  std::string listeners() const;  // all of them, to find a free port
-  // "name:partitions:replicas:policy,...": topics that the old image made at its start.
-  const std::string& topics() const { return topics_; }
+  const Service& service() const { return *service_; }
+  // Its broker.id; "": ZooKeeper chose it.
+  std::string id() const;
+  // Why its settings are not all known; "": they are.
+  std::string obstacle() const;
 
-  // Rewrites the service. Returns the name of the volume that it needs; empty: none.
-  std::string modernize(Seat seat);
-  // Valid after modernize(): where a program in the same network reaches it.
-  std::string port() const { return port_; }
+  // `cluster_id`: "" for the image's default.
+  void translate(Seat seat, const std::string& cluster_id);
+
+  // The rest is valid after translate().
+  std::string address() const;  // where a container reaches it
+  // `base`: the broker that it extends, or null. `volumes`: the names that are taken.
+  void record(const OldCluster& cluster, const BrokerService* base, std::set<std::string>& volumes,
+              ComposeChanges& changes) const;
 
  private:
-  std::string value_of(std::string_view setting, std::string_view otherwise) const;
-  void read_environment();
-  void write_environment(const std::vector<Setting>& settings);
-  bool takes_data_volume(const std::string& name);
-  void replace_image();
-  void keep_ports();
-  void check_health();
+  // What becomes of a variable.
+  struct Outcome {
+    std::string old_name;  // empty: it is new
+    std::string name;      // empty: it is left out
+    std::string value;
+    std::string why;
+  };
 
-  YamlNode& service_;
-  std::vector<Variable> variables_;
-  std::vector<Setting> settings_;      // `line`: which variable it was, from 1
-  std::vector<Variable> kept_;         // variables that are no settings
-  std::vector<std::string> left_out_;  // sentences about variables without a successor
-  std::string topics_;
-  std::string port_ = "9092";
+  void read_variable(const std::string& name, std::string value);
+  void read_overrides();
+  bool holds_data(const Mount& mount) const;
+  Variables variables_after() const;
+  void record_variables(const BrokerService* base, ComposeChanges& changes) const;
+  void record_volumes(std::set<std::string>& volumes, ComposeChanges& changes) const;
+  void record_commands(const OldCluster& cluster, ComposeChanges& changes) const;
+  void record_health_check(const OldCluster& cluster, ComposeChanges& changes) const;
+  void record_ports(ComposeChanges& changes) const;
+
+  const Service* service_;
+  std::string vendor_;
+  std::vector<Setting> given_;
+  Words names_;  // of the variable of each given setting; empty for an --override
+  std::vector<Setting> settings_;
+  std::vector<Outcome> outcomes_;
+  Seat seat_;
 };
 
 }  // namespace kraftlab

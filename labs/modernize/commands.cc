@@ -1,14 +1,13 @@
 #include "labs/modernize/commands.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
-#include <optional>
 #include <span>
 
 #include "labs/modernize/shell_words.h"
+#include "labs/modernize/text_changes.h"
 
 namespace kraftlab {
 namespace {
@@ -61,9 +60,6 @@ constexpr std::array gone = {
     Gone{"kafka-mirror-maker", "",
          "NOT TRANSLATED: connect-mirror-maker replaced it; it reads "
          "a file that names both clusters"},
-    Gone{"cub", "",
-         "cub waits for ZooKeeper or Kafka in Confluent's image; the tools wait by "
-         "themselves"},
 };
 
 constexpr std::array tools = {"kafka-topics",
@@ -88,11 +84,19 @@ constexpr std::array tools = {"kafka-topics",
                               "kafka-verifiable-consumer",
                               "kafka-broker-api-versions",
                               "kafka-delegation-tokens",
+                              "kafka-cluster",
+                              "kafka-metadata-quorum",
+                              "kafka-features",
                               "connect-standalone",
                               "connect-distributed"};
 
 // Their --broker-list names brokers by id: 1,2,3.
 constexpr std::array tools_with_ids = {"kafka-reassign-partitions", "kafka-log-dirs"};
+
+// A tool's name among their arguments is only a text.
+constexpr std::array programs_of_text = {"echo",  "printf", "grep",  "cat", "ls",
+                                         "chmod", "cp",     "mv",    "rm",  "ln",
+                                         "which", "pgrep",  "pkill", "REM"};
 
 constexpr std::array flags_gone = {"--new-consumer", "--broker-info", "--no-wait-at-logend",
                                    "--force"};
@@ -115,27 +119,52 @@ auto* entry_of(const Table& table, Member member, std::string_view name) {
 }
 
 bool is_tool(std::string_view name) {
-  return std::ranges::find(tools, name) != tools.end() ||
+  return std::ranges::find(tools, name) != tools.end() || name == "cub" ||
          entry_of(successors, &Successor::old_tool, name) != nullptr ||
          entry_of(gone, &Gone::tool, name) != nullptr;
+}
+
+// Blanks are in a path only on Windows: "C:\Program Files\kafka\bin\windows\kafka-topics.bat".
+bool is_path_of_tool(std::string_view word) {
+  return is_tool(tool_name(word)) && (!word.contains(' ') || word.ends_with(".bat"));
+}
+
+// docker exec, docker compose exec, kubectl exec; not the shell's own exec.
+bool enters_container(std::span<const ShellWord> words) {
+  const auto found = std::ranges::find(words, "exec", &ShellWord::text);
+  return found != words.end() && std::any_of(words.begin(), found, [](const ShellWord& each) {
+           return each.text.contains("docker") || each.text.contains("podman") ||
+                  each.text.contains("kubectl");
+         });
+}
+
+bool only_shows_text(std::span<const ShellWord> words) {
+  const auto first = std::ranges::find_if(words, [](const ShellWord& each) {
+    return each.text != "do" && each.text != "then" && each.text != "else" && each.text != "$";
+  });
+  return first != words.end() && std::ranges::count(programs_of_text, first->text) > 0;
 }
 
 // One command: the words between two separators.
 class CommandChange {
  public:
-  CommandChange(std::span<const ShellWord> words, std::string_view broker, bool in_image,
+  CommandChange(std::span<const ShellWord> words, std::string_view broker, Place place,
                 TextChanges& changes, Rewritten& result)
-      : words_(words), broker_(broker), in_image_(in_image), changes_(changes), result_(result) {}
+      : words_(words), broker_(broker), place_(place), changes_(changes), result_(result) {}
 
   // `separator`: what ends the command; nullptr: the text does. `goes_on`: another one follows.
   void make(const ShellWord* separator, bool goes_on) {
-    for (tool_ = 0; tool_ < words_.size() && !is_tool(tool_name(words_[tool_].text)); ++tool_) {
-      in_image_ = in_image_ || words_[tool_].text == "exec";  // docker exec, docker compose exec
+    while (tool_ < words_.size() && !is_path_of_tool(words_[tool_].text)) {
+      ++tool_;
     }
     if (tool_ == words_.size()) {
       return;
     }
     std::string name = tool_name(words_[tool_].text);
+    if (name == "cub") {
+      replace_cub(separator != nullptr && goes_on && tool_ == 0);
+      return;
+    }
     if (const Gone* found = entry_of(gone, &Gone::tool, name)) {
       drop(*found, separator, goes_on);
       return;
@@ -165,15 +194,56 @@ class CommandChange {
   void put(const ShellWord& word, std::string text) {
     changes_.replace(word.begin, word.end, std::move(text));
   }
+  // The value behind a = keeps its quotes.
+  void rename_flag(const ShellWord& word, std::string_view flag, std::string name) {
+    const size_t begin = word.begin + (word.quote == 0 ? 0 : 1);
+    changes_.replace(begin, begin + flag.size(), std::move(name));
+  }
   // With the blank before it.
   void remove(size_t i) { changes_.replace(words_[i - 1].end, words_[i].end, ""); }
 
   void drop(const Gone& found, const ShellWord* separator, bool goes_on) {
-    say(found.why);
+    std::string was;
+    for (const ShellWord& word : words_.subspan(tool_)) {
+      was += " " + as_shell_word(word.text);
+    }
+    say(found.why.starts_with("NOT") ? fmt::format("{}\n {}", found.why, was)
+                                     : std::string(found.why));
     changes_.replace(words_[tool_].begin, words_.back().end,
                      found.instead.empty() ? "true" : std::string(found.instead));
     if (separator != nullptr && separator->text == "&") {  // the next command needs it done
       changes_.replace(words_.back().end, separator->end, goes_on ? " &&" : "");
+    }
+  }
+
+  // cub kafka-ready -b BROKERS COUNT TIMEOUT and cub zk-ready, of Confluent's images.
+  void replace_cub(bool is_in_script) {
+    const auto replace = [&](std::string text) {
+      changes_.replace(words_[tool_].begin, words_.back().end, std::move(text));
+    };
+    std::string brokers(broker_);
+    std::string count;
+    for (size_t i = tool_ + 2; i < words_.size(); ++i) {
+      const std::string& before = words_[i - 1].text;
+      brokers = before == "-b" ? words_[i].text : brokers;
+      count = count.empty() && !before.starts_with('-') && !words_[i].text.starts_with('-')
+                  ? words_[i].text
+                  : count;
+    }
+    if (has("zk-ready")) {
+      replace("true");
+      say("cub zk-ready waited for ZooKeeper, which Kafka 4 does not have");
+    } else if (has("kafka-ready") && (place_ != Place::OldImage || has("-z"))) {
+      const std::string ask =
+          fmt::format("{} --bootstrap-server {}",
+                      place_ == Place::TodaysImage ? "/opt/kafka/bin/kafka-broker-api-versions.sh"
+                                                   : "kafka-broker-api-versions",
+                      brokers);
+      replace(!is_in_script
+                  ? ask
+                  : fmt::format("until {} | grep id: | sed -n {}p | grep -q .; do sleep 1; done",
+                                ask, count.empty() ? "1" : count));
+      say("kafka-broker-api-versions waits for the brokers, as Confluent's cub kafka-ready did");
     }
   }
 
@@ -194,16 +264,17 @@ class CommandChange {
     const ShellWord& word = words_[tool_];
     const std::string old_name = tool_name(word.text);
     std::string text = word.text;
-    text.replace(text.find(old_name), old_name.size(), name);
-    if (in_image_ && text != "/opt/kafka/bin/" + name + ".sh") {
+    text.replace(text.rfind(old_name), old_name.size(), name);
+    if (place_ == Place::TodaysImage && text != "/opt/kafka/bin/" + name + ".sh") {
       text = "/opt/kafka/bin/" + name + ".sh";
       say("in the image apache/kafka, the tools are in /opt/kafka/bin");
     }
-    if (!more.empty()) {
-      text += " " + std::string(more);
-    }
     if (text != word.text) {
-      put(word, text);
+      const std::string quote(word.quote == 0 ? 0 : 1, word.quote);
+      put(word, quote + text + quote);
+    }
+    if (!more.empty()) {
+      changes_.insert(word.end, " " + std::string(more));
     }
   }
 
@@ -228,6 +299,9 @@ class CommandChange {
         put(words_[i], "--add-config");
       }
     }
+    if (std::ranges::count(words_, "--config", &ShellWord::text) > 1) {
+      say("NOT TRANSLATED: kafka-configs takes --add-config once; join the settings with commas");
+    }
     if (has("--partitions")) {
       say("NOT TRANSLATED: add partitions with a second command: kafka-topics --alter "
           "--partitions");
@@ -246,12 +320,11 @@ class CommandChange {
         remove(i);
         remove(i + 1);
         say("kafka-consumer-groups shows all topics of the group");
-      } else if (flag == "--broker-list" && !has_ids) {
-        put(words_[i],
-            has("--bootstrap-server") ? text : "--bootstrap-server" + text.substr(flag.size()));
+      } else if (flag == "--broker-list" && !has_ids && !has("--bootstrap-server")) {
+        rename_flag(words_[i], flag, "--bootstrap-server");
         say("--broker-list is now called --bootstrap-server");
       } else if (flag == "--whitelist") {
-        put(words_[i], "--include" + text.substr(flag.size()));
+        rename_flag(words_[i], flag, "--include");
         say("--whitelist is now called --include");
       } else if (std::ranges::find(flags_gone, flag) != flags_gone.end()) {
         remove(i);
@@ -278,7 +351,7 @@ class CommandChange {
 
   std::span<const ShellWord> words_;
   std::string_view broker_;
-  bool in_image_;
+  Place place_;
   TextChanges& changes_;
   Rewritten& result_;
   size_t tool_ = 0;
@@ -287,9 +360,9 @@ class CommandChange {
 
 // A script in quotes: bash -c "kafka-topics ... && ...".
 void change_inner_script(const ShellWord& word, std::string_view text, std::string_view broker,
-                         bool in_image, TextChanges& changes, Rewritten& result) {
+                         Place place, TextChanges& changes, Rewritten& result) {
   const std::string_view inner = text.substr(word.begin + 1, word.end - word.begin - 2);
-  Rewritten made = todays_command(inner, broker, in_image);
+  Rewritten made = todays_command(inner, broker, place);
   if (made.text != inner) {
     changes.replace(word.begin + 1, word.end - 1, made.text);
   }
@@ -298,52 +371,61 @@ void change_inner_script(const ShellWord& word, std::string_view text, std::stri
 
 }  // namespace
 
-Rewritten todays_command(std::string_view text, std::string_view broker, bool in_image) {
+bool is_kafka_tool(std::string_view program) {
+  return program != "cub" && is_tool(tool_name(program));
+}
+
+Rewritten todays_command(std::string_view text, std::string_view broker, Place place) {
   Rewritten result;
   TextChanges changes;
   const std::vector<ShellWord> words = shell_words(text);
-  size_t begin = 0;
-  bool is_exec = in_image;
-  for (size_t i = 0; i <= words.size(); ++i) {
-    if (i < words.size() && !words[i].separates) {
-      is_exec = is_exec || words[i].text == "exec";
-      if (words[i].quote != 0 && words[i].text.find(' ') != std::string::npos) {
-        change_inner_script(words[i], text, broker, is_exec, changes, result);
-      }
+  for (auto begin = words.begin(); begin != words.end();) {
+    const auto end =
+        std::find_if(begin, words.end(), [](const auto& each) { return each.separates; });
+    const std::span<const ShellWord> command(begin, end);
+    begin = end == words.end() ? end : end + 1;
+    if (only_shows_text(command)) {
       continue;
     }
-    CommandChange({words.begin() + static_cast<std::ptrdiff_t>(begin),
-                   words.begin() + static_cast<std::ptrdiff_t>(i)},
-                  broker, in_image, changes, result)
-        .make(i < words.size() ? &words[i] : nullptr,
-              i + 1 < words.size() && !words[i + 1].separates);
-    begin = i + 1;
-    is_exec = in_image;
+    const Place there = enters_container(command) ? Place::TodaysImage : place;
+    for (const ShellWord& word : command) {
+      if (word.quote != 0 && word.text.contains(' ') && !is_path_of_tool(word.text)) {
+        change_inner_script(word, text, broker, there, changes, result);
+      }
+    }
+    const bool goes_on =
+        std::any_of(begin, words.end(), [](const auto& each) { return !each.separates; });
+    CommandChange(command, broker, there, changes, result)
+        .make(end == words.end() ? nullptr : &*end, goes_on);
   }
-  result.text = changes.apply_to(std::string(text));
+  result.text = changes.apply_to(text);
   return result;
 }
 
-Rewritten todays_script(std::string_view text) {
+Rewritten todays_script(std::string_view text, std::string_view comment) {
+  std::vector<size_t> ends;  // a line goes on behind a backslash, in quotes and in a here-document
+  for (const ShellWord& word : shell_words(text)) {
+    if (word.separates && word.text == "\n") {
+      ends.push_back(word.end);
+    }
+  }
+  ends.push_back(text.size());
   Rewritten all;
-  while (!text.empty()) {
-    size_t end = text.find('\n');
-    while (end != std::string_view::npos && end > 0 && text[end - 1] == '\\') {
-      end = text.find('\n', end + 1);  // the command goes on in the next line
-    }
-    std::string_view line = text.substr(0, end);
-    text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
-    const size_t indent = std::min(line.find_first_not_of(" \t"), line.size());
-    const std::string blanks(line.substr(0, indent));
-    if (line.substr(indent).starts_with("$ ")) {  // the prompt of a page that showed it
-      line.remove_prefix(indent + 2);
-    }
+  size_t begin = 0;
+  for (const size_t end : ends) {
+    const std::string_view line = text.substr(begin, end - begin);
+    begin = end;
     Rewritten made = todays_command(line);
+    const size_t indent = std::min(line.find_first_not_of(" \t"), line.size());
+    if (!made.why.empty() && line.substr(indent).starts_with("$ ")) {  // a page showed the prompt
+      made.text.erase(indent, 2);
+    }
     for (const std::string& why : made.why) {
-      all.text += fmt::format("{}# {}\n", blanks, why);
+      all.text += comment_lines(why, fmt::format("{}{} ", line.substr(0, indent), comment),
+                                newline_of(text));
       all.why.push_back(why);
     }
-    all.text += made.text + "\n";
+    all.text += made.text;
   }
   return all;
 }

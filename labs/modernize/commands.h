@@ -18,12 +18,17 @@ struct Rewritten {
       why;  // a sentence for each change; NOT TRANSLATED: there is no replacement
 };
 
-// `broker`: the address that replaces ZooKeeper's. `in_image`: the commands run in the image
-// apache/kafka, where the tools are in /opt/kafka/bin.
+// Where commands run. Only the image apache/kafka needs the tools' folder, /opt/kafka/bin.
+enum class Place { Machine, OldImage, TodaysImage };
+
+// `broker`: the address that replaces ZooKeeper's.
 Rewritten todays_command(std::string_view text, std::string_view broker = "localhost:9092",
-                         bool in_image = false);
+                         Place place = Place::Machine);
 
 // A script, or a part of one. The reasons become comments above each line.
-Rewritten todays_script(std::string_view text);
+Rewritten todays_script(std::string_view text, std::string_view comment = "#");
+
+// One of Kafka's tools, of today or of ZooKeeper's time.
+bool is_kafka_tool(std::string_view program);
 
 }  // namespace kraftlab

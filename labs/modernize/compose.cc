@@ -1,340 +1,324 @@
-// A compose file: finds the brokers, ZooKeeper, and the programs beside them.
+// A compose file: gives the brokers of each cluster their places, and leaves out ZooKeeper if no
+// service needs it any more.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
-#include <functional>
-#include <sstream>
+#include <map>
 
+#include "broker/base/text.h"
 #include "labs/modernize/broker_service.h"
-#include "labs/modernize/commands.h"
-#include "labs/modernize/modernize.h"
+#include "labs/modernize/neighbors.h"
+#include "labs/modernize/service_commands.h"
+#include "labs/modernize/vendors.h"
 
 namespace kraftlab {
 namespace {
 
-enum class Role { Other, ZooKeeper, Broker, Tool, NeedsZooKeeper };
+constexpr size_t services_max = 200;
 
-// The last part of an image's name: "cp-kafka" of "confluentinc/cp-kafka:5.0.0".
-std::string image_of(const YamlNode& service) {
-  const std::string image = service.value_of("image");
-  const std::string last = image.substr(image.rfind('/') + 1);
-  return last.substr(0, last.find(':'));
+// Docker Compose no longer reads the first format, which had the services at the top.
+std::string with_services_key(std::string_view text, const YamlNode& root) {
+  const size_t first = line_begin(text, root.children.front()->entry);
+  TextChanges changes;
+  changes.insert(first,
+                 fmt::format("services:  # Docker Compose needs this key now{}", newline_of(text)));
+  for (const std::string_view line : lines_in(text.substr(first, root.end - first))) {
+    changes.insert(static_cast<size_t>(line.data() - text.data()), line.empty() ? "" : "  ");
+  }
+  return changes.apply_to(text);
 }
 
-std::string text_of(const YamlNode& node) {
-  std::string text = node.text;
-  for (const YamlNode& child : node.children) {
-    text += " " + text_of(child);
-  }
-  return text;
-}
-
-std::string script_of(const YamlNode& service) {
-  std::string text;
-  for (const YamlNode& child : service.children) {
-    text += child.key == "command" || child.key == "entrypoint" ? " " + text_of(child) : "";
-  }
-  return text;
-}
-
-Role role_of(const YamlNode& service) {
-  constexpr std::array brokers = {"kafka",        "cp-kafka",    "cp-enterprise-kafka",
-                                  "cp-server",    "kafkadocker", "kafka-zookeeper",
-                                  "fast-data-dev"};
-  constexpr std::array managers = {"kafka-manager", "cmak", "zoonavigator", "zkui",
-                                   "kafka-offset-monitor"};
-  const std::string image = image_of(service);
-  const std::vector<Variable> variables = variables_in(service);
-  const bool names_zookeeper = std::ranges::any_of(variables, [](const Variable& each) {
-    return each.name.starts_with("KAFKA_") && each.name.ends_with("ZOOKEEPER_CONNECT") &&
-           each.value != "ignored" && !each.name.starts_with("KAFKA_REST");
-  });
-  if (std::ranges::find(managers, image) != managers.end()) {
-    return Role::NeedsZooKeeper;
-  }
-  if (std::ranges::find(brokers, image) != brokers.end() || names_zookeeper) {
-    const std::string script = script_of(service);
-    const bool is_tool = todays_command(script).text != script || script.contains("kafka-topics");
-    return is_tool && !script.contains("docker/run") ? Role::Tool : Role::Broker;
-  }
-  return image.contains("zookeeper") ? Role::ZooKeeper : Role::Other;
+// A majority of the controllers must start before any broker is healthy.
+bool always_starts_at_once(const Service& service, const OldCluster& cluster) {
+  const YamlNode* waits = service.field("depends_on");
+  return service.field("profiles") == nullptr &&
+         (waits == nullptr || std::ranges::none_of(cluster.brokers, [&](const Service* other) {
+            const YamlNode* wait = waits->find(other->name);
+            return wait != nullptr && wait->text_of("condition") == "service_healthy";
+          }));
 }
 
 class ComposeFile {
  public:
-  explicit ComposeFile(YamlNode document) : document_(std::move(document)) {}
+  ComposeFile(std::string_view text, const YamlNode& root, const ReadFile& read_file)
+      : text_(text),
+        root_(root),
+        read_file_(read_file),
+        services_(services_in(root, read_file)),
+        roles_(roles_of(services_, read_file)),
+        clusters_(clusters_of(services_, roles_)) {}
 
-  Result<std::string> modernize() {
-    if (document_.find("services") == nullptr) {
-      wrap_services();
+  bool has_broker() const {
+    return !clusters_.empty() || std::ranges::count(roles_, ServiceRole::KRaftNode) > 0;
+  }
+  bool has_old_broker() const { return !clusters_.empty(); }
+
+  std::vector<YamlChange> changes() {
+    for (size_t i = 0; i < clusters_.size(); ++i) {
+      const bool is_alone =
+          clusters_.size() == 1 && std::ranges::count(roles_, ServiceRole::KRaftNode) == 0;
+      translate(clusters_[i], is_alone ? "" : fmt::format("modernized-cluster{:03}A", i + 1));
     }
-    for (YamlNode& service : services().children) {
-      roles_.emplace_back(service.key, role_of(service));
+    std::set<std::string> volumes;
+    if (const YamlNode* declared = root_.find("volumes"); declared != nullptr) {
+      std::ranges::transform(declared->entries(), std::inserter(volumes, volumes.end()),
+                             &YamlNode::key);
     }
-    if (of_role(Role::Broker).empty()) {
-      return kafka::fail(kafka::ErrorCode::InvalidRequest,
-                         "nothing was changed: no service in this compose file is a Kafka "
-                         "broker that uses ZooKeeper");
+    for (const OldCluster& cluster : clusters_) {
+      if (!cluster.address.empty()) {
+        record_brokers(cluster, volumes);
+      }
     }
-    leave_out(Role::ZooKeeper, "Kafka 4 runs without ZooKeeper");
-    leave_out(Role::NeedsZooKeeper,
-              "NOT TRANSLATED: it reads from ZooKeeper; use Kafdrop or kafka-ui instead");
-    change_brokers();
-    for (const std::string& name : of_role(Role::Tool)) {
-      change_tool(*services().find(name));
-    }
-    for (YamlNode& service : services().children) {
-      forget_removed(service);
-    }
-    add_topics();
-    keep_used_volumes();
-    leave_out_templates();
-    if (document_.find("version") != nullptr) {
-      document_.remove("version");
-      services().above.emplace_back("version is left out: Docker Compose ignores it");
-    }
-    const std::string text = print_yaml(document_);
-    return text.substr(std::min(text.find_first_not_of('\n'), text.size()));
+    change_others();
+    leave_out_zookeepers();
+    return std::move(changes_.all);
   }
 
  private:
-  YamlNode& services() { return document_.at("services", YamlNode::Kind::Map); }
-
-  // The first format of compose files had the services at the top.
-  void wrap_services() {
-    YamlNode all{.kind = YamlNode::Kind::Map, .key = "services", .text = {}};
-    all.children = std::move(document_.children);
-    document_.children = {std::move(all)};
+  bool is_broker_or_zookeeper(size_t i) const {
+    return roles_[i] != ServiceRole::Other && roles_[i] != ServiceRole::Tool;
   }
 
-  std::vector<std::string> of_role(Role role) const {
-    std::vector<std::string> names;
-    for (const auto& [name, its_role] : roles_) {
-      if (its_role == role) {
-        names.push_back(name);
+  void keep_zookeepers(const OldCluster& cluster, const Service& user) {
+    for (const Service* each : cluster.zookeepers) {
+      kept_.emplace(each->name, user.name);
+    }
+  }
+
+  bool needs_inner_listener(const OldCluster& cluster) const {
+    for (size_t i = 0; i < services_.size(); ++i) {
+      if (!is_broker_or_zookeeper(i) && asks_zookeeper(services_[i], cluster)) {
+        return true;
       }
     }
-    return names;
-  }
-
-  void leave_out(Role role, std::string_view why) {
-    for (const std::string& name : of_role(role)) {
-      services().remove(name);
-      removed_.push_back(name);
-      services().above.push_back(fmt::format("service {} is left out: {}", name, why));
-    }
-  }
-
-  void change_brokers() {
-    const std::vector<std::string> names = of_role(Role::Broker);
-    std::vector<BrokerService> brokers;
-    std::vector<std::string> listeners;
-    for (const std::string& name : names) {
-      brokers.emplace_back(*services().find(name));
-      listeners.push_back(brokers.back().listeners());
-    }
-    const std::string port = free_controller_port(listeners);
-    const size_t controllers = names.size() < 3 ? 1 : 3;
-    std::vector<std::string> ids;
-    std::vector<std::string> voters;
-    for (size_t i = 0; i < names.size(); ++i) {
-      const std::string given = brokers[i].id();
-      const bool is_number = !given.empty() && !given.starts_with('-');
-      ids.push_back(is_number ? given : std::to_string(i + 1));
-      if (i < controllers) {
-        voters.push_back(fmt::format("{}@{}:{}", ids[i], host_of(names[i]), port));
-      }
-    }
-    for (size_t i = 0; i < names.size(); ++i) {
-      const std::string volume =
-          brokers[i].modernize({.id = ids[i],
-                                .host = host_of(names[i]),
-                                .controller_port = port,
-                                .voters = fmt::format("{}", fmt::join(voters, ",")),
-                                .is_controller = i < controllers,
-                                .brokers = names.size(),
-                                .data = {}});
-      if (!volume.empty()) {
-        volumes_.push_back(volume);
-      }
-      if (!brokers[i].topics().empty()) {
-        topics_.push_back({names[i], brokers[i].topics()});
-      }
-      if (i == 0) {
-        broker_ = fmt::format("{}:{}", host_of(names[i]), brokers[i].port());
-        port_ = brokers[i].port();
-      }
-    }
-  }
-
-  std::string host_of(const std::string& service) {
-    return services().find(service)->value_of("network_mode") == "host" ? "localhost" : service;
-  }
-
-  // A service that runs Kafka's tools once, such as one that makes topics.
-  void change_tool(YamlNode& service) {
-    YamlNode& image = service.at("image", YamlNode::Kind::Text);
-    image.beside = "was " + image.text;
-    image.text = todays_image;
-    service.remove("environment");
-    for (const char* key : {"entrypoint", "command"}) {
-      if (YamlNode* script = service.find(key); script != nullptr) {
-        change_script(*script);
-      }
-    }
-  }
-
-  void change_script(YamlNode& script) {
-    const bool is_words = std::ranges::none_of(
-        script.children, [](const YamlNode& word) { return word.text.contains(' '); });
-    if (script.kind == YamlNode::Kind::List && is_words) {  // one command, word by word
-      std::string line = text_of(script);
-      script = {.key = script.key,
-                .text = line.substr(line.find_first_not_of(' ')),
-                .above = script.above};
-    }
-    std::vector<YamlNode*> texts = {&script};
-    for (YamlNode& child : script.children) {
-      texts.push_back(&child);
-    }
-    for (YamlNode* text : texts) {
-      Rewritten made = todays_command(text->text, broker_, true);
-      text->text = std::move(made.text);
-      script.above.insert(script.above.end(), made.why.begin(), made.why.end());
-    }
-  }
-
-  bool is_removed(std::string_view name) const {
-    return std::ranges::find(removed_, name.substr(0, name.find(':'))) != removed_.end();
-  }
-
-  // The other services must not wait for a removed service or connect to it.
-  void forget_removed(YamlNode& service) {
-    for (const char* key : {"depends_on", "links", "external_links"}) {
-      YamlNode* list = service.find(key);
-      if (list == nullptr) {
-        continue;
-      }
-      std::erase_if(list->children, [&](const YamlNode& each) {
-        return is_removed(each.key.empty() ? each.text : each.key);
-      });
-      if (list->children.empty()) {
-        service.remove(key);
-      }
-    }
-    if (YamlNode* environment = service.find("environment"); environment != nullptr) {
-      forget_addresses(*environment);
-    }
-  }
-
-  void forget_addresses(YamlNode& environment) {
-    const bool is_list = environment.kind == YamlNode::Kind::List;
-    std::vector<YamlNode> kept;
-    for (YamlNode& each : environment.children) {
-      const std::string name = is_list ? each.text.substr(0, each.text.find('=')) : each.key;
-      const bool asks = std::ranges::any_of(
-          removed_, [&](const std::string& host) { return each.text.contains(host + ":"); });
-      if (!asks) {
-        kept.push_back(std::move(each));
-        continue;
-      }
-      const auto [new_name, value] = successor_of(name);
-      if (new_name.empty()) {
-        environment.above.push_back(fmt::format("{} is left out: Kafka 4 has no ZooKeeper", name));
-        continue;
-      }
-      kept.push_back(is_list ? yaml_text("", new_name + "=" + value, "was " + name)
-                             : yaml_text(new_name, value, "was " + name));
-    }
-    environment.children = std::move(kept);
-  }
-
-  std::pair<std::string, std::string> successor_of(const std::string& name) const {
-    if (name == "SCHEMA_REGISTRY_KAFKASTORE_CONNECTION_URL") {
-      return {"SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS", "PLAINTEXT://" + broker_};
-    }
-    return name == "KAFKA_REST_ZOOKEEPER_CONNECT"
-               ? std::pair<std::string, std::string>{"KAFKA_REST_BOOTSTRAP_SERVERS",
-                                                     "PLAINTEXT://" + broker_}
-               : std::pair<std::string, std::string>{};
-  }
-
-  // KAFKA_CREATE_TOPICS: name:partitions:replicas:policy, ...
-  void add_topics() {
-    for (const auto& [broker, topics] : topics_) {
-      std::string script;
-      std::istringstream list(topics);
-      for (std::string topic; std::getline(list, topic, ',');) {
-        std::istringstream parts(
-            topic.substr(std::min(topic.find_first_not_of(" \n"), topic.size())));
-        std::array<std::string, 4> part;
-        for (std::string& each : part) {
-          std::getline(parts, each, ':');
-        }
-        const auto& [name, partitions, replicas, policy] = part;
-        script += fmt::format(
-            "{}/opt/kafka/bin/kafka-topics.sh --bootstrap-server localhost:{} --create "
-            "--if-not-exists --topic {} --partitions {} --replication-factor {}{}",
-            script.empty() ? "" : " && ", port_, name, partitions.empty() ? "1" : partitions,
-            replicas.empty() ? "1" : replicas,
-            policy.empty() ? "" : " --config cleanup.policy=" + policy);
-      }
-      YamlNode service{.kind = YamlNode::Kind::Map, .key = broker + "-topics", .text = {}};
-      service.above = {"creates the topics of KAFKA_CREATE_TOPICS, then exits"};
-      service.children = {yaml_text("image", std::string(todays_image)),
-                          yaml_text("network_mode", "service:" + broker),
-                          yaml_text("restart", "on-failure"),
-                          yaml_text("command", fmt::format("bash -c '{}'", script))};
-      services().children.push_back(std::move(service));
-    }
-  }
-
-  // "x-common: &common": read_yaml has copied it to the services that use it.
-  void leave_out_templates() {
-    std::vector<std::string> names;
-    for (const YamlNode& each : document_.children) {
-      if (each.key.starts_with("x-")) {
-        names.push_back(each.key);
-      }
-    }
-    for (const std::string& name : names) {
-      document_.remove(name);
-      services().above.push_back(name + " is left out: the services contain its lines");
-    }
-  }
-
-  void keep_used_volumes() {
-    const std::string all = text_of(services());
-    YamlNode& volumes = document_.at("volumes", YamlNode::Kind::Map);
-    std::erase_if(volumes.children, [&](const YamlNode& each) {
-      return !all.contains(each.key + ":") && !all.contains(" " + each.key + " ");
+    return std::ranges::any_of(cluster.brokers, [&](const Service* each) {
+      const YamlNode* health = each->field("healthcheck");
+      const std::string commands = each->script() + (health == nullptr ? "" : canonical(*health));
+      return !todays_value(*each, "KAFKA_CREATE_TOPICS").empty() ||
+             commands.contains("--zookeeper");
     });
-    for (const std::string& name : volumes_) {
-      if (volumes.find(name) == nullptr) {
-        volumes.children.push_back(yaml_text(name, ""));
+  }
+
+  // The numbers that may be ports in the brokers' containers, or on the machine that they share.
+  std::set<std::string> taken_ports(const OldCluster& cluster) const {
+    std::string all;
+    for (const Service* each : cluster.brokers) {
+      all += each->field("network_mode") == nullptr ? canonical(*each->layers.front())
+                                                    : std::string(text_);
+      for (const auto& [name, value] : each->variables()) {
+        all += fmt::format(" {} {}", value, interpolated(value, each->known));
       }
     }
-    if (volumes.children.empty()) {
-      document_.remove("volumes");
+    return numbers_in(all);
+  }
+
+  std::vector<Seat> seats_of(const OldCluster& cluster) {
+    std::set<std::string> ids;
+    for (const Service* each : cluster.brokers) {
+      ids.insert(interpolated(brokers_.at(each->name).id(), each->known));
+    }
+    std::vector<const Service*> controllers;
+    std::ranges::copy_if(
+        cluster.brokers, std::back_inserter(controllers),
+        [&](const Service* each) { return always_starts_at_once(*each, cluster); });
+    controllers.resize(controllers.size() < 3 ? 1 : 3, cluster.brokers.front());
+    std::set<std::string> ports = taken_ports(cluster);
+    ports.insert(shared_ports_.begin(), shared_ports_.end());
+    const std::string controller_port = take_number(9093, ports);
+    const std::string inner_port = needs_inner_listener(cluster) ? take_number(19092, ports) : "";
+    std::vector<Seat> seats;
+    Words voters;
+    for (const Service* each : cluster.brokers) {
+      const std::string id = brokers_.at(each->name).id();
+      Seat seat{.id = id.empty() ? take_number(1, ids) : id,
+                .hosts = each->hosts(),
+                .controller_port = controller_port,
+                .is_controller = std::ranges::count(controllers, each) > 0,
+                .brokers = static_cast<size_t>(std::max<std::ptrdiff_t>(
+                    1, std::ranges::count(
+                           cluster.brokers, true,
+                           [](const Service* one) { return one->field("profiles") == nullptr; }))),
+                .inner_port = inner_port,
+                .known = each->known};
+      if (each->field("network_mode") != nullptr) {
+        seat.controller_port = take_number(9093, ports);
+        seat.inner_port = inner_port.empty() ? "" : take_number(19092, ports);
+        shared_ports_ = ports;
+      }
+      if (seat.is_controller) {
+        voters.push_back(
+            fmt::format("{}@{}:{}", seat.id, seat.hosts.front(), seat.controller_port));
+      }
+      seats.push_back(std::move(seat));
+    }
+    for (Seat& seat : seats) {
+      seat.voters = kafka::join_with(",", voters);
+    }
+    return seats;
+  }
+
+  // A cluster with a broker whose settings are not known stays as it is, and gets no address.
+  void translate(OldCluster& cluster, const std::string& cluster_id) {
+    bool is_known = true;
+    for (const Service* each : cluster.brokers) {
+      const std::string obstacle = brokers_.emplace(each->name, *each).first->second.obstacle();
+      if (!obstacle.empty()) {
+        changes_.mark(each->path(), "this cluster still uses ZooKeeper, because " + obstacle);
+        is_known = false;
+      }
+    }
+    if (!is_known) {
+      for (const Service* each : cluster.zookeepers) {
+        kept_[each->name] = "";
+      }
+      return;
+    }
+    const std::vector<Seat> seats = seats_of(cluster);
+    for (size_t i = 0; i < seats.size(); ++i) {
+      brokers_.at(cluster.brokers[i]->name).translate(seats[i], cluster_id);
+    }
+    const auto first = std::ranges::find(seats, true, &Seat::is_controller) - seats.begin();
+    cluster.address = brokers_.at(cluster.brokers.at(static_cast<size_t>(first))->name).address();
+  }
+
+  void record_brokers(const OldCluster& cluster, std::set<std::string>& volumes) {
+    std::set<std::string> topics = {""};
+    for (const Service* each : cluster.brokers) {
+      const auto base = brokers_.find(each->base);
+      brokers_.at(each->name)
+          .record(cluster, base == brokers_.end() ? nullptr : &base->second, volumes, changes_);
+      if (topics.insert(todays_value(*each, "KAFKA_CREATE_TOPICS")).second) {
+        std::string name = each->name + "-topics";
+        while (std::ranges::count(services_, name, &Service::name) > 0) {
+          name += "-kraft";
+        }
+        add_topics_service(*each, name, cluster, changes_);
+      }
     }
   }
 
-  YamlNode document_;
-  std::vector<std::pair<std::string, Role>> roles_;
-  std::vector<std::string> removed_;
-  std::vector<std::string> volumes_;
-  std::vector<std::pair<std::string, std::string>> topics_;
-  std::string broker_;  // the first, as other services reach it
-  std::string port_;
+  // The cluster that the service most likely works with.
+  const OldCluster& cluster_of(const Service& service) const {
+    const Words needed = needed_by(service);
+    std::string text = service.script();
+    for (const auto& [name, value] : service.variables()) {
+      text += " " + value;
+    }
+    const auto is_needed = [&](const Service* each) {
+      return std::ranges::count(needed, each->name) > 0;
+    };
+    return *std::ranges::max_element(clusters_, {}, [&](const OldCluster& each) {
+      const bool asks = asks_zookeeper(service, each);
+      return std::tuple(asks, asks && text.contains(each.chroot) ? each.chroot.size() + 1 : 0,
+                        std::ranges::any_of(each.brokers, is_needed),
+                        std::ranges::any_of(each.zookeepers, is_needed));
+    });
+  }
+
+  void change_others() {
+    for (size_t i = 0; i < services_.size(); ++i) {
+      const Service& service = services_[i];
+      const OldCluster& cluster = cluster_of(service);
+      if (is_broker_or_zookeeper(i) || cluster.address.empty()) {
+        continue;
+      }
+      if (roles_[i] == ServiceRole::Tool) {
+        change_tool(service, cluster, read_file_, changes_);
+      } else if (change_neighbor(service, cluster, changes_)) {
+        keep_zookeepers(cluster, service);
+      }
+    }
+  }
+
+  void leave_out_zookeepers() {
+    std::set<std::string> removed;
+    for (const OldCluster& cluster : clusters_) {
+      std::ranges::transform(cluster.zookeepers, std::inserter(removed, removed.end()),
+                             &Service::name);
+    }
+    for (const Service& each : services_) {
+      const YamlNode* volumes = each.field("volumes_from");
+      Words parts = volumes == nullptr ? Words{} : volumes->texts();
+      parts.push_back(each.base);
+      parts.push_back(each.text("network_mode").starts_with("service:") ? each.hosts().front()
+                                                                        : "");
+      for (const std::string& name : parts) {
+        if (removed.contains(name) && !removed.contains(each.name)) {
+          kept_.emplace(name, each.name);
+        }
+      }
+    }
+    for (const auto& [name, user] : kept_) {
+      removed.erase(name);
+      if (!user.empty()) {
+        changes_.comment({"services", name},
+                         fmt::format("it stays for {}; Kafka 4 does not use it", user));
+      }
+    }
+    for (const Service& each : services_) {
+      if (removed.contains(each.name)) {
+        changes_.leave_out(each.path(), "Kafka 4 runs without ZooKeeper");
+      } else {
+        forget(each, removed);
+      }
+    }
+  }
+
+  void forget(const Service& service, const std::set<std::string>& removed) {
+    for (const char* key : {"depends_on", "links"}) {
+      for (const YamlNode* layer : service.layers) {
+        const YamlNode* list = layer->find(key);
+        for (const YamlNode* each :
+             list == nullptr ? std::vector<const YamlNode*>{} : list->entries()) {
+          const std::string item = each->key.empty() ? item_key(*each) : each->key;
+          const std::string name = item.substr(0, item.find(':'));
+          if (removed.contains(name) && layer == service.layers.front()) {
+            changes_.leave_out(service.path({key, item}),
+                               fmt::format("the service {} is gone", name));
+          } else if (removed.contains(name) && !root_.contains(*layer)) {
+            changes_.mark(service.path({"extends"}),
+                          fmt::format("remove {} from {} in that file", name, key));
+          }
+        }
+      }
+    }
+  }
+
+  std::string_view text_;
+  const YamlNode& root_;
+  const ReadFile& read_file_;
+  std::vector<Service> services_;
+  std::vector<ServiceRole> roles_;
+  std::vector<OldCluster> clusters_;
+  std::map<std::string, BrokerService> brokers_;
+  std::set<std::string> shared_ports_;       // of brokers in another's network
+  std::map<std::string, std::string> kept_;  // ZooKeeper services, and a service that needs each
+  ComposeChanges changes_;
 };
 
 }  // namespace
 
-Result<std::string> todays_compose(std::string_view text) {
-  auto document = TRY(read_yaml(text));
-  return ComposeFile(std::move(document)).modernize();
+Result<Modernized> todays_compose(std::string_view text, const ReadFile& read_file) {
+  const auto root = TRY(read_yaml(text));
+  const YamlNode* services = root->find("services");
+  if ((services == nullptr ? *root : *services).entries().size() > services_max) {
+    return kafka::fail(
+        kafka::ErrorCode::InvalidRequest,
+        fmt::format("the file has more than the limit of {} services", services_max));
+  }
+  ComposeFile file(text, *root, read_file);
+  if (!file.has_old_broker()) {
+    return Modernized{.text = std::string(text), .is_of_kafka = file.has_broker()};
+  }
+  if (services == nullptr) {
+    if (root->is_flow || root->kind != YamlNode::Kind::Map) {
+      return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                         "put the services under the key `services`");
+    }
+    return todays_compose(with_services_key(text, *root), read_file);
+  }
+  auto made = TRY(edit_yaml(std::string(text), file.changes()));
+  return Modernized{.text = std::move(made), .is_of_kafka = true};
 }
 
 }  // namespace kraftlab

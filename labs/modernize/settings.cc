@@ -1,21 +1,18 @@
 #include "labs/modernize/settings.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
-#include <sstream>
+#include <ranges>
 #include <utility>
 
+#include "broker/base/text.h"
 #include "broker/config/config_table.h"
 #include "broker/config/legacy.h"
-#include "labs/grader/verdict/check.h"
 
 namespace kraftlab {
 namespace {
-
-constexpr std::string_view controller = "CONTROLLER";
 
 // What has a new name and the same meaning.
 constexpr std::array renamed = {
@@ -28,24 +25,26 @@ constexpr std::array renamed = {
 constexpr std::array old_authorizers = {"kafka.security.auth.SimpleAclAuthorizer",
                                         "kafka.security.authorizer.AclAuthorizer"};
 
-std::vector<std::string> parts_of(const std::string& list) {
-  std::vector<std::string> parts;
-  std::istringstream text(list);
-  for (std::string part; std::getline(text, part, ',');) {
-    const size_t begin = part.find_first_not_of(" \t\n");
-    if (begin != std::string::npos) {
-      parts.push_back(part.substr(begin, part.find_last_not_of(" \t\n") + 1 - begin));
+constexpr std::array security_protocols = {"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"};
+
+// What listener.security.protocol.map says; "": nothing.
+std::string mapped_protocol(const std::vector<Setting>& settings, const Seat& seat,
+                            const std::string& listener) {
+  const std::string map = value_in(settings, "listener.security.protocol.map");
+  for (const std::string& each : split_at(interpolated(map, seat.known), ",")) {
+    const std::vector<std::string> pair = split_at(each, ":");
+    if (pair.size() == 2 && pair[0] == listener) {
+      return pair[1];
     }
   }
-  return parts;
+  return "";
 }
 
-std::string name_of(const std::string& listener) {
-  return listener.substr(0, listener.find("://"));
-}
-std::string port_of(const std::string& listener) {  // it may be a variable: ${PORT:-9092}
-  const size_t variable = listener.ends_with('}') ? listener.rfind(":${") : std::string::npos;
-  return listener.substr((variable == std::string::npos ? listener.rfind(':') : variable) + 1);
+std::string protocol_of(const std::vector<Setting>& settings, const Seat& seat,
+                        const std::string& listener) {
+  const std::string mapped = mapped_protocol(settings, seat, listener);
+  const bool is_protocol = std::ranges::count(security_protocols, listener) > 0;
+  return !mapped.empty() ? mapped : (is_protocol ? listener : "PLAINTEXT");
 }
 
 class Translator {
@@ -53,24 +52,27 @@ class Translator {
   Translator(std::vector<Setting> given, const Seat& seat) : all_(std::move(given)), seat_(seat) {}
 
   std::vector<Setting> translate() {
-    const bool was_kraft = find("process.roles") != nullptr;
     rename();
-    if (!was_kraft) {
-      move_data();
-    }
+    move_data();
     name_node();
+    replace_hosts_and_ports();
     add_listeners();
     join_quorum();
     keep_what_one_broker_can();
     judge_the_rest();
+    mark_security();
     return std::move(all_);
   }
 
  private:
+  // The last one counts.
   Setting* find(std::string_view name) {
-    const auto found = std::ranges::find_if(
-        all_, [&](const Setting& each) { return each.name == name && !each.left_out; });
-    return found == all_.end() ? nullptr : &*found;
+    for (Setting& each : all_ | std::views::reverse) {
+      if (each.name == name && !each.left_out) {
+        return &each;
+      }
+    }
+    return nullptr;
   }
   std::string value(std::string_view name, std::string_view otherwise = "") {
     const Setting* found = find(name);
@@ -89,71 +91,103 @@ class Translator {
       set(name, std::move(value), why);
     }
   }
+  // The items that a list has stay as they are written.
+  void append(std::string_view name, const std::string& item, std::string_view why) {
+    std::string list = value(name);
+    list.erase(list.find_last_not_of(", \t\r\n") + 1);
+    const Setting* found = find(name);
+    const std::string before = found == nullptr ? "" : found->why;
+    set(name, list.empty() ? item : list + "," + item,
+        before.empty() || before.contains(why) ? (before.empty() ? std::string(why) : before)
+                                               : fmt::format("{}; {}", before, why));
+  }
   void leave_out(std::string_view name, std::string_view why) {
-    if (Setting* found = find(name); found != nullptr) {
+    while (Setting* found = find(name)) {
       found->left_out = true;
       found->why = why;
     }
   }
+  void mark(std::string_view name, std::string_view what) {
+    if (Setting* found = find(name); found != nullptr) {
+      found->why += fmt::format("{}NOT TRANSLATED: {}", found->why.empty() ? "" : "\n", what);
+    }
+  }
+  std::vector<Listener> listeners(std::string_view name) {
+    return listeners_in(value(name), seat_.known).value_or(std::vector<Listener>{});
+  }
+  std::string host() const { return seat_.hosts.empty() ? "localhost" : seat_.hosts.front(); }
 
   void rename() {
     for (const auto& [old_name, new_name] : renamed) {
+      const std::string why = fmt::format("{} is called {} now", old_name, new_name);
       if (Setting* found = find(old_name); found != nullptr && find(new_name) == nullptr) {
         found->name = new_name;
-        found->why = fmt::format("{} is called {} now", old_name, new_name);
+        found->why = why;
       }
+      leave_out(old_name, why);
     }
   }
 
   void move_data() {
-    const char* name = find("log.dirs") != nullptr ? "log.dirs" : "log.dir";
-    const Setting* found = find(name);
-    if (found == nullptr && seat_.data.empty()) {
-      return;
+    const char* name =
+        find("log.dirs") == nullptr && find("log.dir") != nullptr ? "log.dir" : "log.dirs";
+    std::vector<std::string> folders = split_at(value(name), ",");
+    if (folders.empty() && seat_.data.empty()) {
+      folders = {"/tmp/kafka-logs"};  // the default
+      if (!seat_.hosts.empty()) {     // a new container has an empty /tmp
+        return;
+      }
     }
-    std::vector<std::string> folders = parts_of(value(name));
-    for (std::string& folder : folders) {
-      folder += "-kraft";
+    folders.resize(std::max<size_t>(folders.size(), 1));
+    for (size_t i = 0; i < folders.size(); ++i) {
+      folders[i].erase(folders[i].find_last_not_of("/\\") + 1);
+      const std::string number = folders.size() > 1 ? fmt::format("/{}", i + 1) : "";
+      folders[i] = seat_.data.empty() ? folders[i] + "-kraft" : seat_.data + number;
     }
-    set(found == nullptr ? "log.dirs" : name,
-        seat_.data.empty() ? fmt::format("{}", fmt::join(folders, ",")) : seat_.data,
+    set(name, kafka::join_with(",", folders),
         "a new folder: Kafka 4 cannot read the data of a ZooKeeper cluster");
   }
 
   void name_node() {
-    if (value("node.id", "0").starts_with('-')) {  // "choose one for me"
-      set("node.id", seat_.id.empty() ? "1" : seat_.id,
-          "Kafka 4 does not choose the number for you");
+    const std::string id = value("node.id", "0");
+    if (kafka::trim(id).empty() || id.starts_with('-')) {  // "choose one for me"
+      set("node.id", seat_.id, "Kafka 4 does not choose the number for you");
     }
-    set_if_missing("node.id", seat_.id.empty() ? "1" : seat_.id, "each node needs a number");
-    set_if_missing("process.roles", seat_.is_controller ? "broker,controller" : "broker",
-                   "controllers replaced ZooKeeper; this node is also a controller");
-    if (!seat_.is_controller) {
-      find("process.roles")->why =
-          "controllers replaced ZooKeeper; the first three nodes are controllers";
-    }
+    set_if_missing("node.id", seat_.id, "each node needs a number");
+    set("process.roles", seat_.is_controller ? "broker,controller" : "broker",
+        seat_.is_controller ? "controllers replaced ZooKeeper; this node is also a controller"
+                            : "controllers replaced ZooKeeper; other nodes are the controllers");
   }
 
   // The lists of listeners replaced advertised.host.name, host.name and their ports.
-  void add_listeners() {
-    const std::string port = value("port", "9092");
-    if (find("advertised.host.name") != nullptr || find("advertised.port") != nullptr) {
-      set_if_missing("advertised.listeners",
-                     fmt::format("PLAINTEXT://{}:{}", value("advertised.host.name", seat_.host),
-                                 value("advertised.port", port)),
-                     "replaces advertised.host.name and advertised.port");
-    } else if (seat_.host != "localhost") {
-      set_if_missing("advertised.listeners", fmt::format("PLAINTEXT://{}:{}", seat_.host, port),
-                     "clients connect to this address");
-    }
-    std::vector<std::string> listeners = parts_of(value("listeners"));
-    if (listeners.empty() && find("host.name") == nullptr && find("port") == nullptr) {
-      for (const std::string& advertised : parts_of(value("advertised.listeners"))) {
-        listeners.push_back(fmt::format("{}://:{}", name_of(advertised), port_of(advertised)));
+  void replace_hosts_and_ports() {
+    const std::string port(kafka::trim(value("port", "9092")));
+    const std::string bound(kafka::trim(value("host.name")));
+    if (value("listeners").empty()) {
+      std::vector<std::string> made;
+      for (const Listener& each : listeners("advertised.listeners")) {
+        made.push_back(fmt::format("{}://{}:{}", each.name, bound, each.port));
       }
+      // Only in a container do the advertised ports say where a broker listens.
+      if (made.empty() || (made.size() == 1 && made[0].starts_with("PLAINTEXT://") &&
+                           (seat_.hosts.empty() || find("port") != nullptr))) {
+        made = {fmt::format("PLAINTEXT://{}:{}", bound, port)};
+      }
+      set("listeners", kafka::join_with(",", made), "where the broker listens");
     }
-    if (listeners.empty()) {
-      listeners.push_back(fmt::format("PLAINTEXT://{}:{}", value("host.name"), port));
+    const bool has_old =
+        find("advertised.host.name") != nullptr || find("advertised.port") != nullptr;
+    if (value("advertised.listeners").empty() && (has_old || !seat_.hosts.empty())) {
+      std::vector<std::string> made;
+      for (const Listener& each : listeners("listeners")) {
+        const std::string own = each.host.empty() || each.host == "0.0.0.0" ? host() : each.host;
+        made.push_back(fmt::format(
+            "{}://{}:{}", each.name, kafka::trim(value("advertised.host.name", own)),
+            kafka::trim(made.empty() ? value("advertised.port", each.port) : each.port)));
+      }
+      set("advertised.listeners", kafka::join_with(",", made),
+          has_old ? "replaces advertised.host.name and advertised.port"
+                  : "clients connect to this address");
     }
     for (const char* old : {"advertised.host.name", "advertised.port"}) {
       leave_out(old, "advertised.listeners replaced it");
@@ -161,51 +195,90 @@ class Translator {
     for (const char* old : {"host.name", "port"}) {
       leave_out(old, "listeners replaced it");
     }
-    const std::string names = value("controller.listener.names", controller);
-    const bool has_controllers = std::ranges::any_of(
-        listeners, [&](const std::string& each) { return name_of(each) == names; });
-    if (seat_.is_controller && !has_controllers) {
-      listeners.push_back(fmt::format("{}://:{}", names, seat_.controller_port));
-    }
-    set("listeners", fmt::format("{}", fmt::join(listeners, ",")),
-        "the controller needs its own listener");
-    map_protocols(listeners, names);
   }
 
-  void map_protocols(const std::vector<std::string>& listeners, const std::string& controllers) {
-    std::vector<std::string> protocols = parts_of(value("listener.security.protocol.map"));
-    const auto is_mapped = [&](const std::string& name) {
-      return std::ranges::any_of(
-          protocols, [&](const std::string& each) { return each.starts_with(name + ":"); });
-    };
-    constexpr std::array known = {"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"};
-    for (const std::string& listener : listeners) {
-      const std::string name = name_of(listener);
-      if (!is_mapped(name)) {
-        const bool is_protocol = std::ranges::find(known, name) != known.end();
-        protocols.push_back(fmt::format("{}:{}", name, is_protocol ? name : "PLAINTEXT"));
+  std::string unused_name(std::string name) {
+    while ((value("listeners") + value("advertised.listeners")).contains(name + "://")) {
+      name += "_KRAFT";
+    }
+    return name;
+  }
+
+  void add_listeners() {
+    const std::vector<Listener> old = listeners("listeners");
+    if (!old.empty() && std::ranges::count(old, "PLAINTEXT", &Listener::name) == 0 &&
+        find("security.inter.broker.protocol") == nullptr) {
+      set_if_missing("inter.broker.listener.name", old.front().name,
+                     "which listener the brokers use among themselves");
+    }
+    const bool is_plain = std::ranges::any_of(old, [&](const Listener& each) {
+      return protocol_of(all_, seat_, each.name) == "PLAINTEXT";
+    });
+    // A broker that admits nobody without TLS or SASL gets no open listener for clients.
+    if (!seat_.inner_port.empty() && is_plain && inner_address(all_, seat_).empty()) {
+      const std::string name = unused_name("DOCKER");
+      constexpr std::string_view why = "containers that asked ZooKeeper need a listener";
+      append("listeners", fmt::format("{}://:{}", name, seat_.inner_port), why);
+      append("advertised.listeners", fmt::format("{}://{}:{}", name, host(), seat_.inner_port),
+             why);
+    }
+    const std::string name = unused_name("CONTROLLER");
+    std::vector<Listener> all = listeners("listeners");
+    all.push_back({.name = name, .host = {}, .port = {}});
+    if (seat_.is_controller) {
+      append("listeners",
+             fmt::format("{}://{}:{}", name, host() == "localhost" ? host() : "",
+                         seat_.controller_port),
+             "the controller needs its own listener");
+    }
+    for (const Listener& each : all) {
+      if (mapped_protocol(all_, seat_, each.name).empty()) {
+        append("listener.security.protocol.map",
+               fmt::format("{}:{}", each.name, protocol_of(all_, seat_, each.name)),
+               "each listener needs a protocol, also the controller's");
       }
     }
-    if (!is_mapped(controllers)) {
-      protocols.push_back(controllers + ":PLAINTEXT");
-    }
-    set("listener.security.protocol.map", fmt::format("{}", fmt::join(protocols, ",")),
-        "the controller's listener needs a protocol, too");
-    set_if_missing("controller.listener.names", controllers, "which listener the controller uses");
+    set("controller.listener.names", name, "which listener the controller uses");
   }
 
   void join_quorum() {
-    if (find("controller.quorum.bootstrap.servers") != nullptr ||
-        find("controller.quorum.voters") != nullptr) {
+    if (!seat_.voters.empty()) {
+      set("controller.quorum.voters", seat_.voters, "the controllers, as node.id@host:port");
       return;
     }
-    if (seat_.voters.empty()) {
-      set("controller.quorum.bootstrap.servers",
-          fmt::format("{}:{}", seat_.host, seat_.controller_port),
-          "where the controller is. Before the first start, run: kafka-storage.sh format "
-          "--standalone");
-    } else {
-      set("controller.quorum.voters", seat_.voters, "the controllers, as node.id@host:port");
+    set("controller.quorum.bootstrap.servers", fmt::format("{}:{}", host(), seat_.controller_port),
+        "where the controller is. Before the first start, run: kafka-storage.sh format "
+        "--standalone");
+    const auto is_many = [&](const char* name) {
+      return std::strtol(value(name).c_str(), nullptr, 10) > 1;
+    };
+    if (value("zookeeper.connect").contains(',') || is_many("offsets.topic.replication.factor") ||
+        is_many("default.replication.factor")) {
+      mark("controller.quorum.bootstrap.servers",
+           "this file makes a cluster of one node. For several, list the same controllers in "
+           "each node's controller.quorum.voters instead");
+    }
+  }
+
+  void mark_security() {
+    if (value("sasl.enabled.mechanisms").contains("SCRAM")) {
+      mark("sasl.enabled.mechanisms",
+           "ZooKeeper held the SCRAM users; add them with kafka-storage.sh format --add-scram");
+    }
+    if (!value("authorizer.class.name").empty() &&
+        value("allow.everyone.if.no.acl.found") != "true") {
+      mark("authorizer.class.name",
+           "ZooKeeper held the ACLs, and the nodes now need access to the controller's listener");
+    }
+    const bool is_secured = std::ranges::any_of(listeners("listeners"), [&](const Listener& each) {
+      return protocol_of(all_, seat_, each.name) != "PLAINTEXT";
+    });
+    if (is_secured) {
+      mark("controller.listener.names",
+           seat_.hosts.empty()
+               ? "this listener has no TLS or SASL"
+               : "this listener has no TLS or SASL. Also check the others: apache/kafka has its "
+                 "own variables for keystores and JAAS files");
     }
   }
 
@@ -221,7 +294,7 @@ class Translator {
       const size_t now = found == nullptr ? usual : std::strtoul(found->value.c_str(), nullptr, 10);
       if (now > most) {
         set(name, std::to_string(most),
-            fmt::format("the cluster has only {}", counted(most, "broker")));
+            most == 1 ? "the cluster has only 1 broker" : "the cluster has only 2 brokers");
       }
     }
   }
@@ -240,22 +313,26 @@ class Translator {
       setting.why = why;
     };
     const kafka::ConfigDef* known = kafka::find_broker_config(setting.name);
-    if (setting.name.starts_with("confluent.") || setting.value.starts_with("io.confluent.")) {
-      refuse("only Confluent Server has it");
-    } else if (std::ranges::find(old_authorizers, setting.value) != old_authorizers.end()) {
+    if (setting.name.starts_with("confluent.") || setting.value.contains("io.confluent.")) {
+      refuse(setting.name.contains("metric") || setting.name.starts_with("confluent.")
+                 ? "only Confluent Server has it"
+                 : "NOT TRANSLATED: only Confluent Server has this class");
+    } else if (std::ranges::count(old_authorizers, kafka::trim(setting.value)) > 0) {
       refuse(
-          "NOT TRANSLATED: Apache Kafka has StandardAuthorizer instead, which needs super.users. "
-          "kraftlab's broker has no access control");
+          "NOT TRANSLATED: Kafka 4 has StandardAuthorizer instead, which needs super.users and "
+          "new ACLs. Without it, every client may do everything");
     } else if (setting.name.starts_with("zookeeper.")) {
       refuse("Kafka 4 runs without ZooKeeper; the controller settings replaced it");
-    } else if (known == nullptr) {
+    } else if (known == nullptr) {  // a plugin may read it, unless Kafka once had it
+      constexpr std::string_view removed = "has no effect any more: ";
       std::string note = kafka::note_on_key(setting.name).value_or("");
       note.erase(note.find_last_not_of('.') + 1);
-      const size_t reason = note.find(": ");
-      reason != std::string::npos ? refuse(note.substr(reason + 2)) : void(setting.why = note);
-    } else if (setting.value.find('$') == std::string::npos) {
+      if (const size_t reason = note.find(removed); reason != std::string::npos) {
+        refuse(note.substr(reason + removed.size()));
+      }
+    } else if (!setting.value.contains('$')) {
       if (const auto good = kafka::check_value(*known, setting.value); !good) {
-        refuse("Kafka 4 rejects this value: " + good.error().message);
+        refuse("NOT TRANSLATED: Kafka 4 rejects this value: " + good.error().message);
       }
     }
   }
@@ -270,17 +347,61 @@ std::vector<Setting> todays_settings(std::vector<Setting> given, const Seat& sea
   return Translator(std::move(given), seat).translate();
 }
 
-std::string free_controller_port(const std::vector<std::string>& listeners) {
-  int port = 9093;
-  const auto is_taken = [&](const std::string& each) {
-    return std::ranges::any_of(parts_of(each), [&](const std::string& listener) {
-      return port_of(listener) == std::to_string(port);
-    });
-  };
-  while (std::ranges::any_of(listeners, is_taken)) {
-    ++port;
+std::string value_in(const std::vector<Setting>& settings, std::string_view name) {
+  std::string value;
+  for (const Setting& each : settings) {
+    value = each.name == name && !each.left_out ? each.value : value;
   }
-  return std::to_string(port);
+  return value;
+}
+
+std::optional<std::vector<Listener>> listeners_in(std::string_view value, const Variables& known) {
+  std::vector<Listener> listeners;
+  for (const std::string& written : split_at(value, ",")) {
+    const bool is_whole = split_at(written, "://").size() == 2;
+    for (const std::string& part :
+         split_at(is_whole ? written : interpolated(written, known), ",")) {
+      const std::vector<std::string> halves = split_at(part, "://");
+      std::vector<std::string> address = split_at(halves.size() == 2 ? halves[1] : "", ":");
+      address = address.size() == 1 ? split_at(interpolated(address[0], known), ":") : address;
+      if (address.size() < 2) {
+        return std::nullopt;
+      }
+      const std::string port = address.back();
+      address.pop_back();  // the rest may be an IPv6 address
+      listeners.push_back({halves[0], kafka::join_with(":", address), port});
+    }
+  }
+  return listeners;
+}
+
+std::string inner_address(const std::vector<Setting>& settings, const Seat& seat) {
+  const auto advertised = listeners_in(value_in(settings, "advertised.listeners"), seat.known);
+  for (const Listener& each : advertised.value_or(std::vector<Listener>{})) {
+    if (std::ranges::count(seat.hosts, interpolated(each.host, seat.known)) > 0 &&
+        protocol_of(settings, seat, each.name) == "PLAINTEXT") {
+      return each.host + ":" + each.port;
+    }
+  }
+  return "";
+}
+
+std::set<std::string> numbers_in(std::string_view text) {
+  constexpr std::string_view digits = "0123456789";
+  std::set<std::string> numbers;
+  for (size_t at = text.find_first_of(digits); at != std::string_view::npos;) {
+    const size_t end = text.find_first_not_of(digits, at);
+    numbers.emplace(text.substr(at, end - at));
+    at = text.find_first_of(digits, end);
+  }
+  return numbers;
+}
+
+std::string take_number(int first, std::set<std::string>& taken) {
+  while (!taken.insert(std::to_string(first)).second) {
+    ++first;
+  }
+  return std::to_string(first);
 }
 
 }  // namespace kraftlab

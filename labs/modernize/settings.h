@@ -7,9 +7,13 @@
 // broker/config/legacy.h knows what each renamed or removed setting became.
 #pragma once
 
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "labs/modernize/variables.h"
 
 namespace kraftlab {
 
@@ -23,18 +27,39 @@ struct Setting {
 
 // A broker's place in its cluster.
 struct Seat {
-  std::string id;                  // empty: what broker.id says, else 1
-  std::string host = "localhost";  // where the other nodes find it
+  std::string id = "1";  // for a broker whose broker.id is missing or negative
+  // The names under which containers find it; none: it is not in a container.
+  std::vector<std::string> hosts;
   std::string controller_port = "9093";
   std::string voters;         // "1@kafka1:9093,2@kafka2:9093"; empty: it is alone
   bool is_controller = true;  // in large clusters, only the first three
   size_t brokers = 1;
-  std::string data;  // a new data folder; empty: the old one's name with "-kraft"
+  std::string data;        // a new data folder; empty: the old one's name with "-kraft"
+  std::string inner_port;  // for a listener for containers, if it has none; empty: none is needed
+  Variables known;         // what ${NAME} stands for
 };
 
+// The given settings in their order, changed or left out, and then the new ones.
 std::vector<Setting> todays_settings(std::vector<Setting> given, const Seat& seat);
 
-// A port for controllers that no listener in these texts has.
-std::string free_controller_port(const std::vector<std::string>& listeners);
+// The value that counts: of the last setting of that name that is not left out. "": there is none.
+std::string value_in(const std::vector<Setting>& settings, std::string_view name);
+
+struct Listener {
+  std::string name;
+  std::string host;
+  std::string port;  // each part may be a variable: ${PORT:-9092}
+};
+
+// Nothing if a variable without a known value hides a listener.
+std::optional<std::vector<Listener>> listeners_in(std::string_view value, const Variables& known);
+
+// "kafka:29092": a plaintext listener that is advertised under one of the seat's hosts; "": none.
+std::string inner_address(const std::vector<Setting>& settings, const Seat& seat);
+
+// The numbers in a text, which are the ports that it may use.
+std::set<std::string> numbers_in(std::string_view text);
+// The first number from `first` on that is not taken. It is taken afterwards.
+std::string take_number(int first, std::set<std::string>& taken);
 
 }  // namespace kraftlab

@@ -1,6 +1,6 @@
 // A command line as words with their places in the text, so that some can be changed and the rest
 // stays as it was typed. Pure. Knows quotes, backslashes at line ends, comments, and what separates
-// commands; expands nothing.
+// commands; skips here-documents; expands nothing.
 #pragma once
 
 #include <string>
@@ -19,20 +19,10 @@ struct ShellWord {
 
 std::vector<ShellWord> shell_words(std::string_view text);
 
-// Changes of a text, made from its end so that places stay right.
-class TextChanges {
- public:
-  void replace(size_t begin, size_t end, std::string text);
-  bool empty() const { return changes_.empty(); }
-  std::string apply_to(std::string text) const;
+// The word, in quotes if a shell would not read it as one word.
+std::string as_shell_word(const std::string& word);
 
- private:
-  struct Change {
-    size_t begin;
-    size_t end;
-    std::string text;
-  };
-  std::vector<Change> changes_;
-};
+// The first word of each command, also of a script behind `sh -c`, without its folder.
+std::vector<std::string> programs_in(std::string_view script);
 
 }  // namespace kraftlab

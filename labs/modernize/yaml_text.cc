@@ -1,272 +1,307 @@
 #include "labs/modernize/yaml_text.h"
 
 #include <fmt/format.h>
-#include <yaml-cpp/yaml.h>
+#include <yaml-cpp/eventhandler.h>
+#include <yaml-cpp/exceptions.h>
+#include <yaml-cpp/parser.h>
 
 #include <algorithm>
-#include <array>
 #include <map>
 #include <sstream>
+
+#include "labs/modernize/text_changes.h"
 
 namespace kraftlab {
 namespace {
 
-constexpr int nesting_max = 64;  // deeper is a node that holds itself
-constexpr std::array read_otherwise = {"",   "~",  "null", "true", "false", "yes",
-                                       "no", "on", "off",  "Null", "True",  "False"};
+constexpr size_t nesting_max = 64;
+constexpr size_t nodes_max = 100'000;  // with each alias counted as a copy
+constexpr std::string_view yaml_blanks = " \t\r\n";
 
-// The comments of a file by line: those that have a line of their own, and those behind something.
-struct Comments {
-  std::map<int, std::string> own;
-  std::map<int, std::string> beside;
-  std::map<int, bool> blank;
-};
-
-// Where a comment begins in a line: a # after a blank, outside quotes.
-size_t comment_in(std::string_view line) {
-  char open = 0;
-  for (size_t i = 0; i < line.size(); ++i) {
-    if (open != 0) {
-      open = line[i] == open ? char{0} : open;
-    } else if (line[i] == '#' && (i == 0 || line[i - 1] == ' ' || line[i - 1] == '\t')) {
-      return i;
-    } else if ((line[i] == '"' || line[i] == '\'') &&
-               (i == 0 || !std::isalnum(static_cast<unsigned char>(line[i - 1])))) {
-      open = line[i];
+size_t closing_quote(std::string_view source, size_t begin) {
+  const char quote = source[begin];
+  size_t at = begin + 1;
+  while (at < source.size()) {
+    const bool is_escape = quote == '"' ? source[at] == '\\' : source.substr(at, 2) == "''";
+    if (!is_escape && source[at] == quote) {
+      break;
     }
+    at += is_escape ? 2 : 1;
   }
-  return std::string_view::npos;
+  return std::min(at, source.size() - 1);
 }
 
-Comments comments_in(std::string_view text) {
-  Comments comments;
-  std::istringstream lines{std::string(text)};
-  int number = 0;
-  for (std::string line; std::getline(lines, line); ++number) {
-    const size_t begin = comment_in(line);
-    const size_t first = line.find_first_not_of(" \t\r");
-    if (first == std::string::npos) {
-      comments.blank[number] = true;
-    } else if (begin != std::string::npos) {
-      std::string words = line.substr(begin + 1);
-      words.erase(0, words.find_first_not_of(' '));
-      (begin == first ? comments.own : comments.beside)[number] = words;
-    }
-  }
-  return comments;
-}
-
-class TreeReader {
+class TreeBuilder : public YAML::EventHandler {
  public:
-  explicit TreeReader(std::string_view text) : comments_(comments_in(text)) {}
+  explicit TreeBuilder(std::string_view source) : source_(source) {}
 
-  YamlNode read(const YAML::Node& node, std::string key, int line, int depth = 0) {
-    if (depth > nesting_max) {
-      throw YAML::Exception(node.Mark(), "this node contains itself");
+  std::unique_ptr<YamlNode> take() { return std::move(root_); }
+
+  void OnDocumentStart(const YAML::Mark& /*mark*/) override {
+    for (skip_blanks(); rest().starts_with('%'); skip_blanks()) {
+      at_ = line_end(source_, at_);
     }
-    YamlNode made{.key = std::move(key), .text = {}, .line = line};
-    take_comments(made);
-    if (node.IsMap()) {
-      made.kind = YamlNode::Kind::Map;
-      read_entries(node, made, depth);
-    } else if (node.IsSequence()) {
-      made.kind = YamlNode::Kind::List;
-      for (const YAML::Node& item : node) {
-        made.children.push_back(read(item, "", item.Mark().line, depth + 1));
-      }
-    } else if (node.IsScalar()) {
-      made.text = node.Scalar();
-      made.quoted = node.Tag() == "!";
-    }
-    return made;
+    at_ += rest().starts_with("---") ? 3 : 0;
   }
+  void OnDocumentEnd() override {}
+
+  void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override {
+    YamlNode& node = begin_entry(mark, YamlNode::Kind::Null);
+    node.begin = at_;
+    skip_properties(" \t");
+    const std::string_view word = rest().substr(0, rest().find_first_of(" \t\r\n,]}"));
+    const bool is_written = word == "~" || word == "null" || word == "Null" || word == "NULL";
+    at_ = is_written ? at_ + word.size() : node.begin;
+    finish(node, anchor, nodes_ - 1);
+  }
+
+  void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
+    YamlNode& node = begin_node(mark, YamlNode::Kind::Alias);
+    const auto found = anchors_.find(anchor);
+    if (found == anchors_.end()) {
+      throw YAML::Exception(mark, "this node contains itself");
+    }
+    node.target = found->second.node;
+    nodes_ += found->second.nodes;
+    skip_word();
+    finish(node, YAML::NullAnchor, nodes_);
+  }
+
+  void OnScalar(const YAML::Mark& mark, const std::string& /*tag*/, YAML::anchor_t anchor,
+                const std::string& value) override {
+    YamlNode& node = begin_node(mark, YamlNode::Kind::Text);
+    node.text = value;
+    if (rest().starts_with('"') || rest().starts_with('\'')) {
+      at_ = closing_quote(source_, at_) + 1;
+    } else if (!value.empty()) {
+      at_ = places_of(node, source_).back().second;
+    } else if (rest().starts_with('|') || rest().starts_with('>')) {
+      skip_word();
+    }
+    finish(node, anchor, nodes_ - 1);
+  }
+
+  void OnSequenceStart(const YAML::Mark& mark, const std::string& /*tag*/, YAML::anchor_t anchor,
+                       YAML::EmitterStyle::value style) override {
+    open(begin_node(mark, YamlNode::Kind::List), anchor, style, '[');
+  }
+  void OnSequenceEnd() override { close(); }
+  void OnMapStart(const YAML::Mark& mark, const std::string& /*tag*/, YAML::anchor_t anchor,
+                  YAML::EmitterStyle::value style) override {
+    open(begin_node(mark, YamlNode::Kind::Map), anchor, style, '{');
+  }
+  void OnMapEnd() override { close(); }
 
  private:
-  // Each comment once, and in order: what an alias borrows was printed where it was written.
-  void take_comments(YamlNode& node) {
-    if (node.line < next_) {
-      return;
+  struct Open {
+    YamlNode* node;
+    YAML::anchor_t anchor;
+    size_t nodes_before;
+    std::unique_ptr<YamlNode> key;  // it waits for its value
+  };
+  struct Anchor {
+    const YamlNode* node;
+    size_t nodes;
+  };
+
+  std::string_view rest() const { return source_.substr(std::min(at_, source_.size())); }
+  void skip(std::string_view characters) {
+    at_ = std::min(source_.find_first_not_of(characters, at_), source_.size());
+  }
+  void skip_word() { at_ = std::min(source_.find_first_of(" \t\r\n,]}", at_), source_.size()); }
+  void skip_blanks() {
+    for (skip(yaml_blanks); rest().starts_with('#'); skip(yaml_blanks)) {
+      at_ = line_end(source_, at_);
     }
-    for (; next_ < node.line; ++next_) {
-      if (comments_.own.contains(next_)) {
-        node.above.push_back(comments_.own[next_]);
-      } else if (comments_.blank.contains(next_) && node.above.empty()) {
-        node.above.emplace_back();  // printed as a blank line
-      }
-    }
-    if (comments_.beside.contains(node.line)) {
-      node.beside = comments_.beside[node.line];
-      comments_.beside.erase(node.line);
+  }
+  void skip_comma() {
+    skip_blanks();
+    at_ += rest().starts_with(',') ? 1 : 0;
+    skip_blanks();
+  }
+  // &anchor and !tag
+  void skip_properties(std::string_view blanks) {
+    for (skip(blanks); rest().starts_with('&') || rest().starts_with('!'); skip(blanks)) {
+      skip_word();
     }
   }
 
-  void read_entries(const YAML::Node& map, YamlNode& into, int depth) {
-    std::vector<YAML::Node> borrowed;
-    for (const auto& entry : map) {
-      if (entry.first.Scalar() == "<<") {
-        borrowed.push_back(entry.second);
-      } else {
-        into.children.push_back(
-            read(entry.second, entry.first.Scalar(), entry.first.Mark().line, depth + 1));
-      }
+  YamlNode& begin_entry(const YAML::Mark& mark, YamlNode::Kind kind) {
+    mark_ = mark;
+    if (++nodes_ > nodes_max || open_.size() > nesting_max) {
+      throw YAML::Exception(
+          mark, fmt::format("there are more than {} values or {} levels", nodes_max, nesting_max));
     }
-    for (const YAML::Node& source : borrowed) {
-      const std::vector<YAML::Node> maps =
-          source.IsSequence() ? std::vector<YAML::Node>(source.begin(), source.end())
-                              : std::vector<YAML::Node>{source};
-      for (const YAML::Node& each : maps) {
-        YamlNode more = read(each, "", -1, depth + 1);
-        for (YamlNode& child : more.children) {
-          if (into.find(child.key) == nullptr) {
-            into.children.push_back(std::move(child));
-          }
+    auto made = std::make_unique<YamlNode>();
+    YamlNode& node = *made;
+    node.kind = kind;
+    if (open_.empty()) {
+      root_ = std::move(made);
+      return node;
+    }
+    Open& outer = open_.back();
+    node.parent = outer.node;
+    if (outer.key != nullptr) {
+      node.key = outer.key->value().text;
+      node.entry = outer.key->entry;
+      node.key_end = outer.key->end;
+      outer.key.reset();
+      skip(" \t");
+      at_ += rest().starts_with(':') ? 1 : 0;
+    } else {
+      skip_comma();
+      node.entry = at_;
+      if (rest().starts_with("? ")) {
+        throw YAML::Exception(mark, "a key is written with '?'; write it as key: value");
+      }
+      if (outer.node->kind == YamlNode::Kind::Map) {
+        if (kind == YamlNode::Kind::Map || kind == YamlNode::Kind::List) {
+          throw YAML::Exception(mark, "a key must be a text; is this file a template?");
         }
+        outer.key = std::move(made);
+        return node;
       }
+      at_ += outer.node->is_flow ? 0 : 1;  // the dash
     }
+    outer.node->children.push_back(std::move(made));
+    return node;
   }
 
-  Comments comments_;
-  int next_ = 0;
-};
-
-bool is_plain(const std::string& text) {
-  constexpr std::string_view first = "!&*?|>@`%'\"#{}[],-:= ";
-  return std::ranges::find(read_otherwise, text) == read_otherwise.end() &&
-         !first.contains(text[0]) && text.find(": ") == std::string::npos &&
-         text.find(" #") == std::string::npos && text.find('\n') == std::string::npos &&
-         !text.ends_with(':') && !text.ends_with(' ');
-}
-
-std::string in_quotes(const std::string& text) {
-  std::string quoted = "\"";
-  for (const char c : text) {
-    quoted += c == '\n'               ? "\\n"
-              : c == '\t'             ? "\\t"
-              : c == '"' || c == '\\' ? std::string{'\\', c}
-                                      : std::string{c};
-  }
-  return quoted + "\"";
-}
-
-class TreePrinter {
- public:
-  std::string print(const YamlNode& document) {
-    for (const YamlNode& child : document.children) {
-      print_entry(child, 0, false);
+  YamlNode& begin_node(const YAML::Mark& mark, YamlNode::Kind kind) {
+    YamlNode& node = begin_entry(mark, kind);
+    for (skip_blanks(); rest().starts_with('&') || rest().starts_with('!'); skip_blanks()) {
+      skip_word();
     }
-    return out_;
+    node.begin = at_;
+    return node;
   }
 
- private:
-  void print_comments(const YamlNode& node, size_t indent) {
-    for (const std::string& line : node.above) {
-      out_ += line.empty() ? "\n" : fmt::format("{:{}}# {}\n", "", indent, line);
-    }
-  }
-  void end_line(const YamlNode& node) {
-    out_ += node.beside.empty() ? "\n" : fmt::format("  # {}\n", node.beside);
-  }
-
-  // `in_item`: it is the first entry of a list's item, behind the dash.
-  void print_entry(const YamlNode& node, size_t indent, bool in_item) {
-    if (!in_item) {
-      print_comments(node, indent);
-      out_ += std::string(indent, ' ');
-    }
-    out_ += node.key + ":";
-    print_value(node, indent);
-  }
-
-  void print_value(const YamlNode& node, size_t indent) {
-    if (node.kind == YamlNode::Kind::Text) {
-      print_text(node, indent);
-      return;
-    }
-    if (node.children.empty()) {
-      out_ += node.kind == YamlNode::Kind::Map ? " {}" : " []";
-      end_line(node);
-      return;
-    }
-    end_line(node);
-    for (const YamlNode& child : node.children) {
-      node.kind == YamlNode::Kind::Map ? print_entry(child, indent + 2, false)
-                                       : print_item(child, indent + 2);
-    }
-  }
-
-  void print_item(const YamlNode& item, size_t indent) {
-    print_comments(item, indent);
-    out_ += std::string(indent, ' ') + "-";
-    if (item.kind != YamlNode::Kind::Map || item.children.empty()) {
-      print_value(item, indent);
-      return;
-    }
-    out_ += " ";
-    for (const YamlNode& child : item.children) {
-      print_entry(child, indent + 2, &child == &item.children.front());
-    }
-  }
-
-  void print_text(const YamlNode& node, size_t indent) {
-    if (node.text.find('\n') != std::string::npos) {
-      out_ += node.text.ends_with('\n') ? " |" : " |-";
-      end_line(node);
-      std::istringstream lines(node.text);
-      for (std::string line; std::getline(lines, line);) {
-        out_ += line.empty() ? "\n" : std::string(indent + 2, ' ') + line + "\n";
+  void finish(YamlNode& node, YAML::anchor_t anchor, size_t nodes_before) {
+    node.end = std::min(at_, source_.size());
+    if (anchor != YAML::NullAnchor) {
+      if (!open_.empty() && open_.back().key != nullptr) {
+        throw YAML::Exception(mark_, "a key has an anchor; put the anchor on a value");
       }
-      return;
+      anchors_[anchor] = {&node, nodes_ - nodes_before};
     }
-    const bool is_empty = node.text.empty() && !node.quoted;
-    const std::string text = node.quoted || !is_plain(node.text) ? in_quotes(node.text) : node.text;
-    out_ += is_empty ? "" : " " + text;
-    end_line(node);
   }
 
-  std::string out_;
+  void open(YamlNode& node, YAML::anchor_t anchor, YAML::EmitterStyle::value style, char bracket) {
+    node.is_flow = style == YAML::EmitterStyle::Flow && rest().starts_with(bracket);
+    at_ += node.is_flow ? 1 : 0;
+    open_.push_back({&node, anchor, nodes_ - 1, nullptr});
+  }
+
+  void close() {
+    const Open last = std::move(open_.back());
+    open_.pop_back();
+    if (last.node->is_flow) {
+      skip_comma();
+      ++at_;
+    }
+    finish(*last.node, last.anchor, last.nodes_before);
+  }
+
+  std::string_view source_;
+  size_t at_ = 0;
+  YAML::Mark mark_;
+  size_t nodes_ = 0;
+  std::unique_ptr<YamlNode> root_ = std::make_unique<YamlNode>();
+  std::vector<Open> open_;
+  std::map<YAML::anchor_t, Anchor> anchors_;
 };
 
 }  // namespace
 
-YamlNode* YamlNode::find(std::string_view name) {
-  const auto found = std::ranges::find(children, name, &YamlNode::key);
-  return found == children.end() ? nullptr : &*found;
-}
-
-std::string YamlNode::value_of(std::string_view name) const {
-  const auto found = std::ranges::find(children, name, &YamlNode::key);
-  return found == children.end() ? "" : found->text;
-}
-
-void YamlNode::remove(std::string_view name) {
-  std::erase_if(children, [&](const YamlNode& child) { return child.key == name; });
-}
-
-YamlNode& YamlNode::at(std::string_view name, Kind wanted) {
-  if (YamlNode* found = find(name); found != nullptr) {
-    return *found;
+std::vector<const YamlNode*> YamlNode::entries() const {
+  std::vector<const YamlNode*> all;
+  std::vector<const YamlNode*> merged;
+  for (const auto& child : value().children) {
+    if (child->key != "<<") {
+      all.push_back(child.get());
+    } else if (child->value().kind == Kind::List) {
+      std::ranges::copy(child->entries(), std::back_inserter(merged));
+    } else {
+      merged.push_back(child.get());
+    }
   }
-  children.push_back({.kind = wanted, .key = std::string(name), .text = {}});
-  return children.back();
+  for (const YamlNode* map : merged) {
+    for (const YamlNode* each : map->entries()) {
+      if (std::ranges::find(all, each->key, &YamlNode::key) == all.end()) {
+        all.push_back(each);
+      }
+    }
+  }
+  return all;
 }
 
-YamlNode yaml_text(std::string key, std::string text, std::string beside) {
-  return {.key = std::move(key), .text = std::move(text), .beside = std::move(beside)};
+const YamlNode* YamlNode::find(std::string_view name) const {
+  const YamlNode* found = nullptr;
+  for (const YamlNode* each : entries()) {
+    found = each->key == name ? &each->value() : found;
+  }
+  return found;
 }
 
-Result<YamlNode> read_yaml(std::string_view text) {
+std::string YamlNode::text_of(std::string_view name) const {
+  const YamlNode* found = find(name);
+  return found == nullptr ? "" : found->text;
+}
+
+std::vector<std::string> YamlNode::texts() const {
+  if (value().kind == Kind::Text) {
+    return {value().text};
+  }
+  std::vector<std::string> all;
+  for (const YamlNode* each : entries()) {
+    std::ranges::move(each->texts(), std::back_inserter(all));
+  }
+  return all;
+}
+
+bool YamlNode::contains(const YamlNode& other) const {
+  return this == &other || (other.parent != nullptr && contains(*other.parent));
+}
+
+Result<std::unique_ptr<YamlNode>> read_yaml(std::string_view text) {
   try {
-    const YAML::Node document = YAML::Load(std::string(text));
-    return TreeReader(text).read(document, "", -1);
-  } catch (const YAML::Exception& problem) {
+    std::istringstream stream{std::string(text)};
+    TreeBuilder builder(text);
+    YAML::Parser(stream).HandleNextDocument(builder);
+    return builder.take();
+  } catch (const YAML::Exception& error) {
     return kafka::fail(
-        kafka::ErrorCode::InvalidConfig,
-        fmt::format("line {}: this is not YAML: {}", problem.mark.line + 1, problem.msg));
+        kafka::ErrorCode::InvalidRequest,
+        fmt::format("line {} cannot be read as YAML: {}", error.mark.line + 1, error.msg));
   }
 }
 
-std::string print_yaml(const YamlNode& document) {
-  return TreePrinter().print(document);
+std::vector<std::pair<size_t, size_t>> places_of(const YamlNode& node, std::string_view source) {
+  const char style = node.begin < source.size() ? source[node.begin] : ' ';
+  size_t at = node.begin + (style == '"' || style == '\'' ? 1 : 0);
+  at = style == '|' || style == '>' ? line_end(source, at) : at;
+  const auto blank_size = [&]() -> size_t {
+    const bool is_escape = style == '"' && source[at] == '\\' && at + 1 < source.size();
+    if (is_escape && std::string_view("nrt \r\n").contains(source[at + 1])) {
+      return 2;
+    }
+    return yaml_blanks.contains(source[at]) ? 1 : 0;
+  };
+  std::vector<std::pair<size_t, size_t>> places;
+  for (const char c : node.text) {
+    if (yaml_blanks.contains(c)) {
+      places.emplace_back(at, at);
+      continue;
+    }
+    while (at < source.size() && blank_size() > 0) {
+      at += blank_size();
+    }
+    const bool is_pair =
+        (style == '"' && source.substr(at).starts_with('\\')) || (style == '\'' && c == '\'');
+    places.emplace_back(at, std::min(at + (is_pair ? 2 : 1), source.size()));
+    at = places.back().second;
+  }
+  return places;
 }
 
 }  // namespace kraftlab

@@ -1,9 +1,10 @@
-// A YAML file as a tree that can be changed and printed again with its comments. Pure.
+// A YAML text as a tree whose nodes know their places in the text. Pure.
 //
-// Anchors and merge keys (<<) are expanded: where one part changes, the parts that borrowed from it
-// must not change with it.
+// yaml-cpp parses. It reports where nodes begin but not where they end, so a cursor follows its
+// events through the text. The tree is never printed: yaml_editor.h changes ranges of the text.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,28 +15,41 @@ namespace kraftlab {
 
 using kafka::Result;
 
+//   KAFKA_BROKER_ID: &id "7"        - 9092:9092
+//   ^entry        ^key_end          ^entry
+//                        ^begin, end  ^begin   ^end
 struct YamlNode {
-  enum class Kind { Text, Map, List } kind = Kind::Text;
-  std::string key;   // in a map
-  std::string text;  // a Text's value
-  bool quoted = false;
-  std::vector<YamlNode> children;
+  enum class Kind { Null, Text, Map, List, Alias };
 
-  int line = -1;                   // of the file it was read from
-  std::vector<std::string> above;  // comment lines before it, without #
-  std::string beside;              // a comment behind it
+  Kind kind = Kind::Null;
+  std::string key;  // in a map
+  std::string text;
+  std::vector<std::unique_ptr<YamlNode>> children;  // as written, with merge keys (<<)
+  const YamlNode* parent = nullptr;
+  const YamlNode* target = nullptr;  // of an alias
+  bool is_flow = false;              // a map in { }, or a list in [ ]
+  size_t entry = 0;
+  size_t key_end = 0;
+  size_t begin = 0;
+  size_t end = 0;
 
-  YamlNode* find(std::string_view name);
-  std::string value_of(std::string_view name) const;  // "" if there is no text of that name
-  void remove(std::string_view name);
-  // The child of that name, made if it is missing.
-  YamlNode& at(std::string_view name, Kind kind);
+  // The node itself, or what the alias stands for.
+  const YamlNode& value() const { return target == nullptr ? *this : *target; }
+  // The children as Docker Compose sees them: with those that merge keys bring.
+  std::vector<const YamlNode*> entries() const;
+  // The value of one of them, or null.
+  const YamlNode* find(std::string_view name) const;
+  std::string text_of(std::string_view name) const;  // "" if there is no text of that name
+  // Every text in it, in order.
+  std::vector<std::string> texts() const;
+  bool contains(const YamlNode& other) const;
 };
 
-YamlNode yaml_text(std::string key, std::string text, std::string beside = "");
-
 // Fails with the line and the reason.
-Result<YamlNode> read_yaml(std::string_view text);
-std::string print_yaml(const YamlNode& document);
+Result<std::unique_ptr<YamlNode>> read_yaml(std::string_view text);
+
+// Where each character of a Text's value is written. A blank has the empty range behind the
+// character before it, because YAML folds blanks.
+std::vector<std::pair<size_t, size_t>> places_of(const YamlNode& node, std::string_view source);
 
 }  // namespace kraftlab

@@ -25,7 +25,12 @@ def modernize(state, *words, stdin=""):
 
 def brokers_of(compose):
     return {name: service for name, service in compose["services"].items()
-            if service.get("image") == IMAGE and "environment" in service}
+            if service.get("image") == IMAGE and "KAFKA_PROCESS_ROLES" in str(service)}
+
+
+def variables_of(service):
+    environment = service["environment"]
+    return environment if isinstance(environment, dict) else dict(each.split("=", 1) for each in environment)
 
 
 def with_ports_of_this_machine(name, text, ports):
@@ -41,7 +46,7 @@ def with_ports_of_this_machine(name, text, ports):
 def properties_of(folder, name, service, ports):
     """What the image makes of the variables."""
     variables = {key: re.sub(r"\$\{\w+:-([^}]*)\}", r"\1", str(value))  # as Docker Compose puts them in
-                 for key, value in service["environment"].items()}
+                 for key, value in variables_of(service).items()}
     file = folder / "server.properties"
     subprocess.run(["sh", ROOT / "compose/image/configure", file], check=True,
                    env={"PATH": "/usr/bin:/bin", **variables})
@@ -57,8 +62,9 @@ def test_the_brokers_of_an_old_compose_file_start(old, tmp_path, java_tools):
     compose = yaml.safe_load(text)
     brokers = brokers_of(compose)
     assert brokers, text
-    assert not any("zookeeper" in line.lower() for line in text.splitlines()
-                   if not line.strip().startswith("#") and "#" not in line), text
+    needs_zookeeper = {"debezium.yml": {"keeper"}}.get(old, set())  # for its kafka-manager
+    assert {name for name, each in compose["services"].items() if "zookeeper" in str(each).lower()} <= (
+        needs_zookeeper | {"create-scans"}), text
     ports = {"hosts": set(brokers)}
     started = []
     try:
