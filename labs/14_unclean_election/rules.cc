@@ -10,12 +10,12 @@
 #include <algorithm>
 
 #include "broker/config/config_def.h"
+#include "labs/14_unclean_election/reader.h"
 #include "labs/14_unclean_election/schedule.h"
 #include "labs/grader/model/replica_view.h"
 #include "labs/grader/run/cluster_run.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/cluster_checks.h"
-#include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/outcome.h"
 
 namespace kraftlab {
@@ -25,16 +25,7 @@ using namespace unclean_election;
 
 constexpr const char* question_name = "clicks_survive_up_to";
 constexpr const char* policy_name = "unclean.leader.election.enable";
-constexpr int reader_act = 3;
 
-constexpr Term no_reset{.usual = "auto.offset.reset=error",
-                        .kafka_python = "auto_offset_reset='none'",
-                        .franz_go = "kgo.ConsumeResetOffset(kgo.NoResetOffset())"};
-constexpr Term log_end{.usual = "query_watermark_offsets()",
-                       .shell = "kafka-get-offsets.sh",
-                       .confluent_kafka = "get_watermark_offsets()[1]",
-                       .kafka_python = "end_offsets()",
-                       .franz_go = "kgo.ErrDataLoss.ResetTo"};
 
 RunData make_data(uint64_t seed) {
   WordMaker make(seed);
@@ -66,16 +57,6 @@ RunData make_data(uint64_t seed) {
                  {"offsets.topic.replication.factor", "1"},
                  {"min.insync.replicas", "1"}};
   return data;
-}
-
-Message death_line(const Model& model) {
-  const Deed* cut = find_deed(model, "cut ");
-  const Deed* kill = find_deed(model, "kill ");
-  return cut == nullptr || kill == nullptr
-             ? Message()
-             : msg("broker 2 was cut off after frame {}, so only broker 1 has noon's records; "
-                   "broker 1 was killed after frame {}",
-                   Frame{cut->after_frame}, Frame{kill->after_frame});
 }
 
 Finding nothing_else_changes(const Model& model) {
@@ -157,60 +138,6 @@ Finding clicks_go_on(const Model& model) {
       true);
 }
 
-Finding reader_resumes(const Model& model) {
-  const int64_t kept = fetched(model, clicks_topic);
-  const Message expected =
-      msg("the reader continues at the end of the new leader's log, at offset {}", kept);
-  if (clicks_go_on(model).outcome != Outcome::Pass) {
-    return not_reached(expected);
-  }
-  const Message repair =
-      msg("With {}, the reader gets an error when its offset no longer exists. "
-          "Then continue at the offset from {}",
-          no_reset, log_end);
-  const auto resumed = resumed_at(model);
-  if (!resumed) {
-    const bool has_ended = find_program(model, reader_act, ProgramState::Is::Ended) != nullptr;
-    return fail_with(
-        {expected, msg("the reader did not continue at broker 2"),
-         has_ended ? msg("the reader ended, but has to run until the grader stops it. {}", repair)
-                   : repair,
-         death_line(model)},
-        act_is_over(model, reader_act));
-  }
-  const Message saw = msg("frame {}: it continues at offset {}", resumed->frame, resumed->offset);
-  if (resumed->offset == kept) {
-    return pass_with(expected, saw, *resumed);
-  }
-  return fail_with(
-      {expected, saw,
-       resumed->offset == 0
-           ? msg("the reader starts over, and handles everything again. {}", repair)
-           : msg("the reader has handled that click already. Use the offset from {} as it is",
-                 log_end),
-       death_line(model)},
-      true);
-}
-
-// Both brokers use the same offsets, so a delivery counts only from the one that took the click.
-std::optional<Record> copied_without_reading(const Model& model) {
-  const std::vector<Record> sent = model.sent(clicks_topic);
-  std::vector<Fetch> deliveries = model.fetches_from(clicks_topic);
-  std::erase_if(deliveries, [](const Fetch& fetch) { return !fetch.is_delivery(); });
-  for (const Record& copy : model.output(seen_topic)) {
-    const auto was_read = [&](const Record& click) {
-      return click.value == copy.value && std::ranges::any_of(deliveries, [&](const Fetch& fetch) {
-               return fetch.node == click.node && fetch.delivered(click.offset) &&
-                      fetch.handled_us <= copy.arrived_us;
-             });
-    };
-    if (std::ranges::none_of(sent, was_read)) {
-      return copy;
-    }
-  }
-  return std::nullopt;
-}
-
 Finding check_sent(const Model& model, const SteppedTopic& wanted, const Message& expected) {
   Finding finding = check_steps(model, wanted, expected);
   const auto refused = std::ranges::find_if(model.records, lacked_replicas);
@@ -223,46 +150,20 @@ Finding check_sent(const Model& model, const SteppedTopic& wanted, const Message
   return finding;
 }
 
+Finding reader_resumes(const Model& model) {
+  return check_resumption(model, clicks_go_on(model).outcome == Outcome::Pass);
+}
+
 Finding clicks_are_seen(const Model& model) {
   const Message expected =
       msg("each click is sent to clicks, and the reader copies it to seen once");
-  const Message task =
-      msg("with STEP=read, copy each value from clicks to seen, unchanged and once. "
-          "Keep reading until the grader stops the program");
-  const SteppedTopic source = clicks(model);
-  const Finding sent = check_sent(model, source, expected);
+  const Finding sent = check_sent(model, clicks(model), expected);
   if (sent.outcome == Outcome::Fail ||
       (sent.is_unreached && act_started_us(model, reader_act) == INT64_MAX)) {
     return sent;
   }
-  ExpectedTopic wanted{seen_topic};
-  for (const SendingStep& step : source.steps) {
-    if (step.began_us != INT64_MAX) {
-      std::ranges::copy(with_values(model.run.list(step.list)), std::back_inserter(wanted.records));
-    }
-  }
-  if (Finding surplus = check_no_surplus(model, wanted, expected, task);
-      surplus.outcome == Outcome::Fail) {
-    return surplus;
-  }
-  if (const auto copy = copied_without_reading(model)) {
-    return fail_with({expected,
-                      msg("frame {}: {} was sent to seen before any Fetch delivered it",
-                          copy->frame, shown(copy->value.value_or(""))),
-                      task,
-                      {},
-                      {as_found(*copy)}},
-                     is_recorded_by_all(model, copy->arrived_us));
-  }
-  const auto diagnose = [&](const Difference&, Finding& finding) {
-    finding.advice =
-        diagnose_unread(model, clicks_topic, finding) && model.fetches_from(clicks_topic).empty()
-            ? finding.advice
-            : msg("{}. Start at offset 0", task);
-  };
-  Finding finding = check_topic(model, wanted, expected, diagnose, {Difference::Kind::Missing});
-  finding.final = finding.outcome == Outcome::Fail && act_is_over(model, reader_act);
-  return finding.outcome == Outcome::Pass && sent.is_unreached ? sent : finding;
+  const Finding copies = check_copies(model, expected);
+  return copies.outcome == Outcome::Pass && sent.is_unreached ? sent : copies;
 }
 
 Finding ledger_is_whole(const Model& model) {
@@ -331,15 +232,15 @@ constexpr Rule lab_rules[] = {
            "leader.\n"
            "Read on: notes/leader_and_follower.md"),
      clicks_go_on},
-    {"14.3", msgid("the reader continues at the end of the new leader's log"),
-     msgid("The reader has read records that the new leader does not have. So it asks for an\n"
-           "offset after the end of the log, and gets OFFSET_OUT_OF_RANGE. auto.offset.reset\n"
-           "decides what happens next. With error, your program decides.\n"
-           "Read on: broker/handlers/01_fetch.cc"),
+    {"14.3", msgid("the reader continues where the two logs diverge"),
+     msgid("The reader has read records that the new leader does not have, and other records\n"
+           "now have their offsets. A jump to the end of the log skips those. A new start at\n"
+           "offset 0 repeats the old ones, unless the program recognizes them.\n"
+           "Read on: notes/leader_and_follower.md"),
      reader_resumes},
     {"14.4", msgid("every click is sent, and copied to seen once"),
      msgid("The afternoon's clicks reuse the offsets of the clicks that were lost at noon.\n"
-           "Only a reader that continues at the end of the new log reads them all.\n"
+           "So an offset alone does not tell whether the reader has copied a click.\n"
            "Read on: notes/offset.md"),
      clicks_are_seen},
     {"14.5", msgid("no booking is lost"),

@@ -13,9 +13,33 @@
 #include "labs/grader/language/message.h"
 #include "labs/grader/model/model.h"
 #include "labs/grader/model/replica_view.h"
+#include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/cluster_checks.h"
 
 namespace kraftlab::unclean_election {
+namespace {
+
+// Fewer than those of noon, so that even a client without leader epochs gets an error.
+constexpr int early_click_count = 3;
+
+std::string early_clicks_deed(uint64_t seed) {
+  WordMaker make(~seed);
+  std::string deed = fmt::format("send to {}:", clicks_topic);
+  for (int i = 0; i < early_click_count; ++i) {
+    deed += fmt::format("\nearly click {}", make.word(9));
+  }
+  return deed;
+}
+
+// A killed broker loses what it has not yet written to its evidence.
+bool is_noon_delivered(const Model& model) {
+  const int64_t last =
+      std::ssize(model.run.list("clicks-morning")) + std::ssize(model.run.list("clicks-noon")) - 1;
+  return std::ranges::any_of(model.fetches_from(clicks_topic),
+                             [&](const Fetch& fetch) { return fetch.delivered(last); });
+}
+
+}  // namespace
 
 SteppedTopic ledger(const Model& model) {
   return {ledger_topic,
@@ -47,6 +71,22 @@ std::optional<Leadership> election_of(const Model& model, std::string_view topic
   return std::nullopt;
 }
 
+Message death_line(const Model& model) {
+  const Deed* cut = find_deed(model, "cut ");
+  const Deed* kill = find_deed(model, "kill ");
+  return cut == nullptr || kill == nullptr
+             ? Message()
+             : msg("broker 2 was cut off after frame {}, so only broker 1 has noon's records; "
+                   "broker 1 was killed after frame {}",
+                   Frame{cut->after_frame}, Frame{kill->after_frame});
+}
+
+std::vector<Record> early_clicks(const Model& model) {
+  std::vector<Record> log = model.log(clicks_topic);
+  std::erase_if(log, [](const Record& click) { return click.sender != Sender::Grader; });
+  return log;
+}
+
 std::optional<Fetch> resumed_at(const Model& model) {
   const int64_t kept = fetched(model, clicks_topic);
   for (const Fetch& fetch : model.fetches_from(clicks_topic)) {
@@ -69,7 +109,8 @@ std::vector<std::string> cue(const Model& model) {
       return {};
     }
   }
-  std::vector<std::string> deeds = {fmt::format("cut {} {}", leader_id, follower_id), "act 2"};
+  std::vector<std::string> deeds = {fmt::format("keep groups on {}", follower_id),
+                                    fmt::format("cut {} {}", leader_id, follower_id), "act 2"};
   for (const SteppedTopic& one : {ledger(model), clicks(model)}) {
     if (!is_written(model, one, one.steps[1].list) ||
         (!is_leader_alone(model, one.topic) && find_deed(model, "kill ") == nullptr)) {
@@ -77,10 +118,17 @@ std::vector<std::string> cue(const Model& model) {
     }
   }
   deeds.emplace_back("act 3");
-  if (!is_seen("clicks-morning") || !is_seen("clicks-noon")) {
+  if (!is_seen("clicks-morning") || !is_seen("clicks-noon") || !is_noon_delivered(model)) {
     return deeds;
   }
+  deeds.push_back(fmt::format("suspend program {}", reader_act));
   deeds.push_back(fmt::format("kill {}", leader_id));
+  const auto election = election_of(model, clicks_topic);
+  if (!election || election->leader != follower_id) {
+    return deeds;
+  }
+  deeds.push_back(early_clicks_deed(model.run.seed));
+  deeds.push_back(fmt::format("resume program {}", reader_act));
   if (!resumed_at(model)) {
     return deeds;
   }

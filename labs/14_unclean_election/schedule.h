@@ -19,6 +19,7 @@ inline constexpr const char* clicks_topic = "clicks";
 inline constexpr const char* seen_topic = "seen";
 inline constexpr int leader_id = 1;  // of both topics, and the one that dies
 inline constexpr int follower_id = 2;
+inline constexpr int reader_act = 3;
 
 SteppedTopic ledger(const Model& model);
 
@@ -30,14 +31,22 @@ int64_t fetched(const Model& model, std::string_view topic);
 // What the controller decided when broker 1 was dead.
 std::optional<Leadership> election_of(const Model& model, std::string_view topic);
 
-// The reader's first Fetch of an offset that broker 2 has. The answer may take as long as the client likes.
+// The planned faults, for a finding. Empty until broker 1 is dead.
+Message death_line(const Model& model);
+
+// What the grader has written to broker 2 while the reader was suspended. Earlier releases wrote nothing.
+std::vector<Record> early_clicks(const Model& model);
+
+// The reader's first Fetch from broker 2 that skips no click. The answer may take as long as the client likes.
 std::optional<Fetch> resumed_at(const Model& model);
 
 // 1. The morning is written and copied: the brokers are cut off from each other, noon begins.
+//    All groups get their coordinator on the broker that survives.
 // 2. Noon is acknowledged, and the leader is alone in the ISR: the reader begins.
-// 3. The reader has seen the noon: the leader dies.
-// 4. The reader goes on at the other broker: the afternoon's clicks are written.
-// 5. The reader has seen those, too: the dead broker is restarted, and the evening's bookings come.
+// 3. The reader has seen the noon: it is suspended, and the leader dies.
+// 4. The other broker leads: it gets the early clicks, and the reader is resumed.
+// 5. The reader goes on at the other broker: the afternoon's clicks are written.
+// 6. The reader has seen those, too: the dead broker is restarted, and the evening's bookings come.
 std::vector<std::string> cue(const Model& model);
 
 // Broker 2 led while nobody had done anything to broker 1: on a machine that is too busy for the

@@ -10,6 +10,7 @@
 #include "labs/grader/cluster/cluster.h"
 #include "labs/grader/language/recorded_text.h"
 #include "labs/grader/os/text_file.h"
+#include "labs/grader/os/words.h"
 #include "labs/grader/run/crew.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/topic_setup.h"
@@ -21,6 +22,8 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::chrono::seconds patience{3};  // no verdict depends on how a broker ends
+constexpr std::string_view send_deed = "send to ";
+constexpr std::string_view groups_deed = "keep groups on ";
 constexpr std::array allowed_settings = {
     "default.replication.factor",
     "min.insync.replicas",
@@ -91,6 +94,13 @@ std::string lower(std::string text) {
   return text;
 }
 
+// "send to TOPIC:", and then one value a line.
+Result<> send_values(const std::string& bootstrap, const std::string& deed) {
+  const std::string topic = deed.substr(send_deed.size(), deed.find(':') - send_deed.size());
+  return produce_lines(bootstrap, {.name = topic},
+                       split_at('\n', deed.substr(deed.find('\n') + 1)));
+}
+
 // Reads what note() wrote.
 std::map<std::string, std::string> noted_values(const History& history, std::string_view word) {
   std::map<std::string, std::string> values;
@@ -141,6 +151,12 @@ Result<RunEnd> run_beside_cluster(const RunPlan& plan, const LabCode& lab, const
                                      .cluster_id = std::string(run_cluster_id),
                                      .recording = true}));
   const auto do_deed = [&](const std::string& deed) -> Result<> {
+    if (deed.starts_with(send_deed)) {
+      return send_values(cluster->bootstrap(), deed);
+    }
+    if (deed.starts_with(groups_deed)) {
+      return keep_groups_on(cluster->bootstrap(), std::stoi(deed.substr(groups_deed.size())));
+    }
     if (deed.starts_with("kill ")) {  // the others may elect a new leader before obey() returns
       TRY(add_deed(folder, deed));
       TRY(cluster->obey(deed));

@@ -52,6 +52,23 @@ ToolResult<> create_planned(const std::string& bootstrap, const TopicPlan& plan)
   return kafka::create_topic(client, std::move(topic));
 }
 
+ToolResult<> create_offsets_topic(const std::string& bootstrap, int32_t broker) {
+  constexpr int32_t partitions = 50;  // the default of offsets.topic.num.partitions
+  kafka::CreateTopicsRequest::CreatableTopic topic;
+  topic.name = "__consumer_offsets";
+  topic.num_partitions = -1;
+  topic.replication_factor = -1;
+  for (int32_t partition = 0; partition < partitions; ++partition) {
+    topic.assignments.push_back({partition, {broker}});
+  }
+  auto client = TRY(kafka::AdminClient::make(
+      bootstrap, {{"client.id", grader_client_id}, {"default.api.timeout.ms", setup_step_ms_max}}));
+  client.suppress_warnings();
+  const auto created = kafka::create_topic(client, std::move(topic));
+  return created || created.error().code == kafka::ErrorCode::TopicAlreadyExists ? ToolResult<>{}
+                                                                                 : created;
+}
+
 // A keyed line without a colon is a tombstone.
 ToolResult<> send_records(const std::string& bootstrap, const TopicPlan& topic,
                           const std::vector<std::string>& lines, const char* client_id) {
@@ -178,6 +195,10 @@ Result<> prepare_topics(const RunData& data, const std::string& bootstrap,
 Result<> produce_lines(const std::string& bootstrap, const TopicPlan& topic,
                        const std::vector<std::string>& lines) {
   return with_reason(send_records(bootstrap, topic, lines, grader_client_id), not_prepared);
+}
+
+Result<> keep_groups_on(const std::string& bootstrap, int broker) {
+  return with_reason(create_offsets_topic(bootstrap, broker), not_prepared);
 }
 
 Result<> empty_cluster(const std::string& bootstrap) {

@@ -22,6 +22,9 @@ Result<> prepare_topics(
 Result<> produce_lines(const std::string& bootstrap, const TopicPlan& topic,
                        const std::vector<std::string>& lines);
 
+// During a run: makes this broker the coordinator of all groups, unless a program has used one already.
+Result<> keep_groups_on(const std::string& bootstrap, int broker);
+
 // Deletes all topics but the internal ones, and all groups. A group that still has members stays;
 // its offsets go with the topics.
 Result<> empty_cluster(const std::string& bootstrap);

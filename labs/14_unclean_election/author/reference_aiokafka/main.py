@@ -30,13 +30,15 @@ async def read(producer: AIOKafkaProducer) -> None:
     async with AIOKafkaConsumer(**COMMON, auto_offset_reset="none") as consumer:
         consumer.assign([CLICKS])
         consumer.seek(CLICKS, 0)
+        copied: set[bytes] = set()
         while True:
             try:
                 click = await consumer.getone()
             except OffsetOutOfRangeError:
-                ends = await consumer.end_offsets([CLICKS])
-                consumer.seek(CLICKS, ends[CLICKS])
-            else:
+                consumer.seek(CLICKS, 0)
+                continue
+            if click.value not in copied:
+                copied.add(click.value)
                 await producer.send("seen", click.value)
 
 

@@ -6,6 +6,7 @@
 #include <fstream>
 #include <iostream>
 #include <memory>
+#include <set>
 #include <string>
 
 namespace {
@@ -48,16 +49,11 @@ void send_lines(RdKafka::Producer& producer, const std::string& topic) {
   }
 }
 
-// What was read beyond the new leader's log is gone; the next click will stand where that log ends.
-void go_on_at_the_end(RdKafka::Consumer& consumer, RdKafka::Topic& clicks) {
-  int64_t low = 0;
-  int64_t high = 0;
+// This client knows no leader epochs, so it cannot tell where the new leader's log diverges.
+void read_again(RdKafka::Consumer& consumer, RdKafka::Topic& clicks) {
+  std::cerr << "clicks were lost: reading the log again\n";
   consumer.stop(&clicks, 0);
-  while (consumer.query_watermark_offsets("clicks", 0, &low, &high, 1000) !=
-         RdKafka::ERR_NO_ERROR) {
-  }
-  std::cerr << "clicks were lost: going on at offset " << high << "\n";
-  consumer.start(&clicks, 0, high);
+  consumer.start(&clicks, 0, RdKafka::Topic::OFFSET_BEGINNING);
 }
 
 // Reads without a group: where it stands is its own affair.
@@ -70,13 +66,17 @@ void read_clicks(RdKafka::Producer& producer) {
   std::unique_ptr<RdKafka::Topic> clicks(
       RdKafka::Topic::create(consumer.get(), "clicks", topic_conf.get(), why));
   consumer->start(clicks.get(), 0, RdKafka::Topic::OFFSET_BEGINNING);
+  std::set<std::string> copied;
   for (;;) {
     const std::unique_ptr<RdKafka::Message> message(consumer->consume(clicks.get(), 0, 100));
     if (message->err() == RdKafka::ERR_NO_ERROR) {
-      send(producer, "seen", {static_cast<const char*>(message->payload()), message->len()});
+      const std::string click(static_cast<const char*>(message->payload()), message->len());
+      if (copied.insert(click).second) {
+        send(producer, "seen", click);
+      }
     } else if (message->err() == RdKafka::ERR__AUTO_OFFSET_RESET ||
                message->err() == RdKafka::ERR_OFFSET_OUT_OF_RANGE) {
-      go_on_at_the_end(*consumer, *clicks);
+      read_again(*consumer, *clicks);
     }
     producer.poll(0);
     consumer->poll(0);

@@ -19,12 +19,15 @@ def read(producer: KafkaProducer) -> None:
     consumer = KafkaConsumer(**COMMON, auto_offset_reset="none")
     consumer.assign([CLICKS])
     consumer.seek(CLICKS, 0)
+    copied: set[bytes] = set()
     while True:
         try:
             for click in consumer.poll(100).get(CLICKS, []):
-                producer.send("seen", click.value)
+                if click.value not in copied:
+                    copied.add(click.value)
+                    producer.send("seen", click.value)
         except (LogTruncationError, OffsetOutOfRangeError):
-            consumer.seek(CLICKS, consumer.end_offsets([CLICKS])[CLICKS])
+            consumer.seek(CLICKS, 0)
 
 
 sender = KafkaProducer(**COMMON, acks="all")

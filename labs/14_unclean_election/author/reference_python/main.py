@@ -2,7 +2,7 @@
 import os
 import pathlib
 
-from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition
 from confluent_kafka.admin import (AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource,
                                    ResourceType)
 
@@ -20,29 +20,23 @@ def allow_unclean_leaders_of_clicks():
     admin.incremental_alter_configs([topic])[topic].result(30)
 
 
-def end_of(consumer):
-    while True:
-        try:
-            return consumer.get_watermark_offsets(TopicPartition("clicks", 0), timeout=1)[1]
-        except KafkaException as problem:
-            print(f"no leader yet: {problem}")
-
-
 def read(producer):
     consumer = Consumer({**COMMON, "group.id": "readers", "enable.auto.commit": False,
                          "auto.offset.reset": "error"})
     consumer.assign([TopicPartition("clicks", 0, 0)])
+    copied = set()
     while True:
         message = consumer.poll(0.1)
         producer.poll(0)
         if message is None:
             continue
         if not message.error():
-            producer.produce("seen", message.value())
+            if message.value() not in copied:
+                copied.add(message.value())
+                producer.produce("seen", message.value())
         elif message.error().code() in LOST:
-            end = end_of(consumer)
-            print(f"clicks were lost: going on at offset {end}")
-            consumer.assign([TopicPartition("clicks", 0, end)])
+            print("clicks were lost: reading the log again")
+            consumer.assign([TopicPartition("clicks", 0, 0)])
 
 
 def send(producer):
