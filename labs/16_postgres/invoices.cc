@@ -8,6 +8,7 @@
 #include "labs/16_postgres/tables.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
+#include "labs/grader/verdict/terms.h"
 
 namespace kraftlab::postgres {
 namespace {
@@ -37,10 +38,28 @@ Failure surplus_invoice(const Orders& due, const std::string& invoice) {
           .advice = msg("the amount is the second word of the event")};
 }
 
+// The first Fetch that delivered an event again after its order had an invoice.
+std::optional<Fetch> redelivery_of(const Model& model, const std::string& order) {
+  const auto events = events_of(model, order);
+  const auto tables = table_snapshots(model, "invoices");
+  const auto first = std::ranges::find_if(
+      tables, [&](const TableSnapshot& table) { return has(orders_in(table), order); });
+  for (const Fetch& fetch : model.fetches_from(events_topic)) {
+    if (!events.empty() && first != tables.end() && fetch.program == sink_program &&
+        fetch.arrived_us > first->time_us && fetch.delivered(events[0]->offset)) {
+      return fetch;
+    }
+  }
+  return std::nullopt;
+}
+
 Failure repeated_invoice(const Model& model, const std::string& order, int64_t count) {
   Failure failure{.saw = msg("{} has {} invoices", shown(id_of(order)), count)};
   const auto events = events_of(model, order);
-  if (std::ssize(events) >= count) {
+  if (const auto again = redelivery_of(model, order)) {
+    failure.saw = msg("{}; frame {} delivered its event again", failure.saw, again->frame);
+    failure.fault = commit_crash_line(model, sink_program, "invoices", true);
+  } else if (std::ssize(events) >= count) {
     failure.saw = msg("{}; its event was sent in frames {} and {}", failure.saw, events[0]->frame,
                       events[1]->frame);
     failure.records = {as_found(*events[0]), as_found(*events[1])};
@@ -99,6 +118,44 @@ std::optional<Failure> wrong_invoice(const Model& model, const Orders& due,
   return std::nullopt;
 }
 
+// No invoice is committed before the sink's first crash after such a commit. An offset that it sends
+// before then is early, even if a crash keeps it from the broker. A table of its own may have the event.
+std::optional<Finding> early_offset(const Model& model, const Message& expected) {
+  const auto commits = model.commits_for(events_topic);
+  const auto first =
+      std::ranges::find_if(commits, [](const Commit& one) { return one.offset > 0; });
+  const auto is_before_commit = [&](const Deed& deed) {
+    return deed.time_us < first->arrived_us && std::ranges::any_of(
+                                                   commit_crashes(model),
+                                                   [&](const CommitCrash& crash) {
+                                                     return crash.is_after &&
+                                                            crash.tables.contains("invoices") &&
+                                                            crash_deed(crash) == deed.text;
+                                                   });
+  };
+  const bool is_untraced = commit_crash_line(model, sink_program, "invoices", true).empty() &&
+                           !latest_table(model, "invoices").rows.empty();
+  if (first == commits.end() || first->program != sink_program || is_untraced ||
+      commits_to_own_table(model, "sink") > 0 ||
+      std::ranges::any_of(model.deeds, is_before_commit)) {
+    return std::nullopt;
+  }
+  const Record event = model.log(events_topic).at(0);
+  // The grader reads the tables before each restart.
+  const bool is_settled = std::ranges::any_of(model.incarnations, [&](const Incarnation& one) {
+    return one.program == sink_program && one.started_us > first->arrived_us;
+  });
+  return fail_with({expected,
+                    msg("frame {}: the sink commits offset {} while {} has no invoice yet",
+                        first->frame, first->offset, shown(event.value.value_or(""))),
+                    msg("a crash now loses that invoice. Set {}, and commit the offset only after "
+                        "the database has committed the invoice",
+                        terms::no_auto_commit),
+                    {},
+                    {as_found(event)}},
+                   is_settled);
+}
+
 }  // namespace
 
 Finding orders_have_one_invoice(const Model& model) {
@@ -106,6 +163,9 @@ Finding orders_have_one_invoice(const Model& model) {
   Orders due = model.run.list("branch");
   for (const Orders& more : {accepted_orders(model.run), other_orders(model.run)}) {
     due.insert(due.end(), more.begin(), more.end());
+  }
+  if (auto early = early_offset(model, expected)) {
+    return *early;
   }
   Orders invoices;
   std::map<std::string, int64_t> first_seen_us;

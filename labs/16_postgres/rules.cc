@@ -19,6 +19,8 @@ namespace kraftlab {
 namespace postgres {
 namespace {
 
+constexpr int own_commits_min = 3;  // the relay gets more orders than that one at a time
+
 constexpr Term await_answer{.usual = "flush()",
                             .cpp = "producer->flush()",
                             .confluent_kafka = "producer.flush()",
@@ -179,10 +181,10 @@ std::optional<Finding> forgotten_progress(const Model& model, const Message& exp
                           : msg("their rows are marked. Select only the rows that are not sent")},
                      true);
   }
-  // A table of its own, or the topic itself, can tell a relay the same.
-  const bool has_other_record = !latest_table(model, "added_tables").rows.empty() ||
+  // A table that the relay keeps writing, or the topic itself, can tell a new relay the same.
+  const bool has_other_record = commits_to_own_table(model, "relay") >= own_commits_min ||
                                 std::ranges::any_of(model.fetches, [&](const Fetch& one) {
-                                  return role_of(model, one) == "relay";
+                                  return role_of(model, one) == "relay" && one.is_delivery();
                                 });
   for (const std::string& order : orders) {
     if (!has_other_record && is_unsent(outbox, order)) {

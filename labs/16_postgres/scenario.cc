@@ -41,9 +41,8 @@ insert into grader.watched values
                       where (relation = 'invoices' and program <> 'sink') or
                             (relation = 'orders' and program not in ('shop', 'grader'))
                       order by 1, 2$$),
-  ('added_tables', $$select tablename from pg_tables where tableowner = 'lab' and
-                       schemaname !~ '^pg_temp' and
-                       tablename not in ('orders', 'outbox', 'invoices', 'handled') order by 1$$);
+  ('added_tables', $$select relation, program, least(count(distinct txid), 3) as commits
+                     from grader.own_writes group by 1, 2 order by 1, 2$$);
 )sql";
 
 // The shop crashes before its first commit and after its last, so it need not know where to resume.
@@ -54,6 +53,17 @@ create or replace function grader.is_due(who text, moment text) returns boolean 
   select case who when 'shop' then moment = 'before' or (select count(*) from public.orders) >= {}
                   when 'relay' then (select count(*) from grader.crashes where program = who) >= 2
                   else true end $$;
+)sql";
+
+// Before the sink's first invoice, one commit takes longer than auto.commit.interval.ms. A client
+// that commits offsets in the background does so then. The crash after a delivery would cut it short.
+constexpr const char* slow_commit = R"sql(
+create sequence grader.slow_commits;
+create or replace function grader.delay(who text, step text) returns interval language sql as $$
+  select case when who <> 'sink' or step !~ 'invoices' then interval '0'
+              when not exists (select from grader.crashes where program = who) then interval '0'
+              when nextval('grader.slow_commits') = 1 then interval '5.2 s'
+              else interval '0' end $$;
 )sql";
 
 // Returns when the relay has selected its rows and waits to mark them, or after a second. If the
@@ -88,6 +98,12 @@ std::string commit_deed(const RunData& run, const std::string& order) {
              ? fmt::format("sql commit prepared 'late'; {}{}commit", begin_order(next),
                            await_marking)
              : fmt::format("sql {} commit", begin_order(order));
+}
+
+bool has_first_invoice_crash(const Model& model) {
+  return std::ranges::any_of(commit_crashes(model), [](const CommitCrash& crash) {
+    return crash.is_after && crash.tables.contains("invoices");
+  });
 }
 
 }  // namespace
@@ -137,7 +153,7 @@ std::vector<const Record*> events_of(const Model& model, const std::string& orde
 
 RunData make_data(uint64_t seed) {
   WordMaker make(seed);
-  RunData data{.lab = "16", .seed = seed, .lab_version = 2};
+  RunData data{.lab = "16", .seed = seed, .lab_version = 3};
   const auto add = [&](const char* list, uint64_t count, uint64_t lowest = 1,
                        uint64_t highest = amount_max) {
     for (; count > 0; --count) {
@@ -152,6 +168,7 @@ RunData make_data(uint64_t seed) {
   add(".others", late_index + 3);
   data.lists[".repeated"] = {data.list("branch").front()};
   data.lists[".database"] = {tables, fmt::format(crashes_due, accepted_orders(data).size()),
+                             slow_commit,
                              begin_order(late_order(data)) + " prepare transaction 'late';"};
   data.lists[".consumer"] = {std::to_string(sink_program)};
   data.topics = {{.name = events_topic, .fill = "branch", .secret = true}};
@@ -181,6 +198,9 @@ std::vector<std::string> cue(const Model& model) {
   }
   for (const std::string& order : other_orders(model.run)) {
     if (order == last_order(model.run)) {
+      if (has_repeats && !has_first_invoice_crash(model)) {
+        break;  // or one batch could have the branch's event and its repeat
+      }
       deeds.emplace_back("crash program 2: it has published every order");
       // The relay's repeats follow their originals at once, so a sink's memory is enough for them.
       // Behind a relay that never repeats an event, a sink need not recognize one.

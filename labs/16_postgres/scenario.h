@@ -1,6 +1,7 @@
 // Lab 16: the run's data, and what the grader does in it.
 //
 //   1  Shop, relay and sink crash at each of their boundaries, in Kafka and in the database.
+//      One commit of the sink is slow.
 //   2  Another program inserts a few orders, each when all before it are published. So a relay that
 //      works in batches also gets past its crashes.
 //   3  That program commits the order that has had number 1 in the outbox from the start. It

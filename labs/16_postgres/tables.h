@@ -36,6 +36,15 @@ inline Message commit_crash_line(const Model& model, int program, const char* ta
   return {};
 }
 
+// How many transactions of that role wrote to one of the tables that the programs added; at most 3.
+inline int commits_to_own_table(const Model& model, const std::string& role) {
+  int most = 0;
+  for (const auto& row : latest_table(model, "added_tables").rows) {
+    most = row.at(1) == role ? std::max(most, std::stoi(row.at(2))) : most;
+  }
+  return most;
+}
+
 // Whether the program's last start ended by itself, without an error.
 inline bool has_returned(const Model& model, int program) {
   return std::ranges::any_of(model.incarnations, [&](const Incarnation& one) {

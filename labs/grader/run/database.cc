@@ -45,7 +45,7 @@ mkdir "$2/socket"
 echo 'local shop +lab trust' >"$2/data/pg_hba.conf"
 "$1/postgres" --single -F -D "$2/data" postgres <<END
 create role lab
-create role grader login in role lab, pg_signal_backend, pg_read_all_stats
+create role grader login superuser in role lab, pg_signal_backend, pg_read_all_stats
 create database shop owner lab
 $4
 END

@@ -4,6 +4,8 @@
 //                    recorded from the start, another from its first row
 //   grader.trace()   notes each write to a table in grader.writes, and makes its commit a boundary
 //   grader.is_due()  a lab replaces it to postpone a crash to a later commit
+//   grader.delay()   a lab replaces it to make a commit slow before its crash
+//   grader.own_writes  the transactions that wrote rows to tables that the programs have added
 //
 // A step of a program is the set of traced tables that one transaction writes. The program crashes
 // once before and once after a commit of each step, as in broker/evidence/crashes.h. In both cases
@@ -17,6 +19,7 @@ inline constexpr const char* grader_schema = R"sql(
 create schema grader;
 create table grader.watched (name text, query text, recorded text);
 create table grader.writes (txid bigint, program text, relation text, content jsonb);
+create table grader.own_writes (txid bigint, program text, relation text);
 create table grader.crashes (program text, step text);  -- no step: it crashed elsewhere
 
 -- A program may have locked or changed a table. Its last snapshot then stays.
@@ -46,6 +49,7 @@ begin
 end $$;
 
 create function grader.is_due(who text, moment text) returns boolean language sql as 'select true';
+create function grader.delay(who text, step text) returns interval language sql as 'select interval ''0''';
 
 -- The step is kept in a setting: reading grader.writes would make serializable transactions conflict.
 create function grader.note_write() returns trigger language plpgsql security definer as $$
@@ -66,6 +70,7 @@ begin
   perform set_config('grader.step', '', true);
   if written <> '' and moment is not null and session_user <> 'grader' and
      grader.is_due(session_user, moment) then
+    perform pg_sleep_for(grader.delay(session_user, written));
     begin
       perform set_config('application_name', concat_ws('|', 'held', moment, written), true);
       perform pg_sleep(600);
@@ -83,6 +88,30 @@ begin
                   create constraint trigger grader_2 after insert or update or delete on %1$I
                   initially deferred for each row execute function grader.hold_commit()', relation);
 end $$;
+
+create function grader.note_own_write() returns trigger language plpgsql security definer as $$
+begin
+  insert into grader.own_writes values (txid_current(), session_user, tg_table_name);
+  return null;
+end $$;
+
+-- A partition gets the trigger of its parent.
+create function grader.trace_own_table() returns event_trigger language plpgsql security definer as $$
+declare
+  added regclass;
+begin
+  for added in select distinct oid from pg_event_trigger_ddl_commands() join pg_class on oid = objid
+               where session_user <> 'grader' and object_type = 'table' and
+                     command_tag <> 'ALTER TABLE' and relpersistence <> 't' and not relispartition loop
+    execute format('create trigger grader_1 after insert or update or delete on %s
+                    for each row execute function grader.note_own_write()', added);
+  end loop;
+end $$;
+
+-- Only this needs a superuser. A program could connect as the grader, so the right ends here.
+create event trigger grader_own_tables on ddl_command_end
+when tag in ('CREATE TABLE', 'CREATE TABLE AS', 'SELECT INTO') execute function grader.trace_own_table();
+alter role grader nosuperuser;
 
 -- "held sink 4711 before handled, invoices"
 create view grader.held as

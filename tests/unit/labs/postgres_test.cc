@@ -61,6 +61,8 @@ TEST_F(PostgresLab, TheBranchRepeatsAnEventOnlyIfTheRelayDoes) {
   EXPECT_TRUE(is_cued("sql commit prepared"));
   EXPECT_FALSE(is_cued("send "));
   produce("relay", "events", {all_orders().front()});
+  EXPECT_FALSE(is_cued("send ")) << "the sink has not had its first invoice";
+  deed(crash_deed({.program = 3, .is_after = true, .tables = "invoices"}));
   EXPECT_TRUE(is_cued("send "));
 }
 
