@@ -10,7 +10,9 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <utility>
 
+#include "labs/17_incident/report.h"
 #include "labs/17_incident/usage.h"
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/check.h"
@@ -40,15 +42,23 @@ size_t records_fetched(const Model& model) {
   return count;
 }
 
+bool has_redelivery(const std::vector<Fetch>& deliveries) {
+  std::map<int32_t, int64_t> ends;
+  return std::ranges::any_of(deliveries, [&](const Fetch& fetch) {
+    return fetch.first < std::exchange(ends[fetch.partition], fetch.next);
+  });
+}
+
 // After a rebalance, a member rightly handles the uncommitted records again.
 Times times_allowed(const Model& model) {
-  const auto fetches = model.fetches_from(usage_topic);
-  const auto first = std::ranges::find_if(fetches, &Fetch::is_delivery);
-  const bool has_rebalanced =
-      first != fetches.end() && std::ranges::any_of(joins_of(model), [&](const Join& join) {
-        return join.frame > first->frame || join.members > 1;
-      });
-  return has_rebalanced ? Times::AtLeastOnce : Times::ExactlyOnce;
+  std::vector<Fetch> deliveries = model.fetches_from(usage_topic);
+  std::erase_if(deliveries, [](const Fetch& fetch) { return !fetch.is_delivery(); });
+  const auto is_rebalance = [&](const Join& join) {
+    return join.group == billing_group && (join.frame > deliveries[0].frame || join.members > 1);
+  };
+  return has_redelivery(deliveries) && std::ranges::any_of(joins_of(model), is_rebalance)
+             ? Times::AtLeastOnce
+             : Times::ExactlyOnce;
 }
 
 Finding quota_stays(const Model& model) {
@@ -283,75 +293,6 @@ Finding lag_is_zero(const Model& model) {
   }
   return pass_with(expected, msg("the group has committed the end of each partition"),
                    model.commits_for(usage_topic));
-}
-
-// A service may report while it counts. Its leader at any moment also leads in one partition, with or
-// without the records that have no number.
-std::set<std::string> possible_leaders(const Model& model) {
-  std::set<std::string> leaders;
-  for (const bool counts_broken : {false, true}) {
-    std::map<std::string, int64_t> records;
-    std::map<int32_t, int64_t> most;
-    for (const Use& use : uses_of(model.run)) {
-      if ((counts_broken || !use.is_broken()) && ++records[use.customer] >= most[use.partition]) {
-        most[use.partition] = records[use.customer];
-        leaders.insert(use.customer);
-      }
-    }
-  }
-  return leaders;
-}
-
-Finding busiest_is_named(const Model& model) {
-  const Message expected =
-      msg("the last record of report names the customer with the most records in usage");
-  const Message count =
-      msg("count the records of each customer, and write the name with the highest count");
-  std::map<std::string, int64_t> records;
-  std::map<std::string, int64_t> megabytes;
-  for (const Use& use : uses_of(model.run)) {
-    ++records[use.customer];
-    megabytes[use.customer] = use.total;
-  }
-  const auto reports = model.output("report");
-  if (reports.empty()) {
-    const Message misspelling = misspelling_of(model, "report");
-    return fail_with(
-        misspelling.empty()
-            ? Failure{expected, msg("report is empty"), count}
-            : Failure{expected, misspelling, msg("correct the topic's name: it is {}", "report")});
-  }
-  for (const Record& report : reports) {
-    if (!records.contains(report.value.value_or(""))) {
-      return fail_with({expected,
-                        msg("frame {}: {} is no customer's name", report.frame,
-                            shown(report.value.value_or(""))),
-                        msg("write only the name, as the record's value")},
-                       true);
-    }
-  }
-  const std::string named = reports.back().value.value_or("");
-  const auto leads = [&](const std::map<std::string, int64_t>& scores) {
-    return std::ranges::all_of(scores,
-                               [&](const auto& one) { return one.second <= scores.at(named); });
-  };
-  if (!leads(records)) {
-    return fail_with(
-        {expected, msg("frame {}: {}", reports.back().frame, shown(named)),
-         leads(megabytes)
-             ? msg("lag is counted in records. The megabytes in their values do not matter")
-             : count});
-  }
-  const auto leaders = possible_leaders(model);
-  for (const Record& report : reports) {
-    if (!leaders.contains(*report.value)) {
-      return fail_with(
-          {expected,
-           msg("frame {}: {} never had the most records", report.frame, shown(*report.value)),
-           count});
-    }
-  }
-  return pass_with(expected, verbatim(shown(named)), reports.back());
 }
 
 Finding nothing_else_changes(const Model& model) {
