@@ -1,6 +1,5 @@
-// Lab 12, the rules: two workers in a row, each a transaction of input offset and output. The first
-// is suspended inside a transaction and replaced. Both crash at every boundary of their cycle: the
-// second meanwhile, the first when more orders come.
+// Lab 12, the rules: two workers in a row, each a transaction of input offset and output. scenario.h
+// says what happens to them.
 //
 // The note they teach: labs/12_exactly_once/README.md.
 #include "labs/12_exactly_once/rules.h"
@@ -9,8 +8,9 @@
 
 #include <algorithm>
 #include <map>
-#include <optional>
 
+#include "labs/12_exactly_once/scenario.h"
+#include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/outcome.h"
@@ -19,11 +19,7 @@
 namespace kraftlab {
 namespace {
 
-constexpr size_t suspend_fault = 0;
-constexpr int suspended_program = 1;
-// The successor's first crash waits for auto.commit.interval.ms, so a consumer that commits by itself
-// does so in every run.
-constexpr int64_t undisturbed_us = 5'200'000;
+using namespace exactly_once;
 
 constexpr Term transactional_id{.usual = "transactional.id",
                                 .kafka_python = "transactional_id",
@@ -41,81 +37,6 @@ constexpr Term read_committed{.usual = "isolation.level=read_committed",
 constexpr Term next_offset{.usual = "message.offset() + 1",
                            .kafka_python = "record.offset + 1",
                            .franz_go = "record.Offset + 1"};
-
-struct Stage {
-  const char* worker;
-  const char* source;
-  const char* sink;
-  const char* prefix;  // of its output for an order
-};
-constexpr Stage stages[] = {{"invoice", "orders", "invoices", "invoice: "},
-                            {"mail", "invoices", "mails", "mail: invoice: "}};
-
-RunData make_data(uint64_t seed) {
-  WordMaker make(seed);
-  RunData data{.lab = "12", .seed = seed, .lab_version = 2};
-  for (const char* list : {"orders", ".later"}) {
-    for (uint64_t i = make.number(10, 14); i > 0; --i) {
-      const std::string id = make.word(8);
-      data.lists[list].push_back(fmt::format("order {} of {} EUR", id, make.number(1, 900)));
-    }
-  }
-  data.topics = {{.name = "orders", .fill = "orders", .secret = true},
-                 {.name = "invoices"},
-                 {.name = "mails"}};
-  data.faults = {
-      fmt::format("delay Produce of invoices at record {} after 3000 ms", make.number(3, 7))};
-  data.faults.push_back(
-      fmt::format("crash WORKER=invoice reading orders writing invoices from record {} of orders",
-                  data.list("orders").size() + 1));
-  data.faults.push_back(
-      fmt::format("crash WORKER=mail reading invoices writing mails from record {} of mails",
-                  make.number(2, 6)));
-  data.together = true;
-  auto act = [](const Stage& stage) {
-    return Environment{{"WORKER", stage.worker}, {"SOURCE", stage.source}, {"SINK", stage.sink}};
-  };
-  data.acts = {act(stages[0]), act(stages[0]), act(stages[1])};
-  return data;
-}
-
-// When the program that replaced the suspended one wrote its first committed output.
-std::optional<int64_t> takeover_time_us(const Model& model) {
-  const Event* suspended = find_program(model, suspended_program, ProgramState::Is::Suspended);
-  for (const Record& record : model.output(stages[0].sink)) {
-    if (suspended != nullptr && record.arrived_us > suspended->time_us &&
-        record.program != suspended_program) {
-      return record.arrived_us;
-    }
-  }
-  return std::nullopt;
-}
-
-std::vector<std::string> cue(const Model& model) {
-  std::vector<std::string> deeds = {"act 3"};  // the other worker
-  if (model.fault(suspend_fault) != nullptr) {
-    deeds.insert(deeds.end(), {"suspend program 1", "act 2"});
-  }
-  if (const auto taken_over_us = takeover_time_us(model)) {
-    deeds.push_back("resume program 1");
-    if (find_program(model, suspended_program, ProgramState::Is::Ended) != nullptr &&
-        model.requests.back().arrived_us > *taken_over_us + undisturbed_us) {
-      deeds.push_back("send .later to orders");
-    }
-  }
-  return deeds;
-}
-
-// For the orders that the grader has written so far.
-ExpectedTopic expected_output(const Model& model, const Stage& stage) {
-  ExpectedTopic wanted{.topic = stage.sink};
-  for (const Record& order : model.log("orders")) {
-    if (!order.by_program()) {
-      wanted.records.push_back({stage.prefix + order.value.value_or("")});
-    }
-  }
-  return wanted;
-}
 
 // The first crash of the stage's worker after that frame.
 Message crash_after(const Model& model, const Stage& stage, Frame frame) {
@@ -168,6 +89,14 @@ Finding output_without_offset(const Model& model, const Stage& stage, const Reco
                               const Message& expected) {
   const Message advice =
       msg("commit the output and its input's offset in one transaction, with {}", send_offsets);
+  for (const Commit& commit : model.commits) {
+    if (commit.transaction == output.transaction && commit.topic != stage.source) {
+      return fail_with({expected,
+                        msg("frame {}: the worker {} commits an offset of {}, not of {}",
+                            commit.frame, stage.worker, commit.topic, stage.source),
+                        msg("read $SOURCE, and commit the offsets of that topic")});
+    }
+  }
   for (const Difference& one : differences(model, expected_output(model, stage))) {
     if (one.kind == Difference::Kind::Repeated && !commit_with(model, stage, one.earlier)) {
       return fail_with({expected,
@@ -214,7 +143,7 @@ Finding offsets_are_transactional(const Model& model) {
 Finding ids_are_stable(const Model& model) {
   const Message expected =
       msg("each of the two workers has its own transactional id, and keeps it after a restart");
-  const auto is_mail = [](const ProducerInit& init) { return init.program == 3; };
+  const auto is_mail = [](const ProducerInit& init) { return init.program == mail_program; };
   std::map<std::string, ProducerInit> first;
   std::vector<Message> ids;
   for (const ProducerInit& init : model.producer_inits) {
@@ -321,6 +250,45 @@ void diagnose_repeat(const Model& model, const Stage& stage, const Difference& r
   }
 }
 
+// What keeps a worker out of its group at the end of the run; empty: nothing.
+Message group_advice(const Model& model) {
+  std::map<bool, Join> last;  // true: of the worker "mail"
+  for (const Join& join : joins_of(model)) {
+    last[join.program == mail_program] = join;
+  }
+  if (last.size() == 2 && last[false].group == last[true].group) {
+    return msg("both workers join the group {}. Derive {} and {} from $WORKER",
+               shown(last[true].group), terms::group_id, terms::instance_id);
+  }
+  for (const auto& [is_mail, join] : last) {
+    if (join.error == static_cast<int16_t>(kafka::ErrorCode::UnreleasedInstanceId)) {
+      return msg(
+          "frame {}: the dead program still has this instance id. With group.protocol=consumer, "
+          "do not set {}",
+          join.frame, terms::instance_id);
+    }
+    if (join.protocol == GroupProtocol::Classic && join.answered_us == 0) {
+      return msg(
+          "frame {}: the new program waits until the old one times out in the group. Set {} to "
+          "$WORKER, or {} to 2000",
+          join.frame, terms::instance_id, terms::session_timeout);
+    }
+  }
+  return {};
+}
+
+void diagnose_missing(const Model& model, const Stage& stage, Finding& finding) {
+  if (diagnose_unread(model, stage.source, finding)) {
+    return;
+  }
+  const Message group = group_advice(model);
+  finding.advice =
+      !group.empty() ? group
+      : !model.sent(stage.sink).empty() && model.output(stage.sink).empty()
+          ? msg("no transaction was committed: end each one with {}", commit_transaction)
+          : msg("write an output for each input, until the grader stops the worker");
+}
+
 Finding outputs_are_exactly_once(const Model& model) {
   const Message expected = msg("each order has one committed invoice and one committed mail");
   for (const Stage& stage : stages) {
@@ -330,10 +298,8 @@ Finding outputs_are_exactly_once(const Model& model) {
       } else if (difference.kind == Difference::Kind::Surplus) {
         finding.advice =
             msg("write \"{}: \" and the value of the input, and nothing else", stage.worker);
-      } else if (!diagnose_unread(model, stage.source, finding) &&
-                 !model.sent(stage.sink).empty() && model.output(stage.sink).empty()) {
-        finding.advice =
-            msg("no transaction was committed: end each one with {}", commit_transaction);
+      } else {
+        diagnose_missing(model, stage, finding);
       }
     };
     Finding finding = check_topic(model, expected_output(model, stage), expected, diagnose);

@@ -1,0 +1,34 @@
+// Lab 12: the run's data, and what the grader does in it.
+//
+// The first worker is suspended inside a transaction and replaced. Both workers crash at every
+// boundary of their cycle: the second meanwhile, the first when more orders come.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "labs/grader/model/model.h"
+#include "labs/grader/verdict/outcome.h"
+
+namespace kraftlab::exactly_once {
+
+inline constexpr int suspended_program = 1;
+inline constexpr int mail_program = 3;
+
+struct Stage {
+  const char* worker;
+  const char* source;
+  const char* sink;
+  const char* prefix;  // of its output for an order
+};
+inline constexpr Stage stages[] = {{"invoice", "orders", "invoices", "invoice: "},
+                                   {"mail", "invoices", "mails", "mail: invoice: "}};
+
+RunData make_data(uint64_t seed);
+std::vector<std::string> cue(const Model& model);
+
+// For the orders that the grader has written so far.
+ExpectedTopic expected_output(const Model& model, const Stage& stage);
+
+}  // namespace kraftlab::exactly_once
