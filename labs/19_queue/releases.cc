@@ -1,6 +1,7 @@
 #include "labs/19_queue/releases.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "labs/19_queue/orders.h"
 #include "labs/grader/verdict/check.h"
@@ -42,6 +43,27 @@ bool had_time_to_release(const Model& model, const AcquiredRange& delivery) {
          std::ranges::count(model.crashes, delivery.incarnation, &Crash::incarnation) == 0;
 }
 
+// A client may release a few orders by itself, such as those that it acquired ahead of a poll.
+std::optional<Finding> needless_releases(const std::vector<QueuedOrder>& orders) {
+  std::vector<const QueuedOrder*> released;
+  for (const QueuedOrder& order : orders) {
+    if (!order.is_by_card() && !order.is_poison() &&
+        order.first(AcknowledgeType::Release) != nullptr) {
+      released.push_back(&order);
+    }
+  }
+  if (released.size() <= orders.size() / 2) {
+    return std::nullopt;
+  }
+  const WorkerReply& reply = *released[0]->first(AcknowledgeType::Release);
+  return fail_with({msg("a worker releases an order only when the bank is busy"),
+                    msg("frame {}: {} releases {}; cash orders released: {}", reply.frame,
+                        reply.client_id, shown(released[0]->value), released.size()),
+                    msg("each RELEASE costs one of the order's deliveries. Call charge first, and "
+                        "release only if the bank is busy")},
+                   true);
+}
+
 }  // namespace
 
 Finding failed_orders_are_released(const Model& model) {
@@ -49,7 +71,11 @@ Finding failed_orders_are_released(const Model& model) {
   std::vector<WorkerReply> released;
   Message kept;
   Message late;  // on a busy machine, a single release may be
-  for (const QueuedOrder& order : queued_orders(model)) {
+  const std::vector<QueuedOrder> orders = queued_orders(model);
+  if (auto needless = needless_releases(orders)) {
+    return *needless;
+  }
+  for (const QueuedOrder& order : orders) {
     if (!order.is_by_card() || order.deliveries.empty()) {
       continue;
     }

@@ -15,6 +15,7 @@
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
 namespace {
@@ -150,6 +151,9 @@ Finding unwritten(const Model& model, const QueuedOrder& order, Failure failure)
   Finding finding = fail_with(std::move(failure), true);
   diagnose_common(model, expected_results({order}, order.is_poison() ? "rejected" : "done"), {},
                   finding);
+  if (std::ranges::any_of(model.records, [](const Record& one) { return one.acks == 0; })) {
+    finding.advice = msg("with acks=0, the broker confirms nothing. Set {}", terms::acks_all);
+  }
   return finding;
 }
 

@@ -12,7 +12,7 @@ import tomllib
 
 import pytest
 
-from support import postgres
+from support import nodes, postgres
 from support.fixed_ports import fixed_ports
 from support.folders import BUILD, ROOT
 from support.learner import environment_of
@@ -44,6 +44,9 @@ def skip_without(needs):
     elif needs == "postgresql":
         if postgres.programs() is None:
             pytest.skip("PostgreSQL is not installed")
+    elif needs == "kafka-jars":
+        if nodes.libs() is None or not shutil.which("javac"):
+            pytest.skip("Apache Kafka's jars or javac are not installed")
     elif needs and not shutil.which(needs):
         pytest.skip(f"{needs} is not installed")
 
