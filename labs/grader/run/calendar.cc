@@ -3,9 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <utility>
+#include <variant>
 
+#include "labs/grader/model/model.h"
 #include "labs/grader/os/text_file.h"
+#include "labs/grader/run/evidence_watch.h"
 #include "labs/grader/run/topic_setup.h"
 
 namespace kraftlab {
@@ -14,6 +18,7 @@ namespace {
 using std::chrono::steady_clock;
 
 constexpr std::chrono::seconds night_max{60};
+constexpr std::chrono::seconds evening_max{2};  // a topic's settings may keep the cleaner away
 constexpr std::chrono::milliseconds night_look_interval{10};
 
 std::string morning_list_prefix(const std::string& day) {
@@ -34,6 +39,39 @@ bool await_cleanup(const CalendarBroker& broker, size_t move, size_t last_move) 
     }
   }
   return false;
+}
+
+// Whether a compacted topic has a closed segment that the cleaner has not passed.
+bool has_dirty_segment(const Model& model) {
+  std::map<kafka::TopicPartition, int64_t> active_bases;
+  std::map<kafka::TopicPartition, int64_t> clean_ends;
+  for (const Event& event : model.events) {
+    if (const auto* layout = std::get_if<kafka::evidence::PartitionLayout>(&event.state)) {
+      active_bases[layout->partition] = layout->segments.empty() ? 0 : layout->segments.back();
+    } else if (const auto* log = std::get_if<kafka::evidence::LogState>(&event.state)) {
+      clean_ends[log->partition] = std::max(log->compacted_to, log->log_start_offset);
+    }
+  }
+  return std::ranges::any_of(active_bases, [&](const auto& one) {
+    return clean_ends[one.first] < one.second &&
+           model.config_of(one.first.topic)["cleanup.policy"].contains("compact");
+  });
+}
+
+// A tombstone's delete.retention.ms counts from the start of a cleaning, and the broker reports only
+// the end. If the clock jumped in between, nobody could tell on which day the tombstone expires.
+Result<> await_cleaner(const CalendarBroker& broker) {
+  EvidenceWatch watch(broker.evidence);
+  const Deadline deadline = steady_clock::now() + evening_max;
+  do {
+    const auto file = TRY(watch.read());
+    auto history = TRY(read_history(file));
+    if (!has_dirty_segment(model_of(std::move(history)))) {
+      break;
+    }
+  } while (steady_clock::now() < deadline &&
+           !broker.process.wait_until(steady_clock::now() + night_look_interval));
+  return {};
 }
 
 }  // namespace
@@ -63,6 +101,7 @@ void add_morning_records(RunData& data, int day, const std::string& topic,
 
 Result<> pass_night(const RunData& data, size_t act, CalendarBroker broker) {
   const std::string& day = data.acts.at(act).at("DAY");
+  TRY(await_cleaner(broker));
   TRY(produce_lines(broker.bootstrap, {.name = std::string(calendar_topic)}, {"day " + day}));
   if (!await_cleanup(broker, act, data.acts.size() - 1)) {
     return kafka::fail(kafka::ErrorCode::RequestTimedOut,

@@ -35,9 +35,11 @@ struct CalendarBroker {
   Process& process;
   std::string bootstrap;
   std::filesystem::path log;
+  std::filesystem::path evidence;
 };
 
-// The night before an act (from 1). It ends when the broker has done what is due.
+// The night before an act (from 1). It begins when the day's compaction is over, and ends
+// when the broker has done what is due.
 Result<> pass_night(const RunData& data, size_t act, CalendarBroker broker);
 
 }  // namespace kraftlab

@@ -217,7 +217,8 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
     database = TRY(Database::start(data, folder, niceness));
   }
   const auto night = [&](size_t act) {
-    return pass_night(data, act, {broker.process, broker.bootstrap, folder / "broker.log"});
+    return pass_night(data, act,
+                      {broker.process, broker.bootstrap, folder / "broker.log", folder / "evidence"});
   };
   CrewPlan crew{.program = program,
                 .in_turn = !data.together,

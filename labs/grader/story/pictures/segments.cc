@@ -140,7 +140,7 @@ class SegmentedLog {
   }
 
   // A tombstone stays for delete.retention.ms after the first cleaning that passes it. The broker
-  // reports only a cleaning's end: if the clock jumps during one, its tombstones are shown too long.
+  // reports only a cleaning's end: the grader lets it end before the clock jumps (run/calendar.h).
   void compact_before(int64_t offset, const Event& event) {
     const std::string setting =
         model_.config_of(name_.topic, event.after_frame + 1)["delete.retention.ms"];
