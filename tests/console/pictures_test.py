@@ -51,6 +51,15 @@ def test_picture_follows_the_cursor(kind, documents, console):
     expect(picture).not_to_contain_text(last)
 
 
+def test_a_failure_in_a_database_opens_with_its_tables_filled(documents, console):
+    finding = {"rule": "16.5", "outcome": "FAIL", "sentence": "s", "expected": "e", "saw": "s", "advice": "a"}
+    produced = next(row for row in documents["tables"]["story"]["rows"] if row.get("frames"))
+    verdict = {"outcome": "FAIL", "findings": [finding | {"frames": produced["frames"][:1], "records": []}]}
+    console.answers["/api/runs/1"] = documents["tables"] | {"verdict": documents["tables"]["verdict"] | verdict}
+    console.open("/run/1")
+    expect(console.page.get_by_role("figure", name="tables").first).to_contain_text("duplicate")
+
+
 def with_markup(data, name=""):
     if isinstance(data, dict):
         return {key: with_markup(value, key) for key, value in data.items()}

@@ -32,7 +32,9 @@ export class Player {
     const failed = this.run.findings.filter((finding) => finding.outcome === 'FAIL');
     const linked = frame && [...failed, ...this.run.findings].find((finding) => finding.frame === frame);
     this.rule = (linked || failed[0])?.rule ?? null;
-    const at = frame || failed[0]?.frame;
+    // No frame shows what went wrong in a database: its tables do, at the end.
+    const hasTables = this.run.pictures.some(({ kind }) => kind === 'tables');
+    const at = frame || (hasTables ? 0 : failed[0]?.frame);
     this.show((at && beatOfFrame(this.beats, at)) || this.run.opening(this.beats));
   }
 

@@ -103,9 +103,15 @@ class Strip {
       const step = this.run.steps.findLast((each) => each.frame === finding.frame);
       return step && { finding, x: this.x(step.time) };
     }).filter(Boolean).sort((a, b) => a.x - b.x);
-    let edge = 0;
-    return decided.map(({ finding, x }) => {
-      const at = Math.max(x, edge);
+    // The first failure's label stays above its line. The others give way to both sides.
+    const labels = decided.map(({ x }) => x);
+    const fixed = decided.findIndex(({ finding }) => finding.outcome === 'FAIL');
+    for (let place = fixed - 1; place >= 0; place--) {
+      labels[place] = Math.min(labels[place], labels[place + 1] - 50);
+    }
+    let edge = 25;
+    return decided.map(({ finding, x }, place) => {
+      const at = Math.max(labels[place], edge);
       edge = at + 50;
       const isBad = finding.outcome === 'FAIL';
       return h('g', { class: isBad ? 'by-bad' : 'by-soft' },

@@ -57,7 +57,21 @@ function histories(records, scene) {
     h('tbody', null, notable.sort((a, b) => rank(b) - rank(a)).map(({ offset, value, changes }) =>
       h('tr', { class: classes(isQuoted([value], scene) && 'quoted') },
         h('td', null, offset), h('td', { title: value }, valueText(value)),
-        h('td', null, past(changes, scene).map((change, at) => [changeText(change, at > 0, scene), ' '])))))));
+        h('td', null, deliveryTexts(past(changes, scene), scene)))))));
+}
+
+/**
+ * A line may break between two deliveries, but not between a member and what it did.
+ * @type {(changes: Change[], scene: Scene) => object[]}
+ */
+function deliveryTexts(changes, scene) {
+  /** @type {unknown[][]} */
+  const deliveries = [];
+  changes.forEach((change, at) => {
+    if (at === 0 || change.why === 'acquired') deliveries.push([]);
+    deliveries[deliveries.length - 1].push(changeText(change, at > 0, scene), ' ');
+  });
+  return deliveries.map((parts) => h('span', { class: 'delivery' }, parts));
 }
 
 /** @type {(change: Change, isLater: boolean, scene: Scene) => object} */
