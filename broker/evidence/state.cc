@@ -4,10 +4,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
-#include <concepts>
 #include <optional>
 #include <utility>
+
+#include "broker/evidence/state_line.h"
 
 namespace kafka::evidence {
 namespace {
@@ -26,101 +26,12 @@ constexpr std::string_view unanswered_prefix = "no answer to ";
 constexpr std::array<std::string_view, 6> program_words = {"started", "suspended", "resumed",
                                                            "killed",  "stopped",   "ended"};
 
-void put_number(std::string& out, std::string_view words, int64_t number) {
-  const fmt::format_int digits(number);
-  out.append(words).append(digits.data(), digits.size());
-}
-
-void put_numbers(std::string& out, const auto& numbers, std::string_view between) {
-  std::string_view separator;
-  for (const int64_t number : numbers) {
-    put_number(out, separator, number);
-    separator = between;
-  }
-}
-
 void put_partitions(std::string& out, const PartitionsByTopic& by_topic) {
   for (const auto& [topic, partitions] : by_topic) {
     out.append(" ").append(topic).append("=");
     put_numbers(out, partitions, ",");
   }
 }
-
-bool is_plain(char byte) {
-  return (byte >= '0' && byte <= '9') || (byte >= 'a' && byte <= 'z') ||
-         (byte >= 'A' && byte <= 'Z') || byte == '-' || byte == '_' || byte == '.';
-}
-
-// As one word, whatever is in it.
-void put_word(std::string& out, std::string_view text) {
-  for (const char byte : text) {
-    if (is_plain(byte)) {
-      out += byte;
-    } else {
-      out += fmt::format("%{:02X}", static_cast<unsigned char>(byte));
-    }
-  }
-}
-
-// A line, taken from the front.
-class StateLine {
- public:
-  explicit StateLine(std::string_view line) : rest_(line) {}
-
-  bool take(std::string_view words) {
-    const bool found = rest_.starts_with(words);
-    rest_.remove_prefix(found ? words.size() : 0);
-    return found;
-  }
-  // The number after these words.
-  template <std::integral T>
-  bool take(std::string_view words, T& number) {
-    if (!take(words)) {
-      return false;
-    }
-    const char* const end = rest_.data() + rest_.size();
-    const auto [behind, problem] = std::from_chars(rest_.data(), end, number);
-    rest_ = {behind, end};
-    return problem == std::errc{};
-  }
-  // What put_word() wrote.
-  bool take_word(std::string& word) {
-    while (!rest_.empty() && (is_plain(rest_.front()) || rest_.front() == '%')) {
-      if (rest_.front() != '%') {
-        word += rest_.front();
-        rest_.remove_prefix(1);
-        continue;
-      }
-      uint8_t byte = 0;
-      const char* const digits = rest_.data() + 1;
-      if (rest_.size() < 3 || std::from_chars(digits, digits + 2, byte, 16).ptr != digits + 2) {
-        return false;
-      }
-      word += static_cast<char>(byte);
-      rest_.remove_prefix(3);
-    }
-    return true;
-  }
-  // Other words may follow `between`: then the numbers end before it.
-  template <std::integral T>
-  bool take(std::vector<T>& numbers, std::string_view between) {
-    do {
-      if (!take("", numbers.emplace_back())) {
-        return false;
-      }
-    } while (is_number_behind(between) && take(between));
-    return true;
-  }
-  bool has(std::string_view words) const { return rest_.starts_with(words); }
-  bool done() const { return rest_.empty(); }
-
- private:
-  bool is_number_behind(std::string_view words) const {
-    return rest_.size() > words.size() && rest_[words.size()] >= '0' && rest_[words.size()] <= '9';
-  }
-
-  std::string_view rest_;
-};
 
 std::optional<State> log_in(StateLine line, TopicPartition partition) {
   LogState log{.partition = std::move(partition)};

@@ -1,0 +1,104 @@
+// The words and numbers of an event's line (state.h): how they are written, and how they are read.
+#pragma once
+
+#include <fmt/format.h>
+
+#include <charconv>
+#include <concepts>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace kafka::evidence {
+
+inline void put_number(std::string& out, std::string_view words, int64_t number) {
+  const fmt::format_int digits(number);
+  out.append(words).append(digits.data(), digits.size());
+}
+
+inline void put_numbers(std::string& out, const auto& numbers, std::string_view between) {
+  std::string_view separator;
+  for (const int64_t number : numbers) {
+    put_number(out, separator, number);
+    separator = between;
+  }
+}
+
+inline bool is_plain(char byte) {
+  return (byte >= '0' && byte <= '9') || (byte >= 'a' && byte <= 'z') ||
+         (byte >= 'A' && byte <= 'Z') || byte == '-' || byte == '_' || byte == '.';
+}
+
+// As one word, whatever is in it.
+inline void put_word(std::string& out, std::string_view text) {
+  for (const char byte : text) {
+    if (is_plain(byte)) {
+      out += byte;
+    } else {
+      out += fmt::format("%{:02X}", static_cast<unsigned char>(byte));
+    }
+  }
+}
+
+// A line, taken from the front.
+class StateLine {
+ public:
+  explicit StateLine(std::string_view line) : rest_(line) {}
+
+  bool take(std::string_view words) {
+    const bool found = rest_.starts_with(words);
+    rest_.remove_prefix(found ? words.size() : 0);
+    return found;
+  }
+  // The number after these words.
+  template <std::integral T>
+  bool take(std::string_view words, T& number) {
+    if (!take(words)) {
+      return false;
+    }
+    const char* const end = rest_.data() + rest_.size();
+    const auto [behind, problem] = std::from_chars(rest_.data(), end, number);
+    rest_ = {behind, end};
+    return problem == std::errc{};
+  }
+  // What put_word() wrote.
+  bool take_word(std::string& word) {
+    while (!rest_.empty() && (is_plain(rest_.front()) || rest_.front() == '%')) {
+      if (rest_.front() != '%') {
+        word += rest_.front();
+        rest_.remove_prefix(1);
+        continue;
+      }
+      uint8_t byte = 0;
+      const char* const digits = rest_.data() + 1;
+      if (rest_.size() < 3 || std::from_chars(digits, digits + 2, byte, 16).ptr != digits + 2) {
+        return false;
+      }
+      word += static_cast<char>(byte);
+      rest_.remove_prefix(3);
+    }
+    return true;
+  }
+  // Other words may follow `between`: then the numbers end before it.
+  template <std::integral T>
+  bool take(std::vector<T>& numbers, std::string_view between) {
+    do {
+      if (!take("", numbers.emplace_back())) {
+        return false;
+      }
+    } while (is_number_behind(between) && take(between));
+    return true;
+  }
+  bool has(std::string_view words) const { return rest_.starts_with(words); }
+  bool done() const { return rest_.empty(); }
+
+ private:
+  bool is_number_behind(std::string_view words) const {
+    return rest_.size() > words.size() && rest_[words.size()] >= '0' && rest_[words.size()] <= '9';
+  }
+
+  std::string_view rest_;
+};
+
+}  // namespace kafka::evidence
