@@ -58,6 +58,18 @@ def test_the_queue_judges_alike_on_apache_kafka(lab, folder, solution, tmp_path,
     grading.check_verdict(verdict, solution)
 
 
+@pytest.mark.long
+@pytest.mark.parametrize("folder, lab", [each for each in grading.LABS if each[1]["id"] in ("16", "17")], ids=["16", "17"])
+def test_database_and_quota_work_on_apache_kafka(folder, lab, tmp_path, compiled):
+    grading.skip_without(lab.get("needs", ""))
+    solution = first(folder, lab, "pass")
+    (tmp_path / "compiled").symlink_to(compiled)
+    done = grading.kraftlab(tmp_path, "grade", lab["id"], "--json", "--engine", "kafka",
+                            "--solution", str(folder / solution["path"]))
+    [verdict] = grading.verdicts_in(done.stdout)
+    grading.check_verdict(verdict, solution)
+
+
 def test_verify_runs_again_where_the_run_was_made(scratch, tmp_path, compiled, monkeypatch):
     grading.skip_without_sandbox()
     folder, lab = ONE_NODE[0]
