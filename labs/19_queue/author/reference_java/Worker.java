@@ -56,9 +56,6 @@ final class Worker {
     var consumer =
         new KafkaShareConsumer<>(
             settings(sharing), new StringDeserializer(), new StringDeserializer());
-    if (List.of(arguments).contains("--load-only")) {
-      System.exit(0);
-    }
     consumer.subscribe(List.of("orders"));
     while (true) { // the grader stops the program
       for (var order : consumer.poll(Duration.ofSeconds(1))) {
