@@ -173,7 +173,10 @@ Finding orders_have_one_invoice(const Model& model) {
     invoices = orders_in(table);
     if (auto failure = wrong_invoice(model, due, invoices)) {
       failure->expected = expected;
-      return fail_with(std::move(*failure), true);
+      // The sink's next commit shows whether it writes handled in a transaction of its own.
+      const bool has_gone_on = commits_handled_alone(model) ||
+                               latest_table(model, "invoices").rows.size() > invoices.size();
+      return fail_with(std::move(*failure), has_gone_on);
     }
     for (const std::string& invoice : invoices) {
       first_seen_us.try_emplace(invoice, table.time_us);
