@@ -14,7 +14,6 @@
 namespace kraftlab {
 namespace {
 
-constexpr std::string_view data_folder = "/var/lib/kafka/data";
 constexpr std::string_view todays_start = "/etc/kafka/docker/run";
 
 bool is_in_rows(std::string_view kind, std::string_view vendor, const std::string& name) {
@@ -132,8 +131,10 @@ std::string BrokerService::obstacle() const {
            "value in .env";
   }
   for (const Mount& mount : service_->mounts()) {
-    if (mount.target.ends_with("/server.properties") &&
-        value_in(given_, "zookeeper.connect").empty()) {
+    // Confluent's image writes its own file, unless a command names this one.
+    const bool is_read =
+        !mount.target.starts_with("/etc/kafka/") || service_->script().contains(mount.target);
+    if (mount.target.ends_with("/server.properties") && is_read) {
       return fmt::format(
           "its settings are in {}; run ./lab modernize on that file, and mount it at "
           "/mnt/shared/config/server.properties of {}",
@@ -155,15 +156,18 @@ bool BrokerService::holds_data(const Mount& mount) const {
          });
 }
 
-void BrokerService::translate(Seat seat, const std::string& cluster_id) {
-  seat_ = std::move(seat);
+std::string BrokerService::new_data_folder() const {
   if (std::ranges::any_of(service_->mounts(),
                           [&](const Mount& each) { return holds_data(each); })) {
-    seat_.data = data_folder;
-  } else if (!(value_in(given_, "log.dirs") + value_in(given_, "log.dir")).empty()) {
-    // Compose hands the old container's anonymous volume on to the new one.
-    seat_.data = fmt::format("{}/kraft", data_folder);
+    return std::string(data_folder);
   }
+  const bool names_folder = !(value_in(given_, "log.dirs") + value_in(given_, "log.dir")).empty();
+  return names_folder ? std::string(data_subfolder) : "";
+}
+
+void BrokerService::translate(Seat seat, const std::string& cluster_id) {
+  seat_ = std::move(seat);
+
   settings_ = todays_settings(given_, seat_);
   for (size_t i = 0; i < settings_.size(); ++i) {
     const Setting& setting = settings_[i];
@@ -183,9 +187,12 @@ void BrokerService::translate(Seat seat, const std::string& cluster_id) {
 std::string BrokerService::address() const {
   const std::string inner = inner_address(settings_, seat_);
   const auto listeners = listeners_in(value_in(settings_, "listeners"), seat_.known);
-  const bool has_port = listeners && !listeners->empty();
-  return !inner.empty() ? inner
-                        : seat_.hosts.front() + ":" + (has_port ? listeners->front().port : "9092");
+  if (!inner.empty() || !listeners || listeners->empty()) {
+    return inner.empty() ? seat_.hosts.front() + ":9092" : inner;
+  }
+  const Listener& first = listeners->front();
+  const bool is_everywhere = first.host.empty() || first.host == "0.0.0.0";
+  return (is_everywhere ? seat_.hosts.front() : first.host) + ":" + first.port;
 }
 
 Variables BrokerService::variables_after() const {
@@ -249,7 +256,7 @@ void BrokerService::record_volumes(std::set<std::string>& volumes, ComposeChange
               "/opt/kafka/config"},
         [&](const std::string& folder) { return is_within(mount.target, folder); });
     if (!holds_data(mount)) {
-      if (is_of_image || mount.target.ends_with("/server.properties")) {
+      if (is_of_image) {
         changes.mark(service_->path({"volumes", mount.key}),
                      mount.target + " belongs to the old image");
       }

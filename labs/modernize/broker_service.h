@@ -9,6 +9,11 @@
 
 namespace kraftlab {
 
+inline constexpr std::string_view data_folder = "/var/lib/kafka/data";
+// For a broker without a new volume: Compose hands the old container's anonymous volume at
+// data_folder on to the new container.
+inline constexpr std::string_view data_subfolder = "/var/lib/kafka/data/kraft";
+
 class BrokerService {
  public:
   explicit BrokerService(const Service& service);
@@ -18,6 +23,8 @@ class BrokerService {
   std::string id() const;
   // Why its settings are not all known; "": they are.
   std::string obstacle() const;
+  // "": the image's default will do.
+  std::string new_data_folder() const;
 
   // `cluster_id`: "" for the image's default.
   void translate(Seat seat, const std::string& cluster_id);

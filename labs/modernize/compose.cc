@@ -38,6 +38,12 @@ bool always_starts_at_once(const Service& service, const OldCluster& cluster) {
           }));
 }
 
+size_t brokers_that_start(const OldCluster& cluster) {
+  const auto count = std::ranges::count_if(
+      cluster.brokers, [](const Service* each) { return each->field("profiles") == nullptr; });
+  return count == 0 ? cluster.brokers.size() : static_cast<size_t>(count);
+}
+
 class ComposeFile {
  public:
   ComposeFile(std::string_view text, const YamlNode& root, const ReadFile& read_file)
@@ -87,7 +93,8 @@ class ComposeFile {
 
   bool needs_inner_listener(const OldCluster& cluster) const {
     for (size_t i = 0; i < services_.size(); ++i) {
-      if (!is_broker_or_zookeeper(i) && asks_zookeeper(services_[i], cluster)) {
+      if (!is_broker_or_zookeeper(i) && !keeps_data_in_zookeeper(services_[i]) &&
+          asks_zookeeper(services_[i], cluster)) {
         return true;
       }
     }
@@ -114,7 +121,9 @@ class ComposeFile {
 
   std::vector<Seat> seats_of(const OldCluster& cluster) {
     std::set<std::string> ids;
+    std::set<std::string> folders;  // one for all, so that brokers can go on sharing their lines
     for (const Service* each : cluster.brokers) {
+      folders.insert(brokers_.at(each->name).new_data_folder());
       ids.insert(interpolated(brokers_.at(each->name).id(), each->known));
     }
     std::vector<const Service*> controllers;
@@ -134,10 +143,8 @@ class ComposeFile {
                 .hosts = each->hosts(),
                 .controller_port = controller_port,
                 .is_controller = std::ranges::count(controllers, each) > 0,
-                .brokers = static_cast<size_t>(std::max<std::ptrdiff_t>(
-                    1, std::ranges::count(
-                           cluster.brokers, true,
-                           [](const Service* one) { return one->field("profiles") == nullptr; }))),
+                .brokers = brokers_that_start(cluster),
+                .data = folders.size() == 1 ? *folders.begin() : std::string(data_subfolder),
                 .inner_port = inner_port,
                 .known = each->known};
       if (each->field("network_mode") != nullptr) {

@@ -71,6 +71,10 @@ bool change_variable(const Service& service, const std::string& name, const OldC
 
 }  // namespace
 
+bool keeps_data_in_zookeeper(const Service& service) {
+  return image_is_among(service, zookeeper_users);
+}
+
 bool asks_zookeeper(const Service& service, const OldCluster& cluster) {
   return !cluster.zookeeper_in(service.script()).empty() ||
          std::ranges::any_of(service.variables(), [&](const auto& each) {
@@ -86,7 +90,7 @@ bool change_neighbor(const Service& service, const OldCluster& cluster, ComposeC
   if (!asks_zookeeper(service, cluster) && !waits) {
     return false;
   }
-  if (image_is_among(service, zookeeper_users)) {
+  if (keeps_data_in_zookeeper(service)) {
     return true;
   }
   bool still_asks = image_is_among(service, zookeeper_readers);

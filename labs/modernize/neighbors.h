@@ -10,6 +10,9 @@ namespace kraftlab {
 // Whether a variable or a command of the service names the cluster's ZooKeeper.
 bool asks_zookeeper(const Service& service, const OldCluster& cluster);
 
+// Solr, HBase and the like.
+bool keeps_data_in_zookeeper(const Service& service);
+
 // Points the service at a broker where that is possible. True: it still needs ZooKeeper.
 bool change_neighbor(const Service& service, const OldCluster& cluster, ComposeChanges& changes);
 

@@ -29,7 +29,7 @@ bool holds_scripts(const Words& words) {
          });
 }
 
-// Why the service cannot have today's image; marks the scripts that need ZooKeeper.
+// Whether all mounted scripts run in today's image as they are. Marks those that need ZooKeeper.
 bool check_scripts(const Service& service, const OldCluster& cluster, const ReadFile& read_file,
                    Words& runnable, ComposeChanges& changes) {
   bool all_run = true;
@@ -141,6 +141,10 @@ void change_tool(const Service& service, const OldCluster& cluster, const ReadFi
   } else {
     changes.comment(service.path({"image"}),
                     "the image stays, because the command may need its programs or paths");
+    if (!service.owns("image") && !service.base.empty() && service.field("image") != nullptr) {
+      changes.set(service.path({"image"}), service.field("image")->text,
+                  "it no longer inherits this image");
+    }
   }
   const Place place = moves ? Place::TodaysImage : Place::OldImage;
   // The entrypoint may be a tool, and the command its options.

@@ -10,8 +10,8 @@ namespace {
 // Beyond this many pairs of words, the comparison makes one change of the whole difference.
 constexpr size_t word_pairs_max = 4'000'000;
 
-std::vector<std::string_view> words_between_commas(std::string_view text) {
-  constexpr std::string_view between = " \t\r\n,";
+std::vector<std::string_view> words_to_compare(std::string_view text) {
+  constexpr std::string_view between = " \t\r\n,-";
   std::vector<std::string_view> words;
   for (size_t at = text.find_first_not_of(between); at != std::string_view::npos;) {
     const size_t end = std::min(text.find_first_of(between, at), text.size());
@@ -24,8 +24,8 @@ std::vector<std::string_view> words_between_commas(std::string_view text) {
 // The longest common subsequence of the words, each as it stands in both texts.
 std::vector<std::pair<std::string_view, std::string_view>> common_words(std::string_view before,
                                                                         std::string_view after) {
-  const std::vector<std::string_view> left = words_between_commas(before);
-  const std::vector<std::string_view> right = words_between_commas(after);
+  const std::vector<std::string_view> left = words_to_compare(before);
+  const std::vector<std::string_view> right = words_to_compare(after);
   if (left.size() * right.size() > word_pairs_max) {
     return {};
   }

@@ -212,14 +212,18 @@ class Editor {
     if (change().kind == YamlChange::Kind::Remove || has_value(now_)) {
       return remove(*old) || unshare(*old);
     }
-    entry = entry == nullptr ? old : entry;
-    if (entry == nullptr) {
+    // An item in the long syntax has lines of its own: the new item is added, and they are removed.
+    if (entry == nullptr && (old == nullptr || old->kind == YamlNode::Kind::Map)) {
       return add(nodes) || unshare(nodes.back()->value());
     }
     std::vector<const YamlNode*> parents = nodes;
     parents.resize(change().path.size());
-    const bool is_merged = entry->parent != &parents.back()->value();
-    return set(*entry) || (is_merged && add(parents)) || unshare(*entry);
+    const auto is_merged = [&](const YamlNode* each) {
+      return each->parent != &parents.back()->value();
+    };
+    entry =
+        entry == nullptr || (old != nullptr && is_merged(entry) && !is_merged(old)) ? old : entry;
+    return set(*entry) || (is_merged(entry) && add(parents)) || unshare(*entry);
   }
 
   bool remove(const YamlNode& entry) {
