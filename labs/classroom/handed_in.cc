@@ -9,6 +9,7 @@
 
 #include "broker/base/printable.h"
 #include "broker/evidence/format.h"
+#include "broker/io/user_file.h"
 #include "labs/grader/model/seal.h"
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/verdict/recorded_run.h"
@@ -46,6 +47,13 @@ std::vector<fs::directory_entry> sorted_entries(const fs::path& folder) {
   return entries;
 }
 
+// RUN and run.txt count, too: grading them names what is wrong with the name.
+bool has_program(const fs::path& folder) {
+  const auto run = kafka::find_user_file(folder / "run");
+  std::error_code ignored;  // without a `run`, there is no program
+  return !run || (*run && is_plain_file(fs::directory_entry(**run, ignored)));
+}
+
 // What one learner handed in, found below a folder.
 class Finder {
  public:
@@ -53,9 +61,7 @@ class Finder {
       : catalog_(catalog), lab_(lab) {}
 
   void look(const fs::path& folder, int depth = 0) {
-    std::error_code ignored;  // without a `run`, there is no program
-    if (const LabFiles* lab = lab_of(folder, depth);
-        lab != nullptr && is_plain_file(fs::directory_entry(folder / "run", ignored))) {
+    if (const LabFiles* lab = lab_of(folder, depth); lab != nullptr && has_program(folder)) {
       solutions.try_emplace(lab->id, folder);
     }
     for (const fs::directory_entry& entry : sorted_entries(folder)) {
@@ -99,7 +105,9 @@ std::string programs_in(const fs::path& folder) {
     std::error_code error;
     if (is_plain_file(entry) && entry.file_size(error) + text.size() <= program_max &&
         std::ranges::find(given, entry.path().filename().string()) == given.end()) {
-      text += read_file(entry.path()) + "\n";
+      const std::string bytes = read_file(entry.path());
+      const auto decoded = kafka::decode_user_text(bytes);  // a copy in UTF-16 is still a copy
+      text += (decoded ? decoded->text : bytes) + "\n";
     }
   }
   return text;

@@ -11,6 +11,7 @@
 #include "labs/grader/cli/command_kit.h"
 #include "labs/grader/cli/commands.h"
 #include "labs/grader/cluster/cluster.h"
+#include "labs/grader/os/learner_file.h"
 #include "labs/grader/os/process.h"
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/run/run_kit.h"
@@ -44,8 +45,7 @@ std::string settings_of(const Places& places, int nodes) {
              "share.coordinator.state.topic.replication.factor={0}\n"
              "share.coordinator.state.topic.min.isr=1\n"
              "# Written by ./lab cluster; put your own settings in {2}\n",
-             copies, in_sync, short_path(places, folder_of(places) / "extra.properties")) +
-         read_file(folder_of(places) / "extra.properties");
+             copies, in_sync, short_path(places, folder_of(places) / "extra.properties"));
 }
 
 // Empty when it may start.
@@ -92,10 +92,14 @@ int start_cluster(const Places& places, const std::string& size, const std::stri
   if (!id) {
     return refuse(id.error().message);
   }
+  const auto own_settings = learner_text(folder_of(places) / "extra.properties");
+  if (!own_settings) {
+    return refuse(own_settings.error().message);
+  }
   const auto cluster = Cluster::start(
       places.dist, folder_of(places),
       {.roles = std::vector<std::string>(static_cast<size_t>(nodes), "broker,controller"),
-       .settings = settings_of(places, nodes),
+       .settings = settings_of(places, nodes) + *own_settings,
        .cluster_id = *id,
        .base_port = static_cast<uint16_t>(std::atoi(port.c_str())),
        .lasting = true});

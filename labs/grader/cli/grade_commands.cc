@@ -14,6 +14,7 @@
 #include "labs/grader/course/startable.h"
 #include "labs/grader/language/recorded_text.h"
 #include "labs/grader/os/folder_watch.h"
+#include "labs/grader/os/learner_file.h"
 #include "labs/grader/os/text_columns.h"
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/run/cluster_run.h"
@@ -127,6 +128,22 @@ struct Graded {
   RunPlan plan;
 };
 
+// A file that cannot be read as it was saved is refused before a run is made for it.
+Result<> check_saved_files(const fs::path& solution, const RunData& data) {
+  TRY(has_exact_name(solution / "run"));
+  if (!data.nodes.empty()) {
+    TRY(learner_text(solution / "cluster.properties"));
+    TRY(learner_text(solution / "answers.txt"));
+  }
+  if (!data.compose.empty()) {
+    TRY(learner_text(solution / "compose.yml"));
+    TRY(learner_text(solution / ".env"));
+    TRY(has_exact_name(solution / "inside.properties"));
+    TRY(has_exact_name(solution / "outside.properties"));
+  }
+  return {};
+}
+
 Result<Graded> plan_of(const Places& places, const std::string& wanted,
                        const GradeOptions& options) {
   auto lab = TRY(find(places, wanted));
@@ -164,6 +181,7 @@ Result<Graded> plan_of(const Places& places, const std::string& wanted,
     auto made = TRY(make_mistake(plan.solution, places.state / "mistakes" / lab.id));
     plan.solution = std::move(made);
   }
+  TRY(check_saved_files(plan.solution, code->make_data(0)));
   if (!fs::exists(plan.solution / "run")) {
     return kafka::fail(kafka::ErrorCode::InvalidRequest,
                        fmt::format("{}/run does not exist; begin with ./lab start {}",

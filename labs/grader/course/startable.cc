@@ -7,6 +7,8 @@
 #include <fstream>
 #include <string>
 
+#include "labs/grader/os/learner_file.h"
+
 namespace kraftlab {
 namespace {
 
@@ -24,9 +26,26 @@ std::string beginning(const std::filesystem::path& file) {
   return text;
 }
 
+// The kernel reads the #! line, and it knows neither byte order marks nor UTF-16.
+std::string why_no_interpreter(const std::string& bytes) {
+  if (bytes.starts_with("\xEF\xBB\xBF")) {
+    return "begins with a byte order mark, which hides its #! line. Save it as UTF-8 without one, "
+           "or remove it: sed -i '1s/^\\xEF\\xBB\\xBF//' run";
+  }
+  const auto decoded = kafka::decode_user_text(bytes);
+  if (!decoded) {
+    return "cannot be started: " + decoded.error().message;
+  }
+  if (decoded->format.encoding != kafka::TextEncoding::Utf8) {
+    return "is in UTF-16. Save it as UTF-8 without a byte order mark, and with LF line endings";
+  }
+  return "must name its interpreter in the first line: #!/bin/sh";
+}
+
 }  // namespace
 
 Result<> is_startable(const std::filesystem::path& run) {
+  TRY(has_exact_name(run));
   if (std::filesystem::is_directory(run)) {
     return cannot_start(run, "is a folder, not a program");
   }
@@ -39,11 +58,14 @@ Result<> is_startable(const std::filesystem::path& run) {
     return {};
   }
   if (!text.starts_with("#!")) {
-    return cannot_start(run, "must name its interpreter in the first line: #!/bin/sh");
+    return cannot_start(run, why_no_interpreter(text));
   }
   const std::string line = text.substr(0, text.find('\n'));
   if (line.ends_with('\r')) {
     return cannot_start(run, "has Windows line endings: sed -i 's/\\r$//' run");
+  }
+  if (line.contains('\r')) {
+    return cannot_start(run, "has CR as its line ending. Save it with LF: sed -i 's/\\r/\\n/g' run");
   }
   const size_t begin = std::min(line.find_first_not_of(" \t", 2), line.size());
   const std::string reader = line.substr(begin, line.find_first_of(" \t", begin) - begin);

@@ -9,6 +9,7 @@
 #include "broker/config/config_table.h"
 #include "labs/grader/cluster/cluster.h"
 #include "labs/grader/language/recorded_text.h"
+#include "labs/grader/os/learner_file.h"
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/os/words.h"
 #include "labs/grader/run/crew.h"
@@ -62,7 +63,8 @@ std::vector<Setting> settings_in(const std::string& text) {
 }
 
 Result<std::vector<Setting>> cluster_settings(const fs::path& file) {
-  std::vector<Setting> settings = settings_in(read_file(file));
+  const std::string text = TRY(learner_text(file));
+  std::vector<Setting> settings = settings_in(text);
   for (const Setting& setting : settings) {
     if (setting.value.empty()) {
       return kafka::fail(kafka::ErrorCode::InvalidConfig,
@@ -131,9 +133,10 @@ Result<RunEnd> run_beside_cluster(const RunPlan& plan, const LabCode& lab, const
     const auto noted = add_deed(folder, fmt::format(settings_refused, settings.error().message));
     return noted ? Result<RunEnd>{RunEnd{}} : std::unexpected(noted.error());
   }
+  const std::string answers = TRY(learner_text(plan.solution / "answers.txt"));
   auto noted = note(folder, "setting", *settings);
   if (noted) {
-    noted = note(folder, "answer", settings_in(read_file(plan.solution / "answers.txt")));
+    noted = note(folder, "answer", settings_in(answers));
   }
   if (!noted) {
     return std::unexpected(noted.error());

@@ -11,6 +11,7 @@
 #include "broker/config/properties.h"
 #include "labs/grader/compose/compose_file.h"
 #include "labs/grader/compose/container.h"
+#include "labs/grader/os/learner_file.h"
 #include "labs/grader/os/places.h"
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/os/user_settings.h"
@@ -31,8 +32,10 @@ Result<ComposeService> read_service(const fs::path& solution, const std::string&
                                     const fs::path& folder) {
   Variables inherited = kafka::variables_of(environ);
   std::erase_if(inherited, [](const auto& variable) { return points_elsewhere(variable.first); });
-  const Variables variables = TRY(with_env_file(read_file(solution / ".env"), inherited));
-  const auto service = TRY(read_compose(read_file(solution / "compose.yml"), name, variables));
+  const std::string env_file = TRY(learner_text(solution / ".env"));
+  const std::string compose_file = TRY(learner_text(solution / "compose.yml"));
+  const Variables variables = TRY(with_env_file(env_file, inherited));
+  const auto service = TRY(read_compose(compose_file, name, variables));
   for (const std::string& remark : service.remarks) {
     TRY(add_deed(folder, "compose remark: " + remark));
   }

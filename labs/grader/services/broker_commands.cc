@@ -9,6 +9,7 @@
 #include <ctime>
 #include <sstream>
 
+#include "labs/grader/os/learner_file.h"
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/os/words.h"
 #include "labs/grader/services/broker_process.h"
@@ -95,12 +96,13 @@ Result<int> check_ports(const Places& places, const Arguments& arguments) {
 Result<> prepare_broker(const Places& places, uint16_t port) {
   const fs::path folder = broker_folder(places);
   const fs::path extra = folder / "extra.properties";
+  const std::string own_settings = TRY(learner_text(extra));
   fs::create_directories(folder);
   TRY(write_run_file(folder / "server.properties",
                      fmt::format(broker_properties, fmt::arg("extra", short_path(places, extra)),
                                  fmt::arg("port", port), fmt::arg("controller", port + 1),
                                  fmt::arg("folder", folder.string())) +
-                         read_file(extra)));
+                         own_settings));
   if (fs::exists(folder / "data/meta.properties")) {
     return {};
   }

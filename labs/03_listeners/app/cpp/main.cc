@@ -3,6 +3,7 @@
 // is told about the network may not be.
 #include <librdkafka/rdkafkacpp.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <fstream>
 #include <iostream>
@@ -32,6 +33,9 @@ int main() {
   set(*conf, "client.id", environment("CLIENT_ID"));
   std::ifstream properties(place + ".properties");
   for (std::string line; std::getline(properties, line);) {
+    // The settings are ASCII. An editor on Windows may add a byte order mark, CR, or UTF-16's NULs.
+    const auto is_added = [](char c) { return c < ' ' || c > '~'; };
+    line.erase(std::remove_if(line.begin(), line.end(), is_added), line.end());
     if (const size_t mark = line.find('='); mark != std::string::npos && line[0] != '#') {
       set(*conf, line.substr(0, mark), line.substr(mark + 1));
     }
