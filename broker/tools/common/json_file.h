@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "broker/tools/common/console.h"
 #include "broker/tools/common/given_file.h"
 #include "broker/tools/common/tool_error.h"
 
@@ -19,7 +20,12 @@ template <class T, class Read>
                                            Read read) {
   const UserText file =
       TRY(read_given_file(path, {"java.io.IOException", "Unable to read file " + path, {}}));
-  const auto root = nlohmann::json::parse(file.text, nullptr, false);
+  nlohmann::json root(nlohmann::json::value_t::discarded);
+  try {
+    root = nlohmann::json::parse(file.text);
+  } catch (const nlohmann::json::exception& error) {  // Apache Kafka's sentence has no line number
+    print_error("{}: {}\n", path, error.what());
+  }
   try {
     return read(root);
   } catch (const nlohmann::json::exception& error) {

@@ -8,7 +8,7 @@
 namespace kafka {
 
 // Apache Kafka's --export puts every name of more than 24 characters in quotes.
-inline std::vector<std::string> csv_cells(std::string_view line) {
+inline std::vector<std::string> csv_cells(std::string_view line, char separator = ',') {
   std::vector<std::string> cells(1);
   bool is_quoted = false;
   for (size_t i = 0; i < line.size(); ++i) {
@@ -16,10 +16,26 @@ inline std::vector<std::string> csv_cells(std::string_view line) {
       cells.back() += line[i++];
     } else if (line[i] == '"' && (is_quoted || cells.back().empty())) {
       is_quoted = !is_quoted;
-    } else if (line[i] == ',' && !is_quoted) {
+    } else if (line[i] == separator && !is_quoted) {
       cells.emplace_back();
     } else {
       cells.back() += line[i];
+    }
+  }
+  return cells;
+}
+
+// The cells of a row that has at least three. A spreadsheet may save semicolons or tabs between
+// them, and empty cells after them. An empty row has none.
+inline std::vector<std::string> spreadsheet_cells(std::string_view line) {
+  std::vector<std::string> cells;
+  for (const char separator : {',', ';', '\t'}) {
+    cells = csv_cells(line, separator);
+    while (!cells.empty() && cells.back().empty()) {
+      cells.pop_back();
+    }
+    if (cells.empty() || cells.size() >= 3) {
+      break;
     }
   }
   return cells;

@@ -192,10 +192,10 @@ ToolResult<std::map<std::string, NewOffsets>> read_offsets_file(
       path, {"java.lang.RuntimeException", "java.io.IOException: Unable to read file " + path, {}}));
   std::map<std::string, NewOffsets> all;
   for (const std::string& line : split(file.text, '\n')) {
-    if (trim(line).empty()) {
+    std::vector<std::string> cells = spreadsheet_cells(trim(line));
+    if (cells.empty()) {
       continue;
     }
-    std::vector<std::string> cells = csv_cells(trim(line));
     if (cells.size() == 3 && groups.size() == 1) {
       cells.insert(cells.begin(), groups.front());
     }
