@@ -18,9 +18,6 @@ struct Absent {
 };
 
 constexpr auto zookeeper_scripts = std::to_array<Absent>({
-    {"zookeeper-server-start",
-     "Kafka has run without ZooKeeper since 4.0, so there is nothing to start first; start the "
-     "broker: bin/kafka-server-start.sh config/server.properties"},
     {"zookeeper-security-migration",
      "Kafka has run without ZooKeeper since 4.0; permissions are set by bin/kafka-acls.sh there"},
     {"kafka-preferred-replica-election",

@@ -249,7 +249,6 @@ def run_course(tree, port, controller):
 
 
 @pytest.mark.parametrize("script, instead", [
-    ("zookeeper-server-start.sh config/zookeeper.properties", "kafka-server-start.sh config/server.properties"),
     ("kafka-preferred-replica-election.sh", "kafka-leader-election.sh"),
     ("kafka-jmx.sh --help", "not part of this distribution"),
     ("kafka-acls.sh --list", "not part of this distribution"),
