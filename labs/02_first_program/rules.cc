@@ -108,14 +108,35 @@ Finding all_orders_are_stored(const Model& model) {
              : check_list(model, "orders", topic_name, expected);
 }
 
+// The run with only the fetches that a member of shop can have sent.
+Model with_fetches_of_members(Model model, const std::vector<Join>& joins) {
+  std::erase_if(model.fetches, [&](const Fetch& fetch) {
+    return std::ranges::none_of(joins, [&](const Join& join) {
+      return join.group == group_name && join.client_id == fetch.client_id &&
+             join.frame < fetch.frame;
+    });
+  });
+  return model;
+}
+
 Finding group_reads(const Model& model) {
   const Message expected = msg("a consumer of the group shop that reads payments from offset 0 on");
   Finding delivery = check_all_delivered(model, payments_topic, expected);
   std::vector<Join> joins = joins_of(model);
   std::erase_if(joins, [](const Join& join) { return join.error != 0; });
-  if (delivery.outcome != Outcome::Pass ||
-      std::ranges::count(joins, group_name, &Join::group) > 0) {
+  if (delivery.outcome != Outcome::Pass) {
     return delivery;
+  }
+  if (const auto join = std::ranges::find(joins, group_name, &Join::group); join != joins.end()) {
+    const Model members = with_fetches_of_members(model, joins);
+    if (check_all_delivered(members, payments_topic, expected).outcome == Outcome::Pass) {
+      return delivery;
+    }
+    return fail_with(
+        {expected,
+         msg("frame {}: a consumer joined shop, but another one read the payments", join->frame),
+         msg("read the payments with the consumer that joins shop, and give it {}",
+             terms::from_earliest)});
   }
   if (!joins.empty()) {
     return fail_with({expected,

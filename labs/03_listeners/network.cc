@@ -5,8 +5,6 @@
 namespace kraftlab {
 namespace {
 
-constexpr int64_t bootstrap_retries_us = 2'000'000;
-
 Message why_port_is_closed(const std::vector<std::string>& listeners, const std::string& port) {
   const auto listener = std::ranges::find_if(
       listeners, [&](const std::string& one) { return one.ends_with(":" + port); });
@@ -72,17 +70,15 @@ Message why_unreachable(const Model& model, const std::string& place, const std:
                          : why_port_is_closed(listeners, targets.front());
 }
 
-bool has_exhausted_addresses(const Model& model, const std::string& place) {
-  std::vector<int64_t> attempts_us;
-  for (const Deed& deed : model.deeds) {
-    if (deed.text.starts_with(place + " ")) {
-      attempts_us.push_back(deed.time_us);
-    }
-  }
-  return !attempts_us.empty() && attempts_us.back() - attempts_us.front() > bootstrap_retries_us &&
+bool is_cut_off(const Model& model, const std::string& place) {
+  const auto listeners = deeds_with_prefix(model, "the broker listens on ");
+  const auto is_open = [&](const std::string& address) {
+    return why_port_is_closed(listeners, address.substr(address.rfind(':') + 1)).empty();
+  };
+  return !listeners.empty() &&
          std::ranges::none_of(
-             deeds_with_prefix(model, place + " dials "),
-             [&](const auto& address) { return why_unreachable(model, place, address).empty(); });
+             place == "inside" ? listeners : deeds_with_prefix(model, "compose publishes "),
+             is_open);
 }
 
 }  // namespace kraftlab

@@ -18,8 +18,7 @@ std::string canonical_address(const std::string& address);
 // Empty: it does, or the evidence is of a release that did not record the ports.
 Message why_unreachable(const Model& model, const std::string& place, const std::string& address);
 
-// The program has retried for some time, and only addresses that cannot work. One failure is not
-// enough, because bootstrap.servers may have several addresses.
-bool has_exhausted_addresses(const Model& model, const std::string& place);
+// No address at all leads from that place to a listener for clients, whatever a program tries.
+bool is_cut_off(const Model& model, const std::string& place);
 
 }  // namespace kraftlab

@@ -136,8 +136,9 @@ Finding bootstrap_is_reached(const Model& model) {
       return model.exchanges.at(request.frame - 1).listener == "CONTROLLER";
     });
     if (requests.empty()) {
+      const bool has_tried = !deeds_with_prefix(model, place + " ").empty();
       return fail_with(bootstrap_failure(model, place, expected),
-                       has_exhausted_addresses(model, place));
+                       has_tried && is_cut_off(model, place));
     }
     firsts.push_back(requests.front());
   }

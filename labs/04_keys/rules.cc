@@ -1,8 +1,8 @@
 // Lab 04, the rules: orders of many customers over three partitions, beside a producer in Java that
 // writes to the same topic. Keys, partitions, order, and what an offset is good for.
 //
-// The Java producer has written before the program starts, and no file says how much. So a program
-// cannot calculate the offsets of its own orders: it has to take them from the delivery reports.
+// The Java producer has written before the program starts, and no file says how much. A program may
+// not ask the broker either, so it has to take the offsets of its own orders from the delivery reports.
 //
 // The note they teach: labs/04_keys/README.md.
 #include "labs/04_keys/rules.h"
@@ -16,6 +16,7 @@
 #include "labs/grader/verdict/basic_mistakes.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/read_back.h"
 #include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
@@ -268,7 +269,7 @@ Finding receipts_name_places(const Model& model) {
           true);
     }
   }
-  return check_topic(model, wanted, expected, [&](const Difference& difference, Finding& finding) {
+  const auto diagnose = [&](const Difference& difference, Finding& finding) {
     if (difference.kind == Difference::Kind::Surplus) {
       finding.advice = advice_for_receipts(orders, receipts);
       return;
@@ -279,7 +280,16 @@ Finding receipts_name_places(const Model& model) {
           "wait for the delivery report of each order, and send its receipt. Then call {} again",
           terms::flush);
     }
-  });
+  };
+  Finding finding = check_topic(model, wanted, expected, diagnose);
+  if (finding.outcome != Outcome::Pass) {
+    return finding;
+  }
+  return check_not_read_back(
+             model, orders_topic, receipts_topic,
+             msg("another producer may write at any time, so do not look at the log. Let the "
+                 "client choose the partition, and take each offset from its delivery report"))
+      .value_or(finding);
 }
 
 Finding nothing_else_changes(const Model& model) {

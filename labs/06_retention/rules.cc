@@ -159,6 +159,11 @@ Message retention_advice(const Model& model, bool is_early) {
   if (config.contains("cleanup.policy") && !config["cleanup.policy"].contains("delete")) {
     return msg("only cleanup.policy=delete removes records by their age: use it for visits");
   }
+  if (!is_early && config["cleanup.policy"].contains("compact")) {
+    return msg(
+        "compaction merges segments, so old and new visits end up in one. Use "
+        "cleanup.policy=delete for visits, without compact");
+  }
   if (config["message.timestamp.type"] == "CreateTime") {
     return msg("remove message.timestamp.type: the days pass only on the broker's clock");
   }

@@ -12,6 +12,7 @@
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/read_back.h"
 #include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
@@ -19,6 +20,11 @@ namespace {
 
 constexpr const char* orders_topic = "orders";
 constexpr const char* ledger_topic = "ledger";
+
+// The broker refuses the batch that carries the N-th record, for some N in this range.
+constexpr size_t refused_record_min = 15;
+constexpr size_t refused_record_max = 45;
+constexpr size_t batch_records_max = 20;
 
 using Kind = Difference::Kind;
 
@@ -40,22 +46,33 @@ RunData make_data(uint64_t seed) {
         fmt::format("order {} for {} EUR", make.word(8), make.number(1, 900)));
   }
   data.topics = {{.name = orders_topic}, {.name = ledger_topic}};
-  data.faults = {
-      fmt::format("error POLICY_VIOLATION Produce of orders at record {}", make.number(15, 45))};
+  data.faults = {fmt::format("error POLICY_VIOLATION Produce of orders at record {}",
+                             make.number(refused_record_min, refused_record_max))};
   return data;
 }
 
-std::vector<Record> refused_batch(const Model& model) {
-  std::vector<Record> sent = model.sent(orders_topic);
+// The fault refuses a whole request. One producer may have put records of the ledger into it, too.
+std::vector<Record> refused_batch(const Model& model, std::string_view topic = orders_topic) {
+  std::vector<Record> sent = model.sent(topic);
   std::erase_if(sent, [](const Record& record) { return !record.is_dropped; });
   return sent;
 }
 
-// All but those of the refused batch. A program may send these again, and then they count.
-ExpectedTopic expected_orders(const Model& model) {
-  const auto refused = refused_batch(model);
-  const auto stored = model.output(orders_topic);
-  ExpectedTopic wanted{orders_topic, with_values(model.run.list("orders"))};
+// A batch that carries most of the records at which the fault may fire is refused in most runs. A
+// program can give it up, and needs no delivery report.
+bool is_refusal_predictable(const Model& model) {
+  const std::vector<Record> sent = model.sent(orders_topic);
+  size_t covered = 0;
+  for (size_t n = refused_record_min; n <= std::min(refused_record_max, sent.size()); ++n) {
+    covered += sent[n - 1].is_dropped ? 1 : 0;
+  }
+  return covered > batch_records_max;
+}
+
+// All but the records of the refused request. A program may send these again, and then they count.
+ExpectedTopic without_refused(const Model& model, ExpectedTopic wanted) {
+  const auto refused = refused_batch(model, wanted.topic);
+  const auto stored = model.output(wanted.topic);
   std::erase_if(wanted.records, [&](const ExpectedRecord& order) {
     return std::ranges::count(refused, order.value, &Record::value) > 0 &&
            std::ranges::count(stored, order.value, &Record::value) == 0;
@@ -63,12 +80,18 @@ ExpectedTopic expected_orders(const Model& model) {
   return wanted;
 }
 
+ExpectedTopic expected_orders(const Model& model) {
+  return without_refused(model, {.topic = orders_topic,
+                                 .records = with_values(model.run.list("orders")),
+                                 .also_in = {ledger_topic}});
+}
+
 ExpectedTopic expected_ledger(const Model& model) {
-  ExpectedTopic wanted{.topic = ledger_topic};
+  ExpectedTopic wanted{.topic = ledger_topic, .also_in = {orders_topic}};
   for (const Record& order : model.output(orders_topic)) {
     wanted.records.push_back({order.value});
   }
-  return wanted;
+  return without_refused(model, std::move(wanted));
 }
 
 bool is_order(const Model& model, const Record& record) {
@@ -94,7 +117,7 @@ Finding acks_are_all(const Model& model) {
   return pass_with(expected, msg("every request has acks = -1"), sent);
 }
 
-void diagnose_missing_order(const Model& model, Finding& finding) {
+void diagnose_missing_order(const Model& model, const ExpectedRecord& missing, Finding& finding) {
   const auto refused = refused_batch(model);
   finding.advice = msg("send every line, and call {} before your program ends", terms::flush);
   if (refused.empty()) {
@@ -103,6 +126,10 @@ void diagnose_missing_order(const Model& model, Finding& finding) {
   const auto stored = model.output(orders_topic);
   const bool has_stopped = stored.empty() || stored.back().frame < refused.front().frame;
   finding.fault = model.fault_line(0);
+  const auto is_out_of_order = [&](const Record& record) {
+    return record.value == missing.value &&
+           record.error == static_cast<int16_t>(kafka::ErrorCode::OutOfOrderSequenceNumber);
+  };
   if (has_stopped && model.client == Client::FranzGo) {
     finding.advice =
         msg("franz-go also fails the records that wait behind a refused batch. Flush after each "
@@ -114,6 +141,10 @@ void diagnose_missing_order(const Model& model, Finding& finding) {
             no_idempotence);
   } else if (has_stopped) {
     finding.advice = msg("do not stop at the refused batch: send the other orders, too");
+  } else if (std::ranges::any_of(model.sent(orders_topic), is_out_of_order)) {
+    finding.advice =
+        msg("the refused batch left a gap in the producer's sequence, so the next batch failed, "
+            "too. Send its orders again");
   }
 }
 
@@ -121,13 +152,14 @@ Finding all_are_sent(const Model& model) {
   const Message expected =
       msg("each line of orders.txt is in orders once, unless the broker refused it");
   const Message once = msg("send each line of orders.txt once, unchanged, and nothing else");
-  Finding finding = check_topic(model, expected_orders(model), expected,
-                                [&](const Difference& one, Finding& found) {
-                                  found.advice = once;
-                                  if (one.kind == Kind::Missing) {
-                                    diagnose_missing_order(model, found);
-                                  }
-                                });
+  const ExpectedTopic wanted = expected_orders(model);
+  const auto diagnose = [&](const Difference& one, Finding& found) {
+    found.advice = once;
+    if (one.kind == Kind::Missing) {
+      diagnose_missing_order(model, wanted.records[one.index], found);
+    }
+  };
+  Finding finding = check_topic(model, wanted, expected, diagnose);
   if (finding.outcome == Outcome::Fail) {
     return finding;
   }
@@ -180,26 +212,32 @@ Finding ledger_is_true(const Model& model) {
                        true);
     }
   }
-  return finding;
+  return check_not_read_back(model, orders_topic, ledger_topic,
+                             msg("the broker's answers already say which orders are stored. Do not "
+                                 "look at the log: use each order's delivery report"))
+      .value_or(finding);
 }
 
 Finding ledger_is_complete(const Model& model) {
   const Message expected = msg("the ledger has every order that the broker has stored, once");
   const size_t orders = model.run.list("orders").size();
-  // With such a batch, a program knows without any delivery report which one is refused.
-  if (const auto refused = refused_batch(model); refused.size() * 4 > orders * 3) {
+  if (is_refusal_predictable(model)) {
+    const auto refused = refused_batch(model);
     return fail_with(
-        {msg("the orders are sent in several batches"),
+        {msg("at most {} orders in a batch", batch_records_max),
          msg("frame {}: the refused batch has {} of the {} orders, so the ledger shows nothing "
              "about delivery reports",
              refused.front().frame, refused.size(), orders),
          msg("send about ten orders in each batch: use {}", batch_size), model.fault_line(0)},
         true);
   }
+  const ExpectedTopic wanted = expected_ledger(model);
   const auto diagnose = [&](const Difference& one, Finding& finding) {
     finding.advice = msg("write one record for each delivery report without an error");
     if (one.kind == Kind::Missing) {
-      const Record order = model.output(orders_topic).at(one.index);
+      const auto stored = model.output(orders_topic);
+      const Record& order =
+          *std::ranges::find(stored, wanted.records[one.index].value, &Record::value);
       finding.saw = msg("frame {}: {} is at offset {} of orders, and not in the ledger",
                         order.frame, shown(order.value.value_or("")), order.offset);
       finding.advice =
@@ -208,8 +246,7 @@ Finding ledger_is_complete(const Model& model) {
               terms::flush);
     }
   };
-  return check_topic(model, expected_ledger(model), expected, diagnose,
-                     {Kind::Repeated, Kind::Missing});
+  return check_topic(model, wanted, expected, diagnose, {Kind::Repeated, Kind::Missing});
 }
 
 Finding nothing_else_changes(const Model& model) {

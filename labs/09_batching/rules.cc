@@ -153,6 +153,21 @@ Message impossible_timestamp(const Model& model) {
   return {};
 }
 
+// `stored` is in the order of its timestamps. A client without linger.ms stamps a whole list at once.
+Message advice_on_pace(const std::vector<Record>& stored) {
+  const auto differ_in_request = [](const Record& one, const Record& next) {
+    return one.frame == next.frame && one.timestamp_ms != next.timestamp_ms;
+  };
+  const Message wait = msg("wait GAP_MS milliseconds after each reading, as a sensor does");
+  if (stored.back().timestamp_ms - stored.front().timestamp_ms < patience_ms ||
+      std::ranges::adjacent_find(stored, differ_in_request) != stored.end()) {
+    return wait;
+  }
+  return msg(
+      "{}. If your program collects the readings itself, set each timestamp when its reading comes",
+      wait);
+}
+
 Finding readings_keep_their_pace(const Model& model) {
   const auto least = static_cast<int64_t>(model.run.list("readings").size() - 1) * gap_ms * 8 / 10;
   const Message expected =
@@ -182,9 +197,8 @@ Finding readings_keep_their_pace(const Model& model) {
     saw = msg("{}, but in frame {}, {} is only {} ms after the first", saw, soon->frame,
               shown(soon->value.value_or("")), soon->timestamp_ms - first_ms);
   }
-  return fail_with(
-      {expected, saw, msg("wait GAP_MS milliseconds after each reading, as a sensor does")},
-      stored.size() >= model.run.list("readings").size());
+  return fail_with({expected, saw, advice_on_pace(stored)},
+                   stored.size() >= model.run.list("readings").size());
 }
 
 Finding requests_are_few(const Model& model) {

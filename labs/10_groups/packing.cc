@@ -13,10 +13,11 @@ namespace {
 
 // When the sender of `packed` could begin with the parcel: at its first delivery. But a packer drops what
 // it has fetched ahead when it loses the partition. So the slow parcel's time begins again when it comes
-// back from another packer, unless this one had `reached` it and may have been packing since.
+// back from another packer, unless this one may have been packing it since: it had `reached` it, or one
+// of its deliveries began with it.
 std::optional<int64_t> in_hands_since(const std::vector<Fetch>& fetches, const Parcel& parcel,
                                       const Record& packed, int64_t reached_us) {
-  const Fetch* since = nullptr;
+  std::optional<int64_t> since_us;
   bool was_elsewhere = false;
   for (const Fetch& fetch : fetches) {
     if (fetch.partition != parcel.partition || parcel.offset < fetch.first ||
@@ -24,13 +25,15 @@ std::optional<int64_t> in_hands_since(const std::vector<Fetch>& fetches, const P
       continue;
     }
     const bool is_own = fetch.client_id == packed.client_id;
-    if (is_own && (since == nullptr || (was_elsewhere && since->first < parcel.offset &&
-                                        fetch.arrived_us < reached_us))) {
-      since = &fetch;
+    if (is_own && (!since_us || (was_elsewhere && fetch.arrived_us < reached_us))) {
+      since_us = fetch.arrived_us;
+    }
+    if (is_own && fetch.first == parcel.offset) {
+      break;
     }
     was_elsewhere = !is_own;
   }
-  return since != nullptr ? std::optional(since->arrived_us) : std::nullopt;
+  return since_us;
 }
 
 }  // namespace

@@ -350,7 +350,8 @@ constexpr Rule lab_rules[] = {
 }  // namespace
 
 LabCode groups_lab() {
-  return {"10", make_data, lab_rules};
+  // Longer than the slow parcel and a client's interval of automatic commits together.
+  return {.id = "10", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 12};
 }
 
 }  // namespace kraftlab

@@ -4,12 +4,15 @@
 
 #include <algorithm>
 #include <charconv>
+#include <map>
 #include <optional>
 #include <thread>
 #include <utility>
 
 #include "broker/evidence/crashes.h"
+#include "labs/grader/model/group_view.h"
 #include "labs/grader/run/evidence_watch.h"
+#include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/run_monitor.h"
 #include "labs/grader/verdict/rule.h"
 
@@ -41,6 +44,24 @@ std::optional<size_t> act_named(const std::string& deed, std::string_view word) 
   const char* const last = deed.data() + deed.size();
   const auto [end, error] = std::from_chars(deed.data() + word.size(), last, act);
   return error == std::errc{} && end == last && act > 0 ? std::optional(act - 1) : std::nullopt;
+}
+
+// When the last session ends of the members that were killed and stay dead; 0: there is none.
+int64_t dead_sessions_end_us(const Model& model) {
+  std::map<int, const Incarnation*> latest;  // by program
+  for (const Incarnation& incarnation : model.incarnations) {
+    latest[incarnation.program] = &incarnation;
+  }
+  int64_t end_us = 0;
+  for (const Join& join : joins_of(model)) {
+    const Incarnation* member = latest[join.program];
+    if (member != nullptr && member->is == ProgramState::Is::Killed) {
+      const int64_t session_ms =
+          join.session_timeout_ms > 0 ? join.session_timeout_ms : session_timeout_of(model.run);
+      end_us = std::max(end_us, member->ended_us + session_ms * 1000);
+    }
+  }
+  return end_us;
 }
 
 class Crew {
@@ -240,10 +261,22 @@ class Crew {
     }
     if (is_certain(standing.outcome, now)) {
       why_over_ = &Start::stopped;
-    } else if (plan_.idle_limit_s > 0 && monitor_.idle_ms() > plan_.idle_limit_s * int64_t{1000}) {
+    } else if (is_stuck(model)) {
       why_over_ = &Start::idle;
     }
     return plan_.cue != nullptr && why_over_ == nullptr ? follow_cue(model) : Result<>{};
+  }
+
+  // A group waits for a dead member until its session ends. That wait does not count, unless it lasts
+  // beyond the time limit.
+  bool is_stuck(const Model& model) const {
+    const milliseconds limit = seconds(plan_.idle_limit_s);
+    if (plan_.idle_limit_s == 0 || milliseconds(monitor_.idle_ms()) <= limit) {
+      return false;
+    }
+    const std::chrono::microseconds wait_left(dead_sessions_end_us(model) - realtime_us());
+    const auto time_left = began_ + seconds(plan_.program.time_limit_s) - steady_clock::now();
+    return wait_left < -limit || wait_left > time_left;
   }
 
   // A program may still spoil a pass, with a surplus record. One that should end by itself gets longer,

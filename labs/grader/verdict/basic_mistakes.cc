@@ -9,28 +9,10 @@
 namespace kraftlab {
 namespace {
 
-// Nobody writes to the input during a run, so a consumer at its end would wait forever.
-constexpr int64_t wait_at_log_end_max_us = 6'000'000;
-
 bool was_cut_off(const Model& model) {
   return !model.end || std::ranges::any_of(model.end->starts, [](const Start& start) {
     return start.idle || start.timed_out || start.stopped;
   });
-}
-
-// A name that the broker refused, however little it resembles the right one.
-bool diagnose_refused_name(const Model& model, std::string_view topic, Finding& finding) {
-  for (const TopicLookup& lookup : model.lookups) {
-    if (lookup.by_program() && lookup.error > 0 && lookup.topic != topic &&
-        model.topic(lookup.topic) == nullptr) {
-      finding.saw =
-          msg("frame {} names the topic {}, and the broker answered {}", lookup.frame,
-              shown(lookup.topic), kafka::name(static_cast<kafka::ErrorCode>(lookup.error)));
-      finding.advice = msg("correct the topic's name: it is {}", topic);
-      return true;
-    }
-  }
-  return false;
 }
 
 Message advice_for_value(const ExpectedTopic& wanted, const Record& record) {
@@ -57,19 +39,8 @@ Message advice_for_value(const ExpectedTopic& wanted, const Record& record) {
 
 void diagnose_unsent(const Model& model, const ExpectedTopic& wanted, const ExpectedRecord& missing,
                      Finding& finding) {
-  for (const Record& record : model.records) {
-    if (!record.by_program() || record.value != missing.value) {
-      continue;
-    }
+  if (std::ranges::count(model.sent(wanted.topic), missing.value, &Record::value) > 0) {
     finding.advice = msg("check the result of each send, and commit each transaction");
-    if (record.topic != wanted.topic) {
-      finding.saw = msg("frame {}: the records went to the topic {}, not to {}", record.frame,
-                        shown(record.topic), wanted.topic);
-      finding.advice = msg("correct the topic's name: it is {}", wanted.topic);
-    }
-    return;
-  }
-  if (model.sent(wanted.topic).empty() && diagnose_refused_name(model, wanted.topic, finding)) {
     return;
   }
   if (was_cut_off(model) && std::ranges::any_of(model.fetches, &Fetch::is_delivery)) {
@@ -136,14 +107,10 @@ Finding check_fetched(const Model& model, const std::string& topic, const Messag
                  "in a loop: the first calls may return nothing",
                  topic, terms::subscribe, terms::poll)});
   const auto other = std::ranges::find_if(model.fetches, &Fact::by_program);
-  if (diagnose_unread(model, topic, finding)) {
-    finding.final = true;  // it waits for a misspelled topic
-  } else if (other != model.fetches.end()) {
+  if (!diagnose_unread(model, topic, finding) && other != model.fetches.end()) {
     finding.saw =
         msg("{}; frame {} reads the topic {}", finding.saw, other->frame, shown(other->topic));
     finding.advice = msg("correct the topic's name: it is {}", topic);
-  } else {
-    diagnose_refused_name(model, topic, finding);
   }
   return finding;
 }
@@ -169,8 +136,7 @@ Finding check_all_delivered(const Model& model, const std::string& topic, const 
     return fail_with({expected, saw,
                       msg("the consumer started at the end of the log, and no new records arrived. "
                           "Add {}",
-                          terms::from_earliest)},
-                     model.requests.back().arrived_us - first.arrived_us > wait_at_log_end_max_us);
+                          terms::from_earliest)});
   }
   return fail_with({expected, saw,
                     first.offset > 0 ? msg("offsets start at 0: read from there")

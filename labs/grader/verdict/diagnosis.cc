@@ -25,13 +25,49 @@ bool carries(const Record& record, const ExpectedTopic& wanted, const ExpectedRe
          wanted.compared(record.value) == wanted.compared(expected.value);
 }
 
-bool diagnose_misspelling(const Model& model, std::string_view topic, Finding& finding) {
-  const Message misspelling = misspelling_of(model, topic);
-  if (!misspelling.empty()) {
-    finding.saw = misspelling;
+// A name that the broker refused, however little it resembles the right one.
+Message refused_name(const Model& model, std::string_view topic) {
+  if (!model.sent(topic).empty()) {
+    return {};
+  }
+  for (const TopicLookup& lookup : model.lookups) {
+    if (lookup.by_program() && lookup.error > 0 && lookup.topic != topic &&
+        model.topic(lookup.topic) == nullptr && !is_planned_topic(model, lookup.topic)) {
+      return msg("frame {} names the topic {}, and the broker answered {}", lookup.frame,
+                 shown(lookup.topic), kafka::name(static_cast<kafka::ErrorCode>(lookup.error)));
+    }
+  }
+  return {};
+}
+
+// Where the program sent a record that it never sent to its topic. Among several programs, one may
+// rightly write to a topic of the lab what another should pass on.
+Message other_destination(const Model& model, const ExpectedTopic& wanted,
+                          const ExpectedRecord& missing) {
+  const auto is_carrier = [&](const Record& record) { return carries(record, wanted, missing); };
+  if (std::ranges::any_of(model.sent(wanted.topic), is_carrier)) {
+    return {};
+  }
+  for (const Record& record : model.records | std::views::filter(is_carrier)) {
+    if (std::ranges::count(wanted.also_in, record.topic) == 0 &&
+        (model.run.acts.size() <= 1 || !is_planned_topic(model, record.topic))) {
+      return msg("frame {}: the records went to the topic {}, not to {}", record.frame,
+                 shown(record.topic), wanted.topic);
+    }
+  }
+  return {};
+}
+
+// With `sign`, or else with any name that the program used instead of `topic`.
+bool diagnose_wrong_topic(const Model& model, std::string_view topic, Message sign,
+                          Finding& finding) {
+  sign = sign.empty() ? misspelling_of(model, topic) : sign;
+  sign = sign.empty() ? refused_name(model, topic) : sign;
+  if (!sign.empty()) {
+    finding.saw = sign;
     finding.advice = msg("correct the topic's name: it is {}", topic);
   }
-  return !misspelling.empty();
+  return !sign.empty();
 }
 
 }  // namespace
@@ -94,26 +130,16 @@ bool diagnose_common(const Model& model, const ExpectedTopic& wanted, const Diff
     }
     return !unseen.empty();
   }
-  if (difference.kind != Difference::Kind::Missing || !model.sent(wanted.topic).empty()) {
-    return false;
-  }
-  for (const Record& record : model.records) {
-    if (!is_planned_topic(model, record.topic) &&
-        std::ranges::count(wanted.also_in, record.topic) == 0 &&
-        carries(record, wanted, wanted.records[difference.index])) {
-      finding.saw = msg("frame {}: the records went to the topic {}, not to {}", record.frame,
-                        shown(record.topic), wanted.topic);
-      finding.advice = msg("correct the topic's name: it is {}", wanted.topic);
-      return true;
-    }
-  }
-  return diagnose_misspelling(model, wanted.topic, finding);
+  return difference.kind == Difference::Kind::Missing &&
+         diagnose_wrong_topic(model, wanted.topic,
+                              other_destination(model, wanted, wanted.records[difference.index]),
+                              finding);
 }
 
 bool diagnose_unread(const Model& model, std::string_view topic, Finding& finding) {
   const std::vector<Fetch> fetches = model.fetches_from(topic);
   if (fetches.empty()) {
-    return diagnose_misspelling(model, topic, finding);
+    return diagnose_wrong_topic(model, topic, {}, finding);
   }
   const Fetch& first = fetches.front();
   const auto log = model.log(topic);

@@ -191,14 +191,16 @@ TEST_F(FirstMessage, ReadingFromTheEndFailsRule4) {
   expect_fail("01.4", "asks from offset 12; 0 of 12 records came");
 }
 
-TEST_F(FirstMessage, WaitingAtTheEndStopsTheRunEvenBeforeTheFileIsWritten) {
+TEST_F(FirstMessage, WaitingAtTheEndDoesNotStopTheRunBecauseAConsumerMayRewind) {
   history_.end.reset();
   create_topic();
   fetch(12, {});
-  EXPECT_EQ(standing_of(model_of(history_)).outcome, Outcome::Inconclusive);
-  now_us_ += 7'000'000;
+  now_us_ += 30'000'000;
   fetch(12, {});
-  EXPECT_EQ(standing_of(model_of(history_)).outcome, Outcome::Fail);
+  EXPECT_EQ(standing_of(model_of(history_)).outcome, Outcome::Inconclusive);
+  produce(cities());
+  read_and_write_more();
+  EXPECT_EQ(standing_of(model_of(history_)).outcome, Outcome::Pass);
 }
 
 TEST_F(FirstMessage, ASurplusRecordAfterTheCopyFailsRule5) {

@@ -212,5 +212,16 @@ TEST_F(Groups, AParcelThatIsBeingPackedKeepsItsTimeThroughRebalances) {
   }
 }
 
+TEST_F(Groups, APackerThatFetchedAheadMayBeginAtALaterDeliveryOfTheParcel) {
+  const Parcel slow = slow_parcel();
+  fetch("packer-1", slow.partition, slow.offset - 1);
+  fetch("packer-1", slow.partition, slow.offset);  // another packer has committed the one before
+  fetch("packer-2", slow.partition, slow.offset);
+  now_us_ += 5'000'000;
+  fetch("packer-1", slow.partition, slow.offset);
+  produce("packer-1", "packed", {slow.value});
+  EXPECT_EQ(found_by("10.7").outcome, Outcome::Pass);
+}
+
 }  // namespace
 }  // namespace kraftlab
