@@ -1,4 +1,5 @@
 """`./lab modernize` on files that it could damage: each kind with its right result."""
+
 import subprocess
 
 import pytest
@@ -80,8 +81,10 @@ def test_a_path_of_windows_keeps_its_doubled_backslashes():
 def test_a_broker_with_its_own_command_is_a_broker():
     made = sample("broker_with_script")
     assert made.variables["KAFKA_PROCESS_ROLES"] == "broker,controller"
-    assert made.services["kafka"]["command"] == (f'bash -c "(sleep 20; {TOOLS}/kafka-topics.sh --bootstrap-server '
-                                                 'localhost:9092 --create --topic a) & /etc/kafka/docker/run"')
+    assert made.services["kafka"]["command"] == (
+        f'bash -c "(sleep 20; {TOOLS}/kafka-topics.sh --bootstrap-server '
+        'localhost:9092 --create --topic a) & /etc/kafka/docker/run"'
+    )
     assert "NOT TRANSLATED" in made.text
     assert "NOT TRANSLATED" in made.remarks
 
@@ -103,12 +106,17 @@ def test_the_listeners_of_an_env_file_hold():
 
 def test_a_health_check_keeps_its_address():
     assert sample("health_port").services["kafka"]["healthcheck"] == {
-        "test": f"{TOOLS}/kafka-topics.sh --bootstrap-server localhost:9092 --list"}
+        "test": f"{TOOLS}/kafka-topics.sh --bootstrap-server localhost:9092 --list"
+    }
 
 
 def test_an_init_service_does_not_become_a_broker():
     made = sample("init_script")
-    assert made.services["init"] == {"image": IMAGE, "volumes": ["./topics.sh:/topics.sh"], "command": "bash /topics.sh"}
+    assert made.services["init"] == {
+        "image": IMAGE,
+        "volumes": ["./topics.sh:/topics.sh"],
+        "command": "bash /topics.sh",
+    }
     assert made.variables["KAFKA_CONTROLLER_QUORUM_VOTERS"] == "1@kafka:9093"
 
 
@@ -122,12 +130,15 @@ def test_it_promises_nothing_about_kraftlab():
     assert made.variables["KAFKA_AUTHORIZER_CLASS_NAME"].endswith("StandardAuthorizer")
 
 
-@pytest.mark.parametrize(("lines", "cause"), [
-    ("    env_file: missing.env\n", "missing.env cannot be read"),
-    ("    extends: {file: missing.yml, service: kafka}\n", "missing.yml cannot be read"),
-    ("      KAFKA_LISTENERS: ${LISTENERS}\n", "its listeners are not known"),
-    ("    volumes: [./my.properties:/opt/kafka/config/server.properties]\n", "its settings are in ./my.properties"),
-])
+@pytest.mark.parametrize(
+    ("lines", "cause"),
+    [
+        ("    env_file: missing.env\n", "missing.env cannot be read"),
+        ("    extends: {file: missing.yml, service: kafka}\n", "missing.yml cannot be read"),
+        ("      KAFKA_LISTENERS: ${LISTENERS}\n", "its listeners are not known"),
+        ("    volumes: [./my.properties:/opt/kafka/config/server.properties]\n", "its settings are in ./my.properties"),
+    ],
+)
 def test_a_cluster_with_unknown_settings_stays_and_is_marked(lines, cause, tmp_path):
     made = translated(tmp_path, BASE + lines)
     assert made.services == yaml.safe_load(BASE + lines)["services"]
@@ -135,8 +146,11 @@ def test_a_cluster_with_unknown_settings_stays_and_is_marked(lines, cause, tmp_p
 
 
 def test_a_service_of_another_file_is_read(tmp_path):
-    made = translated(tmp_path, "services:\n  kafka:\n    extends: {file: base.yml, service: kafka}\n", **{
-        "base.yml": BASE.replace("    depends_on: [zk]\n", "").replace("9092", "${PORT}"), ".env": "PORT=9093\n"})
+    made = translated(
+        tmp_path,
+        "services:\n  kafka:\n    extends: {file: base.yml, service: kafka}\n",
+        **{"base.yml": BASE.replace("    depends_on: [zk]\n", "").replace("9092", "${PORT}"), ".env": "PORT=9093\n"},
+    )
     assert made.services["kafka"]["image"] == IMAGE
     assert made.variables["KAFKA_LISTENERS"] == "PLAINTEXT://:${PORT},CONTROLLER://:9094"
 
@@ -154,29 +168,57 @@ def test_a_mounted_script_with_zookeeper_is_marked(tmp_path):
     assert "./a.sh uses ZooKeeper" in made.remarks
 
 
-@pytest.mark.parametrize(("old", "new"), [
-    ({"image": "confluentinc/cp-kafka:5.0.0", "command": "sh -c 'curl web && kafka-topics --zookeeper zk:2181 --list'"},
-     {"command": "sh -c 'curl web && kafka-topics --bootstrap-server kafka:9092 --list'"}),
-    ({"image": "bitnami/kafka", "entrypoint": "kafka-topics.sh", "command": "--zookeeper zk:2181 --list"},
-     {"image": IMAGE, "entrypoint": f"{TOOLS}/kafka-topics.sh", "command": "--bootstrap-server kafka:9092 --list"}),
-    ({"image": "bitnami/kafka", "entrypoint": ["sh", "-c"], "command": '"\nkafka-topics.sh --zookeeper zk:2181 --list\n"\n'},
-     {"image": IMAGE, "command": f'"\n{TOOLS}/kafka-topics.sh --bootstrap-server kafka:9092 --list\n"\n'}),
-    ({"image": "shop", "command": "./wait-for-it.sh zk:2181 -- shop"}, {"command": "./wait-for-it.sh kafka:9092 -- shop"}),
-    ({"image": "provectuslabs/kafka-ui", "environment": {"KAFKA_CLUSTERS_0_ZOOKEEPER": "zk:2181", "TZ": "UTC"}},
-     {"environment": {"TZ": "UTC"}}),
-])
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        (
+            {
+                "image": "confluentinc/cp-kafka:5.0.0",
+                "command": "sh -c 'curl web && kafka-topics --zookeeper zk:2181 --list'",
+            },
+            {"command": "sh -c 'curl web && kafka-topics --bootstrap-server kafka:9092 --list'"},
+        ),
+        (
+            {"image": "bitnami/kafka", "entrypoint": "kafka-topics.sh", "command": "--zookeeper zk:2181 --list"},
+            {
+                "image": IMAGE,
+                "entrypoint": f"{TOOLS}/kafka-topics.sh",
+                "command": "--bootstrap-server kafka:9092 --list",
+            },
+        ),
+        (
+            {
+                "image": "bitnami/kafka",
+                "entrypoint": ["sh", "-c"],
+                "command": '"\nkafka-topics.sh --zookeeper zk:2181 --list\n"\n',
+            },
+            {"image": IMAGE, "command": f'"\n{TOOLS}/kafka-topics.sh --bootstrap-server kafka:9092 --list\n"\n'},
+        ),
+        (
+            {"image": "shop", "command": "./wait-for-it.sh zk:2181 -- shop"},
+            {"command": "./wait-for-it.sh kafka:9092 -- shop"},
+        ),
+        (
+            {"image": "provectuslabs/kafka-ui", "environment": {"KAFKA_CLUSTERS_0_ZOOKEEPER": "zk:2181", "TZ": "UTC"}},
+            {"environment": {"TZ": "UTC"}},
+        ),
+    ],
+)
 def test_another_service_asks_a_broker(old, new, tmp_path):
     made = translated(tmp_path, BASE + f"  other: {yaml.safe_dump(old, default_flow_style=True, width=999)}")
     assert made.services["other"] == old | new
     assert "zk" not in made.services
 
 
-@pytest.mark.parametrize(("other", "is_marked"), [
-    ("{image: 'solr:9', command: solr -z zk:2181}", False),
-    ("{image: harisekhon/hbase, depends_on: [zk]}", False),
-    ("{image: hlebalbau/kafka-manager, environment: [ZK_HOSTS=zk:2181]}", True),
-    ("{image: shop, environment: {REGISTRY: 'zookeeper://zk:2181'}}", True),
-])
+@pytest.mark.parametrize(
+    ("other", "is_marked"),
+    [
+        ("{image: 'solr:9', command: solr -z zk:2181}", False),
+        ("{image: harisekhon/hbase, depends_on: [zk]}", False),
+        ("{image: hlebalbau/kafka-manager, environment: [ZK_HOSTS=zk:2181]}", True),
+        ("{image: shop, environment: {REGISTRY: 'zookeeper://zk:2181'}}", True),
+    ],
+)
 def test_zookeeper_stays_for_a_service_that_uses_it(other, is_marked, tmp_path):
     made = translated(tmp_path, f"{BASE}  other: {other}\n")
     assert made.services["zk"] == {"image": "zookeeper:3.8"}
@@ -191,7 +233,9 @@ def test_a_service_that_borrows_the_brokers_variables_keeps_them(tmp_path):
 
 
 def test_brokers_that_wait_for_each_other_have_one_controller(tmp_path):
-    more = "".join(f"  kafka{i}:\n    extends: kafka\n    depends_on: {{kafka: {{condition: service_healthy}}}}\n" for i in (2, 3))
+    more = "".join(
+        f"  kafka{i}:\n    extends: kafka\n    depends_on: {{kafka: {{condition: service_healthy}}}}\n" for i in (2, 3)
+    )
     made = translated(tmp_path, BASE + more)
     assert made.variables["KAFKA_CONTROLLER_QUORUM_VOTERS"] == "1@kafka:9093"
     assert made.services["kafka3"]["environment"]["KAFKA_PROCESS_ROLES"] == "broker"
@@ -204,18 +248,25 @@ def test_overrides_of_a_command_become_variables(tmp_path):
 
 
 def test_a_script_keeps_its_other_lines(tmp_path):
-    before = "#!/bin/sh\r\necho \"don't run kafka-topics --zookeeper\"\r\ncat <<END\r\nzkCli.sh\r\nEND\r\n"
+    before = '#!/bin/sh\r\necho "don\'t run kafka-topics --zookeeper"\r\ncat <<END\r\nzkCli.sh\r\nEND\r\n'
     made = translated(tmp_path, before + "exec kafka-topics --list \\\r\n  --zookeeper zk:2181", "A.SH")
     assert made.text.startswith(before + "# the tools connect")
     assert made.text.endswith("\r\nexec kafka-topics --list \\\r\n  --bootstrap-server localhost:9092")
 
 
-@pytest.mark.parametrize(("text", "cause"), [
-    ("services:\n  a: [\n", "line 3 cannot be read as YAML"),
-    ("a: &a [*a]\n", "contains itself"),
-    ("a0: &a0 [x, x]\n" + "".join(f"a{i + 1}: &a{i + 1} [*a{i}, *a{i}]\n" for i in range(40)), "more than 100000 values"),
-    ("# " + "x" * 300_000, "larger than the limit"),
-], ids=["broken", "cycle", "aliases", "large"])
+@pytest.mark.parametrize(
+    ("text", "cause"),
+    [
+        ("services:\n  a: [\n", "line 3 cannot be read as YAML"),
+        ("a: &a [*a]\n", "contains itself"),
+        (
+            "a0: &a0 [x, x]\n" + "".join(f"a{i + 1}: &a{i + 1} [*a{i}, *a{i}]\n" for i in range(40)),
+            "more than 100000 values",
+        ),
+        ("# " + "x" * 300_000, "larger than the limit"),
+    ],
+    ids=["broken", "cycle", "aliases", "large"],
+)
 def test_a_bad_file_is_refused(text, cause, tmp_path):
     made = translated(tmp_path, text, status=1)
     assert not made.data

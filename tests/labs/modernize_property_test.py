@@ -1,6 +1,7 @@
 """`./lab modernize` does no harm: the rule of notes/manual/modernize.md, on generated files.
 
 Each test's name has its seed. KRAFTLAB_LONG=1 runs more seeds."""
+
 import os
 import re
 import subprocess
@@ -54,8 +55,11 @@ def assert_broker_accepts(properties, folder, *options):
 
 
 def as_map(environment):
-    return environment if isinstance(environment, dict) else {
-        each.partition("=")[0]: each.partition("=")[2] if "=" in each else None for each in environment}
+    return (
+        environment
+        if isinstance(environment, dict)
+        else {each.partition("=")[0]: each.partition("=")[2] if "=" in each else None for each in environment}
+    )
 
 
 def resolved(services, name, beside):
@@ -64,8 +68,17 @@ def resolved(services, name, beside):
     base = resolved(services, own["extends"]["service"], beside) if "extends" in own else {}
     variables = as_map(beside.get(own.get("env_file"), "").splitlines())
     variables |= base.get("environment", {}) | as_map(own.get("environment", {}))
-    return base | own | {"environment": {key: re.sub(r"\$\{\w+:-([^}]*)\}", r"\1", str(value))
-                                         for key, value in variables.items() if value is not None}}
+    return (
+        base
+        | own
+        | {
+            "environment": {
+                key: re.sub(r"\$\{\w+:-([^}]*)\}", r"\1", str(value))
+                for key, value in variables.items()
+                if value is not None
+            }
+        }
+    )
 
 
 def assert_nothing_is_dropped_silently(before, after, text):
@@ -88,11 +101,19 @@ def assert_one_cluster(brokers, folder):
     [voters] = {each["KAFKA_CONTROLLER_QUORUM_VOTERS"] for each in variables.values()}
     assert set(voters.split(",")) == {
         f"{each['KAFKA_NODE_ID']}@{name}:{re.search(r'CONTROLLER://:([0-9]+)', each['KAFKA_LISTENERS'])[1]}"
-        for name, each in variables.items() if "controller" in each["KAFKA_PROCESS_ROLES"]}
+        for name, each in variables.items()
+        if "controller" in each["KAFKA_PROCESS_ROLES"]
+    }
     for each in variables.values():
         assert int(each.get("KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR", 3)) <= len(brokers)
-        assert_broker_accepts("\n".join(f"{name[6:].lower().replace('_', '.')}={value}" for name, value in each.items()
-                                        if name.startswith("KAFKA_")), folder)
+        assert_broker_accepts(
+            "\n".join(
+                f"{name[6:].lower().replace('_', '.')}={value}"
+                for name, value in each.items()
+                if name.startswith("KAFKA_")
+            ),
+            folder,
+        )
 
 
 def assert_tools_reach(command, brokers):
@@ -113,8 +134,10 @@ def test_a_compose_file_is_not_harmed(seed, tmp_path):
     if text is None:
         return
     old_file, new_file = yaml.safe_load(old.data), yaml.safe_load(text)
-    before, after = ({name: resolved(each["services"], name, old.beside) for name in each["services"]}
-                     for each in (old_file, new_file))
+    before, after = (
+        {name: resolved(each["services"], name, old.beside) for name in each["services"]}
+        for each in (old_file, new_file)
+    )
     assert {name: after[name] for name in old.unrelated} == {name: before[name] for name in old.unrelated}
     assert set(after) == {name for name in before if not name.startswith("zk") or f"search{name[2]}" in before}
     for name, service in after.items():

@@ -1,6 +1,7 @@
 """Compose and properties files of ZooKeeper's time, made from a seed and decorated at random.
 
 Each comes with the lines that `./lab modernize` has no reason to touch."""
+
 import dataclasses
 import json
 import random
@@ -21,6 +22,7 @@ class OldFile:
 @dataclasses.dataclass
 class Node:
     """A value with what YAML can say about it."""
+
     value: object
     keep: bool = False
     anchor: str = ""
@@ -38,7 +40,7 @@ class Writer:
         self.chance, self.lines, self.kept = chance, [], []
 
     def comment(self) -> str:
-        return f"# note {len(self.lines)}-{self.chance.randrange(10**6)}: it's \"é\", zookeeper:2181"
+        return f'# note {len(self.lines)}-{self.chance.randrange(10**6)}: it\'s "é", zookeeper:2181'
 
     def line(self, text: str, is_kept: bool) -> None:
         self.lines.append(text)
@@ -53,7 +55,9 @@ class Writer:
 
     def saved(self) -> bytes:
         end = self.chance.choice(["\n", "\n", "\r\n"])
-        return (self.chance.choice(["", "", "\ufeff"]) + end.join(self.lines) + self.chance.choice([end, end, ""])).encode()
+        return (
+            self.chance.choice(["", "", "\ufeff"]) + end.join(self.lines) + self.chance.choice([end, end, ""])
+        ).encode()
 
 
 class YamlWriter(Writer):
@@ -129,10 +133,14 @@ class ComposeMaker:
     def add_zookeepers(self, tag: str) -> list[str]:
         names = [f"zk{tag}{i}" for i in range(self.chance.choice([1, 1, 3]))]
         for name in names:
-            self.services[name] = {"image": self.chance.choice(["zookeeper:3.8", "confluentinc/cp-zookeeper:7.5.0"]),
-                                   "environment": {"ZOO_SERVERS": " ".join(f"{each}:2888:3888" for each in names)}}
+            self.services[name] = {
+                "image": self.chance.choice(["zookeeper:3.8", "confluentinc/cp-zookeeper:7.5.0"]),
+                "environment": {"ZOO_SERVERS": " ".join(f"{each}:2888:3888" for each in names)},
+            }
         if self.maybe(0.3):  # an anchor in a service that goes away
-            self.services[names[0]]["logging"] = Node({"driver": "local", "options": {"max-size": "5m"}}, anchor=f"log{tag}")
+            self.services[names[0]]["logging"] = Node(
+                {"driver": "local", "options": {"max-size": "5m"}}, anchor=f"log{tag}"
+            )
             self.services[f"cache{tag}"] = {"image": keep("redis:7"), "logging": Node(None, alias=f"log{tag}")}
             self.file.unrelated.append(f"cache{tag}")
         return names
@@ -140,50 +148,85 @@ class ComposeMaker:
     def addresses(self, name: str, number: int, prefix: str) -> dict:
         inner, outer = self.chance.choice([29092, 9093, 9094]), 9192 + number
         if self.maybe(0.2):
-            return {f"{prefix}ADVERTISED_HOST_NAME": "localhost", f"{prefix}ADVERTISED_PORT": outer, f"{prefix}PORT": outer}
-        made = {f"{prefix}ADVERTISED_LISTENERS": f"IN://{name}:{inner},OUT://${{HOST:-localhost}}:${{PORT{number}:-{outer}}}",
-                f"{prefix}LISTENER_SECURITY_PROTOCOL_MAP": "IN:PLAINTEXT,OUT:PLAINTEXT",
-                f"{prefix}INTER_BROKER_LISTENER_NAME": "IN"}
+            return {
+                f"{prefix}ADVERTISED_HOST_NAME": "localhost",
+                f"{prefix}ADVERTISED_PORT": outer,
+                f"{prefix}PORT": outer,
+            }
+        made = {
+            f"{prefix}ADVERTISED_LISTENERS": f"IN://{name}:{inner},OUT://${{HOST:-localhost}}:${{PORT{number}:-{outer}}}",
+            f"{prefix}LISTENER_SECURITY_PROTOCOL_MAP": "IN:PLAINTEXT,OUT:PLAINTEXT",
+            f"{prefix}INTER_BROKER_LISTENER_NAME": "IN",
+        }
         if self.maybe(0.5):
             made[f"{prefix}LISTENERS"] = f"IN://0.0.0.0:{inner},OUT://:{outer}"
         return made
 
     def broker_fields(self, name: str, number: int, data: str, zookeeper: str) -> dict:
-        port = self.chance.choice([f"${{PORT{number}:-{9192 + number}}}:{9192 + number}", "9100-9101:9100-9101",
-                                   {"target": 9192 + number, "published": 9192 + number}])
+        port = self.chance.choice(
+            [
+                f"${{PORT{number}:-{9192 + number}}}:{9192 + number}",
+                "9100-9101:9100-9101",
+                {"target": 9192 + number, "published": 9192 + number},
+            ]
+        )
         fields = {"ports": keep([port]), "restart": keep("unless-stopped")}
         if self.maybe(0.4):
             self.volumes[f"{name}-data"] = keep(None)
-            mount = f"{name}-data:{data}" if self.maybe(0.6) else {"type": "volume", "source": f"{name}-data", "target": data}
+            mount = (
+                f"{name}-data:{data}"
+                if self.maybe(0.6)
+                else {"type": "volume", "source": f"{name}-data", "target": data}
+            )
             fields["volumes"] = [mount, keep("./certs:/certs:ro")]
         if self.maybe(0.4):
-            fields["healthcheck"] = {"interval": keep("5s"), "test": self.chance.choice([
-                ["CMD", "kafka-topics", "--zookeeper", zookeeper, "--list"], ["CMD-SHELL", "jps | grep Kafka"],
-                f"kafka-topics.sh --bootstrap-server localhost:{9192 + number} --list || exit 1"])}
+            fields["healthcheck"] = {
+                "interval": keep("5s"),
+                "test": self.chance.choice(
+                    [
+                        ["CMD", "kafka-topics", "--zookeeper", zookeeper, "--list"],
+                        ["CMD-SHELL", "jps | grep Kafka"],
+                        f"kafka-topics.sh --bootstrap-server localhost:{9192 + number} --list || exit 1",
+                    ]
+                ),
+            }
         if self.maybe(0.15):
             fields["command"] = self.chance.choice(["start-kafka.sh", "sh -c 'sleep 5 && /etc/confluent/docker/run'"])
         return fields
 
     def add_cluster(self, tag: str) -> None:
         zookeepers = self.add_zookeepers(tag)
-        image, prefix, data = self.chance.choice([("confluentinc/cp-kafka:7.5.0", "KAFKA_", "/var/lib/kafka/data"),
-                                                  ("bitnami/kafka:2.8", "KAFKA_CFG_", "/bitnami/kafka"),
-                                                  ("wurstmeister/kafka", "KAFKA_", "/kafka")])
+        image, prefix, data = self.chance.choice(
+            [
+                ("confluentinc/cp-kafka:7.5.0", "KAFKA_", "/var/lib/kafka/data"),
+                ("bitnami/kafka:2.8", "KAFKA_CFG_", "/bitnami/kafka"),
+                ("wurstmeister/kafka", "KAFKA_", "/kafka"),
+            ]
+        )
         names = [f"kafka{tag}{i}" for i in range(self.chance.choice([1, 1, 2, 3, 4]))]
         self.file.clusters.append(names)
-        connect = ",".join(f"{each}:2181" for each in zookeepers[:self.chance.choice([1, 3])])
-        common = {f"{prefix}ZOOKEEPER_CONNECT": connect, f"{prefix}LOG_MESSAGE_FORMAT_VERSION": "2.2",
-                  f"{prefix}NUM_PARTITIONS": keep(7) if prefix == "KAFKA_" else 7, "KAFKA_HEAP_OPTS": keep("-Xmx${HEAP:-1g}")}
+        connect = ",".join(f"{each}:2181" for each in zookeepers[: self.chance.choice([1, 3])])
+        common = {
+            f"{prefix}ZOOKEEPER_CONNECT": connect,
+            f"{prefix}LOG_MESSAGE_FORMAT_VERSION": "2.2",
+            f"{prefix}NUM_PARTITIONS": keep(7) if prefix == "KAFKA_" else 7,
+            "KAFKA_HEAP_OPTS": keep("-Xmx${HEAP:-1g}"),
+        }
         shared = {"image": image, "depends_on": self.depends_on(zookeepers)}
         how = self.chance.choice(["", "", "template", "anchor", "env_file", "extends"])
         if how == "template":
             self.top[f"x-env{tag}"] = Node(common, anchor=f"env{tag}")
             self.top[f"x-broker{tag}"] = Node(shared, anchor=f"broker{tag}")
         if how == "env_file":
-            self.file.beside[f"{tag}.env"] = "".join(f"{key}={getattr(each, 'value', each)}\n" for key, each in common.items())
+            self.file.beside[f"{tag}.env"] = "".join(
+                f"{key}={getattr(each, 'value', each)}\n" for key, each in common.items()
+            )
         for number, name in enumerate(names):
-            own = self.addresses(name, number, prefix) if how not in ("anchor", "extends") else {
-                f"{prefix}ADVERTISED_LISTENERS": f"PLAINTEXT://{name}:{9192 + number}"}
+            own = (
+                self.addresses(name, number, prefix)
+                if how not in ("anchor", "extends")
+                else {f"{prefix}ADVERTISED_LISTENERS": f"PLAINTEXT://{name}:{9192 + number}"}
+            )
             if how in ("anchor", "extends") or self.maybe(0.7):
                 own[f"{prefix}BROKER_ID"] = 10 + number
             service = {"<<": Node(None, alias=f"broker{tag}")} if how == "template" else dict(shared)
@@ -202,16 +245,28 @@ class ComposeMaker:
     def add_neighbors(self, tag: str, brokers: list[str], zookeepers: list[str], image: str) -> None:
         create = f"kafka-topics --zookeeper {zookeepers[0]}:2181 --create --topic orders"
         if self.maybe(0.5):
-            self.services[f"init{tag}"] = {"image": image, "depends_on": self.depends_on([zookeepers[0], brokers[0]]),
-                                           "command": self.chance.choice([
-                create, create.split(), ["sh", "-c", f"sleep 1 && {create}"],
-                f"bash -c 'cub zk-ready {zookeepers[0]}:2181 9 && echo run kafka-topics && {create}'"])}
+            self.services[f"init{tag}"] = {
+                "image": image,
+                "depends_on": self.depends_on([zookeepers[0], brokers[0]]),
+                "command": self.chance.choice(
+                    [
+                        create,
+                        create.split(),
+                        ["sh", "-c", f"sleep 1 && {create}"],
+                        f"bash -c 'cub zk-ready {zookeepers[0]}:2181 9 && echo run kafka-topics && {create}'",
+                    ]
+                ),
+            }
         if self.maybe(0.2):
-            self.services[f"search{tag}"] = keep({"image": "solr:9", "depends_on": [zookeepers[0]],
-                                                  "environment": {"ZK_HOST": f"{zookeepers[0]}:2181"}})
+            self.services[f"search{tag}"] = keep(
+                {"image": "solr:9", "depends_on": [zookeepers[0]], "environment": {"ZK_HOST": f"{zookeepers[0]}:2181"}}
+            )
             self.file.unrelated.append(f"search{tag}")
         if self.maybe(0.4):
-            self.services[f"app{tag}"] = {"build": keep("."), "depends_on": self.depends_on([zookeepers[-1], brokers[0]])}
+            self.services[f"app{tag}"] = {
+                "build": keep("."),
+                "depends_on": self.depends_on([zookeepers[-1], brokers[0]]),
+            }
 
     def make(self) -> OldFile:
         kind = self.chance.choice(["old"] * 7 + ["two", "two", "kraft", "none"])
@@ -220,10 +275,21 @@ class ComposeMaker:
             self.add_cluster(tag)
         if kind == "kraft":
             image = self.chance.choice(["apache/kafka:4.3.0", "confluentinc/cp-kafka:7.6.0"])
-            self.services["kafka"] = {"image": image, "volumes": ["./data:/var/lib/kafka/data"], "environment": self.environment(
-                {"KAFKA_PROCESS_ROLES": "broker", **self.addresses("kafka", 0, "KAFKA_")})}
-        self.services["db"] = keep({"image": "postgres:16", "ports": ["5432:5432"], "command": "echo a && echo 'b \\ #c'",
-                                    "environment": self.environment({"PASSWORD": "${PASSWORD:-a b}", "TZ": "UTC"})})
+            self.services["kafka"] = {
+                "image": image,
+                "volumes": ["./data:/var/lib/kafka/data"],
+                "environment": self.environment(
+                    {"KAFKA_PROCESS_ROLES": "broker", **self.addresses("kafka", 0, "KAFKA_")}
+                ),
+            }
+        self.services["db"] = keep(
+            {
+                "image": "postgres:16",
+                "ports": ["5432:5432"],
+                "command": "echo a && echo 'b \\ #c'",
+                "environment": self.environment({"PASSWORD": "${PASSWORD:-a b}", "TZ": "UTC"}),
+            }
+        )
         self.file.unrelated.append("db")
         writer = YamlWriter(self.chance)
         if self.maybe(0.3):
@@ -243,16 +309,38 @@ def old_compose(seed: int) -> OldFile:
 
 def old_properties(seed: int) -> OldFile:
     chance = random.Random(seed)
-    kept = {"num.partitions": "7", "log.retention.hours": "72", "my.plugin.path": r"C:\\plugins\\caf\u00e9", "broker.rack": "a b"}
+    kept = {
+        "num.partitions": "7",
+        "log.retention.hours": "72",
+        "my.plugin.path": r"C:\\plugins\\caf\u00e9",
+        "broker.rack": "a b",
+    }
     needs_nothing = chance.random() < 0.15
     if needs_nothing:
-        kept |= chance.choice([{"process.roles": "broker", "node.id": "3", "log.dirs": "/data"}, {"spring.name": "shop"}])
-    old = {} if needs_nothing else {
-        "broker.id": "7", "zookeeper.connect": "zk:2181/kafka", "zookeeper.session.timeout.ms": "6000",
-        "log.dirs": chance.choice([r"C:\\kafka\\temp", r"D\:\\caf\u00e9,E\:\\logs", "/var/a,/var/b"]),
-        **chance.choice([{}, {"port": "9093", "advertised.host.name": "localhost"}, {"inter.broker.protocol.version": "2.1"},
-                         {"listeners": "PLAINTEXT://:9092,CONTROLLER://:9093",
-                          "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT"}])}
+        kept |= chance.choice(
+            [{"process.roles": "broker", "node.id": "3", "log.dirs": "/data"}, {"spring.name": "shop"}]
+        )
+    old = (
+        {}
+        if needs_nothing
+        else {
+            "broker.id": "7",
+            "zookeeper.connect": "zk:2181/kafka",
+            "zookeeper.session.timeout.ms": "6000",
+            "log.dirs": chance.choice([r"C:\\kafka\\temp", r"D\:\\caf\u00e9,E\:\\logs", "/var/a,/var/b"]),
+            **chance.choice(
+                [
+                    {},
+                    {"port": "9093", "advertised.host.name": "localhost"},
+                    {"inter.broker.protocol.version": "2.1"},
+                    {
+                        "listeners": "PLAINTEXT://:9092,CONTROLLER://:9093",
+                        "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
+                    },
+                ]
+            ),
+        }
+    )
     items = list((kept | old).items())
     chance.shuffle(items)
     writer = Writer(chance)
