@@ -7,7 +7,7 @@
 #
 #   docker build -t kraftlab -f compose/Dockerfile --build-arg TREE=build/kafka .
 #
-# It takes what the apache/kafka image takes (image/run) and can stand where that stands.
+# It can replace the Kafka and ZooKeeper images that image/vendors.txt lists.
 
 FROM debian:bookworm-slim AS build
 ARG TREE=
@@ -23,13 +23,10 @@ RUN set -eu; \
       cmake --build /build --target distribution -j "$(./lab _jobs)"; \
       TREE=/build/kafka; \
     fi; \
-    mkdir -p /image/opt /image/etc/kafka/docker /image/etc/kafka/secrets; \
-    mkdir -p /image/var/lib/kafka/data /image/var/lib/kafka/live /image/mnt/shared/config; \
+    mkdir -p /image/opt /image/etc/kafka/secrets /image/var/lib/kafka/live /image/mnt/shared/config; \
     cp -r "$TREE" /image/opt/kafka; \
-    mkdir -p /image/opt/kafka/logs; \
-    cp compose/image/run compose/image/configure /image/etc/kafka/docker/; \
-    cp compose/image/server.properties /image/etc/kafka/docker/; \
-    chmod 755 /image/etc/kafka/docker/run /image/etc/kafka/docker/configure
+    cp -r compose/image /image/etc/kafka/docker; \
+    chmod -R 755 /image/etc/kafka/docker
 
 FROM debian:bookworm-slim
 COPY labs/packages.txt /tmp/
@@ -40,9 +37,11 @@ RUN set -eu; \
     rm -rf /tmp/packages.txt /var/lib/apt/lists/* /var/cache/apt/* /var/log/apt /var/log/dpkg.log; \
     useradd --create-home --uid 1000 --shell /bin/bash appuser
 COPY --from=build --chown=appuser:root /image/ /
+RUN /etc/kafka/docker/install
 
 # A client on this machine; the rest by KAFKA_* variables.
 EXPOSE 9092
+ENV KAFKA_HOME=/opt/kafka
 USER appuser
 WORKDIR /opt/kafka
 VOLUME ["/etc/kafka/secrets", "/var/lib/kafka/data", "/mnt/shared/config"]

@@ -14,7 +14,7 @@ services:
     container_name: broker
     hostname: broker
     ports:
-      - "9094:9094"
+      - "127.0.0.1:9094:9094"
     environment:
       CLUSTER_ID: 5L6g3nShT-eMCtK--X86sw
       KAFKA_NODE_ID: 1
@@ -65,7 +65,7 @@ services:
     image: obsidiandynamics/kafdrop:4.2.0
     container_name: kafdrop
     ports:
-      - "9000:9000"
+      - "127.0.0.1:9000:9000"
     environment:
       KAFKA_BROKERCONNECT: broker:9092
     depends_on:

@@ -36,7 +36,7 @@ services:
     container_name: kafka1
     hostname: kafka1
     ports:
-      - "9092:9094"
+      - "127.0.0.1:9092:9094"
     environment:
       <<: *settings
       KAFKA_NODE_ID: 1
@@ -55,7 +55,7 @@ services:
     container_name: kafka2
     hostname: kafka2
     ports:
-      - "9093:9094"
+      - "127.0.0.1:9093:9094"
     environment:
       <<: *settings
       KAFKA_NODE_ID: 2
@@ -74,7 +74,7 @@ services:
     container_name: kafka3
     hostname: kafka3
     ports:
-      - "9094:9094"
+      - "127.0.0.1:9094:9094"
     environment:
       <<: *settings
       KAFKA_NODE_ID: 3
@@ -115,7 +115,7 @@ services:
     image: obsidiandynamics/kafdrop:4.2.0
     container_name: kafdrop
     ports:
-      - "9000:9000"
+      - "127.0.0.1:9000:9000"
     environment:
       KAFKA_BROKERCONNECT: kafka1:9092,kafka2:9092,kafka3:9092
     depends_on:

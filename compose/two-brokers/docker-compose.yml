@@ -62,7 +62,7 @@ services:
     container_name: kafka1
     hostname: kafka1
     ports:
-      - "9093:9093"
+      - "127.0.0.1:9093:9093"
     environment:
       <<: *broker
       KAFKA_NODE_ID: 1
@@ -84,7 +84,7 @@ services:
     container_name: kafka2
     hostname: kafka2
     ports:
-      - "9094:9094"
+      - "127.0.0.1:9094:9094"
     environment:
       <<: *broker
       KAFKA_NODE_ID: 2
@@ -126,7 +126,7 @@ services:
     image: obsidiandynamics/kafdrop:4.2.0
     container_name: kafdrop
     ports:
-      - "9000:9000"
+      - "127.0.0.1:9000:9000"
     environment:
       KAFKA_BROKERCONNECT: kafka1:9092,kafka2:9092
     depends_on:

@@ -2,7 +2,6 @@
 
 Kafdrop's image is not started: it is not ours, and needs the network."""
 
-import contextlib
 import os
 import re
 import subprocess
@@ -13,7 +12,7 @@ import pytest
 
 from support import nodes
 from support.clusters import wait_until
-from support.engine import BASE, IMAGE, Engine, Unavailable
+from support.engine import BASE, IMAGE
 from support.fixed_ports import fixed_ports
 from support.folders import ROOT
 
@@ -24,17 +23,6 @@ MEBI = 1 << 20
 
 # Making the base image may take many minutes; each step of it has its own limit.
 pytestmark = pytest.mark.timeout(300, func_only=True)
-
-
-@pytest.fixture(scope="module")
-def engine(tmp_path_factory):
-    try:
-        with contextlib.closing(Engine()) as made:
-            made.have_base()
-            made.build(tmp_path_factory.mktemp("context"))
-            yield made
-    except Unavailable as reason:
-        pytest.skip(f"Docker: {reason}")
 
 
 @pytest.fixture
@@ -274,8 +262,10 @@ def await_in_sync(engine, name, topic, count, seconds=60):
     wait_until(lambda: in_sync(engine, name, topic, count), f"{topic} is in sync", seconds)
 
 
-def test_two_brokers_of_which_either_dies(engine, cluster):
-    cluster("two-brokers", "controller", "kafka1", "kafka2")
+@pytest.mark.parametrize("folder, controller", [("two-brokers", "controller"),
+                                                pytest.param("zookeeper", "zookeeper", marks=pytest.mark.long)])
+def test_two_brokers_of_which_either_dies(engine, cluster, folder, controller):
+    cluster(folder, controller, "kafka1", "kafka2")
     script(engine, "docker exec kafka1 /opt/kafka/bin/kafka-topics.sh --create --topic orders --partitions 3 "
                    "--replication-factor 2 --bootstrap-server localhost:9092")
     bootstrap = "localhost:9093,localhost:9094"

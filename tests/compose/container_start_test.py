@@ -1,4 +1,4 @@
-"""What the image does with variables that are not right, without an engine: the same two scripts and programs."""
+"""What the image does with variables that are not right, without an engine: the same scripts and programs."""
 
 import os
 import pathlib
@@ -6,6 +6,7 @@ import socket
 import subprocess
 
 import pytest
+import yaml
 from support import nodes
 
 RUN = pathlib.Path(__file__).parents[2] / "compose/image/run"
@@ -27,13 +28,15 @@ def start(tmp_path):
     return run
 
 
-def test_a_compose_file_of_zookeepers_times_is_told_all_at_once_in_its_own_words(start):
-    message = start(KAFKA_BROKER_ID="1", KAFKA_ZOOKEEPER_CONNECT="zookeeper:2181",
+def test_a_broker_whose_zookeeper_is_silent_is_told_all_at_once_in_its_own_words(start, tmp_path):
+    message = start(KAFKA_BROKER_ID="1", KAFKA_ZOOKEEPER_CONNECT=f"127.0.0.1:{nodes.free_ports(1)[0]}",
+                    KAFKA_ZOOKEEPER_CONNECTION_TIMEOUT_MS="100", KAFKA_LOG_DIRS=str(tmp_path / "data"),
                     KAFKA_ADVERTISED_LISTENERS="PLAINTEXT://kafka:9092")
+    assert "ZooKeeper did not answer" in message
     for line in ("  KAFKA_PROCESS_ROLES: broker,controller", "  KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER",
                  "  KAFKA_CONTROLLER_QUORUM_VOTERS: 1@localhost:9093",
                  "  KAFKA_LISTENERS: PLAINTEXT://0.0.0.0:9092,CONTROLLER://:9093",
-                 "Remove these, which have no effect any more: KAFKA_ZOOKEEPER_CONNECT"):
+                 "Remove these, which have no effect any more: KAFKA_ZOOKEEPER_CONNECT, KAFKA_ZOOKEEPER_CONNECTION_TIMEOUT_MS"):
         assert line in message.splitlines(), message
     assert "compose/one-broker/docker-compose.yml" in message
 
@@ -53,3 +56,10 @@ def test_a_cluster_id_may_begin_with_a_dash(start, tmp_path):
               KAFKA_LISTENERS=f"PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller}",
               KAFKA_LOG_DIRS=str(tmp_path / "data"))
     assert "cluster.id=-L6g3nShT-eMCtK--X86sw" in (tmp_path / "data/meta.properties").read_text()
+
+
+@pytest.mark.parametrize("name, cause", [("sasl", "SASL_PLAINTEXT"), ("authorizer", "KAFKA_AUTHORIZER_CLASS_NAME")])
+def test_security_is_refused_by_name(start, tmp_path, name, cause):
+    file = pathlib.Path(__file__).with_name("files") / f"{name}.yml"
+    variables = yaml.safe_load(file.read_text())["services"]["kafka"]["environment"]
+    assert cause in start(**{key: str(value) for key, value in variables.items()}, KAFKA_LOG_DIRS=str(tmp_path / "data"))

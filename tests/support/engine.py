@@ -55,7 +55,7 @@ class Engine:
         self.log = open(folder / "dockerd.log", "w")
         self.daemon = subprocess.Popen(
             ["dockerd", "--data-root", folder / "data", "--exec-root", folder / "exec", "-H", socket,
-             "-p", folder / "pid"], stdout=self.log, stderr=self.log)
+             "-p", folder / "pid", "--ip", "127.0.0.1"], stdout=self.log, stderr=self.log)
         for _ in range(300):
             if self.daemon.poll() is not None:
                 break

@@ -1,0 +1,17 @@
+import contextlib
+
+import pytest
+
+from support.engine import Engine, Unavailable
+
+
+@pytest.fixture(scope="module")
+def engine(tmp_path_factory):
+    """A Docker engine that has the image."""
+    try:
+        with contextlib.closing(Engine()) as made:
+            made.have_base()
+            made.build(tmp_path_factory.mktemp("context"))
+            yield made
+    except Unavailable as reason:
+        pytest.skip(f"Docker: {reason}")

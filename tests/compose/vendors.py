@@ -1,0 +1,16 @@
+"""The rows of compose/image/vendors.txt."""
+
+from support.folders import ROOT
+
+
+def rows(kind):
+    """(vendor, arguments) for each row of that kind."""
+    lines = [line.split() for line in (ROOT / "compose/image/vendors.txt").read_text().splitlines()]
+    return [(row[0], row[2:]) for row in lines if row and not row[0].startswith("#") and row[1] == kind]
+
+
+def is_replaceable(image):
+    """Whether kraftlab's image stands in for this one, whatever its registry and tag."""
+    name = image.split("@")[0].split(":")[0]
+    known = ["kraftlab", *(name for _, names in rows("image") for name in names)]
+    return any(name == one or (name.endswith(f"/{one}") and "." in name.split("/")[0]) for one in known)
