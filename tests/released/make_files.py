@@ -38,12 +38,16 @@ def broker_in(folder):
     return nodes.Kraftlab(folder, BROKER | live)
 
 
-def fill(node):
-    create_topic(node.bootstrap, "orders", retention_ms=RETENTION_MS)
+def send_orders(node):
     producer = Producer({"bootstrap.servers": node.bootstrap, "enable.idempotence": True, **QUIET})
     for key, value in RECORDS:
         producer.produce("orders", value, key)
         assert producer.flush(60) == 0
+
+
+def fill(node):
+    create_topic(node.bootstrap, "orders", retention_ms=RETENTION_MS)
+    send_orders(node)
     consumer = Consumer({"bootstrap.servers": node.bootstrap, "group.id": "readers", **QUIET})
     consumer.commit(offsets=[TopicPartition("orders", 0, COMMITTED_OFFSET)], asynchronous=False)
     consumer.close()

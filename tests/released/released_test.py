@@ -8,7 +8,15 @@ from pathlib import Path
 from confluent_kafka import Consumer, TopicPartition
 
 from released.interface import interface
-from released.make_files import COMMITTED_OFFSET, PAYMENTS, RECORDS, broker_in, failed_run_of_lab_08, summary_of
+from released.make_files import (
+    COMMITTED_OFFSET,
+    PAYMENTS,
+    RECORDS,
+    broker_in,
+    failed_run_of_lab_08,
+    send_orders,
+    summary_of,
+)
 from support import nodes
 from support.heartbeats import coordinator_of
 from support.traffic import QUIET
@@ -53,6 +61,7 @@ def test_every_command_flag_field_and_route_is_still_there(release):
     samples = "./lab grade --seed|kafka-topics.sh --create|setting log.dirs|./lab replay RUN --json .outcome: string"
     assert set(samples.split("|")) <= promised
     with broker_in(release.folder) as node:
+        send_orders(node)  # the release's own producer expired a day after its last record
         offered = interface(release.checkout, failed_run_of_lab_08(release.verdicts), node)
     assert sorted(promised - offered) == []
 
