@@ -152,6 +152,9 @@ Result<> NodeParts::start_metadata() {
   if (config.is_set("controller.quorum.append.linger.ms")) {
     metadata.set_linger(config.controller_quorum_append_linger_ms);
   }
+  if (zookeeper::has_joined(config)) {  // a ZooKeeper does not know the name that others use for it
+    metadata.ignore_advertised_endpoints();
+  }
   TRY(metadata.kraft().start(now_ms));
   alone = config.is_broker && metadata.kraft().is_only_voter() &&
           metadata.kraft().is_active_controller();

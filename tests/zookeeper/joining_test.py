@@ -54,6 +54,13 @@ def test_a_broker_waits_for_zookeeper_and_both_restart_with_all_records(tmp_path
         assert "has no effect" not in server.log_text()
 
 
+def test_a_broker_keeps_to_its_address_of_a_zookeeper_that_is_not_on_localhost(tmp_path):
+    with ZooKeeper(tmp_path / "zookeeper", {"clientPortAddress": "127.0.0.2"}) as zookeeper:
+        with OldBroker(tmp_path / "broker", f"127.0.0.2:{zookeeper.port}", {"broker.id": 0}) as broker:
+            tool("console-producer", broker, "--topic", "t", stdin="one\n", check=True)
+            assert read_in_a_group(broker, "t", 1) == ["one"]
+
+
 def test_the_controller_decides_by_the_brokers_settings_also_after_its_restart(zookeeper, tmp_path):
     settings = {
         "num.partitions": 3,

@@ -195,6 +195,11 @@ void MetadataDriver::send(RaftSend message) {
                                          note(kraft_->on_failed(id, answer.error().code, now_ms_));
                                          return;
                                        }
+                                       if constexpr (is_fetch<Request>) {
+                                         if (ignores_endpoints_) {
+                                           answer->node_endpoints.clear();
+                                         }
+                                       }
                                        RaftResponse response;
                                        response.emplace<Answer>(std::move(answer).value());
                                        note(kraft_->on_response(id, std::move(response), now_ms_));

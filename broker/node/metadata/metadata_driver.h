@@ -52,6 +52,8 @@ class MetadataDriver {
   void own(std::unique_ptr<Kraft> kraft, int64_t request_timeout_ms, Callbacks callbacks);
   // How long the records of commit() wait for others before the leader syncs them.
   void set_linger(int64_t linger_ms) { linger_ms_ = linger_ms; }
+  // Controllers are reached at the addresses of this node's settings, whatever they advertise.
+  void ignore_advertised_endpoints() { ignores_endpoints_ = true; }
   Kraft& kraft() { return *kraft_; }
   const Kraft& kraft() const { return *kraft_; }
 
@@ -98,6 +100,7 @@ class MetadataDriver {
   int64_t request_timeout_ms_ = 0;
   int64_t linger_ms_ = 0;
   bool lingering_ = false;
+  bool ignores_endpoints_ = false;
   Callbacks callbacks_;
   std::deque<Waiting> waiting_;
   std::map<uint64_t, ReplyTo> asked_;
