@@ -3,7 +3,7 @@ solution fails on its own rule. What is expected stands in the labs' own lab.tom
 then given again by replay. And the course of a lab: start, hint, solution, reset, export.
 
 KRAFTLAB_LONG=1 is the long form: 100 runs of each reference and 20 of each other solution, on
-random seeds (KRAFTLAB_RUNS=N: N and N/5). It takes about two hours."""
+random seeds (KRAFTLAB_RUNS=N: N and N/5, but N up to 5). It takes about two hours."""
 
 import csv
 import gettext
@@ -30,7 +30,7 @@ NEEDS = {lab["id"]: lab.get("needs", "") for _, lab in LABS}
 def test_solution_is_judged_as_its_lab_says(lab, folder, solution, tmp_path, compiled):
     skip_without(NEEDS[lab])
     skip_without(solution.get("needs", ""))
-    runs = RUNS if solution["expect"] == "pass" else max(1, RUNS // 5)
+    runs = RUNS if solution["expect"] == "pass" else max(min(RUNS, 5), RUNS // 5)
     (tmp_path / "compiled").symlink_to(compiled)
     done = kraftlab(tmp_path, "grade", lab, "--json", "--runs", str(runs), "--solution",
                     str(folder / solution["path"]), timeout=240 + 20 * runs)
