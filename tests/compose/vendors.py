@@ -4,9 +4,11 @@ from support.folders import ROOT
 
 
 def rows(kind):
-    """(vendor, arguments) for each row of that kind."""
+    """(vendor, arguments) for each row of that kind, without the vendors that only `./lab modernize` knows."""
     lines = [line.split() for line in (ROOT / "compose/image/vendors.txt").read_text().splitlines()]
-    return [(row[0], row[2:]) for row in lines if row and not row[0].startswith("#") and row[1] == kind]
+    lines = [row for row in lines if row and not row[0].startswith("#")]
+    others = {row[0] for row in lines if row[1:] == ["role", "modernize"]}
+    return [(row[0], row[2:]) for row in lines if row[1] == kind and row[0] not in others]
 
 
 def is_replaceable(image):
