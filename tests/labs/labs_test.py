@@ -3,7 +3,7 @@ solution fails on its own rule. What is expected stands in the labs' own lab.tom
 then given again by replay. And the course of a lab: start, hint, solution, reset, export.
 
 KRAFTLAB_LONG=1 is the long form: 100 runs of each reference and 20 of each other solution, on
-random seeds (KRAFTLAB_RUNS=N: N and N/5, but N up to 5). It takes about two hours."""
+random seeds (KRAFTLAB_RUNS=N: N and N/5, but at least min(N, 5)). It takes about two hours."""
 
 import csv
 import gettext
