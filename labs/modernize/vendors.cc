@@ -10,10 +10,6 @@
 namespace kraftlab {
 namespace {
 
-constexpr std::string_view vendor_table =
-#include "vendor_table.inc"
-    ;
-
 struct VendorRow {
   std::string vendor;
   std::string role;
@@ -24,7 +20,7 @@ struct VendorRow {
 std::vector<VendorRow> read_vendor_rows() {
   std::vector<VendorRow> rows;
   std::map<std::string, std::string> roles;
-  for (const std::string_view line : lines_in(vendor_table)) {
+  for (const std::string_view line : lines_in(vendor_table())) {
     std::istringstream words{std::string(line)};
     VendorRow row;
     if (line.starts_with('#') || !(words >> row.vendor >> row.kind)) {

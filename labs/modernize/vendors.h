@@ -7,6 +7,9 @@
 
 namespace kraftlab {
 
+// The text of that file.
+std::string_view vendor_table();
+
 // The arguments of the rows of that kind: of `vendor`, and of all vendors with the role broker,
 // because files mix their conventions.
 std::vector<std::vector<std::string>> broker_rows(std::string_view kind, std::string_view vendor);
