@@ -12,10 +12,13 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <functional>
+#include <fstream>
 #include <memory>
 #include <string_view>
+#include <utility>
 #include <vector>
+
+#include "broker/evidence/process_order.h"
 
 namespace kafka::evidence {
 namespace {
@@ -51,6 +54,15 @@ bool fill(DiagRequest& request, const ConnectionEnds& ends) {
          inet_pton(family, ends.local_host.c_str(), id.idiag_dst) == 1;
 }
 
+// The last word of /proc/loadavg; 0 if it cannot be read.
+pid_t last_process_id() {
+  std::ifstream load("/proc/loadavg");
+  std::string skipped;
+  pid_t last = 0;
+  load >> skipped >> skipped >> skipped >> skipped >> last;
+  return last;
+}
+
 std::vector<pid_t> newest_processes() {
   std::vector<pid_t> processes;
   const Folder proc(opendir("/proc"));
@@ -62,8 +74,7 @@ std::vector<pid_t> newest_processes() {
       processes.push_back(process);
     }
   }
-  std::ranges::sort(processes, std::greater());
-  return processes;
+  return newest_first(std::move(processes), last_process_id());
 }
 
 }  // namespace

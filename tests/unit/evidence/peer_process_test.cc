@@ -6,6 +6,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "broker/evidence/process_order.h"
+
 namespace kafka::evidence {
 namespace {
 
@@ -57,6 +59,13 @@ TEST_F(PeerProcessTest, IsUnknownOnAnotherComputer) {
   EXPECT_EQ(process_of_peer(ends_), PeerProcess{});
   ends_.peer_host = "a name";
   EXPECT_EQ(process_of_peer(ends_), PeerProcess{});
+}
+
+TEST(ProcessOrder, TheNewestComesFirstAlsoWhenIdsHaveBegunAgain) {
+  using Ids = std::vector<pid_t>;
+  EXPECT_EQ(newest_first({1, 618, 847, 31000, 32000}, 32005), (Ids{32000, 31000, 847, 618, 1}));
+  EXPECT_EQ(newest_first({1, 618, 847, 31000, 32000}, 847), (Ids{847, 618, 1, 32000, 31000}));
+  EXPECT_EQ(newest_first({1, 618, 847}, 0), (Ids{847, 618, 1})) << "the last id is not known";
 }
 
 }  // namespace
