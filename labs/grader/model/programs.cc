@@ -42,6 +42,23 @@ bool is_between_nodes(const Model& model, const Exchange& exchange) {
          (exchange.listener == "CONTROLLER" || exchange.listener == "INTERNAL");
 }
 
+// The grader's process is the one that prepared the run. A busy broker may have identified neither it
+// nor this one: then nothing speaks against the client id.
+bool may_be_graders_process(const Model& model, const kafka::evidence::PeerProcess& process) {
+  if (process.id == 0 || !model.run.nodes.empty() || model.incarnations.empty()) {
+    return true;
+  }
+  for (const Exchange& exchange : model.exchanges) {
+    if (exchange.time_us >= model.incarnations[0].started_us) {
+      break;
+    }
+    if (exchange.process.id != 0) {
+      return exchange.process == process;
+    }
+  }
+  return true;
+}
+
 // By a connection's first request. The process group decides where the broker could see it.
 std::pair<Sender, int> sender_of(const Model& model, const Exchange& first) {
   const std::string client_id = first.header.client_id.value_or("");
@@ -62,11 +79,8 @@ std::pair<Sender, int> sender_of(const Model& model, const Exchange& first) {
   const bool is_setup =
       model.end ? first.time_us < model.end->began_us
                 : !model.incarnations.empty() && first.time_us < model.incarnations[0].started_us;
-  const auto& earliest = model.exchanges[0].process;
-  const bool is_graders_process =
-      first.process.id == 0 || !model.run.nodes.empty() || first.process == earliest;
   const bool is_between_acts = !model.incarnations.empty() && running.empty() && named.empty();
-  if (is_setup || (client_id == grader_client_id && is_graders_process) ||
+  if (is_setup || (client_id == grader_client_id && may_be_graders_process(model, first.process)) ||
       (client_id == "console-producer" && is_between_acts)) {  // lab 06 of earlier releases
     return {Sender::Grader, -1};
   }

@@ -89,6 +89,16 @@ TEST_F(ExactlyOnceLab, AReplacedWorkerHasToEnd) {
   EXPECT_EQ(found_by("12.5").outcome, Outcome::Fail);
 }
 
+TEST_F(ExactlyOnceLab, TheGradersOrdersAreItsOwnAlsoIfItsProcessWasNotFoundAtFirst) {
+  program(1, ProgramState::Is::Started);
+  produce(grader_client_id, "orders", {"order late of 1 EUR"}).process = {618, 600};
+  EXPECT_FALSE(model_of(history_).log("orders").back().by_program());
+  history_.exchanges[1].process = {618, 600};
+  EXPECT_FALSE(model_of(history_).log("orders").back().by_program());
+  history_.exchanges[1].process = {617, 600};
+  EXPECT_TRUE(model_of(history_).log("orders").back().by_program()) << "it only has the client id";
+}
+
 TEST_F(ExactlyOnceLab, AnIdForEachStartIsRefused) {
   start("invoice-17");
   start("mail-18");
