@@ -7,7 +7,7 @@ namespace {
 constexpr const char* recorded_sentences[] = {
     broker_did_not_start, broker_did_not_stop,  settings_refused,   setting_without_value,
     setting_not_allowed,  setting_invalid,      at_line_and_column, variable_not_set,
-    port_is_base_60,      host_port_not_chosen, no_such_name};
+    port_is_base_60,      host_port_not_chosen, no_such_name,       broker_did_not_format};
 
 // What the text has in place of each {} of the id; nullopt if it is another sentence.
 std::optional<std::vector<std::string_view>> arguments_of(std::string_view id,

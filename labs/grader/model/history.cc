@@ -46,6 +46,9 @@ Message History::fault_line(Frame frame) const {
     return msg("the answer to frame {} ({}) was lost after the broker handled it (fired)", frame,
                api);
   }
+  if (what == "refuse") {
+    return msg("frame {} ({}) was lost before the broker handled it (fired)", frame, api);
+  }
   if (what == "error") {
     const size_t begin = plan.find(' ') + 1;
     return msg("frame {} ({}) was rejected with {} (fired)", frame, api,

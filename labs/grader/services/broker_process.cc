@@ -1,5 +1,6 @@
 #include "labs/grader/services/broker_process.h"
 
+#include <fmt/format.h>
 #include <signal.h>
 
 #include "broker/base/text.h"
@@ -45,7 +46,7 @@ Result<> format_storage(const fs::path& dist, const fs::path& properties,
   auto process = TRY(Process::start(command));
   if (!process.wait_until(steady_clock::now() + broker_start_max) || process.exit_code() != 0) {
     return kafka::fail(kafka::ErrorCode::KafkaStorageError,
-                       "the broker could not format its data folder: " + last_lines(log));
+                       fmt::format(broker_did_not_format, last_lines(log)));
   }
   return {};
 }

@@ -30,6 +30,8 @@ using kafka::evidence::QuorumState;
 using kafka::evidence::Truncation;
 using kafka::evidence::UnansweredCall;
 
+constexpr std::string_view lookup_words = " looks up ";
+
 std::string marked_place(const kafka::TopicPartition& partition) {
   return shown_place(partition.topic, partition.partition);
 }
@@ -57,6 +59,27 @@ Mark mark_of(const Deed& deed) {
                                    : deed.text;
   }
   return mark;
+}
+
+// What kept the run from starting, or a program from its broker. The verdict gives the reason.
+std::optional<Mark> failure_mark(const Deed& deed) {
+  const std::string& text = deed.text;
+  const auto failure = [&](std::string words) {
+    return Mark{.time_us = deed.time_us, .text = std::move(words), .is_bad = true};
+  };
+  for (const auto& [start, words] : {std::pair{"broker refused: ", "The broker does not start"},
+                                     std::pair{"compose refused: ", "compose.yml is refused"},
+                                     std::pair{"settings refused: ", "The settings are refused"}}) {
+    if (text.starts_with(start)) {
+      return failure(words);
+    }
+  }
+  if (const size_t verb = text.find(lookup_words); verb != std::string::npos) {
+    const size_t name = verb + lookup_words.size();
+    return failure(fmt::format("{} finds no host named {}", text.substr(0, verb),
+                               text.substr(name, text.rfind(": ") - name)));
+  }
+  return std::nullopt;
 }
 
 // "3 days", in the largest unit that leaves no rest.
@@ -89,7 +112,12 @@ void add_deed_marks(const Model& piece, std::vector<Mark>& marks) {
   std::map<std::string, std::vector<TableSnapshot::Row>> tables;
   const std::vector<CommitCrash> crashes = commit_crashes(piece);
   Mark handed_in{.text = "Handed in"};
+  std::set<std::string_view> attempts;  // a client retries each of them
   for (const Deed& deed : piece.deeds) {
+    const bool is_attempt = deed.text.contains(lookup_words) || deed.text.contains(" dials ");
+    if (is_attempt && !attempts.insert(deed.text).second) {
+      continue;
+    }
     if (deed.text.starts_with("setting ") || deed.text.starts_with("answer ")) {
       handed_in.time_us = handed_in.list.empty() ? deed.time_us : handed_in.time_us;
       handed_in.list.push_back(deed.text.substr(deed.text.find(' ') + 1));
@@ -113,7 +141,7 @@ void add_deed_marks(const Model& piece, std::vector<Mark>& marks) {
                        .more = "to " + crash->tables,
                        .is_bad = true});
     } else {
-      marks.push_back(mark_of(deed));
+      marks.push_back(failure_mark(deed).value_or(mark_of(deed)));
     }
   }
   if (!handed_in.list.empty()) {

@@ -91,6 +91,15 @@ TEST_F(StoryWords, ATableIsToldWithoutItsRows) {
   EXPECT_EQ(told(), Lines{"Table invoices has 2 rows (before: 0)"});
 }
 
+TEST_F(StoryWords, AnAttemptToConnectIsToldOnce) {
+  for (int i = 0; i < 3; ++i) {
+    add(Type::Deed, "outside looks up broker: there is no such name");
+    add(Type::Deed, "inside dials localhost:9092");
+  }
+  EXPECT_EQ(told(),
+            (Lines{"outside finds no host named broker ()", "inside dials localhost:9092 ()"}));
+}
+
 TEST_F(StoryWords, ProcessesWithOneClientIdShareANameOnlyOneAfterTheOther) {
   for (client = 1; client <= 3; ++client) {
     produce({{0, 1}});
