@@ -77,19 +77,22 @@ Origin origin_of(const History& history) {
     return Origin::SameTask;
   }
   RunData made = lab->make_data(history.run.seed);
-  const int today = made.lab_version;
   const int recorded = lab_version_of(history);
+  if (recorded < made.lab_version && lab->make_earlier_data != nullptr) {
+    made = lab->make_earlier_data(history.run.seed);
+  }
+  const int judged = made.lab_version;
   made.engine = history.run.engine;
   made.lab_version = history.run.lab_version;
   const bool has_same_data = made == history.run;
-  if (recorded == today) {
+  if (recorded == judged) {
     return has_same_data ? Origin::SameTask : Origin::OtherData;
   }
-  if (recorded > today) {
+  if (recorded > judged) {
     return Origin::LaterVersion;
   }
   // From version 0 to 1, a lab that kept its data kept its task.
-  return recorded == 0 && today == 1 && has_same_data ? Origin::SameTask : Origin::EarlierVersion;
+  return recorded == 0 && judged == 1 && has_same_data ? Origin::SameTask : Origin::EarlierVersion;
 }
 
 Verdict judge_recorded(const History& history, const fs::path& file, std::string run_id) {

@@ -38,6 +38,9 @@ struct LabCode {
   // A program is stopped when no record has been written, delivered or committed for this long.
   // 0: only the time limit ends it.
   int idle_limit_s = 0;
+
+  // The data of the lab's version before today's, if the rules can still judge its runs.
+  RunData (*make_earlier_data)(uint64_t seed) = nullptr;
 };
 
 // Every lab that has code, in order (labs/registry.cc). A lab that is not there cannot be graded.
