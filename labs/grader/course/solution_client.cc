@@ -15,11 +15,11 @@ Client client_in(const std::filesystem::path& solution) {
   constexpr Import imports[] = {
       {"twmb/franz-go", Client::FranzGo},
       {"<librdkafka/", Client::Cpp},
-      {"from aiokafka", Client::Aiokafka},
-      {"import aiokafka", Client::Aiokafka},
+      {"AIOKafka", Client::Aiokafka},  // not its import: others borrow its partitioner
       {"confluent_kafka", Client::ConfluentKafka},
       {"from kafka", Client::KafkaPython},
       {"import kafka", Client::KafkaPython},
+      {"aiokafka", Client::Aiokafka},
       {"lab-go", Client::FranzGo},  // a program without a client counts as its language's starter
       {"lab-cpp", Client::Cpp},
       {"lab-python", Client::ConfluentKafka},
