@@ -74,9 +74,9 @@ Finding topic_was_not_requested(const Model& model, const Message& expected) {
   }
   const Message saw =
       stored.empty()
-          ? joined({msg("no CreateTopics request names cities"), misspelling_of(model, topic_name)},
+          ? joined({msg("no CreateTopics request creates cities"), misspelling_of(model, topic_name)},
                    "; ")
-          : msg("no CreateTopics request names cities; frame {}: Produce found cities all the "
+          : msg("no CreateTopics request creates cities; frame {}: Produce found cities all the "
                 "same, "
                 "because the broker had created it by itself (auto.create.topics.enable)",
                 stored.front().frame);

@@ -288,7 +288,7 @@ Finding deciding_stops(const Model& model) {
                         first != model.changes.end() && first->arrived_us < step.began_us
                             ? msg("step {}: frame {} asked to create {} before this step",
                                   step.name, first->frame, step.topic)
-                            : msg("step {}: no CreateTopics request before the report names {}",
+                            : msg("step {}: no request before the report tries to create {}",
                                   step.name, step.topic),
                         msg("create this step's $TOPIC with {} and a timeout. Send the report last",
                             create_topic),
