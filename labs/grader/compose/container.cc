@@ -46,6 +46,9 @@ std::string ContainerNet::broker_address() const {
 kafka::ConfigMap ContainerNet::settings() const {
   kafka::ConfigMap settings = kafka::properties_from_environment(broker_.environment);
   for (auto& [name, value] : settings) {
+    if (name == "advertised.listeners") {
+      replace_all(value, "//:", "//broker:");  // no host stands for the container's name
+    }
     if (name == "listeners") {
       for (const char* host : {"localhost:", "127.0.0.1:"}) {
         replace_all(value, std::string("//") + host, "//" + address(loopback_host) + ":");
