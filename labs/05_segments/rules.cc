@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "labs/grader/course/tool_shelf.h"
 #include "labs/grader/verdict/check.h"
@@ -19,7 +20,8 @@ namespace {
 
 constexpr const char* topic_name = "decoded";
 constexpr int segment_count = 3;
-constexpr int batches_each = 4;
+constexpr int batches_each = 8;
+constexpr size_t damaged_count = 3;  // so many that their places cannot be guessed
 
 struct LogRecord {
   int64_t offset;
@@ -34,7 +36,7 @@ struct LogRecord {
 struct MadeLog {
   BinaryFiles files;
   std::vector<LogRecord> intact;
-  std::vector<LogRecord> broken;  // of the batch whose checksum is wrong, then of the torn one
+  std::vector<LogRecord> broken;  // of the batches whose checksum is wrong, then of the torn one
 };
 
 struct Batch {
@@ -52,7 +54,7 @@ Batch make_batch(WordMaker& make, int64_t& offset, bool compressed, const Messag
   const uint64_t count = make.number(3, 7);
   for (uint64_t i = 0; i < count; ++i) {
     const std::string value =
-        fmt::format("{} pays {} to {}", make.word(7), make.number(1, 9000), make.word(9));
+        fmt::format("{} pays {} to {}", make.word(7), make.number(2, 8999), make.word(9));
     builder.add_at(offset, 1'700'000'000'000 + offset, std::nullopt, kafka::bytes_of(value));
     batch.records.push_back({offset, value,
                              compressed ? joined({place, verbatim("(gzip)")}, " ") : place,
@@ -63,34 +65,51 @@ Batch make_batch(WordMaker& make, int64_t& offset, bool compressed, const Messag
   return batch;
 }
 
+// An intact batch follows each in its file, so a reader that stops there always misses records.
+std::set<int> damaged_batches(WordMaker& make) {
+  std::set<int> numbers;
+  while (numbers.size() < damaged_count) {
+    const uint64_t file = make.number(0, segment_count - 1);
+    numbers.insert(static_cast<int>(file * batches_each + make.number(1, batches_each - 3)));
+  }
+  return numbers;
+}
+
+// Changes the last amount by one, so that only the checksum shows the damage.
+void damage(Batch& batch) {
+  std::string& value = batch.records.back().value;
+  const size_t digit = value.rfind(" to ") - 1;
+  value[digit] ^= 1;
+  batch.bytes[batch.bytes.size() - 1 - value.size() + digit] ^= 1;  // the number of headers is last
+}
+
 MadeLog make_log(uint64_t seed) {
   WordMaker make(seed);
   MadeLog log;
-  // An intact batch follows it in its file, so a reader that stops there always misses records.
-  const uint64_t broken_file = make.number(0, segment_count - 2);
-  const auto broken_at =
-      static_cast<int>(broken_file * batches_each + make.number(1, batches_each - 2));
+  const std::set<int> damaged = damaged_batches(make);
   int64_t offset = 0;
   for (int segment = 0; segment < segment_count; ++segment) {
     const std::string name = fmt::format("{:020}.log", offset);
     std::string& file = log.files["orders-0/" + name];
     for (int i = 0; i < batches_each; ++i) {
       const int number = segment * batches_each + i;
-      Batch batch = make_batch(make, offset, number != broken_at && i % 2 == 1,
+      const bool is_damaged = damaged.contains(number);
+      const bool is_compressed =
+          i + 1 == batches_each || (i > 0 && !is_damaged && make.number(0, 2) == 0);
+      Batch batch = make_batch(make, offset, is_compressed,
                                msg("{}, the batch at byte {}", name, file.size()));
       for (LogRecord& record : batch.records) {
         record.batch = number;
       }
       const bool is_last = number + 1 == segment_count * batches_each;
-      if (number == broken_at) {
-        batch.bytes[batch.bytes.size() - 3] ^= 0x20;  // a letter of the last value
-        batch.records.back().value[batch.records.back().value.size() - 2] ^= 0x20;
+      if (is_damaged) {
+        damage(batch);
       }
       if (is_last) {
         batch.bytes.resize(batch.bytes.size() - make.number(5, 20));  // torn by a crash
       }
       file.append(reinterpret_cast<const char*>(batch.bytes.data()), batch.bytes.size());
-      auto& kept = number == broken_at || is_last ? log.broken : log.intact;
+      auto& kept = is_damaged || is_last ? log.broken : log.intact;
       kept.insert(kept.end(), batch.records.begin(), batch.records.end());
     }
   }
@@ -102,7 +121,7 @@ BinaryFiles make_files(uint64_t seed) {
 }
 
 RunData make_data(uint64_t seed) {
-  RunData data{.lab = "05", .seed = seed, .lab_version = 2};
+  RunData data{.lab = "05", .seed = seed, .lab_version = 3};
   for (const auto& [name, bytes] : make_files(seed)) {
     data.lists["segments"].push_back(name);
   }
@@ -128,12 +147,10 @@ ExpectedTopic values_of(const std::vector<LogRecord>& records) {
   return wanted;
 }
 
-ExpectedTopic with_offsets(const std::vector<LogRecord>& records) {
-  ExpectedTopic wanted{.topic = topic_name};
-  for (const LogRecord& record : records) {
-    wanted.records.push_back({record.value, std::to_string(record.offset)});
-  }
-  return wanted;
+// A key may have leading zeros, as a segment's name has.
+bool is_key_of(const Record& record, int64_t offset) {
+  const std::string key = record.key.value_or("");
+  return key == fmt::format("{:0{}}", offset, std::max<size_t>(key.size(), 1));
 }
 
 const LogRecord* origin_of(const Record& record, const std::vector<LogRecord>& records) {
@@ -200,7 +217,7 @@ Finding values_are_records(const Model& model) {
 Finding checksums_are_checked(const Model& model) {
   const MadeLog log = make_log(model.run.seed);
   const Message expected =
-      msg("no record of the batch whose CRC32C is wrong, and none of the batch that is cut short");
+      msg("no record of a batch whose CRC32C is wrong, and none of the batch that is cut short");
   const auto decoded = model.output(topic_name);
   for (const Record& record : decoded) {
     if (const LogRecord* origin = origin_of(record, log.broken)) {
@@ -217,7 +234,7 @@ Finding checksums_are_checked(const Model& model) {
           true);
     }
   }
-  return pass_with(expected, msg("the damaged batch and the one that is cut short were left out"),
+  return pass_with(expected, msg("the damaged batches and the one that is cut short were left out"),
                    decoded);
 }
 
@@ -250,7 +267,7 @@ Finding offsets_are_right(const Model& model) {
     if (origin == nullptr) {
       continue;  // an earlier rule has failed
     }
-    if (record.key != std::to_string(origin->offset)) {
+    if (!is_key_of(record, origin->offset)) {
       return fail_with(
           {expected,
            msg("frame {}: {} has the key {}, but its offset is {}; it comes from {}", record.frame,
@@ -268,7 +285,7 @@ Finding offsets_are_right(const Model& model) {
 
 void diagnose_missing(const Model& model, const MadeLog& log, Finding& finding) {
   std::vector<LogRecord> missing;
-  for (const Difference& one : differences(model, with_offsets(log.intact))) {
+  for (const Difference& one : differences(model, values_of(log.intact))) {
     if (one.kind == Difference::Kind::Missing) {
       missing.push_back(log.intact[one.index]);
     }
@@ -290,7 +307,8 @@ void diagnose_missing(const Model& model, const MadeLog& log, Finding& finding) 
     finding.advice =
         msg("only the first batch of each file was decoded. The next batch begins 12 + length "
             "bytes later");
-  } else if (first.batch == log.broken.front().batch + 1 && first.offset == first.base_offset) {
+  } else if (first.offset == first.base_offset &&
+             std::ranges::count(log.broken, first.batch - 1, &LogRecord::batch) > 0) {
     finding.advice = msg("do not stop at the damaged batch: use its length to find the next one");
   } else {
     finding.advice =
@@ -309,7 +327,7 @@ Finding nothing_is_missing(const Model& model) {
       finding.advice = msg("send each record once");
     }
   };
-  return check_topic(model, with_offsets(log.intact), expected, diagnose);
+  return check_topic(model, values_of(log.intact), expected, diagnose);
 }
 
 Finding nothing_else_changes(const Model& model) {
