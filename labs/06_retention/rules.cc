@@ -11,6 +11,7 @@
 
 #include "labs/06_retention/book.h"
 #include "labs/06_retention/days.h"
+#include "labs/06_retention/settings.h"
 #include "labs/grader/run/calendar.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/outcome.h"
@@ -19,22 +20,16 @@
 namespace kraftlab {
 namespace {
 
+using namespace topic_settings;
 using book::words_for;
 using days::make_data;
 using Kind = Difference::Kind;
-
-constexpr int64_t week_ms = 7 * calendar_day_ms;  // the default of retention.ms and segment.ms
 
 constexpr Term null_value{.usual = "null",
                           .cpp = "std::nullopt",
                           .confluent_kafka = "None",
                           .kafka_python = "None",
                           .franz_go = "nil"};
-
-int64_t visits_setting_ms(const Model& model, const std::string& name) {
-  const std::string value = model.config_of("visits")[name];
-  return value.empty() ? week_ms : std::stoll(value);
-}
 
 // The rules are about day 9, so each waits for it. A program that has moved the clock itself fails
 // the last rule.
@@ -53,53 +48,6 @@ Finding on_last_day(const Model& model) {
   return fail_with({expected,
                     msg("it was still running on day {}", days::day_of(model, UINT64_MAX)),
                     msg("send the records of $DAY, call {}, and exit", terms::flush)});
-}
-
-// The topic has one partition, and forgets only by the settings that it got on day 1.
-std::optional<Finding> wrong_setup(const Model& model, const std::string& topic) {
-  const Message expected = msg("{} has one partition, and forgets by its settings of day 1", topic);
-  if (const Topic* made = model.topic(topic); made != nullptr && made->partitions > 1) {
-    return fail_with({expected, counting("{} has {} partitions", topic, Count(made->partitions)),
-                      msg("create it with one partition: each partition has its own offsets")},
-                     true);
-  }
-  for (const AdminChange& change : model.changes) {
-    if (change.topic != topic || !change.took_effect()) {
-      continue;
-    }
-    if (change.api == kafka::ApiKey::DeleteRecords || change.api == kafka::ApiKey::DeleteTopics) {
-      return fail_with(
-          {expected, msg("frame {}: the program sent {}", change.frame, kafka::name(change.api)),
-           msg("delete nothing yourself: with the right settings, the broker does it")},
-          true);
-    }
-    const int day = days::day_of(model, change.frame);
-    if (day > 1 && change.config != model.config_of(topic, change.frame)) {
-      return fail_with(
-          {expected, msg("frame {}: the program changed the settings on day {}", change.frame, day),
-           msg("give the topic all its settings on day 1, and leave them")},
-          change.error == 0);
-    }
-  }
-  return std::nullopt;
-}
-
-// If the program's settings never reached the topic, advice about their values would mislead.
-Message settings_advice(const Model& model, const std::string& topic, Message otherwise) {
-  const Topic* made = model.topic(topic);
-  if (made == nullptr || made->created || !model.config_of(topic).empty()) {
-    return otherwise;
-  }
-  for (const auto& [name, other] : model.topics) {
-    if (other.created && other.created->by_program() && name != "visits" && name != "addresses") {
-      return msg("the program created {}, so {} has the default settings. Correct the name",
-                 shown(name), topic);
-    }
-  }
-  return msg(
-      "the broker created {} automatically, with the default settings. Create it under this name, "
-      "and wait for the result before you send records",
-      topic);
 }
 
 void diagnose_visit(const Model& model, const ExpectedTopic&, const Difference& one,
@@ -145,38 +93,6 @@ Finding check_files(const Model& model, ExpectedTopic wanted, decltype(diagnose_
     }
   }
   return finding;
-}
-
-bool keeps_a_week(const Model& model) {
-  return visits_setting_ms(model, "retention.ms") / calendar_day_ms == 7;
-}
-
-Message retention_advice(const Model& model, bool is_early) {
-  auto config = model.config_of("visits");
-  if (!keeps_a_week(model)) {
-    return msg("retention.ms is {}. Set it to seven days, in milliseconds", config["retention.ms"]);
-  }
-  if (config.contains("cleanup.policy") && !config["cleanup.policy"].contains("delete")) {
-    return msg("only cleanup.policy=delete removes records by their age: use it for visits");
-  }
-  if (!is_early && config["cleanup.policy"].contains("compact")) {
-    return msg(
-        "compaction merges segments, so old and new visits end up in one. Use "
-        "cleanup.policy=delete for visits, without compact");
-  }
-  if (config["message.timestamp.type"] == "CreateTime") {
-    return msg("remove message.timestamp.type: the days pass only on the broker's clock");
-  }
-  if (is_early && config.contains("retention.bytes")) {
-    return msg("retention.bytes deletes by size, however new the records are: remove it");
-  }
-  if (visits_setting_ms(model, "segment.ms") > calendar_day_ms) {
-    return msg(
-        "Kafka deletes whole segments, never single records. The segment with day 1 also has newer "
-        "records. Set segment.ms, so that a new segment begins each day");
-  }
-  return msg(
-      "keep records for seven days (retention.ms), and begin a new segment each day (segment.ms)");
 }
 
 Finding old_visits_are_deleted(const Model& model) {
@@ -244,14 +160,15 @@ Finding addresses_are_compacted(const Model& model) {
         true);
   }
   if (log.compacted_to == 0) {
-    const Message advice = model.config_of("addresses")["cleanup.policy"].contains("compact")
-                               ? msg("the active segment is never compacted. Begin a new one each "
-                                     "day (segment.ms), and keep the other defaults")
-                               : msg("set cleanup.policy=compact. The active segment is never "
-                                     "compacted: set segment.ms, too");
     return fail_with({expected, msg("when day 9 begins, no record has been compacted"),
-                      settings_advice(model, "addresses", advice)},
+                      settings_advice(model, "addresses", compaction_advice(model))},
                      true);
+  }
+  if (may_delete(model, "addresses")) {
+    return fail_with(
+        {expected, msg("addresses also has the policy delete, so it will lose customers who never move"),
+         msg("cleanup.policy=delete removes records by their age. Set cleanup.policy=compact")},
+        true);
   }
   return pass_with(expected, msg("compacted up to offset {}", log.compacted_to), records);
 }
