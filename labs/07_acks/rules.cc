@@ -1,4 +1,4 @@
-// Lab 07, the rules: orders go to a broker that refuses one batch for good, and a ledger says which
+// Lab 07, the rules: orders go to a broker that refuses some batches for good, and a ledger says which
 // are stored. The ledger is right when it says what the log says.
 //
 // The note they teach: labs/07_acks/README.md.
@@ -7,7 +7,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
+#include <utility>
 
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
@@ -21,10 +23,11 @@ namespace {
 constexpr const char* orders_topic = "orders";
 constexpr const char* ledger_topic = "ledger";
 
-// The broker refuses the batch that carries the N-th record, for some N in this range.
-constexpr size_t refused_record_min = 15;
-constexpr size_t refused_record_max = 45;
 constexpr size_t batch_records_max = 20;
+// The broker refuses one batch in each span of records. With the largest batches, a guess at all of
+// them is right in one run of 125.
+constexpr size_t refusal_count = 3;
+constexpr size_t refusal_span = 100;
 
 using Kind = Difference::Kind;
 
@@ -37,41 +40,59 @@ constexpr Term no_idempotence{.usual = "enable.idempotence=false",
                               .kafka_python = "enable_idempotence=False",
                               .franz_go = "kgo.DisableIdempotentWrite()"};
 
-RunData make_data(uint64_t seed) {
-  WordMaker make(seed);
-  RunData data{.lab = "07", .seed = seed};
-  const uint64_t count = make.number(80, 120);
+RunData with_orders(RunData data, WordMaker& make, uint64_t count) {
   for (uint64_t i = 0; i < count; ++i) {
     data.lists["orders"].push_back(
         fmt::format("order {} for {} EUR", make.word(8), make.number(1, 900)));
   }
   data.topics = {{.name = orders_topic}, {.name = ledger_topic}};
-  data.faults = {fmt::format("error POLICY_VIOLATION Produce of orders at record {}",
-                             make.number(refused_record_min, refused_record_max))};
   return data;
 }
 
-// The fault refuses a whole request. One producer may have put records of the ledger into it, too.
-std::vector<Record> refused_batch(const Model& model, std::string_view topic = orders_topic) {
+std::string refusal_at(uint64_t record) {
+  return fmt::format("error POLICY_VIOLATION Produce of orders at record {}", record);
+}
+
+RunData make_data(uint64_t seed) {
+  WordMaker make(seed);
+  RunData data =
+      with_orders({.lab = "07", .seed = seed, .lab_version = 2}, make, make.number(390, 420));
+  for (size_t i = 0; i < refusal_count; ++i) {
+    const size_t first = batch_records_max + 1 + i * (refusal_span + batch_records_max);
+    data.faults.push_back(refusal_at(make.number(first, first + refusal_span - 1)));
+  }
+  return data;
+}
+
+RunData make_earlier_data(uint64_t seed) {
+  WordMaker make(seed);
+  RunData data = with_orders({.lab = "07", .seed = seed}, make, make.number(80, 120));
+  data.faults = {refusal_at(make.number(15, 45))};
+  return data;
+}
+
+// A fault refuses a whole request. One producer may have put records of the ledger into it, too.
+std::vector<Record> refused_records(const Model& model, std::string_view topic = orders_topic) {
   std::vector<Record> sent = model.sent(topic);
   std::erase_if(sent, [](const Record& record) { return !record.is_dropped; });
   return sent;
 }
 
-// A batch that carries most of the records at which the fault may fire is refused in most runs. A
-// program can give it up, and needs no delivery report.
-bool is_refusal_predictable(const Model& model) {
-  const std::vector<Record> sent = model.sent(orders_topic);
-  size_t covered = 0;
-  for (size_t n = refused_record_min; n <= std::min(refused_record_max, sent.size()); ++n) {
-    covered += sent[n - 1].is_dropped ? 1 : 0;
+// A large batch is refused in many runs: a program can give it up, and needs no delivery report.
+// Empty: no refused batch is too large.
+std::vector<Record> oversized_refusal(const Model& model) {
+  std::map<uint64_t, std::vector<Record>> batches;
+  for (const Record& record : refused_records(model)) {
+    batches[record.frame].push_back(record);
   }
-  return covered > batch_records_max;
+  const auto found = std::ranges::find_if(
+      batches, [](const auto& batch) { return batch.second.size() > batch_records_max; });
+  return found != batches.end() ? found->second : std::vector<Record>{};
 }
 
-// All but the records of the refused request. A program may send these again, and then they count.
+// All but the records of the refused requests. A program may send these again, and then they count.
 ExpectedTopic without_refused(const Model& model, ExpectedTopic wanted) {
-  const auto refused = refused_batch(model, wanted.topic);
+  const auto refused = refused_records(model, wanted.topic);
   const auto stored = model.output(wanted.topic);
   std::erase_if(wanted.records, [&](const ExpectedRecord& order) {
     return std::ranges::count(refused, order.value, &Record::value) > 0 &&
@@ -118,14 +139,14 @@ Finding acks_are_all(const Model& model) {
 }
 
 void diagnose_missing_order(const Model& model, const ExpectedRecord& missing, Finding& finding) {
-  const auto refused = refused_batch(model);
+  const auto refused = refused_records(model);
   finding.advice = msg("send every line, and call {} before your program ends", terms::flush);
   if (refused.empty()) {
     return;
   }
   const auto stored = model.output(orders_topic);
-  const bool has_stopped = stored.empty() || stored.back().frame < refused.front().frame;
-  finding.fault = model.fault_line(0);
+  const bool has_stopped = stored.empty() || stored.back().frame < refused.back().frame;
+  finding.fault = model.fault_line(refused.back().frame);
   const auto is_out_of_order = [&](const Record& record) {
     return record.value == missing.value &&
            record.error == static_cast<int16_t>(kafka::ErrorCode::OutOfOrderSequenceNumber);
@@ -163,14 +184,15 @@ Finding all_are_sent(const Model& model) {
   if (finding.outcome == Outcome::Fail) {
     return finding;
   }
-  std::set<std::string> seen;  // a batch of fillers would keep the fault away from the orders
-  for (const Record& record : refused_batch(model)) {
+  // A batch of fillers would keep a fault away from the orders.
+  std::set<std::pair<uint64_t, std::string>> seen;
+  for (const Record& record : refused_records(model)) {
     const std::string value = record.value.value_or("");
-    if (!is_order(model, record) || !seen.insert(value).second) {
+    if (!is_order(model, record) || !seen.emplace(record.frame, value).second) {
       return fail_with(
           {expected,
            msg("frame {}: the refused batch has the extra record {}", record.frame, shown(value)),
-           once, model.fault_line(0)},
+           once, model.fault_line(record.frame)},
           true);
     }
   }
@@ -191,7 +213,9 @@ Finding ledger_is_true(const Model& model) {
         msg("frame {}: {} is in the ledger, at offset {}; {}", entry.frame, shown(*entry.value),
             entry.offset, fate_line(model, {.topic = orders_topic}, {entry.value}));
     finding.advice = wait;
-    finding.fault = model.fault_line(0);
+    const auto refused = refused_records(model);
+    const auto order = std::ranges::find(refused, entry.value, &Record::value);
+    finding.fault = order != refused.end() ? model.fault_line(order->frame) : Message();
   };
   Finding finding = check_topic(model, expected_ledger(model), expected, diagnose, {Kind::Surplus});
   if (finding.outcome != Outcome::Pass) {
@@ -221,14 +245,14 @@ Finding ledger_is_true(const Model& model) {
 Finding ledger_is_complete(const Model& model) {
   const Message expected = msg("the ledger has every order that the broker has stored, once");
   const size_t orders = model.run.list("orders").size();
-  if (is_refusal_predictable(model)) {
-    const auto refused = refused_batch(model);
+  if (const auto refused = oversized_refusal(model); !refused.empty()) {
     return fail_with(
         {msg("at most {} orders in a batch", batch_records_max),
          msg("frame {}: the refused batch has {} of the {} orders, so the ledger shows nothing "
              "about delivery reports",
              refused.front().frame, refused.size(), orders),
-         msg("send about ten orders in each batch: use {}", batch_size), model.fault_line(0)},
+         msg("send about ten orders in each batch: use {}", batch_size),
+         model.fault_line(refused.front().frame)},
         true);
   }
   const ExpectedTopic wanted = expected_ledger(model);
@@ -265,11 +289,11 @@ constexpr Rule lab_rules[] = {
     {"07.2", msgid("every order is sent"),
      msgid("After produce(), a message is in a queue of your process, until a Produce\n"
            "request carries it. This rule looks for each line of orders.txt in the topic,\n"
-           "or in the batch that the broker refused.\n"
+           "or in a batch that the broker refused.\n"
            "Read on: notes/request_path.md"),
      all_are_sent},
     {"07.3", msgid("the ledger has no order that is not stored"),
-     msgid("In each run, the broker refuses one batch with POLICY_VIOLATION. No client\n"
+     msgid("In each run, the broker refuses some batches with POLICY_VIOLATION. No client\n"
            "retries after it. Only the delivery reports say which orders are not stored.\n"
            "This rule compares the records of `ledger` with those of `orders`.\n"
            "Read on: notes/acks.md"),
@@ -286,7 +310,7 @@ constexpr Rule lab_rules[] = {
 }  // namespace
 
 LabCode acks_lab() {
-  return {.id = "07", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 35};
+  return {.id = "07", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 35, .make_earlier_data = make_earlier_data};
 }
 
 }  // namespace kraftlab
