@@ -1,5 +1,6 @@
-// Lab 08, the rules: payments through a broker that refuses one batch for a moment and loses one
-// answer. What is stored, in which order, how often, and under which producer id and sequence.
+// Lab 08, the rules: payments through a broker that refuses one batch for a moment, and loses one
+// request and one answer. What is stored, in which order, how often, and under which producer id and
+// sequence.
 //
 // The note they teach: labs/08_idempotence/README.md.
 #include "labs/08_idempotence/rules.h"
@@ -17,8 +18,6 @@ namespace kraftlab {
 namespace {
 
 constexpr const char* topic_name = "payments";
-constexpr size_t refusal_fault = 0;  // the planned faults
-constexpr size_t lost_answer_fault = 1;
 
 using Kind = Difference::Kind;
 
@@ -31,7 +30,8 @@ constexpr Term delivery_timeout{.usual = "delivery.timeout.ms",
                                 .aiokafka = "request_timeout_ms",
                                 .franz_go = "kgo.RecordDeliveryTimeout"};
 
-RunData make_data(uint64_t seed) {
+// No request is lost in it.
+RunData make_earlier_data(uint64_t seed) {
   WordMaker make(seed);
   RunData data{.lab = "08", .seed = seed};
   const uint64_t count = make.number(100, 140);
@@ -45,6 +45,24 @@ RunData make_data(uint64_t seed) {
                   make.number(3, 12)),
       fmt::format("lose Produce of payments at record {}", make.number(55, 75))};
   return data;
+}
+
+// The request is lost first: after a lost answer, a client may have nothing more to send.
+RunData make_data(uint64_t seed) {
+  RunData data = make_earlier_data(seed);
+  data.lab_version = 2;
+  const std::string lost_request = fmt::format("refuse Produce of payments at record {}", WordMaker(seed).number(25, 45));
+  data.faults.insert(data.faults.begin() + 1, lost_request);
+  return data;
+}
+
+const Exchange* lost_answer(const Model& model) {
+  return model.fault(model.run.faults.size() - 1);
+}
+
+// Empty if the request met no fault.
+Message fault_of(const Model& model, const Record& attempt) {
+  return model.exchanges.at(attempt.frame - 1).fault.empty() ? Message() : model.fault_line(attempt.frame);
 }
 
 ExpectedTopic expected_payments(const Model& model) {
@@ -79,7 +97,7 @@ Finding all_are_stored(const Model& model) {
       return;
     }
     const Record& last = attempts.back();
-    finding.fault = last.is_dropped ? model.fault_line(refusal_fault) : Message();
+    finding.fault = last.is_dropped ? fault_of(model, last) : Message();
     if (last.acks == 0) {
       finding.advice =
           msg("with acks=0 the broker never answers, so the client cannot know that it has to "
@@ -87,6 +105,10 @@ Finding all_are_stored(const Model& model) {
               terms::acks_all);
     } else if (last.fate == Fate::Open || last.fate == Fate::Aborted) {
       finding.advice = msg("commit the transaction, or use none: this lab needs only idempotence");
+    } else if (last.is_dropped && last.error == no_answer) {
+      finding.advice =
+          msg("without an answer, a payment may be stored or not. This one is not. Let an "
+              "idempotent client retry it");
     } else {
       finding.advice =
           msg("the broker would accept the same batch a moment later. Let the client retry: look "
@@ -107,7 +129,7 @@ Finding order_is_kept(const Model& model) {
               "file, with one producer");
       return;
     }
-    finding.fault = model.fault_line(first.is_dropped ? refusal_fault : lost_answer_fault);
+    finding.fault = fault_of(model, first);
     finding.advice = first.producer_id < 0
                          ? msg("while one batch waits for its retry, the client sends the next "
                                "ones. An idempotent producer keeps the order. {}",
@@ -155,7 +177,8 @@ bool is_plain_retry(const Difference& one) {
 Finding retries_are_recognised(const Model& model) {
   const Message expected =
       msg("the retry has the same producer id and sequence, so that the broker recognizes it");
-  const Message fault = model.fault_line(lost_answer_fault);
+  const Exchange* lost = lost_answer(model);
+  const Message fault = lost != nullptr ? model.fault_line(Frame{lost->frame}) : Message();
   const auto found = differences(model, expected_payments(model));
   if (const auto repeat = std::ranges::find_if(found, is_plain_retry); repeat != found.end()) {
     const Record& again = repeat->record;
@@ -170,7 +193,6 @@ Finding retries_are_recognised(const Model& model) {
          {as_found(repeat->earlier), as_found(again)}},
         true);
   }
-  const Exchange* lost = model.fault(lost_answer_fault);
   const auto sent = model.sent(topic_name);
   const auto in_doubt = std::ranges::find_if(
       sent, [&](const Record& one) { return lost != nullptr && one.frame == lost->frame; });
@@ -213,7 +235,7 @@ Finding program_sends_once(const Model& model) {
           msg("a payment that your program produces again gets a new sequence. The broker treats "
               "it as a new payment. Wait for the delivery report instead");
     }
-    finding.fault = model.fault_line(attempts_at(model, first.value).at(0).frame);
+    finding.fault = fault_of(model, attempts_at(model, first.value).at(0));
   };
   return check_topic(model, expected_payments(model), expected, diagnose, {Kind::Repeated});
 }
@@ -248,7 +270,7 @@ constexpr Rule lab_rules[] = {
            "It answers a repeated batch with the offsets that it already has.\n"
            "Read on: broker/handlers/22_init_producer_id.cc, broker/core/log/producer_state.h"),
      retries_are_recognised},
-    {"08.4", msgid("the program leaves retrying to its client"),
+    {"08.4", msgid("the program itself sends no payment twice"),
      msgid("Idempotence protects the batches that the client sends again. If your program\n"
            "produces the same payment again, because a delivery report was slow, the record\n"
            "gets the next sequence. The broker has to treat it as a new payment. So wait for\n"
@@ -261,7 +283,7 @@ constexpr Rule lab_rules[] = {
 }  // namespace
 
 LabCode idempotence_lab() {
-  return {.id = "08", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 35};
+  return {.id = "08", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 35, .make_earlier_data = make_earlier_data};
 }
 
 }  // namespace kraftlab
