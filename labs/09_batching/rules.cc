@@ -135,6 +135,22 @@ Message burst_in(const std::vector<Record>& stored) {
   return {};
 }
 
+// A busy machine makes a program catch up now and then. Most readings still come one by one.
+// Empty: they do.
+Message usual_burst_in(const std::vector<Record>& stored) {
+  constexpr size_t burst_records = 25;
+  Message first;
+  size_t count = 0;
+  for (size_t i = burst_records - 1; i < stored.size(); ++i) {
+    const int64_t took_ms = stored[i].timestamp_ms - stored[i + 1 - burst_records].timestamp_ms;
+    if (took_ms < gap_ms && count++ == 0) {
+      first = counting("frame {}: {} readings were produced within {} ms", stored[i].frame,
+                       Count(burst_records), took_ms);
+    }
+  }
+  return count * 3 > stored.size() ? first : Message();
+}
+
 // A timestamp that cannot be the time of a produce call. Empty: none.
 Message impossible_timestamp(const Model& model) {
   const int64_t started_ms =
@@ -187,7 +203,8 @@ Finding readings_keep_their_pace(const Model& model) {
   const int64_t took = stored.back().timestamp_ms - first_ms;
   Message saw = msg("timestamps {} ms apart", took);
   const auto soon = first_too_soon(stored);
-  const Message burst = burst_in(stored);
+  const Message longest = burst_in(stored);
+  const Message burst = longest.empty() ? usual_burst_in(stored) : longest;
   if (!soon && burst.empty()) {
     return pass_with(expected, saw, stored);
   }
