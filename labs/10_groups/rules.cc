@@ -27,9 +27,10 @@ constexpr int parcels_each = 22;  // in a partition
 constexpr size_t late_fault = 0;  // of the planned faults
 constexpr size_t death_fault = 1;
 
-RunData make_data(uint64_t seed) {
+// `death` is the action of the fault that kills a packer.
+RunData data_with(uint64_t seed, int version, std::string_view death) {
   WordMaker make(seed);
-  RunData data{.lab = "10", .seed = seed};
+  RunData data{.lab = "10", .seed = seed, .lab_version = version};
   std::vector<int> have(partition_count, 0);
   const int slow_partition = static_cast<int>(make.number(0, partition_count - 1));
   const int slow_place = static_cast<int>(make.number(12, parcels_each - 1));
@@ -52,12 +53,21 @@ RunData make_data(uint64_t seed) {
                  {.name = std::string(packed_topic)}};
   data.faults = {
       fmt::format("mark Produce of packed at record {} then start 3", make.number(6, 10)),
-      fmt::format("mute Produce of packed at record {}", make.number(24, 36))};
+      fmt::format("{} Produce of packed at record {}", death, make.number(24, 36))};
   data.together = true;
   data.broker = with_session_timeout(3'000);
   data.acts = {
       {{"CLIENT_ID", "packer-1"}}, {{"CLIENT_ID", "packer-2"}}, {{"CLIENT_ID", "packer-3"}}};
   return data;
+}
+
+// The killed packer's last parcel is not stored, so a commit before the work loses it.
+RunData make_data(uint64_t seed) {
+  return data_with(seed, 2, "stall");
+}
+
+RunData make_earlier_data(uint64_t seed) {
+  return data_with(seed, 1, "mute");
 }
 
 bool has_joined(const std::vector<Join>& joins, const std::string& client, uint64_t before) {
@@ -351,7 +361,7 @@ constexpr Rule lab_rules[] = {
 
 LabCode groups_lab() {
   // Longer than the slow parcel and a client's interval of automatic commits together.
-  return {.id = "10", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 12};
+  return {.id = "10", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 12, .make_earlier_data = make_earlier_data};
 }
 
 }  // namespace kraftlab
