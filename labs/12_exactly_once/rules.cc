@@ -4,15 +4,12 @@
 // The note they teach: labs/12_exactly_once/README.md.
 #include "labs/12_exactly_once/rules.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <map>
 
+#include "labs/12_exactly_once/outputs.h"
 #include "labs/12_exactly_once/scenario.h"
-#include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/check.h"
-#include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/outcome.h"
 #include "labs/grader/verdict/terms.h"
 
@@ -27,16 +24,9 @@ constexpr Term transactional_id{.usual = "transactional.id",
 constexpr Term init_transactions{.usual = "init_transactions()",
                                  .aiokafka = "producer.start()",
                                  .franz_go = "kgo.NewGroupTransactSession()"};
-constexpr Term send_offsets{.usual = "send_offsets_to_transaction()",
-                            .franz_go = "GroupTransactSession.End()"};
-constexpr Term commit_transaction{.usual = "commit_transaction()",
-                                  .franz_go = "session.End(ctx, kgo.TryCommit)"};
 constexpr Term read_committed{.usual = "isolation.level=read_committed",
                               .kafka_python = "isolation_level='read_committed'",
                               .franz_go = "kgo.FetchIsolationLevel(kgo.ReadCommitted())"};
-constexpr Term next_offset{.usual = "message.offset() + 1",
-                           .kafka_python = "record.offset + 1",
-                           .franz_go = "record.Offset + 1"};
 
 // The first crash of the stage's worker after that frame.
 Message crash_after(const Model& model, const Stage& stage, Frame frame) {
@@ -44,18 +34,6 @@ Message crash_after(const Model& model, const Stage& stage, Frame frame) {
     return one.frame >= frame && one.fault == static_cast<size_t>(&stage - stages) + 1;
   });
   return crash != model.crashes.end() ? model.fault_line(crash->frame) : Message();
-}
-
-// The input offset that is committed together with an output; null: none.
-const Commit* commit_with(const Model& model, const Stage& stage, const Record& output) {
-  const Commit* found = nullptr;
-  for (const Commit& commit : model.commits) {
-    if (output.transaction >= 0 && commit.transaction == output.transaction &&
-        commit.topic == stage.source) {
-      found = &commit;
-    }
-  }
-  return found;
 }
 
 Finding outputs_are_transactional(const Model& model) {
@@ -227,104 +205,6 @@ Finding fenced_worker_stops(const Model& model) {
                     msg("check the result of each transaction call. After a fatal error no call "
                         "of this producer can succeed: end the program"),
                     fault});
-}
-
-void diagnose_repeat(const Model& model, const Stage& stage, const Difference& repeat,
-                     Finding& finding) {
-  const Commit* first = commit_with(model, stage, repeat.earlier);
-  const Commit* again = commit_with(model, stage, repeat.record);
-  const auto inputs = model.log(stage.source);
-  const auto input = std::ranges::find_if(inputs, [&](const Record& one) {
-    return repeat.record.value == fmt::format("{}: {}", stage.worker, one.value.value_or(""));
-  });
-  if (first != nullptr && input != inputs.end() && first->offset == input->offset) {
-    finding.advice =
-        msg("frame {} committed offset {}, which is that input itself. Give {} the "
-            "offset to read next: {}",
-            first->frame, first->offset, send_offsets, next_offset);
-  } else if (first != nullptr && again != nullptr && first->group != again->group) {
-    finding.advice =
-        msg("the group was {}, then {}. A new group starts again: derive {} from "
-            "$WORKER alone",
-            shown(first->group), shown(again->group), terms::group_id);
-  }
-}
-
-// What keeps a worker out of its group at the end of the run; empty: nothing.
-Message group_advice(const Model& model) {
-  std::map<bool, Join> last;  // true: of the worker "mail"
-  for (const Join& join : joins_of(model)) {
-    last[join.program == mail_program] = join;
-  }
-  if (last.size() == 2 && last[false].group == last[true].group) {
-    return msg("both workers join the group {}. Derive {} and {} from $WORKER",
-               shown(last[true].group), terms::group_id, terms::instance_id);
-  }
-  for (const auto& [is_mail, join] : last) {
-    if (join.error == static_cast<int16_t>(kafka::ErrorCode::UnreleasedInstanceId)) {
-      return msg(
-          "frame {}: the dead program still has this instance id. With group.protocol=consumer, "
-          "do not set {}",
-          join.frame, terms::instance_id);
-    }
-    if (join.protocol == GroupProtocol::Classic && join.answered_us == 0) {
-      return msg(
-          "frame {}: the new program waits until the old one times out in the group. Set {} to "
-          "$WORKER, or {} to 2000",
-          join.frame, terms::instance_id, terms::session_timeout);
-    }
-  }
-  return {};
-}
-
-void diagnose_missing(const Model& model, const Stage& stage, Finding& finding) {
-  if (diagnose_unread(model, stage.source, finding)) {
-    return;
-  }
-  const Message group = group_advice(model);
-  finding.advice =
-      !group.empty() ? group
-      : !model.sent(stage.sink).empty() && model.output(stage.sink).empty()
-          ? msg("no transaction was committed: end each one with {}", commit_transaction)
-          : msg("write an output for each input, until the grader stops the worker");
-}
-
-Finding outputs_are_exactly_once(const Model& model) {
-  const Message expected = msg("each order has one committed invoice and one committed mail");
-  for (const Stage& stage : stages) {
-    const auto diagnose = [&](const Difference& difference, Finding& finding) {
-      if (difference.kind == Difference::Kind::Repeated) {
-        diagnose_repeat(model, stage, difference, finding);
-      } else if (difference.kind == Difference::Kind::Surplus) {
-        finding.advice =
-            msg("write \"{}: \" and the value of the input, and nothing else", stage.worker);
-      } else {
-        diagnose_missing(model, stage, finding);
-      }
-    };
-    Finding finding = check_topic(model, expected_output(model, stage), expected, diagnose);
-    if (finding.outcome != Outcome::Pass) {
-      return finding;
-    }
-  }
-  const auto mails = model.output("mails");
-  if (mails.size() < model.run.list("orders").size() + model.run.list(".later").size()) {
-    return not_reached(expected);
-  }
-  for (const Stage& stage : stages) {  // or the next start would repeat the last output
-    const int64_t last_input = model.log(stage.source).back().offset;
-    const Commit* commit = commit_with(model, stage, model.output(stage.sink).back());
-    if (commit != nullptr && commit->offset <= last_input) {
-      return fail_with(
-          {expected,
-           msg("frame {}: the last commit of {} is {}, so a restart reads offset {} again",
-               commit->frame, stage.source, commit->offset, last_input),
-           msg("give {} the offset to read next: {}", send_offsets, next_offset)});
-    }
-  }
-  return pass_with(
-      expected, counting("{} of each, after {} crashes", mails.size(), Count(model.crashes.size())),
-      mails);
 }
 
 Finding nothing_else_changes(const Model& model) {

@@ -1,0 +1,157 @@
+#include "labs/12_exactly_once/outputs.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+
+#include "labs/grader/model/group_view.h"
+#include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/diagnosis.h"
+#include "labs/grader/verdict/terms.h"
+
+namespace kraftlab::exactly_once {
+namespace {
+
+constexpr Term commit_transaction{.usual = "commit_transaction()",
+                                  .franz_go = "session.End(ctx, kgo.TryCommit)"};
+constexpr Term next_offset{.usual = "message.offset() + 1",
+                           .kafka_python = "record.offset + 1",
+                           .franz_go = "record.Offset + 1"};
+
+void diagnose_repeat(const Model& model, const Stage& stage, const Difference& repeat,
+                     Finding& finding) {
+  const Commit* first = commit_with(model, stage, repeat.earlier);
+  const Commit* again = commit_with(model, stage, repeat.record);
+  const auto inputs = model.log(stage.source);
+  const auto input = std::ranges::find_if(inputs, [&](const Record& one) {
+    return repeat.record.value == fmt::format("{}: {}", stage.worker, one.value.value_or(""));
+  });
+  if (first != nullptr && input != inputs.end() && first->offset == input->offset) {
+    finding.advice =
+        msg("frame {} committed offset {}, which is that input itself. Give {} the "
+            "offset to read next: {}",
+            first->frame, first->offset, send_offsets, next_offset);
+  } else if (first != nullptr && again != nullptr && first->group != again->group) {
+    finding.advice =
+        msg("the group was {}, then {}. A new group starts again: derive {} from "
+            "$WORKER alone",
+            shown(first->group), shown(again->group), terms::group_id);
+  }
+}
+
+// true: of the worker "mail"
+std::map<bool, Join> last_joins(const Model& model) {
+  std::map<bool, Join> last;
+  for (const Join& join : joins_of(model)) {
+    last[join.program == mail_program] = join;
+  }
+  return last;
+}
+
+// In one group a worker may get no partition, or the other's. Empty: they have two groups.
+Message shared_group_advice(const Model& model) {
+  auto last = last_joins(model);
+  return last.size() == 2 && last[false].group == last[true].group
+             ? msg("both workers join the group {}. Derive {} and {} from $WORKER",
+                   shown(last[true].group), terms::group_id, terms::instance_id)
+             : Message();
+}
+
+// What keeps a worker out of its group at the end of the run; empty: nothing.
+Message group_advice(const Model& model) {
+  if (Message shared = shared_group_advice(model); !shared.empty()) {
+    return shared;
+  }
+  for (const auto& [is_mail, join] : last_joins(model)) {
+    if (join.error == static_cast<int16_t>(kafka::ErrorCode::UnreleasedInstanceId)) {
+      return msg(
+          "frame {}: the dead program still has this instance id. With group.protocol=consumer, "
+          "do not set {}",
+          join.frame, terms::instance_id);
+    }
+    if (join.protocol == GroupProtocol::Classic && join.answered_us == 0) {
+      return msg(
+          "frame {}: the new program waits until the old one times out in the group. Set {} to "
+          "$WORKER, or {} to 2000",
+          join.frame, terms::instance_id, terms::session_timeout);
+    }
+  }
+  return {};
+}
+
+void diagnose_surplus(const Model& model, const Stage& stage, const Record& surplus,
+                      Finding& finding) {
+  const bool has_read_other = std::ranges::any_of(model.fetches, [&](const Fetch& fetch) {
+    return fetch.program == surplus.program && fetch.is_delivery() && fetch.topic != stage.source;
+  });
+  const Message shared = has_read_other ? shared_group_advice(model) : Message();
+  finding.advice =
+      shared.empty()
+          ? msg("write \"{}: \" and the value of the input, and nothing else", stage.worker)
+          : shared;
+}
+
+void diagnose_missing(const Model& model, const Stage& stage, Finding& finding) {
+  if (diagnose_unread(model, stage.source, finding)) {
+    return;
+  }
+  const Message group = group_advice(model);
+  finding.advice =
+      !group.empty() ? group
+      : !model.sent(stage.sink).empty() && model.output(stage.sink).empty()
+          ? msg("no transaction was committed: end each one with {}", commit_transaction)
+          : msg("write an output for each input, until the grader stops the worker");
+}
+
+}  // namespace
+
+const Commit* commit_with(const Model& model, const Stage& stage, const Record& output) {
+  const Commit* found = nullptr;
+  for (const Commit& commit : model.commits) {
+    if (output.transaction >= 0 && commit.transaction == output.transaction &&
+        commit.topic == stage.source) {
+      found = &commit;
+    }
+  }
+  return found;
+}
+
+Finding outputs_are_exactly_once(const Model& model) {
+  const Message expected = msg("each order has one committed invoice and one committed mail");
+  for (const Stage& stage : stages) {
+    const auto diagnose = [&](const Difference& difference, Finding& finding) {
+      if (difference.kind == Difference::Kind::Repeated) {
+        diagnose_repeat(model, stage, difference, finding);
+      } else if (difference.kind == Difference::Kind::Surplus) {
+        diagnose_surplus(model, stage, difference.record, finding);
+      } else {
+        diagnose_missing(model, stage, finding);
+      }
+    };
+    Finding finding = check_topic(model, expected_output(model, stage), expected, diagnose);
+    if (finding.outcome != Outcome::Pass) {
+      return finding;
+    }
+  }
+  const auto mails = model.output("mails");
+  if (mails.size() < model.run.list("orders").size() + model.run.list(".later").size()) {
+    return not_reached(expected);
+  }
+  for (const Stage& stage : stages) {  // or the next start would repeat the last output
+    const int64_t last_input = model.log(stage.source).back().offset;
+    const Commit* commit = commit_with(model, stage, model.output(stage.sink).back());
+    if (commit != nullptr && commit->offset <= last_input) {
+      return fail_with(
+          {expected,
+           msg("frame {}: the last commit of {} is {}, so a restart reads offset {} again",
+               commit->frame, stage.source, commit->offset, last_input),
+           msg("give {} the offset to read next: {}", send_offsets, next_offset)});
+    }
+  }
+  return pass_with(
+      expected, counting("{} of each, after {} crashes", mails.size(), Count(model.crashes.size())),
+      mails);
+}
+
+}  // namespace kraftlab::exactly_once
