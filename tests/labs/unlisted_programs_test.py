@@ -85,9 +85,9 @@ def test_a_guess_that_the_batch_arrived_is_no_way_to_pay(tmp_path):
     for turn in range(6):  # in one run of nine librdkafka sends the batch again by itself, in spite of retries=0
         (tmp_path / str(turn)).mkdir()
         verdict = judged(tmp_path / str(turn), "08", PAY_ONE_BY_ONE.replace("ARRIVED", "True"))
-        if not any("is at offset" in finding["saw"] for finding in verdict["findings"]):
+        if verdict["findings"][0]["outcome"] == "FAIL":
             break
-    expect_fail(verdict, "08.3", "nor read the log to check")
+    expect_fail(verdict, "08.1", "payments lacks 1 of")
 
 
 def test_who_reads_the_log_before_paying_again_needs_no_producer_id(tmp_path):
@@ -332,3 +332,20 @@ def test_a_port_that_somebody_else_has_is_no_fault_of_the_compose_file(tmp_path)
              str(ROOT / "labs/03_listeners/author/reference_cpp")],
             env=environment_of(tmp_path), text=True, capture_output=True)
     assert done.returncode == 2 and "port 9093 is already in use" in done.stdout, done
+
+
+@pytest.mark.parametrize("language", ["python", *(pytest.param(one, marks=pytest.mark.long) for one in ("cpp", "go"))])
+@pytest.mark.timeout(300)
+def test_each_starter_of_lab_14_has_a_reader_to_repair(language, tmp_path):
+    """Newer clients find by themselves where two logs diverge."""
+    skip_without({"python": "python:confluent_kafka", "cpp": "", "go": "go"}[language])
+    assert kraftlab(tmp_path, "start", "14", "--in", language).returncode == 0
+    [work] = (tmp_path / "work").iterdir()
+    first, rest = (work / "run").read_text().split("\n", 1)
+    (work / "run").write_text(f"""{first}
+[ "$STEP" != morning ] || kafka-configs.sh --bootstrap-server "$BOOTSTRAP" --alter --entity-type topics \\
+  --entity-name clicks --add-config unclean.leader.election.enable=true
+{rest}""")
+    (work / "answers.txt").write_text("clicks_survive_up_to=fetched\n")
+    findings = grade(tmp_path, "14", work)[1]["findings"]
+    assert next(one["rule"] for one in findings if one["outcome"] == "FAIL") in ("14.3", "14.4"), findings

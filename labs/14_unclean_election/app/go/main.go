@@ -36,8 +36,13 @@ func readClicks(ctx context.Context, producer *kgo.Client) {
 	consumer := newClient(kgo.ConsumeTopics("clicks"),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
 	defer consumer.Close()
+	var nextOffset int64
 	for {
 		for _, click := range consumer.PollFetches(ctx).Records() {
+			if click.Offset < nextOffset {
+				continue
+			}
+			nextOffset = click.Offset + 1
 			seen := &kgo.Record{Topic: "seen", Value: click.Value}
 			producer.Produce(ctx, seen, func(_ *kgo.Record, err error) { check(err) })
 		}

@@ -16,10 +16,12 @@ def read_clicks(producer):
     consumer = Consumer({**COMMON, "group.id": "readers", "enable.auto.commit": False,
                          "auto.offset.reset": "earliest"})
     consumer.assign([TopicPartition("clicks", 0, 0)])
+    next_offset = 0
     while True:
         message = consumer.poll(0.1)
         producer.poll(0)
-        if message is not None and not message.error():
+        if message is not None and not message.error() and message.offset() >= next_offset:
+            next_offset = message.offset() + 1
             producer.produce("seen", message.value())
 
 
