@@ -28,6 +28,17 @@ Message one_transaction_advice() {
       "crash leaves both or neither");
 }
 
+// False if the order is in handled for another reason, or not at all.
+bool diagnose_handled_alone(const Model& model, const std::string& order, Finding& finding) {
+  if (!is_handled(model, order) || !commits_handled_alone(model)) {
+    return false;
+  }
+  finding.saw = msg("{} is in handled, but has no invoice", shown(id_of(order)));
+  finding.advice = one_transaction_advice();
+  finding.fault = commit_crash_line(model, sink_program, "handled", true);
+  return true;
+}
+
 Failure surplus_invoice(const Orders& due, const std::string& invoice) {
   const auto order = std::ranges::find(due, id_of(invoice), id_of);
   if (order == due.end()) {
@@ -85,15 +96,12 @@ Finding missing_invoice(const Model& model, const std::string& order, const Mess
   const auto beyond = std::ranges::find_if(commits, [&](const Commit& commit) {
     return commit.effective != 0 && commit.offset > event.offset;
   });
-  if (diagnose_unread(model, events_topic, finding)) {
+  if (diagnose_unread(model, events_topic, finding) ||
+      diagnose_handled_alone(model, order, finding)) {
     return finding;
   }
   if (model.fetches_from(events_topic).empty()) {
     finding.advice = msg("no program has read events. The branch's orders are only in that topic");
-  } else if (is_handled(model, order) && commits_handled_alone(model)) {
-    finding.saw = msg("{} is in handled, but has no invoice", shown(id_of(order)));
-    finding.advice = one_transaction_advice();
-    finding.fault = commit_crash_line(model, sink_program, "handled", true);
   } else if (beyond != commits.end()) {
     finding.saw = msg("{}; its event is at offset {}, and frame {} committed offset {}",
                       finding.saw, event.offset, beyond->frame, beyond->offset);
@@ -145,15 +153,18 @@ std::optional<Finding> early_offset(const Model& model, const Message& expected)
   const bool is_settled = std::ranges::any_of(model.incarnations, [&](const Incarnation& one) {
     return one.program == sink_program && one.started_us > first->arrived_us;
   });
-  return fail_with({expected,
-                    msg("frame {}: the sink commits offset {} while {} has no invoice yet",
-                        first->frame, first->offset, shown(event.value.value_or(""))),
-                    msg("a crash now loses that invoice. Set {}, and commit the offset only after "
-                        "the database has committed the invoice",
-                        terms::no_auto_commit),
-                    {},
-                    {as_found(event)}},
-                   is_settled);
+  Finding finding =
+      fail_with({expected,
+                 msg("frame {}: the sink commits offset {} while {} has no invoice yet",
+                     first->frame, first->offset, shown(event.value.value_or(""))),
+                 msg("a crash now loses that invoice. Set {}, and commit the offset only after "
+                     "the database has committed the invoice",
+                     terms::no_auto_commit),
+                 {},
+                 {as_found(event)}},
+                is_settled);
+  diagnose_handled_alone(model, event.value.value_or(""), finding);
+  return finding;
 }
 
 }  // namespace
@@ -197,6 +208,13 @@ Finding orders_have_one_invoice(const Model& model) {
                         msg("the sink must take its orders from the topic events")},
                        true);
     }
+  }
+  if (const Orders deleted = orders_in(latest_table(model, "second_invoices")); !deleted.empty()) {
+    Failure failure = repeated_invoice(model, deleted.front(), 2);
+    failure.expected = expected;
+    failure.saw = msg("{} got a second invoice, which was deleted after its commit",
+                      shown(id_of(deleted.front())));
+    return fail_with(std::move(failure), true);
   }
   if (commit_crash_line(model, sink_program, "invoices", true).empty()) {
     return not_reached(expected, msg("the grader could not hold a commit of the sink. Connect as "

@@ -45,6 +45,21 @@ insert into grader.watched values
                      from grader.own_writes group by 1, 2 order by 1, 2$$);
 )sql";
 
+// A second invoice may be deleted again before the grader reads the table. Its commit notes it.
+constexpr const char* second_invoices = R"sql(
+create table grader.second_invoices (order_id text, amount int);
+create function grader.note_second_invoice() returns trigger language plpgsql security definer as $$
+begin
+  insert into grader.second_invoices
+  select order_id, amount from public.invoices where order_id = new.order_id offset 1;
+  return null;
+end $$;
+create constraint trigger grader_0 after insert on invoices
+initially deferred for each row execute function grader.note_second_invoice();
+insert into grader.watched values
+  ('second_invoices', 'select distinct order_id, amount from grader.second_invoices order by 1, 2');
+)sql";
+
 // The shop crashes before its first commit and after its last, so it need not know where to resume.
 // The relay's crashes at Produce come first: a held commit would hide that it does not wait for the
 // broker's answer.
@@ -153,7 +168,7 @@ std::vector<const Record*> events_of(const Model& model, const std::string& orde
 
 RunData make_data(uint64_t seed) {
   WordMaker make(seed);
-  RunData data{.lab = "16", .seed = seed, .lab_version = 3};
+  RunData data{.lab = "16", .seed = seed, .lab_version = 4};
   const auto add = [&](const char* list, uint64_t count, uint64_t lowest = 1,
                        uint64_t highest = amount_max) {
     for (; count > 0; --count) {
@@ -167,8 +182,8 @@ RunData make_data(uint64_t seed) {
   add("branch", make.number(3, 4));
   add(".others", late_index + 3);
   data.lists[".repeated"] = {data.list("branch").front()};
-  data.lists[".database"] = {tables, fmt::format(crashes_due, accepted_orders(data).size()),
-                             slow_commit,
+  data.lists[".database"] = {tables, second_invoices,
+                             fmt::format(crashes_due, accepted_orders(data).size()), slow_commit,
                              begin_order(late_order(data)) + " prepare transaction 'late';"};
   data.lists[".consumer"] = {std::to_string(sink_program)};
   data.topics = {{.name = events_topic, .fill = "branch", .secret = true}};
