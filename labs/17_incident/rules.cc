@@ -276,8 +276,29 @@ Message lag_advice(const Model& model, int64_t lag) {
                    terms::commit);
 }
 
+// The first commit of an offset that no Fetch had reached; none: there is no such one.
+std::optional<Commit> commit_of_unread(const Model& model) {
+  const auto fetches = model.fetches_from(usage_topic);
+  for (const Commit& commit : model.commits_for(usage_topic)) {
+    const auto reaches_it = [&](const Fetch& fetch) {
+      return fetch.partition == commit.partition && fetch.frame < commit.frame &&
+             fetch.is_delivery() && fetch.next >= commit.offset;
+    };
+    if (commit.effective != 0 && commit.offset > 0 && std::ranges::none_of(fetches, reaches_it)) {
+      return commit;
+    }
+  }
+  return std::nullopt;
+}
+
 Finding lag_is_zero(const Model& model) {
   const Message expected = msg("the group's lag is 0 in every partition");
+  if (const auto early = commit_of_unread(model)) {
+    return fail_with({expected,
+                      msg("frame {}: the group commits offset {} of partition {} before the service has read that far",
+                          early->frame, early->offset, early->partition),
+                      msg("that hides the lag, and a crash would skip the records. Commit only what the service has handled")});
+  }
   std::map<int32_t, int64_t> ends;
   for (const Use& use : uses_of(model.run)) {
     ends[use.partition] = use.offset + 1;
