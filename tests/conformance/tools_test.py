@@ -245,6 +245,9 @@ def run_course(tree, port, controller):
     assert read.stdout == "Moscow\nKazan\n"
     status = shell(f"bin/kafka-metadata-quorum.sh --bootstrap-controller localhost:{controller} describe --status", tree)
     assert "LeaderId:               1\n" in status.stdout
+    wrong_port = shell(f"bin/kafka-topics.sh --bootstrap-server localhost:{controller} --list", tree)
+    assert wrong_port.returncode == 1
+    assert f"localhost:{controller} is a controller's listener" in wrong_port.stdout + wrong_port.stderr
     assert list((tree.parents[1] / "kafka-logs/cities-0").glob("0*.log"))
 
 

@@ -112,7 +112,14 @@ Result<int16_t> BrokerLink::version_for(ApiKey key, VersionRange described) cons
   const VersionRange range = offered == versions_.end() ? VersionRange{} : offered->second;
   const int16_t version = std::min(range.max, described.max);
   if (version < std::max(range.min, described.min)) {
-    return fail(ErrorCode::UnsupportedVersion, "The node does not support " + constant_name(key));
+    std::string message = "The node does not support " + constant_name(key);
+    if (offered == versions_.end() && offers(ApiKey::ControllerRegistration, 0)) {
+      message += fmt::format(
+          ". {} is a controller's listener. --bootstrap-server and advertised.listeners must both "
+          "name the port of a broker's listener",
+          kafka::to_string(connection_.address()));
+    }
+    return fail(ErrorCode::UnsupportedVersion, message);
   }
   return version;
 }
