@@ -127,9 +127,10 @@ def test_data_in_apache_kafkas_default_directory_stays_there(configure, tmp_path
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-be", "utf-16-le"])
-def test_a_mounted_file_and_variables_as_windows_saves_them(configure, tmp_path, encoding):
+@pytest.mark.parametrize("line_end", ["\r\n", "\r"])
+def test_a_mounted_file_and_variables_as_windows_saves_them(configure, tmp_path, encoding, line_end):
     (tmp_path / "mounted").mkdir()
-    (tmp_path / "mounted/server.properties").write_bytes("node.id=7\r\nbroker.rack=Köln".encode(encoding))
+    (tmp_path / "mounted/server.properties").write_bytes(f"node.id=7{line_end}broker.rack=Köln".encode(encoding))
     made = configure(KAFKA_PROCESS_ROLES="controller\r", KAFKA_CFG_NUM_PARTITIONS="3\r")
     assert made == {"node.id": "7", "broker.rack": "Köln", "process.roles": "controller", "num.partitions": "3"}
 
