@@ -1,5 +1,5 @@
-"""Ports that cannot be chosen: the compose files publish 9092 to 9094 on all addresses, and the broker
-of a run of lab 03 listens on one of them, on an address of its own. So only one of the two at a time,
+"""Ports that cannot be chosen: the compose files publish 9092 to 9094, a run of lab 03 listens on them
+on an address of its own, and one test holds 9093 on all addresses. So only one of these at a time,
 whichever process its test runs in."""
 
 import contextlib
