@@ -51,7 +51,7 @@ RunData make_earlier_data(uint64_t seed) {
 RunData make_data(uint64_t seed) {
   RunData data = make_earlier_data(seed);
   data.lab_version = 2;
-  const std::string lost_request = fmt::format("refuse Produce of payments at record {}", WordMaker(seed).number(25, 45));
+  const std::string lost_request = fmt::format("refuse Produce of payments at record {}", WordMaker(seed).number(35, 48));
   data.faults.insert(data.faults.begin() + 1, lost_request);
   return data;
 }
