@@ -222,6 +222,19 @@ cp {reference} program
     assert (tmp_path / "builds").read_text() == "before the run\n"
 
 
+def test_cpp_is_compiled_before_the_time_of_the_lab_runs(tmp_path, monkeypatch):
+    (tmp_path / "c++").write_text(f"""#!/bin/sh
+echo "${{BOOTSTRAP:-before the run}}" >> {tmp_path}/builds
+while [ "$1" != -o ]; do shift; done
+cp {ROOT}/labs/01_first_message/author/reference_console/run "$2"
+""")
+    (tmp_path / "c++").chmod(0o755)
+    monkeypatch.setenv("CXX", str(tmp_path / "c++"))
+    _, verdict = grade(tmp_path, "01", ROOT / "labs/02_first_program/app/cpp")
+    assert verdict["outcome"] == "PASS", verdict
+    assert (tmp_path / "builds").read_text() == "before the run\n"
+
+
 def test_a_starter_in_go_brings_its_modules_or_says_what_is_missing(tmp_path):
     without = subprocess.run([BUILD / "kraftlab", "start", "02", "--in", "go"], text=True,
                              env=dict(environment_of(tmp_path), PATH="/nonexistent"),

@@ -251,7 +251,7 @@ int grade_lab(const Places& places, const std::string& wanted, const GradeOption
     return report_no_sandbox(places, *graded, options, home.error());
   }
   if (!needs_sandbox(graded->plan.solution)) {
-    compile_go_ahead(graded->plan);
+    compile_ahead(graded->plan);
   }
   const Translation words = translation_of(places, &graded->lab);
   if (!graded->plan.quiet) {

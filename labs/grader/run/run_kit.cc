@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 #include "broker/evidence/live.h"
 #include "labs/grader/course/tool_shelf.h"
@@ -62,21 +63,26 @@ Result<> add_live_deed(const fs::path& live, const std::string& text) {
   return write_private_file(file, std::string(head) + deed_now(text), true);
 }
 
-void compile_go_ahead(const RunPlan& plan) {
+void compile_ahead(const RunPlan& plan) {
   constexpr std::chrono::minutes first_build_max{5};
-  std::vector<std::string> arguments = {(plan.helpers / "lab-go").string()};
-  std::error_code error;
-  for (const auto& file : fs::directory_iterator(plan.solution, error)) {
-    if (file.path().extension() == ".go") {
-      arguments.push_back(file.path().filename().string());
+  const std::string run = read_file(plan.solution / "run");
+  for (const auto& [helper, ending] : {std::pair{"lab-go", ".go"}, std::pair{"lab-cpp", ".cc"}}) {
+    std::vector<std::string> arguments = {(plan.helpers / helper).string()};
+    std::error_code error;
+    for (const auto& file : fs::directory_iterator(plan.solution, error)) {
+      const std::string name = file.path().filename().string();
+      // Go compiles all files together, C++ the one that `run` names.
+      if (name.ends_with(ending) && (name.ends_with(".go") || run.contains("lab-cpp " + name))) {
+        arguments.push_back(name);
+      }
     }
-  }
-  if (arguments.size() > 1) {
-    std::sort(arguments.begin() + 1, arguments.end());
-    std::ignore = output_of({.arguments = arguments,
-                             .environment = {{"LAB_CACHE", plan.cache.string()}},
-                             .folder = plan.solution},
-                            steady_clock::now() + first_build_max);
+    if (arguments.size() > 1) {
+      std::sort(arguments.begin() + 1, arguments.end());
+      std::ignore = output_of({.arguments = arguments,
+                               .environment = {{"LAB_CACHE", plan.cache.string()}},
+                               .folder = plan.solution},
+                              steady_clock::now() + first_build_max);
+    }
   }
 }
 
