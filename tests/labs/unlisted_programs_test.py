@@ -151,6 +151,7 @@ def test_readings_that_came_otherwise_but_in_time(send, tmp_path):
 
 @pytest.mark.parametrize("run, said", [
     ("#!/bin/sh\r\necho hi\r\n", "Windows line endings"),
+    ("#!/bin/sh\nset -e\r\necho hi\r\n", "Windows line endings"),
     ("echo hi\n", "#!/bin/sh"),
     ("#!/usr/bin/no-such-shell -e\n", "that program does not exist"),
 ])

@@ -42,6 +42,17 @@ std::string why_no_interpreter(const std::string& bytes) {
   return "must name its interpreter in the first line: #!/bin/sh";
 }
 
+// A shell takes the CR for a part of the line's last word.
+bool has_command_with_crlf(const std::filesystem::path& script) {
+  std::ifstream in(script, std::ios::binary);
+  for (std::string line; std::getline(in, line);) {
+    if (line.ends_with('\r') && !line.contains('#')) {
+      return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 Result<> is_startable(const std::filesystem::path& run) {
@@ -61,7 +72,7 @@ Result<> is_startable(const std::filesystem::path& run) {
     return cannot_start(run, why_no_interpreter(text));
   }
   const std::string line = text.substr(0, text.find('\n'));
-  if (line.ends_with('\r')) {
+  if (line.ends_with('\r') || (line.ends_with("sh") && has_command_with_crlf(run))) {
     return cannot_start(run, "has Windows line endings: sed -i 's/\\r$//' run");
   }
   if (line.contains('\r')) {
