@@ -24,10 +24,6 @@ bool is_in_rows(std::string_view kind, std::string_view vendor, const std::strin
   });
 }
 
-bool is_within(const std::string& path, const std::string& folder) {
-  return !folder.empty() && (path == folder || path.starts_with(folder + "/"));
-}
-
 // The broker's start in a script becomes that of apache/kafka.
 Rewritten with_todays_start(std::string_view script) {
   std::string words(script);
@@ -69,7 +65,11 @@ void BrokerService::read_variable(const std::string& name, std::string value) {
     outcomes_.push_back({name, "", "", today + " is set, too"});
   } else if (setting.empty() && (name.starts_with("KAFKA_") ||
                                  !is_in_rows("ignore", vendor_, name) || name == "JMX_PORT")) {
-    outcomes_.push_back({name, today, value, today == name ? "" : "was " + name});
+    const std::string agent = unmounted_agent(value, *service_);
+    outcomes_.push_back({name, today, value,
+                         !agent.empty()  ? "NOT TRANSLATED: the new image lacks " + agent + "; mount it"
+                         : today == name ? ""
+                                         : "was " + name});
   } else if (is_in_rows("ignore", vendor_, name)) {
     const bool is_security =
         name.contains("USER") || name.contains("PASSWORD") || name.contains("TLS");
@@ -175,9 +175,12 @@ void BrokerService::translate(Seat seat, const std::string& cluster_id) {
     const bool is_renamed = old_name.empty() || setting.name != given_[i].name;
     const std::string name =
         is_renamed ? kafka::environment_name(setting.name) : todays_variable(old_name, *service_);
-    const bool is_quiet = !setting.why.empty() || name == old_name;
-    outcomes_.push_back({old_name, setting.left_out ? "" : name, setting.value,
-                         is_quiet ? setting.why : "was " + old_name});
+    std::string why = !setting.why.empty() || name == old_name ? setting.why : "was " + old_name;
+    if (!setting.left_out && name != old_name && !seat_.known.contains(old_name) &&
+        setting.value == "${" + old_name + "}") {
+      why += fmt::format("\nNOT TRANSLATED: without {}, this is now empty, not unset", old_name);
+    }
+    outcomes_.push_back({old_name, setting.left_out ? "" : name, setting.value, why});
   }
   if (!cluster_id.empty() && !variables_after().contains("CLUSTER_ID")) {
     outcomes_.push_back({"", "CLUSTER_ID", cluster_id, "each cluster in this file needs its own"});

@@ -10,6 +10,7 @@
 #include "labs/modernize/neighbors.h"
 #include "labs/modernize/service_commands.h"
 #include "labs/modernize/vendors.h"
+#include "labs/modernize/free_numbers.h"
 
 namespace kraftlab {
 namespace {
@@ -312,6 +313,11 @@ Result<Modernized> todays_compose(std::string_view text, const ReadFile& read_fi
     return kafka::fail(
         kafka::ErrorCode::InvalidRequest,
         fmt::format("the file has more than the limit of {} services", services_max));
+  }
+  if ((text.contains("ZOOKEEPER") || text.contains("zookeeper")) && has_several_documents(text)) {
+    return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                       "the file has several YAML documents, divided by ---. Join them first, for "
+                       "example with docker compose config --no-interpolate");
   }
   ComposeFile file(text, *root, read_file);
   if (!file.has_old_broker()) {

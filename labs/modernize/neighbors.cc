@@ -15,7 +15,7 @@ namespace {
 // Programs that work with the brokers alone. A variable with the prefix named ZooKeeper.
 struct Companion {
   std::string_view prefix;
-  std::string_view brokers;  // the variable that must name a broker; empty: it does already
+  std::string_view brokers;  // the variable that must name a broker; * is the old one's beginning
   std::string_view scheme;
 };
 constexpr std::array companions = {
@@ -24,7 +24,7 @@ constexpr std::array companions = {
     Companion{"CONNECT_", "CONNECT_BOOTSTRAP_SERVERS", ""},
     Companion{"CONTROL_CENTER_", "CONTROL_CENTER_BOOTSTRAP_SERVERS", ""},
     Companion{"KSQL_", "KSQL_BOOTSTRAP_SERVERS", ""},
-    Companion{"KAFKA_CLUSTERS_", "", ""},
+    Companion{"KAFKA_CLUSTERS_", "*_BOOTSTRAPSERVERS", ""},
 };
 
 // Parts of the names of images that keep their own data in ZooKeeper.
@@ -55,9 +55,12 @@ bool change_variable(const Service& service, const std::string& name, const OldC
     return false;
   }
   const Companion companion = is_kafdrop ? Companion{"", "KAFKA_BROKERCONNECT", ""} : *found;
-  const std::string brokers(companion.brokers);
+  std::string brokers(companion.brokers);
+  if (brokers.starts_with('*')) {
+    brokers.replace(0, 1, name.substr(0, name.find('_', companion.prefix.size())));
+  }
   const bool is_inherited = service.inherited.contains(name);
-  const bool is_missing = !brokers.empty() && !service.variables().contains(brokers);
+  const bool is_missing = !service.variables().contains(brokers);
   if (is_missing) {
     changes.set(service.path({"environment", brokers}),
                 std::string(companion.scheme) + cluster.address, "replaces " + name,
@@ -67,6 +70,23 @@ bool change_variable(const Service& service, const std::string& name, const OldC
     changes.unset(service, name, is_inherited, "Kafka 4 has no ZooKeeper");
   }
   return true;
+}
+
+// A variable for one field of a topic stays. One for whole topics must be replaced to split them.
+Words topics_to_create(const Service& broker) {
+  std::string separator = todays_value(broker, "KAFKA_CREATE_TOPICS_SEPARATOR");
+  separator = separator.empty() ? "," : (separator.contains("\\n") ? "\n" : separator);
+  const auto entries_of = [&](std::string list) {
+    std::erase_if(list, [](char c) { return c == '"' || c == '\''; });
+    return split_at(list, separator);
+  };
+  Words topics;
+  for (const std::string& entry : entries_of(todays_value(broker, "KAFKA_CREATE_TOPICS"))) {
+    const bool has_fields = split_at(entry, ":").size() > 1;
+    std::ranges::copy(has_fields ? Words{entry} : entries_of(interpolated(entry, broker.known)),
+                      std::back_inserter(topics));
+  }
+  return topics;
 }
 
 }  // namespace
@@ -122,12 +142,8 @@ bool change_neighbor(const Service& service, const OldCluster& cluster, ComposeC
 // name:partitions:replicas:policy, ...
 void add_topics_service(const Service& broker, const std::string& name, const OldCluster& cluster,
                         ComposeChanges& changes) {
-  std::string separator = todays_value(broker, "KAFKA_CREATE_TOPICS_SEPARATOR");
-  separator = separator.empty() ? "," : (separator.contains("\\n") ? "\n" : separator);
-  std::string list = interpolated(todays_value(broker, "KAFKA_CREATE_TOPICS"), broker.known);
-  std::erase_if(list, [](char c) { return c == '"' || c == '\''; });
   Words commands;
-  for (const std::string& topic : split_at(list, separator)) {
+  for (const std::string& topic : topics_to_create(broker)) {
     Words part = split_at(topic, ":");
     if (part.empty()) {
       continue;

@@ -5,6 +5,7 @@
 #include <array>
 
 #include "broker/config/properties.h"
+#include "labs/modernize/free_numbers.h"
 #include "labs/modernize/modernize.h"
 #include "labs/modernize/settings.h"
 #include "labs/modernize/text_changes.h"

@@ -92,6 +92,24 @@ void read_layers(Service& service, const YamlNode& root, const ReadFile& read_fi
 
 }  // namespace
 
+bool is_within(const std::string& path, const std::string& folder) {
+  return !folder.empty() && (path == folder || path.starts_with(folder + "/"));
+}
+
+std::string unmounted_agent(const std::string& options, const Service& service) {
+  constexpr std::string_view option = "-javaagent:";
+  const size_t at = options.find(option);
+  if (at == std::string::npos) {
+    return "";
+  }
+  const size_t begin = at + option.size();
+  const std::string jar = options.substr(begin, options.find_first_of("= \n\"'", begin) - begin);
+  const auto brings_it = [&](const Mount& mount) {
+    return is_within(jar, mount.target.substr(0, mount.target.find_last_not_of('/') + 1));
+  };
+  return std::ranges::any_of(service.mounts(), brings_it) ? "" : jar;
+}
+
 const YamlNode* Service::field(std::string_view key) const {
   for (const YamlNode* layer : layers) {
     if (const YamlNode* found = layer->find(key)) {

@@ -41,6 +41,12 @@ struct Service {
 
 std::vector<Service> services_in(const YamlNode& root, const ReadFile& read_file);
 
+// Whether the path is that folder, or below it.
+bool is_within(const std::string& path, const std::string& folder);
+
+// The jar of a -javaagent in these options of a JVM, if no volume brings it; else empty.
+std::string unmounted_agent(const std::string& options, const Service& service);
+
 // A command in either of Compose's forms, as a shell would take it.
 std::string as_script(const YamlNode& command);
 

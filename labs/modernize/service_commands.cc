@@ -170,7 +170,12 @@ void change_tool(const Service& service, const OldCluster& cluster, const ReadFi
     changes.mark(service.path(), "its command still names ZooKeeper, which Kafka 4 does not use");
   }
   for (const auto& [name, value] : service.variables()) {
-    if (runnable.empty() && !script.contains(name) && !cluster.zookeeper_in(value).empty()) {
+    const bool has_port = !cluster.zookeeper_in(value).empty();
+    if (script.contains(name) && (has_port || !cluster.zookeeper_in(value + ":2181").empty())) {
+      changes.mark(service.path(),
+                   fmt::format("its command uses {}, which names ZooKeeper; a broker is at {}",
+                               name, cluster.address));
+    } else if (runnable.empty() && has_port) {
       changes.unset(service, name, service.inherited.contains(name), "Kafka 4 has no ZooKeeper");
     }
   }

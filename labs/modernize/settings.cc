@@ -118,6 +118,10 @@ class Translator {
   std::string host() const { return seat_.hosts.empty() ? "localhost" : seat_.hosts.front(); }
 
   void rename() {
+    if (const std::string limit = value("log.message.timestamp.difference.max.ms"); !limit.empty()) {
+      set_if_missing("log.message.timestamp.after.max.ms", limit,
+                     "log.message.timestamp.difference.max.ms limited both directions");
+    }
     for (const auto& [old_name, new_name] : renamed) {
       const std::string why = fmt::format("{} is called {} now", old_name, new_name);
       if (Setting* found = find(old_name); found != nullptr && find(new_name) == nullptr) {
@@ -384,24 +388,6 @@ std::string inner_address(const std::vector<Setting>& settings, const Seat& seat
     }
   }
   return "";
-}
-
-std::set<std::string> numbers_in(std::string_view text) {
-  constexpr std::string_view digits = "0123456789";
-  std::set<std::string> numbers;
-  for (size_t at = text.find_first_of(digits); at != std::string_view::npos;) {
-    const size_t end = text.find_first_not_of(digits, at);
-    numbers.emplace(text.substr(at, end - at));
-    at = text.find_first_of(digits, end);
-  }
-  return numbers;
-}
-
-std::string take_number(int first, std::set<std::string>& taken) {
-  while (!taken.insert(std::to_string(first)).second) {
-    ++first;
-  }
-  return std::to_string(first);
 }
 
 }  // namespace kraftlab

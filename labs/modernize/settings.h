@@ -8,7 +8,6 @@
 #pragma once
 
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -56,10 +55,5 @@ std::optional<std::vector<Listener>> listeners_in(std::string_view value, const 
 
 // "kafka:29092": a plaintext listener that is advertised under one of the seat's hosts; "": none.
 std::string inner_address(const std::vector<Setting>& settings, const Seat& seat);
-
-// The numbers in a text, which are the ports that it may use.
-std::set<std::string> numbers_in(std::string_view text);
-// The first number from `first` on that is not taken. It is taken afterwards.
-std::string take_number(int first, std::set<std::string>& taken);
 
 }  // namespace kraftlab

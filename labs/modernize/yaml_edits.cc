@@ -30,13 +30,17 @@ std::string in_double_quotes(std::string_view text) {
   return '"' + escaped_in('"', text) + '"';
 }
 
-// Whether every YAML parser reads it, without quotes, as this text or as the same number.
-bool is_plain(std::string_view text, bool in_flow) {
+bool is_yaml_keyword(std::string_view text) {
   constexpr std::array read_otherwise = {"null", "true", "false", "yes", "no",
                                          "on",   "off",  "y",     "n"};
   std::string lower(text);
   std::ranges::transform(lower, lower.begin(), [](unsigned char c) { return std::tolower(c); });
-  if (text.empty() || std::ranges::find(read_otherwise, lower) != read_otherwise.end()) {
+  return std::ranges::find(read_otherwise, lower) != read_otherwise.end();
+}
+
+// Whether every YAML parser reads it, without quotes, as this text or as the same number.
+bool is_plain(std::string_view text, bool in_flow) {
+  if (text.empty() || is_yaml_keyword(text)) {
     return false;
   }
   if (std::isdigit(static_cast<unsigned char>(text[0])) != 0 && !text.contains('@')) {
@@ -165,8 +169,9 @@ void YamlEdits::reword(const YamlNode& node, const std::string& text) {
   const char style = source_[node.begin];
   const bool is_quoted = style == '"' || style == '\'';
   if (node.kind != YamlNode::Kind::Text || node.text.empty() ||
-      (!is_quoted && (is_in_flow(node) || (is_plain(text, false) != is_plain(node.text, false) &&
-                                           text.find_first_not_of("0123456789:") == text.npos)))) {
+      (!is_quoted && (is_in_flow(node) || (is_yaml_keyword(text) && style != '|' && style != '>') ||
+                      (is_plain(text, false) != is_plain(node.text, false) &&
+                       text.find_first_not_of("0123456789:") == text.npos)))) {
     if (node.kind != YamlNode::Kind::Text || node.text != text) {
       replace(node, text);
     }

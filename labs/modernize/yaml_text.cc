@@ -2,8 +2,7 @@
 
 #include <fmt/format.h>
 #include <yaml-cpp/eventhandler.h>
-#include <yaml-cpp/exceptions.h>
-#include <yaml-cpp/parser.h>
+#include <yaml-cpp/yaml.h>
 
 #include <algorithm>
 #include <map>
@@ -261,6 +260,14 @@ std::vector<std::string> YamlNode::texts() const {
 
 bool YamlNode::contains(const YamlNode& other) const {
   return this == &other || (other.parent != nullptr && contains(*other.parent));
+}
+
+bool has_several_documents(std::string_view text) {
+  try {
+    return std::ranges::count(YAML::LoadAll(std::string(text)), false, &YAML::Node::IsNull) > 1;
+  } catch (const YAML::Exception&) {
+    return true;  // the first one was read
+  }
 }
 
 Result<std::unique_ptr<YamlNode>> read_yaml(std::string_view text) {

@@ -47,6 +47,8 @@ struct YamlNode {
 
 // Fails with the line and the reason.
 Result<std::unique_ptr<YamlNode>> read_yaml(std::string_view text);
+// Of a text that read_yaml() accepts. It reads only the first.
+bool has_several_documents(std::string_view text);
 
 // Where each character of a Text's value is written. A blank has the empty range behind the
 // character before it, because YAML folds blanks.

@@ -200,7 +200,7 @@ def test_a_mounted_script_with_zookeeper_is_marked(tmp_path):
         ),
         (
             {"image": "provectuslabs/kafka-ui", "environment": {"KAFKA_CLUSTERS_0_ZOOKEEPER": "zk:2181", "TZ": "UTC"}},
-            {"environment": {"TZ": "UTC"}},
+            {"environment": {"KAFKA_CLUSTERS_0_BOOTSTRAPSERVERS": "kafka:9092", "TZ": "UTC"}},
         ),
     ],
 )
@@ -271,3 +271,45 @@ def test_a_bad_file_is_refused(text, cause, tmp_path):
     made = translated(tmp_path, text, status=1)
     assert not made.data
     assert cause in made.remarks
+
+
+INIT = "  init:\n    image: confluentinc/cp-kafka:7.5.0\n"
+
+
+@pytest.mark.parametrize(
+    ("lines", "remark"),
+    [
+        (INIT + "    environment: {ZK: 'zk:2181'}\n    command: bash -c 'wait-for-it $$ZK'\n", "its command uses ZK"),
+        (INIT + "    environment: {AT: zk}\n    command: bash -c 'nc -z $$AT 2181'\n", "its command uses AT"),
+        ("      KAFKA_OPTS: -javaagent:/usr/share/java/jmx.jar=7071\n", "the new image lacks /usr/share/java/jmx.jar"),
+        ("      KAFKA_OPTS: -javaagent:/jmx/jmx.jar=7071\n    volumes: ['./jmx:/jmx/']\n", None),
+        ("      KAFKA_BROKER_ID:\n", "without KAFKA_BROKER_ID, this is now empty"),
+    ],
+)
+def test_what_would_stop_a_container_is_marked(lines, remark, tmp_path):
+    remarks = translated(tmp_path, BASE + lines).remarks
+    assert remark in remarks if remark else remarks == ""
+
+
+def test_a_command_that_is_gone_stays_a_text(tmp_path):
+    made = translated(tmp_path, BASE + INIT + "    command: zookeeper-shell zk:2181 ls /\n")
+    assert made.services["init"]["command"] == "true"
+
+
+def test_topics_to_create_keep_their_variables(tmp_path):
+    old = BASE.replace("confluentinc/cp-kafka:7.5.0", "wurstmeister/kafka")
+    made = translated(tmp_path, old + "      KAFKA_CREATE_TOPICS: ${TOPIC:-orders}:${P:-3}:1,${MORE:-a:2:1}\n")
+    command = made.services["kafka-topics"]["command"]
+    assert "--topic ${TOPIC:-orders} --partitions ${P:-3}" in command
+    assert "--topic a --partitions 2" in command
+
+
+def test_the_old_limit_of_timestamps_holds_in_both_directions(tmp_path):
+    variables = translated(tmp_path, BASE + "      KAFKA_LOG_MESSAGE_TIMESTAMP_DIFFERENCE_MAX_MS: 5\n").variables
+    assert [variables[f"KAFKA_LOG_MESSAGE_TIMESTAMP_{side}_MAX_MS"] for side in ("BEFORE", "AFTER")] == [5, 5]
+
+
+@pytest.mark.parametrize("text", [BASE + "---\nservices: {}\n", "services: {}\n---\n" + BASE])
+def test_several_documents_are_refused(text, tmp_path):
+    made = translated(tmp_path, text, status=1)
+    assert (made.text, "several YAML documents" in made.remarks) == ("", True)
