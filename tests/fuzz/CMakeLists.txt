@@ -28,13 +28,17 @@ target_compile_options(fuzz_zookeeper PRIVATE -fsanitize=fuzzer-no-link -w)
 target_compile_options(fuzz_zookeeper PRIVATE ${SANITIZE} -O0)
 target_link_libraries(fuzz_zookeeper PUBLIC fuzz_protocol fmt::fmt PkgConfig::RE2)
 
-foreach(name frame message batch zookeeper)
+foreach(name frame message batch zookeeper security)
   add_executable(fuzz-${name} ${name}_fuzz.cc)
   target_compile_options(fuzz-${name} PRIVATE -fsanitize=fuzzer)
   target_link_options(fuzz-${name} PRIVATE -fsanitize=fuzzer)
   target_link_libraries(fuzz-${name} PRIVATE fuzz_protocol)
 endforeach()
 target_link_libraries(fuzz-zookeeper PRIVATE fuzz_zookeeper)
+target_sources(fuzz-security PRIVATE ${broker}/core/controller/sha2.cc ${broker}/core/security/jaas.cc
+               ${broker}/core/security/jks.cc ${broker}/core/security/sasl_mechanisms.cc)
+set_target_properties(fuzz-security PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
+target_link_libraries(fuzz-security PRIVATE fuzz_zookeeper OpenSSL::Crypto)
 
 add_executable(fuzz-seeds seeds.cc)
 target_link_libraries(fuzz-seeds PRIVATE fuzz_protocol)

@@ -75,6 +75,20 @@ void write_zookeeper_seeds(const fs::path& folder) {
   write(folder / "ruok", {'r', 'u', 'o', 'k'});
 }
 
+void write_security_seeds(const fs::path& folder) {
+  using namespace std::string_literals;
+  // Version 2, and one key entry: a short EncryptedPrivateKeyInfo and one certificate.
+  const std::string store = "\xFE\xED\xFE\xED\0\0\0\2\0\0\0\1\0\0\0\1\0\1a"s + std::string(8, '\0') +
+                            "\0\0\0\x33\x30\x31\x30\3\6\1\x2A\4\x2A"s + std::string(42, 'k') +
+                            "\0\0\0\1\0\5X.509\0\0\0\1c"s + std::string(20, 'h');
+  int count = 0;
+  for (const std::string& seed :
+       {"\0\0user\0pencil"s, "\1n,a=user,n=user,r=abc,x=y\nc=biws,r=abcnonce,p="s + std::string(43, 'A') + "=",
+        "\2a.B required x=\"y\\n\" z=1;"s, "\2S { /* c */ a.B optional; // d\n};"s, "\3" + store}) {
+    write(folder / std::to_string(++count), Bytes(seed.begin(), seed.end()));
+  }
+}
+
 }  // namespace
 }  // namespace kafka
 
@@ -84,11 +98,12 @@ int main(int argc, char** argv) {
     return 2;
   }
   const std::filesystem::path root = argv[1];
-  for (const char* name : {"frame", "message", "batch", "zookeeper"}) {
+  for (const char* name : {"frame", "message", "batch", "zookeeper", "security"}) {
     std::filesystem::create_directories(root / name);
   }
   kafka::write_seeds(root);
   kafka::write_zookeeper_seeds(root / "zookeeper");
+  kafka::write_security_seeds(root / "security");
   const auto golden = source_folder() / "tests/golden/record_batches";
   for (const auto& entry : std::filesystem::directory_iterator(golden)) {
     std::filesystem::copy_file(entry.path(), root / "batch" / entry.path().filename(),

@@ -10,9 +10,6 @@
 namespace kafka {
 namespace {
 
-constexpr int32_t iterations_min = 4096;
-constexpr int32_t iterations_max = 16384;
-
 bool is_known(int8_t mechanism) {
   return mechanism == static_cast<int8_t>(ScramMechanism::Sha256) ||
          mechanism == static_cast<int8_t>(ScramMechanism::Sha512);
@@ -50,10 +47,10 @@ Result<MetadataRecord> credential(
     const MetadataImage& image,
     const AlterUserScramCredentialsRequest::ScramCredentialUpsertion& upsertion) {
   TRY(check_user(image, upsertion.name, upsertion.mechanism));
-  if (upsertion.iterations < iterations_min) {
+  if (upsertion.iterations < scram_iterations_min) {
     return fail(ErrorCode::UnacceptableCredential, "Too few iterations");
   }
-  if (upsertion.iterations > iterations_max) {
+  if (upsertion.iterations > scram_iterations_max) {
     return fail(ErrorCode::UnacceptableCredential, "Too many iterations");
   }
   return scram_credential(upsertion.name, static_cast<ScramMechanism>(upsertion.mechanism),

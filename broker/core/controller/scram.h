@@ -18,6 +18,9 @@ namespace kafka {
 
 enum class ScramMechanism : int8_t { Sha256 = 1, Sha512 = 2 };
 
+inline constexpr int32_t scram_iterations_min = 4096;
+inline constexpr int32_t scram_iterations_max = 16384;
+
 // Computes the keys; kafka-storage format uses it, too.
 UserScramCredentialRecord scram_credential(std::string user, ScramMechanism mechanism, Bytes salt,
                                            const Bytes& salted_password, int32_t iterations);

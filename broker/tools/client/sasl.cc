@@ -1,13 +1,12 @@
 #include "broker/tools/client/sasl.h"
 
 #include <fmt/core.h>
-#include <openssl/evp.h>
-#include <re2/re2.h>
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "broker/core/controller/sha2.h"
+#include "broker/core/security/jaas.h"
+#include "broker/core/security/sasl_mechanisms.h"
 #include "broker/tools/client/kerberos.h"
 #include "broker/tools/common/console.h"
 #include "broker/tools/common/text.h"
@@ -18,54 +17,14 @@ namespace kafka {
 
 namespace {
 
-constexpr int64_t scram_iterations_min = 4096;
-constexpr int64_t scram_iterations_max = 1'000'000;
-
-std::string replace_all(std::string text, const char* pattern, const char* replacement) {
-  RE2::GlobalReplace(&text, RE2(pattern, RE2::Latin1), replacement);
-  return text;
-}
-
-// --- SCRAM ---------------------------------------------------------------------------------------
-
-std::string scram_attribute(const std::string& message, std::string_view prefix) {
-  for (const std::string& attribute : split(message, ',')) {
-    if (attribute.starts_with(prefix)) {
-      return attribute.substr(prefix.size());
-    }
-  }
-  return "";
-}
-
-Result<> authenticate_scram(const SaslLogin& login, const SaslExchange& exchange) {
-  const Sha2 kind = login.mechanism.ends_with("512") ? Sha2::Sha512 : Sha2::Sha256;
-  const std::string nonce = new_random_id();
-  const std::string user =
-      replace_all(replace_all(login.option("username"), "=", "=3D"), ",", "=2C");
-  const std::string first = fmt::format(
-      "n={},r={}{}", user, nonce, login.option("tokenauth") == "true" ? ",tokenauth=true" : "");
-  const std::string challenge = TRY(exchange("n,," + first));
-  const std::string salt = from_base64(scram_attribute(challenge, "s=")).value_or("");
-  const auto iterations =
-      parse_number(scram_attribute(challenge, "i="), scram_iterations_min, scram_iterations_max);
-  if (!scram_attribute(challenge, "r=").starts_with(nonce) || salt.empty() || !iterations) {
-    return fail(ErrorCode::SaslAuthenticationFailed, "The broker's SCRAM challenge is invalid.");
-  }
-  const std::string password = login.option("password");
-  const EVP_MD* hash = kind == Sha2::Sha512 ? EVP_sha512() : EVP_sha256();
-  Bytes salted(static_cast<size_t>(EVP_MD_get_size(hash)));
-  PKCS5_PBKDF2_HMAC(password.data(), static_cast<int>(password.size()), bytes_of(salt).data(),
-                    static_cast<int>(salt.size()), static_cast<int>(*iterations), hash,
-                    static_cast<int>(salted.size()), salted.data());
-  const std::string last = "c=biws,r=" + scram_attribute(challenge, "r=");
-  const std::string transcript = fmt::format("{},{},{}", first, challenge, last);
-  Bytes proof = hmac(kind, salted, "Client Key");
-  const Bytes signature = hmac(kind, sha2(kind, proof), transcript);
-  std::ranges::transform(proof, signature, proof.begin(), std::bit_xor<uint8_t>());
-  const std::string outcome = TRY(exchange(last + ",p=" + to_base64(proof)));
-  const Bytes server_signature = hmac(kind, hmac(kind, salted, "Server Key"), transcript);
-  if (scram_attribute(outcome, "v=") != to_base64(server_signature)) {
-    return fail(ErrorCode::SaslAuthenticationFailed, "The broker's SCRAM signature is invalid.");
+// PLAIN and SCRAM.
+Result<> authenticate_with_password(const SaslLogin& login, const SaslExchange& exchange) {
+  SaslClient client({login.mechanism, login.option("username"), login.option("password"),
+                     login.option("tokenauth") == "true"},
+                    new_random_id());
+  for (std::optional<std::string> token = client.first_token(); token;) {
+    const std::string challenge = TRY(exchange(*token));
+    token = TRY(client.answer(challenge));
   }
   return {};
 }
@@ -111,18 +70,16 @@ Result<> authenticate_bearer(const SaslLogin& login, const SaslExchange& exchang
 
 // --- options -------------------------------------------------------------------------------------
 
-// LoginModule required name="value" other=word;
-std::map<std::string, std::string> jaas_options(const std::string& text) {
-  static const RE2 pair(R"re(([\w.$-]+)\s*=\s*("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|[^\s;]+))re",
-                        RE2::Latin1);
-  std::map<std::string, std::string> options;
-  re2::StringPiece rest(text);
-  for (std::string name, value; RE2::FindAndConsume(&rest, pair, &name, &value);) {
-    const bool is_quoted = value.size() > 1 && (value.front() == '"' || value.front() == '\'');
-    options[name] =
-        is_quoted ? replace_all(value.substr(1, value.size() - 2), R"(\\(.))", R"(\1)") : value;
+// The last semicolon may be missing.
+ToolResult<std::map<std::string, std::string>> jaas_options(std::string_view text) {
+  text = trim(text);
+  auto module = text.empty()
+                    ? JaasModule{}
+                    : parse_jaas_module(fmt::format("{}{}", text, text.ends_with(';') ? "" : ";"));
+  if (!module) {
+    return tool_failure(config_exception, "sasl.jaas.config, " + module.error().message);
   }
-  return options;
+  return std::move(module->options);
 }
 
 // librdkafka's "principal=alice scope=a,b lifeSeconds=60 extension_x=y"
@@ -150,7 +107,8 @@ std::string SaslLogin::option(const std::string& name) const {
 }
 
 ToolResult<SaslLogin> make_sasl_login(const ClientConfig& config) {
-  SaslLogin login{config.text("sasl.mechanism"), jaas_options(config.text("sasl.jaas.config"))};
+  auto options = TRY(jaas_options(config.text("sasl.jaas.config")));
+  SaslLogin login{config.text("sasl.mechanism"), std::move(options)};
   for (const auto& [property, option] : {std::pair{"sasl.username", "username"},
                                          {"sasl.password", "password"},
                                          {"sasl.kerberos.keytab", "keyTab"},
@@ -189,11 +147,7 @@ Result<> authenticate(const SaslLogin& login, const std::string& host,
   if (login.mechanism == "OAUTHBEARER") {
     return authenticate_bearer(login, exchange);
   }
-  if (login.mechanism == "PLAIN") {
-    TRY(exchange('\0' + login.option("username") + '\0' + login.option("password")));
-    return {};
-  }
-  return authenticate_scram(login, exchange);
+  return authenticate_with_password(login, exchange);
 }
 
 }  // namespace kafka

@@ -2,86 +2,16 @@
 
 #include <fmt/core.h>
 #include <openssl/err.h>
-#include <openssl/pem.h>
-#include <openssl/pkcs12.h>
 #include <openssl/ssl.h>
-#include <openssl/x509v3.h>
 #include <sys/stat.h>
 
-#include <algorithm>
-
 #include "broker/base/user_text.h"
+#include "broker/core/security/tls_settings.h"
 #include "broker/tools/common/text.h"
 
 namespace kafka {
 
 namespace {
-
-using Bio = std::unique_ptr<BIO, decltype(&BIO_free)>;
-using Certificate = std::unique_ptr<X509, decltype(&X509_free)>;
-
-std::string openssl_reason() {
-  const char* reason = ERR_reason_error_string(ERR_peek_error());
-  ERR_clear_error();
-  return reason == nullptr ? "unknown reason" : reason;
-}
-
-Bio bio_of(const std::string& bytes) {
-  return {BIO_new_mem_buf(bytes.data(), static_cast<int>(bytes.size())), BIO_free};
-}
-
-struct KeyStore {
-  std::vector<Certificate> certificates;  // the one that belongs to the key comes first
-  std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)> key{nullptr, EVP_PKEY_free};
-};
-
-// A value in a properties file has lost its line ends, and Java reads PEM without them.
-std::string with_pem_lines(std::string_view text) {
-  constexpr std::string_view dashes = "-----";
-  std::string lines;
-  bool in_label = false;
-  for (size_t at = text.find(dashes); at != std::string_view::npos; at = text.find(dashes)) {
-    const std::string_view part = trim(text.substr(0, at));
-    lines += in_label ? fmt::format("{0}{1}{0}\n", dashes, part)
-                      : fmt::format("{}{}", part, part.empty() ? "" : "\n");
-    in_label = !in_label;
-    text.remove_prefix(at + dashes.size());
-  }
-  return lines;
-}
-
-KeyStore read_pem(std::string_view text, std::string password) {
-  const std::string lines = with_pem_lines(text);
-  KeyStore store;
-  const Bio certificates = bio_of(lines);
-  while (X509* next = PEM_read_bio_X509(certificates.get(), nullptr, nullptr, password.data())) {
-    store.certificates.emplace_back(next, X509_free);
-  }
-  store.key.reset(PEM_read_bio_PrivateKey(bio_of(lines).get(), nullptr, nullptr, password.data()));
-  ERR_clear_error();  // the end of the text
-  return store;
-}
-
-std::optional<KeyStore> read_pkcs12(const std::string& bytes, const std::string& password) {
-  const std::unique_ptr<PKCS12, decltype(&PKCS12_free)> file(
-      d2i_PKCS12_bio(bio_of(bytes).get(), nullptr), PKCS12_free);
-  EVP_PKEY* key = nullptr;
-  X509* own = nullptr;
-  STACK_OF(X509)* others = nullptr;
-  if (file == nullptr || PKCS12_parse(file.get(), password.c_str(), &key, &own, &others) != 1) {
-    return std::nullopt;
-  }
-  KeyStore store;
-  store.key.reset(key);
-  if (own != nullptr) {
-    store.certificates.emplace_back(own, X509_free);
-  }
-  while (X509* next = sk_X509_shift(others)) {
-    store.certificates.emplace_back(next, X509_free);
-  }
-  sk_X509_free(others);
-  return store;
-}
 
 // PEM is text, which an editor may have saved in any encoding. Other bytes stay as they are.
 std::string as_pem_text(const std::string& bytes) {
@@ -89,30 +19,28 @@ std::string as_pem_text(const std::string& bytes) {
   return decoded ? decoded->text : bytes;
 }
 
-// `store` is ssl.keystore or ssl.truststore. As in Java, the type JKS also opens a PKCS12 file.
-ToolResult<KeyStore> read_key_store(const ClientConfig& config, const std::string& store) {
+// `store` is ssl.keystore or ssl.truststore.
+ToolResult<KeyStore> read_store(const ClientConfig& config, const std::string& store) {
   const std::string type = lower_case(config.text(store + ".type"));
   if (type != "pem" && type != "pkcs12" && type != "jks") {
-    return config.invalid(store + ".type", "kraftlab's tools read PEM and PKCS12 files");
+    return config.invalid(store + ".type", "kraftlab's tools read PEM, PKCS12 and JKS files");
   }
   const std::string location = store + ".location";
   const auto bytes = read_text_file(config.text(location));
   if (!bytes) {
     return config.invalid(location, "The file cannot be read");
   }
-  if (bytes->starts_with("\xFE\xED\xFE\xED")) {
-    return config.invalid(location,
-                          "kraftlab's tools do not read JKS files. Convert it with keytool "
-                          "-importkeystore -deststoretype PKCS12");
+  const std::string& password = config.text(store + ".password");
+  const std::string& own = config.text("ssl.key.password");
+  auto read = read_key_store(*bytes, password,
+                             store == "ssl.truststore" ? ""
+                             : own.empty()             ? password
+                                                       : own);
+  if (!read) {
+    return config.invalid(location, fmt::format("Cannot open it: {}. Check {}.password",
+                                                read.error().message, store));
   }
-  if (const std::string text = as_pem_text(*bytes); text.contains("-----BEGIN")) {
-    return read_pem(text, config.text("ssl.key.password"));
-  }
-  if (auto read = read_pkcs12(*bytes, config.text(store + ".password"))) {
-    return std::move(*read);
-  }
-  return config.invalid(location, fmt::format("Cannot open it as PKCS12 ({}). Check {}.password",
-                                              openssl_reason(), store));
+  return std::move(*read);
 }
 
 ToolResult<> load_trust(SSL_CTX* context, const ClientConfig& config) {
@@ -129,14 +57,11 @@ ToolResult<> load_trust(SSL_CTX* context, const ClientConfig& config) {
     SSL_CTX_set_default_verify_paths(context);
     return {};
   }
-  const auto store = TRY(pem.empty() ? read_key_store(config, "ssl.truststore")
+  const auto store = TRY(pem.empty() ? read_store(config, "ssl.truststore")
                                      : ToolResult<KeyStore>(read_pem(pem, "")));
-  if (store.certificates.empty()) {
+  if (!use_trust(*context, store)) {
     return tool_failure(config_exception, fmt::format("ssl.truststore.{} holds no certificate.",
                                                       pem.empty() ? "location" : "certificates"));
-  }
-  for (const Certificate& certificate : store.certificates) {
-    X509_STORE_add_cert(SSL_CTX_get_cert_store(context), certificate.get());
   }
   return {};
 }
@@ -154,17 +79,12 @@ ToolResult<> load_identity(SSL_CTX* context, const ClientConfig& config) {
     return {};
   }
   const auto store =
-      TRY(pem.empty() ? read_key_store(config, "ssl.keystore")
+      TRY(pem.empty() ? read_store(config, "ssl.keystore")
                       : ToolResult<KeyStore>(read_pem(pem, config.text("ssl.key.password"))));
-  if (store.certificates.empty() || store.key == nullptr ||
-      SSL_CTX_use_certificate(context, store.certificates.front().get()) != 1 ||
-      SSL_CTX_use_PrivateKey(context, store.key.get()) != 1) {
+  if (!use_identity(*context, store)) {
     return tool_failure(config_exception,
                         "The SSL keystore needs a certificate and its private key. Check "
                         "ssl.keystore.* and ssl.key.password.");
-  }
-  for (const Certificate& issuer : std::span(store.certificates).subspan(1)) {
-    SSL_CTX_add1_chain_cert(context, issuer.get());
   }
   return {};
 }
@@ -174,38 +94,16 @@ ToolResult<> choose_protocols(SSL_CTX* context, const ClientConfig& config) {
   if (highest != "TLS" && highest != "TLSv1.2" && highest != "TLSv1.3") {
     return config.invalid("ssl.protocol", "kraftlab's tools speak TLSv1.2 and TLSv1.3");
   }
-  const std::string& enabled = config.text("ssl.enabled.protocols");
-  const bool older = enabled.empty() || enabled.contains("TLSv1.2");
-  const bool newer = (enabled.empty() || enabled.contains("TLSv1.3")) && highest != "TLSv1.2";
-  if (!older && !newer) {
+  if (!choose_tls_versions(*context, config.text("ssl.enabled.protocols"), highest != "TLSv1.2")) {
     return config.invalid("ssl.enabled.protocols", "kraftlab's tools speak TLSv1.2 and TLSv1.3");
   }
-  SSL_CTX_set_min_proto_version(context, older ? TLS1_2_VERSION : TLS1_3_VERSION);
-  SSL_CTX_set_max_proto_version(context, newer ? TLS1_3_VERSION : TLS1_2_VERSION);
   return {};
 }
 
-// Takes Java's names of cipher suites, and OpenSSL's.
 ToolResult<> choose_ciphers(SSL_CTX* context, const ClientConfig& config) {
-  std::vector<std::string> older;
-  std::vector<std::string> newer;  // of TLS 1.3
-  for (const std::string& name : config.list("ssl.cipher.suites")) {
-    if (!name.starts_with("TLS_")) {
-      older.push_back(name);
-    } else if (name.contains("_WITH_")) {
-      older.emplace_back(OPENSSL_cipher_name(name.c_str()));
-    } else {
-      newer.push_back(name);
-    }
-  }
-  if ((!older.empty() && SSL_CTX_set_cipher_list(context, join_with(":", older).c_str()) != 1) ||
-      (!newer.empty() && SSL_CTX_set_ciphersuites(context, join_with(":", newer).c_str()) != 1)) {
-    return config.invalid("ssl.cipher.suites", openssl_reason());
-  }
-  if (config.text("ssl.cipher.suites").starts_with("TLS_")) {  // Java's list covers all versions
-    SSL_CTX_set_options(context, newer.empty()   ? SSL_OP_NO_TLSv1_3
-                                 : older.empty() ? SSL_OP_NO_TLSv1_2
-                                                 : 0);
+  if (const auto chosen = choose_cipher_suites(*context, config.list("ssl.cipher.suites"));
+      !chosen) {
+    return config.invalid("ssl.cipher.suites", chosen.error().message);
   }
   for (const auto& [name, command] : {std::pair{"ssl.curves.list", SSL_CTRL_SET_GROUPS_LIST},
                                       {"ssl.sigalgs.list", SSL_CTRL_SET_SIGALGS_LIST}}) {
@@ -245,15 +143,7 @@ TlsSession::TlsSession(const TlsContext& context, const std::string& host)
     : session_(SSL_new(context.context.get()), SSL_free) {
   SSL_set_bio(session_.get(), BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
   SSL_set_connect_state(session_.get());
-  const bool is_address =
-      host.contains(':') || host.find_first_not_of("0123456789.") == std::string::npos;
-  if (!is_address) {
-    std::string name = host;
-    SSL_ctrl(session_.get(), SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, name.data());
-  }
-  if (context.checks_host) {
-    SSL_set1_host(session_.get(), host.c_str());
-  }
+  set_tls_host(*session_, host, context.checks_host);
 }
 
 Result<bool> TlsSession::handshake() {
