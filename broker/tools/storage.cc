@@ -79,7 +79,7 @@ CommandParser storage_parser() {
          {.name = "--add-scram",
           .short_name = "-S",
           .repeatable = true,
-          .doc = "Not supported: this broker has no SCRAM users."}}},
+          .doc = "A first SCRAM user, such as SCRAM-SHA-256=[name=alice,password=secret]."}}},
        {"version-mapping",
         "Lists the feature levels that belong to a release.",
         {{.name = "--release-version",
@@ -141,11 +141,6 @@ ToolResult<std::pair<std::string, int16_t>> parse_feature(const std::string& tex
 }
 
 int format(const ParsedCommand& command) {
-  if (command.has("--add-scram")) {
-    return complain(
-        "--add-scram: this broker has no SCRAM users, so none can be added; leave it "
-        "out.");
-  }
   const auto config = read_config(command);
   if (!config) {
     return 1;
@@ -156,6 +151,7 @@ int format(const ParsedCommand& command) {
   options.standalone = command.has("--standalone");
   options.no_initial_controllers = command.has("--no-initial-controllers");
   options.initial_controllers = command.text("--initial-controllers");
+  options.scram_users = command.all("--add-scram");
   options.release_version = command.text("--release-version");
   for (const std::string& text : command.all("--feature")) {
     auto feature = parse_feature(text);

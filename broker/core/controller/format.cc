@@ -9,6 +9,7 @@
 #include "broker/core/controller/features.h"
 #include "broker/core/raft/metadata_log.h"
 #include "broker/core/raft/snapshot.h"
+#include "broker/core/security/scram_option.h"
 
 namespace kafka {
 namespace {
@@ -171,6 +172,9 @@ Result<> write_initial_snapshot(Files& files, const std::string& log_dir, const 
 std::string bootstrap_line(const std::vector<MetadataRecord>& records, int16_t level) {
   std::string list;
   for (const MetadataRecord& record : records) {
+    if (!std::holds_alternative<FeatureLevelRecord>(record)) {
+      continue;  // Apache Kafka also prints a SCRAM user's keys
+    }
     const auto& feature = std::get<FeatureLevelRecord>(record);
     list += fmt::format(
         "{}ApiMessageAndVersion(FeatureLevelRecord(name='{}', featureLevel={}) at "
@@ -234,6 +238,14 @@ Result<Plan> plan_format(Files& files, Random& random, const BrokerConfig& confi
   plan.source = source;
   auto bootstrap = TRY(format_features(options, plan.source));
   plan.bootstrap = std::move(bootstrap);
+  for (const std::string& user : options.scram_users) {
+    if (plan.metadata_level() < metadata_version::scram) {
+      return fail(ErrorCode::InvalidConfig,
+                  "SCRAM is only supported in metadata.version 3.5-IV2 or later.");
+    }
+    UserScramCredentialRecord credential = TRY(parse_scram_option(user, random));
+    plan.bootstrap.emplace_back(std::move(credential));
+  }
   auto directories = TRY(read_directories(files, config));
   plan.directories = std::move(directories);
   for (const LogDir& directory : plan.directories) {

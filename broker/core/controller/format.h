@@ -36,6 +36,7 @@ struct FormatOptions {
   std::optional<std::string> initial_controllers;         // id@host:port:directoryId,...
   std::optional<std::string> release_version;             // 4.3, 4.3-IV0, 3.9, ...
   std::vector<std::pair<std::string, int16_t>> features;  // --feature name=level
+  std::vector<std::string> scram_users;                   // --add-scram: core/security/scram_option.h
 };
 
 // Where a new quorum finds its voters.

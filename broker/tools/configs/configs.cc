@@ -1,6 +1,6 @@
 // kafka-configs.sh: settings of topics, brokers, their loggers, groups and client metrics. Quotas (of
 // clients, users, addresses) are another interface of the broker: quotas.h. SCRAM credentials of users
-// are a third one, which this tool does not have.
+// are a third one: scram_users.h.
 #include <fmt/core.h>
 #include <fmt/ranges.h>
 
@@ -13,6 +13,7 @@
 #include "broker/tools/common/text.h"
 #include "broker/tools/configs/entities.h"
 #include "broker/tools/configs/quotas.h"
+#include "broker/tools/configs/scram_users.h"
 #include "broker/tools/tools.h"
 #include "protocol/api/32_describe_configs.h"
 #include "protocol/api/44_incremental_alter_configs.h"
@@ -241,17 +242,14 @@ ToolResult<> alter_quotas_of(AdminClient& client, const std::vector<ConfigEntity
   const auto changes = TRY(changes_of(options));
   QuotaChanges quotas;
   for (const Change& change : changes) {
-    if (change.name.starts_with("SCRAM-")) {
-      return tool_failure(illegal_argument,
-                          "SCRAM credentials are not supported by this tool yet.");
-    }
     if (change.config_operation == operation_delete) {
       quotas.remove.push_back(change.name);
     } else {
       quotas.add.emplace_back(change.name, change.value.value_or(""));
     }
   }
-  return alter_quotas(client, entities, quotas);
+  return changes_scram(quotas) ? alter_scram_user(client, entities, quotas)
+                               : alter_quotas(client, entities, quotas);
 }
 
 void print_completed(const ConfigEntity& entity) {
@@ -282,8 +280,8 @@ ToolResult<> carry_out(AdminClient& client, const std::vector<ConfigEntity>& ent
   const ConfigEntity& entity = entities.front();
   const bool quotas = have_quotas(entities);
   if (options.has("describe")) {
-    return quotas ? describe_quotas(client, entities)
-                  : describe(client, entity, options.has("all"));
+    TRY(quotas ? describe_quotas(client, entities) : describe(client, entity, options.has("all")));
+    return describe_scram_users(client, entities);
   }
   TRY(quotas ? alter_quotas_of(client, entities, options) : alter(client, entity, options));
   print_completed(entity);
@@ -327,8 +325,11 @@ int report(const ToolError& error, const Words& words) {
     fmt::print(stderr, "{}\n", error.message);
     return 1;
   }
+  Words shown = words;
+  std::ranges::replace_if(
+      shown, [](const std::string& word) { return word.contains("password="); }, "[hidden]");
   fmt::print(stderr, "Error while executing config command with args '{}'\n{}{}\n",
-             fmt::join(words, " "), error.code ? "java.util.concurrent.ExecutionException: " : "",
+             fmt::join(shown, " "), error.code ? "java.util.concurrent.ExecutionException: " : "",
              error.to_string());
   return 1;
 }
