@@ -296,6 +296,17 @@ Result<> redact_enveloped_response(Bytes& frame, ApiKey key, int16_t version) {
   return {};
 }
 
+constexpr uint8_t no_header_byte = 0xFF;  // zeros would read as a Produce request
+
+// PLAIN has one token, and SCRAM two.
+int bare_tokens_after(const RequestFrame& request) {
+  if (request.header.api_key != static_cast<int16_t>(ApiKey::SaslHandshake) ||
+      request.header.api_version != 0) {
+    return 0;
+  }
+  return kafka::text_of(request.body).contains("SCRAM") ? 2 : 1;
+}
+
 // The opposite of fill_holes().
 void cut_holes(Entry& response, std::string_view whole) {
   response.frame.clear();
@@ -313,7 +324,16 @@ void cut_holes(Entry& response, std::string_view whole) {
 
 std::optional<Bytes> Redaction::on_request(uint64_t connection, uint64_t sequence,
                                            std::span<const uint8_t> frame) {
+  if (const auto left = bare_tokens_.find(connection);
+      left != bare_tokens_.end() && left->second > 0) {
+    --left->second;
+    awaited_[{connection, sequence}] = {.is_bare_token = true};
+    return Bytes(frame.size(), no_header_byte);
+  }
   const auto request = decode_request_frame(frame);
+  if (const int tokens = request ? bare_tokens_after(*request) : 0; tokens > 0) {
+    bare_tokens_[connection] = tokens;
+  }
   RedactedRequest redacted =
       request && request->header.api_key == static_cast<int16_t>(ApiKey::Envelope)
           ? redact_envelope({frame, request->body, request->header.api_version})
@@ -329,7 +349,11 @@ void Redaction::on_response(Entry& response) {
   if (found.empty()) {
     return;
   }
-  const auto [key, version, is_enveloped] = found.mapped();
+  const auto [key, version, is_enveloped, is_bare_token] = found.mapped();
+  if (is_bare_token) {
+    std::ranges::fill(response.frame, static_cast<char>(no_header_byte));
+    return;
+  }
   const std::string whole = fill_holes(response);
   Bytes frame(whole.begin(), whole.end());
   const auto redacted = is_enveloped ? redact_enveloped_response(frame, key, version)
@@ -341,6 +365,7 @@ void Redaction::on_response(Entry& response) {
 }
 
 void Redaction::on_close(uint64_t connection) {
+  bare_tokens_.erase(connection);
   awaited_.erase(awaited_.lower_bound({connection, 0}),
                  awaited_.upper_bound({connection, UINT64_MAX}));
 }

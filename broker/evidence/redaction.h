@@ -2,7 +2,8 @@
 //
 //   secret settings, and errors that may quote them   AlterConfigs, IncrementalAlterConfigs,
 //                                                     CreateTopics
-//   SASL messages                                     SaslAuthenticate
+//   SASL messages                                     SaslAuthenticate, and the bare frames after
+//                                                     SaslHandshake v0
 //   salts and salted passwords                        AlterUserScramCredentials
 //   HMACs                                             the four requests for delegation tokens
 //   metadata records with any of these; snapshots     Fetch, FetchSnapshot
@@ -30,6 +31,7 @@ class Redaction {
     ApiKey key{};
     int16_t version = 0;
     bool is_enveloped = false;
+    bool is_bare_token = false;
   };
 
   // The frame to record instead; nothing if `frame` has no credential.
@@ -40,6 +42,7 @@ class Redaction {
 
  private:
   std::map<std::pair<uint64_t, uint64_t>, Awaited> awaited_;  // by connection and sequence
+  std::map<uint64_t, int> bare_tokens_;  // by connection: how many are still to come
 };
 
 }  // namespace kafka::evidence

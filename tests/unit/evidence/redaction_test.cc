@@ -10,6 +10,7 @@
 
 #include "broker/evidence/format.h"
 #include "protocol/api/01_fetch.h"
+#include "protocol/api/17_sasl_handshake.h"
 #include "protocol/api/19_create_topics.h"
 #include "protocol/api/33_alter_configs.h"
 #include "protocol/api/36_sasl_authenticate.h"
@@ -124,6 +125,20 @@ TEST_F(RedactionTest, HidesLoginsAndTokens) {
   expect_hidden(ExpireDelegationTokenRequest{.hmac = bytes}, ExpireDelegationTokenResponse{});
   expect_hidden(DescribeDelegationTokenRequest{},
                 DescribeDelegationTokenResponse{.tokens = {{.hmac = bytes}}});
+}
+
+TEST_F(RedactionTest, KeepsNoByteOfBareTokens) {
+  Redaction redaction;
+  EXPECT_FALSE(redaction.on_request(0, 0, asking(SaslHandshakeRequest{"SCRAM-SHA-256"}, 0)));
+  for (const uint64_t sequence : {1U, 2U}) {
+    EXPECT_EQ(redaction.on_request(0, sequence, secret_bytes()),
+              Bytes(secret_bytes().size(), 0xFF));
+    Entry answer = entry_for(secret_bytes());
+    answer.sequence = sequence;
+    redaction.on_response(answer);
+    EXPECT_EQ(answer.frame.find_first_not_of('\xFF'), std::string::npos);
+  }
+  EXPECT_FALSE(redaction.on_request(0, 3, asking(SaslHandshakeRequest{"PLAIN"})));
 }
 
 TEST_F(RedactionTest, KeepsNothingOfALoginThatCannotBeDecoded) {
