@@ -78,14 +78,6 @@ std::optional<std::string_view> refusal_reason(std::string_view name) {
 }
 
 Result<> check_supported(const BrokerConfig& config) {
-  for (const Listener& listener : config.listeners) {
-    if (listener.protocol != SecurityProtocol::Plaintext) {
-      return fail(ErrorCode::InvalidConfig,
-                  fmt::format("Listener {}: the security protocol {} is not supported yet, only "
-                              "PLAINTEXT is",
-                              listener.name, name(listener.protocol)));
-    }
-  }
   for (const Unsupported& row : unsupported_settings) {
     const std::string* value = config.layers().find(row.name).value;
     if (value != nullptr && !is_harmless(row, *value)) {

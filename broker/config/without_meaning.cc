@@ -1,5 +1,5 @@
 // The rows that this broker accepts and does not read, each with the reason. Apache Kafka ignores
-// the rows of a feature that is switched off, too: ssl.* without an SSL listener, for example.
+// the rows of a feature that is switched off, too: remote.* without tiered storage, for example.
 #include <algorithm>
 
 #include "broker/config/support.h"
@@ -29,9 +29,15 @@ constexpr WithoutMeaning rows_without_meaning[] = {
     {"interval.ms, match, metrics, telemetry.max.bytes",
      "clients push metrics only to a broker with a metrics reporter"},
     {"controller.performance.*", "every event that takes longer than 100 ms is logged"},
-    {"ssl.*", "SSL listeners are refused"},
-    {"connection.failed.authentication.delay.ms, connections.max.reauth.ms, sasl.*",
-     "SASL and SSL listeners are refused, so no client authenticates"},
+    {"ssl.keymanager.algorithm, ssl.provider, ssl.secure.random.implementation, "
+     "ssl.trustmanager.algorithm",
+     "it chooses a part of the JVM, and this broker uses OpenSSL"},
+    {"ssl.keystore.type, ssl.truststore.type", "the content of a store tells its format"},
+    {"sasl.client.callback.handler.class, sasl.login.callback.handler.class, sasl.login.class, "
+     "sasl.server.callback.handler.class",
+     "it names a Java class, so a node that uses SASL refuses it"},
+    {"sasl.kerberos.*, sasl.login.*, sasl.oauthbearer.*",
+     "the mechanisms GSSAPI and OAUTHBEARER are refused"},
     {"delegation.token.*", "delegation.token.secret.key is refused, so there are no tokens"},
     {"early.start.listeners", "there is no authorizer that a listener would wait for"},
     {"follower.fetch.last.tiered.offset.enable, local.retention.*, log.local.retention.*, remote.*",

@@ -17,6 +17,7 @@
 #include "broker/node/node.h"
 #include "broker/node/rpc/to_controller.h"
 #include "broker/node/scheduling/turns.h"
+#include "broker/node/security/security_settings.h"
 #include "protocol/api/33_alter_configs.h"
 #include "protocol/api/44_incremental_alter_configs.h"
 
@@ -113,7 +114,7 @@ Result<> alter_logger(const ConfigAlteration& alteration, bool validate_only) {
 
 // What a broker checks of the values for itself before it passes them on; appended and subtracted
 // ones are known to the controller alone.
-Result<> check_own_values(const ConfigAlteration& alteration, const Node& node) {
+ConfigMap own_values_after(const ConfigAlteration& alteration, const Node& node) {
   ConfigMap after =
       alteration.replace_all ? ConfigMap{} : node.image().configs(alteration.resource);
   for (const ConfigOp& op : alteration.ops) {
@@ -123,7 +124,19 @@ Result<> check_own_values(const ConfigAlteration& alteration, const Node& node) 
       after.erase(op.name);
     }
   }
-  return check_dynamic_configs(after, alteration.resource.name.empty(), node.config());
+  return after;
+}
+
+// Only the broker itself has the files that its settings name.
+Result<> check_own_security(const ConfigAlteration& alteration, const Node& node) {
+  if (alteration.resource.name != std::to_string(node.config().node_id) ||
+      std::ranges::none_of(alteration.ops, is_security_property, &ConfigOp::name)) {
+    return {};
+  }
+  const BrokerConfig after = TRY(node.config().with_dynamic(node.config().layers().cluster_dynamic,
+                                                            own_values_after(alteration, node)));
+  const Result<> usable = node.check_security(after);
+  return usable ? usable : refuse_resource(usable.error().message);
 }
 
 Result<> check_any_broker_id(const ConfigResource& resource) {
@@ -149,9 +162,11 @@ Result<> check_first(AskedAt where, const ConfigAlteration& alteration, Node& no
   if (!of_broker) {
     return {};
   }
-  return node.is_active_controller()
-             ? check_broker_alteration(alteration, node.controller(), node.config())
-             : check_own_values(alteration, node);
+  TRY(node.is_active_controller()
+          ? check_broker_alteration(alteration, node.controller(), node.config())
+          : check_dynamic_configs(own_values_after(alteration, node),
+                                  alteration.resource.name.empty(), node.config()));
+  return check_own_security(alteration, node);
 }
 
 // The alterations that a broker let through, as it asks the active controller for them.

@@ -20,6 +20,7 @@ void handle_leave_group(Node& node, Request& request);
 void handle_sync_group(Node& node, Request& request);
 void handle_describe_groups(Node& node, Request& request);
 void handle_list_groups(Node& node, Request& request);
+void handle_sasl_handshake(Node& node, Request& request);
 void handle_api_versions(Node& node, Request& request);
 void handle_create_topics(Node& node, Request& request);
 void handle_delete_topics(Node& node, Request& request);
@@ -38,6 +39,7 @@ void handle_describe_configs(Node& node, Request& request);
 void handle_alter_configs(Node& node, Request& request);
 void handle_alter_replica_log_dirs(Node& node, Request& request);
 void handle_describe_log_dirs(Node& node, Request& request);
+void handle_sasl_authenticate(Node& node, Request& request);
 void handle_create_partitions(Node& node, Request& request);
 void handle_create_delegation_token(Node& node, Request& request);
 void handle_renew_delegation_token(Node& node, Request& request);
@@ -122,6 +124,7 @@ constexpr std::array rows{
     RegistryRow{ApiKey::SyncGroup, handle_sync_group, broker},
     RegistryRow{ApiKey::DescribeGroups, handle_describe_groups, broker},
     RegistryRow{ApiKey::ListGroups, handle_list_groups, broker},
+    RegistryRow{ApiKey::SaslHandshake, handle_sasl_handshake, both},
     RegistryRow{ApiKey::ApiVersions, handle_api_versions, both},
     RegistryRow{ApiKey::CreateTopics, handle_create_topics, both, by_controller},
     RegistryRow{ApiKey::DeleteTopics, handle_delete_topics, both, by_controller},
@@ -140,6 +143,7 @@ constexpr std::array rows{
     RegistryRow{ApiKey::AlterConfigs, handle_alter_configs, both, by_either},
     RegistryRow{ApiKey::AlterReplicaLogDirs, handle_alter_replica_log_dirs, broker},
     RegistryRow{ApiKey::DescribeLogDirs, handle_describe_log_dirs, broker},
+    RegistryRow{ApiKey::SaslAuthenticate, handle_sasl_authenticate, both},
     RegistryRow{ApiKey::CreatePartitions, handle_create_partitions, both, by_controller},
     RegistryRow{ApiKey::CreateDelegationToken, handle_create_delegation_token, both, by_controller},
     RegistryRow{ApiKey::RenewDelegationToken, handle_renew_delegation_token, both, by_controller},

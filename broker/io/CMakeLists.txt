@@ -1,2 +1,3 @@
 add_room(kafka_io)
-target_link_libraries(kafka_io PUBLIC kafka_evidence Boost::headers spdlog::spdlog Threads::Threads)
+target_link_libraries(kafka_io PUBLIC kafka_evidence Boost::headers spdlog::spdlog Threads::Threads
+                      PRIVATE OpenSSL::SSL)

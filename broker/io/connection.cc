@@ -3,12 +3,10 @@
 #include <fmt/format.h>
 
 #include <cerrno>
-#include <cstring>
 #include <utility>
 
 #include "broker/base/check.h"
 #include "broker/evidence/recorder.h"
-#include "broker/io/network.h"
 
 namespace kafka {
 
@@ -34,13 +32,12 @@ Writer repeated(const Writer& response) {
 }  // namespace
 
 Connection::Connection(ConnectionOwner& owner, EventLoop& loop, int fd, Caller info,
-                       int32_t max_frame_bytes, EvidenceRecorder* recorder)
+                       int32_t max_frame_bytes, EvidenceRecorder* recorder, TlsRole tls)
     : owner_(owner),
       info_(std::move(info)),
       recorder_(recorder),
       reader_(max_frame_bytes),
-      watch_(loop.watch(fd, *this)),
-      stream_(loop.network().stream(fd)),
+      transport_(open_transport(loop, fd, *this, std::move(tls))),
       last_active_ms_(owner.now_ms()) {}
 
 Connection::~Connection() = default;
@@ -61,7 +58,7 @@ void Connection::on_readable() {
     if (!has_memory_for_frame()) {
       break;
     }
-    const FrameReader::Status status = reader_.read(*stream_);
+    const FrameReader::Status status = reader_.read(*transport_.stream);
     note_input(status);
     handle_frames();
     note_partial_frame();
@@ -90,7 +87,7 @@ void Connection::note_input(FrameReader::Status status) {
       close("");
       break;
     case FrameReader::Status::Failed:
-      close(errno == ECONNRESET ? "" : fmt::format("receiving failed: {}", std::strerror(errno)));
+      close(errno == ECONNRESET ? "" : "receiving failed: " + transport_.stream->failure());
       break;
   }
 }
@@ -193,9 +190,17 @@ void Connection::handle_frames() {
   held_back_ = is_paused();
   if (!closed_ && reader_.refused_length()) {
     owner_.on_invalid_length(*this, *reader_.refused_length());
-    close(fmt::format("a request of {} bytes was announced; socket.request.max.bytes allows less",
-                      *reader_.refused_length()));
+    close(why_refused(*reader_.refused_length()));
   }
+}
+
+std::string Connection::why_refused(int32_t length) const {
+  constexpr int32_t tls_record_start = 0x1603;  // a handshake, in version 3.x
+  if (length >> 16 == tls_record_start) {
+    return "the client speaks TLS, and this listener does not. Check its security.protocol";
+  }
+  return fmt::format("a request of {} bytes was announced; {} allows less", length,
+                     frame_limit_setting_);
 }
 
 // Sends, and goes on with frames that a pause held back.
@@ -217,19 +222,19 @@ void Connection::send() {
     return note_unsent(false);
   }
   const uint64_t first = outbox_.first_unsent();
-  const Outbox::Status status = outbox_.flush(*stream_);
+  const Outbox::Status status = outbox_.flush(*transport_.stream);
   note_sent(first);
   switch (status) {
     case Outbox::Status::Done:
       break;
     case Outbox::Status::Blocked:
       blocked_ = true;
-      watch_->await_writable();
+      transport_.watch->await_writable();
       break;
     case Outbox::Status::Failed:
       close(errno == EPIPE || errno == ECONNRESET
                 ? ""
-                : fmt::format("sending failed: {}", std::strerror(errno)));
+                : "sending failed: " + transport_.stream->failure());
       return;
   }
   if (outbox_.queued_bytes() != queued) {
@@ -261,7 +266,7 @@ void Connection::note_unsent(bool progress) {
 void Connection::await_input() {
   if (!awaiting_input_) {
     awaiting_input_ = true;
-    watch_->await_readable();
+    transport_.watch->await_readable();
   }
 }
 
@@ -293,7 +298,7 @@ void Connection::push(std::span<const uint8_t> bytes) {
 }
 
 void Connection::close_after_sending() {
-  outbox_.flush(*stream_);
+  outbox_.flush(*transport_.stream);
   close("");
 }
 
@@ -318,7 +323,7 @@ void Connection::unmute() {
 }
 
 bool Connection::client_has_left() {
-  return stream_->peer_has_left();
+  return transport_.stream->peer_has_left();
 }
 
 // A lab's planned fault takes the request; true if it is not to be handled.
@@ -379,7 +384,7 @@ void Connection::close(std::string_view reason) {
     owner_.request_memory().forget(*this);
   }
   if (!reason.empty()) {
-    outbox_.flush(*stream_);  // as far as it goes: earlier requests were answered
+    outbox_.flush(*transport_.stream);  // as far as it goes: earlier requests were answered
   }
   if (recorder_ != nullptr) {
     if (outbox_.responses_sent() < recorded_) {

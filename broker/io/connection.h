@@ -24,6 +24,7 @@
 #include "broker/io/request.h"
 #include "broker/io/request_memory.h"
 #include "broker/io/stream.h"
+#include "broker/io/tls_socket.h"
 
 namespace kafka {
 
@@ -63,7 +64,7 @@ class Connection : public ReadyHandler, public RequestHolder {
   static constexpr size_t unsent_bytes_max = 64u << 10;
 
   Connection(ConnectionOwner& owner, EventLoop& loop, int fd, Caller info, int32_t max_frame_bytes,
-             EvidenceRecorder* recorder);
+             EvidenceRecorder* recorder, TlsRole tls = {});
   ~Connection() override;
 
   void start();
@@ -75,8 +76,12 @@ class Connection : public ReadyHandler, public RequestHolder {
   void send_delayed(uint64_t sequence, Writer&& response);  // what a planned fault held back
   void flush();
 
-  // For ZooKeeper's protocol, which has smaller frames, and sends what no request has asked for.
-  void set_max_frame_bytes(int32_t bytes) { reader_.set_max_frame_bytes(bytes); }
+  // For ZooKeeper's protocol, and before a SASL login. `setting` names the limit in the log.
+  void set_max_frame_bytes(int32_t bytes, std::string_view setting = request_limit_setting) {
+    reader_.set_max_frame_bytes(bytes);
+    frame_limit_setting_ = setting;
+  }
+  // ZooKeeper's protocol sends what no request has asked for.
   void push(std::span<const uint8_t> bytes);
   void close_after_sending();
 
@@ -117,6 +122,9 @@ class Connection : public ReadyHandler, public RequestHolder {
   void read_on() override;
 
  private:
+  static constexpr std::string_view request_limit_setting = "socket.request.max.bytes";
+
+  std::string why_refused(int32_t length) const;
   bool has_memory_for_frame();
   void handle_frames();
   void finish_turn();
@@ -144,8 +152,8 @@ class Connection : public ReadyHandler, public RequestHolder {
   bool some_wait_ = false;      // of them, since the last send()
   FrameReader reader_;
   Outbox outbox_;
-  std::unique_ptr<Watch> watch_;
-  std::unique_ptr<Stream> stream_;
+  Transport transport_;
+  std::string_view frame_limit_setting_ = request_limit_setting;
   int64_t last_active_ms_ = 0;
   int64_t frame_began_ms_ = INT64_MAX;
   int64_t progress_ms_ = 0;   // when the incomplete frame last grew,

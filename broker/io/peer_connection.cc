@@ -56,6 +56,9 @@ void PeerConnection::send(PeerCall call, int64_t timeout_ms) {
   }
   call.timer = peers_.timers_.run_at(peers_.now_ms_ + timeout_ms, peers_.now_ms_,
                                      [this, id = call.id] { on_timeout(id); });
+  if (state_ == State::Ready && peers_.now_ms_ >= login_due_ms_) {
+    log_in();
+  }
   if (state_ == State::Ready) {
     transmit(std::move(call));
     return;
@@ -187,7 +190,13 @@ void PeerConnection::connect_next(std::string_view why_not) {
         peers_.loop_.network().set_receive_buffer(*fd, buffer_bytes);
       }
       limit_setup_time();
-      watch_ = peers_.loop_.watch(*fd, *this);
+      Transport transport = open_transport(peers_.loop_, *fd, *this,
+                                           {.context = security().tls,
+                                            .handshakes = peers_.handshakes_,
+                                            .host = address_.host,
+                                            .checks_host = security().checks_host});
+      watch_ = std::move(transport.watch);
+      stream_ = std::move(transport.stream);
       watch_->await_writable();
       return;
     }
@@ -216,7 +225,6 @@ void PeerConnection::on_connected() {
   peers_.timers_.cancel(setup_timer_);
   setup_timeout_ms_ = 0;
   state_ = State::Handshake;
-  stream_ = peers_.loop_.network().stream(watch_->fd());
   reader_ = FrameReader(answer_bytes_max);
   outbox_ = Outbox();
   blocked_ = false;
@@ -228,13 +236,24 @@ void PeerConnection::on_connected() {
     request.client_software_version = kraftlab_version;
     return kafka::encode(request, version, out);
   };
-  call.done = [this](const Result<PeerAnswer>& answer) {
-    return !answer.has_value() || on_versions(answer->body);
+  call.done = [this](const Result<PeerAnswer>& answer) { return on_versions(answer->body); };
+  send_own(std::move(call), api_versions_version);
+  watch_->await_readable();
+}
+
+// A call of the handshake has the id 0.
+void PeerConnection::send_own(PeerCall call, int16_t version) {
+  // close() does not end such a call, but a timeout does, and this may be gone by then.
+  call.done = [done = std::move(call.done)](const Result<PeerAnswer>& answer) {
+    return !answer.has_value() || done(answer);
   };
   call.timer = peers_.timers_.run_at(peers_.now_ms_ + backoff_max_ms * 10, peers_.now_ms_,
                                      [this] { on_timeout(0); });
-  enqueue(std::move(call), api_versions_version);
-  watch_->await_readable();
+  enqueue(std::move(call), version);
+}
+
+const PeerSecurity& PeerConnection::security() const {
+  return address_.is_controller ? peers_.to_controllers_ : peers_.to_brokers_;
 }
 
 bool PeerConnection::on_versions(std::span<const uint8_t> body) {
@@ -247,7 +266,13 @@ bool PeerConnection::on_versions(std::span<const uint8_t> body) {
   for (const auto& api : response->api_keys) {
     offered_[api.api_key] = {api.min_version, api.max_version};
   }
+  security().login ? log_in() : become_ready();
+  return true;
+}
+
+void PeerConnection::become_ready() {
   state_ = State::Ready;
+  last_refusal_.clear();
   failing_since_ms_ = -1;
   retry_at_ms_ = 0;
   std::deque<PeerCall> waiting;
@@ -255,7 +280,6 @@ bool PeerConnection::on_versions(std::span<const uint8_t> body) {
   for (PeerCall& call : waiting) {
     transmit(std::move(call));
   }
-  return true;
 }
 
 // --- the socket
@@ -287,7 +311,7 @@ void PeerConnection::flush() {
       watch_->await_writable();
       break;
     case Outbox::Status::Failed:
-      lose(fmt::format("sending to {} failed: {}", shown(), std::strerror(errno)));
+      lose_stream("sending to");
       break;
   }
 }
@@ -295,11 +319,11 @@ void PeerConnection::flush() {
 void PeerConnection::on_readable() {
   for (int32_t turn = 0; turn < answers_per_turn && watch_ != nullptr; ++turn) {
     const FrameReader::Status status = reader_.read(*stream_);
-    if (status == FrameReader::Status::Closed || status == FrameReader::Status::Failed) {
-      lose(status == FrameReader::Status::Closed
-               ? fmt::format("{} closed the connection", shown())
-               : fmt::format("receiving from {} failed: {}", shown(), std::strerror(errno)));
-      return;
+    if (status == FrameReader::Status::Closed) {
+      return lose(fmt::format("{} closed the connection", shown()));
+    }
+    if (status == FrameReader::Status::Failed) {
+      return lose_stream("receiving from");
     }
     while (watch_ != nullptr) {
       const std::optional<std::span<uint8_t>> frame = reader_.next();
@@ -385,7 +409,7 @@ void PeerConnection::close(const Error& why) {
     ended.swap(*calls);
     for (PeerCall& call : ended) {
       peers_.timers_.cancel(call.timer);
-      if (call.id != 0) {  // 0 is our own ApiVersions
+      if (call.id != 0) {  // 0 is a call of the handshake
         fail_later(std::move(call), why);
       }
     }

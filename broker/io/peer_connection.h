@@ -1,7 +1,7 @@
 // PeerConnection: one outgoing connection of Peers.
 //
 //   Idle --send--> Backoff --time--> Resolving --> Connecting --> Handshake --> Ready
-//     ^                                                (ApiVersions sent)         |
+//     ^                                                (TLS, ApiVersions, SASL)   |
 //     +--------------------- any failure: every call ends ------------------------+
 //
 // Calls before Ready wait in `waiting_`. After that each call is encoded and queued at once,
@@ -13,6 +13,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -21,7 +22,9 @@
 #include "broker/io/frame_reader.h"
 #include "broker/io/outbox.h"
 #include "broker/io/resolver.h"
+#include "broker/io/security.h"
 #include "broker/io/timers.h"
+#include "broker/io/tls_socket.h"
 #include "protocol/api_keys.h"
 #include "protocol/result.h"
 #include "protocol/wire.h"
@@ -73,6 +76,13 @@ class PeerConnection final : public ReadyHandler {
   void on_connected();
   void on_frame(std::span<const uint8_t> frame);
   bool on_versions(std::span<const uint8_t> body);
+  void send_own(PeerCall call, int16_t version);
+  void become_ready();
+  const PeerSecurity& security() const;
+  void log_in();  // peer_login.cc
+  void send_token(const std::string& token);
+  void refuse_peer(const std::string& why);
+  void lose_stream(std::string_view doing);
   void transmit(PeerCall call);
   void enqueue(PeerCall call, int16_t version);
   void on_timeout(uint64_t call_id);
@@ -88,7 +98,7 @@ class PeerConnection final : public ReadyHandler {
   std::vector<NetAddress> candidates_;
   size_t next_candidate_ = 0;
   std::unique_ptr<Watch> watch_;
-  std::unique_ptr<Stream> stream_;  // once connected
+  std::unique_ptr<Stream> stream_;
   FrameReader reader_{answer_bytes_max};
   Outbox outbox_;
   bool blocked_ = false;
@@ -96,6 +106,9 @@ class PeerConnection final : public ReadyHandler {
   std::deque<PeerCall> waiting_;
   std::deque<PeerCall> in_flight_;
   std::map<int16_t, VersionRange> offered_;
+  std::optional<SaslClient> sasl_;
+  int64_t login_due_ms_ = INT64_MAX;  // the SASL session expires soon after
+  std::string last_refusal_;
   uint64_t attempts_ = 0;  // tells a late name lookup from the current one
   int64_t failing_since_ms_ = -1;
   int64_t retry_at_ms_ = 0;

@@ -9,7 +9,7 @@
 // answered in order.
 //
 // Errors, each reported to `done` once:
-//   NETWORK_EXCEPTION    unknown name, no listener at the address, or a broken connection
+//   NETWORK_EXCEPTION    unknown name, no listener at the address, a failed login, or a broken connection
 //   REQUEST_TIMED_OUT    no answer in time; the connection is closed, because answers come in order
 //   UNSUPPORTED_VERSION  the other side does not support any version of this API that we do
 //   CORRUPT_MESSAGE      the answer cannot be decoded; the connection is closed
@@ -46,6 +46,7 @@ struct PeerAddress {
   std::string host;
   uint16_t port = 0;
   std::string channel;  // "raft", "lifecycle", "forward", "alter-partition", "fetcher-0", ...
+  bool is_controller = false;  // false: the inter-broker listener
 
   bool is_of_fetcher() const { return channel.starts_with("fetcher-"); }
 
@@ -101,6 +102,10 @@ class Peers {
   Peers& operator=(const Peers&) = delete;
 
   void set_settings(const PeerSettings& settings) { settings_ = settings; }
+  void set_security(PeerSecurity to_brokers, PeerSecurity to_controllers) {
+    to_brokers_ = std::move(to_brokers);
+    to_controllers_ = std::move(to_controllers);
+  }
 
   // `done` takes a Result<Response>: see call_of().
   template <Message Request, Message Response>
@@ -142,6 +147,9 @@ class Peers {
   const int64_t& now_ms_;
   int32_t node_id_;
   PeerSettings settings_;
+  PeerSecurity to_brokers_;
+  PeerSecurity to_controllers_;
+  std::shared_ptr<TlsHandshakes> handshakes_ = std::make_shared<TlsHandshakes>(loop_);
   std::shared_ptr<Resolver> resolver_;
   Connections connections_;
   std::vector<PeerConnection*> unsent_;

@@ -231,6 +231,7 @@ void Server::on_closed(Connection& connection, std::string_view reason) {
   }
   quotas_of(info.is_controller_listener).closed(info.listener, info.peer_host);
   unsent_answers_.set(info.id, 0, false, now_ms_);
+  end_authentication(info.id);
   sink_.on_disconnect(info);
   const auto found = connections_.find(info.id);
   closed_.push_back(std::move(found->second));

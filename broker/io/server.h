@@ -5,6 +5,7 @@
 // server drops responses for closed connections.
 //
 // server_accept.cc  listeners, and who gets a connection     server.cc  open connections
+// server_security.cc  connections that have not authenticated yet
 #pragma once
 
 #include <cstdint>
@@ -26,6 +27,7 @@
 #include "broker/io/request.h"
 #include "broker/io/request_memory.h"
 #include "broker/io/resolver.h"
+#include "broker/io/security.h"
 #include "broker/io/timers.h"
 #include "broker/io/unsent_answers.h"
 #include "protocol/result.h"
@@ -65,10 +67,19 @@ class Server : public ConnectionOwner {
   static constexpr size_t in_flight_total_max = 16'384;
   static constexpr size_t in_flight_floor = 5;
   static constexpr size_t refused_max = 100;
+  // Connections in their TLS handshake or SASL login. Above this, the oldest gives way.
+  static constexpr size_t unauthenticated_max = 1000;
+  static constexpr int64_t authentication_ms_max = 30'000;
 
   void set_limits(const ServerLimits& limits);
   void set_recorder(EvidenceRecorder* recorder) { recorder_ = recorder; }
   void set_quotas(Quotas& quotas) { quotas_ = &quotas; }
+
+  // It holds for new connections, and for later logins of open ones.
+  void set_security(const std::string& listener, ListenerSecurity security);
+  const ListenerSecurity* security_of(const std::string& listener) const;  // null: PLAINTEXT
+  // The connection's client has proven that it is this user.
+  void admit(uint64_t connection_id, const std::string& user);
 
   // Binds now. start() begins to serve clients, start_controller_listeners() other nodes.
   Result<int32_t> listen(const ListenAddress& address, bool is_controller_listener);
@@ -113,6 +124,11 @@ class Server : public ConnectionOwner {
   void resume_accepting();
   void stop_accepting();
 
+  // server_security.cc
+  TlsRole tls_role(const Caller& info);
+  void await_authentication(Connection& connection);
+  void end_authentication(uint64_t connection_id);
+
   void watch_idle();
   void arm_idle(int64_t at_ms);
   int64_t quiet_check_ms() const;
@@ -143,6 +159,9 @@ class Server : public ConnectionOwner {
   ServerLimits limits_;
   EvidenceRecorder* recorder_ = nullptr;
   Quotas* quotas_ = nullptr;
+  std::map<std::string, ListenerSecurity> security_;
+  std::shared_ptr<TlsHandshakes> handshakes_ = std::make_shared<TlsHandshakes>(loop_);
+  std::map<uint64_t, TimerId> unauthenticated_;  // by connection: when its time is over
   std::set<int> refused_;  // sockets that are closed later, because of a quota
   std::vector<std::unique_ptr<Acceptor>> acceptors_;
   std::unordered_map<uint64_t, std::unique_ptr<Connection>> connections_;

@@ -233,11 +233,13 @@ void Server::accept(Acceptor& acceptor, int fd) {
   if (quotas.is_protected(acceptor.name) && quotas.is_overfull()) {
     close_least_recently_used();
   }
-  auto connection = std::make_unique<Connection>(*this, loop_, fd, std::move(info),
-                                                 limits_.request_bytes_max, recorder_);
+  TlsRole tls = tls_role(info);
+  auto connection = std::make_unique<Connection>(
+      *this, loop_, fd, std::move(info), limits_.request_bytes_max, recorder_, std::move(tls));
   Connection& accepted = *connection;
   connections_.emplace(last_connection_id_, std::move(connection));
   share_requests_in_flight();
+  await_authentication(accepted);
   accepted.start();
   arm_idle(now_ms_ + quiet_check_ms());
 }

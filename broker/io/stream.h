@@ -2,8 +2,8 @@
 //
 //   frame_reader, outbox  <->  Stream  <->  a socket
 //
-// Over a plain socket each call is one system call (network.cc). Encryption is to be another Stream
-// around that one, and nothing above this line will know.
+// Over a plain socket each call is one system call (network.cc). TLS is another Stream around that
+// one (tls_socket.h), and nothing above this line knows.
 //
 // Errors are the system's: a call that fails returns -1 and sets errno; EAGAIN asks to be called
 // again when the loop says that the socket is ready. The descriptor belongs to the loop's Watch,
@@ -13,8 +13,11 @@
 #include <sys/types.h>
 #include <sys/uio.h>
 
+#include <cerrno>
 #include <cstdint>
+#include <cstring>
 #include <span>
+#include <string>
 
 #include "protocol/wire.h"  // FileSlice
 
@@ -32,6 +35,8 @@ class Stream {
   virtual ssize_t send(std::span<const iovec> parts, bool more) = 0;
   // What is left of a file's range after its first `sent` bytes.
   virtual ssize_t send_file(const FileSlice& slice, int32_t sent) = 0;
+  // Right after a call that failed: why.
+  virtual std::string failure() const { return std::strerror(errno); }
 };
 
 }  // namespace kafka

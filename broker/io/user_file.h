@@ -95,6 +95,16 @@ inline Result<std::string> read_bytes(const std::filesystem::path& path, size_t 
   return std::nullopt;
 }
 
+// The bytes of the file that find_user_file() finds, for a format that may be binary.
+[[nodiscard]] inline Result<std::optional<std::string>> read_user_bytes(
+    const std::filesystem::path& path) {
+  const auto found = TRY(find_user_file(path));
+  if (!found) {
+    return std::nullopt;
+  }
+  return TRY(user_file_detail::read_bytes(*found, user_file_bytes_max));
+}
+
 // The text of the file that find_user_file() finds; nullopt if there is none.
 [[nodiscard]] inline Result<std::optional<UserText>> read_user_file(
     const std::filesystem::path& path, size_t bytes_max = user_file_bytes_max) {

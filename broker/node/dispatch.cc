@@ -17,6 +17,7 @@
 #include "broker/io/request.h"
 #include "broker/node/node.h"
 #include "broker/node/parts.h"
+#include "broker/node/security/authenticator.h"
 #include "broker/node/zookeeper/zookeeper_driver.h"
 
 namespace kafka {
@@ -32,6 +33,9 @@ VersionRange served_versions(const ApiInfo& api, bool on_controller_listener, bo
 }  // namespace
 
 void NodeParts::on_request(Caller& connection, uint64_t sequence, std::span<uint8_t> frame) {
+  if (authenticator->takes(connection, sequence, frame)) {
+    return;
+  }
   if (!zookeeper_driver || !zookeeper_driver->takes(connection, sequence, frame)) {
     dispatch(connection, sequence, frame);
   }
@@ -103,6 +107,7 @@ void NodeParts::dispatch(Caller& connection, uint64_t sequence, std::span<uint8_
 }
 
 void NodeParts::on_disconnect(const Caller& connection) {
+  authenticator->on_disconnect(connection.id);
   turns.drop_connection(connection.id);
   purgatory.drop_connection(connection.id);
   close_share_sessions(connection.id);

@@ -44,6 +44,10 @@ constexpr Limit table[] = {
      "The new connection is closed.", "the same"},
     {"new connections above a quota, each kept open for a moment", Server::refused_max, number, "",
      "The new connection is closed at once.", "no limit"},
+    {"connections in their TLS handshake or SASL login, each for at most 30 s",
+     Server::unauthenticated_max, number, "", "The oldest of them is closed.", "no limit"},
+    {"a request before the SASL login", 0, size, "sasl.server.max.receive.size",
+     "The connection is closed.", "the same"},
     {"a client.id that is remembered", client_id_bytes_max, size, "",
      "The rest is cut off in member ids and log lines.", "no limit"},
 

@@ -177,6 +177,11 @@ void Node::close_connection(const ReplyTo& to, std::string_view reason) {
   parts_->close_connection(to, reason);
 }
 
+Result<> Node::check_security(const BrokerConfig& changed) const {
+  TRY(read_security_settings(changed, parts_->security));
+  return {};
+}
+
 Caller* Node::connection(const ReplyTo& to) {
   return parts_->server.caller_of(to.connection_id);
 }

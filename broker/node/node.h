@@ -104,6 +104,8 @@ class Node {
   // The configuration: server.properties and --override, then dynamic broker configurations from
   // the metadata on top.
   const BrokerConfig& config() const;
+  // Whether the key stores and logins of a changed configuration could replace the present ones.
+  Result<> check_security(const BrokerConfig& changed) const;
   // The committed metadata, as far as it is applied.
   const MetadataImage& image() const;
   // The controller, for decide_*(); only if is_active_controller().

@@ -15,6 +15,7 @@
 #include "broker/node/coordinators/share_partitions.h"
 #include "broker/node/network_settings.h"
 #include "broker/node/node.h"
+#include "broker/node/security/authenticator.h"
 #include "broker/node/zookeeper/zookeeper_driver.h"
 
 namespace kafka {
@@ -69,6 +70,7 @@ void NodeParts::attach(Node& owner) {
                                    timers, now_ms, [this] { arm_deletions(); });
   lifecycle = std::make_unique<BrokerLifecycle>(owner, timers, now_ms);
   controller_registration = std::make_unique<ControllerRegistration>(owner, timers, now_ms);
+  authenticator = std::make_unique<Authenticator>(owner, server);
   lost_clients = std::make_unique<LostClientsWatch>(owner);
   failures = std::make_unique<BrokerFailures>(owner, peers, metadata, timers, now_ms);
   peers.on_disconnect([this](const PeerAddress& address) {

@@ -56,6 +56,7 @@
 #include "broker/node/rpc/local_calls.h"
 #include "broker/node/scheduling/slow_events.h"
 #include "broker/node/scheduling/turns.h"
+#include "broker/node/security/security_settings.h"
 #include "broker/node/storage/directory_driver.h"
 #include "broker/node/storage/directory_moves.h"
 #include "broker/node/storage/log_cleaner.h"
@@ -64,6 +65,7 @@
 
 namespace kafka {
 
+class Authenticator;
 template <class Shard>
 class CoordinatorDriver;
 class GroupCoordinator;
@@ -108,6 +110,7 @@ struct NodeParts : public RequestSink {
   [[noreturn]] void halt(std::string_view logger, const std::string& reason);
 
   // startup.cc, in this order
+  Result<> load_security();  // also after a change of its settings
   Result<> open_storage();
   Result<> bind_listeners();
   Result<> open_recorder();
@@ -153,6 +156,8 @@ struct NodeParts : public RequestSink {
   std::unique_ptr<EvidenceRecorder> recorder;
   std::unique_ptr<EvidenceEvents> events;  // with a recorder only
   Server server;
+  SecuritySettings security;
+  std::unique_ptr<Authenticator> authenticator;
   Quotas quotas;
   ClientThrottle throttle;
   const IsConnected is_connected = [this](uint64_t id) { return server.caller_of(id) != nullptr; };

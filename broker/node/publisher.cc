@@ -267,6 +267,16 @@ void NodeParts::reconfigure(BrokerConfig changed) {
   const BrokerConfig before = std::exchange(config, std::move(changed));
   apply_limits();
   set_replication_quotas();
+  // A store may have been replaced under its old name, so an unchanged value counts, too.
+  const auto sets_security = [](const BrokerConfig& one) {
+    return std::ranges::any_of(one.layers().broker_dynamic,
+                               [](const auto& entry) { return is_security_property(entry.first); });
+  };
+  if (sets_security(before) || sets_security(config)) {
+    if (const Result<> loaded = load_security(); !loaded) {
+      log_error(publisher_logger, "TLS and SASL stay as they were: {}", loaded.error().message);
+    }
+  }
   if (groups) {
     groups->set_assignment_intervals(config.group_consumer_assignment_interval_ms,
                                      config.group_streams_assignment_interval_ms,

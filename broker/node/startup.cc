@@ -50,11 +50,20 @@ Result<std::unique_ptr<Node>> Node::start(BrokerConfig config, std::unique_ptr<H
       new Node(std::make_unique<NodeParts>(std::move(config), std::move(host))));
   NodeParts& parts = *node->parts_;
   log_info(server_logger, "[KafkaRaftServer nodeId={}] Starting", parts.config.node_id);
-  for (const auto step : {&NodeParts::open_storage, &NodeParts::bind_listeners,
-                          &NodeParts::start_metadata, &NodeParts::start_roles}) {
+  for (const auto step : {&NodeParts::load_security, &NodeParts::open_storage, &NodeParts::bind_listeners,
+        &NodeParts::start_metadata, &NodeParts::start_roles}) {
     TRY((parts.*step)());
   }
   return node;
+}
+
+Result<> NodeParts::load_security() {
+  security = TRY(read_security_settings(config, security));
+  for (const auto& [listener, settings] : security.listeners) {
+    server.set_security(listener, settings);
+  }
+  peers.set_security(security.to_brokers, security.to_controllers);
+  return {};
 }
 
 Result<> NodeParts::open_storage() {

@@ -56,13 +56,15 @@ function(add_options options)
 endfunction()
 
 merge(kafka_core kafka_base kafka_config)
-split_cold(kafka_core config/* core/controller/* core/coordinator/* core/group/* core/raft/* core/share/* core/txn/*)
+split_cold(kafka_core config/* core/controller/* core/coordinator/* core/group/* core/raft/* core/security/*
+           core/share/* core/txn/*)
 add_options(-O1 kafka_core_cold kafka_evidence)
 
 merge(kafka_node kafka_io kafka_handlers)
 split_cold(kafka_node
            node/coordinators/* node/metadata/* node/rpc/* node/storage/director* node/storage/storage_*
            node/storage/failed_directories node/storage/log_cleaner node/storage/producer_expiry
+           node/security/*_settings node/security/tls_contexts
            node/zookeeper/* node/limits node/network_settings node/parts node/publisher node/shutdown node/startup
            handlers/0[2-9]_* handlers/[1-9][0-9]_* handlers/config_resources handlers/controller_*
            handlers/group_client handlers/mutation_quota handlers/partition_view handlers/share_requests)

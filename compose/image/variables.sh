@@ -45,7 +45,7 @@ while read -r name pattern; do
   # shellcheck disable=SC2254  # the table holds a pattern
   case $(value_of "$name") in
     '') ;;
-    $pattern) refuse "$name=$(value_of "$name") asks for SASL or TLS, which kraftlab does not support. Remove the variable" ;;
+    $pattern) refuse "$name=$(value_of "$name") asks for SASL or TLS in ZooKeeper, which kraftlab does not support. Remove the variable" ;;
   esac
 done <<END
 $(rows refuse "$(rows role "$KRAFTLAB_VENDOR" | head -n 1)")

@@ -58,8 +58,9 @@ def test_a_cluster_id_may_begin_with_a_dash(start, tmp_path):
     assert "cluster.id=-L6g3nShT-eMCtK--X86sw" in (tmp_path / "data/meta.properties").read_text()
 
 
-@pytest.mark.parametrize("name, cause", [("sasl", "SASL_PLAINTEXT"), ("authorizer", "KAFKA_AUTHORIZER_CLASS_NAME")])
-def test_security_is_refused_by_name(start, tmp_path, name, cause):
+@pytest.mark.parametrize("name, change, cause", [("sasl", {"KAFKA_SASL_ENABLED_MECHANISMS": "GSSAPI"}, "GSSAPI is not"),
+                                                 ("authorizer", {}, "KAFKA_AUTHORIZER_CLASS_NAME")])
+def test_security_that_the_broker_lacks_is_refused_by_name(start, tmp_path, name, change, cause):
     file = pathlib.Path(__file__).with_name("files") / f"{name}.yml"
-    variables = yaml.safe_load(file.read_text())["services"]["kafka"]["environment"]
+    variables = yaml.safe_load(file.read_text())["services"]["kafka"]["environment"] | change
     assert cause in start(**{key: str(value) for key, value in variables.items()}, KAFKA_LOG_DIRS=str(tmp_path / "data"))

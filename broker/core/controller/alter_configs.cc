@@ -163,14 +163,19 @@ ConfigRecord config_record(const ConfigResource& resource, const std::string& na
 
 // What differs: first what is set, then what is removed, then ClearElr if the replicas that count
 // as eligible have to be forgotten.
-void add_difference(const ConfigResource& resource, const ConfigMap& before, const ConfigMap& after,
-                    bool elr_enabled, std::vector<MetadataRecord>& records) {
+// A broker's ssl.* setting is also written if it gets its old value: that reloads the store.
+void add_difference(const ConfigAlteration& alteration, const ConfigMap& before,
+                    const ConfigMap& after, bool elr_enabled, std::vector<MetadataRecord>& records) {
+  const ConfigResource& resource = alteration.resource;
   bool min_isr_changed = false;
   for (const auto& [name, value] : after) {
     const auto old = before.find(name);
     if (old == before.end() || old->second != value) {
       records.emplace_back(config_record(resource, name, value));
       min_isr_changed = min_isr_changed || name == min_isr;
+    } else if (resource.type == ConfigResourceType::Broker && name.contains("ssl.") &&
+               std::ranges::count(alteration.ops, name, &ConfigOp::name) > 0) {
+      records.emplace_back(config_record(resource, name, value));
     }
   }
   for (const auto& [name, value] : before) {
@@ -206,7 +211,7 @@ Decision<std::vector<Result<>>> Controller::decide_alter_configs(
       decision.reply.push_back(std::unexpected(configs.error()));
       continue;
     }
-    add_difference(alteration.resource, state_.configs(alteration.resource), *configs,
+    add_difference(alteration, state_.configs(alteration.resource), *configs,
                    state_.feature_level(elr_feature) > 0, decision.records);
     decision.reply.emplace_back();
   }

@@ -185,7 +185,7 @@ void MetadataDriver::send(RaftSend message) {
           request.client_software_name = "kraftlab";
           request.client_software_version = kraftlab_version;
         }
-        peers_.send<Request, Answer>({message.to.host, message.to.port, std::string(channel)},
+        peers_.send<Request, Answer>({message.to.host, message.to.port, std::string(channel), true},
                                      request, request_timeout_ms_,
                                      [this, id = message.id](Result<Answer> answer) {
                                        if (stopped_) {

@@ -32,7 +32,7 @@ void ControllerCalls::attempt(const Shared& running, const Error& last) {
     loop_.post(
         [this, running, version] { ask_here(running->node, nullptr, one_try(running), version); });
   } else {
-    const PeerAddress address{where->host, where->port, call.channel};
+    const PeerAddress address{where->host, where->port, call.channel, true};
     used_.insert(address);
     peers_.send_call(address, one_try(running), call.deadline_ms - now_ms_);
   }

@@ -114,6 +114,35 @@ class LimitsTest : public ShareLimits {
     EXPECT_EQ(admin.ask<AlterClientQuotasResponse>(request, 1).entries.at(0).error_code, 0);
   }
 
+  void restart_with_sasl() {
+    restart({{"listener.security.protocol.map", "PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT"},
+             {"inter.broker.listener.name", "PLAINTEXT"},
+             {"sasl.enabled.mechanisms", "PLAIN"},
+             {"sasl.mechanism.inter.broker.protocol", "PLAIN"},
+             {"sasl.server.max.receive.size", "1000"},
+             {"listener.name.plaintext.plain.sasl.jaas.config",
+              "org.apache.kafka.common.security.plain.PlainLoginModule required username=a "
+              "password=b;"}});
+  }
+
+  void unauthenticated() {
+    restart_with_sasl();
+    std::vector<TestClient> clients;
+    for (size_t i = 0; i <= Server::unauthenticated_max; ++i) {
+      clients.push_back(connect());
+    }
+    EXPECT_TRUE(clients[0].is_closed_by_node());
+    EXPECT_TRUE(is_served(clients[1]));
+  }
+
+  void request_before_login() {
+    restart_with_sasl();
+    TestClient client = connect();
+    client.send_bytes(std::string("\0\0\x03\xe9", 4));  // 1001 bytes follow
+    EXPECT_TRUE(client.is_closed_by_node());
+    restart();  // the other limits' clients do not log in
+  }
+
   void client_id() {
     Caller from;
     Request request;
@@ -617,6 +646,9 @@ TEST_F(LimitsTest, EachIsReachedAndDoesWhatTheTableSays) {
       {"connections", &T::connections},
       {"connections of one address", &T::connections_of_one_address},
       {"new connections above a quota, each kept open for a moment", &T::connections_above_a_quota},
+      {"connections in their TLS handshake or SASL login, each for at most 30 s",
+       &T::unauthenticated},
+      {"a request before the SASL login", &T::request_before_login},
       {"a client.id that is remembered", &T::client_id},
       {"one request", &T::one_request},
       {"large requests that arrive or are handled", &T::large_requests},

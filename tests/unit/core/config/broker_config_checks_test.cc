@@ -157,11 +157,6 @@ TEST(WrongValues, NameKeyValueAndWhatIsAllowed) {
 }
 
 TEST(Unsupported, StopsTheStartWithASentence) {
-  EXPECT_NE(why_refused({{"listeners", "SSL://localhost:9092,CONTROLLER://localhost:9093"},
-                         {"listener.security.protocol.map", "SSL:SSL,CONTROLLER:PLAINTEXT"},
-                         {"inter.broker.listener.name", "SSL"}})
-                .find("not supported yet"),
-            std::string::npos);
   EXPECT_NE(why_refused({{"authorizer.class.name",
                           "org.apache.kafka.metadata.authorizer.StandardAuthorizer"}}),
             "");

@@ -1,0 +1,14 @@
+// Why a TLS session failed, in one line that says what to change.
+#pragma once
+
+#include <string>
+
+struct ssl_st;
+
+namespace kafka {
+
+// From OpenSSL's oldest error on this thread. `host` is what a client has dialed, and empty for a
+// server. `first_byte` is the first that the peer sent, or -1.
+std::string cause_of_tls_failure(const ssl_st& session, const std::string& host, int first_byte);
+
+}  // namespace kafka

@@ -1,0 +1,407 @@
+#include "broker/io/tls_socket.h"
+
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstring>
+#include <utility>
+
+#include "broker/core/security/key_store.h"
+#include "broker/core/security/tls_settings.h"
+#include "broker/io/network.h"
+#include "broker/io/tls_failure.h"
+
+namespace kafka {
+
+class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this<TlsSocket> {
+ public:
+  static constexpr size_t plain_bytes_max = 64U << 10U;  // of one send
+
+  TlsSocket(EventLoop& loop, int fd, ReadyHandler& handler, TlsRole role)
+      : loop_(loop),
+        handler_(handler),
+        role_(std::move(role)),
+        watch_(loop.watch(fd, *this)),
+        socket_(loop.network().stream(fd)),
+        session_(SSL_new(role_.context.get()), SSL_free) {
+    BIO* bio = BIO_new(bio_method());
+    BIO_set_data(bio, this);
+    BIO_set_init(bio, 1);
+    SSL_set_bio(session_.get(), bio, bio);
+    SSL_set_read_ahead(session_.get(), 1);
+    SSL_set_mode(session_.get(), SSL_MODE_RELEASE_BUFFERS);
+    SSL_set_options(session_.get(), SSL_OP_NO_RENEGOTIATION | SSL_OP_IGNORE_UNEXPECTED_EOF);
+    if (role_.host.empty()) {
+      SSL_set_accept_state(session_.get());
+    } else {
+      SSL_set_connect_state(session_.get());
+      set_tls_host(*session_, role_.host, role_.checks_host);
+      state_ = State::Connecting;
+    }
+  }
+
+  int fd() const { return watch_->fd(); }
+  const std::string& failure() const { return failure_; }
+  bool peer_has_left() { return watch_ == nullptr || socket_->peer_has_left(); }
+
+  void close() {
+    if (state_ == State::Open) {
+      SSL_shutdown(session_.get());
+      ERR_clear_error();
+      drain();
+    }
+    state_ = State::Ended;
+    watch_.reset();
+  }
+
+  void await_readable() {
+    wants_input_ = true;
+    if (state_ == State::Ended || has_input_) {
+      notify_soon();
+    } else if (!is_queued_) {
+      watch_input();
+    }
+  }
+
+  void await_writable() {
+    wants_output_ = true;
+    if (state_ == State::Ended) {
+      notify_soon();
+    } else if (state_ != State::Handshake) {
+      watch_output();
+    }
+  }
+
+  ssize_t receive(std::span<uint8_t> out) {
+    size_t total = 0;
+    has_input_ = false;
+    is_socket_empty_ = false;
+    while (state_ == State::Open && total < out.size()) {
+      size_t count = 0;
+      const int result = SSL_read_ex(session_.get(), &out[total], out.size() - total, &count);
+      total += count;
+      if (result != 1) {
+        note_failure(result);
+        break;
+      }
+      has_input_ = total == out.size() && SSL_has_pending(session_.get()) == 1;
+    }
+    drain();  // an answer to a key update, or an alert
+    if (total > 0 || (state_ == State::Ended && failure_.empty())) {
+      return static_cast<ssize_t>(total);
+    }
+    return refusal();
+  }
+
+  ssize_t send(std::span<const iovec> parts, bool more) {
+    if (!can_send()) {
+      return refusal();
+    }
+    size_t size = 0;
+    for (const iovec& part : parts) {
+      const size_t taken = std::min(part.iov_len, plain_bytes_max - size);
+      std::memcpy(scratch().data() + size, part.iov_base, taken);
+      size += taken;
+    }
+    return encrypt(size, more && size < plain_bytes_max);
+  }
+
+  ssize_t send_file(const FileSlice& slice, int32_t sent) {
+    if (!can_send()) {
+      return refusal();
+    }
+    const size_t wanted = std::min(static_cast<size_t>(slice.length - sent), plain_bytes_max);
+    const ssize_t size = ::pread(slice.fd, scratch().data(), wanted, slice.position + sent);
+    return size < 0 ? size : encrypt(static_cast<size_t>(size), false);
+  }
+
+  void shake_hands() {
+    is_queued_ = false;
+    if (state_ != State::Handshake) {
+      return;
+    }
+    is_socket_empty_ = false;
+    if (const int result = SSL_do_handshake(session_.get()); result == 1) {
+      establish();
+    } else {
+      note_failure(result);
+    }
+    drain();
+    if (state_ == State::Handshake) {
+      watch_input();
+    } else {
+      notify();
+    }
+  }
+
+  void on_readable() override {
+    is_input_watched_ = false;
+    if (state_ == State::Handshake) {
+      queue_handshake();
+    } else if (std::exchange(wants_input_, false)) {
+      handler_.on_readable();
+    }
+  }
+
+  void on_writable() override {
+    is_output_watched_ = false;
+    is_blocked_ = false;
+    drain();
+    if (!is_blocked_ && state_ != State::Handshake && std::exchange(wants_output_, false)) {
+      handler_.on_writable();
+    }
+  }
+
+ private:
+  enum class State : uint8_t { Connecting, Handshake, Open, Ended };
+
+  static std::array<uint8_t, plain_bytes_max>& scratch() {
+    thread_local std::array<uint8_t, plain_bytes_max> bytes;
+    return bytes;
+  }
+
+  // OpenSSL reads from the socket, and writes to unsent_.
+  static const BIO_METHOD* bio_method() {
+    static const BIO_METHOD* const method = [] {
+      BIO_METHOD* made = BIO_meth_new(BIO_TYPE_SOURCE_SINK, "kraftlab");
+      BIO_meth_set_read(made, [](BIO* bio, char* out, int size) {
+        return static_cast<TlsSocket*>(BIO_get_data(bio))->read_socket(bio, out, size);
+      });
+      BIO_meth_set_write(made, [](BIO* bio, const char* bytes, int size) {
+        static_cast<TlsSocket*>(BIO_get_data(bio))->unsent_.append(bytes, bytes + size);
+        return size;
+      });
+      BIO_meth_set_ctrl(made, [](BIO* bio, int command, long, void*) -> long {
+        const bool has_left = static_cast<TlsSocket*>(BIO_get_data(bio))->has_peer_closed_;
+        return command == BIO_CTRL_FLUSH || (command == BIO_CTRL_EOF && has_left) ? 1 : 0;
+      });
+      return made;
+    }();
+    return method;
+  }
+
+  // After a read that emptied the socket, another would only cost a system call.
+  int read_socket(BIO* bio, char* out, int size) {
+    BIO_clear_retry_flags(bio);
+    errno = EAGAIN;
+    const ssize_t count =
+        is_socket_empty_
+            ? -1
+            : socket_->receive({reinterpret_cast<uint8_t*>(out), static_cast<size_t>(size)});
+    is_socket_empty_ = count < size;
+    if (count < 0 && (errno == EAGAIN || errno == EINTR)) {
+      BIO_set_retry_read(bio);
+    } else if (count <= 0) {
+      has_peer_closed_ = true;
+    } else if (first_byte_ < 0) {
+      first_byte_ = static_cast<uint8_t>(out[0]);
+    }
+    return static_cast<int>(count);
+  }
+
+  bool can_send() {
+    if (state_ == State::Connecting) {
+      state_ = State::Handshake;
+      queue_handshake();
+    }
+    return state_ == State::Open && !is_blocked_;
+  }
+
+  ssize_t encrypt(size_t size, bool more) {
+    size_t written = 0;
+    const int result =
+        size == 0 ? 1 : SSL_write_ex(session_.get(), scratch().data(), size, &written);
+    if (result != 1) {
+      note_failure(result);
+      return refusal();
+    }
+    if (!more) {
+      drain();
+    }
+    return static_cast<ssize_t>(written);
+  }
+
+  void drain() {
+    size_t done = 0;
+    while (watch_ != nullptr && !is_blocked_ && done < unsent_.size()) {
+      const iovec rest = {&unsent_[done], unsent_.size() - done};
+      if (const ssize_t sent = socket_->send({&rest, 1}, false); sent >= 0) {
+        done += static_cast<size_t>(sent);
+      } else if (errno == EAGAIN) {
+        is_blocked_ = true;
+        watch_output();
+      } else if (errno != EINTR) {
+        done = unsent_.size();
+        state_ = State::Ended;  // the peer is gone
+      }
+    }
+    unsent_.erase(0, done);
+    if (unsent_.empty()) {
+      unsent_.shrink_to_fit();
+    } else if (unsent_.size() > 4 * plain_bytes_max) {  // each key update asks for an answer
+      end_with("the peer sends, and does not read");
+    }
+  }
+
+  void establish() {
+    const X509* certificate = SSL_get0_peer_certificate(session_.get());
+    const std::string subject = certificate != nullptr ? subject_of(*certificate) : "";
+    state_ = State::Open;
+    has_input_ = true;  // the first request may have come with the handshake's last message
+    if (const auto accepted = role_.on_established ? role_.on_established(subject) : Result<>();
+        !accepted) {
+      end_with(accepted.error().message);
+    }
+  }
+
+  void note_failure(int result) {
+    const int error = SSL_get_error(session_.get(), result);
+    if (error == SSL_ERROR_WANT_READ) {
+      return;
+    }
+    const bool was_shaking_hands = state_ == State::Handshake;
+    const std::string cause =
+        error == SSL_ERROR_SSL ? cause_of_tls_failure(*session_, role_.host, first_byte_) : "";
+    ERR_clear_error();
+    end_with(was_shaking_hands && !cause.empty() ? "SSL handshake failed: " + cause : cause);
+  }
+
+  // An empty cause is a normal end.
+  void end_with(std::string cause) {
+    state_ = State::Ended;
+    failure_ = std::move(cause);
+  }
+
+  ssize_t refusal() const {
+    errno = state_ != State::Ended ? EAGAIN : (failure_.empty() ? EPIPE : EPROTO);
+    return -1;
+  }
+
+  void queue_handshake() {
+    if (!std::exchange(is_queued_, true)) {
+      role_.handshakes->add(weak_from_this());
+    }
+  }
+
+  void watch_input() {
+    if (!std::exchange(is_input_watched_, true)) {
+      watch_->await_readable();
+    }
+  }
+
+  void watch_output() {
+    if (!std::exchange(is_output_watched_, true)) {
+      watch_->await_writable();
+    }
+  }
+
+  // For what the socket will not report: decrypted bytes that wait, or the end.
+  void notify_soon() {
+    loop_.post([weak = weak_from_this()] {
+      if (const auto alive = weak.lock()) {
+        alive->notify();
+      }
+    });
+  }
+
+  // The caller keeps this alive; the handler may close it.
+  void notify() {
+    if (watch_ != nullptr && std::exchange(wants_input_, false)) {
+      handler_.on_readable();
+    }
+    if (watch_ != nullptr && (!is_blocked_ || state_ == State::Ended) &&
+        std::exchange(wants_output_, false)) {
+      handler_.on_writable();
+    }
+  }
+
+  EventLoop& loop_;
+  ReadyHandler& handler_;
+  TlsRole role_;
+  std::unique_ptr<Watch> watch_;  // null once it is closed
+  std::unique_ptr<Stream> socket_;
+  std::unique_ptr<SSL, decltype(&SSL_free)> session_;
+  State state_ = State::Handshake;
+  std::string unsent_;  // encrypted
+  std::string failure_;
+  int first_byte_ = -1;
+  bool wants_input_ = false;  // the handler does
+  bool wants_output_ = false;
+  bool is_input_watched_ = false;  // the socket is
+  bool is_output_watched_ = false;
+  bool is_queued_ = false;
+  bool is_blocked_ = false;  // the socket takes no more
+  bool has_input_ = false;   // OpenSSL has read more than it has returned
+  bool is_socket_empty_ = false;
+  bool has_peer_closed_ = false;
+};
+
+namespace {
+
+class TlsWatch final : public Watch {
+ public:
+  explicit TlsWatch(std::shared_ptr<TlsSocket> socket) : socket_(std::move(socket)) {}
+  ~TlsWatch() override { socket_->close(); }
+  TlsWatch(const TlsWatch&) = delete;
+  TlsWatch& operator=(const TlsWatch&) = delete;
+
+  int fd() const override { return socket_->fd(); }
+  void await_readable() override { socket_->await_readable(); }
+  void await_writable() override { socket_->await_writable(); }
+
+ private:
+  std::shared_ptr<TlsSocket> socket_;
+};
+
+class TlsStream final : public Stream {
+ public:
+  explicit TlsStream(std::shared_ptr<TlsSocket> socket) : socket_(std::move(socket)) {}
+
+  ssize_t receive(std::span<uint8_t> out) override { return socket_->receive(out); }
+  bool peer_has_left() override { return socket_->peer_has_left(); }
+  ssize_t send(std::span<const iovec> parts, bool more) override {
+    return socket_->send(parts, more);
+  }
+  ssize_t send_file(const FileSlice& slice, int32_t sent) override {
+    return socket_->send_file(slice, sent);
+  }
+  std::string failure() const override {
+    return errno == EPROTO ? socket_->failure() : Stream::failure();
+  }
+
+ private:
+  std::shared_ptr<TlsSocket> socket_;
+};
+
+}  // namespace
+
+void TlsHandshakes::add(std::weak_ptr<TlsSocket> socket) {
+  waiting_.push_back(std::move(socket));
+  if (waiting_.size() == 1) {
+    loop_.post([self = shared_from_this()] { self->run_next(); });
+  }
+}
+
+void TlsHandshakes::run_next() {
+  if (const auto socket = waiting_.front().lock()) {
+    socket->shake_hands();
+  }
+  waiting_.pop_front();
+  if (!waiting_.empty()) {
+    loop_.post([self = shared_from_this()] { self->run_next(); });
+  }
+}
+
+Transport open_transport(EventLoop& loop, int fd, ReadyHandler& handler, TlsRole tls) {
+  if (tls.context == nullptr) {
+    return {loop.watch(fd, handler), loop.network().stream(fd)};
+  }
+  const auto socket = std::make_shared<TlsSocket>(loop, fd, handler, std::move(tls));
+  return {std::make_unique<TlsWatch>(socket), std::make_unique<TlsStream>(socket)};
+}
+
+}  // namespace kafka

@@ -1,0 +1,57 @@
+// TlsSocket: TLS around a socket. To a connection it is a Watch and a Stream like any other.
+//
+//   connection  <->  TlsSocket  <->  OpenSSL  <->  the socket's own Watch and Stream
+//
+// It does the handshake by itself. Until that is done, the Stream says EAGAIN and the Watch is silent.
+// A failed handshake shows as a failed receive() or send(), with its cause in failure().
+//
+// The steps of all handshakes of a node wait in one queue, and one runs in each event. So a crowd of
+// new clients delays the others by one signature at a time. Core thread.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "broker/io/event_loop.h"
+#include "broker/io/stream.h"
+#include "protocol/result.h"
+
+struct ssl_ctx_st;
+
+namespace kafka {
+
+class TlsSocket;
+
+class TlsHandshakes : public std::enable_shared_from_this<TlsHandshakes> {
+ public:
+  explicit TlsHandshakes(EventLoop& loop) : loop_(loop) {}
+
+  void add(std::weak_ptr<TlsSocket> socket);
+
+ private:
+  void run_next();
+
+  EventLoop& loop_;
+  std::deque<std::weak_ptr<TlsSocket>> waiting_;
+};
+
+struct TlsRole {
+  std::shared_ptr<ssl_ctx_st> context;  // null: no TLS
+  std::shared_ptr<TlsHandshakes> handshakes;
+  std::string host;  // that a client has dialed; empty: this is the server
+  bool checks_host = true;
+  // Gets the subject of the peer's certificate, or an empty text. An error ends the connection.
+  std::function<Result<>(const std::string& subject)> on_established;
+};
+
+struct Transport {
+  std::unique_ptr<Watch> watch;
+  std::unique_ptr<Stream> stream;
+};
+
+// Takes over the descriptor. A client's handshake begins with its first send().
+Transport open_transport(EventLoop& loop, int fd, ReadyHandler& handler, TlsRole tls);
+
+}  // namespace kafka

@@ -1,0 +1,177 @@
+#include "broker/node/security/sasl_settings.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <sstream>
+
+#include "broker/core/security/jaas.h"
+#include "broker/io/user_file.h"
+
+namespace kafka {
+namespace {
+
+constexpr std::string_view jaas_file_option = "-Djava.security.auth.login.config=";
+
+std::string in_small_letters(std::string text) {
+  std::ranges::transform(text, text.begin(), [](unsigned char c) { return std::tolower(c); });
+  return text;
+}
+
+std::string mechanism_property(const std::string& listener, const std::string& mechanism,
+                               std::string_view name) {
+  return in_small_letters(fmt::format("listener.name.{}.{}.{}", listener, mechanism, name));
+}
+
+// Empty: KAFKA_OPTS names none.
+std::string jaas_file_path() {
+  const char* const options = std::getenv("KAFKA_OPTS");
+  std::istringstream words(options != nullptr ? options : "");
+  std::string path;
+  for (std::string word; words >> word;) {
+    path = word.starts_with(jaas_file_option) ? word.substr(jaas_file_option.size()) : path;
+  }
+  return path.starts_with("file:") ? path.substr(std::string_view("file:").size()) : path;
+}
+
+Result<std::vector<JaasModule>> modules_in_file(const std::string& path,
+                                                const std::string& listener) {
+  const std::optional<UserText> file = TRY(read_user_file(path));
+  if (!file) {
+    return invalid_config(
+        fmt::format("The JAAS file {}, which KAFKA_OPTS names, does not exist", path));
+  }
+  auto sections = parse_jaas_file(file->text);
+  if (!sections) {
+    return invalid_config(fmt::format("The JAAS file {}, {}", path, sections.error().message));
+  }
+  for (const std::string& name :
+       {in_small_letters(listener) + ".KafkaServer", std::string("KafkaServer")}) {
+    if (sections->contains(name)) {
+      return sections->at(name);
+    }
+  }
+  return invalid_config(fmt::format(
+      "Listener {}: the JAAS file {} has no section KafkaServer. Add one", listener, path));
+}
+
+Result<std::vector<JaasModule>> jaas_modules(const BrokerConfig& config,
+                                             const std::string& listener,
+                                             const std::string& mechanism) {
+  const std::string name = mechanism_property(listener, mechanism, "sasl.jaas.config");
+  if (const auto text = config.text(name)) {
+    auto module = parse_jaas_module(*text);
+    if (!module) {
+      return invalid_config(fmt::format("{}, {}", name, module.error().message));
+    }
+    return std::vector{std::move(*module)};
+  }
+  const std::string path = jaas_file_path();
+  if (path.empty()) {
+    return invalid_config(
+        fmt::format("Listener {} has no JAAS configuration for {}. Set {}, or name a file in "
+                    "KAFKA_OPTS with {}",
+                    listener, mechanism, name, jaas_file_option));
+  }
+  return modules_in_file(path, listener);
+}
+
+// The options of the mechanism's own modules. Those of the first one win.
+Result<std::map<std::string, std::string>> jaas_options_for(const BrokerConfig& config,
+                                                            const std::string& listener,
+                                                            const std::string& mechanism) {
+  constexpr std::string_view plain = "org.apache.kafka.common.security.plain.PlainLoginModule";
+  constexpr std::string_view scram = "org.apache.kafka.common.security.scram.ScramLoginModule";
+  const std::string_view wanted = mechanism == plain_mechanism ? plain : scram;
+  std::vector<JaasModule> modules = TRY(jaas_modules(config, listener, mechanism));
+  // Either class makes a client of both mechanisms, and SCRAM's server takes no option.
+  std::ranges::stable_partition(modules, [&](const auto& one) { return one.class_name == wanted; });
+  std::map<std::string, std::string> options;
+  for (JaasModule& module : modules) {
+    if (module.class_name != plain && module.class_name != scram) {
+      continue;
+    }
+    if (module.class_name != plain) {
+      std::erase_if(module.options, [](const auto& one) { return one.first.starts_with("user_"); });
+    }
+    options.merge(module.options);
+  }
+  if (modules.empty() || (modules[0].class_name != plain && modules[0].class_name != scram)) {
+    return invalid_config(fmt::format(
+        "Listener {}: the JAAS configuration for {} needs the login module {}. This broker cannot "
+        "load other Java classes",
+        listener, mechanism, wanted));
+  }
+  return options;
+}
+
+Result<> check_mechanism(const std::string& listener, std::string_view property,
+                         const std::string& mechanism) {
+  if (mechanism == plain_mechanism || scram_type_of(mechanism) != 0) {
+    return {};
+  }
+  return invalid_config(fmt::format(
+      "Listener {}: the SASL mechanism {} is not supported. Set {} to PLAIN, SCRAM-SHA-256 or "
+      "SCRAM-SHA-512",
+      listener, mechanism, property));
+}
+
+// A handler that were ignored could admit whom it should refuse.
+Result<> check_no_sasl_classes(const BrokerConfig& config) {
+  for (const auto& [name, value] : config.layers().static_values) {
+    if (name.contains("sasl.") &&
+        (name.ends_with(".handler.class") || name.ends_with(".login.class")) && !value.empty()) {
+      return invalid_config(fmt::format(
+          "{}={} is not supported: this broker cannot load Java classes. Remove it", name, value));
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<> read_sasl_listener(const BrokerConfig& config, const std::string& listener,
+                            ListenerSecurity& security) {
+  constexpr std::string_view enabled = "sasl.enabled.mechanisms";
+  constexpr std::string_view lifetime = "connections.max.reauth.ms";
+  TRY(check_no_sasl_classes(config));
+  security.sasl_mechanisms = split_list(config.text_for(listener, enabled).value());
+  if (security.sasl_mechanisms.empty()) {
+    return check_mechanism(listener, enabled, "(none)");
+  }
+  for (const std::string& mechanism : security.sasl_mechanisms) {
+    TRY(check_mechanism(listener, enabled, mechanism));
+    const auto options = TRY(jaas_options_for(config, listener, mechanism));
+    for (const auto& [name, value] : options) {
+      if (mechanism == plain_mechanism && name.starts_with("user_")) {
+        security.passwords[name.substr(std::string_view("user_").size())] = value;
+      }
+    }
+    const std::string own = mechanism_property(listener, mechanism, lifetime);
+    security.session_lifetime_ms[mechanism] = to_int(
+        (config.is_set(own) ? config.text(own) : config.text_for(listener, lifetime)).value());
+  }
+  const auto number = [&](std::string_view name) {
+    return static_cast<int32_t>(to_int(config.text_for(listener, name).value()));
+  };
+  security.sasl_frame_bytes_max = number("sasl.server.max.receive.size");
+  security.failure_delay_ms = number("connection.failed.authentication.delay.ms");
+  return {};
+}
+
+Result<SaslClient::Login> read_sasl_login(const BrokerConfig& config, const std::string& listener,
+                                          std::string_view property) {
+  const std::string mechanism = config.text(property).value();
+  TRY(check_mechanism(listener, property, mechanism));
+  auto options = TRY(jaas_options_for(config, listener, mechanism));
+  if (!options.contains("username") || !options.contains("password")) {
+    return invalid_config(fmt::format(
+        "Listener {}: nodes log in to each other with {}. Add username and password to its JAAS "
+        "configuration",
+        listener, mechanism));
+  }
+  return SaslClient::Login{mechanism, options["username"], options["password"]};
+}
+
+}  // namespace kafka

@@ -1,0 +1,24 @@
+// A listener's sasl.* properties, and the JAAS configuration. Of these, the first that exists counts:
+//
+//   1. listener.name.LISTENER.MECHANISM.sasl.jaas.config
+//   2. the section LISTENER.KafkaServer, then KafkaServer, of the file that KAFKA_OPTS names with
+//      -Djava.security.auth.login.config=
+#pragma once
+
+#include <string>
+
+#include "broker/config/broker_config.h"
+#include "broker/io/security.h"
+#include "protocol/result.h"
+
+namespace kafka {
+
+// Fills the SASL part of `security`.
+Result<> read_sasl_listener(const BrokerConfig& config, const std::string& listener,
+                            ListenerSecurity& security);
+
+// How this node logs in on that listener of other nodes. `property` names the mechanism.
+Result<SaslClient::Login> read_sasl_login(const BrokerConfig& config, const std::string& listener,
+                                          std::string_view property);
+
+}  // namespace kafka

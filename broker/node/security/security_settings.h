@@ -1,0 +1,27 @@
+// From a configuration to the security of each listener, and of the connections to other nodes.
+// It reads the key stores and the JAAS file that the configuration names.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "broker/config/broker_config.h"
+#include "broker/io/security.h"
+#include "protocol/result.h"
+
+namespace kafka {
+
+struct SecuritySettings {
+  std::map<std::string, ListenerSecurity> listeners;  // without those that are PLAINTEXT
+  PeerSecurity to_brokers;
+  PeerSecurity to_controllers;
+};
+
+// New certificates must be fit to replace those of `running`, which has none at the start.
+Result<SecuritySettings> read_security_settings(const BrokerConfig& config,
+                                                const SecuritySettings& running);
+
+// Whether a property is one of TLS or SASL.
+bool is_security_property(std::string_view name);
+
+}  // namespace kafka
