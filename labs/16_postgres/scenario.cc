@@ -47,17 +47,17 @@ insert into grader.watched values
 
 // A second invoice may be deleted again before the grader reads the table. Its commit notes it.
 constexpr const char* second_invoices = R"sql(
-create table grader.second_invoices (order_id text, amount int);
+create table grader.repeats (order_id text, amount int);
 create function grader.note_second_invoice() returns trigger language plpgsql security definer as $$
 begin
-  insert into grader.second_invoices
+  insert into grader.repeats
   select order_id, amount from public.invoices where order_id = new.order_id offset 1;
   return null;
 end $$;
 create constraint trigger grader_0 after insert on invoices
 initially deferred for each row execute function grader.note_second_invoice();
 insert into grader.watched values
-  ('second_invoices', 'select distinct order_id, amount from grader.second_invoices order by 1, 2');
+  ('second_invoices', 'select distinct order_id, amount from grader.repeats order by 1, 2');
 )sql";
 
 // The shop crashes before its first commit and after its last, so it need not know where to resume.
