@@ -14,21 +14,6 @@ namespace {
 
 constexpr int reads_per_turn = 4;  // then the others get their turn
 
-// The whole frame two times, one after the other.
-Writer repeated(const Writer& response) {
-  Writer both;
-  for (int i = 0; i < 2; ++i) {
-    size_t done = 0;
-    for (const Splice& splice : response.splices()) {
-      both.raw(response.bytes().subspan(done, splice.offset - done));
-      both.splice(splice.slice);
-      done = splice.offset;
-    }
-    both.raw(response.bytes().subspan(done));
-  }
-  return both;
-}
-
 }  // namespace
 
 Connection::Connection(ConnectionOwner& owner, EventLoop& loop, int fd, Caller info,
@@ -324,34 +309,6 @@ void Connection::unmute() {
 
 bool Connection::client_has_left() {
   return transport_.stream->peer_has_left();
-}
-
-// A lab's planned fault takes the request; true if it is not to be handled.
-bool Connection::fault_at_request(uint64_t sequence, std::span<const uint8_t> frame) {
-  using Do = FaultInjector::AtRequest::Do;
-  FaultInjector::AtRequest fault = recorder_->faults()->at_request(info_.id, sequence, frame);
-  if (fault.what == Do::Close) {
-    close("a planned fault");
-  } else if (fault.what == Do::Answer) {
-    reply(sequence, std::move(fault.answer));
-  }
-  return fault.what != Do::Handle;
-}
-
-// The same for an answer; true if it is not to be sent now.
-bool Connection::fault_at_response(uint64_t sequence, Writer& response) {
-  using Do = FaultInjector::AtResponse::Do;
-  const FaultInjector::AtResponse fault =
-      recorder_->faults()->at_response(info_.id, sequence, response);
-  if (fault.what == Do::Close) {
-    close("a planned fault");
-  } else if (fault.what == Do::Delay) {
-    owner_.send_later(*this, sequence, std::move(response), fault.delay_ms);
-  } else if (fault.what == Do::SendTwice) {
-    response = repeated(response);
-    return false;
-  }
-  return fault.what != Do::Send;
 }
 
 void Connection::reply_nothing(uint64_t sequence) {

@@ -10,17 +10,14 @@
 #include "broker/base/check.h"
 #include "broker/base/loggers.h"
 #include "broker/base/saturating.h"
-#include "broker/base/versions.h"
 #include "broker/io/log_format.h"
 #include "broker/io/network.h"
 #include "broker/io/peers.h"
-#include "protocol/api/18_api_versions.h"
 
 namespace kafka {
 
 namespace {
 
-constexpr int16_t api_versions_version = 4;
 constexpr int32_t answers_per_turn = 8;  // then the others get their turn
 constexpr int64_t backoff_min_ms = 20;
 constexpr int64_t backoff_max_ms = 1000;
@@ -219,67 +216,6 @@ void PeerConnection::limit_setup_time() {
     connect_next(
         fmt::format("no answer within {} ms (socket.connection.setup.timeout.ms)", timeout_ms));
   });
-}
-
-void PeerConnection::on_connected() {
-  peers_.timers_.cancel(setup_timer_);
-  setup_timeout_ms_ = 0;
-  state_ = State::Handshake;
-  reader_ = FrameReader(answer_bytes_max);
-  outbox_ = Outbox();
-  blocked_ = false;
-  PeerCall call;
-  call.key = ApiKey::ApiVersions;
-  call.encode = [](int16_t version, Writer& out) {
-    ApiVersionsRequest request;
-    request.client_software_name = "kraftlab";
-    request.client_software_version = kraftlab_version;
-    return kafka::encode(request, version, out);
-  };
-  call.done = [this](const Result<PeerAnswer>& answer) { return on_versions(answer->body); };
-  send_own(std::move(call), api_versions_version);
-  watch_->await_readable();
-}
-
-// A call of the handshake has the id 0.
-void PeerConnection::send_own(PeerCall call, int16_t version) {
-  // close() does not end such a call, but a timeout does, and this may be gone by then.
-  call.done = [done = std::move(call.done)](const Result<PeerAnswer>& answer) {
-    return !answer.has_value() || done(answer);
-  };
-  call.timer = peers_.timers_.run_at(peers_.now_ms_ + backoff_max_ms * 10, peers_.now_ms_,
-                                     [this] { on_timeout(0); });
-  enqueue(std::move(call), version);
-}
-
-const PeerSecurity& PeerConnection::security() const {
-  return address_.is_controller ? peers_.to_controllers_ : peers_.to_brokers_;
-}
-
-bool PeerConnection::on_versions(std::span<const uint8_t> body) {
-  Reader reader(body);
-  const auto response = decode_prefix<ApiVersionsResponse>(reader, api_versions_version);
-  if (!response || response->error_code != 0) {
-    return false;
-  }
-  offered_.clear();
-  for (const auto& api : response->api_keys) {
-    offered_[api.api_key] = {api.min_version, api.max_version};
-  }
-  security().login ? log_in() : become_ready();
-  return true;
-}
-
-void PeerConnection::become_ready() {
-  state_ = State::Ready;
-  last_refusal_.clear();
-  failing_since_ms_ = -1;
-  retry_at_ms_ = 0;
-  std::deque<PeerCall> waiting;
-  waiting.swap(waiting_);
-  for (PeerCall& call : waiting) {
-    transmit(std::move(call));
-  }
 }
 
 // --- the socket

@@ -79,7 +79,7 @@ class PeerConnection final : public ReadyHandler {
   void send_own(PeerCall call, int16_t version);
   void become_ready();
   const PeerSecurity& security() const;
-  void log_in();  // peer_login.cc
+  void log_in();
   void send_token(const std::string& token);
   void refuse_peer(const std::string& why);
   void lose_stream(std::string_view doing);

@@ -160,7 +160,7 @@ class Server : public ConnectionOwner {
   EvidenceRecorder* recorder_ = nullptr;
   Quotas* quotas_ = nullptr;
   std::map<std::string, ListenerSecurity> security_;
-  std::shared_ptr<TlsHandshakes> handshakes_ = std::make_shared<TlsHandshakes>(loop_);
+  std::shared_ptr<StepQueue> handshakes_ = std::make_shared<StepQueue>(loop_);
   std::map<uint64_t, TimerId> unauthenticated_;  // by connection: when its time is over
   std::set<int> refused_;  // sockets that are closed later, because of a quota
   std::vector<std::unique_ptr<Acceptor>> acceptors_;

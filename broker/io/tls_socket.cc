@@ -16,6 +16,7 @@
 #include "broker/io/tls_failure.h"
 
 namespace kafka {
+namespace {
 
 class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this<TlsSocket> {
  public:
@@ -283,7 +284,11 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
 
   void queue_handshake() {
     if (!std::exchange(is_queued_, true)) {
-      role_.handshakes->add(weak_from_this());
+      role_.handshakes->add([weak = weak_from_this()] {
+        if (const auto alive = weak.lock()) {
+          alive->shake_hands();
+        }
+      });
     }
   }
 
@@ -340,8 +345,6 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
   bool has_peer_closed_ = false;
 };
 
-namespace {
-
 class TlsWatch final : public Watch {
  public:
   explicit TlsWatch(std::shared_ptr<TlsSocket> socket) : socket_(std::move(socket)) {}
@@ -378,23 +381,6 @@ class TlsStream final : public Stream {
 };
 
 }  // namespace
-
-void TlsHandshakes::add(std::weak_ptr<TlsSocket> socket) {
-  waiting_.push_back(std::move(socket));
-  if (waiting_.size() == 1) {
-    loop_.post([self = shared_from_this()] { self->run_next(); });
-  }
-}
-
-void TlsHandshakes::run_next() {
-  if (const auto socket = waiting_.front().lock()) {
-    socket->shake_hands();
-  }
-  waiting_.pop_front();
-  if (!waiting_.empty()) {
-    loop_.post([self = shared_from_this()] { self->run_next(); });
-  }
-}
 
 Transport open_transport(EventLoop& loop, int fd, ReadyHandler& handler, TlsRole tls) {
   if (tls.context == nullptr) {

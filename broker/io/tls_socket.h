@@ -9,12 +9,12 @@
 // new clients delays the others by one signature at a time. Core thread.
 #pragma once
 
-#include <deque>
 #include <functional>
 #include <memory>
 #include <string>
 
 #include "broker/io/event_loop.h"
+#include "broker/io/step_queue.h"
 #include "broker/io/stream.h"
 #include "protocol/result.h"
 
@@ -22,24 +22,9 @@ struct ssl_ctx_st;
 
 namespace kafka {
 
-class TlsSocket;
-
-class TlsHandshakes : public std::enable_shared_from_this<TlsHandshakes> {
- public:
-  explicit TlsHandshakes(EventLoop& loop) : loop_(loop) {}
-
-  void add(std::weak_ptr<TlsSocket> socket);
-
- private:
-  void run_next();
-
-  EventLoop& loop_;
-  std::deque<std::weak_ptr<TlsSocket>> waiting_;
-};
-
 struct TlsRole {
   std::shared_ptr<ssl_ctx_st> context;  // null: no TLS
-  std::shared_ptr<TlsHandshakes> handshakes;
+  std::shared_ptr<StepQueue> handshakes;
   std::string host;  // that a client has dialed; empty: this is the server
   bool checks_host = true;
   // Gets the subject of the peer's certificate, or an empty text. An error ends the connection.

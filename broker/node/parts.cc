@@ -78,6 +78,15 @@ void NodeParts::attach(Node& owner) {
   });
 }
 
+Result<> NodeParts::load_security() {
+  security = TRY(read_security_settings(config, security));
+  for (const auto& [listener, settings] : security.listeners) {
+    server.set_security(listener, settings);
+  }
+  peers.set_security(security.to_brokers, security.to_controllers);
+  return {};
+}
+
 std::string NodeParts::name_of_client(uint64_t connection_id) {
   const Caller* client = server.caller_of(connection_id);
   return client == nullptr ? ""

@@ -84,6 +84,8 @@ struct NodeParts : public RequestSink {
 
   // Builds what refers to the node itself.
   void attach(Node& owner);
+  // At the start, and after a change of the settings of TLS or SASL.
+  Result<> load_security();
 
   // dispatch.cc
   void on_request(Caller& connection, uint64_t sequence, std::span<uint8_t> frame) override;
@@ -110,7 +112,6 @@ struct NodeParts : public RequestSink {
   [[noreturn]] void halt(std::string_view logger, const std::string& reason);
 
   // startup.cc, in this order
-  Result<> load_security();  // also after a change of its settings
   Result<> open_storage();
   Result<> bind_listeners();
   Result<> open_recorder();

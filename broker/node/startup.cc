@@ -57,15 +57,6 @@ Result<std::unique_ptr<Node>> Node::start(BrokerConfig config, std::unique_ptr<H
   return node;
 }
 
-Result<> NodeParts::load_security() {
-  security = TRY(read_security_settings(config, security));
-  for (const auto& [listener, settings] : security.listeners) {
-    server.set_security(listener, settings);
-  }
-  peers.set_security(security.to_brokers, security.to_controllers);
-  return {};
-}
-
 Result<> NodeParts::open_storage() {
   return storage.open(config);
 }
