@@ -32,7 +32,7 @@ def test_every_honored_property_is_read():
     sources = [file for file in (ROOT / "broker/tools").rglob("*.[ch]*") if file not in (TABLE, LIBRDKAFKA_TABLE)]
     code = "".join(file.read_text() for file in sources)
     read = set(re.findall(r'"([\w.]+)"', code))
-    stores = re.findall(r'read_key_store\(config, "([\w.]+)"', code)
+    stores = re.findall(r'read_store\(config, "([\w.]+)"', code)
     read |= {store + ending for store in stores for ending in re.findall(r'store \+ "(\.\w+)"', code)}
     honored = {name for name, *_, support in rows(TABLE, LIBRDKAFKA_TABLE) if support == "Honored"}
     assert len(honored) > 80
