@@ -18,8 +18,8 @@ def typed(*commands):
 def test_a_first_topic():
     printed = typed(
         "cd /tmp",
-        "kafka/bin/zookeeper-server-start.sh config/zookeeper.properties >zookeeper.log &",
-        "kafka/bin/kafka-server-start.sh config/server.properties >broker.log &",
+        "kafka/bin/zookeeper-server-start.sh config/zookeeper.properties >zookeeper.log & zookeeper=$!",
+        "kafka/bin/kafka-server-start.sh config/server.properties >broker.log & broker=$!",
         STARTED.format("broker.log"),
         "cd kafka",
         "sh bin/kafka-topics.sh --create --bootstrap-server localhost:9092 --topic cities --partitions 1"
@@ -31,7 +31,7 @@ def test_a_first_topic():
         "bin/kafka-console-consumer.sh --bootstrap-server localhost:9092 --topic cities --from-beginning"
         " --max-messages 2",
         "ls /tmp/kafka-logs/cities-0/*.log",
-        "bin/kafka-server-stop.sh; wait %2; bin/zookeeper-server-stop.sh; wait %1",
+        "bin/kafka-server-stop.sh; wait $broker; bin/zookeeper-server-stop.sh; wait $zookeeper",
     )
     assert "Created topic cities." in printed
     assert re.search(r"Topic: cities\tPartition: 0\tLeader: 0\tReplicas: 0\tIsr: 0", printed), printed
