@@ -27,6 +27,15 @@ namespace kafka {
   return text.substr(0, bytes_max);
 }
 
+// Changes only ASCII letters.
+[[nodiscard]] inline std::string lower_case(std::string_view text) {
+  std::string lower(text);
+  for (char& c : lower) {
+    c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  }
+  return lower;
+}
+
 // Texts or whole numbers in a row: "1,2,3". It compiles in a fraction of the time of fmt::join.
 [[nodiscard]] std::string join_with(std::string_view separator, const auto& items) {
   std::string text;

@@ -254,10 +254,13 @@ std::optional<std::string> BrokerConfig::text(std::string_view name) const {
   return std::string(*def->default_value);
 }
 
+std::string listener_property(std::string_view listener, std::string_view name) {
+  return lower_case(fmt::format("listener.name.{}.{}", listener, name));
+}
+
 std::optional<std::string> BrokerConfig::text_for(std::string_view listener,
                                                   std::string_view name) const {
-  std::string own = fmt::format("listener.name.{}.{}", listener, name);
-  std::ranges::transform(own, own.begin(), [](unsigned char c) { return std::tolower(c); });
+  const std::string own = listener_property(listener, name);
   return text(is_set(own) ? own : name);
 }
 

@@ -239,6 +239,9 @@ class BrokerConfig {
   ConfigLayers layers_;
 };
 
+// listener.name.<listener>.<name>, in lower case.
+std::string listener_property(std::string_view listener, std::string_view name);
+
 struct ParsedBrokerConfig {
   BrokerConfig config;
   std::vector<std::string> warnings;  // unknown keys, keys without effect: one sentence each

@@ -6,6 +6,8 @@
 #include <cctype>
 #include <utility>
 
+#include "broker/base/text.h"
+
 namespace kafka {
 namespace {
 
@@ -42,8 +44,8 @@ class JaasParser {
     JaasModule parsed;
     parsed.class_name = TRY(value("the class of a login module"));
     constexpr std::string_view flag_words = "the word required after the class";
-    std::string flag = TRY(value(flag_words));
-    std::ranges::transform(flag, flag.begin(), [](unsigned char c) { return std::tolower(c); });
+    const std::string word = TRY(value(flag_words));
+    const std::string flag = lower_case(word);
     if (flag != "required" && flag != "requisite" && flag != "sufficient" && flag != "optional") {
       return expected(flag_words);
     }

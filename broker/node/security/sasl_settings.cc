@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <sstream>
 
+#include "broker/base/text.h"
 #include "broker/core/security/jaas.h"
 #include "broker/io/user_file.h"
 
@@ -14,14 +15,9 @@ namespace {
 
 constexpr std::string_view jaas_file_option = "-Djava.security.auth.login.config=";
 
-std::string in_small_letters(std::string text) {
-  std::ranges::transform(text, text.begin(), [](unsigned char c) { return std::tolower(c); });
-  return text;
-}
-
 std::string mechanism_property(const std::string& listener, const std::string& mechanism,
                                std::string_view name) {
-  return in_small_letters(fmt::format("listener.name.{}.{}.{}", listener, mechanism, name));
+  return listener_property(listener, fmt::format("{}.{}", mechanism, name));
 }
 
 // Empty: KAFKA_OPTS names none.
@@ -47,7 +43,7 @@ Result<std::vector<JaasModule>> modules_in_file(const std::string& path,
     return invalid_config(fmt::format("The JAAS file {}, {}", path, sections.error().message));
   }
   for (const std::string& name :
-       {in_small_letters(listener) + ".KafkaServer", std::string("KafkaServer")}) {
+       {lower_case(listener) + ".KafkaServer", std::string("KafkaServer")}) {
     if (sections->contains(name)) {
       return sections->at(name);
     }

@@ -72,8 +72,7 @@ class TlsProperties {
   // On a SASL_SSL listener, only the property with the listener's prefix counts.
   int verify_mode() const {
     constexpr std::string_view name = "ssl.client.auth";
-    std::string own = fmt::format("listener.name.{}.{}", listener_, name);
-    std::ranges::transform(own, own.begin(), [](unsigned char c) { return std::tolower(c); });
+    const std::string own = listener_property(listener_, name);
     const bool has_sasl =
         config_.listener_security_protocol_map.at(listener_) == SecurityProtocol::SaslSsl;
     const std::string wanted = has_sasl && !config_.is_set(own) ? "none" : text(name);

@@ -42,14 +42,6 @@ std::vector<std::string> split(std::string_view text, char separator) {
   return items;
 }
 
-std::string lower_case(std::string_view text) {
-  std::string lower(text);
-  std::ranges::transform(lower, lower.begin(), [](char c) {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  });
-  return lower;
-}
-
 std::optional<std::string> to_utf8(std::string_view bytes, const std::string& encoding) {
   const bool has_mark = bytes.starts_with("\xFE\xFF") || bytes.starts_with("\xFF\xFE");
   const bool is_big_endian = lower_case(encoding) == "utf-16" && !has_mark;  // as in Java

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/base/text.h"  // trim
+#include "broker/base/text.h"  // trim, lower_case
 
 namespace kafka {
 
@@ -16,7 +16,6 @@ namespace kafka {
 
 // "a,b,,c" -> a, b, "", c. An empty text is one empty item.
 [[nodiscard]] std::vector<std::string> split(std::string_view text, char separator);
-[[nodiscard]] std::string lower_case(std::string_view text);
 
 // Nothing if the system does not know the encoding. Invalid bytes become U+FFFD.
 [[nodiscard]] std::optional<std::string> to_utf8(std::string_view bytes,
