@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/base/check.h"
 #include "broker/core/controller/sha2.h"
 #include "protocol/base64.h"
 #include "protocol/record_batch.h"
@@ -54,9 +55,10 @@ Bytes salted_password(int8_t scram_type, std::string_view password, const Bytes&
                       int32_t iterations) {
   const EVP_MD* hash = scram_type == 2 ? EVP_sha512() : EVP_sha256();
   Bytes salted(static_cast<size_t>(EVP_MD_get_size(hash)));
-  PKCS5_PBKDF2_HMAC(password.data(), static_cast<int>(password.size()), salt.data(),
-                    static_cast<int>(salt.size()), iterations, hash,
-                    static_cast<int>(salted.size()), salted.data());
+  const int result = PKCS5_PBKDF2_HMAC(password.data(), static_cast<int>(password.size()),
+                                       salt.data(), static_cast<int>(salt.size()), iterations, hash,
+                                       static_cast<int>(salted.size()), salted.data());
+  CHECK(result == 1, "OpenSSL cannot salt a password");
   return salted;
 }
 

@@ -1,5 +1,6 @@
 #include "broker/core/security/scram_option.h"
 
+#include <fmt/format.h>
 #include <re2/re2.h>
 
 #include <map>
@@ -62,7 +63,8 @@ Result<UserScramCredentialRecord> parse_scram_option(const std::string& text, Ra
   if (fields.contains("iterations") &&
       (!RE2::FullMatch(fields["iterations"], "([0-9]+)", &iterations) ||
        iterations < scram_iterations_min || iterations > scram_iterations_max)) {
-    return wrong_scram_option("iterations must be from 4096 to 16384");
+    return wrong_scram_option(fmt::format("iterations must be from {} to {}", scram_iterations_min,
+                                          scram_iterations_max));
   }
   Writer made;
   made.number(random.next());
