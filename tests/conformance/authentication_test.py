@@ -19,6 +19,7 @@ from support.security import (
     STORE_PASSWORD,
     Keys,
     jaas_properties,
+    served_certificate,
     with_listeners,
 )
 
@@ -193,20 +194,7 @@ def test_a_session_ends_unless_the_same_user_logs_in_again(connect):
 @pytest.mark.parametrize("version", [ssl.TLSVersion.TLSv1_2, ssl.TLSVersion.TLSv1_3], ids=lambda one: one.name)
 @pytest.mark.parametrize(("certificate", "is_served"), [("client", True), ("stranger", False), (None, False)])
 def test_a_client_needs_a_certificate_of_the_trusted_issuer(secured, keys, version, certificate, is_served):
-    context = ssl.create_default_context(cafile=keys / "ca.pem")
-    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-    context.minimum_version = context.maximum_version = version
-    if certificate:
-        context.load_cert_chain(keys / f"{certificate}.pem", keys / f"{certificate}.key")
-    answer = b""
-    with (
-        socket.create_connection(("127.0.0.1", secured.ports["SSL"]), timeout=30) as plain,
-        contextlib.suppress(ssl.SSLError, ConnectionError),
-        context.wrap_socket(plain, server_hostname="127.0.0.1") as secure,
-    ):
-        secure.sendall(struct.pack(">ihhih", 10, API_VERSIONS, 0, 1, -1))
-        answer = secure.recv(4)
-    assert bool(answer) == is_served
+    assert bool(served_certificate(secured.ports["SSL"], keys, certificate, version=version)) == is_served
 
 
 def values_for(topic):

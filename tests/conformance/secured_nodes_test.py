@@ -4,7 +4,6 @@ import contextlib
 import pathlib
 import resource
 import socket
-import ssl
 import struct
 import subprocess
 
@@ -21,11 +20,10 @@ from support.security import (
     STORE_PASSWORD,
     Keys,
     jaas_properties,
+    served_certificate,
     with_listeners,
 )
 from support.traffic import QUIET
-
-API_VERSIONS = struct.pack(">ihhih", 10, 18, 0, 1, -1)
 
 
 @pytest.fixture(scope="module")
@@ -35,23 +33,6 @@ def keys(tmp_path_factory):
 
 def tls_node(folder, properties):
     return with_listeners(nodes.Kraftlab, folder, {"SSL": "SSL"}, properties)
-
-
-def served_certificate(port, keys, client=None, host="127.0.0.1"):
-    """The serial number of the certificate with which a request is answered; None if none is."""
-    context = ssl.create_default_context(cafile=keys / "ca.pem")
-    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-    if client:
-        context.load_cert_chain(keys / f"{client}.pem", keys / f"{client}.key")
-    with (
-        socket.create_connection(("127.0.0.1", port), timeout=30) as plain,
-        contextlib.suppress(ssl.SSLError, ConnectionError),
-        context.wrap_socket(plain, server_hostname=host) as secure,
-    ):
-        serial = secure.getpeercert()["serialNumber"]
-        secure.sendall(API_VERSIONS)
-        return serial if secure.recv(4) else None
-    return None
 
 
 def await_logged(node, words):

@@ -1,5 +1,9 @@
 """Certificates, key stores and JAAS lines for tests, and a node with listeners that demand them."""
 
+import contextlib
+import socket
+import ssl
+import struct
 import subprocess
 
 from support import nodes
@@ -7,6 +11,7 @@ from support import nodes
 MODULES = "org.apache.kafka.common.security"
 PLAIN = f"{MODULES}.plain.PlainLoginModule required"
 SCRAM = f"{MODULES}.scram.ScramLoginModule required"
+API_VERSIONS = struct.pack(">ihhih", 10, 18, 0, 1, -1)
 STORE_PASSWORD = "store-secret"
 PASSWORDS = {"anna": "a b", "boris": "open-sesame"}
 MECHANISMS = ("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512")
@@ -56,6 +61,25 @@ class Keys:
             "ssl.truststore.type": "PEM",
             "ssl.truststore.location": self / "ca.pem",
         }
+
+
+def served_certificate(port, keys, client=None, host="127.0.0.1", version=None):
+    """The serial number of the certificate with which a request is answered; None if none is."""
+    context = ssl.create_default_context(cafile=keys / "ca.pem")
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    if version:
+        context.minimum_version = context.maximum_version = version
+    if client:
+        context.load_cert_chain(keys / f"{client}.pem", keys / f"{client}.key")
+    with (
+        socket.create_connection(("127.0.0.1", port), timeout=30) as plain,
+        contextlib.suppress(ssl.SSLError, ConnectionError),
+        context.wrap_socket(plain, server_hostname=host) as secure,
+    ):
+        serial = secure.getpeercert()["serialNumber"]
+        secure.sendall(API_VERSIONS)
+        return serial if secure.recv(4) else None
+    return None
 
 
 def jaas_properties(listener, login=""):
