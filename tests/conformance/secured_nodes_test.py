@@ -4,6 +4,7 @@ import contextlib
 import pathlib
 import resource
 import socket
+import ssl
 import struct
 import subprocess
 
@@ -14,6 +15,7 @@ from confluent_kafka.admin import AdminClient, NewTopic
 from support import nodes, own_tools
 from support.clusters import Cluster, combined, wait_until
 from support.security import (
+    API_VERSIONS,
     PASSWORDS,
     PLAIN,
     SCRAM_USERS,
@@ -204,6 +206,21 @@ def test_connections_that_never_authenticate_give_way(keys, tmp_path):
             stack.enter_context(socket.create_connection(address)).sendall(b"\x16\x03")
         assert oldest.recv(1) == b""
         assert served_certificate(node.ports["SSL"], keys)
+
+
+def test_only_who_has_not_authenticated_runs_out_of_time(keys, tmp_path):
+    context = ssl.create_default_context(cafile=keys / "ca.pem")
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    with tls_node(tmp_path, keys.properties()) as node:
+        address = ("127.0.0.1", node.ports["SSL"])
+        with (
+            context.wrap_socket(socket.create_connection(address, timeout=30), server_hostname=address[0]) as known,
+            socket.create_connection(address, timeout=90) as silent,
+        ):
+            assert silent.recv(1) == b""
+            await_logged(node, "it has not authenticated within 30000 ms")
+            known.sendall(API_VERSIONS)
+            assert known.recv(4)
 
 
 @pytest.mark.parametrize(
