@@ -18,8 +18,8 @@
 //                   fault (faults.h) that this request set off
 //   9 deed          int64 time_us, uint64 node, text to the end: what was done to a node    (grader)
 //  10 cut request   as 4, with one hole: a request longer than whole_bytes_max, its beginning
-//  11 event         int64 time_us, uint64 0, text to the end: a state of the broker that changed,
-//                   as a line (state.h)
+//  11 event         int64 time_us, uint64 connection or 0, text to the end: a state of the broker
+//                   that changed, as a line (state.h)
 //  12 sent          int64 time_us, uint64 connection, uint64 sequence: this response left now.
 //                   Without such an entry it left when it was made
 //  13 unsent        as 12: the connection ended before the responses from this one on had left

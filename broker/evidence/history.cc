@@ -152,8 +152,8 @@ Result<> take(const Entry& entry, Assembler& assembler, History& history) {
       break;
     case Type::Event: {
       auto state = TRY(decode_state(entry.text));
-      history.events.push_back(
-          {entry.time_us, node_of(entry.connection), std::move(state), history.exchanges.size()});
+      history.events.push_back({entry.time_us, node_of(entry.connection), std::move(state),
+                                history.exchanges.size(), entry.connection});
       break;
     }
     case Type::Full:

@@ -49,6 +49,7 @@ struct Event {
   int node = 0;  // 0: the only one
   State state;
   uint64_t after_frame = 0;
+  uint64_t connection = 0;  // of a Login or a Denial, as in its exchanges
 };
 
 struct History {

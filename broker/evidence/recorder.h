@@ -61,9 +61,10 @@ class EvidenceRecorder {
   void on_close(uint64_t connection);
 
   // A change of the broker's own state: one of the structures in state.h.
+  // A Login and a Denial name their connection.
   template <class State>
-  void on_state(const State& state) {
-    evidence::Entry& entry = new_entry(evidence::Type::Event, 0);
+  void on_state(const State& state, uint64_t connection = 0) {
+    evidence::Entry& entry = new_entry(evidence::Type::Event, connection);
     entry.text.clear();
     evidence::encode_into(entry.text, state);
     add(entry);

@@ -23,6 +23,9 @@ constexpr std::string_view at_words = " at ";
 constexpr std::string_view quorum_prefix = "quorum: leader ";
 constexpr std::string_view program_prefix = "program ";
 constexpr std::string_view unanswered_prefix = "no answer to ";
+constexpr std::string_view login_prefix = "login of ";
+constexpr std::string_view denial_prefix = "denied to ";
+constexpr std::string_view by_acl_words = ", by ACL of ";
 constexpr std::array<std::string_view, 6> program_words = {"started", "suspended", "resumed",
                                                            "killed",  "stopped",   "ended"};
 
@@ -191,6 +194,38 @@ std::optional<State> unanswered_in(StateLine line) {
   return whole ? std::optional<State>(std::move(call)) : std::nullopt;
 }
 
+std::optional<State> login_in(StateLine line) {
+  Login login;
+  const bool whole = line.take(login_prefix) && line.take_word(login.principal) &&
+                     line.take(", mechanism ") && line.take_word(login.sasl_mechanism) &&
+                     line.take(", TLS ") && line.take_word(login.tls_version) && line.done();
+  return whole ? std::optional<State>(std::move(login)) : std::nullopt;
+}
+
+bool take_denying_acl(StateLine& line, AccessControlEntryRecord& acl) {
+  acl.permission_type = static_cast<int8_t>(AclPermission::Deny);
+  return line.take_word(acl.principal) && line.take(" from ") && line.take_word(acl.host) &&
+         line.take(", operation ", acl.operation) && line.take(", pattern ", acl.pattern_type) &&
+         line.take(" ") && line.take_word(acl.resource_name);
+}
+
+std::optional<State> denial_in(StateLine line) {
+  Denial denial;
+  int8_t operation = 0;
+  int8_t type = 0;
+  const bool whole =
+      line.take(denial_prefix) && line.take_word(denial.principal) && line.take(" from ") &&
+      line.take_word(denial.host) && line.take(": request ", denial.api_key) &&
+      line.take(", operation ", operation) && line.take(", resource ", type) && line.take(" ") &&
+      line.take_word(denial.resource_name) &&
+      (!line.take(by_acl_words) ||
+       take_denying_acl(line, denial.acl.emplace(AccessControlEntryRecord{.resource_type = type}))) &&
+      line.done();
+  denial.operation = AclOperation{operation};
+  denial.resource_type = ResourceType{type};
+  return whole ? std::optional<State>(std::move(denial)) : std::nullopt;
+}
+
 // A topic's name has no space.
 std::optional<State> state_in(std::string_view line) {
   const StateLine whole(line);
@@ -198,6 +233,8 @@ std::optional<State> state_in(std::string_view line) {
          : line.starts_with(quorum_prefix)     ? quorum_in(whole)
          : line.starts_with(program_prefix)    ? program_in(whole)
          : line.starts_with(unanswered_prefix) ? unanswered_in(whole)
+         : line.starts_with(login_prefix)      ? login_in(whole)
+         : line.starts_with(denial_prefix)     ? denial_in(whole)
                                                : partition_in(line);
 }
 
@@ -298,6 +335,28 @@ void encode_into(std::string& out, const UnansweredCall& call) {
   out.append(unanswered_prefix);
   put_word(out, call.client_id);
   put_number(out, ", correlation ", call.correlation_id);
+}
+
+void encode_into(std::string& out, const Login& login) {
+  put_word(out.append(login_prefix), login.principal);
+  put_word(out.append(", mechanism "), login.sasl_mechanism);
+  put_word(out.append(", TLS "), login.tls_version);
+}
+
+void encode_into(std::string& out, const Denial& denial) {
+  put_word(out.append(denial_prefix), denial.principal);
+  put_word(out.append(" from "), denial.host);
+  put_number(out, ": request ", denial.api_key);
+  put_number(out, ", operation ", static_cast<int8_t>(denial.operation));
+  put_number(out, ", resource ", static_cast<int8_t>(denial.resource_type));
+  put_word(out.append(" "), denial.resource_name);
+  if (denial.acl) {
+    put_word(out.append(by_acl_words), denial.acl->principal);
+    put_word(out.append(" from "), denial.acl->host);
+    put_number(out, ", operation ", denial.acl->operation);
+    put_number(out, ", pattern ", denial.acl->pattern_type);
+    put_word(out.append(" "), denial.acl->resource_name);
+  }
 }
 
 Result<State> decode_state(std::string_view line) {

@@ -15,12 +15,17 @@
 //   group readers: gone
 //   program 2, process 4711: ended with 1
 //   no answer to raft-client-1, correlation 17
+//   login of User%3Aalice, mechanism SCRAM-SHA-256, TLS TLSv1.3
+//   denied to User%3Abob from 127.0.0.1: request 0, operation 4, resource 2 orders
+//   denied to User%3Abob from 127.0.0.1: request 0, operation 4, resource 2 orders, by ACL of
+//       User%3A%2A from %2A, operation 2, pattern 4 ord                               (one line)
 //
-// Ids of members are chosen by clients: what is neither letter, digit, "-", "_" nor "." is written as
-// %XX there.
+// Ids of members and other names are chosen by clients: what is neither letter, digit, "-", "_" nor
+// "." is written as %XX there.
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -28,6 +33,7 @@
 #include <vector>
 
 #include "broker/base/types.h"
+#include "broker/core/security/acl.h"
 #include "protocol/result.h"
 
 namespace kafka::evidence {
@@ -154,8 +160,31 @@ struct UnansweredCall {
   bool operator==(const UnansweredCall&) const = default;
 };
 
-using State = std::variant<LogState, LeaderState, DuplicateBatch, Truncation, QuorumState,
-                           GroupState, ProgramState, UnansweredCall, PartitionLayout>;
+// A connection to a listener with TLS or SASL has authenticated, or has done so again.
+struct Login {
+  std::string principal;
+  std::string sasl_mechanism;  // empty: no SASL
+  std::string tls_version;     // empty: no TLS
+
+  bool operator==(const Login&) const = default;
+};
+
+// The authorizer refused a request, or a part of it.
+struct Denial {
+  std::string principal;
+  std::string host;
+  int16_t api_key = 0;
+  AclOperation operation = AclOperation::Unknown;
+  ResourceType resource_type = ResourceType::Unknown;
+  std::string resource_name;
+  std::optional<AccessControlEntryRecord> acl;  // that denied it, without its id; none allowed it
+
+  bool operator==(const Denial&) const = default;
+};
+
+using State =
+    std::variant<LogState, LeaderState, DuplicateBatch, Truncation, QuorumState, GroupState,
+                 ProgramState, UnansweredCall, PartitionLayout, Login, Denial>;
 
 // Appends the line. It allocates nothing once `out` is large enough, because a broker records a
 // LogState with almost every append.
@@ -168,6 +197,8 @@ void encode_into(std::string& out, const QuorumState& state);
 void encode_into(std::string& out, const GroupState& state);
 void encode_into(std::string& out, const ProgramState& state);
 void encode_into(std::string& out, const UnansweredCall& call);
+void encode_into(std::string& out, const Login& login);
+void encode_into(std::string& out, const Denial& denial);
 
 Result<State> decode_state(std::string_view line);
 

@@ -9,24 +9,11 @@
 #include <initializer_list>
 #include <optional>
 
+#include "broker/core/security/acl.h"
 #include "broker/io/request.h"
 #include "broker/node/node.h"
 
 namespace kafka {
-
-// Numbers of AclOperation on the wire.
-enum class AclOperation : int8_t {
-  Read = 3,
-  Write = 4,
-  Create = 5,
-  Delete = 6,
-  Alter = 7,
-  Describe = 8,
-  ClusterAction = 9,
-  DescribeConfigs = 10,
-  AlterConfigs = 11,
-  IdempotentWrite = 12,
-};
 
 constexpr int32_t operation_bits(std::initializer_list<AclOperation> operations) {
   int32_t bits = 0;

@@ -35,6 +35,9 @@ struct Caller {
   std::string client_software_name;     // from ApiVersions v3+
   std::string client_software_version;  // from ApiVersions v3+
   std::string principal = "User:ANONYMOUS";
+  std::string tls_version;           // "TLSv1.3"; empty without TLS
+  std::string sasl_mechanism;        // of its login; empty without SASL
+  bool token_authenticated = false;  // it logged in with a delegation token
   bool exempt_from_quotas = false;  // another broker or controller
 };
 

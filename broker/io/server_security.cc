@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/base/loggers.h"
+#include "broker/evidence/recorder.h"
 #include "broker/io/log_format.h"
 #include "broker/io/server.h"
 
@@ -23,8 +24,11 @@ TlsRole Server::tls_role(const Caller& info) {
   if (security == nullptr) {
     return {};
   }
-  const auto on_established = [this, security,
-                               id = info.id](const std::string& subject) -> Result<> {
+  const auto on_established = [this, security, id = info.id](const std::string& subject,
+                                                             std::string_view version) -> Result<> {
+    if (Connection* connection = find(id)) {
+      connection->info().tls_version = version;
+    }
     if (security->uses_sasl()) {
       return {};  // which names the principal
     }
@@ -70,6 +74,10 @@ void Server::admit(uint64_t connection_id, const std::string& user) {
     connection->set_max_frame_bytes(limits_.request_bytes_max);
     log_debug(socket_logger, "{}:{} on {} is authenticated as {}", info.peer_host, info.peer_port,
               info.listener, info.principal);
+    if (recorder_ != nullptr) {
+      recorder_->on_state(evidence::Login{info.principal, info.sasl_mechanism, info.tls_version},
+                          connection_id);
+    }
   }
 }
 

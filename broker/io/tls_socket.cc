@@ -253,8 +253,10 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
     const std::string subject = certificate != nullptr ? subject_of(*certificate) : "";
     state_ = State::Open;
     has_input_ = true;  // the first request may have come with the handshake's last message
-    if (const auto accepted = role_.on_established ? role_.on_established(subject) : Result<>();
-        !accepted) {
+    const Result<> accepted = role_.on_established
+                                  ? role_.on_established(subject, SSL_get_version(session_.get()))
+                                  : Result<>();
+    if (!accepted) {
       end_with(accepted.error().message);
     }
   }

@@ -27,8 +27,9 @@ struct TlsRole {
   std::shared_ptr<StepQueue> handshakes;
   std::string host;  // that a client has dialed; empty: this is the server
   bool checks_host = true;
-  // Gets the subject of the peer's certificate, or an empty text. An error ends the connection.
-  std::function<Result<>(const std::string& subject)> on_established;
+  // Gets the subject of the peer's certificate, or an empty text, and the version of TLS.
+  // An error ends the connection.
+  std::function<Result<>(const std::string& subject, std::string_view version)> on_established;
 };
 
 struct Transport {

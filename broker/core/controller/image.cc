@@ -64,7 +64,7 @@ MetadataImage MetadataImage::clone() const {
   copy.voters_ = voters_;
   copy.next_producer_id_ = next_producer_id_;
   copy.client_quotas_ = client_quotas_;
-  copy.acls_ = acls_;
+  copy.acls_ = acls_.clone();
   copy.scram_ = scram_;
   copy.tokens_ = tokens_;
   copy.cluster_id_ = cluster_id_;
@@ -121,7 +121,7 @@ bool operator==(const MetadataImage& a, const MetadataImage& b) {
          a.configs_ == b.configs_ && a.features_ == b.features_ &&
          a.kraft_version_ == b.kraft_version_ && a.voters_ == b.voters_ &&
          a.next_producer_id_ == b.next_producer_id_ && a.client_quotas_ == b.client_quotas_ &&
-         a.acls_ == b.acls_ && a.scram_ == b.scram_ && a.tokens_ == b.tokens_ &&
+         a.acls() == b.acls() && a.scram_ == b.scram_ && a.tokens_ == b.tokens_ &&
          a.cluster_id_ == b.cluster_id_ && a.offset_ == b.offset_ && a.epoch_ == b.epoch_;
 }
 

@@ -26,6 +26,7 @@
 
 #include "broker/config/config_def.h"
 #include "broker/core/raft/voters.h"
+#include "broker/core/security/acl_table.h"
 #include "protocol/cluster_records.h"
 #include "protocol/result.h"
 #include "protocol/uuid.h"
@@ -215,7 +216,8 @@ class MetadataImage {
 
   using QuotaMap = std::map<QuotaEntity, std::map<std::string, double>>;
   const QuotaMap& client_quotas() const { return client_quotas_; }
-  const std::map<Uuid, AccessControlEntryRecord>& acls() const { return acls_; }
+  const std::map<Uuid, AccessControlEntryRecord>& acls() const { return acls_.by_id(); }
+  const AclTable& acl_table() const { return acls_; }
   using ScramKey = std::pair<int8_t, std::string>;  // mechanism, user
   const std::map<ScramKey, UserScramCredentialRecord>& scram() const { return scram_; }
   const std::map<std::string, DelegationTokenRecord>& tokens() const { return tokens_; }
@@ -237,7 +239,7 @@ class MetadataImage {
   VoterSet voters_;
   int64_t next_producer_id_ = 0;
   QuotaMap client_quotas_;
-  std::map<Uuid, AccessControlEntryRecord> acls_;
+  AclTable acls_;
   std::map<ScramKey, UserScramCredentialRecord> scram_;
   std::map<std::string, DelegationTokenRecord> tokens_;
   std::string cluster_id_;

@@ -344,10 +344,14 @@ struct ImageUpdate {
     return {};
   }
   Result<> operator()(const AccessControlEntryRecord& record) {
-    return set_access(image.acls_, record.id, record);
+    image.acls_.add(record);
+    delta.access_changed = true;
+    return {};
   }
   Result<> operator()(const RemoveAccessControlEntryRecord& record) {
-    return remove_access(image.acls_, record.id);
+    image.acls_.remove(record.id);
+    delta.access_changed = true;
+    return {};
   }
   Result<> operator()(const UserScramCredentialRecord& record) {
     return set_access(image.scram_, MetadataImage::ScramKey(record.mechanism, record.name), record);

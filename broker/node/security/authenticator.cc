@@ -175,6 +175,7 @@ void Authenticator::on_token(const Turn& turn, std::string_view token) {
         lifetimes.contains(session.mechanism) ? lifetimes.at(session.mechanism) : 1;
     response.session_lifetime_ms = std::max<int64_t>(lifetime_ms, 0);
     session.expires_ms = lifetime_ms > 0 ? add_sat(node_.now_ms(), lifetime_ms) : INT64_MAX;
+    turn.caller.sasl_mechanism = session.mechanism;
     server_.admit(turn.caller.id, exchange.user());
     session.exchange.reset();
   }

@@ -39,7 +39,7 @@ class Authenticator {
     int64_t next_login_ms = 0;
   };
   struct Turn {
-    const Caller& caller;
+    Caller& caller;
     const ListenerSecurity& security;
     Session& session;
     ReplyTo to;

@@ -180,6 +180,12 @@ class StateReader {
   std::optional<Mark> operator()(const Event&, const GroupState&) { return std::nullopt; }
   std::optional<Mark> operator()(const Event&, const DuplicateBatch&) { return std::nullopt; }
   std::optional<Mark> operator()(const Event&, const UnansweredCall&) { return std::nullopt; }
+  std::optional<Mark> operator()(const Event&, const kafka::evidence::Login&) {
+    return std::nullopt;
+  }
+  std::optional<Mark> operator()(const Event&, const kafka::evidence::Denial&) {
+    return std::nullopt;
+  }
   std::optional<Mark> operator()(const Event&, const kafka::evidence::PartitionLayout&) {
     return std::nullopt;
   }

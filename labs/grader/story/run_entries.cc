@@ -125,6 +125,22 @@ struct EventJson {
             {"client_id", call.client_id},
             {"correlation_id", call.correlation_id}};
   }
+  Json operator()(const evidence::Login& login) const {
+    return {{"event", "login"},
+            {"principal", login.principal},
+            {"mechanism", login.sasl_mechanism},
+            {"tls", login.tls_version}};
+  }
+  Json operator()(const evidence::Denial& denial) const {
+    return {{"event", "denial"},
+            {"principal", denial.principal},
+            {"host", denial.host},
+            {"api_key", denial.api_key},
+            {"operation", kafka::name(denial.operation)},
+            {"resource_type", kafka::name(denial.resource_type)},
+            {"resource_name", denial.resource_name},
+            {"acl", denial.acl ? Json(kafka::to_string(*denial.acl)) : Json()}};
+  }
 };
 
 }  // namespace

@@ -1,0 +1,72 @@
+// The words of access control (KIP-11, KIP-290), with their numbers on the wire and in records.
+//
+//   principal | host | ALLOW or DENY | operation | resource type | LITERAL or PREFIXED | name
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "protocol/cluster/security_records.h"
+
+namespace kafka {
+
+enum class ResourceType : int8_t {
+  Unknown,
+  Any,
+  Topic,
+  Group,
+  Cluster,
+  TransactionalId,
+  DelegationToken,
+  User,
+};
+
+// Match, in a filter: every pattern that covers a resource of this name.
+enum class PatternType : int8_t { Unknown, Any, Match, Literal, Prefixed };
+
+enum class AclOperation : int8_t {
+  Unknown,
+  Any,
+  All,
+  Read,
+  Write,
+  Create,
+  Delete,
+  Alter,
+  Describe,
+  ClusterAction,
+  DescribeConfigs,
+  AlterConfigs,
+  IdempotentWrite,
+  CreateTokens,
+  DescribeTokens,
+  TwoPhaseCommit,
+};
+
+enum class AclPermission : int8_t { Unknown, Any, Deny, Allow };
+
+inline constexpr std::string_view cluster_resource_name = "kafka-cluster";
+inline constexpr std::string_view acl_wildcard = "*";  // every name, or every host
+inline constexpr std::string_view any_user = "User:*";
+
+// As Apache Kafka writes them: "TRANSACTIONAL_ID", "DESCRIBE_CONFIGS". Other numbers are "UNKNOWN".
+std::string_view name(ResourceType type);
+std::string_view name(PatternType type);
+std::string_view name(AclOperation operation);
+std::string_view name(AclPermission permission);
+
+// "TRANSACTIONAL_ID" as logs and the options of kafka-acls.sh have it: "TransactionalId".
+std::string in_pascal_case(std::string_view constant);
+
+// What somebody wants to do.
+struct Action {
+  AclOperation operation = AclOperation::Unknown;
+  ResourceType resource_type = ResourceType::Unknown;
+  std::string_view resource_name;
+};
+
+// "DENY User:bob from * to Read Topic:PREFIXED:orders"
+std::string to_string(const AccessControlEntryRecord& acl);
+
+}  // namespace kafka
