@@ -115,7 +115,8 @@ ToolResult<std::map<std::string, ConfigEntries>> describe_topic_configs(
   }
   DescribeConfigsRequest request;
   for (const std::string& name : names) {
-    request.resources.push_back({static_cast<int8_t>(ResourceType::Topic), name, std::nullopt});
+    request.resources.push_back(
+        {static_cast<int8_t>(ConfigResourceType::Topic), name, std::nullopt});
   }
   auto response = TRY(client.ask<DescribeConfigsResponse>(any_node, request));
   for (auto& result : response.results) {

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/core/controller/image.h"
 #include "broker/tools/admin/admin_client.h"
 #include "protocol/api/19_create_topics.h"
 #include "protocol/api/32_describe_configs.h"
@@ -36,16 +37,6 @@ using TopicDescription = DescribeTopicPartitionsResponse::DescribeTopicPartition
 // Fails with the first topic that stays.
 [[nodiscard]] ToolResult<> delete_topics(AdminClient& client,
                                          const std::vector<std::string>& names);
-
-// Resources as DescribeConfigs numbers them.
-enum class ResourceType : int8_t {
-  Unknown = 0,
-  Topic = 2,
-  Broker = 4,
-  BrokerLogger = 8,
-  ClientMetrics = 16,
-  Group = 32,
-};
 
 using ConfigEntries = std::vector<DescribeConfigsResponse::DescribeConfigsResourceResult>;
 

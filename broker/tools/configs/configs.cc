@@ -53,18 +53,18 @@ std::string_view source_name(int8_t source) {
 // Where a setting stands that was made for this very thing.
 ConfigSource own_source(const ConfigEntity& entity) {
   switch (resource_type(entity.type)) {
-    case ResourceType::Topic:
+    case ConfigResourceType::Topic:
       return ConfigSource::DynamicTopic;
-    case ResourceType::Broker:
+    case ConfigResourceType::Broker:
       return entity.name->empty() ? ConfigSource::DynamicDefaultBroker
                                   : ConfigSource::DynamicBroker;
-    case ResourceType::BrokerLogger:
+    case ConfigResourceType::BrokerLogger:
       return ConfigSource::DynamicBrokerLogger;
-    case ResourceType::ClientMetrics:
+    case ConfigResourceType::ClientMetrics:
       return ConfigSource::DynamicClientMetrics;
-    case ResourceType::Group:
+    case ConfigResourceType::Group:
       return ConfigSource::DynamicGroup;
-    case ResourceType::Unknown:
+    case ConfigResourceType::Unknown:
       break;
   }
   return ConfigSource::Unknown;
@@ -79,7 +79,7 @@ int32_t node_for(const ConfigEntity& entity) {
 
 // --- describe ------------------------------------------------------------------------------------
 
-ToolResult<std::vector<std::string>> resource_names(AdminClient& client, ResourceType type) {
+ToolResult<std::vector<std::string>> resource_names(AdminClient& client, ConfigResourceType type) {
   ListConfigResourcesRequest request;
   request.resource_types = {static_cast<int8_t>(type)};
   auto response = TRY(client.ask<ListConfigResourcesResponse>(any_node, request));
@@ -176,7 +176,7 @@ ToolResult<> describe_one(AdminClient& client, const ConfigEntity& entity, bool 
                *entity.name);
   }
   const auto own = static_cast<int8_t>(own_source(entity));
-  const bool everything = all || resource_type(entity.type) == ResourceType::BrokerLogger;
+  const bool everything = all || resource_type(entity.type) == ConfigResourceType::BrokerLogger;
   for (const auto& entry : entries) {
     if (everything || entry.config_source == own) {
       fmt::print("{}", entry_line(entry));

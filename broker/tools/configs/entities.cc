@@ -139,20 +139,21 @@ ToolResult<std::vector<ConfigEntity>> entities_of(const Options& options) {
   return entities;
 }
 
-ResourceType resource_type(std::string_view entity_type) {
+ConfigResourceType resource_type(std::string_view entity_type) {
   if (entity_type == "topics") {
-    return ResourceType::Topic;
+    return ConfigResourceType::Topic;
   }
   if (entity_type == "brokers") {
-    return ResourceType::Broker;
+    return ConfigResourceType::Broker;
   }
   if (entity_type == "broker-loggers") {
-    return ResourceType::BrokerLogger;
+    return ConfigResourceType::BrokerLogger;
   }
   if (entity_type == "groups") {
-    return ResourceType::Group;
+    return ConfigResourceType::Group;
   }
-  return entity_type == "client-metrics" ? ResourceType::ClientMetrics : ResourceType::Unknown;
+  return entity_type == "client-metrics" ? ConfigResourceType::ClientMetrics
+                                         : ConfigResourceType::Unknown;
 }
 
 std::string singular(std::string_view entity_type) {

@@ -24,7 +24,7 @@ struct ConfigEntity {
 [[nodiscard]] ToolResult<std::vector<ConfigEntity>> entities_of(const Options& options);
 
 // Unknown: not a kind that has a resource (clients, users, ips have quotas).
-[[nodiscard]] ResourceType resource_type(std::string_view entity_type);
+[[nodiscard]] ConfigResourceType resource_type(std::string_view entity_type);
 // "topic", "broker", "broker-logger", ... for sentences.
 [[nodiscard]] std::string singular(std::string_view entity_type);
 

@@ -52,7 +52,7 @@ ToolResult<> alter_brokers(AdminClient& client, const std::set<int32_t>& brokers
   for (const int32_t broker : brokers) {
     TRY(alter_configs(
         client, broker,
-        {{static_cast<int8_t>(ResourceType::Broker), std::to_string(broker), changes}}));
+        {{static_cast<int8_t>(ConfigResourceType::Broker), std::to_string(broker), changes}}));
   }
   return {};
 }
@@ -61,7 +61,7 @@ ToolResult<> alter_topics(AdminClient& client,
                           const std::map<std::string, std::vector<ConfigChange>>& changes) {
   std::vector<IncrementalAlterConfigsRequest::AlterConfigsResource> resources;
   for (const auto& [topic, of_topic] : changes) {
-    resources.push_back({static_cast<int8_t>(ResourceType::Topic), topic, of_topic});
+    resources.push_back({static_cast<int8_t>(ConfigResourceType::Topic), topic, of_topic});
   }
   return resources.empty() ? ToolResult<>()
                            : alter_configs(client, controller_node, std::move(resources));

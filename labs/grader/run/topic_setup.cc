@@ -122,7 +122,7 @@ ToolResult<> set_default_quota(const std::string& bootstrap, const std::string& 
 ToolResult<> start_from_earliest(const std::string& bootstrap, const std::string& share_group) {
   constexpr int8_t operation_set = 0;
   kafka::IncrementalAlterConfigsRequest request;
-  request.resources = {{std::to_underlying(kafka::ResourceType::Group),
+  request.resources = {{std::to_underlying(kafka::ConfigResourceType::Group),
                         share_group,
                         {{"share.auto.offset.reset", operation_set, "earliest"}}}};
   auto client = TRY(setup_client(bootstrap));
