@@ -29,7 +29,6 @@ constexpr auto not_built = std::to_array<Absent>({
     {"connect-mirror-maker", "MirrorMaker"},
     {"connect-plugin-path", "Kafka Connect"},
     {"connect-standalone", "Kafka Connect"},
-    {"kafka-acls", "access control lists"},
     {"kafka-client-metrics", "client metrics subscriptions"},
     {"kafka-delegation-tokens", "delegation tokens"},
     {"kafka-e2e-latency", "performance tests of clients"},

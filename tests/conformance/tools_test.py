@@ -254,7 +254,7 @@ def run_course(tree, port, controller):
 @pytest.mark.parametrize("script, instead", [
     ("kafka-preferred-replica-election.sh", "kafka-leader-election.sh"),
     ("kafka-jmx.sh --help", "not part of this distribution"),
-    ("kafka-acls.sh --list", "not part of this distribution"),
+    ("kafka-jmx.sh --help", "not part of this distribution"),
 ])
 def test_absent_tools_say_what_to_do(script, instead):
     ended = shell(f"bin/{script}", nodes.dist())
