@@ -22,7 +22,8 @@ target_link_libraries(fuzz_protocol PUBLIC ZLIB::ZLIB PkgConfig::CODECS ${SNAPPY
 set(broker ${CMAKE_SOURCE_DIR}/broker)
 file(GLOB_RECURSE zookeeper CONFIGURE_DEPENDS ${broker}/base/*.cc ${broker}/config/*.cc ${broker}/zookeeper/*.cc)
 add_library(fuzz_zookeeper STATIC EXCLUDE_FROM_ALL ${zookeeper} ${broker}/core/controller/image.cc
-            ${broker}/core/controller/image_update.cc ${broker}/core/controller/topic_name.cc)
+            ${broker}/core/controller/image_update.cc ${broker}/core/controller/topic_name.cc
+            ${broker}/core/security/acl.cc ${broker}/core/security/acl_table.cc)
 set_target_properties(fuzz_zookeeper PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
 target_compile_options(fuzz_zookeeper PRIVATE -fsanitize=fuzzer-no-link -w)
 target_compile_options(fuzz_zookeeper PRIVATE ${SANITIZE} -O0)
