@@ -65,6 +65,8 @@ constexpr Legacy legacy_keys[] = {
 // Prefixes of settings that plugins read; Kafka keeps them without knowing them.
 constexpr std::string_view plugin_prefixes[] = {"config.providers.", "rlmm.config.", "rsm.config.",
                                                 "kraftlab."};
+// The authorizer is such a plugin.
+constexpr std::string_view authorizer_keys[] = {"super.users", "allow.everyone.if.no.acl.found"};
 
 std::string_view nearest_key(std::string_view key) {
   constexpr size_t farthest = 3;
@@ -84,6 +86,7 @@ std::string_view nearest_key(std::string_view key) {
 
 std::optional<std::string> note_on_key(std::string_view key) {
   if (find_broker_config(key) != nullptr || key == "zookeeper.connect" ||  // node/zookeeper/join.h
+      std::ranges::count(authorizer_keys, key) > 0 ||
       std::ranges::any_of(plugin_prefixes,
                           [&](std::string_view prefix) { return key.starts_with(prefix); })) {
     return std::nullopt;

@@ -27,8 +27,10 @@ constexpr std::string_view java_class =
 
 constexpr Unsupported unsupported_settings[] = {
     {"alter.config.policy.class.name", "", java_class},
-    {"authorizer.class.name", "",
-     "access control is not supported yet, and without it every client may do everything"},
+    {"authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+     "this broker cannot load Java classes; use "
+     "org.apache.kafka.metadata.authorizer.StandardAuthorizer, which also replaces AclAuthorizer",
+     a_choice},
     {"client.quota.callback.class", "", java_class},
     {"config.providers", "",
      "references such as ${file:...} would not be resolved; write the values themselves"},

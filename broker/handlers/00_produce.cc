@@ -32,6 +32,7 @@
 #include <utility>
 
 #include "broker/core/quota/quotas.h"
+#include "broker/handlers/access.h"
 #include "broker/handlers/park.h"
 #include "broker/handlers/partition_lookup.h"
 #include "broker/handlers/produced_batch.h"
@@ -71,6 +72,7 @@ struct Production {
   size_t topic_index = 0;                                           // the next one to write to
   size_t partition_index = 0;
   size_t request_bytes = 0;
+  Access access = {};
   ProduceResponse response;
   std::vector<Uncommitted> waits;
   bool any_error = false;
@@ -220,12 +222,15 @@ void finish_partition(Node& node, const Request& request, Production& production
 
 Result<Partition*> next_partition(Node& node, const Request& request,
                                   const Production& production) {
+  const auto& topic = production.message->topic_data[production.topic_index];
+  if (production.transaction) {  // its error is that of every partition
+    TRY(production.access.check_topic(topic.name, topic.topic_id));
+  }
   const int16_t acks = production.message->acks;
   if (acks < -1 || acks > 1) {
     return fail(ErrorCode::InvalidRequiredAcks, fmt::format("acks is {}, not -1, 0 or 1", acks));
   }
   TRY(terms_of_next(production));
-  const auto& topic = production.message->topic_data[production.topic_index];
   return partition_to_write(node, request, topic,
                             topic.partition_data[production.partition_index].index);
 }
@@ -391,7 +396,9 @@ void handle_produce(Node& node, Request& request) {
     node.close_connection(request.reply_to, "a partition without record set");
     return;
   }
-  Production production{&*message, ProducedTransaction::in(node, request, *message)};
+  Access access(node, request);
+  Production production{&*message, ProducedTransaction::in(node, access, request, *message)};
+  production.access = std::move(access);
   production.request_bytes = request.frame.size();
   const bool asks = production.transaction && production.transaction->has_question();
   production.response.responses.reserve(production.message->topic_data.size());

@@ -21,11 +21,11 @@
 // A consumer above its quota gets an answer without records, and has to wait: core/quota/quotas.h.
 //
 // Any client could send a replica id. It could then read uncommitted records, and delay commits.
-// So on a listener without authentication a follower must prove that it is a broker: it uses the
+// So a follower needs ClusterAction. Without an authorizer it must prove that it is a broker: it uses the
 // inter-broker listener, its id is registered, and it names the epoch of its registration. The
 // epoch is compared since v15; older versions exist for clusters with an old metadata.version.
-// All others get CLUSTER_AUTHORIZATION_FAILED. Apache Kafka asks its authorizer instead; without
-// one it believes every client. notes/listeners.md tells what is still possible, and which
+// All others get CLUSTER_AUTHORIZATION_FAILED. Apache Kafka without an authorizer
+// believes every client. notes/listeners.md tells what is still possible, and which
 // listeners prevent it.
 //
 //   v7   incremental sessions (KIP-227): core/replica/fetch_sessions.h
@@ -299,7 +299,12 @@ FetchJob job_of(Node& node, const Request& request, const FetchRequest& message)
   job.max_bytes = std::min(message.max_bytes, node.config().fetch_max_bytes);
   job.isolation =
       message.isolation_level == 1 ? Isolation::ReadCommitted : Isolation::ReadUncommitted;
+  job.access = Access(node, request);
   job.follower = claimed_follower(message, job.version);
+  if (job.follower && !job.access.check(ResourceType::Cluster)) {
+    job.follower.reset();
+    job.is_denied = true;
+  }
   // More would never be within the quota, however long the consumer waits.
   const auto allowed =
       job.follower || !node.quotas().has(QuotaType::Fetch)
@@ -408,7 +413,8 @@ void handle_fetch(Node& node, Request& request) {
   }
   FetchJob job = job_of(node, request, *message);
   const bool sensible = message->isolation_level == 0 || message->isolation_level == 1;
-  const bool allowed = !job.follower || is_broker(node, request, *job.follower);
+  const bool allowed =
+      !job.follower || node.authorizer() != nullptr || is_broker(node, request, *job.follower);
   if (!sensible || !allowed) {
     job.context = refuse_all(
         *message, sensible ? ErrorCode::ClusterAuthorizationFailed : ErrorCode::UnknownServerError);

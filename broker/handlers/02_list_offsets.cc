@@ -27,6 +27,7 @@
 #include <string_view>
 #include <utility>
 
+#include "broker/handlers/access.h"
 #include "broker/handlers/partition_lookup.h"
 #include "broker/node/node.h"
 #include "broker/node/scheduling/turns.h"
@@ -126,7 +127,7 @@ Result<TimestampAndOffset> offset_of(Node& node, const ListOffsetsRequest& messa
 
 using PartitionNames = std::set<std::pair<std::string_view, int32_t>>;
 
-Task list_offsets(Node& node, ReplyTo to, ListOffsetsRequest message) {
+Task list_offsets(Node& node, ReplyTo to, Access access, ListOffsetsRequest message) {
   PartitionNames seen;
   PartitionNames twice;
   for (const auto& topic : message.topics) {
@@ -141,6 +142,7 @@ Task list_offsets(Node& node, ReplyTo to, ListOffsetsRequest message) {
   for (const auto& topic : message.topics) {
     auto& answers = response.topics.emplace_back();
     answers.name = topic.name;
+    const Result<> allowed = access.check(ResourceType::Topic, topic.name);
     for (const ListOffsetsPartition& partition : topic.partitions) {
       co_await node.turns().pause();
       if (seen.erase({topic.name, partition.partition_index}) == 0) {
@@ -148,6 +150,10 @@ Task list_offsets(Node& node, ReplyTo to, ListOffsetsRequest message) {
       }
       ListOffsetsPartitionResponse& answer = answers.partitions.emplace_back();
       answer.partition_index = partition.partition_index;
+      if (!allowed) {
+        answer.error_code = static_cast<int16_t>(allowed.error().code);
+        continue;
+      }
       const Result<TimestampAndOffset> found =
           twice.contains({topic.name, partition.partition_index})
               ? fail(ErrorCode::InvalidRequest)
@@ -170,7 +176,8 @@ Task list_offsets(Node& node, ReplyTo to, ListOffsetsRequest message) {
 
 void handle_list_offsets(Node& node, Request& request) {
   if (auto message = node.decode_or_close<ListOffsetsRequest>(request)) {
-    node.in_turns(request.reply_to, list_offsets(node, request.reply_to, std::move(*message)));
+    node.in_turns(request.reply_to,
+                  list_offsets(node, request.reply_to, Access(node, request), std::move(*message)));
   }
 }
 

@@ -23,7 +23,7 @@
 #include "broker/core/controller/topic_name.h"
 #include "broker/core/purgatory.h"
 #include "broker/core/replica/departures.h"
-#include "broker/handlers/authorization.h"
+#include "broker/handlers/access.h"
 #include "broker/handlers/partition_lookup.h"
 #include "broker/node/metadata/auto_create.h"
 #include "broker/node/node.h"
@@ -46,9 +46,11 @@ bool is_malformed(const MetadataRequestTopic& topic, int16_t version) {
 }  // namespace
 
 MetadataAnswer::MetadataAnswer(const MetadataRequest& request, int16_t version,
-                               std::string_view listener)
+                               std::string_view listener, Access access, bool creates_topics)
     : request_(request),
       rules_{listener, version == 0, version >= 6},
+      access_(std::move(access)),
+      creates_topics_(creates_topics && request.allow_auto_topic_creation),
       all_(!request.topics || (version == 0 && request.topics->empty())) {
   if (all_) {
     return;
@@ -75,7 +77,9 @@ bool MetadataAnswer::add_next_id(const MetadataImage& image) {
     return false;
   }
   const Uuid id = ids_.extract(ids_.begin()).value();
-  if (const TopicImage* topic = image.topic(id)) {
+  if (!access_.check_topic(id)) {
+    add_denied(std::nullopt, id);
+  } else if (const TopicImage* topic = image.topic(id)) {
     add_topic(*topic, image);
   } else {
     add_failed(ErrorCode::UnknownTopicId, std::nullopt, id);
@@ -91,7 +95,11 @@ bool MetadataAnswer::add_next_name(const MetadataImage& image) {
   if (!answered_.insert(name).second) {
     return true;
   }
-  if (const TopicImage* topic = image.topic(name)) {
+  const TopicImage* topic = image.topic(name);
+  if (!access_.check(ResourceType::Topic, name) ||
+      (topic == nullptr && creates_topics_ && !may_create(name))) {
+    add_denied(name, Uuid());
+  } else if (topic != nullptr) {
     add_topic(*topic, image);
   } else {
     add_failed(check_topic_name(name) ? ErrorCode::UnknownTopicOrPartition
@@ -107,7 +115,9 @@ bool MetadataAnswer::add_next_of_all(const MetadataImage& image) {
     return false;
   }
   last_ = next->first;
-  add_topic(next->second, image);
+  if (access_.allows(ResourceType::Topic, next->first)) {
+    add_topic(next->second, image);
+  }
   return true;
 }
 
@@ -133,7 +143,11 @@ MetadataResponse MetadataAnswer::finish(const MetadataImage& image,
   }
   response_.cluster_id = image.cluster_id();
   if (request_.include_cluster_authorized_operations) {
-    response_.cluster_authorized_operations = cluster_operations;
+    const bool may_describe =
+        access_.check({AclOperation::Describe, ResourceType::Cluster, cluster_resource_name})
+            .has_value();
+    response_.cluster_authorized_operations =
+        may_describe ? access_.operations_on(ResourceType::Cluster) : 0;
   }
   return std::move(response_);
 }
@@ -145,6 +159,18 @@ void MetadataAnswer::add_failed(ErrorCode error, std::optional<std::string> name
   topic.name = std::move(name);
   topic.topic_id = id;
   add_operations(topic);
+}
+
+void MetadataAnswer::add_denied(std::optional<std::string> name, const Uuid& id) {
+  MetadataResponseTopic& topic = response_.topics.emplace_back();
+  topic.error_code = static_cast<int16_t>(ErrorCode::TopicAuthorizationFailed);
+  topic.name = std::move(name);
+  topic.topic_id = id;
+}
+
+bool MetadataAnswer::may_create(std::string_view name) const {
+  return access_.allows({AclOperation::Create, ResourceType::Cluster, cluster_resource_name}) ||
+         access_.check({AclOperation::Create, ResourceType::Topic, name});
 }
 
 void MetadataAnswer::add_topic(const TopicImage& image, const MetadataImage& cluster) {
@@ -171,7 +197,8 @@ void MetadataAnswer::add_topic(const TopicImage& image, const MetadataImage& clu
 
 void MetadataAnswer::add_operations(MetadataResponseTopic& topic) const {
   if (request_.include_topic_authorized_operations) {
-    topic.topic_authorized_operations = topic_operations;
+    topic.topic_authorized_operations =
+        access_.operations_on(ResourceType::Topic, topic.name.value_or(""));
   }
 }
 
@@ -201,6 +228,7 @@ struct MetadataJob {
   ReplyTo to;
   std::string listener;
   std::shared_ptr<const MetadataRequest> message;
+  Access access;
   bool settled = false;
   int64_t held_until_ms = 0;  // 0: not held yet
 };
@@ -225,7 +253,8 @@ void try_metadata_later(Node& node, MetadataJob job) {
 }
 
 Task answer_metadata(Node& node, MetadataJob job) {
-  MetadataAnswer answer(*job.message, job.to.api_version, job.listener);
+  MetadataAnswer answer(*job.message, job.to.api_version, job.listener, job.access,
+                        node.config().auto_create_topics_enable);
   while (answer.add_next(node.image())) {
     co_await node.turns().pause();
   }
@@ -235,7 +264,8 @@ Task answer_metadata(Node& node, MetadataJob job) {
   const bool is_first_try = !job.settled;
   if (is_first_try && job.message->allow_auto_topic_creation &&
       node.config().auto_create_topics_enable) {
-    auto_create_topics(node, missing_topics(response, topics_on_demand_max));
+    auto_create_topics(node, node.connection(job.to),
+                       missing_topics(response, topics_on_demand_max));
   }
   const bool stale = may_be_stale(node, response);
   if (stale && job.held_until_ms == 0) {
@@ -268,6 +298,7 @@ void handle_metadata(Node& node, Request& request) {
   if (auto message = node.decode_or_close<MetadataRequest>(request)) {
     MetadataJob job;
     job.to = request.reply_to;
+    job.access = Access(node, request);
     job.listener = request.caller->listener;
     job.message = std::make_shared<const MetadataRequest>(std::move(*message));
     node.in_turns(request.reply_to, answer_metadata(node, std::move(job)));

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "broker/core/controller/image.h"
+#include "broker/handlers/access.h"
 #include "broker/handlers/partition_view.h"
 #include "protocol/api/03_metadata.h"
 
@@ -21,8 +22,9 @@ namespace kafka {
 class MetadataAnswer {
  public:
   // `listener` is the one the client came in on: it is told the addresses of that listener. The
-  // request has to outlive the answer.
-  MetadataAnswer(const MetadataRequest& request, int16_t version, std::string_view listener);
+  // request has to outlive the answer. If the broker `creates_topics`, a missing one needs the right to.
+  MetadataAnswer(const MetadataRequest& request, int16_t version, std::string_view listener,
+                 Access access = {}, bool creates_topics = false);
 
   // False when there is nothing left to add.
   bool add_next(const MetadataImage& image);
@@ -36,11 +38,15 @@ class MetadataAnswer {
   bool add_next_id(const MetadataImage& image);
   bool add_next_name(const MetadataImage& image);
   void add_failed(ErrorCode error, std::optional<std::string> name, const Uuid& id);
+  void add_denied(std::optional<std::string> name, const Uuid& id);
+  bool may_create(std::string_view name) const;
   void add_topic(const TopicImage& topic, const MetadataImage& image);
   void add_operations(MetadataResponse::MetadataResponseTopic& topic) const;
 
   const MetadataRequest& request_;
   ViewRules rules_;
+  Access access_;
+  bool creates_topics_;
   bool refused_ = false;  // the request contradicts itself
   bool all_ = false;
   std::optional<std::string> last_;  // when listing all topics: the last one added

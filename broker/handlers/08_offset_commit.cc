@@ -18,6 +18,7 @@
 #include "broker/core/controller/image.h"
 #include "broker/core/group/coordinator.h"
 #include "broker/core/group/limits.h"
+#include "broker/handlers/access.h"
 #include "broker/handlers/group_client.h"
 #include "broker/handlers/topic_portions.h"
 #include "broker/node/node.h"
@@ -47,13 +48,17 @@ void refuse_commit(OffsetCommitResponse& response, const OffsetCommitRequestTopi
   }
 }
 
-// Splits the request: partitions that exist stay, the others are answered.
-void refuse_unknown(const MetadataImage& image, const ReplyTo& to, OffsetCommitRequest& request,
-                    OffsetCommitResponse& response) {
+// Splits the request: partitions that exist and may be read stay, the others are answered.
+void refuse_unknown(const MetadataImage& image, const Access& access, const ReplyTo& to,
+                    OffsetCommitRequest& request, OffsetCommitResponse& response) {
   const bool by_id =
       to.api_key == static_cast<int16_t>(ApiKey::OffsetCommit) && to.api_version >= 10;
   std::vector<OffsetCommitRequestTopic> known;
   for (OffsetCommitRequestTopic& topic : request.topics) {
+    if (const Result<> allowed = access.check_topic(topic.name, topic.topic_id); !allowed) {
+      refuse_commit(response, topic, allowed.error().code);
+      continue;
+    }
     const TopicImage* found = by_id ? image.topic(topic.topic_id) : image.topic(topic.name);
     if (found == nullptr) {
       refuse_commit(response, topic,
@@ -83,14 +88,14 @@ void commit_known(Node& node, KnownOffsets offsets, const CommitOffsets& commit)
   }
 }
 
-Task commit_in_turns(Node& node, KnownOffsets job, CommitOffsets commit) {
+Task commit_in_turns(Node& node, Access access, KnownOffsets job, CommitOffsets commit) {
   auto& [by, request, response] = job;
   std::vector<OffsetCommitRequestTopic> known;
   size_t offsets = 0;
   for (TopicPortions portions(std::move(request.topics)); !portions.empty();) {
     co_await node.turns().pause();
     request.topics = portions.take();
-    refuse_unknown(node.image(), by.reply_to, request, response);
+    refuse_unknown(node.image(), access, by.reply_to, request, response);
     for (auto& topic : request.topics) {
       offsets += topic.partitions.size();
       known.push_back(std::move(topic));
@@ -125,10 +130,10 @@ void commit_known_offsets(Node& node, const Request& request, OffsetCommitReques
   KnownOffsets offsets{
       {to, {java_address(request.caller->peer_host), to.connection_id}}, std::move(message), {}};
   if (is_long(offsets.request.topics)) {
-    node.in_turns(to, commit_in_turns(node, std::move(offsets), commit));
+    node.in_turns(to, commit_in_turns(node, Access(node, request), std::move(offsets), commit));
     return;
   }
-  refuse_unknown(node.image(), to, offsets.request, offsets.response);
+  refuse_unknown(node.image(), Access(node, request), to, offsets.request, offsets.response);
   commit_known(node, std::move(offsets), commit);
 }
 

@@ -15,6 +15,7 @@
 
 #include "broker/core/controller/image.h"
 #include "broker/core/group/coordinator.h"
+#include "broker/handlers/access.h"
 #include "broker/node/node.h"
 #include "broker/node/scheduling/turns.h"
 
@@ -52,12 +53,13 @@ PartitionAnswer failed_partition(int32_t partition, int16_t error_code) {
   return answer;
 }
 
-OffsetFetchResponseTopics unknown_topic(const OffsetFetchRequest::OffsetFetchRequestTopics& topic) {
+OffsetFetchResponseTopics failed_topic(const OffsetFetchRequest::OffsetFetchRequestTopics& topic,
+                                       ErrorCode error) {
   OffsetFetchResponseTopics answer;
+  answer.name = topic.name;
   answer.topic_id = topic.topic_id;
   for (const int32_t partition : topic.partition_indexes) {
-    answer.partitions.push_back(
-        failed_partition(partition, static_cast<int16_t>(ErrorCode::UnknownTopicId)));
+    answer.partitions.push_back(failed_partition(partition, static_cast<int16_t>(error)));
   }
   return answer;
 }
@@ -70,7 +72,7 @@ GroupAnswer fetch_by_id(Node& node, GroupAsked group, bool require_stable) {
     std::erase_if(*group.topics, [&](auto& topic) {
       const TopicImage* found = image.topic(topic.topic_id);
       if (found == nullptr) {
-        unknown.push_back(unknown_topic(topic));
+        unknown.push_back(failed_topic(topic, ErrorCode::UnknownTopicId));
         return true;
       }
       topic.name = found->name;
@@ -154,9 +156,32 @@ void join_answers(GroupAnswer& answer, GroupAnswer more) {
   }
 }
 
-GroupAnswer fetch_part(Node& node, GroupAsked part, int16_t version, bool require_stable) {
-  return version >= 10 ? fetch_by_id(node, std::move(part), require_stable)
-                       : node.groups().fetch_offsets(part, require_stable);
+// A topic that the client may not describe is refused if it was named, and left out otherwise.
+GroupAnswer fetch_part(Node& node, const Access& access, GroupAsked part, int16_t version,
+                       bool require_stable) {
+  if (const Result<> allowed = access.check(ResourceType::Group, part.group_id); !allowed) {
+    return {.error_code = static_cast<int16_t>(allowed.error().code)};
+  }
+  const bool asks_for_all = !part.topics;
+  std::vector<OffsetFetchResponseTopics> denied;
+  if (!asks_for_all) {
+    std::erase_if(*part.topics, [&](const auto& topic) {
+      const Result<> allowed = access.check_topic(topic.name, topic.topic_id);
+      if (!allowed) {
+        denied.push_back(failed_topic(topic, allowed.error().code));
+      }
+      return !allowed;
+    });
+  }
+  GroupAnswer answer = version >= 10 ? fetch_by_id(node, std::move(part), require_stable)
+                                     : node.groups().fetch_offsets(part, require_stable);
+  if (asks_for_all) {
+    std::erase_if(answer.topics, [&](const auto& topic) {
+      return !access.allows(ResourceType::Topic, topic.name);
+    });
+  }
+  std::ranges::move(denied, std::back_inserter(answer.topics));
+  return answer;
 }
 
 // The answer in the form of v7 and before.
@@ -169,7 +194,7 @@ OffsetFetchResponse of_one_group(GroupAnswer answer) {
   return response;
 }
 
-Task fetch_of_groups(Node& node, ReplyTo to, OffsetFetchRequest message) {
+Task fetch_of_groups(Node& node, ReplyTo to, Access access, OffsetFetchRequest message) {
   if (to.api_version < many_groups_since) {
     message.groups = {as_group(message)};
   }
@@ -180,8 +205,8 @@ Task fetch_of_groups(Node& node, ReplyTo to, OffsetFetchRequest message) {
     std::vector<GroupAsked> parts = parts_of(group);
     for (GroupAsked& part : parts) {
       co_await node.turns().pause();
-      join_answers(answer,
-                   fetch_part(node, std::move(part), to.api_version, message.require_stable));
+      join_answers(answer, fetch_part(node, access, std::move(part), to.api_version,
+                                      message.require_stable));
       if (answer.error_code != 0) {
         answer.topics.clear();
         break;
@@ -201,7 +226,8 @@ Task fetch_of_groups(Node& node, ReplyTo to, OffsetFetchRequest message) {
 
 void handle_offset_fetch(Node& node, Request& request) {
   if (auto message = node.decode_or_close<OffsetFetchRequest>(request)) {
-    node.in_turns(request.reply_to, fetch_of_groups(node, request.reply_to, std::move(*message)));
+    node.in_turns(request.reply_to, fetch_of_groups(node, request.reply_to, Access(node, request),
+                                                    std::move(*message)));
   }
 }
 

@@ -10,6 +10,7 @@
 //   v5  TRANSACTION_ABORTABLE (KIP-890)    v6  share groups (KIP-932)
 #include "protocol/api/10_find_coordinator.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "broker/base/types.h"
@@ -17,6 +18,7 @@
 #include "broker/core/replica/replica_table.h"
 #include "broker/core/share/state.h"
 #include "broker/core/txn/records.h"
+#include "broker/handlers/access.h"
 #include "broker/node/metadata/auto_create.h"
 #include "broker/node/node.h"
 #include "broker/node/rpc/ask_broker.h"
@@ -89,12 +91,25 @@ void reply_all(Node& node, const ReplyTo& to, std::vector<Coordinator> answers) 
   node.reply(to, response);
 }
 
-Task find_coordinators(Node& node, ReplyTo to, std::string listener, std::string topic,
-                       std::vector<std::string> keys) {
+// A share partition's key stands for the cluster: only brokers look for its coordinator.
+Action action_on_key(std::string_view of_topic, std::string_view key, const Access& access) {
+  if (of_topic == share_state_topic) {
+    return {access.rights().cluster, ResourceType::Cluster, cluster_resource_name};
+  }
+  const ResourceType type =
+      of_topic == offsets_topic ? ResourceType::Group : ResourceType::TransactionalId;
+  return {access.rights().on(type), type, key};
+}
+
+Task find_coordinators(Node& node, ReplyTo to, Access access, std::string listener,
+                       std::string topic, std::vector<std::string> keys) {
   std::vector<Coordinator> answers;
   for (std::string& key : keys) {
     co_await node.turns().pause();
-    answers.push_back(coordinator_of(node, listener, topic, std::move(key)));
+    const Result<> allowed =
+        access.is_restricted() ? access.check(action_on_key(topic, key, access)) : Result<>();
+    answers.push_back(allowed ? coordinator_of(node, listener, topic, std::move(key))
+                              : no_coordinator(std::move(key), allowed.error().code));
   }
   reply_all(node, to, std::move(answers));
 }
@@ -118,15 +133,21 @@ void handle_find_coordinator(Node& node, Request& request) {
     return reply_all(node, request.reply_to, std::move(answers));
   }
   const std::string& listener = request.caller->listener;
-  if (node.image().topic(topic) != nullptr) {
+  const Access access(node, request);
+  const bool is_denied =
+      access.is_restricted() &&
+      std::ranges::none_of(message->coordinator_keys, [&](const std::string& key) {
+        return access.allows(action_on_key(topic, key, access));
+      });
+  if (is_denied || node.image().topic(topic) != nullptr) {
     return node.in_turns(request.reply_to,
-                         find_coordinators(node, request.reply_to, listener, topic,
+                         find_coordinators(node, request.reply_to, access, listener, topic,
                                            std::move(message->coordinator_keys)));
   }
   auto_create_topic(node, topic,
-                    [&node, to = request.reply_to, listener, topic,
+                    [&node, to = request.reply_to, access, listener, topic,
                      keys = std::move(message->coordinator_keys)](const Result<>& /*logged*/) {
-                      node.in_turns(to, find_coordinators(node, to, listener, topic, keys));
+                      node.in_turns(to, find_coordinators(node, to, access, listener, topic, keys));
                     });
 }
 

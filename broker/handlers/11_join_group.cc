@@ -18,8 +18,9 @@ void handle_join_group(Node& node, Request& request) {
   if (!message) {
     return;
   }
-  node.run(node.groups().join(std::move(*message), group_client(request), request.reply_to,
-                              node.now_ms()));
+  node.run(node.groups().join(std::move(*message),
+                              group_client(request, described_topics_filter(Access(node, request))),
+                              request.reply_to, node.now_ms()));
 }
 
 }  // namespace kafka

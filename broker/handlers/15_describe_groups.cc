@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "broker/core/group/coordinator.h"
-#include "broker/handlers/authorization.h"
+#include "broker/handlers/access.h"
 #include "broker/node/node.h"
 #include "broker/node/scheduling/turns.h"
 
@@ -16,13 +16,18 @@ namespace kafka {
 
 namespace {
 
-Task describe_groups(Node& node, ReplyTo to, DescribeGroupsRequest message) {
+Task describe_groups(Node& node, ReplyTo to, Access access, DescribeGroupsRequest message) {
   DescribeGroupsResponse response;
   for (const std::string& group_id : message.groups) {
     co_await node.turns().pause();
+    if (const Result<> allowed = access.check(ResourceType::Group, group_id); !allowed) {
+      response.groups.push_back(
+          {.error_code = static_cast<int16_t>(allowed.error().code), .group_id = group_id});
+      continue;
+    }
     auto& group = response.groups.emplace_back(node.groups().describe(group_id, to.api_version));
     if (message.include_authorized_operations && group.error_code == 0) {
-      group.authorized_operations = group_operations;
+      group.authorized_operations = access.operations_on(ResourceType::Group, group_id);
     }
   }
   node.reply(to, response);
@@ -32,7 +37,8 @@ Task describe_groups(Node& node, ReplyTo to, DescribeGroupsRequest message) {
 
 void handle_describe_groups(Node& node, Request& request) {
   if (auto message = node.decode_or_close<DescribeGroupsRequest>(request)) {
-    node.in_turns(request.reply_to, describe_groups(node, request.reply_to, std::move(*message)));
+    node.in_turns(request.reply_to, describe_groups(node, request.reply_to, Access(node, request),
+                                                    std::move(*message)));
   }
 }
 

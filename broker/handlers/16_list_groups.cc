@@ -4,6 +4,7 @@
 #include "protocol/api/16_list_groups.h"
 
 #include "broker/core/group/coordinator.h"
+#include "broker/handlers/access.h"
 #include "broker/node/node.h"
 
 namespace kafka {
@@ -13,7 +14,13 @@ void handle_list_groups(Node& node, Request& request) {
   if (!message) {
     return;
   }
-  node.reply(request.reply_to, node.groups().list(*message));
+  ListGroupsResponse response = node.groups().list(*message);
+  if (const Access access(node, request); !access.allows(ResourceType::Cluster)) {
+    std::erase_if(response.groups, [&](const auto& group) {
+      return !access.allows(ResourceType::Group, group.group_id);
+    });
+  }
+  node.reply(request.reply_to, response);
 }
 
 }  // namespace kafka

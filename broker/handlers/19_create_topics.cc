@@ -59,7 +59,7 @@ void fail_created(CreateTopicsResponse& response, const Error& error) {
   fail_all(response.topics, error);
 }
 
-Task answer_created(Node& node, ReplyTo to, CreateTopicsRequest message,
+Task answer_created(Node& node, ReplyTo to, Access access, CreateTopicsRequest message,
                     CreateTopicsResponse response) {
   std::map<std::string_view, const CreateTopicsRequest::CreatableTopic*> requested;
   for (const auto& topic : message.topics) {
@@ -68,7 +68,13 @@ Task answer_created(Node& node, ReplyTo to, CreateTopicsRequest message,
   for (CreatableTopicResult& result : response.topics) {
     if (result.error_code == 0 && to.api_version >= configs_since) {
       co_await node.turns().pause();
-      describe_created(*requested.at(result.name), node.config(), result);
+      if (access.allows({AclOperation::DescribeConfigs, ResourceType::Topic, result.name})) {
+        describe_created(*requested.at(result.name), node.config(), result);
+      } else {
+        result.topic_config_error_code = static_cast<int16_t>(ErrorCode::TopicAuthorizationFailed);
+        result.num_partitions = -1;
+        result.replication_factor = -1;
+      }
     }
   }
   node.reply(to, response);
@@ -90,15 +96,27 @@ struct CreateTopics {
     result.name = topic.name;
     return result;
   }
-  static void finish(Node& node, const ReplyTo& to, Request request, Decision<Response> decision) {
-    node.commit(std::move(decision.records), [&node, to, request = std::move(request),
-                                              response = std::move(decision.reply)](
-                                                 const Result<>& committed) mutable {
-      if (!committed) {
-        fail_created(response, committed.error());
-      }
-      node.in_turns(to, answer_created(node, to, std::move(request), std::move(response)));
-    });
+  static std::optional<CreatableTopicResult> denial(Node& /*node*/, const Access& access,
+                                                    const Entry& topic) {
+    if (access.allows(ResourceType::Cluster) || access.check(ResourceType::Topic, topic.name)) {
+      return std::nullopt;
+    }
+    return CreatableTopicResult{
+        .name = topic.name,
+        .error_code = static_cast<int16_t>(ErrorCode::TopicAuthorizationFailed),
+        .error_message = "Authorization failed."};
+  }
+  static void finish(Node& node, const ReplyTo& to, Access access, Request request,
+                     Decision<Response> decision) {
+    node.commit(std::move(decision.records),
+                [&node, to, access = std::move(access), request = std::move(request),
+                 response = std::move(decision.reply)](const Result<>& committed) mutable {
+                  if (!committed) {
+                    fail_created(response, committed.error());
+                  }
+                  node.in_turns(to, answer_created(node, to, access, std::move(request),
+                                                   std::move(response)));
+                });
   }
 };
 
@@ -113,7 +131,8 @@ void handle_create_topics(Node& node, Request& request) {
   node.in_turns(request.reply_to,
                 decide_entries<CreateTopics>(node, request.reply_to, std::move(*message),
                                              why_not_decided(node, request, timeout_ms),
-                                             MutationQuota(node, request, strict_creation_since)));
+                                             MutationQuota(node, request, strict_creation_since),
+                                             Access(node, request)));
 }
 
 }  // namespace kafka

@@ -32,6 +32,26 @@ struct DeleteTopics {
   static auto result_of(const Entry& topic) {
     return Response::DeletableTopicResult{topic.name, topic.topic_id, 0, std::nullopt};
   }
+  // A client that may describe the topic learns its name, or that there is none.
+  static std::optional<Response::DeletableTopicResult> denial(Node& node, const Access& access,
+                                                              const Entry& topic) {
+    const MetadataImage& state = node.controller().state();
+    const TopicImage* found = topic.name ? state.topic(*topic.name) : state.topic(topic.topic_id);
+    if (access.allows(ResourceType::Cluster) || (!topic.name && found == nullptr)) {
+      return std::nullopt;
+    }
+    const std::string& topic_name = topic.name ? *topic.name : found->name;
+    const Action describing{AclOperation::Describe, ResourceType::Topic, topic_name};
+    if (access.check(ResourceType::Topic, topic_name) &&
+        (!topic.name || access.check(describing))) {
+      return std::nullopt;
+    }
+    const bool may_describe = access.allows(describing);
+    const ErrorCode code = may_describe && found == nullptr ? ErrorCode::UnknownTopicOrPartition
+                                                            : ErrorCode::TopicAuthorizationFailed;
+    return Response::DeletableTopicResult{may_describe ? topic_name : topic.name, topic.topic_id,
+                                          static_cast<int16_t>(code), std::string(describe(code))};
+  }
 };
 
 }  // namespace
@@ -50,7 +70,8 @@ void handle_delete_topics(Node& node, Request& request) {
   node.in_turns(request.reply_to,
                 decide_entries<DeleteTopics>(node, request.reply_to, std::move(*message),
                                              why_not_decided(node, request, timeout_ms),
-                                             MutationQuota(node, request, strict_deletion_since)));
+                                             MutationQuota(node, request, strict_deletion_since),
+                                             Access(node, request)));
 }
 
 }  // namespace kafka

@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "broker/handlers/access.h"
 #include "broker/handlers/park.h"
 #include "broker/handlers/partition_lookup.h"
 #include "broker/node/node.h"
@@ -22,8 +23,9 @@ namespace kafka {
 
 namespace {
 
-Result<Partition*> delete_before(Node& node, const std::string& topic,
+Result<Partition*> delete_before(Node& node, const Access& access, const std::string& topic,
                                  const DeleteRecordsRequest::DeleteRecordsPartition& wanted) {
+  TRY(access.check(ResourceType::Topic, topic));
   const Result<Partition*> partition = find_partition(node, topic, wanted.partition_index);
   if (!partition) {
     return std::unexpected(partition.error());
@@ -68,14 +70,14 @@ bool settle(Node& node, Deletion& deletion, const Wait& wait, bool expired) {
   return done || !leads || expired;
 }
 
-Task delete_records(Node& node, ReplyTo to, DeleteRecordsRequest message) {
+Task delete_records(Node& node, ReplyTo to, Access access, DeleteRecordsRequest message) {
   Deletion deletion;
   for (const auto& topic : message.topics) {
     auto& results = deletion.response.topics.emplace_back();
     results.name = topic.name;
     for (const auto& partition : topic.partitions) {
       co_await node.turns().pause();
-      const Result<Partition*> deleted = delete_before(node, topic.name, partition);
+      const Result<Partition*> deleted = delete_before(node, access, topic.name, partition);
       results.partitions.push_back(
           {partition.partition_index, -1,
            static_cast<int16_t>(deleted ? ErrorCode::None : deleted.error().code)});
@@ -100,7 +102,8 @@ Task delete_records(Node& node, ReplyTo to, DeleteRecordsRequest message) {
 
 void handle_delete_records(Node& node, Request& request) {
   if (auto message = node.decode_or_close<DeleteRecordsRequest>(request)) {
-    node.in_turns(request.reply_to, delete_records(node, request.reply_to, std::move(*message)));
+    node.in_turns(request.reply_to, delete_records(node, request.reply_to, Access(node, request),
+                                                   std::move(*message)));
   }
 }
 

@@ -11,6 +11,7 @@
 #include "protocol/api/22_init_producer_id.h"
 
 #include "broker/core/txn/coordinator.h"
+#include "broker/handlers/access.h"
 #include "broker/node/metadata/producer_ids.h"
 #include "broker/node/node.h"
 
@@ -23,6 +24,18 @@ InitProducerIdResponse no_producer(ErrorCode error) {
   response.error_code = static_cast<int16_t>(error);
   response.producer_epoch = no_producer_epoch;
   return response;
+}
+
+Result<> check_producer_rights(const Access& access, const InitProducerIdRequest& init) {
+  if (!init.transactional_id) {
+    return access.allows(ResourceType::Cluster) || access.allows_some_topic()
+               ? Result<>()
+               : access.check(ResourceType::Cluster);
+  }
+  TRY(access.check(ResourceType::TransactionalId, *init.transactional_id));
+  return init.enable2_pc ? access.check({AclOperation::TwoPhaseCommit,
+                                         ResourceType::TransactionalId, *init.transactional_id})
+                         : Result<>();
 }
 
 void init_transactional(Node& node, const ReplyTo& to, const InitProducerIdRequest& init) {
@@ -51,6 +64,10 @@ void init_idempotent(Node& node, const ReplyTo& to) {
 void handle_init_producer_id(Node& node, Request& request) {
   auto message = node.decode_or_close<InitProducerIdRequest>(request);
   if (!message) {
+    return;
+  }
+  if (const Result<> allowed = check_producer_rights(Access(node, request), *message); !allowed) {
+    node.reply(request.reply_to, no_producer(allowed.error().code));
     return;
   }
   if ((message->producer_id == no_producer_id) != (message->producer_epoch == no_producer_epoch)) {

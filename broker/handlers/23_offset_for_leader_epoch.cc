@@ -9,6 +9,7 @@
 
 #include <utility>
 
+#include "broker/handlers/access.h"
 #include "broker/handlers/partition_lookup.h"
 #include "broker/node/node.h"
 #include "broker/node/scheduling/turns.h"
@@ -18,14 +19,17 @@ namespace kafka {
 namespace {
 
 Result<OffsetAndEpoch> end_of_epoch(
-    Node& node, const std::string& topic,
+    Node& node, const Access& access, const std::string& topic,
     const OffsetForLeaderEpochRequest::OffsetForLeaderPartition& wanted) {
+  if (!access.allows(ResourceType::Cluster)) {
+    TRY(access.check(ResourceType::Topic, topic));
+  }
   const auto partition = TRY(find_partition(node, topic, wanted.partition));
   TRY(partition->check_leader(wanted.current_leader_epoch));
   return partition->log().end_of_epoch(wanted.leader_epoch);
 }
 
-Task end_epochs(Node& node, ReplyTo to, OffsetForLeaderEpochRequest message) {
+Task end_epochs(Node& node, ReplyTo to, Access access, OffsetForLeaderEpochRequest message) {
   OffsetForLeaderEpochResponse response;
   for (const auto& topic : message.topics) {
     auto& results = response.topics.emplace_back();
@@ -34,7 +38,7 @@ Task end_epochs(Node& node, ReplyTo to, OffsetForLeaderEpochRequest message) {
       co_await node.turns().pause();
       auto& result = results.partitions.emplace_back();
       result.partition = partition.partition;
-      const Result<OffsetAndEpoch> end = end_of_epoch(node, topic.topic, partition);
+      const Result<OffsetAndEpoch> end = end_of_epoch(node, access, topic.topic, partition);
       if (end) {
         result.leader_epoch = end->epoch;
         result.end_offset = end->offset;
@@ -50,7 +54,8 @@ Task end_epochs(Node& node, ReplyTo to, OffsetForLeaderEpochRequest message) {
 
 void handle_offset_for_leader_epoch(Node& node, Request& request) {
   if (auto message = node.decode_or_close<OffsetForLeaderEpochRequest>(request)) {
-    node.in_turns(request.reply_to, end_epochs(node, request.reply_to, std::move(*message)));
+    node.in_turns(request.reply_to,
+                  end_epochs(node, request.reply_to, Access(node, request), std::move(*message)));
   }
 }
 

@@ -2,7 +2,7 @@
 // first one begins the transaction.
 //
 // If one of the partitions does not exist, none is added: that one gets UNKNOWN_TOPIC_OR_PARTITION, the
-// others OPERATION_NOT_ATTEMPTED. The same holds if a client names an internal topic, which gets
+// others OPERATION_NOT_ATTEMPTED. The same holds if a client names an internal topic, or one that it may not write to, which gets
 // TOPIC_AUTHORIZATION_FAILED.
 //
 //   v2  PRODUCER_FENCED    v3  flexible; the last version that clients send
@@ -16,6 +16,7 @@
 
 #include "broker/core/controller/image.h"
 #include "broker/core/txn/coordinator.h"
+#include "broker/handlers/access.h"
 #include "broker/node/node.h"
 #include "broker/node/scheduling/turns.h"
 
@@ -37,26 +38,35 @@ TransactionToGrow only_transaction(AddPartitionsToTxnRequest& old) {
 constexpr int16_t sent_by_brokers_since = 4;
 
 // The partition's error if the request is refused; OPERATION_NOT_ATTEMPTED: it is not to blame.
-ErrorCode refusal_of(Node& node, int16_t version, const std::string& topic, int32_t partition) {
-  if (version < sent_by_brokers_since && is_internal_topic(topic)) {
+ErrorCode refusal_of(Node& node, const Access& access, int16_t version, const std::string& topic,
+                     int32_t partition) {
+  if (version < sent_by_brokers_since &&
+      (is_internal_topic(topic) || !access.check(ResourceType::Topic, topic))) {
     return ErrorCode::TopicAuthorizationFailed;
   }
   return node.image().partition(topic, partition) == nullptr ? ErrorCode::UnknownTopicOrPartition
                                                              : ErrorCode::OperationNotAttempted;
 }
 
-Task add_partitions_to_txn(Node& node, ReplyTo to, AddPartitionsToTxnRequest request) {
+Task add_partitions_to_txn(Node& node, ReplyTo to, Access access,
+                           AddPartitionsToTxnRequest request) {
   std::vector<TransactionToGrow> whole;
   AddPartitionsToTxnResponse response;
   for (TransactionToGrow& transaction : request.transactions) {
     GrowthResult refused{transaction.transactional_id, {}};
-    bool all_valid = true;
+    const Result<> allowed =
+        to.api_version < sent_by_brokers_since
+            ? access.check(ResourceType::TransactionalId, transaction.transactional_id)
+            : Result<>();
+    bool all_valid = allowed.has_value();
     for (const auto& topic : transaction.topics) {
       auto& results = refused.topic_results.emplace_back();
       results.name = topic.name;
       for (const int32_t partition : topic.partitions) {
         co_await node.turns().pause();
-        const ErrorCode error = refusal_of(node, to.api_version, topic.name, partition);
+        const ErrorCode error =
+            allowed ? refusal_of(node, access, to.api_version, topic.name, partition)
+                    : allowed.error().code;
         all_valid &= error == ErrorCode::OperationNotAttempted;
         results.results_by_partition.push_back({partition, static_cast<int16_t>(error)});
       }
@@ -80,8 +90,9 @@ void handle_add_partitions_to_txn(Node& node, Request& request) {
   if (request.version() < sent_by_brokers_since) {
     message->transactions = {only_transaction(*message)};
   }
-  node.in_turns(request.reply_to,
-                add_partitions_to_txn(node, request.reply_to, std::move(*message)));
+  node.in_turns(
+      request.reply_to,
+      add_partitions_to_txn(node, request.reply_to, Access(node, request), std::move(*message)));
 }
 
 }  // namespace kafka

@@ -3,7 +3,6 @@
 //
 //   v1  prefixed resource names (KIP-290)    v2  flexible    v3  user resources (KIP-373)
 #include "broker/core/controller/acls.h"
-#include "broker/handlers/authorization.h"
 #include "broker/node/node.h"
 
 namespace kafka {
@@ -14,7 +13,7 @@ void handle_describe_acls(Node& node, Request& request) {
     return;
   }
   DescribeAclsResponse response;
-  if (has_authorizer(node.config())) {
+  if (node.authorizer() != nullptr) {
     response = describe_acls(node.image(), *message);
   } else {
     response.error_code = static_cast<int16_t>(ErrorCode::SecurityDisabled);

@@ -4,7 +4,6 @@
 //   v1  prefixed resource names (KIP-290)    v2  flexible    v3  user resources (KIP-373)
 #include "broker/core/controller/acls.h"
 #include "broker/core/controller/controller.h"
-#include "broker/handlers/authorization.h"
 #include "broker/handlers/controller_decision.h"
 #include "broker/node/node.h"
 
@@ -29,7 +28,7 @@ void handle_create_acls(Node& node, Request& request) {
     return;
   }
   const size_t creations = message->creations.size();
-  if (!has_authorizer(node.config())) {
+  if (node.authorizer() == nullptr) {
     node.reply(request.reply_to, failed_creations(creations, {ErrorCode::SecurityDisabled,
                                                               "No Authorizer is configured."}));
     return;

@@ -10,7 +10,6 @@
 
 #include "broker/core/controller/acls.h"
 #include "broker/core/controller/controller.h"
-#include "broker/handlers/authorization.h"
 #include "broker/handlers/controller_decision.h"
 #include "broker/node/node.h"
 #include "broker/node/scheduling/turns.h"
@@ -84,7 +83,7 @@ void handle_delete_acls(Node& node, Request& request) {
     return;
   }
   const size_t filters = message->filters.size();
-  if (!has_authorizer(node.config())) {
+  if (node.authorizer() == nullptr) {
     node.reply(request.reply_to, failed_deletions(filters, {ErrorCode::SecurityDisabled,
                                                             "No Authorizer is configured."}));
     return;

@@ -190,13 +190,22 @@ size_t repetitions_in(const DescribeConfigsRequest& request) {
   return request.resources.size() - resources.size();
 }
 
-Task describe_resources(Node& node, ReplyTo to, DescribeConfigsRequest message) {
+Task describe_resources(Node& node, ReplyTo to, Access access, DescribeConfigsRequest message) {
   if (repetitions_in(message) > repetitions_max) {
     fold_resources(message);
   }
   DescribeConfigsResponse response;
   for (const Resource& resource : message.resources) {
     co_await node.turns().pause();
+    const Result<> allowed = check_config_rights(access, ConfigResourceType{resource.resource_type},
+                                                 resource.resource_name);
+    if (!allowed) {
+      response.results.push_back({.error_code = static_cast<int16_t>(allowed.error().code),
+                                  .error_message = allowed.error().message,
+                                  .resource_type = resource.resource_type,
+                                  .resource_name = resource.resource_name});
+      continue;
+    }
     response.results.push_back(
         describe_resource(resource, message, node.image(), node.config(), level_name(log_level())));
   }
@@ -207,8 +216,8 @@ Task describe_resources(Node& node, ReplyTo to, DescribeConfigsRequest message) 
 
 void handle_describe_configs(Node& node, Request& request) {
   if (auto message = node.decode_or_close<DescribeConfigsRequest>(request)) {
-    node.in_turns(request.reply_to,
-                  describe_resources(node, request.reply_to, std::move(*message)));
+    node.in_turns(request.reply_to, describe_resources(node, request.reply_to,
+                                                       Access(node, request), std::move(*message)));
   }
 }
 

@@ -29,6 +29,11 @@ struct CreatePartitions {
   static auto result_of(const Entry& topic) {
     return Response::CreatePartitionsTopicResult{topic.name, 0, std::nullopt};
   }
+  static auto denial(Node& /*node*/, const Access& access, const Entry& topic) {
+    auto denied = result_of(topic);
+    denied.error_code = static_cast<int16_t>(ErrorCode::TopicAuthorizationFailed);
+    return access.check(ResourceType::Topic, topic.name) ? std::nullopt : std::optional(denied);
+  }
 };
 
 }  // namespace
@@ -39,10 +44,11 @@ void handle_create_partitions(Node& node, Request& request) {
     return;
   }
   const int32_t timeout_ms = message->timeout_ms;
-  node.in_turns(request.reply_to, decide_entries<CreatePartitions>(
-                                      node, request.reply_to, std::move(*message),
-                                      why_not_decided(node, request, timeout_ms),
-                                      MutationQuota(node, request, strict_enlargement_since)));
+  node.in_turns(
+      request.reply_to,
+      decide_entries<CreatePartitions>(
+          node, request.reply_to, std::move(*message), why_not_decided(node, request, timeout_ms),
+          MutationQuota(node, request, strict_enlargement_since), Access(node, request)));
 }
 
 }  // namespace kafka

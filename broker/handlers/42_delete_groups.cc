@@ -14,6 +14,7 @@
 
 #include "broker/core/group/coordinator.h"
 #include "broker/core/group/limits.h"
+#include "broker/handlers/access.h"
 #include "broker/handlers/topic_portions.h"
 #include "broker/node/node.h"
 #include "broker/node/rpc/ask_broker.h"
@@ -39,9 +40,19 @@ void delete_share_state(Node& node, const std::string& group_id, ShareDeletions&
 }
 
 // From a long list the coordinator gets only groups that it can delete.
-Task delete_groups(Node& node, ReplyTo to, DeleteGroupsRequest request) {
+Task delete_groups(Node& node, ReplyTo to, Access access, DeleteGroupsRequest request) {
   std::vector<std::string>& groups = request.groups_names;
   DeleteGroupsResponse refused;
+  if (access.is_restricted()) {
+    for (std::string& group : std::exchange(groups, {})) {
+      co_await node.turns().pause();
+      if (const Result<> allowed = access.check(ResourceType::Group, group); allowed) {
+        groups.push_back(std::move(group));
+      } else {
+        refused.results.push_back({std::move(group), static_cast<int16_t>(allowed.error().code)});
+      }
+    }
+  }
   if (groups.size() > portion_max) {
     std::set<std::string> named;
     for (std::string& group : groups) {
@@ -78,7 +89,8 @@ Task delete_groups(Node& node, ReplyTo to, DeleteGroupsRequest request) {
 void handle_delete_groups(Node& node, Request& request) {
   auto message = node.decode_or_close<DeleteGroupsRequest>(request);
   if (message) {
-    node.in_turns(request.reply_to, delete_groups(node, request.reply_to, std::move(*message)));
+    node.in_turns(request.reply_to, delete_groups(node, request.reply_to, Access(node, request),
+                                                  std::move(*message)));
   }
 }
 

@@ -8,30 +8,11 @@
 #include <fmt/format.h>
 
 #include "broker/handlers/decide_in_turns.h"
+#include "broker/handlers/error_responses.h"
 
 namespace kafka {
 
 namespace {
-
-// v0 has no place for an error of the whole request.
-ElectLeadersResponse not_elected(const ElectLeadersRequest& request, int16_t version,
-                                 const Error& why) {
-  ElectLeadersResponse response;
-  if (version >= 1) {
-    response.error_code = static_cast<int16_t>(why.code);
-  }
-  if (request.topic_partitions) {
-    for (const auto& asked : *request.topic_partitions) {
-      auto& results = response.replica_election_results.emplace_back();
-      results.topic = asked.topic;
-      for (const int32_t partition : asked.partitions) {
-        results.partition_result.push_back(
-            {partition, static_cast<int16_t>(why.code), message_of(why)});
-      }
-    }
-  }
-  return response;
-}
 
 struct ElectLeaders {
   using Request = ElectLeadersRequest;
@@ -47,7 +28,7 @@ struct ElectLeaders {
     return controller.decide_elect_leaders(request);
   }
   static Response refuse(const Request& request, int16_t version, const Error& why) {
-    return not_elected(request, version, why);
+    return error_response<Response>(request, version, why);
   }
 };
 

@@ -6,25 +6,11 @@
 #include "protocol/api/45_alter_partition_reassignments.h"
 
 #include "broker/handlers/decide_in_turns.h"
+#include "broker/handlers/error_responses.h"
 
 namespace kafka {
 
 namespace {
-
-AlterPartitionReassignmentsResponse not_moved(const AlterPartitionReassignmentsRequest& request,
-                                              const Error& why) {
-  auto response = failed_response<AlterPartitionReassignmentsResponse>(why);
-  response.allow_replication_factor_change = request.allow_replication_factor_change;
-  for (const auto& asked : request.topics) {
-    auto& topic = response.responses.emplace_back();
-    topic.name = asked.name;
-    for (const auto& partition : asked.partitions) {
-      topic.partitions.push_back(
-          {partition.partition_index, static_cast<int16_t>(why.code), message_of(why)});
-    }
-  }
-  return response;
-}
 
 struct Reassign {
   using Request = AlterPartitionReassignmentsRequest;
@@ -37,8 +23,8 @@ struct Reassign {
   static auto decide(const Controller& controller, const Request& request) {
     return controller.decide_reassign_partitions(request);
   }
-  static Response refuse(const Request& request, int16_t, const Error& why) {
-    return not_moved(request, why);
+  static Response refuse(const Request& request, int16_t version, const Error& why) {
+    return error_response<Response>(request, version, why);
   }
 };
 

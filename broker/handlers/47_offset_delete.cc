@@ -13,6 +13,7 @@
 #include "broker/core/controller/image.h"
 #include "broker/core/group/coordinator.h"
 #include "broker/core/group/limits.h"
+#include "broker/handlers/access.h"
 #include "broker/handlers/topic_portions.h"
 #include "broker/node/node.h"
 #include "broker/node/scheduling/turns.h"
@@ -23,20 +24,21 @@ namespace {
 
 using OffsetDeleteRequestTopic = OffsetDeleteRequest::OffsetDeleteRequestTopic;
 
-// Splits the request: partitions that exist stay, the others are answered.
-void refuse_unknown(const MetadataImage& image, OffsetDeleteRequest& request,
+// Splits the request: partitions that exist and may be read stay, the others are answered.
+void refuse_unknown(const MetadataImage& image, const Access& access, OffsetDeleteRequest& request,
                     OffsetDeleteResponse& response) {
   std::vector<OffsetDeleteRequestTopic> known;
   for (const OffsetDeleteRequestTopic& topic : request.topics) {
-    const TopicImage* found = image.topic(topic.name);
+    const Result<> allowed = access.check(ResourceType::Topic, topic.name);
+    const ErrorCode error = allowed ? ErrorCode::UnknownTopicOrPartition : allowed.error().code;
+    const TopicImage* found = allowed ? image.topic(topic.name) : nullptr;
     OffsetDeleteRequestTopic there{topic.name, {}};
     OffsetDeleteResponse::OffsetDeleteResponseTopic missing{topic.name, {}};
     for (const auto& partition : topic.partitions) {
       if (found != nullptr && found->partition(partition.partition_index) != nullptr) {
         there.partitions.push_back(partition);
       } else {
-        missing.partitions.push_back(
-            {partition.partition_index, static_cast<int16_t>(ErrorCode::UnknownTopicOrPartition)});
+        missing.partitions.push_back({partition.partition_index, static_cast<int16_t>(error)});
       }
     }
     if (!response.topics.empty() && response.topics.back().name == topic.name) {
@@ -51,14 +53,14 @@ void refuse_unknown(const MetadataImage& image, OffsetDeleteRequest& request,
   request.topics = std::move(known);
 }
 
-Task delete_offsets(Node& node, ReplyTo to, OffsetDeleteRequest request) {
+Task delete_offsets(Node& node, ReplyTo to, Access access, OffsetDeleteRequest request) {
   OffsetDeleteResponse response;
   std::vector<OffsetDeleteRequestTopic> known;
   size_t offsets = 0;
   for (TopicPortions portions(std::move(request.topics)); !portions.empty();) {
     co_await node.turns().pause();
     request.topics = portions.take();
-    refuse_unknown(node.image(), request, response);
+    refuse_unknown(node.image(), access, request, response);
     for (auto& topic : request.topics) {
       offsets += topic.partitions.size();
       known.push_back(std::move(topic));
@@ -79,7 +81,8 @@ Task delete_offsets(Node& node, ReplyTo to, OffsetDeleteRequest request) {
 void handle_offset_delete(Node& node, Request& request) {
   auto message = node.decode_or_close<OffsetDeleteRequest>(request);
   if (message) {
-    node.in_turns(request.reply_to, delete_offsets(node, request.reply_to, std::move(*message)));
+    node.in_turns(request.reply_to, delete_offsets(node, request.reply_to, Access(node, request),
+                                                   std::move(*message)));
   }
 }
 

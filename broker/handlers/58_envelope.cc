@@ -5,7 +5,7 @@
 //
 // The inner request and its answer are whole frames without their size; the broker changes nothing
 // in them, so the correlation id is the client's. The controller trusts the principal, because
-// only brokers are allowed to send envelopes.
+// an envelope needs ClusterAction. Then it judges the client by its own rights.
 //
 // Errors of the envelope itself: NOT_CONTROLLER (the broker looks for the active one and tries
 // again), PRINCIPAL_DESERIALIZATION_FAILURE, INVALID_REQUEST for an API that is not passed on,
@@ -25,6 +25,7 @@
 #include "broker/core/quota/quotas.h"
 #include "broker/handlers/controller_answers.h"
 #include "broker/handlers/controller_decision.h"
+#include "broker/handlers/refusal.h"
 #include "broker/io/listen_socket.h"
 #include "broker/io/log_format.h"
 #include "broker/node/node.h"
@@ -41,18 +42,19 @@ constexpr int16_t principal_version = 0;
 constexpr int64_t describe_quorum_timeout_ms = 5000;
 
 // "User:alice"
-Bytes serialize_principal(std::string_view principal) {
+Bytes serialize_principal(const Caller& client) {
+  const std::string_view principal = client.principal;
   const size_t colon = principal.find(':');
   Writer writer;
   writer.int16(principal_version);
   writer.string(principal.substr(0, colon), true);
   writer.string(colon == principal.npos ? "" : principal.substr(colon + 1), true);
-  writer.number(false);  // not authenticated by a token
+  writer.number(client.token_authenticated);
   writer.uvarint(0);     // no tags
   return writer.take();
 }
 
-Result<std::string> deserialize_principal(std::span<const uint8_t> bytes) {
+Result<> deserialize_principal(std::span<const uint8_t> bytes, Caller& client) {
   const auto corrupt = [] {
     return fail(ErrorCode::PrincipalDeserializationFailure, "the principal cannot be read");
   };
@@ -66,11 +68,12 @@ Result<std::string> deserialize_principal(std::span<const uint8_t> bytes) {
     }
     part = text_of(reader.take(static_cast<size_t>(length)));
   }
-  (void)reader.number<bool>();
+  client.token_authenticated = reader.number<bool>();
   if (!reader.ok() || version < principal_version) {
     return corrupt();
   }
-  return parts[0] + ":" + parts[1];
+  client.principal = parts[0] + ":" + parts[1];
+  return {};
 }
 
 void refuse_envelope(Node& node, const ReplyTo& to, ErrorCode code) {
@@ -97,12 +100,12 @@ bool may_throttle(Node& node) {
   return node.quotas().has_mutations() || node.quotas().has(QuotaType::Request);
 }
 
-// No controller answered in time: the handler says so in the words of its API.
-void answer_here(Node& node, const ReplyTo& to, Bytes& frame, Handler handler) {
+// The forwarded request once more; nothing if its client has left.
+std::optional<Request> request_again(Node& node, const ReplyTo& to, Bytes& frame) {
   Caller* connection = node.connection(to);
   const Result<RequestFrame> parsed = decode_request_frame(frame);
   if (connection == nullptr || !parsed) {
-    return;  // the client has left
+    return std::nullopt;
   }
   Request request;
   request.header = parsed->header;
@@ -111,22 +114,33 @@ void answer_here(Node& node, const ReplyTo& to, Bytes& frame, Handler handler) {
   request.frame = frame;
   request.body = request.frame.subspan(frame.size() - parsed->body.size());
   request.received_ms = node.now_ms();
+  return request;
+}
+
+// No controller answered in time: the handler says so in the words of its API.
+void answer_here(Node& node, Request& request, Handler handler) {
   if (node.is_active_controller()) {  // just now: what it decides may still be lost with that
     forward_to_controller(node, request, handler);
-  } else {
+  } else if (authorize_request(node, request)) {
     handler(node, request);
   }
 }
 
 }  // namespace
 
+EnvelopeRequest envelope_of(Bytes frame, const Caller& client) {
+  EnvelopeRequest envelope;
+  envelope.request_data = std::move(frame);
+  envelope.request_principal = serialize_principal(client);
+  envelope.client_host_address = address_bytes(client.peer_host);
+  return envelope;
+}
+
 void forward_to_controller(Node& node, const Request& request, Handler handler) {
   const bool asks_who_leads =
       request.header.api_key == static_cast<int16_t>(ApiKey::DescribeQuorum);
-  EnvelopeRequest envelope;
-  envelope.request_data.assign(request.frame.begin(), request.frame.end());
-  envelope.request_principal = serialize_principal(request.caller->principal);
-  envelope.client_host_address = address_bytes(request.caller->peer_host);
+  const EnvelopeRequest envelope =
+      envelope_of({request.frame.begin(), request.frame.end()}, *request.caller);
   node.to_controller<EnvelopeRequest, EnvelopeResponse>(
       envelope,
       [&node, to = request.reply_to, handler,
@@ -134,7 +148,16 @@ void forward_to_controller(Node& node, const Request& request, Handler handler) 
         if (!answer) {
           log_warn("kafka.server.ForwardingManager", "A request could not be passed on: {}",
                    answer.error().message);
-          answer_here(node, to, frame, handler);
+          if (auto again = request_again(node, to, frame)) {
+            answer_here(node, *again, handler);
+          }
+        } else if (ErrorCode{answer->error_code} == ErrorCode::ClusterAuthorizationFailed) {
+          log_error("kafka.server.ForwardingManager",
+                    "The controller does not let this broker forward requests. Add the broker's "
+                    "principal to the controller's super.users");
+          if (const auto again = request_again(node, to, frame)) {  // the client is not to blame
+            refuse_request(node, *again, {ErrorCode::UnknownServerError});
+          }
         } else if (answer->error_code != 0 || !answer->response_data) {
           node.close_connection(to, "the controller refused the envelope with " +
                                         std::string(name(ErrorCode{answer->error_code})));
@@ -154,7 +177,8 @@ void handle_envelope(Node& node, Request& request) {
     refuse_envelope(node, request.reply_to, ErrorCode::NotController);
     return;
   }
-  const auto principal = deserialize_principal(message->request_principal.value_or(Bytes{}));
+  Caller from = *request.caller;  // its listener; the rest is the client's
+  const auto principal = deserialize_principal(message->request_principal.value_or(Bytes{}), from);
   if (!principal) {
     refuse_envelope(node, request.reply_to, principal.error().code);
     return;
@@ -164,8 +188,7 @@ void handle_envelope(Node& node, Request& request) {
     refuse_envelope(node, request.reply_to, inner.error().code);
     return;
   }
-  Caller from = *request.caller;  // its listener; the rest is the client's
-  from.principal = *principal;
+  from.is_this_node = false;
   from.exempt_from_quotas = false;
   from.peer_host = address_text(message->client_host_address);
   node.call_here(from, message->request_data,

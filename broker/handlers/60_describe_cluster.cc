@@ -11,7 +11,7 @@
 
 #include "broker/core/controller/image.h"
 #include "broker/core/controller/kraft.h"
-#include "broker/handlers/authorization.h"
+#include "broker/handlers/access.h"
 #include "broker/node/node.h"
 
 namespace kafka {
@@ -95,7 +95,12 @@ void handle_describe_cluster(Node& node, Request& request) {
     response.controller_id = alive == response.brokers.end() ? -1 : alive->broker_id;
   }
   if (message->include_cluster_authorized_operations) {
-    response.cluster_authorized_operations = cluster_operations;
+    const Access access(node, request);
+    const bool may_describe =
+        access.check({AclOperation::Describe, ResourceType::Cluster, cluster_resource_name})
+            .has_value();
+    response.cluster_authorized_operations =
+        may_describe ? access.operations_on(ResourceType::Cluster) : 0;
   }
   node.reply(request.reply_to, response);
 }

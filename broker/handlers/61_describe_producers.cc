@@ -7,6 +7,7 @@
 
 #include "broker/core/controller/image.h"
 #include "broker/core/controller/topic_name.h"
+#include "broker/handlers/access.h"
 #include "broker/handlers/partition_lookup.h"
 #include "broker/node/node.h"
 #include "broker/node/scheduling/turns.h"
@@ -15,14 +16,15 @@ namespace kafka {
 
 namespace {
 
-Result<std::vector<ProducerInfo>> producers_of(Node& node, const std::string& topic,
-                                               int32_t index) {
+Result<std::vector<ProducerInfo>> producers_of(Node& node, const Access& access,
+                                               const std::string& topic, int32_t index) {
   TRY(check_topic_name(topic));
+  TRY(access.check(ResourceType::Topic, topic));
   const auto partition = TRY(find_partition(node, topic, index));
   return partition->log().producers();
 }
 
-Task describe_producers(Node& node, ReplyTo to, DescribeProducersRequest message) {
+Task describe_producers(Node& node, ReplyTo to, Access access, DescribeProducersRequest message) {
   DescribeProducersResponse response;
   for (const auto& topic : message.topics) {
     auto& answers = response.topics.emplace_back();
@@ -31,12 +33,13 @@ Task describe_producers(Node& node, ReplyTo to, DescribeProducersRequest message
       co_await node.turns().pause();
       auto& answer = answers.partitions.emplace_back();
       answer.partition_index = index;
-      const auto producers = producers_of(node, topic.name, index);
+      const auto producers = producers_of(node, access, topic.name, index);
       if (!producers) {
         answer.error_code = static_cast<int16_t>(producers.error().code);
         if (producers.error().code == ErrorCode::InvalidTopicException) {
           answer.error_message = producers.error().message;
-        } else if (node.image().topic(topic.name) == nullptr) {
+        } else if (producers.error().code == ErrorCode::TopicAuthorizationFailed ||
+                   node.image().topic(topic.name) == nullptr) {
           answer.error_message = describe(producers.error().code);
         }
         continue;
@@ -56,8 +59,8 @@ Task describe_producers(Node& node, ReplyTo to, DescribeProducersRequest message
 
 void handle_describe_producers(Node& node, Request& request) {
   if (auto message = node.decode_or_close<DescribeProducersRequest>(request)) {
-    node.in_turns(request.reply_to,
-                  describe_producers(node, request.reply_to, std::move(*message)));
+    node.in_turns(request.reply_to, describe_producers(node, request.reply_to,
+                                                       Access(node, request), std::move(*message)));
   }
 }
 

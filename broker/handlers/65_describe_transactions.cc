@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/core/txn/coordinator.h"
+#include "broker/handlers/access.h"
 #include "broker/node/node.h"
 #include "broker/node/scheduling/turns.h"
 
@@ -12,11 +13,19 @@ namespace kafka {
 
 namespace {
 
-Task describe_transactions(Node& node, ReplyTo to, DescribeTransactionsRequest request) {
+Task describe_transactions(Node& node, ReplyTo to, Access access,
+                           DescribeTransactionsRequest request) {
   DescribeTransactionsResponse response;
   for (const std::string& id : request.transactional_ids) {
     co_await node.turns().pause();
-    response.transaction_states.push_back(node.transactions().describe(id));
+    if (const Result<> allowed = access.check(ResourceType::TransactionalId, id); !allowed) {
+      response.transaction_states.push_back({static_cast<int16_t>(allowed.error().code), id});
+      continue;
+    }
+    auto& state = response.transaction_states.emplace_back(node.transactions().describe(id));
+    std::erase_if(state.topics, [&](const auto& topic) {
+      return !access.allows(ResourceType::Topic, topic.topic);
+    });
   }
   node.reply(to, response);
 }
@@ -26,8 +35,9 @@ Task describe_transactions(Node& node, ReplyTo to, DescribeTransactionsRequest r
 void handle_describe_transactions(Node& node, Request& request) {
   auto message = node.decode_or_close<DescribeTransactionsRequest>(request);
   if (message) {
-    node.in_turns(request.reply_to,
-                  describe_transactions(node, request.reply_to, std::move(*message)));
+    node.in_turns(
+        request.reply_to,
+        describe_transactions(node, request.reply_to, Access(node, request), std::move(*message)));
   }
 }
 

@@ -5,15 +5,22 @@
 #include "protocol/api/66_list_transactions.h"
 
 #include "broker/core/txn/coordinator.h"
+#include "broker/handlers/access.h"
 #include "broker/node/node.h"
 
 namespace kafka {
 
 void handle_list_transactions(Node& node, Request& request) {
   const auto message = node.decode_or_close<ListTransactionsRequest>(request);
-  if (message) {
-    node.reply(request.reply_to, node.transactions().list(*message, node.now_ms()));
+  if (!message) {
+    return;
   }
+  const Access access(node, request);
+  ListTransactionsResponse response = node.transactions().list(*message, node.now_ms());
+  std::erase_if(response.transaction_states, [&](const auto& state) {
+    return !access.allows(ResourceType::TransactionalId, state.transactional_id);
+  });
+  node.reply(request.reply_to, response);
 }
 
 }  // namespace kafka

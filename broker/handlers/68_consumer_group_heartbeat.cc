@@ -13,6 +13,7 @@
 
 #include "broker/handlers/consumer_protocol_enabled.h"
 #include "broker/handlers/group_client.h"
+#include "broker/handlers/refusal.h"
 #include "broker/node/node.h"
 
 namespace kafka {
@@ -27,7 +28,13 @@ void handle_consumer_group_heartbeat(Node& node, Request& request) {
     response.error_code = static_cast<int16_t>(ErrorCode::UnsupportedVersion);
     return node.reply(request.reply_to, response);
   }
-  node.run(node.groups().consumer_heartbeat(std::move(*message), group_client(request),
+  const Access access(node, request);
+  if (message->subscribed_topic_names && !access.check_topics(*message->subscribed_topic_names)) {
+    refuse_request(node, request, {ErrorCode::TopicAuthorizationFailed});
+    return;
+  }
+  node.run(node.groups().consumer_heartbeat(std::move(*message),
+                                            group_client(request, described_topics_filter(access)),
                                             request.reply_to, node.now_ms()));
 }
 

@@ -14,8 +14,8 @@ namespace kafka {
 void handle_consumer_group_describe(Node& node, Request& request) {
   if (auto message = node.decode_or_close<ConsumerGroupDescribeRequest>(request)) {
     node.in_turns(request.reply_to, describe_kind<ConsumerGroup, ConsumerGroupDescribeResponse>(
-                                        node, request.reply_to, std::move(*message),
-                                        consumer_protocol_enabled(node)));
+                                        node, request.reply_to, Access(node, request),
+                                        std::move(*message), consumer_protocol_enabled(node)));
   }
 }
 

@@ -14,7 +14,7 @@
 
 #include "broker/config/broker_config.h"
 #include "broker/core/controller/topic_name.h"
-#include "broker/handlers/authorization.h"
+#include "broker/handlers/access.h"
 #include "broker/handlers/partition_lookup.h"
 #include "broker/handlers/partition_view.h"
 #include "broker/node/node.h"
@@ -51,15 +51,24 @@ Response75 refuse_topics(const Request75& request) {
 
 class Page {
  public:
-  Page(const MetadataImage& image, std::string_view listener, int32_t room, int32_t missing_max)
-      : image_(image), rules_{listener}, room_(room), missing_left_(missing_max) {}
+  Page(const MetadataImage& image, const Access& access, std::string_view listener, int32_t room,
+       int32_t missing_max)
+      : image_(image), access_(access), rules_{listener}, room_(room), missing_left_(missing_max) {}
 
   // Adds the topic from a partition on. False when the page is full and the cursor set.
   bool add(const std::string& name, int32_t first_partition, bool report_missing) {
+    if (!report_missing && !access_.allows(ResourceType::Topic, name)) {
+      return true;
+    }
     const TopicImage* topic = image_.topic(name);
     if (room_ == 0 || missing_left_ == 0) {
       response_.next_cursor = Response75::Cursor{name, 0};
       return false;
+    }
+    if (const Result<> allowed = access_.check(ResourceType::Topic, name); !allowed) {
+      denied_.push_back({.error_code = static_cast<int16_t>(allowed.error().code), .name = name});
+      --missing_left_;
+      return true;
     }
     if (topic == nullptr) {
       if (report_missing) {
@@ -71,14 +80,17 @@ class Page {
     return add_partitions(*topic, first_partition);
   }
 
-  Response75 take() { return std::move(response_); }
+  Response75 take() {
+    response_.topics.insert(response_.topics.end(), denied_.begin(), denied_.end());
+    return std::move(response_);
+  }
 
  private:
   DescribeTopicPartitionsResponseTopic& add_topic(const std::string& name) {
     DescribeTopicPartitionsResponseTopic& topic = response_.topics.emplace_back();
     topic.name = name;
     topic.is_internal = is_internal_topic(name);
-    topic.topic_authorized_operations = topic_operations;
+    topic.topic_authorized_operations = access_.operations_on(ResourceType::Topic, name);
     return topic;
   }
 
@@ -122,10 +134,12 @@ class Page {
   }
 
   const MetadataImage& image_;
+  const Access& access_;
   ViewRules rules_;
   int32_t room_;          // for partitions
-  int32_t missing_left_;  // topics that do not exist
+  int32_t missing_left_;  // topics that do not exist, or are denied
   Response75 response_;
+  std::vector<DescribeTopicPartitionsResponseTopic> denied_;
 };
 
 std::set<std::string> all_topics(const MetadataImage& image) {
@@ -136,14 +150,15 @@ std::set<std::string> all_topics(const MetadataImage& image) {
   return names;
 }
 
-Task describe_page(Node& node, ReplyTo to, std::string listener, Request75 message) {
+Task describe_page(Node& node, ReplyTo to, Access access, std::string listener, Request75 message) {
   std::set<std::string> names;
   for (const Request75::TopicRequest& topic : message.topics) {
     co_await node.turns().pause();
     names.insert(topic.name);
   }
-  node.reply(to, answer_describe_topic_partitions(message, names, node.image(), listener,
-                                                  node.config().max_request_partition_size_limit));
+  node.reply(
+      to, answer_describe_topic_partitions(message, names, node.image(), listener,
+                                           node.config().max_request_partition_size_limit, access));
 }
 
 }  // namespace
@@ -151,14 +166,14 @@ Task describe_page(Node& node, ReplyTo to, std::string listener, Request75 messa
 Response75 answer_describe_topic_partitions(const Request75& request,
                                             const std::set<std::string>& asked,
                                             const MetadataImage& image, std::string_view listener,
-                                            int32_t partitions_max) {
+                                            int32_t partitions_max, const Access& access) {
   if (!is_valid(request)) {
     return refuse_topics(request);
   }
   const std::set<std::string> names = asked.empty() ? all_topics(image) : asked;
   auto begin = request.cursor ? names.lower_bound(request.cursor->topic_name) : names.begin();
-  Page page(image, listener, std::clamp(request.response_partition_limit, 1, partitions_max),
-            partitions_max);
+  Page page(image, access, listener,
+            std::clamp(request.response_partition_limit, 1, partitions_max), partitions_max);
   for (auto name = begin; name != names.end(); ++name) {
     const bool at_cursor = request.cursor && *name == request.cursor->topic_name;
     if (!page.add(*name, at_cursor ? request.cursor->partition_index : 0,
@@ -171,8 +186,8 @@ Response75 answer_describe_topic_partitions(const Request75& request,
 
 void handle_describe_topic_partitions(Node& node, Request& request) {
   if (auto message = node.decode_or_close<DescribeTopicPartitionsRequest>(request)) {
-    node.in_turns(request.reply_to, describe_page(node, request.reply_to, request.caller->listener,
-                                                  std::move(*message)));
+    node.in_turns(request.reply_to, describe_page(node, request.reply_to, Access(node, request),
+                                                  request.caller->listener, std::move(*message)));
   }
 }
 

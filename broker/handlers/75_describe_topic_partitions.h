@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "broker/core/controller/image.h"
+#include "broker/handlers/access.h"
 #include "protocol/api/75_describe_topic_partitions.h"
 
 namespace kafka {
@@ -15,6 +16,7 @@ namespace kafka {
 // the client's may be lower.
 DescribeTopicPartitionsResponse answer_describe_topic_partitions(
     const DescribeTopicPartitionsRequest& request, const std::set<std::string>& asked,
-    const MetadataImage& image, std::string_view listener, int32_t partitions_max);
+    const MetadataImage& image, std::string_view listener, int32_t partitions_max,
+    const Access& access = {});
 
 }  // namespace kafka

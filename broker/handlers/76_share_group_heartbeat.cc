@@ -3,6 +3,7 @@
 #include "protocol/api/76_share_group_heartbeat.h"
 
 #include "broker/handlers/group_client.h"
+#include "broker/handlers/refusal.h"
 #include "broker/handlers/share_requests.h"
 
 namespace kafka {
@@ -10,10 +11,16 @@ namespace kafka {
 void handle_share_group_heartbeat(Node& node, Request& request) {
   const auto message =
       decode_share_request<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>(node, request);
-  if (message) {
-    node.run(node.groups().share_heartbeat(*message, group_client(request), request.reply_to,
-                                           node.now_ms()));
+  if (!message) {
+    return;
   }
+  if (message->subscribed_topic_names &&
+      !Access(node, request).check_topics(*message->subscribed_topic_names)) {
+    refuse_request(node, request, {ErrorCode::TopicAuthorizationFailed});
+    return;
+  }
+  node.run(node.groups().share_heartbeat(*message, group_client(request), request.reply_to,
+                                         node.now_ms()));
 }
 
 }  // namespace kafka

@@ -10,9 +10,10 @@ namespace kafka {
 
 void handle_share_group_describe(Node& node, Request& request) {
   if (auto message = node.decode_or_close<ShareGroupDescribeRequest>(request)) {
-    node.in_turns(request.reply_to, describe_kind<ShareGroup, ShareGroupDescribeResponse>(
-                                        node, request.reply_to, std::move(*message),
-                                        check_share_groups_enabled(node).has_value()));
+    node.in_turns(request.reply_to,
+                  describe_kind<ShareGroup, ShareGroupDescribeResponse>(
+                      node, request.reply_to, Access(node, request), std::move(*message),
+                      check_share_groups_enabled(node).has_value()));
   }
 }
 

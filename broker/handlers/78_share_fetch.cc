@@ -29,8 +29,8 @@ constexpr int8_t record_limit_mode = 1;
 
 class ShareFetchJob {
  public:
-  ShareFetchJob(Node& node, const ReplyTo& to, ShareFetchRequest message)
-      : node_(node), to_(to), message_(std::move(message)) {}
+  ShareFetchJob(Node& node, const ReplyTo& to, Access access, ShareFetchRequest message)
+      : node_(node), to_(to), access_(std::move(access)), message_(std::move(message)) {}
 
   Result<> enter_session(const ClientKey& client);
   static Task run(std::shared_ptr<ShareFetchJob> self);
@@ -48,6 +48,7 @@ class ShareFetchJob {
 
   Node& node_;
   ReplyTo to_;
+  Access access_;
   ShareFetchRequest message_;
   int64_t deadline_ms_ = node_.now_ms() + message_.max_wait_ms;
   ShareMemberKey member_;
@@ -124,7 +125,8 @@ Task ShareFetchJob::run(std::shared_ptr<ShareFetchJob> self) {
   Answers<Result<>> outcomes;
   for (const auto& of_partition : self->acknowledgements_) {
     co_await node.turns().pause();
-    acknowledge(node, self->member_, of_partition, self->message_.is_renew_ack, outcomes.expect());
+    acknowledge(node, self->access_, self->member_, of_partition, self->message_.is_renew_ack,
+                outcomes.expect());
   }
   if (self->message_.share_session_epoch == closing_share_epoch) {
     close_share_session(node, self->member_);
@@ -158,7 +160,7 @@ std::pair<Partition*, const SharePartition*> ShareFetchJob::loaded(const TopicId
   if ((known != results_.end() && known->second.error_code != 0) || !is_in_session()) {
     return {};
   }
-  const auto partition = find_led_partition(node_, id);
+  const auto partition = find_led_partition(node_, access_, id);
   const auto share = partition ? node_.share_partitions().load(member_.group_id, **partition)
                                : std::unexpected(partition.error());
   if (!share) {
@@ -287,7 +289,8 @@ void handle_share_fetch(Node& node, Request& request) {
   }
   const ReplyTo& to = request.reply_to;
   const int32_t max_wait_ms = message->max_wait_ms;
-  const auto fetch = std::make_shared<ShareFetchJob>(node, to, std::move(*message));
+  const auto fetch =
+      std::make_shared<ShareFetchJob>(node, to, Access(node, request), std::move(*message));
   const Result<> entered = fetch->enter_session({request.caller->peer_host, to.connection_id});
   node.share_partitions().release_closed();
   if (!entered) {

@@ -17,12 +17,12 @@ namespace kafka {
 
 namespace {
 
-Task acknowledge_all(Node& node, ReplyTo to, ShareMemberKey member, Acknowledgements all,
-                     bool may_renew, bool closes) {
+Task acknowledge_all(Node& node, ReplyTo to, Access access, ShareMemberKey member,
+                     Acknowledgements all, bool may_renew, bool closes) {
   Answers<Result<>> outcomes;
   for (const auto& of_partition : all) {
     co_await node.turns().pause();
-    acknowledge(node, member, of_partition, may_renew, outcomes.expect());
+    acknowledge(node, access, member, of_partition, may_renew, outcomes.expect());
   }
   if (closes) {
     close_share_session(node, member);
@@ -44,13 +44,14 @@ Task acknowledge_all(Node& node, ReplyTo to, ShareMemberKey member, Acknowledgem
   node.reply(to, response);
 }
 
-Result<> begin_acknowledging(Node& node, const ReplyTo& to, ShareAcknowledgeRequest& message) {
+Result<> begin_acknowledging(Node& node, const Request& request, ShareAcknowledgeRequest& message) {
+  const ReplyTo& to = request.reply_to;
   auto member = TRY(share_member_of(message.group_id, message.member_id));
   auto all = TRY(take_acknowledgements(message.topics));
   TRY(node.share_partitions().sessions().advance(member, message.share_session_epoch));
-  node.in_turns(to,
-                acknowledge_all(node, to, std::move(member), std::move(all), message.is_renew_ack,
-                                message.share_session_epoch == closing_share_epoch));
+  node.in_turns(to, acknowledge_all(node, to, Access(node, request), std::move(member),
+                                    std::move(all), message.is_renew_ack,
+                                    message.share_session_epoch == closing_share_epoch));
   return {};
 }
 
@@ -59,7 +60,7 @@ Result<> begin_acknowledging(Node& node, const ReplyTo& to, ShareAcknowledgeRequ
 void handle_share_acknowledge(Node& node, Request& request) {
   using Response = ShareAcknowledgeResponse;
   if (auto message = decode_share_request<ShareAcknowledgeRequest, Response>(node, request)) {
-    if (const Result<> begun = begin_acknowledging(node, request.reply_to, *message); !begun) {
+    if (const Result<> begun = begin_acknowledging(node, request, *message); !begun) {
       node.reply(request.reply_to, response_with<Response>(explained(begun.error())));
     }
   }

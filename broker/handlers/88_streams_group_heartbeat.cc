@@ -7,7 +7,9 @@
 #include "protocol/api/88_streams_group_heartbeat.h"
 
 #include "broker/handlers/group_client.h"
+#include "broker/handlers/refusal.h"
 #include "broker/handlers/streams_protocol_enabled.h"
+#include "broker/handlers/streams_topics.h"
 #include "broker/node/node.h"
 
 namespace kafka {
@@ -21,6 +23,11 @@ void handle_streams_group_heartbeat(Node& node, Request& request) {
     StreamsGroupHeartbeatResponse response;
     response.error_code = static_cast<int16_t>(ErrorCode::UnsupportedVersion);
     return node.reply(request.reply_to, response);
+  }
+  if (message->topology &&
+      !Access(node, request).check_topics(topics_in(message->topology->subtopologies))) {
+    refuse_request(node, request, {ErrorCode::TopicAuthorizationFailed});
+    return;
   }
   node.run(node.groups().streams_heartbeat(*message, group_client(request), request.reply_to,
                                            node.now_ms()));

@@ -11,9 +11,9 @@ namespace kafka {
 
 void handle_streams_group_describe(Node& node, Request& request) {
   if (auto message = node.decode_or_close<StreamsGroupDescribeRequest>(request)) {
-    node.in_turns(request.reply_to,
-                  describe_kind<StreamsGroup, StreamsGroupDescribeResponse>(
-                      node, request.reply_to, std::move(*message), streams_protocol_enabled(node)));
+    node.in_turns(request.reply_to, describe_kind<StreamsGroup, StreamsGroupDescribeResponse>(
+                                        node, request.reply_to, Access(node, request),
+                                        std::move(*message), streams_protocol_enabled(node)));
   }
 }
 

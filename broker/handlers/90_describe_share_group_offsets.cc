@@ -26,15 +26,17 @@ using TellShareOffset = std::function<void(const ShareOffset&)>;
 constexpr size_t share_offsets_at_once = 64;
 
 // The group's answer, with partitions that have no offsets yet. `room`: partitions left for the request.
-Result<ShareOffsets> partitions_to_describe(Node& node, AskedShareGroup& asked, int64_t& room) {
+Result<ShareOffsets> partitions_to_describe(Node& node, const Access& access,
+                                            AskedShareGroup& asked, int64_t& room) {
   TRY(check_share_groups_enabled(node));
+  TRY(access.check(ResourceType::Group, asked.group_id));
   if (!asked.topics) {
     auto stateful = TRY(node.groups().share_partitions(asked.group_id));
     asked.topics.emplace();
     for (const TopicImage* topic : stateful.topics(node.image())) {
       std::set<int32_t>& indexes = stateful.initialized[topic->id];
       indexes.merge(stateful.initializing[topic->id]);
-      if (!indexes.empty()) {
+      if (!indexes.empty() && access.allows(ResourceType::Topic, topic->name)) {
         asked.topics->push_back({topic->name, {indexes.begin(), indexes.end()}});
       }
     }
@@ -46,7 +48,8 @@ Result<ShareOffsets> partitions_to_describe(Node& node, AskedShareGroup& asked, 
     if (room < 0) {
       return fail(ErrorCode::InvalidRequest, "The request names too many partitions.");
     }
-    const TopicImage* topic = node.image().topic(name);
+    const TopicImage* topic =
+        access.allows(ResourceType::Topic, name) ? node.image().topic(name) : nullptr;
     group.topics.push_back({name, topic != nullptr ? topic->id : Uuid()});
     for (const int32_t index : indexes) {
       group.topics.back().partitions.push_back({index});
@@ -76,8 +79,14 @@ void add_lag(Node& node, const std::string& topic, const SummarizeShareState::An
       });
 }
 
-void look_up_share_offset(Node& node, const std::string& group_id, const std::string& name,
-                          int32_t index, TellShareOffset tell) {
+void look_up_share_offset(Node& node, const Access& access, const std::string& group_id,
+                          const std::string& name, int32_t index, TellShareOffset tell) {
+  if (const Result<> allowed = access.check(ResourceType::Topic, name); !allowed) {
+    auto denied = response_with<ShareOffset>(explained(allowed.error()));
+    denied.start_offset = no_offset;
+    tell(denied);
+    return;
+  }
   const TopicImage* topic = node.image().topic(name);
   if (topic == nullptr || topic->partition(index) == nullptr || group_id.empty()) {
     return tell({.start_offset = no_offset});
@@ -95,20 +104,24 @@ void look_up_share_offset(Node& node, const std::string& group_id, const std::st
       });
 }
 
-Task describe_share_offsets(Node& node, ReplyTo to, DescribeShareGroupOffsetsRequest request) {
+Task describe_share_offsets(Node& node, ReplyTo to, Access access,
+                            DescribeShareGroupOffsetsRequest request) {
   DescribeShareGroupOffsetsResponse response;
   Answers<ShareOffset> answers;
   int64_t room = offsets_per_commit_max;
   for (AskedShareGroup& asked : request.groups) {
     co_await node.turns().pause();
-    auto listed = partitions_to_describe(node, asked, room);
+    auto listed = partitions_to_describe(node, access, asked, room);
     ShareOffsets& group = response.groups.emplace_back(
         listed ? std::move(*listed) : response_with<ShareOffsets>(listed.error()));
+    if (!listed && listed.error().code == ErrorCode::GroupAuthorizationFailed) {
+      group.error_message.reset();
+    }
     group.group_id = std::move(asked.group_id);
     for (auto& topic : group.topics) {
       for (const ShareOffset& partition : topic.partitions) {
-        look_up_share_offset(node, group.group_id, topic.topic_name, partition.partition_index,
-                             answers.expect());
+        look_up_share_offset(node, access, group.group_id, topic.topic_name,
+                             partition.partition_index, answers.expect());
         if (answers.missing() >= share_offsets_at_once || &partition == &topic.partitions.back()) {
           co_await answers.all(node.turns());
         }
@@ -128,8 +141,9 @@ Task describe_share_offsets(Node& node, ReplyTo to, DescribeShareGroupOffsetsReq
 
 void handle_describe_share_group_offsets(Node& node, Request& request) {
   if (auto message = node.decode_or_close<DescribeShareGroupOffsetsRequest>(request)) {
-    node.in_turns(request.reply_to,
-                  describe_share_offsets(node, request.reply_to, std::move(*message)));
+    node.in_turns(
+        request.reply_to,
+        describe_share_offsets(node, request.reply_to, Access(node, request), std::move(*message)));
   }
 }
 

@@ -12,8 +12,9 @@ void handle_alter_share_group_offsets(Node& node, Request& request) {
       decode_share_request<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(node,
                                                                                           request);
   if (message) {
-    node.run(node.groups().alter_share_offsets(*message, group_client(request), request.reply_to,
-                                               node.now_ms()));
+    node.run(node.groups().alter_share_offsets(
+        *message, group_client(request, named_topics_filter(Access(node, request))),
+        request.reply_to, node.now_ms()));
   }
 }
 

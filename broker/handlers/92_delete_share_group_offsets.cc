@@ -12,7 +12,8 @@ void handle_delete_share_group_offsets(Node& node, Request& request) {
       decode_share_request<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>(
           node, request);
   if (message) {
-    node.run(node.groups().delete_share_offsets(*message, request.reply_to, node.now_ms()));
+    node.run(node.groups().delete_share_offsets(*message, request.reply_to, node.now_ms(),
+                                                named_topics_filter(Access(node, request))));
   }
 }
 

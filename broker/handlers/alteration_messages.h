@@ -52,7 +52,7 @@ Task answer_alterations(Node& node, ReplyTo to, Message message, std::vector<Res
 }
 
 template <class Response, class Message>
-Task read_alterations(Node& node, ReplyTo to, AskedAt where, Message message) {
+Task read_alterations(Node& node, ReplyTo to, Access access, AskedAt where, Message message) {
   std::vector<ConfigAlteration> alterations;
   alterations.reserve(message.resources.size());
   for (auto& resource : message.resources) {
@@ -60,7 +60,7 @@ Task read_alterations(Node& node, ReplyTo to, AskedAt where, Message message) {
     alterations.push_back(take_alteration(resource));
   }
   const bool validate_only = message.validate_only;
-  alter_configs(node, to, where, std::move(alterations), validate_only,
+  alter_configs(node, to, std::move(access), where, std::move(alterations), validate_only,
                 [&node, to, asked = std::move(message)](std::vector<Result<>> results) mutable {
                   node.in_turns(to, answer_alterations<Response>(node, to, std::move(asked),
                                                                  std::move(results)));
@@ -76,7 +76,8 @@ void handle_alterations(Node& node, const Request& request) {
   const AskedAt where =
       request.caller->is_controller_listener ? AskedAt::Controller : AskedAt::Broker;
   node.in_turns(request.reply_to,
-                read_alterations<Response>(node, request.reply_to, where, std::move(*message)));
+                read_alterations<Response>(node, request.reply_to, Access(node, request), where,
+                                           std::move(*message)));
 }
 
 }  // namespace kafka

@@ -7,10 +7,6 @@
 
 namespace kafka {
 
-bool has_authorizer(const BrokerConfig& config) {
-  return !config.text("authorizer.class.name").value_or("").empty();
-}
-
 // In clusters of an old metadata.version brokers fetch with versions that do not name their epoch.
 bool may_replicate(const Node& node, const Caller& caller, int32_t follower,
                    std::optional<int64_t> broker_epoch) {

@@ -15,7 +15,7 @@
 #include "broker/handlers/topic_portions.h"
 #include "broker/io/log_format.h"
 #include "broker/node/node.h"
-#include "broker/node/rpc/to_controller.h"
+#include "broker/node/rpc/on_behalf.h"
 #include "broker/node/scheduling/turns.h"
 #include "broker/node/security/security_settings.h"
 #include "protocol/api/33_alter_configs.h"
@@ -149,6 +149,16 @@ Result<> check_any_broker_id(const ConfigResource& resource) {
              : refuse_resource("Unable to parse broker name as a base 10 number.");
 }
 
+Result<> check_alteration_rights(const Access& access, AskedAt where,
+                                 const ConfigResource& resource) {
+  if (where == AskedAt::Controller && resource.type == ConfigResourceType::BrokerLogger) {
+    const Result<> allowed =
+        access.check({AclOperation::ClusterAction, ResourceType::Cluster, cluster_resource_name});
+    return allowed ? allowed : std::unexpected(explained(allowed.error()));
+  }
+  return check_config_rights(access, resource.type, resource.name);
+}
+
 // Everything that is judged before the alteration is decided.
 Result<> check_first(AskedAt where, const ConfigAlteration& alteration, Node& node) {
   const bool of_broker = alteration.resource.type == ConfigResourceType::Broker;
@@ -171,8 +181,9 @@ Result<> check_first(AskedAt where, const ConfigAlteration& alteration, Node& no
 
 // The alterations that a broker let through, as it asks the active controller for them.
 template <class Request, class Response>
-void ask_controller_to_alter(Node& node, const std::vector<ConfigAlteration>& alterations,
-                             bool validate_only, std::function<void(std::vector<Result<>>)> done) {
+void ask_controller_to_alter(Node& node, const Caller* client,
+                             const std::vector<ConfigAlteration>& alterations, bool validate_only,
+                             std::function<void(std::vector<Result<>>)> done) {
   Request request;
   request.validate_only = validate_only;
   for (const ConfigAlteration& alteration : alterations) {
@@ -200,21 +211,21 @@ void ask_controller_to_alter(Node& node, const std::vector<ConfigAlteration>& al
     }
     done(std::move(results));
   };
-  node.to_controller<Request, Response>(request, take, forward_timeout_ms);
+  to_controller_on_behalf<Request, Response>(node, client, request, take, forward_timeout_ms);
 }
 
 // Has it decided where the active controller is.
-void pass_on_alterations(Node& node, AskedAt where,
+void pass_on_alterations(Node& node, const Caller* client, AskedAt where,
                          const std::vector<ConfigAlteration>& alterations, bool validate_only,
                          std::function<void(std::vector<Result<>>)> done) {
   if (where == AskedAt::Controller) {
     done(std::vector<Result<>>(alterations.size(), fail(ErrorCode::NotController)));
   } else if (alterations.front().replace_all) {
     ask_controller_to_alter<AlterConfigsRequest, AlterConfigsResponse>(
-        node, alterations, validate_only, std::move(done));
+        node, client, alterations, validate_only, std::move(done));
   } else {
     ask_controller_to_alter<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
-        node, alterations, validate_only, std::move(done));
+        node, client, alterations, validate_only, std::move(done));
   }
 }
 
@@ -237,6 +248,8 @@ void decide_alterations(Node& node, const std::vector<ConfigAlteration>& alterat
 using AlterationsDone = std::function<void(std::vector<Result<>>)>;
 
 struct Alterations {
+  ReplyTo to;
+  Access access;
   AskedAt where;
   std::vector<ConfigAlteration> asked;
   bool validate_only = false;
@@ -264,7 +277,8 @@ Task decide_open(Node& node, Alterations all) {
         wake();
       };
       here ? decide_alterations(node, some, all.validate_only, wake_with)
-           : pass_on_alterations(node, all.where, some, all.validate_only, wake_with);
+           : pass_on_alterations(node, node.connection(all.to), all.where, some, all.validate_only,
+                                 wake_with);
     };
     co_await node.turns().until(decide);
     for (size_t i = begin; i < end; ++i) {
@@ -308,6 +322,9 @@ Task check_in_turns(Node& node, ReplyTo to, Alterations all) {
     co_await node.turns().pause();
     first.erase(all.asked[i].resource);  // all at once would take long
     if (all.results[i]) {
+      all.results[i] = check_alteration_rights(all.access, all.where, all.asked[i].resource);
+    }
+    if (all.results[i]) {
       all.results[i] = check_first(all.where, all.asked[i], node);
     }
     if (all.results[i] && all.asked[i].resource.type == ConfigResourceType::BrokerLogger) {
@@ -322,6 +339,14 @@ Task check_in_turns(Node& node, ReplyTo to, Alterations all) {
 }
 
 }  // namespace
+
+Result<> check_config_rights(const Access& access, ConfigResourceType type, std::string_view name) {
+  const Result<> allowed =
+      type == ConfigResourceType::Topic   ? access.check(ResourceType::Topic, name)
+      : type == ConfigResourceType::Group ? access.check(ResourceType::Group, name)
+                                          : access.check(ResourceType::Cluster);
+  return allowed ? allowed : std::unexpected(explained(allowed.error()));
+}
 
 Result<> check_own_id(std::string_view name, const BrokerConfig& config, std::string_view what) {
   int32_t id = 0;
@@ -352,11 +377,12 @@ Result<> check_broker_alteration(const ConfigAlteration& alteration, const Contr
                                alteration.resource.name.empty(), config);
 }
 
-void alter_configs(Node& node, const ReplyTo& to, AskedAt where,
+void alter_configs(Node& node, const ReplyTo& to, Access access, AskedAt where,
                    std::vector<ConfigAlteration> alterations, bool validate_only,
                    std::function<void(std::vector<Result<>>)> done) {
-  node.in_turns(to, check_in_turns(
-                        node, to, {where, std::move(alterations), validate_only, std::move(done)}));
+  node.in_turns(to, check_in_turns(node, to,
+                                   {to, std::move(access), where, std::move(alterations),
+                                    validate_only, std::move(done)}));
 }
 
 }  // namespace kafka

@@ -10,6 +10,7 @@
 #include "broker/config/broker_config.h"
 #include "broker/core/controller/controller.h"
 #include "broker/core/reply_to.h"
+#include "broker/handlers/access.h"
 #include "protocol/result.h"
 
 namespace kafka {
@@ -17,6 +18,9 @@ namespace kafka {
 class Node;
 
 inline constexpr std::string_view root_logger = "root";
+
+// A topic and a group need the right on themselves, all other resources that on the cluster.
+Result<> check_config_rights(const Access& access, ConfigResourceType type, std::string_view name);
 
 // INVALID_REQUEST unless the name of a broker resource is this node's id. `what` begins the
 // sentence.
@@ -38,7 +42,7 @@ enum class AskedAt { Broker, Controller };
 
 // Checks all alterations, has those that are allowed written, and reports on each, in order, once that
 // is durable. Hundreds of them are written in several batches.
-void alter_configs(Node& node, const ReplyTo& to, AskedAt where,
+void alter_configs(Node& node, const ReplyTo& to, Access access, AskedAt where,
                    std::vector<ConfigAlteration> alterations, bool validate_only,
                    std::function<void(std::vector<Result<>>)> done);
 

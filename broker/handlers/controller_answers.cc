@@ -26,12 +26,6 @@
 namespace kafka {
 namespace {
 
-template <class Response>
-Result<Response> decode_answer(int16_t api_version, std::span<const uint8_t> answer) {
-  const auto frame = TRY(decode_response_frame(answer, Response::key, api_version));
-  return decode<Response>(frame.body, api_version);
-}
-
 // Raft has another name for it.
 template <class Response>
 bool says_so(int16_t api_version, std::span<const uint8_t> answer) {

@@ -20,6 +20,14 @@ inline std::optional<std::string> message_of(const Error& error) {
   return error.message.empty() ? std::nullopt : std::optional(error.message);
 }
 
+// The error with its usual message, if it has none.
+inline Error explained(Error error) {
+  if (error.message.empty()) {
+    error.message = describe(error.code);
+  }
+  return error;
+}
+
 // An answer that says nothing but what went wrong.
 template <class Response>
 Response failed_response(const Error& error) {

@@ -25,6 +25,7 @@
 #include <vector>
 
 #include "broker/core/controller/controller.h"
+#include "broker/handlers/access.h"
 #include "broker/handlers/controller_decision.h"
 #include "broker/handlers/mutation_quota.h"
 #include "broker/handlers/topic_portions.h"
@@ -96,18 +97,29 @@ class EntriesByName {
 //   name(entry)                             what must be unique
 //   result_of(entry)                        its result without the error
 //   decide(controller, request, version)    records and a reply, in the order of the entries
-//   finish(node, to, request, decision)     optional: commits and answers
+//   denial(node, access, entry)             optional: its result if the client lacks the right
+//   finish(node, to, access, request, decision)   optional: commits and answers
 // Entries that exceed `quota` are refused one by one.
 // With a `refusal` nothing is decided, and each entry gets that error.
 template <class Api>
 Task decide_entries(Node& node, ReplyTo to, typename Api::Request request,
-                    std::optional<Error> refusal, MutationQuota quota = {}) {
+                    std::optional<Error> refusal, MutationQuota quota = {}, Access access = {}) {
   const Leadership leadership(node);
   auto& asked = request.*Api::asked;
   typename Api::Response response;
   auto& refused = response.*Api::answered;
   if (refusal || asked.size() > portion_max) {
     refused.reserve(asked.size());  // reallocating a long list is slow
+  }
+  if constexpr (requires { &Api::denial; }) {
+    if (!refusal && access.is_restricted()) {
+      for (auto& entry : std::exchange(asked, {})) {
+        co_await node.turns().pause();
+        auto denied = Api::denial(node, access, entry);
+        denied ? refused.push_back(std::move(*denied)) : asked.push_back(std::move(entry));
+      }
+      refusal = why_not_accepted(leadership, 0);
+    }
   }
   if (!refusal && asked.size() > portion_max) {
     EntriesByName<Api> entries;
@@ -167,7 +179,7 @@ Task decide_entries(Node& node, ReplyTo to, typename Api::Request request,
     decision.reply.throttle_time_ms = quota.throttle_time_ms();
   }
   if constexpr (requires { &Api::finish; }) {
-    Api::finish(node, to, std::move(request), std::move(decision));
+    Api::finish(node, to, std::move(access), std::move(request), std::move(decision));
   } else {
     reply_all_when_committed(node, to, std::move(decision), Api::answered);
   }

@@ -30,6 +30,14 @@ bool is_throttled(Node& node, const FetchJob& job, const Partition& partition) {
 
 Result<PartitionData> read_item(Node& node, const FetchJob& job, const FetchItem& item,
                                 int32_t max_bytes, bool min_one_batch) {
+  if (job.is_denied) {
+    return fail(ErrorCode::TopicAuthorizationFailed);
+  }
+  if (!job.follower) {
+    TRY(job.version >= topic_ids_in_fetch_since
+            ? job.access.check_topic(item.key.topic_id)
+            : job.access.check(ResourceType::Topic, item.key.topic));
+  }
   const auto partition = TRY(fetched_partition(node, job, item.key));
   if (item.wanted.partition_max_bytes < 0 || max_bytes < 0) {
     return fail(ErrorCode::UnknownServerError);
@@ -79,7 +87,8 @@ void fill_error(FetchResponse::PartitionData& data, ErrorCode code) {
   data.high_watermark = -1;
   data.records = Records{};
   // Kafka's two ways to fail: before a partition is looked at the list is empty, afterwards null.
-  if (code != ErrorCode::UnknownTopicOrPartition && code != ErrorCode::UnknownTopicId) {
+  if (code != ErrorCode::UnknownTopicOrPartition && code != ErrorCode::UnknownTopicId &&
+      code != ErrorCode::TopicAuthorizationFailed) {
     data.aborted_transactions.reset();
   }
 }

@@ -10,6 +10,7 @@
 #include "broker/core/replica/fetch_sessions.h"
 #include "broker/core/replica/partition.h"
 #include "broker/core/reply_to.h"
+#include "broker/handlers/access.h"
 #include "protocol/api/01_fetch.h"
 
 namespace kafka {
@@ -33,6 +34,8 @@ struct FetchJob {
   std::string listener;  // that it came in on, with a rack
   Isolation isolation = Isolation::ReadUncommitted;
   FetchContext context;
+  Access access;
+  bool is_denied = false;  // it claims to be a follower, without the right
 };
 
 // What has been read of a request so far.

@@ -61,7 +61,8 @@ std::string explanation(ErrorCode error, ErrorCode answer) {
 
 }  // namespace
 
-Result<ProducedTransaction> ProducedTransaction::in(Node& node, const Request& request,
+Result<ProducedTransaction> ProducedTransaction::in(Node& node, const Access& access,
+                                                    const Request& request,
                                                     const ProduceRequest& message) {
   ProducedTransaction found;
   for (size_t t = 0; t < message.topic_data.size(); ++t) {
@@ -76,6 +77,7 @@ Result<ProducedTransaction> ProducedTransaction::in(Node& node, const Request& r
                     "a transactional batch comes without a transactional id");
       }
       if (!found.parts_) {
+        TRY(access.check(ResourceType::TransactionalId, *message.transactional_id));
         found.parts_ = std::make_shared<Parts>(Parts{.list = {},
                                                      .transactional_id = *message.transactional_id,
                                                      .producer_id = batch->producer_id(),
@@ -93,7 +95,12 @@ Result<ProducedTransaction> ProducedTransaction::in(Node& node, const Request& r
                                     : nullptr;
       Part& part = parts.list.emplace_back(
           Part{t, p, {by_id == nullptr ? topic.name : by_id->name, topic.partition_data[p].index}});
-      look_at(node, parts, part, batch->base_sequence());
+      if (access.allows(ResourceType::Topic, part.partition.topic) ||
+          part.partition.topic.empty()) {
+        look_at(node, parts, part, batch->base_sequence());
+      } else {  // the coordinator must not add it to the transaction
+        part.error = ErrorCode::TopicAuthorizationFailed;
+      }
     }
   }
   return found;

@@ -19,6 +19,7 @@
 
 #include "broker/base/types.h"
 #include "broker/core/log/producer_state.h"
+#include "broker/handlers/access.h"
 #include "broker/io/request.h"
 #include "protocol/api/00_produce.h"
 #include "protocol/result.h"
@@ -30,8 +31,8 @@ class Node;
 class ProducedTransaction {
  public:
   // Looks for transactional batches. TRANSACTIONAL_ID_AUTHORIZATION_FAILED if the request does not name a
-  // transactional id, INVALID_PRODUCER_ID_MAPPING if they are of several producers.
-  static Result<ProducedTransaction> in(Node& node, const Request& request,
+  // transactional id that its client may write to, INVALID_PRODUCER_ID_MAPPING if they are of several producers.
+  static Result<ProducedTransaction> in(Node& node, const Access& access, const Request& request,
                                         const ProduceRequest& message);
 
   // Whether the coordinator has to be asked before anything is appended.

@@ -14,13 +14,6 @@ Result<> check_share_groups_enabled(const Node& node) {
   return {};
 }
 
-Error explained(Error error) {
-  if (error.message.empty()) {
-    error.message = describe(error.code);
-  }
-  return error;
-}
-
 Result<ShareMemberKey> share_member_of(const std::optional<std::string>& group_id,
                                        const std::optional<std::string>& member_id) {
   if (!group_id || group_id->empty() || group_id->size() > share_group_id_bytes_max) {
@@ -30,17 +23,19 @@ Result<ShareMemberKey> share_member_of(const std::optional<std::string>& group_i
   return ShareMemberKey{*group_id, *member_id};
 }
 
-Result<Partition*> find_led_partition(Node& node, const TopicIdPartition& id) {
+Result<Partition*> find_led_partition(Node& node, const Access& access,
+                                      const TopicIdPartition& id) {
+  TRY(access.check_topic(id.topic_id));
   Partition* partition = TRY(find_partition(node, id.topic_id, id.partition));
   TRY(partition->check_leader(no_epoch));
   return partition;
 }
 
-void acknowledge(Node& node, const ShareMemberKey& member,
+void acknowledge(Node& node, const Access& access, const ShareMemberKey& member,
                  const Acknowledgements::value_type& of_partition, bool may_renew,
                  SharePartitions::Done done) {
   const auto& [id, ranges] = of_partition;
-  if (const auto partition = find_led_partition(node, id); !partition) {
+  if (const auto partition = find_led_partition(node, access, id); !partition) {
     return done(std::unexpected(partition.error()));
   }
   if (const Result<> valid = check_acknowledgements(ranges, may_renew); !valid || ranges.empty()) {

@@ -8,6 +8,8 @@
 
 #include "broker/core/group/output.h"
 #include "broker/core/share/limits.h"
+#include "broker/handlers/access.h"
+#include "broker/handlers/controller_decision.h"
 #include "broker/handlers/partition_lookup.h"
 #include "broker/node/coordinators/share_partitions.h"
 
@@ -15,9 +17,6 @@ namespace kafka {
 
 // UNSUPPORTED_VERSION unless share.version is 1.
 Result<> check_share_groups_enabled(const Node& node);
-
-// The error with its usual message, if it has none.
-Error explained(Error error);
 
 // The decoded request; nothing if it is malformed, or was refused because share groups are disabled.
 template <class Question, class Answer>
@@ -35,8 +34,8 @@ std::optional<Question> decode_share_request(Node& node, const Request& request)
 Result<ShareMemberKey> share_member_of(const std::optional<std::string>& group_id,
                                        const std::optional<std::string>& member_id);
 
-// The partition, if this broker leads it.
-Result<Partition*> find_led_partition(Node& node, const TopicIdPartition& id);
+// The partition, if the client may read it and this broker leads it.
+Result<Partition*> find_led_partition(Node& node, const Access& access, const TopicIdPartition& id);
 
 // Every partition that a request names, with its acknowledgements, if any.
 using Acknowledgements = std::map<TopicIdPartition, std::vector<Acknowledgement>>;
@@ -59,7 +58,7 @@ Result<Acknowledgements> take_acknowledgements(auto& topics) {
   return all;
 }
 
-void acknowledge(Node& node, const ShareMemberKey& member,
+void acknowledge(Node& node, const Access& access, const ShareMemberKey& member,
                  const Acknowledgements::value_type& of_partition, bool may_renew,
                  SharePartitions::Done done);
 

@@ -38,6 +38,7 @@ struct Caller {
   std::string tls_version;           // "TLSv1.3"; empty without TLS
   std::string sasl_mechanism;        // of its login; empty without SASL
   bool token_authenticated = false;  // it logged in with a delegation token
+  bool is_this_node = false;         // which needs no rights
   bool exempt_from_quotas = false;  // another broker or controller
 };
 

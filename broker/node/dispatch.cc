@@ -6,13 +6,15 @@
 // not know where the answer's error field is.
 //
 // If only the active controller can decide a request (`decided_by` in the registry),
-// a broker forwards it to the controller: handlers/58_envelope.cc.
+// a broker forwards it to the controller: handlers/58_envelope.cc. The node that runs the handler first
+// checks the rights that the whole request needs: handlers/refusal.h.
 #include <fmt/format.h>
 
 #include <algorithm>
 
 #include "broker/base/text.h"
 #include "broker/handlers/58_envelope.h"
+#include "broker/handlers/refusal.h"
 #include "broker/handlers/registry.h"
 #include "broker/io/request.h"
 #include "broker/node/node.h"
@@ -103,7 +105,9 @@ void NodeParts::dispatch(Caller& connection, uint64_t sequence, std::span<uint8_
     forward_to_controller(*node, request, row->handler);
     return;
   }
-  row->handler(*node, request);
+  if (!authorizer || authorize_request(*node, request)) {
+    row->handler(*node, request);
+  }
 }
 
 void NodeParts::on_disconnect(const Caller& connection) {

@@ -76,10 +76,19 @@ Peers& Node::peers() {
 void Node::ask_controller(ControllerCall call) {
   parts_->controller_calls.start(*this, std::move(call));
 }
+const StandardAuthorizer* Node::authorizer() const {
+  return parts_->authorizer ? &*parts_->authorizer : nullptr;
+}
+void Node::record_denial(uint64_t connection, const evidence::Denial& denial) {
+  if (parts_->recorder) {
+    parts_->recorder->on_state(denial, connection);
+  }
+}
 void Node::call_here(std::span<uint8_t> frame, LocalDone done) {
   Caller self;
   self.is_controller_listener = true;
   self.exempt_from_quotas = true;
+  self.is_this_node = true;
   if (!config().controller_listener_names.empty()) {
     self.listener = config().controller_listener_names.front();
   }

@@ -58,6 +58,7 @@ class Random;
 class ReplicaTable;
 class ShareCoordinator;
 class SharePartitions;
+class StandardAuthorizer;
 class Storage;
 class Task;
 class TransactionCoordinator;
@@ -67,6 +68,9 @@ struct GroupOutput;
 struct ShareStateOutput;
 struct TransactionOutput;
 struct NodeParts;
+namespace evidence {
+struct Denial;
+}
 namespace zookeeper {
 struct SessionTimeouts;
 }
@@ -112,6 +116,10 @@ class Node {
   Controller& controller();
   bool is_active_controller() const;
   const Kraft& kraft() const;
+  // Null without authorizer.class.name. Handlers ask it through handlers/access.h.
+  const StandardAuthorizer* authorizer() const;
+  // For the console and the grader. `connection` is 0 for a request that was forwarded.
+  void record_denial(uint64_t connection, const evidence::Denial& denial);
 
   ReplicaTable& replicas();
   Storage& storage();

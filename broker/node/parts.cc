@@ -108,6 +108,10 @@ std::optional<ControllerCalls::Where> NodeParts::active_controller() const {
 
 // The image moved.
 void NodeParts::on_metadata(const MetadataDelta& delta) {
+  const int64_t high_watermark = metadata.kraft().high_watermark();
+  if (authorizer && high_watermark > 0 && metadata.kraft().image().offset() + 1 >= high_watermark) {
+    authorizer->note_metadata_loaded();
+  }
   if (delta.quotas_changed) {
     quotas.set(metadata.kraft().image().client_quotas());
   }

@@ -32,6 +32,7 @@
 #include "broker/core/replica/departures.h"
 #include "broker/core/replica/fetch_sessions.h"
 #include "broker/core/replica/replica_table.h"
+#include "broker/core/security/standard_authorizer.h"
 #include "broker/core/shares.h"
 #include "broker/evidence/events.h"
 #include "broker/evidence/planned_faults.h"
@@ -159,6 +160,7 @@ struct NodeParts : public RequestSink {
   Server server;
   SecuritySettings security;
   std::unique_ptr<Authenticator> authenticator;
+  std::optional<StandardAuthorizer> authorizer = StandardAuthorizer::of(config);
   Quotas quotas;
   ClientThrottle throttle;
   const IsConnected is_connected = [this](uint64_t id) { return server.caller_of(id) != nullptr; };
@@ -224,6 +226,7 @@ struct NodeParts : public RequestSink {
   void arm_deletions();
   void apply_limits();
   void watch_startup_time();
+  void warn_of_anonymous_nodes() const;
 
   // shutdown.cc
   void leave_quorum(int64_t began_ms);

@@ -184,6 +184,9 @@ void NodeParts::publish(const MetadataDelta& delta) {
   if (groups && !(delta.changed_partitions.empty() && delta.deleted_topics.empty())) {
     groups->topics_changed(!(delta.created_topics.empty() && delta.deleted_topics.empty()));
   }
+  if (groups && authorizer && delta.access_changed) {
+    groups->topics_changed();  // a pattern matches only topics that its member may describe
+  }
   for (const auto& [topic_id, partitions] : delta.changed_partitions) {
     for (const int32_t index : partitions) {
       unpublished_.push_back({{topic_id, index}, nullptr});

@@ -161,7 +161,26 @@ Result<> NodeParts::start_metadata() {
   return {};
 }
 
+// This node's requests to itself need no rights, so alone it would not notice.
+void NodeParts::warn_of_anonymous_nodes() const {
+  if (!authorizer || authorizer->allows_without_acl() ||
+      authorizer->is_super_user("User:ANONYMOUS")) {
+    return;
+  }
+  for (const Listener& listener : config.listeners) {
+    if (listener.protocol == SecurityProtocol::Plaintext &&
+        config.is_controller_listener(listener.name)) {
+      log_warn(server_logger,
+               "Listener {} is PLAINTEXT, so the authorizer denies other nodes as User:ANONYMOUS, "
+               "and Apache Kafka would not start. Give it SSL or SASL, and put the nodes' "
+               "principals into super.users",
+               listener.name);
+    }
+  }
+}
+
 Result<> NodeParts::start_roles() {
+  warn_of_anonymous_nodes();
   if (config.is_broker) {
     log_info(broker_logger, "[BrokerServer id={}] Transition from SHUTDOWN to STARTING",
              config.node_id);
@@ -320,6 +339,9 @@ void NodeParts::fail_start(const Error& error) {
 void NodeParts::start_serving() {
   if (std::exchange(serving, true)) {
     return;
+  }
+  if (authorizer) {
+    authorizer->note_metadata_loaded();
   }
   start_upkeep();
   server.start();

@@ -59,7 +59,8 @@ def test_a_cluster_id_may_begin_with_a_dash(start, tmp_path):
 
 
 @pytest.mark.parametrize("name, change, cause", [("sasl", {"KAFKA_SASL_ENABLED_MECHANISMS": "GSSAPI"}, "GSSAPI is not"),
-                                                 ("authorizer", {}, "KAFKA_AUTHORIZER_CLASS_NAME")])
+                                                 ("authorizer", {"KAFKA_AUTHORIZER_CLASS_NAME": "my.Authorizer"},
+                                                  "KAFKA_AUTHORIZER_CLASS_NAME")])
 def test_security_that_the_broker_lacks_is_refused_by_name(start, tmp_path, name, change, cause):
     file = pathlib.Path(__file__).with_name("files") / f"{name}.yml"
     variables = yaml.safe_load(file.read_text())["services"]["kafka"]["environment"] | change

@@ -12,7 +12,8 @@ constexpr ConfigDef security_rows_table[] = {
      "The security protocol between brokers, for when inter.broker.listener.name is not set. Set "
      "one of the two only."},
     {"authorizer.class.name", String, "", any_value(), ReadOnly,
-     "The class that decides who may do what. If not set, every client may do everything."},
+     "The class that decides who may do what, by ACLs and super.users. If not set, every client "
+     "may do everything."},
     {"principal.builder.class", Class,
      "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder", any_value(),
      PerBroker, "The class that builds the principal of an authenticated connection."},

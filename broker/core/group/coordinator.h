@@ -28,6 +28,7 @@ namespace kafka {
 struct GroupClient {
   std::string client_id;
   std::string host;  // "/127.0.0.1"
+  TopicFilter may_use = {};  // empty: it may use every topic
 };
 
 class GroupCoordinator : public CoordinatorRuntime<GroupShard> {
@@ -85,7 +86,8 @@ class GroupCoordinator : public CoordinatorRuntime<GroupShard> {
                                   const GroupClient& client, const ReplyTo& reply_to,
                                   TimeMs now_ms);
   GroupOutput delete_share_offsets(const DeleteShareGroupOffsetsRequest& request,
-                                   const ReplyTo& reply_to, TimeMs now_ms);
+                                   const ReplyTo& reply_to, TimeMs now_ms,
+                                   TopicFilter may_use = {});
   // None, if there is no share group of this name.
   Result<StatefulPartitions> share_partitions(const std::string& group_id) const;
   // The node sends these to the share coordinators, and reports each with share_change_over().

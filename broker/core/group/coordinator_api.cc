@@ -74,7 +74,7 @@ GroupOutput GroupCoordinator::join(JoinGroupRequest request, const GroupClient& 
   if (!names_fit(request, client) || request.protocols.size() > protocols_per_member_max) {
     return answer(reply_to, join_error(request.member_id, ErrorCode::InvalidRequest));
   }
-  Joiner joiner{reply_to, client.client_id, client.host, {}};
+  Joiner joiner{reply_to, client.client_id, client.host, {}, client.may_use};
   if (request.member_id.empty()) {
     joiner.new_member_id = new_member_id(request, client);
   }
@@ -146,7 +146,8 @@ GroupOutput GroupCoordinator::consumer_heartbeat(ConsumerGroupHeartbeatRequest r
   if (request.member_epoch == joining_epoch) {
     make_room({client.host, reply_to.connection_id}, member_bytes + group_bytes, now_ms, out);
   }
-  (*shard)->consumer_heartbeat(request, {reply_to, client.client_id, client.host, {}}, now_ms, out);
+  (*shard)->consumer_heartbeat(
+      request, {reply_to, client.client_id, client.host, {}, client.may_use}, now_ms, out);
   return out;
 }
 

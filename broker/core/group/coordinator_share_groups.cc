@@ -52,17 +52,19 @@ GroupOutput GroupCoordinator::alter_share_offsets(const AlterShareGroupOffsetsRe
   GroupOutput out;
   pass_to<AlterShareGroupOffsetsResponse>(
       shard_for_members(request.group_id), check_share_offsets_count(count),
-      &GroupShard::alter_share_offsets, request, {reply_to, client.client_id, client.host, {}},
-      now_ms, out);
+      &GroupShard::alter_share_offsets, request,
+      {reply_to, client.client_id, client.host, {}, client.may_use}, now_ms, out);
   return out;
 }
 
 GroupOutput GroupCoordinator::delete_share_offsets(const DeleteShareGroupOffsetsRequest& request,
-                                                   const ReplyTo& reply_to, TimeMs now_ms) {
+                                                   const ReplyTo& reply_to, TimeMs now_ms,
+                                                   TopicFilter may_use) {
   GroupOutput out;
   pass_to<DeleteShareGroupOffsetsResponse>(
       shard_for_members(request.group_id), check_share_offsets_count(request.topics.size()),
-      &GroupShard::delete_share_offsets, request, {reply_to}, now_ms, out);
+      &GroupShard::delete_share_offsets, request,
+      {.reply_to = reply_to, .may_use = std::move(may_use)}, now_ms, out);
   return out;
 }
 

@@ -42,6 +42,7 @@ using GroupAppend = CoordinatorAppend<GroupRecord>;
 struct InternalTopic {
   std::string group_id;
   CreateTopicsRequest::CreatableTopic topic;
+  ReplyTo asked_by = {};  // the member whose rights count
 };
 
 struct GroupOutput : CoordinatorOutput<GroupRecord, GroupResponse> {

@@ -79,7 +79,8 @@ bool GroupShard::join_consumer_group(const JoinGroupRequest& request, const Join
         GroupReply{joiner.reply_to, join_error(named.member_id, ErrorCode::MemberIdRequired)});
     return true;
   }
-  const GroupSurroundings around = surroundings_of(id, now_ms);
+  GroupSurroundings around = surroundings_of(id, now_ms);
+  around.may_describe = joiner.may_use;
   auto decided =
       decide_classic_join(*group, named, is_new, joiner.client_id, joiner.client_host, around);
   if (!decided) {

@@ -55,7 +55,8 @@ void GroupShard::consumer_heartbeat(const ConsumerGroupHeartbeatRequest& request
     return refuse(admitted.error());
   }
   ConsumerGroup* existing = group_as<ConsumerGroup>(id);
-  const GroupSurroundings around = surroundings_of(id, now_ms);
+  GroupSurroundings around = surroundings_of(id, now_ms);
+  around.may_describe = joiner.may_use;
   Decision decision;
   std::optional<ConsumerGroup> fresh;
   if (existing == nullptr) {

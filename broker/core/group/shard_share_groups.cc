@@ -24,12 +24,17 @@ void set_outcome(auto& part, ErrorCode error) {
 void add_outcome(GroupResponse& response, const ShareStateChange& change) {
   if (change.deletes) {
     for (auto& topic : std::get<DeleteShareGroupOffsetsResponse>(response).responses) {
-      set_outcome(topic, change.first_error_of(topic.topic_id));
+      if (topic.error_code == 0) {
+        set_outcome(topic, change.first_error_of(topic.topic_id));
+      }
     }
     return;
   }
   for (auto& topic : std::get<AlterShareGroupOffsetsResponse>(response).responses) {
     for (auto& partition : topic.partitions) {
+      if (partition.error_code != 0) {
+        continue;  // denied
+      }
       const auto item = change.items.find({topic.topic_id, partition.partition_index});
       set_outcome(partition, item == change.items.end() ? ErrorCode::UnknownTopicOrPartition
                                                         : item->second.error);
@@ -117,11 +122,15 @@ void GroupShard::alter_share_offsets(const AlterShareGroupOffsetsRequest& reques
   Answer response;
   ShareStateChange change{id};
   for (const auto& asked : request.topics) {
-    const TopicImage* topic = settings_.image().topic(asked.topic_name);
+    const bool is_denied = asker.may_use && !asker.may_use(asked.topic_name);
+    const TopicImage* topic = is_denied ? nullptr : settings_.image().topic(asked.topic_name);
     response.responses.push_back({asked.topic_name, topic != nullptr ? topic->id : Uuid()});
     for (const auto& [index, start_offset] : asked.partitions) {
       response.responses.back().partitions.push_back({index});
-      if (topic != nullptr && topic->partition(index) != nullptr) {
+      if (is_denied) {
+        set_outcome(response.responses.back().partitions.back(),
+                    ErrorCode::TopicAuthorizationFailed);
+      } else if (topic != nullptr && topic->partition(index) != nullptr) {
         change.items[{topic->id, index}].start_offset = std::max(start_offset, no_offset);
       }
     }
@@ -143,7 +152,10 @@ void GroupShard::delete_share_offsets(const DeleteShareGroupOffsetsRequest& requ
   ShareStateChange change{.group_id = request.group_id, .deletes = true};
   for (const auto& asked : request.topics) {
     const TopicImage* topic = settings_.image().topic(asked.topic_name);
-    if (topic == nullptr || !(*group)->stateful().has(topic->id)) {
+    if (asker.may_use && !asker.may_use(asked.topic_name)) {
+      response.responses.push_back({asked.topic_name});
+      set_outcome(response.responses.back(), ErrorCode::TopicAuthorizationFailed);
+    } else if (topic == nullptr || !(*group)->stateful().has(topic->id)) {
       response.responses.push_back({asked.topic_name});
       set_outcome(response.responses.back(), ErrorCode::UnknownTopicOrPartition);
       if (topic != nullptr) {

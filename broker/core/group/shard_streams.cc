@@ -51,7 +51,7 @@ size_t GroupShard::streams_heartbeat(const StreamsGroupHeartbeatRequest& request
     return lacking;
   }
   for (auto& topic : decided->topics_to_create) {
-    out.topics_to_create.push_back({id, std::move(topic)});
+    out.topics_to_create.push_back({id, std::move(topic), joiner.reply_to});
   }
   if (StreamsGroup* group = group_as<StreamsGroup>(id)) {
     begin_session(*group, request.member_id, now_ms);

@@ -6,8 +6,6 @@
 // DescribeConfigs; a denial implies nothing.
 //
 // A lookup does not depend on the number of ACLs: they are hashed by name, then by principal.
-//
-// Note: notes/security.md
 #pragma once
 
 #include <array>

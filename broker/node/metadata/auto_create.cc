@@ -4,7 +4,7 @@
 #include "broker/core/group/coordinator.h"
 #include "broker/io/log_format.h"
 #include "broker/node/node.h"
-#include "broker/node/rpc/to_controller.h"
+#include "broker/node/rpc/on_behalf.h"
 
 namespace kafka {
 namespace {
@@ -36,7 +36,9 @@ Result<> outcome_of(const std::string& name, const Result<CreateTopicsResponse>&
   return {};
 }
 
-void create_on_demand(Node& node, const CreatableTopic& topic, std::function<void(Result<>)> done) {
+// `client` is null for a topic that the broker itself needs.
+void create_on_demand(Node& node, const Caller* client, const CreatableTopic& topic,
+                      std::function<void(Result<>)> done) {
   const std::string& name = topic.name;
   const auto [waiting, is_first] = node.topics_on_demand().try_emplace(name);
   if (done) {
@@ -48,8 +50,8 @@ void create_on_demand(Node& node, const CreatableTopic& topic, std::function<voi
   CreateTopicsRequest request;
   request.timeout_ms = node.config().request_timeout_ms;
   request.topics.push_back(topic);
-  node.to_controller<CreateTopicsRequest, CreateTopicsResponse>(
-      request,
+  to_controller_on_behalf<CreateTopicsRequest, CreateTopicsResponse>(
+      node, client, request,
       [&node, name](const Result<CreateTopicsResponse>& answer) {
         const Result<> outcome = outcome_of(name, answer);
         if (!outcome) {
@@ -100,30 +102,35 @@ CreatableTopic auto_created_topic(const std::string& name, const BrokerConfig& c
 }
 
 void auto_create_topic(Node& node, const std::string& name, std::function<void(Result<>)> done) {
-  create_on_demand(node, auto_created_topic(name, node.config()), std::move(done));
+  create_on_demand(node, nullptr, auto_created_topic(name, node.config()), std::move(done));
 }
 
 void create_internal_topics(Node& node, const std::vector<InternalTopic>& topics) {
   for (const InternalTopic& wanted : topics) {
     const std::string& name = wanted.topic.name;
+    const Caller* client = node.connection(wanted.asked_by);
     if (node.topics_on_demand().size() >= topics_on_demand_max ||
-        node.topics_on_demand().contains(name)) {
+        node.topics_on_demand().contains(name) ||
+        (client == nullptr && node.authorizer() != nullptr)) {
       continue;
     }
-    create_on_demand(node, wanted.topic, [&node, name, group = wanted.group_id](Result<> outcome) {
-      if (!outcome) {
-        node.groups().topic_creation_failed(group, name, outcome.error().message, node.now_ms());
-      }
-    });
+    create_on_demand(node, client, wanted.topic,
+                     [&node, name, group = wanted.group_id](Result<> outcome) {
+                       if (!outcome) {
+                         node.groups().topic_creation_failed(group, name, outcome.error().message,
+                                                             node.now_ms());
+                       }
+                     });
   }
 }
 
-void auto_create_topics(Node& node, const std::vector<std::string>& names) {
+void auto_create_topics(Node& node, const Caller* client, const std::vector<std::string>& names) {
   for (const std::string& name : names) {
     if (node.topics_on_demand().size() >= topics_on_demand_max) {
       return;
     }
-    auto_create_topic(node, name);
+    create_on_demand(node, is_internal_topic(name) ? nullptr : client,
+                     auto_created_topic(name, node.config()), {});
   }
 }
 

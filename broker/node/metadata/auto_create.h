@@ -13,6 +13,7 @@
 namespace kafka {
 
 class Node;
+struct Caller;
 struct InternalTopic;
 
 // Asks the active controller for the topic with what the broker's configuration says about it:
@@ -24,10 +25,10 @@ struct InternalTopic;
 void auto_create_topic(Node& node, const std::string& name,
                        std::function<void(Result<>)> done = {});
 
-// The same for topics that a client named. At most so many are on their way at a time; a client asks
+// The same for topics that a client named, and with its rights. At most so many are on their way at a time; a client asks
 // again until its topics exist, and then the next ones come into being.
 inline constexpr size_t topics_on_demand_max = 100;
-void auto_create_topics(Node& node, const std::vector<std::string>& names);
+void auto_create_topics(Node& node, const Caller* client, const std::vector<std::string>& names);
 
 // The same for streams groups, whose every heartbeat asks again. A group is told why a topic was refused.
 void create_internal_topics(Node& node, const std::vector<InternalTopic>& topics);

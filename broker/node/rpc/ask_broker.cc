@@ -8,6 +8,7 @@ namespace kafka {
 
 void ask_self(Node& node, PeerCall call) {
   const auto self = std::make_shared<Caller>();
+  self->is_this_node = true;
   self->listener = node.config().inter_broker_listener_name;
   call.done = [self, done = std::move(call.done)](Result<PeerAnswer> answer) {
     return done(std::move(answer));

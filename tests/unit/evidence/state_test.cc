@@ -37,6 +37,13 @@ const std::vector<StateAndLine> states = {
     {ProgramState{2, 4711, ProgramState::Is::Killed}, "program 2, process 4711: killed"},
     {ProgramState{2, 4711, ProgramState::Is::Ended, 1}, "program 2, process 4711: ended with 1"},
     {UnansweredCall{"raft-client-1", 17}, "no answer to raft-client-1, correlation 17"},
+    {Login{"User:a b", "PLAIN", ""}, "login of User%3Aa%20b, mechanism PLAIN, TLS "},
+    {Denial{"User:a", "::1", 1, AclOperation::Read, ResourceType::Topic, "t", std::nullopt},
+     "denied to User%3Aa from %3A%3A1: request 1, operation 3, resource 2 t"},
+    {Denial{"User:a", "h", 1, AclOperation::Read, ResourceType::Topic, "t",
+            AccessControlEntryRecord{{}, 2, "*", 3, "User:*", "*", 2, 2}},
+     "denied to User%3Aa from h: request 1, operation 3, resource 2 t, by ACL of User%3A%2A from "
+     "%2A, operation 2, pattern 3 %2A"},
     {GroupState{"a: generation 1",
                 true,
                 4,

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "broker/handlers/authorization.h"
+#include "broker/handlers/access.h"
 #include "protocol/error.h"
 #include "tests/unit/node/cluster_image.h"
 

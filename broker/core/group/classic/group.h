@@ -29,6 +29,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -86,11 +87,15 @@ struct GroupCause {
 std::string_view name(GroupCause::What what);  // "joined"
 
 // What the broker knows about the sender of a JoinGroup, besides the request's fields.
+// Whether a client has the right on a topic that its request needs.
+using TopicFilter = std::function<bool(std::string_view topic)>;
+
 struct Joiner {
   ReplyTo reply_to;
   std::string client_id;
   std::string client_host;
   std::string new_member_id;  // for a member that has none yet
+  TopicFilter may_use = {};   // empty: it may use every topic
   // From v4 on a new dynamic member first gets its id and must rejoin with it (KIP-394). So a
   // client that gives up leaves no unused member in the group.
   bool must_know_its_id() const { return reply_to.api_version >= 4; }

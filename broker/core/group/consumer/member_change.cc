@@ -148,6 +148,9 @@ Result<bool> MemberChange::update_patterns(const std::string& before) {
       continue;
     }
     std::vector<std::string> topics = topics_matching(text, around_.image);
+    if (around_.may_describe) {
+      std::erase_if(topics, std::not_fn(around_.may_describe));
+    }
     if (is_new || topics != resolved.topics) {
       resolved = {std::move(topics), around_.image.offset(), around_.now_ms.wall};
       records_.emplace_back(PatternRecord{{group_.id(), text}, resolved});

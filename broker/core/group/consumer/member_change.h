@@ -30,6 +30,8 @@ struct GroupSurroundings {
   uint64_t topic_names_version = 0;  // when topics came or went for the last time
   ConsumerGroupSettings settings;    // of this group
   TimeMs now_ms;
+  std::function<bool(std::string_view topic)> may_describe =
+      {};  // the member that asks; empty: all
 };
 
 class MemberChange {

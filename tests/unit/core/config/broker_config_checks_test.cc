@@ -157,7 +157,9 @@ TEST(WrongValues, NameKeyValueAndWhatIsAllowed) {
 }
 
 TEST(Unsupported, StopsTheStartWithASentence) {
-  EXPECT_NE(why_refused({{"authorizer.class.name",
+  EXPECT_NE(why_refused({{"authorizer.class.name", "kafka.security.authorizer.AclAuthorizer"}}),
+            "");
+  EXPECT_EQ(why_refused({{"authorizer.class.name",
                           "org.apache.kafka.metadata.authorizer.StandardAuthorizer"}}),
             "");
   EXPECT_EQ(why_refused({{"authorizer.class.name", ""}}), "");

@@ -1,0 +1,48 @@
+// to_controller_on_behalf(): a request that this broker makes because a client wants it.
+//
+// With an authorizer it travels in an Envelope under the client's name, so the controller judges the
+// client and not this broker. Otherwise, and for a null client, it is Node::to_controller().
+#pragma once
+
+#include <utility>
+
+#include "broker/handlers/58_envelope.h"
+#include "broker/handlers/controller_answers.h"
+#include "broker/node/rpc/to_controller.h"
+#include "protocol/api/58_envelope.h"
+
+namespace kafka {
+
+template <Message Question, Message Answer>
+void to_controller_on_behalf(Node& node, const Caller* client, const Question& question, auto done,
+                             int64_t timeout_ms) {
+  if (client == nullptr || node.authorizer() == nullptr) {
+    node.to_controller<Question, Answer>(question, std::move(done), timeout_ms);
+    return;
+  }
+  constexpr int16_t version = Question::max_version;
+  Writer frame;
+  encode_request_header({static_cast<int16_t>(Question::key), version, 0, client->client_id},
+                        frame);
+  if (const Result<> encoded = encode(question, version, frame); !encoded) {
+    done(std::unexpected(encoded.error()));
+    return;
+  }
+  const auto unwrap = [](const Result<EnvelopeResponse>& answer) -> Result<Answer> {
+    const EnvelopeResponse& envelope = TRY(answer);
+    if (envelope.error_code != 0 || !envelope.response_data) {
+      return fail(ErrorCode::UnknownServerError,
+                  "the controller refused the envelope with " +
+                      std::string(name(ErrorCode{envelope.error_code})));
+    }
+    return decode_answer<Answer>(version, *envelope.response_data);
+  };
+  node.to_controller<EnvelopeRequest, EnvelopeResponse>(
+      envelope_of(frame.take(), *client),
+      [unwrap, done = std::move(done)](const Result<EnvelopeResponse>& answer) {
+        done(unwrap(answer));
+      },
+      timeout_ms);
+}
+
+}  // namespace kafka
