@@ -86,6 +86,20 @@ Result<int> LiveFiles::next() {
   return fd;
 }
 
+bool DenialLimit::passes(const std::string& line, int64_t time_us) {
+  constexpr int64_t second_us = 1'000'000;
+  if (time_us < since_us_ || time_us - since_us_ >= second_us) {
+    since_us_ = time_us;
+    passed_.clear();
+  }
+  return passed_.size() < per_second && passed_.insert(line).second;
+}
+
+LiveConnections::Connection* LiveConnections::find(uint64_t id) {
+  const auto found = open_.find(id);
+  return found == open_.end() ? nullptr : &found->second;
+}
+
 const LiveConnections::Connection* LiveConnections::first_request(uint64_t id,
                                                                   std::span<const uint8_t> frame) {
   const auto found = open_.find(id);

@@ -6,7 +6,7 @@
 //
 // The recorder begins the next part when one is live_part_bytes long, and deletes the node's oldest
 // parts beyond live_bytes_max. Each part can be read without the ones before it: it begins with the
-// connections that are open, and with the broker's state.
+// connections that are open and their logins, and with the broker's state.
 //
 // What the console itself asks is left out, or the page would show little else. Only live recordings
 // leave it out: in a graded run any program could call itself the console.
@@ -15,6 +15,7 @@
 #include <compare>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -60,6 +61,19 @@ class LiveFiles {
   PartName last_;
 };
 
+// Keeps a client that is refused without pause from filling the recording: in each second, a denial
+// passes once, and only a few different ones do.
+class DenialLimit {
+ public:
+  static constexpr size_t per_second = 16;
+
+  bool passes(const std::string& line, int64_t time_us);
+
+ private:
+  int64_t since_us_ = 0;
+  std::set<std::string> passed_;
+};
+
 // The open connections, and which of them are recorded. Whose a connection is shows in its first
 // request, so it is recorded from then on.
 class LiveConnections {
@@ -69,12 +83,15 @@ class LiveConnections {
     std::string peer;
     PeerProcess process = {};
     enum { Silent, Recorded, OfConsole } state = Silent;
+    std::string login = {};  // the line of its last Login
+    DenialLimit denials = {};
   };
 
   void opened(uint64_t id, Connection connection) { open_[id] = std::move(connection); }
   // The connection if this is the first request that is recorded of it, else null.
   const Connection* first_request(uint64_t id, std::span<const uint8_t> frame);
   bool is_recorded(uint64_t id) const;
+  Connection* find(uint64_t id);  // null if it is not open
   void closed(uint64_t id) { open_.erase(id); }
 
   const std::unordered_map<uint64_t, Connection>& open() const { return open_; }

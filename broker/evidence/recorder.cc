@@ -164,6 +164,33 @@ void EvidenceRecorder::add_connection(uint64_t id,
   entry.peer = connection.peer;
   entry.process = connection.process;
   add(entry);
+  if (!connection.login.empty()) {
+    new_entry(evidence::Type::Event, id).text = connection.login;
+    add(entry_);
+  }
+}
+
+// A TLS login comes before the first request, which shows whether the connection is recorded.
+void EvidenceRecorder::on_state(const evidence::Login& login, uint64_t connection) {
+  const evidence::Entry& entry = new_event(login, connection);
+  if (auto* open = live_ ? live_->connections.find(connection) : nullptr) {
+    open->login = entry.text;
+  }
+  if (is_recorded(connection)) {
+    add(entry);
+  }
+}
+
+void EvidenceRecorder::on_state(const evidence::Denial& denial, uint64_t connection) {
+  const evidence::Entry& entry = new_event(denial, connection);
+  if (live_) {
+    auto* open = live_->connections.find(connection);
+    evidence::DenialLimit& limit = open != nullptr ? open->denials : live_->other_denials;
+    if ((open != nullptr && !is_recorded(connection)) || !limit.passes(entry.text, entry.time_us)) {
+      return;
+    }
+  }
+  add(entry);
 }
 
 void EvidenceRecorder::add_place(evidence::Type type, uint64_t connection, uint64_t sequence) {

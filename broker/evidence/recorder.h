@@ -61,14 +61,13 @@ class EvidenceRecorder {
   void on_close(uint64_t connection);
 
   // A change of the broker's own state: one of the structures in state.h.
-  // A Login and a Denial name their connection.
   template <class State>
-  void on_state(const State& state, uint64_t connection = 0) {
-    evidence::Entry& entry = new_entry(evidence::Type::Event, connection);
-    entry.text.clear();
-    evidence::encode_into(entry.text, state);
-    add(entry);
+  void on_state(const State& state) {
+    add(new_event(state, 0));
   }
+  void on_state(const evidence::Login& login, uint64_t connection);
+  // `connection` is 0 for a request that another node forwarded.
+  void on_state(const evidence::Denial& denial, uint64_t connection);
 
   void flush();
 
@@ -91,6 +90,7 @@ class EvidenceRecorder {
     evidence::LiveFiles files;
     evidence::LiveConnections connections;
     size_t part_ends_at = 0;  // when `written_` passes it, the next part begins
+    evidence::DenialLimit other_denials = {};  // of no open connection
   };
 
   Result<> go_on();
@@ -102,6 +102,13 @@ class EvidenceRecorder {
   void add_place(evidence::Type type, uint64_t connection, uint64_t sequence);
   // Prepares entry_ for this moment; the caller sets its texts and frame.
   evidence::Entry& new_entry(evidence::Type type, uint64_t connection, uint64_t sequence = 0);
+  template <class State>
+  evidence::Entry& new_event(const State& state, uint64_t connection) {
+    evidence::Entry& entry = new_entry(evidence::Type::Event, connection);
+    entry.text.clear();
+    evidence::encode_into(entry.text, state);
+    return entry;
+  }
   void add(const evidence::Entry& entry);
 
   int fd_;

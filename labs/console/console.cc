@@ -15,6 +15,7 @@
 
 #include "broker/evidence/format.h"
 #include "broker/evidence/live.h"
+#include "labs/console/acls.h"
 #include "labs/console/brokers.h"
 #include "labs/console/groups.h"
 #include "labs/console/records.h"
@@ -86,6 +87,8 @@ constexpr std::array routes = {
           [](ConsoleParts& parts, const Request& request) {
             return reset_offset(parts.writer, request.path[2], object_in(request));
           }},
+    Route{"GET", "api/acls",
+          [](ConsoleParts& parts, const Request&) { return list_acls(parts.client); }},
     Route{"GET", "api/runs", [](ConsoleParts& parts, const Request&) { return parts.runs.list(); }},
 };
 
@@ -118,8 +121,8 @@ Refusal unknown_place(const Request& request) {
 
 ConsoleParts::ConsoleParts(asio::io_context& context, ConsolePlan chosen)
     : plan(std::move(chosen)),
-      client(plan.bootstrap, kafka::evidence::console_client_id),
-      writer(plan.bootstrap, "console-page"),
+      client(plan.bootstrap, kafka::evidence::console_client_id, plan.security),
+      writer(plan.bootstrap, "console-page", plan.security),
       page(plan.page),
       live(context, plan.live),
       runs(context, plan.labs, plan.state) {}

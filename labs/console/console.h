@@ -21,6 +21,7 @@ struct ConsolePlan {
   std::filesystem::path page = {};   // empty: the page that is compiled in
   bool is_cluster = false;           // the brokers are those of ./lab cluster
   bool read_only = false;
+  kafka::NetworkConfig security = {};  // TLS and SASL, from --command-config
 };
 
 struct ConsoleParts {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/tools/client/config_file.h"
 #include "broker/tools/client/metadata.h"
 #include "broker/tools/common/text.h"
 #include "labs/console/http.h"
@@ -15,7 +16,32 @@ namespace {
 constexpr int32_t answer_ms_max = 10'000;
 constexpr const char* start_a_broker = "start one: ./lab up";
 
+bool is_denial(kafka::ErrorCode code) {
+  return kafka::name(code).ends_with("_AUTHORIZATION_FAILED");
+}
+
+// For a connection that failed before its first answer, or in place of it.
+std::string next_step_after(const kafka::Error& error) {
+  using enum kafka::ErrorCode;
+  if (error.message.starts_with(kafka::tls_failure)) {
+    return "check security.protocol and ssl.* in the file of --command-config, then start the "
+           "console again";
+  }
+  if (error.code == SaslAuthenticationFailed || error.code == UnsupportedSaslMechanism ||
+      error.code == IllegalSaslState) {
+    return "check security.protocol and sasl.* in the file of --command-config, then start the "
+           "console again";
+  }
+  const bool has_hung_up = error.message.contains("closed the connection") ||
+                           error.message.contains("reset by peer") ||
+                           error.message.contains("not a Kafka broker");
+  return std::string(has_hung_up ? kafka::give_client_properties : start_a_broker);
+}
+
 int status_of(kafka::ErrorCode code) {
+  if (is_denial(code)) {
+    return 403;
+  }
   using enum kafka::ErrorCode;
   switch (code) {
     case UnknownTopicOrPartition:
@@ -39,7 +65,7 @@ Refusal cannot_reach(const HostPort& broker, const kafka::Error& error) {
   return Refusal(
       503,
       fmt::format("the broker at {} cannot be reached: {}", address, error.message.substr(reason)),
-      start_a_broker);
+      next_step_after(error));
 }
 
 }  // namespace
@@ -62,23 +88,30 @@ void check(int16_t error_code, std::string_view what, const std::optional<std::s
   if (code != kafka::ErrorCode::None) {
     throw Refusal(status_of(code),
                   fmt::format("{}: {}: {}", what, kafka::name(code),
-                              message.value_or(std::string(kafka::describe(code)))));
+                              message.value_or(std::string(kafka::describe(code)))),
+                  is_denial(code) ? "give the console's principal that right with kafka-acls.sh, "
+                                    "or log in as another one: --command-config FILE"
+                                  : "");
   }
 }
 
-KafkaCalls::KafkaCalls(std::string_view bootstrap, std::string_view client_id)
+KafkaCalls::KafkaCalls(std::string_view bootstrap, std::string_view client_id,
+                       const kafka::NetworkConfig& security)
     : network_{.bootstrap = addresses_of(bootstrap),
                .client_id = std::string(client_id),
                .software_name = std::string(client_id),
                .request_timeout_ms = answer_ms_max,
-               .setup_timeout = {answer_ms_max, answer_ms_max}} {}
+               .setup_timeout = {answer_ms_max, answer_ms_max},
+               .tls = security.tls,
+               .sasl = security.sasl} {}
 
 void KafkaCalls::refuse(const HostPort& to, kafka::ApiKey key, const kafka::Error& error) {
   if (error.code == kafka::ErrorCode::RequestTimedOut) {
     throw Refusal(504, fmt::format("the broker did not answer {} within {} s", kafka::name(key),
                                    answer_ms_max / 1000));
   }
-  if (error.code == kafka::ErrorCode::NetworkException) {
+  if (error.code == kafka::ErrorCode::NetworkException ||
+      error.message.starts_with(kafka::tls_failure)) {
     throw cannot_reach(to, error);
   }
   if (error.code == kafka::ErrorCode::UnsupportedVersion) {  // the request cannot be encoded
@@ -108,7 +141,7 @@ HostPort KafkaCalls::any() {
   std::unique_lock lock(bootstrap_mutex_);
   const std::vector<HostPort> addresses = network_.bootstrap;
   lock.unlock();
-  std::string reason = "no address was named";
+  kafka::Error reason{kafka::ErrorCode::BrokerNotAvailable, "no address was named"};
   for (const HostPort& address : addresses) {
     auto link = links_.take(address, network_);
     if (link) {
@@ -118,9 +151,9 @@ HostPort KafkaCalls::any() {
       network_.bootstrap.insert(network_.bootstrap.begin(), address);
       return address;
     }
-    reason = link.error().message;
+    reason = link.error();
   }
-  throw Refusal(503, "no broker answers: " + reason, start_a_broker);
+  throw Refusal(503, "no broker answers: " + reason.message, next_step_after(reason));
 }
 
 kafka::MetadataResponse KafkaCalls::metadata(

@@ -38,7 +38,9 @@ void check(int16_t error_code, std::string_view what,
 
 class KafkaCalls {
  public:
-  KafkaCalls(std::string_view bootstrap, std::string_view client_id);
+  // Of `security` it takes TLS and SASL.
+  KafkaCalls(std::string_view bootstrap, std::string_view client_id,
+             const kafka::NetworkConfig& security);
 
   // The highest version that both sides know, but at most `version_max`.
   template <class Response, class Request>

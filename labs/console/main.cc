@@ -19,6 +19,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/tools/client/config_file.h"
 #include "labs/console/console.h"
 
 namespace kraftlab::console {
@@ -32,6 +33,7 @@ struct Options {
   std::string address = "127.0.0.1";
   std::optional<uint16_t> port;
   bool no_token = false;
+  std::optional<std::string> command_config;
 };
 
 std::string new_token() {
@@ -103,6 +105,15 @@ void keep_address(const std::filesystem::path& state, const std::string& address
   }
 }
 
+kafka::NetworkConfig security_in(const std::string& path) {
+  auto security = kafka::read_security_config(path);
+  if (!security) {
+    throw Refusal(400, fmt::format("--command-config {}: {}", path, security.error().message),
+                  "it takes the client properties that kafka-topics.sh takes");
+  }
+  return std::move(*security);
+}
+
 void run(const Options& options) {
   mallopt(M_ARENA_MAX, 1);  // so that malloc_trim() gives back what the requests' threads used
   boost::asio::io_context context(1);
@@ -138,6 +149,9 @@ void describe(CLI::App& app, Options& options) {
   app.add_option("--bootstrap", plan.bootstrap, "a broker's HOST:PORT, or several with commas")
       ->capture_default_str()
       ->take_last();
+  app.add_option("--command-config", options.command_config,
+                 "a file of client properties, for a listener with TLS or SASL")
+      ->take_last();
   app.add_option("--port", options.port, "where the page is; else 8088, or the next free port")
       ->envname("KRAFTLAB_CONSOLE_PORT");
   app.add_option("--address", options.address,
@@ -166,6 +180,9 @@ int main(int argc, char** argv) {
   describe(app, options);
   try {
     app.parse(argc, argv);
+    if (options.command_config) {
+      options.plan.security = security_in(*options.command_config);
+    }
     run(options);
   } catch (const CLI::ParseError& problem) {
     return app.exit(problem) == 0 ? 0 : 1;

@@ -7,9 +7,12 @@
 
 #include <CLI/CLI.hpp>
 #include <cstdlib>
+#include <memory>
+#include <optional>
 #include <string>
 
 #include "broker/evidence/recorder.h"
+#include "broker/tools/client/config_file.h"
 #include "labs/proxy/proxy.h"
 #include "labs/proxy/tap.h"
 
@@ -22,6 +25,7 @@ struct Options {
   std::string evidence;
   std::string faults;
   std::string live;
+  std::optional<std::string> command_config;
 };
 
 int refuse(const std::string& why) {
@@ -55,7 +59,7 @@ kafka::Result<> run_before_broker(const Options& options) {
   });
   kraftlab::Advertised here{.host = options.own.host};
   kraftlab::AddressBook told = [&here](int32_t, const kraftlab::Advertised&) { return here; };
-  kraftlab::Proxy proxy(loop, address, recorder.get(),
+  kraftlab::Proxy proxy(loop, {address}, recorder.get(),
                         options.addresses_stay ? kraftlab::AddressBook{} : told);
   here.port = TRY(proxy.listen(options.own));
   fmt::print("kraftlab-proxy listens on {}:{}\n", here.host, here.port);
@@ -64,13 +68,39 @@ kafka::Result<> run_before_broker(const Options& options) {
   return {};
 }
 
+kafka::Result<kraftlab::ClientSecurity> security_of(const Options& options) {
+  if (!options.command_config) {
+    return nullptr;
+  }
+  if (!options.own.host.starts_with("127.")) {
+    return kafka::fail(kafka::ErrorCode::InvalidConfig,
+                       "with --command-config, whoever connects uses its login: --host must be "
+                       "127.0.0.1");
+  }
+  auto security = kafka::read_security_config(*options.command_config);
+  if (!security) {
+    return kafka::fail(kafka::ErrorCode::InvalidConfig,
+                       fmt::format("--command-config {}: {}", *options.command_config,
+                                   security.error().message));
+  }
+  if (!security->tls && !security->sasl) {
+    return nullptr;
+  }
+  return std::make_shared<const kafka::NetworkConfig>(std::move(*security));
+}
+
 kafka::Result<> run_before_cluster(const Options& options) {
+  const auto security = TRY(security_of(options));
   kraftlab::ProxyLoop loop;
-  kraftlab::Tap tap(loop, options.live, options.own);
+  kraftlab::Tap tap(loop, options.live, options.own, security);
   kafka::Result<> started;
   TRY(tap.start(options.broker, [&](const kafka::Result<>& result) {
     started = result;
     if (result) {
+      if (security) {
+        fmt::print("The tap's ports have no TLS. Any program on this machine that connects to them "
+                   "can act with the login of {}.\n", *options.command_config);
+      }
       fmt::print("Connect your application to {}:{} instead of {}:{}. Ctrl-C stops the tap.\n",
                  options.own.host, tap.port(), options.broker.host, options.broker.port);
       std::fflush(stdout);
@@ -100,10 +130,15 @@ int main(int argc, char** argv) {
   app.add_option("--live", options.live,
                  "proxy all brokers of the cluster, and keep live recordings in this folder")
       ->excludes(evidence);
+  app.add_option("--command-config", options.command_config,
+                 "a file of client properties, for a cluster with TLS or SASL")
+      ->excludes(evidence);
   CLI11_PARSE(app, argc, argv);
   if (options.evidence.empty() && options.live.empty()) {
     return refuse("name a file for --evidence, or a folder for --live");
   }
   const auto done = options.live.empty() ? run_before_broker(options) : run_before_cluster(options);
-  return done ? 0 : refuse(done.error().message);
+  const int status = done ? 0 : refuse(done.error().message);
+  std::fflush(stdout);
+  std::_Exit(status);  // a relay's thread may still use OpenSSL, which exit() would take apart
 }

@@ -7,7 +7,6 @@
 #include <algorithm>
 
 #include "broker/io/host.h"
-#include "protocol/api/00_produce.h"
 #include "protocol/frame.h"
 
 namespace kraftlab {
@@ -16,17 +15,6 @@ namespace {
 using kafka::ApiKey;
 
 constexpr int64_t last_answers_max_ms = 2000;
-
-// A Produce with acks=0 has no answer.
-bool is_answered(const kafka::RequestFrame& request) {
-  if (request.header.api_key != static_cast<int16_t>(ApiKey::Produce)) {
-    return true;
-  }
-  kafka::Reader body(request.body);
-  const auto produce =
-      kafka::decode_prefix<kafka::ProduceRequest>(body, request.header.api_version);
-  return !produce || produce->acks != 0;
-}
 
 }  // namespace
 
@@ -66,10 +54,10 @@ void ProxyLoop::finish_event() {
   }
 }
 
-Proxy::Proxy(ProxyLoop& loop, const kafka::NetAddress& broker, kafka::EvidenceRecorder* recorder,
+Proxy::Proxy(ProxyLoop& loop, BrokerRoute broker, kafka::EvidenceRecorder* recorder,
              AddressBook told)
     : shared_(loop),
-      broker_(broker),
+      broker_(std::move(broker)),
       told_(std::move(told)),
       server_(loop.loop_, loop.timers_, loop.now_ms_, *this) {
   server_.set_recorder(recorder);

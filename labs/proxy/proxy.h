@@ -60,7 +60,7 @@ class ProxyLoop {
 
 class Proxy final : public kafka::RequestSink {
  public:
-  Proxy(ProxyLoop& loop, const kafka::NetAddress& broker, kafka::EvidenceRecorder* recorder,
+  Proxy(ProxyLoop& loop, BrokerRoute broker, kafka::EvidenceRecorder* recorder,
         AddressBook told);
   ~Proxy() override;
 
@@ -68,7 +68,7 @@ class Proxy final : public kafka::RequestSink {
   kafka::Result<int32_t> listen(const kafka::ListenAddress& own);
 
   // For connections from now on: the broker came back under another address.
-  void set_broker(const kafka::NetAddress& broker) { broker_ = broker; }
+  void set_broker(BrokerRoute broker) { broker_ = std::move(broker); }
 
   void on_request(kafka::Caller& connection, uint64_t sequence, std::span<uint8_t> frame) override;
   void on_disconnect(const kafka::Caller& connection) override;
@@ -93,7 +93,7 @@ class Proxy final : public kafka::RequestSink {
   void drop_all();
 
   ProxyLoop& shared_;
-  kafka::NetAddress broker_;
+  BrokerRoute broker_;
   AddressBook told_;
   kafka::Server server_;
   std::map<uint64_t, Client> clients_;

@@ -3,8 +3,12 @@
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>
 
+#include <cerrno>
+#include <cstring>
 #include <utility>
 
+#include "broker/tools/client/broker_link.h"
+#include "broker/tools/client/config_file.h"
 #include "protocol/api/03_metadata.h"
 #include "protocol/frame.h"
 
@@ -16,9 +20,30 @@ constexpr int64_t answer_max_ms = 10'000;
 
 }  // namespace
 
+kafka::Result<BrokerRoute> Tap::route_to(const Advertised& broker) const {
+  const auto address = TRY(find_address(broker.host, broker.port));
+  return BrokerRoute{address, {broker.host, broker.port}, security_};
+}
+
+// So that a wrong password or certificate ends the tap with the broker's own words.
+kafka::Result<> Tap::check_login() const {
+  kafka::NetworkConfig network = *security_;
+  network.client_id = "kraftlab-tap";
+  const auto link =
+      kafka::BrokerLink::open({bootstrap_.host, bootstrap_.port}, network, answer_max_ms);
+  if (!link) {
+    return kafka::fail(link.error().code,
+                       link.error().message + "; check the address and the file of --command-config");
+  }
+  return {};
+}
+
 kafka::Result<> Tap::start(const Advertised& bootstrap, Ready ready) {
   bootstrap_ = bootstrap;
-  const auto address = TRY(find_address(bootstrap.host, bootstrap.port));
+  if (security_) {
+    TRY(check_login());
+  }
+  const auto address = TRY(route_to(bootstrap));
   const auto done = std::make_shared<Ready>(std::move(ready));
   const auto finish = [done](const kafka::Result<>& result) {
     if (const Ready once = std::exchange(*done, nullptr)) {
@@ -26,8 +51,10 @@ kafka::Result<> Tap::start(const Advertised& bootstrap, Ready ready) {
     }
   };
   const auto fail_with = [this, finish](std::string_view why) {
+    const bool is_absent = why == std::strerror(ECONNREFUSED);
     finish(kafka::fail(kafka::ErrorCode::BrokerNotAvailable,
-                       fmt::format("{}:{}: {}", bootstrap_.host, bootstrap_.port, why)));
+                       fmt::format("{}:{}: {}; {}", bootstrap_.host, bootstrap_.port, why,
+                                   is_absent ? "check the address" : kafka::give_client_properties)));
   };
   asking_ = TRY(Upstream::connect(
       loop_.loop_, address,
@@ -41,7 +68,7 @@ kafka::Result<> Tap::start(const Advertised& bootstrap, Ready ready) {
       frame));
   asking_->send(frame.bytes().subspan(kafka::frame_size_bytes));
   loop_.call_later(answer_max_ms, [fail_with] {
-    fail_with("no answer: does it accept plaintext connections? A tap cannot read TLS");
+    fail_with("no answer");
   });
   return {};
 }
@@ -60,7 +87,7 @@ kafka::Result<> Tap::on_metadata(std::span<const uint8_t> frame) {
 }
 
 kafka::Result<> Tap::add(int32_t node, const Advertised& broker) {
-  const auto address = TRY(find_address(broker.host, broker.port));
+  const auto address = TRY(route_to(broker));
   auto recorder = TRY(kafka::EvidenceRecorder::open_live(live_, node));
   recorder->set_alarm([this](int64_t delay_ms, std::function<void()> ring) {
     loop_.call_later(delay_ms, std::move(ring));
@@ -97,7 +124,7 @@ Advertised Tap::told_of(int32_t node, const Advertised& broker) {
       gates_.size() > 1 && (gate.broker.host != broker.host || gate.broker.port != broker.port);
   if (has_moved) {
     gate.broker = broker;
-    if (const auto address = find_address(broker.host, broker.port)) {
+    if (const auto address = route_to(broker)) {
       gate.proxy->set_broker(*address);
     }
   }

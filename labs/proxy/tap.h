@@ -23,8 +23,8 @@ namespace kraftlab {
 class Tap {
  public:
   // `live`: the folder of the recordings. `own`: where the first broker's proxy listens.
-  Tap(ProxyLoop& loop, std::string live, kafka::ListenAddress own)
-      : loop_(loop), live_(std::move(live)), own_(std::move(own)) {}
+  Tap(ProxyLoop& loop, std::string live, kafka::ListenAddress own, ClientSecurity security)
+      : loop_(loop), live_(std::move(live)), own_(std::move(own)), security_(std::move(security)) {}
 
   // Asks the broker for the cluster's brokers, and stands before each. `ready` gets an Error where
   // that is not possible; else clients may connect.
@@ -41,6 +41,8 @@ class Tap {
     std::unique_ptr<Proxy> proxy;
   };
 
+  kafka::Result<BrokerRoute> route_to(const Advertised& broker) const;
+  kafka::Result<> check_login() const;
   kafka::Result<> on_metadata(std::span<const uint8_t> frame);
   kafka::Result<> add(int32_t node, const Advertised& broker);
   Advertised told_of(int32_t node, const Advertised& broker);
@@ -48,6 +50,7 @@ class Tap {
   ProxyLoop& loop_;
   std::string live_;
   kafka::ListenAddress own_;
+  ClientSecurity security_;
   int32_t port_ = 0;
   Advertised bootstrap_;
   std::unique_ptr<Upstream> asking_;

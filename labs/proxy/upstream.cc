@@ -38,15 +38,19 @@ Result<kafka::NetAddress> find_address(const std::string& host, int32_t port) {
 }
 
 Result<std::unique_ptr<Upstream>> Upstream::connect(kafka::EventLoop& loop,
-                                                    const kafka::NetAddress& broker,
+                                                    const BrokerRoute& broker,
                                                     Events events) {
-  const auto fd = loop.network().start_connect(broker);
-  if (!fd) {
-    return kafka::fail(kafka::ErrorCode::BrokerNotAvailable, std::strerror(fd.error()));
+  int fd = -1;
+  if (broker.security) {
+    fd = TRY(start_relay(broker.name, broker.security));
+  } else if (const auto started = loop.network().start_connect(broker.address)) {
+    fd = *started;
+  } else {
+    return kafka::fail(kafka::ErrorCode::BrokerNotAvailable, std::strerror(started.error()));
   }
   auto upstream = std::unique_ptr<Upstream>(new Upstream(std::move(events)));
-  upstream->watch_ = loop.watch(*fd, *upstream);
-  upstream->stream_ = loop.network().stream(*fd);
+  upstream->watch_ = loop.watch(fd, *upstream);
+  upstream->stream_ = loop.network().stream(fd);
   upstream->watch_->await_writable();
   return upstream;
 }

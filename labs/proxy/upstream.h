@@ -15,9 +15,17 @@
 #include "broker/io/frame_reader.h"
 #include "broker/io/resolver.h"
 #include "broker/io/stream.h"
+#include "labs/proxy/relay.h"
 #include "protocol/result.h"
 
 namespace kraftlab {
+
+// How to reach a broker.
+struct BrokerRoute {
+  kafka::NetAddress address;
+  kafka::HostPort name = {};  // which its certificate must have
+  ClientSecurity security = {};
+};
 
 class Upstream final : public kafka::ReadyHandler {
  public:
@@ -30,7 +38,7 @@ class Upstream final : public kafka::ReadyHandler {
 
   // Begins to connect. What is sent meanwhile waits; a failure is an end.
   static kafka::Result<std::unique_ptr<Upstream>> connect(kafka::EventLoop& loop,
-                                                          const kafka::NetAddress& broker,
+                                                          const BrokerRoute& broker,
                                                           Events events);
 
   void send(std::span<const uint8_t> frame);

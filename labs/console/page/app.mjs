@@ -6,6 +6,7 @@
 //   /groups, /groups/ID    consumer groups              places/groups.mjs
 //   /cluster               nodes, leaders, the network  places/cluster.mjs
 //   /runs, /run/ID#f23     graded runs                  places/runs.mjs, places/run.mjs
+//   /acls                  who may do what              places/acls.mjs
 //
 // A place is made with (app, parts of the path). It has view(), and may have title, key(name), which
 // is true if it used the key, moved(), for a new #hash, and close().
@@ -19,10 +20,11 @@ const places = {
   groups: () => styled(import('./places/groups.mjs')),
   cluster: () => styled(import('./places/cluster.mjs')),
   runs: () => styled(import('./places/runs.mjs')),
+  acls: () => styled(import('./places/acls.mjs')),
   run: () => import('./places/run.mjs'),
 };
 const tabs = [['/', 'Wire'], ['/t', 'Topics'], ['/groups', 'Groups'], ['/cluster', 'Cluster'],
-              ['/runs', 'Runs']];
+              ['/runs', 'Runs'], ['/acls', 'ACLs']];
 
 const patience_ms = 300;  // the old place stays so long while the next one asks the server
 const pause = (ms) => new Promise((done) => setTimeout(done, ms));
@@ -168,7 +170,7 @@ addEventListener('popstate', () => {
 addEventListener('keydown', (event) => {
   const isTyping = /^(INPUT|TEXTAREA|SELECT)$/.test(event.target.tagName);
   if (isTyping || event.ctrlKey || event.metaKey || event.altKey || app.help) return;
-  const tab = '12345'.indexOf(event.key);
+  const tab = '123456'.indexOf(event.key);
   if (event.key === '?') {
     styled(import('./help.mjs')).then(({ helpDialog }) => {
       app.help = helpDialog;

@@ -7,7 +7,7 @@ const keys = [
   ['PgUp PgDn', 'ten steps'],
   ['r', 'show or hide routine requests'],
   ['/', 'search in the list or the messages'],
-  ['1 2 3 4 5', 'Wire, Topics, Groups, Cluster, Runs'],
+  ['1 2 3 4 5 6', 'Wire, Topics, Groups, Cluster, Runs, ACLs'],
   ['d', 'light or dark'],
   ['Tab Enter', 'next link or button, and open it'],
   ['?', 'this list'],

@@ -103,9 +103,15 @@ Result<int> run_proxy(const Arguments& line) {
 Result<int> run_tap(const Places& places, const Arguments& arguments) {
   std::string broker;
   std::string port = "19092";
+  Arguments security;
   for (size_t i = 0; i < arguments.size(); ++i) {
     if (arguments[i] == "--port") {
       port = ++i < arguments.size() ? arguments[i] : "";
+    } else if (arguments[i] == "--command-config") {
+      if (++i == arguments.size()) {
+        return refusal_with_usage(places, "tap", "--command-config needs a file's name");
+      }
+      security = {"--command-config", arguments[i]};
     } else if (arguments[i].contains(':')) {
       broker = arguments[i];
     } else {
@@ -121,11 +127,16 @@ Result<int> run_tap(const Places& places, const Arguments& arguments) {
   const fs::path live = places.state / "tap/live";
   fs::remove_all(live);
   fs::create_directories(live);
-  print_console(places, start_console(places, {"--bootstrap", broker, "--live", live}).has_value());
+  const auto secured = [&](Arguments line) {
+    line.insert(line.end(), security.begin(), security.end());
+    return line;
+  };
+  print_console(
+      places, start_console(places, secured({"--bootstrap", broker, "--live", live})).has_value());
   const size_t colon = broker.rfind(':');
   auto status =
-      run_proxy({program_beside("kraftlab-proxy"), "--broker-host", broker.substr(0, colon),
-                 "--broker-port", broker.substr(colon + 1), "--port", port, "--live", live});
+      run_proxy(secured({program_beside("kraftlab-proxy"), "--broker-host", broker.substr(0, colon),
+                 "--broker-port", broker.substr(colon + 1), "--port", port, "--live", live}));
   stop_console(places);
   return status;
 }

@@ -15,6 +15,7 @@
 #include "broker/evidence/faults.h"
 #include "labs/grader/model/commit_crash.h"
 #include "labs/grader/model/table_view.h"
+#include "labs/grader/story/access_marks.h"
 #include "labs/grader/story/group_marks.h"
 #include "labs/grader/story/speakers.h"
 #include "labs/grader/verdict/check.h"
@@ -140,8 +141,10 @@ void add_deed_marks(const Model& piece, std::vector<Mark>& marks) {
                                            crash->is_after ? "after" : "before"),
                        .more = "to " + crash->tables,
                        .is_bad = true});
+    } else if (auto failure = failure_mark(deed)) {
+      marks.push_back(std::move(*failure));
     } else {
-      marks.push_back(failure_mark(deed).value_or(mark_of(deed)));
+      marks.push_back(mark_of(deed));
     }
   }
   if (!handed_in.list.empty()) {
@@ -335,6 +338,7 @@ bool is_internal(const kafka::evidence::State& state) {
 struct MarkReader::Known {
   StateReader states;
   GroupMarks groups;
+  AccessMarks access;
 };
 
 MarkReader::MarkReader(bool is_cluster, std::vector<Environment> acts)
@@ -349,6 +353,7 @@ std::vector<Mark> MarkReader::take(const Model& piece, std::span<const std::stri
   add_deed_marks(piece, marks);
   add_clock_marks(piece, marks);
   known_->groups.take(piece, speakers, marks);
+  known_->access.take(piece, speakers, marks);
   for (const Event& event : piece.events) {
     if (is_internal(event.state)) {
       continue;

@@ -52,6 +52,7 @@ void put_row_fields(Json& row, const Mark& mark) {
   put_unless_empty(row, "more", mark.more);
   put_unless_empty(row, "is_bad", mark.is_bad);
   put_unless_empty(row, "is_minor", mark.is_minor);
+  put_unless_empty(row, "command", mark.command);
   put_unless_empty(row, "list", mark.list);
   put_unless_empty(row, "killed", mark.killed);
   put_unless_empty(row, "group", mark.group);

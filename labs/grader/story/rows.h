@@ -76,9 +76,10 @@ struct Mark {
   int64_t time_us = 0;
   std::string text;           // "Node 1 is killed"
   std::string more;           // "epoch 3 · in sync: 2"
-  std::string icon = "note";  // or dead, cut, start, lead, sync, group
+  std::string icon = "note";  // or dead, cut, start, lead, sync, group, denied
   bool is_bad = false;
   bool is_minor = false;
+  std::string command;  // that would allow what was denied
   std::vector<std::string> list;
   std::vector<std::string> killed;  // the speakers of a program that was killed
   std::string group;

@@ -276,6 +276,16 @@ EntryJson RunEntries::event(const evidence::Entry& entry) {
   if (const auto* layout = state ? std::get_if<evidence::PartitionLayout>(&*state) : nullptr) {
     learn(layout->topic_id, layout->partition.topic);
   }
+  const auto* login = state ? std::get_if<evidence::Login>(&*state) : nullptr;
+  if (const auto known = connections_.find(entry.connection);
+      login != nullptr && known != connections_.end()) {
+    known->second["login"] = {{"principal", login->principal},
+                              {"mechanism", login->sasl_mechanism},
+                              {"tls", login->tls_version}};
+    if (packer_) {
+      packer_->forget(entry.connection);
+    }
+  }
   const auto* log = state ? std::get_if<evidence::LogState>(&*state) : nullptr;
   if (packer_ && log != nullptr && log->compacted_to == 0) {
     return {object_with("log", packer_->log(entry, *log))};

@@ -127,6 +127,7 @@ const std::vector<Exception> exceptions = {
     {"labs/grader/run/dead_members.cc", "broker/tools/admin/",
      "removes a crashed member from its group with the tools' client"},
     {"labs/proxy/", "broker/io/", "records what comes and goes, as a broker does"},
+    {"labs/proxy/", "broker/tools/client/", "reaches secured brokers with the tools' client"},
 };
 
 const Room* room_of(std::string_view path) {

@@ -79,7 +79,7 @@ export class Run {
       actor.lives = livesOf(actor, this.entries, deaths);
     }
     const changes = this.steps.filter((step) =>
-      step.type === 'mark' && step.icon !== 'note' && step.icon !== 'group');
+      step.type === 'mark' && !['note', 'group', 'denied'].includes(step.icon));
     this.nodeLives = livesOfNodes(this.cast, [this.start, ...changes.map((step) => step.time)],
                                   this.timeline);
     this.controllers = controllersOf(this.cast);

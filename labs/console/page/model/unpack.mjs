@@ -57,7 +57,7 @@ const readers = {
 
 // All exchanges have the same fields, also those that the model adds: a browser reads them fastest so.
 function exchangeOf({ asks, gets, cut, fault, sent_time_us, is_unsent }, time, sender) {
-  const { node, connection, listener, peer, process, process_group, client_id, api, version } = sender;
+  const { node, connection, listener, peer, process, process_group, client_id, api, version, login } = sender;
   const exchange = {
     kind: 'exchange', time_us: time, frame: asks[1], correlation_id: asks[3],
     node, connection, listener, peer, process, process_group, client_id, api, version,

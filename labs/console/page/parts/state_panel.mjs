@@ -25,6 +25,7 @@ export function statePanel(player) {
         topicRails(player, state, marked, topic, partitions)),
       run.controllers > 1 && quorum(run, state, beat.settled),
       [...state.groups.values()].map((group) => groupMembers(run, group))),
+    denialPanel(player),
     requestPanel(player, state));
 }
 
@@ -249,6 +250,25 @@ function jsonOf(exchange, player) {
   return request ? JSON.stringify({ request, response }, withoutBatches, 2) : '…';
 }
 
+// The denial at the cursor, or the one that the cursor's request got.
+function denialPanel({ run, beat }) {
+  const isAt = (step) => beat.steps.some((here) => here === step || (here.tone === 'error' &&
+    here.exchange.time_us <= step.time && step.time <= here.exchange.response_time_us));
+  const denial = run.steps.find((step) => step.icon === 'denied' && isAt(step));
+  if (!denial) return undefined;
+  return h('div', { class: 'request denial' },
+    h('h2', null, 'Denied'),
+    h('p', null, `${denial.text}: ${denial.more}.`),
+    denial.command && [
+      h('p', { class: 'soft' }, 'To change that, with your address and an administrator\'s properties:'),
+      h('pre', null, denial.command)]);
+}
+
+function loginFacts({ exchange: { login } }) {
+  return Object.entries({ principal: login?.principal, SASL: login?.mechanism, TLS: login?.tls })
+    .filter(([, value]) => value);
+}
+
 function requestPanel(player, state) {
   const step = chosen(player.beat.steps, player.run.isLive);
   if (!step || step.who === 'lab') return undefined;
@@ -256,7 +276,7 @@ function requestPanel(player, state) {
   return h('div', { class: 'request' },
     h('h2', null, step.api, h('small', null,
       `frame ${step.frame} · ${run.cast.nameOf(step.who)} → ${run.cast.nameOf(step.to)}`)),
-    h('div', { class: 'fact-list' }, factsOf(step).map(([name, value]) =>
+    h('div', { class: 'fact-list' }, [...loginFacts(step), ...factsOf(step)].map(([name, value]) =>
       h('span', null, `${name} `, h('b', null, value)))),
     records(step, state, run),
     h('details', { open: player.showsJson,

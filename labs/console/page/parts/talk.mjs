@@ -85,7 +85,7 @@ function beatView(player, lanes, beat) {
 
 function markRow(run, step, style) {
   const lines = linesOf(step);
-  const sign = step.icon === 'dead' || step.icon === 'cut' ? '✕ ' : '';
+  const sign = ['dead', 'cut', 'denied'].includes(step.icon) ? '✕ ' : '';
   const classes = `row mark ${step.is_bad ? 'bad' : ''} ${step.is_minor ? 'minor' : ''}`;
   return h('div', { class: classes, style },
     h('span', null, `${sign}${step.text}`),

@@ -1,0 +1,27 @@
+// The relay: TLS and SASL between an Upstream and a secured broker. The tools' client blocks, so
+// each connection has a thread, and the Upstream speaks plain frames to it over a socket pair.
+//
+//   Upstream ── socket pair ── thread ── TLS, SASL ──▶ broker
+//
+// The first request after ApiVersions decides who logs in. If it is SaslHandshake, the client does.
+// Otherwise the relay does, with the login of --command-config.
+#pragma once
+
+#include <memory>
+
+#include "broker/tools/client/network_config.h"
+#include "protocol/frame.h"
+#include "protocol/result.h"
+
+namespace kraftlab {
+
+// Null: plaintext.
+using ClientSecurity = std::shared_ptr<const kafka::NetworkConfig>;
+
+// Returns the Upstream's socket. When that closes, the thread passes on what is left, and ends.
+kafka::Result<int> start_relay(kafka::HostPort broker, ClientSecurity security);
+
+// A Produce with acks=0 has no answer.
+bool is_answered(const kafka::RequestFrame& request);
+
+}  // namespace kraftlab
