@@ -207,7 +207,7 @@ void GroupTranscript::advance_to(int64_t t) {
 }
 
 void GroupTranscript::drive(GroupOutput output) {
-  for (const auto& [group, topic] : output.topics_to_create) {
+  for (const auto& [group, topic, client] : output.topics_to_create) {
     say(fmt::format("controller <- create {} with {} partitions", topic.name,
                     topic.num_partitions));
   }
