@@ -1,6 +1,7 @@
 // ./lab console and ./lab tap.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <csignal>
 
@@ -10,6 +11,7 @@
 #include "labs/grader/services/broker_process.h"
 #include "labs/grader/services/daemon.h"
 #include "labs/grader/services/local_services.h"
+#include "labs/grader/services/secure_broker.h"
 #include "labs/grader/services/service_command.h"
 
 namespace kraftlab {
@@ -19,15 +21,24 @@ namespace fs = std::filesystem;
 using std::chrono::steady_clock;
 
 // The console shows ./lab cluster if that runs, else the broker of ./lab up.
-Arguments console_source(const Places& places) {
+Arguments console_source(const Places& places, const Arguments& options) {
   const auto cluster = Cluster::find(places.dist, places.state / "cluster");
   if (cluster != nullptr && cluster->is_running()) {
     return {"--cluster", "--live", cluster->live_folder(), "--bootstrap", cluster->bootstrap()};
   }
   const std::string address = broker_address(places);
-  return address.empty()
-             ? Arguments{}
-             : Arguments{"--live", broker_folder(places) / "live", "--bootstrap", address};
+  if (address.empty()) {
+    return {};
+  }
+  Arguments source = {"--live", broker_folder(places) / "live", "--bootstrap", address};
+  // admin's password is for this broker alone.
+  const bool chooses = std::ranges::any_of(options, [](const std::string& option) {
+    return option.starts_with("--bootstrap") || option.starts_with("--command-config");
+  });
+  if (is_broker_secure(places) && !chooses) {
+    source.insert(source.end(), {"--command-config", admin_properties(places)});
+  }
+  return source;
 }
 
 // Replaces the one that runs. `options` are those of kraftlab-console.
@@ -39,7 +50,7 @@ Result<> start_console(const Places& places, const Arguments& options) {
   fs::permissions(folder, fs::perms::owner_all, has_no_modes);  // its log and url have the token
   Arguments line = {places.dist / "libs/kraftlab-console", "--state", places.state, "--labs",
                     program_beside("kraftlab")};
-  for (const Arguments& more : {console_source(places), options}) {
+  for (const Arguments& more : {console_source(places, options), options}) {
     line.insert(line.end(), more.begin(), more.end());
   }
   auto console = TRY(
@@ -134,9 +145,9 @@ Result<int> run_tap(const Places& places, const Arguments& arguments) {
   print_console(
       places, start_console(places, secured({"--bootstrap", broker, "--live", live})).has_value());
   const size_t colon = broker.rfind(':');
-  auto status =
-      run_proxy(secured({program_beside("kraftlab-proxy"), "--broker-host", broker.substr(0, colon),
-                 "--broker-port", broker.substr(colon + 1), "--port", port, "--live", live}));
+  auto status = run_proxy(
+      secured({program_beside("kraftlab-proxy"), "--broker-host", broker.substr(0, colon),
+               "--broker-port", broker.substr(colon + 1), "--port", port, "--live", live}));
   stop_console(places);
   return status;
 }

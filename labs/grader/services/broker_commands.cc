@@ -16,6 +16,7 @@
 #include "labs/grader/services/daemon.h"
 #include "labs/grader/services/local_services.h"
 #include "labs/grader/services/port_owner.h"
+#include "labs/grader/services/secure_broker.h"
 #include "labs/grader/services/service_command.h"
 
 namespace kraftlab {
@@ -25,14 +26,15 @@ namespace fs = std::filesystem;
 using std::chrono::steady_clock;
 
 constexpr int status_when_down = 3;
+constexpr uint16_t usual_port = 9092;
 
 constexpr std::string_view broker_properties =
-    R"(# Written by ./lab up; your own settings go to {extra}
+    R"({head} your own settings go to {extra}
 process.roles=broker,controller
 node.id=1
-listeners=PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller}
-advertised.listeners=PLAINTEXT://127.0.0.1:{port}
-listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT
+listeners={protocol}://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller}
+advertised.listeners={protocol}://127.0.0.1:{port}
+listener.security.protocol.map={protocol}:{protocol},CONTROLLER:{protocol}
 controller.listener.names=CONTROLLER
 controller.quorum.voters=1@127.0.0.1:{controller}
 log.dirs={folder}/data
@@ -45,13 +47,15 @@ share.coordinator.state.topic.min.isr=1
 group.initial.rebalance.delay.ms=0
 )";
 
-constexpr std::string_view first_steps = R"(
-{}: broker 1 listens on {}   (data: {})
+constexpr std::string_view broker_is_up = R"(
+{}: broker 1 listens on {}{}   (data: {})
 
 Put the tools on your PATH, and set the address that the labs call $BOOTSTRAP:
   export PATH="{}/bin:$PATH" BOOTSTRAP={}
 
-Send a first message and read it back:
+)";
+
+constexpr std::string_view first_steps = R"(Send a first message and read it back:
   echo 'Hello, Kafka' |
     kafka-console-producer.sh --bootstrap-server $BOOTSTRAP --topic hello
   kafka-console-consumer.sh --bootstrap-server $BOOTSTRAP --topic hello \
@@ -60,15 +64,25 @@ Send a first message and read it back:
 Next: {} begins your first graded lab. ./lab down stops the broker.
 )";
 
+std::string_view security_remark(const Places& places) {
+  return is_broker_secure(places) ? " with TLS, logins and ACLs" : "";
+}
+
 std::string data_folder(const Places& places) {
   return short_path(places, broker_folder(places) / "data");
 }
 
 // --- up ------------------------------------------------------------------------------------------
 
-// ./lab reads the options of `up` before anything is compiled, and passes only the port.
+bool has_secure_option(const Arguments& arguments) {
+  return arguments.size() == 2 && arguments[1] == "--secure";
+}
+
+// ./lab reads the options of `up` before anything is compiled, and passes the port and --secure.
 Result<uint16_t> port_argument(const Arguments& arguments) {
-  const auto port = arguments.size() == 1 ? number_in(arguments[0], 1, 65534) : std::nullopt;
+  const auto port = arguments.size() == 1 || has_secure_option(arguments)
+                        ? number_in(arguments[0], 1, 65534)
+                        : std::nullopt;
   if (!port) {
     return refusal("this is one step of ./lab up, and takes a port from 1 to 65534");
   }
@@ -93,16 +107,26 @@ Result<int> check_ports(const Places& places, const Arguments& arguments) {
   return 0;
 }
 
-Result<> prepare_broker(const Places& places, uint16_t port) {
+Result<> write_broker_properties(const Places& places, uint16_t port, bool is_secure) {
   const fs::path folder = broker_folder(places);
   const fs::path extra = folder / "extra.properties";
   const std::string own_settings = TRY(learner_text(extra));
   fs::create_directories(folder);
-  TRY(write_run_file(folder / "server.properties",
-                     fmt::format(broker_properties, fmt::arg("extra", short_path(places, extra)),
-                                 fmt::arg("port", port), fmt::arg("controller", port + 1),
-                                 fmt::arg("folder", folder.string())) +
-                         own_settings));
+  const std::string settings = fmt::format(
+      broker_properties,
+      fmt::arg("head", is_secure ? secure_properties_head : "# Written by ./lab up;"),
+      fmt::arg("extra", short_path(places, extra)),
+      fmt::arg("protocol", is_secure ? "SASL_SSL" : "PLAINTEXT"), fmt::arg("port", port),
+      fmt::arg("controller", port + 1), fmt::arg("folder", folder.string()));
+  if (!is_secure) {
+    return write_run_file(folder / "server.properties", settings + own_settings);
+  }
+  const std::string security = TRY(prepare_security(places, fmt::format("127.0.0.1:{}", port)));
+  return write_private_file(folder / "server.properties", settings + security + own_settings);
+}
+
+Result<> format_once(const Places& places) {
+  const fs::path folder = broker_folder(places);
   if (fs::exists(folder / "data/meta.properties")) {
     return {};
   }
@@ -158,15 +182,34 @@ Result<> start_broker(const Places& places) {
 
 Result<int> up(const Places& places, const Arguments& arguments) {
   const uint16_t port = TRY(port_argument(arguments));
+  const bool is_secure = has_secure_option(arguments);
+  const bool changes_security = is_secure != is_broker_secure(places);
   if (const auto broker = find_broker(places)) {
+    if (changes_security) {
+      return refusal(
+          fmt::format("the broker is already up, {} --secure", is_secure ? "without" : "with"),
+          fmt::format("restart it, and its data stays: ./lab down; ./lab up{}{}",
+                      is_secure ? " --secure" : "",
+                      port == usual_port ? "" : fmt::format(" --port {}", port)));
+    }
     fmt::print("The broker is already up (pid {}).\n", broker->pid());
   } else {
-    TRY(prepare_broker(places, port));
+    if (changes_security || is_secure) {
+      stop_console(places);  // one that outlived its broker has that broker's login, or none
+    }
+    TRY(write_broker_properties(places, port, is_secure));
+    TRY(format_once(places));
     TRY(start_broker(places));
+    if (changes_security && !is_secure) {
+      fmt::print("Without --secure, every client may do everything. The data keeps its ACLs.\n");
+    }
   }
   const std::string address = broker_address(places);
-  fmt::print(first_steps, styled("1;32", "kraftlab is up"), styled("1", address),
-             data_folder(places), places.dist.string(), address, styled("1", "./lab start 01"));
+  fmt::print(broker_is_up, styled("1;32", "kraftlab is up"), styled("1", address),
+             security_remark(places), data_folder(places), in_double_quotes(places.dist.string()),
+             address);
+  fmt::print("{}", is_secure ? secure_first_steps(places)
+                             : fmt::format(first_steps, styled("1", "./lab start 01")));
   return 0;
 }
 
@@ -187,7 +230,8 @@ Result<int> down(const Places& places, const Arguments&) {
         fmt::format("look at ./lab logs, then: kill -9 {} (nothing acknowledged is lost)",
                     broker->pid()));
   }
-  fmt::print("Stopped. Its data stays in {}; ./lab up starts it again.\n", data_folder(places));
+  fmt::print("Stopped. Its data stays in {}; ./lab up{} starts it again.\n", data_folder(places),
+             is_broker_secure(places) ? " --secure" : "");
   return 0;
 }
 
@@ -208,13 +252,16 @@ Result<int> status(const Places& places, const Arguments&) {
     return status_when_down;
   }
   const std::string address = broker_address(places);
-  fmt::print("The broker is up: pid {}, listens on {}, since {}, {:.0f} MB of memory\nTopics:\n",
-             broker->pid(), address, time_of_writing(broker_folder(places) / "pid"),
-             memory_mb(broker->pid()));
-  const ProgramOutput topics = TRY(output_of(
-      {.arguments = {places.dist / "bin/kafka-topics.sh", "--bootstrap-server", address, "--list"},
-       .shares_stderr = true},
-      steady_clock::now() + std::chrono::minutes(2)));  // the tool gives up after one
+  fmt::print("The broker is up: pid {}, listens on {}{}, since {}, {:.0f} MB of memory\nTopics:\n",
+             broker->pid(), address, security_remark(places),
+             time_of_writing(broker_folder(places) / "pid"), memory_mb(broker->pid()));
+  Arguments list = {places.dist / "bin/kafka-topics.sh", "--bootstrap-server", address, "--list"};
+  if (is_broker_secure(places)) {
+    list.insert(list.end(), {"--command-config", admin_properties(places)});
+  }
+  const ProgramOutput topics =
+      TRY(output_of({.arguments = list, .shares_stderr = true},
+                    steady_clock::now() + std::chrono::minutes(2)));  // the tool gives up after one
   std::istringstream lines(topics.text);
   for (std::string line; std::getline(lines, line);) {
     fmt::print("  {}\n", line);

@@ -20,13 +20,18 @@ std::optional<Process> find_broker(const Places& places) {
 
 std::string broker_address(const Places& places) {
   const std::string properties = read_file(broker_folder(places) / "server.properties");
-  constexpr std::string_view key = "\nlisteners=PLAINTEXT://";
+  const std::string_view key =
+      is_broker_secure(places) ? "\nlisteners=SASL_SSL://" : "\nlisteners=PLAINTEXT://";
   const size_t line = properties.rfind(key);  // extra.properties may set it again
   if (line == std::string::npos) {
     return "";
   }
   const size_t from = line + key.size();
   return properties.substr(from, properties.find_first_of(",\n", from) - from);
+}
+
+bool is_broker_secure(const Places& places) {
+  return read_file(broker_folder(places) / "server.properties").starts_with(secure_properties_head);
 }
 
 fs::path console_folder(const Places& places) {

@@ -1,6 +1,6 @@
 // The broker of ./lab up and the console, by their files in .lab:
 //
-//   broker/    server.properties, extra.properties, data/, live/, format.log, server.log, pid
+//   broker/    server.properties, extra.properties, data/, live/, format.log, server.log, pid, secure/
 //   console/   url, log, pid
 //
 // Every release keeps them there, and finds the processes that an earlier one started.
@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "labs/grader/os/places.h"
 #include "labs/grader/os/process.h"
@@ -19,6 +20,9 @@ std::filesystem::path broker_folder(const Places& places);
 std::optional<Process> find_broker(const Places& places);
 // "127.0.0.1:9092", as of its latest start; empty if it was never started.
 std::string broker_address(const Places& places);
+// Whether its latest start was with --secure. Then its server.properties begins with this.
+bool is_broker_secure(const Places& places);
+inline constexpr std::string_view secure_properties_head = "# Written by ./lab up --secure;";
 
 std::filesystem::path console_folder(const Places& places);
 std::optional<Process> find_console(const Places& places);

@@ -71,6 +71,14 @@ std::unexpected<kafka::Error> refusal_with_usage(const Places& places, std::stri
   return refusal(what, "usage: " + command_text(command_table(places), command, "usage"));
 }
 
+std::string in_double_quotes(std::string_view text) {
+  std::string escaped;
+  for (const char c : text) {
+    escaped += std::string_view("\"$`\\").contains(c) ? std::string{'\\', c} : std::string{c};
+  }
+  return escaped;
+}
+
 std::string styled(std::string_view style, std::string_view text) {
   return output_has_color() ? fmt::format("\x1b[{}m{}\x1b[0m", style, text) : std::string(text);
 }

@@ -37,6 +37,9 @@ std::unexpected<kafka::Error> refusal(const std::string& what, const std::string
 std::unexpected<kafka::Error> refusal_with_usage(const Places& places, std::string_view command,
                                                  const std::string& what);
 
+// What to write between double quotes, so that a shell reads this text.
+std::string in_double_quotes(std::string_view text);
+
 // `style` is an SGR parameter, such as "1" for bold. Plain text if the output has no color.
 std::string styled(std::string_view style, std::string_view text);
 
