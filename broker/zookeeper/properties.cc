@@ -189,7 +189,9 @@ Result<BrokerProperties> read_broker_properties(const ConfigMap& broker) {
       !authorizer.empty()) {
     return invalid_config(fmt::format(
         "authorizer.class.name={} is not supported together with zookeeper.connect: any client of "
-        "ZooKeeper's port could change topics without an ACL. Remove the setting",
+        "ZooKeeper's port could change topics without an ACL. Remove the setting, or move to "
+        "KRaft: "
+        "./lab modernize FILE",
         authorizer));
   }
   TRY(refuse_security(broker, {"zookeeper.set.acl", "zookeeper.ssl.client.enable"}));

@@ -75,6 +75,25 @@ require_writable() {
     "or give the mounted folder to that user: sudo chown -R $(id -u) FOLDER"
 }
 
+# as_utf8 FILE SCRATCH_FILE: its lines in UTF-8, as variables are, however an editor saved them.
+as_utf8() {
+  case $(od -An -tx1 -N2 "$1" | tr -d ' ') in
+    fffe | ??00) iconv -f UTF-16LE -t UTF-8 "$1" ;;
+    feff | 00??) iconv -f UTF-16BE -t UTF-8 "$1" ;;
+    *) cat "$1" ;;
+  esac >"$2" || refuse "$1 cannot be read as text. Save it as UTF-8"
+  # shellcheck disable=SC1003  # sed's $a\ ends the last line
+  LC_ALL=C sed '1s/^\xef\xbb\xbf//; s/\r$//; s/\r/\n/g; $a\' "$2"
+  rm "$2"
+}
+
+# bitnami_file NAME: its path, if it is mounted in either of the folders that Bitnami's image reads.
+bitnami_file() {
+  for folder in "${KAFKA_MOUNTED_CONF_DIR:-/bitnami/kafka/config}" "$tree/config"; do
+    if [ -f "$folder/$1" ]; then echo "$folder/$1" && break; fi
+  done
+}
+
 # property KEY [FILE]: its last value.
 property() {
   awk -v key="$1" '

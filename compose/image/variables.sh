@@ -26,6 +26,13 @@ while read -r old new; do rename "$old" "$new"; done <<END
 $(rows rename)
 END
 
+case $KRAFTLAB_VENDOR:${KAFKA_OPTS-} in
+  *-Djava.security.auth.login.config=*) ;;
+  bitnami:*)
+    jaas=$(bitnami_file kafka_jaas.conf)
+    [ -z "$jaas" ] || export KAFKA_OPTS="${KAFKA_OPTS-} -Djava.security.auth.login.config=$jaas" ;;
+esac
+
 while read -r command target; do
   [ -n "$(value_of "$command")" ] || continue
   if ! output=$(bash -c "$(value_of "$command")" </dev/null) || [ -z "$output" ]; then

@@ -70,12 +70,18 @@ void BrokerService::read_variable(const std::string& name, std::string value) {
                          !agent.empty()  ? "NOT TRANSLATED: the new image lacks " + agent + "; mount it"
                          : today == name ? ""
                                          : "was " + name});
-  } else if (is_in_rows("ignore", vendor_, name)) {
+  } else if (is_in_rows("ignore", vendor_, name) || is_in_rows("security", vendor_, name)) {
     const bool is_security =
         name.contains("USER") || name.contains("PASSWORD") || name.contains("TLS");
+    const std::string_view instead =
+        name.contains("ZOOKEEPER") ? ""
+        : name.contains("TLS") || name.contains("CERTIFICATE")
+            ? "; apache/kafka takes KAFKA_SSL_*"
+            : "; apache/kafka takes users in KAFKA_LISTENER_NAME_*_SASL_JAAS_CONFIG";
     outcomes_.push_back(
         {name, "", "",
-         fmt::format("{}only the old image reads it", is_security ? "NOT TRANSLATED: " : "")});
+         is_security ? fmt::format("NOT TRANSLATED: only the old image reads it{}", instead)
+                     : "only the old image reads it"});
   } else {
     std::string why;
     for (size_t at = value.find("_{"); at != std::string::npos; at = value.find("_{", at)) {

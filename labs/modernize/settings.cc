@@ -130,6 +130,10 @@ class Translator {
       }
       leave_out(old_name, why);
     }
+    if (std::ranges::count(old_authorizers, kafka::trim(value("authorizer.class.name"))) > 0) {
+      set("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+          "StandardAuthorizer replaced the authorizers that kept their ACLs in ZooKeeper");
+    }
   }
 
   void move_data() {
@@ -269,10 +273,14 @@ class Translator {
       mark("sasl.enabled.mechanisms",
            "ZooKeeper held the SCRAM users; add them with kafka-storage.sh format --add-scram");
     }
-    if (!value("authorizer.class.name").empty() &&
-        value("allow.everyone.if.no.acl.found") != "true") {
-      mark("authorizer.class.name",
-           "ZooKeeper held the ACLs, and the nodes now need access to the controller's listener");
+    if (!value("authorizer.class.name").empty()) {
+      mark("authorizer.class.name", "ZooKeeper held the ACLs; add them again with kafka-acls.sh");
+      if (value("allow.everyone.if.no.acl.found") != "true" &&
+          !value("super.users").contains("User:ANONYMOUS")) {
+        mark("authorizer.class.name",
+             "Apache Kafka starts only if super.users has the nodes. Give the controller's "
+             "listener TLS or SASL, or they are User:ANONYMOUS, like every client without a login");
+      }
     }
     const bool is_secured = std::ranges::any_of(listeners("listeners"), [&](const Listener& each) {
       return protocol_of(all_, seat_, each.name) != "PLAINTEXT";
@@ -321,10 +329,6 @@ class Translator {
       refuse(setting.name.contains("metric") || setting.name.starts_with("confluent.")
                  ? "only Confluent Server has it"
                  : "NOT TRANSLATED: only Confluent Server has this class");
-    } else if (std::ranges::count(old_authorizers, kafka::trim(setting.value)) > 0) {
-      refuse(
-          "NOT TRANSLATED: Kafka 4 has StandardAuthorizer instead, which needs super.users and "
-          "new ACLs. Without it, every client may do everything");
     } else if (setting.name.starts_with("zookeeper.")) {
       refuse("Kafka 4 runs without ZooKeeper; the controller settings replaced it");
     } else if (known == nullptr) {  // a plugin may read it, unless Kafka once had it

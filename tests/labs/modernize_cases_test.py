@@ -313,3 +313,9 @@ def test_the_old_limit_of_timestamps_holds_in_both_directions(tmp_path):
 def test_several_documents_are_refused(text, tmp_path):
     made = translated(tmp_path, text, status=1)
     assert (made.text, "several YAML documents" in made.remarks) == ("", True)
+
+
+def test_an_old_authorizer_is_replaced_so_that_the_cluster_does_not_open(tmp_path):
+    made = translated(tmp_path, BASE + "      KAFKA_AUTHORIZER_CLASS_NAME: kafka.security.authorizer.AclAuthorizer\n")
+    assert made.variables["KAFKA_AUTHORIZER_CLASS_NAME"] == "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
+    assert "add them again with kafka-acls.sh" in made.remarks and "super.users" in made.remarks
