@@ -42,6 +42,12 @@ def test_a_new_faulty_file_fails(linter, tmp_path):
     assert Path(name).name in done.stdout
 
 
+def test_only_one_linter_can_be_run(tmp_path):
+    done = lint(tmp_path, dict([FAULTY["shellcheck"], FAULTY["gofmt"]]), "--only", "shellcheck")
+    assert "lint failed: shellcheck." in done.stdout
+    assert "gofmt" not in done.stdout
+
+
 def test_exempt_files_and_the_types_of_tests_are_not_checked(tmp_path):
     files = {
         "broker/main.cc": FAULTY["clang-format"][1],

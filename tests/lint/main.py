@@ -18,6 +18,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument(
         "--skip", action="append", default=[], choices=names, metavar="LINTER", help="leave out: " + ", ".join(names)
     )
+    parser.add_argument("--only", choices=names, metavar="LINTER", help="run no other linter")
     parser.add_argument("--root", type=Path, default=PROJECT, help="another checkout, to lint with this one's rules")
     parser.add_argument("--tools", type=Path, help=argparse.SUPPRESS)
     parsed = parser.parse_args()
@@ -54,7 +55,7 @@ def main() -> int:
     workspace = Workspace(options.root, options.tools.resolve())
     found = new_files(options.paths or [options.root], options.root)
     failed = [] if options.paths or exempt_list_is_current() else ["exempt.txt"]
-    for linter in LINTERS:
+    for linter in (each for each in LINTERS if options.only in (None, each.name)):
         files = [name for name in found.get(linter.language, []) if is_source(name) or not linter.source_only]
         if files and linter.name in options.skip:
             print(f"{linter.name}: skipped ({len(files)} files)")
