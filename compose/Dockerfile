@@ -34,7 +34,8 @@ RUN set -eu; \
     apt-get update; \
     DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
       $(awk '/^[^#]/ && $2 ~ /image/ { print $1 }' /tmp/packages.txt); \
-    rm -rf /tmp/packages.txt /var/lib/apt/lists/* /var/cache/apt/* /var/log/apt /var/log/dpkg.log; \
+    rm -rf /tmp/packages.txt /var/lib/apt/lists/* /var/cache/apt/* /var/log/apt /var/log/dpkg.log \
+      /var/cache/debconf/*-old /var/lib/dpkg/*-old; \
     useradd --create-home --uid 1000 --shell /bin/bash appuser
 COPY --from=build --chown=appuser:root /image/ /
 RUN /etc/kafka/docker/install

@@ -1,7 +1,7 @@
 """A Docker engine for the tests: the one that runs, or one started by hand for them.
 
     engine()      DOCKER_HOST's value ("" for the default one), or Unavailable with the reason
-    base_image()  debian:bookworm-slim, pulled or else made with debootstrap
+    base_image()  debian:bookworm-slim, made with debootstrap; only an engine that ran already pulls it
 
 What is made by hand stands in .lab/docker, so that a second run starts at once.
 """
@@ -16,6 +16,9 @@ import time
 
 BASE = "debian:bookworm-slim"
 IMAGE = "kraftlab:latest"
+# What Debian's slim images leave out of each package that is installed in them.
+SLIM = "".join(f"path-exclude /usr/share/{name}/*\n" for name in ("doc", "info", "locale", "man"))
+SLIM += "path-include /usr/share/doc/*/copyright\n"
 
 
 class Unavailable(Exception):
@@ -94,7 +97,7 @@ class Engine:
         if self.docker("image", "inspect", BASE, check=False).returncode == 0:
             return
         try:
-            if self.docker("pull", "-q", BASE, check=False, timeout=60).returncode == 0:
+            if self.daemon is None and self.docker("pull", "-q", BASE, check=False, timeout=60).returncode == 0:
                 return
         except subprocess.TimeoutExpired:
             pass
@@ -110,6 +113,7 @@ class Engine:
                               capture_output=True, text=True, timeout=1200)
         if made.returncode != 0:
             raise Unavailable(f"debootstrap: {(made.stdout + made.stderr)[-300:]}")
+        (folder / "etc/dpkg/dpkg.cfg.d/slim").write_text(SLIM)
         packed = subprocess.Popen(["tar", "-C", folder, "-c", "."], stdout=subprocess.PIPE)
         subprocess.run(["docker", "-H", self.host, "import", "-", BASE], stdin=packed.stdout, check=True,
                        capture_output=True)
