@@ -6,8 +6,8 @@ import subprocess
 import pytest
 from confluent_kafka import Producer
 from playwright.sync_api import expect
-
 from real_console import RealConsole
+
 from support import nodes, security
 from support.folders import BUILD
 

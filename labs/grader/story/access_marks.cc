@@ -19,7 +19,8 @@ constexpr size_t access_memory_max = 10'000;  // of each kind, in a live recordi
 // " --topic orders", or " --group 'a; b'": in a shell the value stays one word of text.
 std::string acl_option(std::string_view option, std::string_view value) {
   const bool is_plain = !value.empty() && std::ranges::all_of(value, [](unsigned char letter) {
-    return std::isalnum(letter) != 0 || std::string_view("._-:").contains(static_cast<char>(letter));
+    return std::isalnum(letter) != 0 ||
+           std::string_view("._-:").contains(static_cast<char>(letter));
   });
   std::string word;
   for (const char letter : value) {

@@ -7,13 +7,25 @@ import { h } from '../view.mjs';
 const columns = [['Principal', ''], ['Permission', ''], ['Operation', ''], ['Resource', ''],
                  ['Pattern', ''], ['Name', 'wide'], ['From host', '']];
 
+/**
+ * @typedef {Record<'principal' | 'permission' | 'operation' | 'resource_type' | 'pattern_type' | 'resource_name' | 'host', string>} Acl
+ * @typedef {{ redraw: () => void, waiting: (text: string) => unknown }} App
+ */
+
+/** @type {(acl: Acl) => unknown[]} */
 const cellsOf = (acl) => [
   acl.principal, acl.permission === 'DENY' ? h('b', { class: 'bad' }, '✕ DENY') : acl.permission,
   acl.operation, acl.resource_type, acl.pattern_type, acl.resource_name, acl.host];
 
 export default class AclsPlace {
+  title = 'ACLs';
+  layout = 'of-list';
+  /** @type {{ authorizer: boolean, acls: Acl[] } | null} */
+  answer = null;
+
+  /** @param {App} app */
   constructor(app) {
-    Object.assign(this, { app, title: 'ACLs', layout: 'of-list', answer: null });
+    this.app = app;
     this.list = new LongList(app.redraw);
     this.refresh = new Refresh(app, async () => {
       this.answer = await get('/api/acls');
