@@ -16,9 +16,6 @@
 // appended by then, and the new leader may have it or not: NOT_CONTROLLER has the request decided
 // once more by the new one, as Apache Kafka does. What was done already is then refused in the
 // words of its API (TOPIC_ALREADY_EXISTS), never done twice.
-//
-// The principal is int16 version 0, then compact strings type and name, a flag for delegation
-// tokens, tags: what Apache Kafka's default principal builder writes.
 #include "broker/handlers/58_envelope.h"
 
 #include "broker/config/broker_config.h"
@@ -29,6 +26,7 @@
 #include "broker/io/listen_socket.h"
 #include "broker/io/log_format.h"
 #include "broker/node/node.h"
+#include "broker/node/rpc/envelope.h"
 #include "broker/node/rpc/to_controller.h"
 #include "protocol/api/58_envelope.h"
 #include "protocol/record_batch.h"
@@ -36,45 +34,9 @@
 namespace kafka {
 namespace {
 
-constexpr int16_t principal_version = 0;
 // Who asks for the leader of the quorum wants to know soon that there is none: an election takes
 // less.
 constexpr int64_t describe_quorum_timeout_ms = 5000;
-
-// "User:alice"
-Bytes serialize_principal(const Caller& client) {
-  const std::string_view principal = client.principal;
-  const size_t colon = principal.find(':');
-  Writer writer;
-  writer.int16(principal_version);
-  writer.string(principal.substr(0, colon), true);
-  writer.string(colon == principal.npos ? "" : principal.substr(colon + 1), true);
-  writer.number(client.token_authenticated);
-  writer.uvarint(0);     // no tags
-  return writer.take();
-}
-
-Result<> deserialize_principal(std::span<const uint8_t> bytes, Caller& client) {
-  const auto corrupt = [] {
-    return fail(ErrorCode::PrincipalDeserializationFailure, "the principal cannot be read");
-  };
-  Reader reader(bytes);
-  const int16_t version = reader.int16();
-  std::string parts[2];
-  for (std::string& part : parts) {
-    const int32_t length = reader.string_length(true);
-    if (length < 0) {
-      return corrupt();
-    }
-    part = text_of(reader.take(static_cast<size_t>(length)));
-  }
-  client.token_authenticated = reader.number<bool>();
-  if (!reader.ok() || version < principal_version) {
-    return corrupt();
-  }
-  client.principal = parts[0] + ":" + parts[1];
-  return {};
-}
 
 void refuse_envelope(Node& node, const ReplyTo& to, ErrorCode code) {
   EnvelopeResponse response;
@@ -127,14 +89,6 @@ void answer_here(Node& node, Request& request, Handler handler) {
 }
 
 }  // namespace
-
-EnvelopeRequest envelope_of(Bytes frame, const Caller& client) {
-  EnvelopeRequest envelope;
-  envelope.request_data = std::move(frame);
-  envelope.request_principal = serialize_principal(client);
-  envelope.client_host_address = address_bytes(client.peer_host);
-  return envelope;
-}
 
 void forward_to_controller(Node& node, const Request& request, Handler handler) {
   const bool asks_who_leads =

@@ -4,12 +4,8 @@
 
 #include "broker/handlers/registry.h"
 #include "broker/io/request.h"
-#include "protocol/api/58_envelope.h"
 
 namespace kafka {
-
-// `frame` is a request's header and body.
-EnvelopeRequest envelope_of(Bytes frame, const Caller& client);
 
 class Node;
 

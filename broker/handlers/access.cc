@@ -1,24 +1,18 @@
 #include "broker/handlers/access.h"
 
-#include <fmt/format.h>
-
-#include <algorithm>
+#include <array>
 #include <span>
 
 #include "broker/base/check.h"
-#include "broker/base/text.h"
 #include "broker/core/controller/image.h"
 #include "broker/core/security/standard_authorizer.h"
-#include "broker/evidence/state.h"
 #include "broker/handlers/group_client.h"
-#include "broker/io/log_format.h"
 #include "broker/node/node.h"
 #include "broker/node/rpc/local_calls.h"
+#include "broker/node/security/denials.h"
 
 namespace kafka {
 namespace {
-
-constexpr std::string_view authorizer_logger = "kafka.authorizer.logger";
 
 ErrorCode denial_code(ResourceType type) {
   switch (type) {
@@ -47,12 +41,6 @@ std::span<const AclOperation> operations_of(ResourceType type) {
     return of_topic;
   }
   return type == ResourceType::Group ? std::span<const AclOperation>(of_group) : of_cluster;
-}
-
-// The client chose the name.
-std::string one_log_line(std::string text) {
-  std::ranges::replace_if(text, [](unsigned char c) { return c < ' '; }, '?');
-  return text;
 }
 
 }  // namespace
@@ -114,35 +102,11 @@ int32_t Access::operations_on(ResourceType type, std::string_view name) const {
   return bits;
 }
 
-// Up to "based on rule" the line is Apache Kafka's, which people search for.
 void Access::report(const Action& action, const AclTable::Acl* denying) const {
-  constexpr size_t name_bytes_max = 255;
-  if (reported_denials_ == reported_denials_max) {
-    return;
+  if (reported_denials_ < reported_denials_max) {
+    ++reported_denials_;
+    report_denial(*node_, connection_, {principal_, host_}, rights_->key, action, denying);
   }
-  ++reported_denials_;
-  evidence::Denial denial{
-      .principal = principal_,
-      .host = host_,
-      .api_key = static_cast<int16_t>(rights_->key),
-      .operation = action.operation,
-      .resource_type = action.resource_type,
-      .resource_name = std::string(shortened(action.resource_name, name_bytes_max))};
-  std::string rule = node_->authorizer()->is_loaded()
-                         ? "DefaultDeny"
-                         : "NotReady (until the ACLs are loaded, only super.users pass)";
-  if (denying != nullptr) {
-    denial.acl = *denying;
-    rule = fmt::format("MatchingAcl({})", to_string(*denying));
-  }
-  log_info(
-      authorizer_logger, "{}",
-      one_log_line(fmt::format(
-          "Principal = {} is Denied operation = {} from host = {} on resource = {}:LITERAL:{} "
-          "for request = {} with resourceRefCount = 1 based on rule {}",
-          principal_, name(action.operation), host_, in_pascal_case(name(action.resource_type)),
-          denial.resource_name, name(rights_->key), rule)));
-  node_->record_denial(connection_, denial);
 }
 
 }  // namespace kafka

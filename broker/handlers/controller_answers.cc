@@ -1,6 +1,7 @@
 #include "broker/handlers/controller_answers.h"
 
 #include "broker/node/node.h"
+#include "broker/node/rpc/envelope.h"
 #include "protocol/api/19_create_topics.h"
 #include "protocol/api/20_delete_topics.h"
 #include "protocol/api/30_create_acls.h"

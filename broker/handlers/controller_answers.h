@@ -6,17 +6,10 @@
 
 #include "broker/core/reply_to.h"
 #include "protocol/frame.h"
-#include "protocol/message.h"
 
 namespace kafka {
 
 class Node;
-
-template <class Response>
-Result<Response> decode_answer(int16_t api_version, std::span<const uint8_t> answer) {
-  const auto frame = TRY(decode_response_frame(answer, Response::key, api_version));
-  return decode<Response>(frame.body, api_version);
-}
 
 // Whether the answer (header and body) to a request that the active controller decides says that it
 // came from a node that is not, or no longer, the active controller. Another one is to be asked

@@ -6,8 +6,7 @@
 
 #include <utility>
 
-#include "broker/handlers/58_envelope.h"
-#include "broker/handlers/controller_answers.h"
+#include "broker/node/rpc/envelope.h"
 #include "broker/node/rpc/to_controller.h"
 #include "protocol/api/58_envelope.h"
 
