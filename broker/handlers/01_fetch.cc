@@ -21,12 +21,11 @@
 // A consumer above its quota gets an answer without records, and has to wait: core/quota/quotas.h.
 //
 // Any client could send a replica id. It could then read uncommitted records, and delay commits.
-// So a follower needs ClusterAction. Without an authorizer it must prove that it is a broker: it uses the
-// inter-broker listener, its id is registered, and it names the epoch of its registration. The
-// epoch is compared since v15; older versions exist for clusters with an old metadata.version.
-// All others get CLUSTER_AUTHORIZATION_FAILED. Apache Kafka without an authorizer
-// believes every client. notes/listeners.md tells what is still possible, and which
-// listeners prevent it.
+// So a follower needs ClusterAction. Without an authorizer it must prove that it is a broker: it
+// uses the inter-broker listener, its id is registered, and it names the epoch of its registration.
+// The epoch is compared since v15; older versions exist for clusters with an old metadata.version.
+// All others get CLUSTER_AUTHORIZATION_FAILED. Apache Kafka without an authorizer believes every
+// client. notes/listeners.md tells what is still possible, and which listeners prevent it.
 //
 //   v7   incremental sessions (KIP-227): core/replica/fetch_sessions.h
 //   v9   current_leader_epoch (KIP-320): FENCED_ and UNKNOWN_LEADER_EPOCH

@@ -43,6 +43,9 @@ Coordinator no_coordinator(std::string key, ErrorCode error) {
   answer.node_id = -1;
   answer.port = -1;
   answer.error_code = static_cast<int16_t>(error);
+  if (error == ErrorCode::ClusterAuthorizationFailed) {  // the only one that Apache Kafka words
+    answer.error_message = describe(error);
+  }
   return answer;
 }
 

@@ -24,7 +24,9 @@ struct Reassign {
     return controller.decide_reassign_partitions(request);
   }
   static Response refuse(const Request& request, int16_t version, const Error& why) {
-    return error_response<Response>(request, version, why);
+    auto response = error_response<Response>(request, version, why);
+    response.allow_replication_factor_change = request.allow_replication_factor_change;
+    return response;
   }
 };
 

@@ -240,7 +240,9 @@ void ShareFetchJob::park(const std::shared_ptr<ShareFetchJob>& self) {
 
 void ShareFetchJob::note_error(const TopicIdPartition& id, const Error& error) {
   results_[id].error_code = static_cast<int16_t>(error.code);
-  results_[id].error_message = explained(error).message;
+  if (error.code != ErrorCode::TopicAuthorizationFailed) {  // which Apache Kafka does not word
+    results_[id].error_message = explained(error).message;
+  }
   failed_ += 1;
 }
 

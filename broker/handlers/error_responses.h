@@ -49,6 +49,21 @@ void add_partitions(const auto& topics, auto& results, const Error& error) {
 
 void fill(const auto& /*request*/, auto& /*response*/, const Error& /*error*/) {}
 
+// Only while topics have names; since v13 the error at the top is all.
+inline void fill(const FetchRequest& request, FetchResponse& response, const Error& error) {
+  for (const auto& topic : request.topics) {
+    if (topic.topic.empty()) {
+      continue;
+    }
+    response.responses.push_back({topic.topic});
+    for (const auto& partition : topic.partitions) {
+      auto& result = add(response.responses.back().partitions, error);
+      result.partition_index = partition.partition;
+      result.high_watermark = -1;
+    }
+  }
+}
+
 inline void fill(const OffsetCommitRequest& request, OffsetCommitResponse& response,
                  const Error& error) {
   add_partitions(request.topics, response.topics, error);
@@ -134,7 +149,6 @@ inline void fill(const ElectLeadersRequest& request, ElectLeadersResponse& respo
 
 inline void fill(const AlterPartitionReassignmentsRequest& request,
                  AlterPartitionReassignmentsResponse& response, const Error& error) {
-  response.allow_replication_factor_change = request.allow_replication_factor_change;
   add_partitions(request.topics, response.responses, error);
 }
 

@@ -128,18 +128,37 @@ const Refusable* find_refusable(const Request& request) {
   return found != refusable_apis.end() ? found : nullptr;
 }
 
+// Apache Kafka words a denial in one of three ways, by API.
+Error worded_denial(const ApiRights& rights, ErrorCode code) {
+  switch (rights.key) {
+    case ApiKey::DescribeClientQuotas:
+    case ApiKey::DescribeUserScramCredentials:
+      return {code};
+    case ApiKey::AlterClientQuotas:
+    case ApiKey::DescribeQuorum:
+    case ApiKey::ControllerRegistration:
+    case ApiKey::AddRaftVoter:
+    case ApiKey::RemoveRaftVoter:
+    case ApiKey::AlterShareGroupOffsets:
+    case ApiKey::DeleteShareGroupOffsets:
+      return explained({code});
+    default:
+      break;
+  }
+  if (code != ErrorCode::ClusterAuthorizationFailed) {
+    return {code};
+  }
+  return {code,
+          fmt::format("Request {} needs {} permission.", name(rights.key), name(rights.cluster))};
+}
+
 Result<> check_whole_request(const Access& access, const Request& request) {
   const ApiRights& rights = access.rights();
   if (rights.cluster != ApiRights::none) {
     const bool has_other_right =
         rights.or_cluster != ApiRights::none &&
         access.allows({rights.or_cluster, ResourceType::Cluster, cluster_resource_name});
-    if (has_other_right || access.check(ResourceType::Cluster)) {
-      return {};
-    }
-    return fail(
-        ErrorCode::ClusterAuthorizationFailed,
-        fmt::format("Request {} needs {} permission.", name(rights.key), name(rights.cluster)));
+    return has_other_right ? Result<>() : access.check(ResourceType::Cluster);
   }
   if (rights.transactional_id == ApiRights::none && rights.group == ApiRights::none) {
     return {};
@@ -158,7 +177,7 @@ bool authorize_request(Node& node, const Request& request) {
   }
   const Result<> allowed = check_whole_request(access, request);
   if (!allowed) {
-    refuse_request(node, request, allowed.error());
+    refuse_request(node, request, worded_denial(access.rights(), allowed.error().code));
   }
   return allowed.has_value();
 }

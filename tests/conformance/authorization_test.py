@@ -5,11 +5,13 @@ import time
 
 import pytest
 
-from conformance.authorized_requests import GROUP, NO_ID, ON_BROKER, ON_CONTROLLER, TOPIC, values
+from conformance.authorized_requests import GROUP, IDLE_GROUP, NO_ID, ON_BROKER, ON_CONTROLLER, TOPIC, values
 from support import nodes, schema_codec
-from support.security import PLAIN, with_listeners
+from support.security import AUTHORIZER, PLAIN, with_listeners
 
-OPERATIONS = "Unknown Any All Read Write Create Delete Alter Describe ClusterAction DescribeConfigs AlterConfigs IdempotentWrite".split()
+OPERATIONS = (
+    "Unknown Any All Read Write Create Delete Alter Describe ClusterAction DescribeConfigs AlterConfigs IdempotentWrite"
+).split()
 RESOURCES = {"T": (2, "*"), "G": (3, "*"), "C": (4, "kafka-cluster"), "X": (5, "*")}
 DENIALS = {"T": 29, "G": 30, "C": 31, "X": 53}
 DENY, ALLOW, PREFIXED = 2, 3, 4
@@ -29,11 +31,16 @@ def but(right):
 def acl(user, right, permission=ALLOW, **more):
     kind, name = RESOURCES[right[0]]
     fields = {"ResourceType": kind, "ResourceName": name, "ResourcePatternType": 3, "Principal": f"User:{user}"}
-    return values(**fields | {"Host": "*", "Operation": OPERATIONS.index(right[2:]), "PermissionType": permission} | more)
+    return values(
+        **fields | {"Host": "*", "Operation": OPERATIONS.index(right[2:]), "PermissionType": permission} | more
+    )
 
 
 ACLS = {only(needs): [acl(only(needs), right) for right in needs.split()] for _, _, needs, _ in CASES}
-ACLS |= {but(right): [acl(but(right), right, DENY), *(acl(but(right), f"{letter}.All") for letter in RESOURCES)] for right in RIGHTS}
+ACLS |= {
+    but(right): [acl(but(right), right, DENY), *(acl(but(right), f"{letter}.All") for letter in RESOURCES)]
+    for right in RIGHTS
+}
 ACLS["shop"] = [
     acl("shop", "T.Read", ResourceName="ord", ResourcePatternType=PREFIXED),
     acl("shop", "T.Describe", ResourceName="wanted"),
@@ -54,7 +61,9 @@ def eventually(condition):
 def named(value, suffix):
     """The values of all fields with such a name, at any depth."""
     if isinstance(value, dict):
-        return [one for name, part in value.items() for one in ([part] if name.endswith(suffix) else named(part, suffix))]
+        return [
+            one for name, part in value.items() for one in ([part] if name.endswith(suffix) else named(part, suffix))
+        ]
     return [one for part in value for one in named(part, suffix)] if isinstance(value, list) else []
 
 
@@ -68,7 +77,7 @@ class Secured:
     def __init__(self, kind, folder, schemas):
         login = f"{PLAIN} " + " ".join(f'user_{user}="secret"' for user in ACLS) + ";"
         properties = {
-            "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "authorizer.class.name": AUTHORIZER,
             "super.users": "User:CN=a,O=b; User:ANONYMOUS",
             "sasl.enabled.mechanisms": "PLAIN",
             "controller.listener.names": "CONTROLLER,QUORUM",
@@ -105,6 +114,8 @@ class Secured:
         eventually(lambda: not any(named(self.ask("revoked", "ListOffsets", 4), "ErrorCode")))
         eventually(lambda: not self.ask(None, "FindCoordinator", 3, Key=GROUP)["ErrorCode"])
         eventually(lambda: self.ask(None, "Heartbeat", 4)["ErrorCode"] == 25)  # its coordinator has loaded
+        commit = {"GroupId": IDLE_GROUP, "Name": "hidden", "GenerationIdOrMemberEpoch": -1, "GroupInstanceId": None}
+        assert named(self.ask(None, "OffsetCommit", 8, **commit), "ErrorCode") == [0]
 
     def comparable(self, value, name=""):
         """Apache Kafka quotes the whole request in the message of a denial on the cluster."""
@@ -136,7 +147,11 @@ def both(kafka_libs, tmp_path_factory):
 
 
 def offered(secured, listener):
-    names = {schema.get("apiKey"): name[: -len("Request")] for name, schema in secured.schemas.items() if name.endswith("Request")}
+    names = {
+        schema.get("apiKey"): name[: -len("Request")]
+        for name, schema in secured.schemas.items()
+        if name.endswith("Request")
+    }
     apis = secured.ask("shop", "ApiVersions", 0, listener)["ApiKeys"]
     return {names[api["ApiKey"]]: range(api["MinVersion"], api["MaxVersion"] + 1) for api in apis}
 
@@ -203,7 +218,11 @@ def test_only_a_user_who_may_create_a_topic_gets_it_by_asking(both):
     assert denials(same_answer(both, "shop", "Metadata", 8, **fields)) == [29]
     for secured in both:
         ask = secured.ask
-        eventually(lambda ask=ask: not any(named(ask(but("C.Create"), "Metadata", 8, **fields | {"Name": "made"}), "ErrorCode")))
+        eventually(
+            lambda ask=ask: (
+                not any(named(ask(but("C.Create"), "Metadata", 8, **fields | {"Name": "made"}), "ErrorCode"))
+            )
+        )
 
 
 def test_a_topic_that_may_not_be_deleted_stays_and_hides_its_name(both):
@@ -215,7 +234,12 @@ def test_a_topic_that_may_not_be_deleted_stays_and_hides_its_name(both):
 def test_a_pattern_matches_only_topics_that_the_member_may_describe(both):
     for secured in both:
         member = {"GroupId": "shop", "MemberId": "m", "InstanceId": None, "RackId": None, "ServerAssignor": None}
-        member |= {"RebalanceTimeoutMs": 60_000, "SubscribedTopicNames": [], "SubscribedTopicRegex": ".*", "TopicPartitions": []}
+        member |= {
+            "RebalanceTimeoutMs": 60_000,
+            "SubscribedTopicNames": [],
+            "SubscribedTopicRegex": ".*",
+            "TopicPartitions": [],
+        }
 
         def assigned(secured=secured, member=member):
             answer = secured.ask("shop", "ConsumerGroupHeartbeat", 1, **member)
@@ -235,7 +259,9 @@ def test_an_open_fetch_session_loses_its_topic_with_the_acl(both):
         whose = {"ResourceTypeFilter": 1, "ResourceNameFilter": None, "PatternTypeFilter": 1, "HostFilter": None}
         secured.ask(None, "DeleteAcls", 3, **whose, PrincipalFilter="User:revoked", Operation=1, PermissionType=1)
         eventually(lambda secured=secured: denials(secured.ask("revoked", "ListOffsets", 4)))
-        assert denials(secured.ask("revoked", "Fetch", 12, **fetch, Topics=[], SessionId=opened["SessionId"], SessionEpoch=1)) == [29]
+        assert denials(
+            secured.ask("revoked", "Fetch", 12, **fetch, Topics=[], SessionId=opened["SessionId"], SessionEpoch=1)
+        ) == [29]
 
 
 def test_the_log_names_a_denial_and_the_acl(both):
@@ -251,7 +277,8 @@ def test_the_log_names_a_denial_and_the_acl(both):
 
 TOOL_STEPS = (
     "--add --allow-principal User:t --producer --consumer --idempotent --topic t --group t --transactional-id t",
-    "--add --allow-principal User:t --deny-principal User:u --deny-host 10.0.0.2 --operation read --operation DescribeConfigs --topic t",
+    "--add --allow-principal User:t --deny-principal User:u --deny-host 10.0.0.2 "
+    "--operation read --operation DescribeConfigs --topic t",
     "--remove --force --allow-principal User:t --operation Write --topic t",
     "--list --principal User:t",
 )
@@ -262,7 +289,9 @@ def test_kafka_acls_prints_what_apache_kafkas_tool_prints(both):
     for step in TOOL_STEPS:
         expected = nodes.run(nodes.java("org.apache.kafka.tools.AclCommand", *theirs, *step.split()), check=True)
         printed = nodes.run([nodes.dist() / "bin/kafka-acls.sh", *ours, *step.split()], check=True)
-        assert sorted(map(str.strip, printed.stdout.splitlines())) == sorted(map(str.strip, expected.stdout.splitlines()))
+        assert sorted(map(str.strip, printed.stdout.splitlines())) == sorted(
+            map(str.strip, expected.stdout.splitlines())
+        )
     remove = [nodes.dist() / "bin/kafka-acls.sh", *ours, "--remove", "--topic", "t"]
     for answer, is_left in (("n\n", True), ("y\n", False)):
         assert "delete all ACLs" in nodes.run(remove, stdin=answer, check=True).stdout
@@ -274,4 +303,4 @@ def test_acls_hold_after_a_crash(both):
     ours.close()
     ours.node.start()
     assert denials(ours.ask("shop", "ListOffsets", 4, Name="hidden")) == [29]
-    assert named(ours.ask("shop", "ListOffsets", 4), "ErrorCode") == [0]
+    eventually(lambda: named(ours.ask("shop", "ListOffsets", 4, CurrentLeaderEpoch=-1), "ErrorCode") == [0])

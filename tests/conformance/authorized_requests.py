@@ -8,6 +8,7 @@ from kafka.record.default_records import DefaultRecordBatchBuilder
 from support.schema_codec import NUMBERS, TEXTS
 
 TOPIC, GROUP, TRANSACTIONAL_ID = "orders", "readers", "payments"
+IDLE_GROUP = "idle"  # it exists, with an offset for another topic
 NO_BROKER = 4711
 NO_ID = bytes(16)
 
@@ -42,12 +43,46 @@ def values(topic_id=NO_ID, **given):
     return value_of
 
 
-ANY_ACL = {"ResourceTypeFilter": 2, "ResourceNameFilter": "none", "PatternTypeFilter": 3, "Operation": 3, "PermissionType": 3}
-NEW_ACL = {"ResourceType": 2, "ResourceName": "other", "ResourcePatternType": 3, "Principal": "User:other", "Host": "*", "Operation": 3, "PermissionType": 3}
-NEW_TOPIC = {"Name": "new", "NumPartitions": 1, "ReplicationFactor": 1, "Assignments": [], "Configs": [], "validateOnly": True}
+ANY_ACL = {
+    "ResourceTypeFilter": 2,
+    "ResourceNameFilter": "none",
+    "PatternTypeFilter": 3,
+    "Operation": 3,
+    "PermissionType": 3,
+}
+NEW_ACL = {
+    "ResourceType": 2,
+    "ResourceName": "other",
+    "ResourcePatternType": 3,
+    "Principal": "User:other",
+    "Host": "*",
+    "Operation": 3,
+    "PermissionType": 3,
+}
+NEW_TOPIC = {
+    "Name": "new",
+    "NumPartitions": 1,
+    "ReplicationFactor": 1,
+    "Assignments": [],
+    "Configs": [],
+    "validateOnly": True,
+}
 MEMBER = {"MemberId": "Y2hlY2sgb2YgcmlnaHRzIQ", "MemberEpoch": 5, "InstanceId": None, "RackId": None}
-SHARE_SESSION = {"MemberId": MEMBER["MemberId"], "ShareSessionEpoch": 0, "AcknowledgementBatches": [], "ForgottenTopicsData": [], "MaxRecords": 1, "BatchSize": 1}
-STREAMS = MEMBER | {"SourceTopicRegex": [], "StateChangelogTopics": [], "RepartitionSinkTopics": [], "RepartitionSourceTopics": [], "CopartitionGroups": []}
+SHARE_SESSION = {
+    "MemberId": MEMBER["MemberId"],
+    "ShareSessionEpoch": 0,
+    "AcknowledgementBatches": [],
+    "ForgottenTopicsData": [],
+    "MaxRecords": 1,
+    "BatchSize": 1,
+}
+STREAMS = MEMBER | {
+    "SourceTopicRegex": [],
+    "StateChangelogTopics": [],
+    "RepartitionSinkTopics": [],
+    "RepartitionSourceTopics": [],
+    "CopartitionGroups": [],
+}
 FETCH = {"SessionEpoch": -1, "ForgottenTopicsData": [], "CurrentLeaderEpoch": -1, "LastFetchedEpoch": -1}
 CONFIGS = {"T": (2, TOPIC), "G": (32, GROUP), "C": (4, "")}
 SIMPLE = {
@@ -59,17 +94,19 @@ SIMPLE = {
     "G.Delete": "DeleteGroups",
     "G.Read T.Read": "OffsetCommit AlterShareGroupOffsets",
     "G.Describe T.Describe": "OffsetFetch DescribeShareGroupOffsets",
-    "G.Delete T.Read": "OffsetDelete",
     "X.Write": "EndTxn",
     "X.Describe": "DescribeTransactions",
     "X.Write G.Read": "AddOffsetsToTxn",
     "X.Write G.Read T.Read": "TxnOffsetCommit",
-    "C.Describe": "DescribeLogDirs ListPartitionReassignments DescribeUserScramCredentials DescribeQuorum",
-    "C.Alter": "AlterReplicaLogDirs ElectLeaders AlterPartitionReassignments AlterUserScramCredentials UnregisterBroker AddRaftVoter RemoveRaftVoter",
+    "C.Describe": "ListPartitionReassignments DescribeUserScramCredentials DescribeQuorum",
+    "C.Alter": "AlterReplicaLogDirs ElectLeaders AlterPartitionReassignments AlterUserScramCredentials "
+    "UnregisterBroker AddRaftVoter RemoveRaftVoter",
     "C.DescribeConfigs": "DescribeClientQuotas ListConfigResources",
     "C.AlterConfigs": "AlterClientQuotas",
-    "C.ClusterAction": "InitializeShareGroupState ReadShareGroupState WriteShareGroupState DeleteShareGroupState ReadShareGroupStateSummary",
-    "": "ApiVersions SaslHandshake SaslAuthenticate DescribeCluster ListGroups ListTransactions CreateDelegationToken RenewDelegationToken ExpireDelegationToken DescribeDelegationToken",
+    "C.ClusterAction": "InitializeShareGroupState ReadShareGroupState WriteShareGroupState DeleteShareGroupState "
+    "ReadShareGroupStateSummary",
+    "": "ApiVersions SaslHandshake SaslAuthenticate DescribeCluster ListGroups ListTransactions "
+    "CreateDelegationToken RenewDelegationToken ExpireDelegationToken DescribeDelegationToken",
 }
 BETWEEN_NODES = (
     "Fetch Vote BeginQuorumEpoch EndQuorumEpoch AlterPartition Envelope FetchSnapshot BrokerRegistration "
@@ -96,27 +133,41 @@ ON_BROKER = [
     ("CreatePartitions", "T.Alter", {"Count": 2, "Assignments": None, "ValidateOnly": True}),
     ("InitProducerId", "X.Write", {"ProducerId": -1, "ProducerEpoch": -1}),
     ("InitProducerId", "T.Write", {"TransactionalId": None, "ProducerId": -1, "ProducerEpoch": -1, "either": True}),
-    ("InitProducerId", "C.IdempotentWrite", {"TransactionalId": None, "ProducerId": -1, "ProducerEpoch": -1, "either": True}),
+    (
+        "InitProducerId",
+        "C.IdempotentWrite",
+        {"TransactionalId": None, "ProducerId": -1, "ProducerEpoch": -1, "either": True},
+    ),
     ("OffsetForLeaderEpoch", "T.Describe", {"either": True}),
     ("AddPartitionsToTxn", "X.Write T.Write", {"versions": "0-3"}),
     ("AddPartitionsToTxn", "C.ClusterAction", {"versions": "4+"}),
     ("WriteTxnMarkers", "C.Alter", {"Name": "absent", "either": True}),
     ("WriteTxnMarkers", "C.ClusterAction", {"Name": "absent", "either": True}),
+    ("DescribeLogDirs", "C.Describe", {"versions": "3+"}),  # older answers have no place for the error
+    ("OffsetDelete", "G.Delete T.Read", {"GroupId": IDLE_GROUP}),
     ("DescribeAcls", "C.Describe", ANY_ACL),
     ("CreateAcls", "C.Alter", NEW_ACL),
     ("DeleteAcls", "C.Alter", ANY_ACL),
     ("UpdateFeatures", "C.Alter", {"Feature": "none", "MaxVersionLevel": 1, "UpgradeType": 1}),
     *(
-        (api, f"{letter}.{operation}", {"ResourceType": kind, "ResourceName": name, "Configs": [], "ValidateOnly": True})
+        (
+            api,
+            f"{letter}.{operation}",
+            {"ResourceType": kind, "ResourceName": name, "Configs": [], "ValidateOnly": True},
+        )
         for letter, (kind, name) in CONFIGS.items()
-        for api, operation in (("DescribeConfigs", "DescribeConfigs"), ("AlterConfigs", "AlterConfigs"), ("IncrementalAlterConfigs", "AlterConfigs"))
+        for api, operation in (
+            ("DescribeConfigs", "DescribeConfigs"),
+            ("AlterConfigs", "AlterConfigs"),
+            ("IncrementalAlterConfigs", "AlterConfigs"),
+        )
     ),
     ("ConsumerGroupHeartbeat", "G.Read T.Describe", MEMBER),
     ("ShareGroupHeartbeat", "G.Read T.Describe", MEMBER),
     ("StreamsGroupHeartbeat", "G.Read T.Describe", STREAMS),
     ("ShareFetch", "G.Read T.Read", SHARE_SESSION),
     ("ShareAcknowledge", "G.Read", SHARE_SESSION),
-    ("DeleteShareGroupOffsets", "G.Delete", {}),
+    ("DeleteShareGroupOffsets", "G.Delete T.Read", {}),
 ]
 ON_CONTROLLER = [
     *((api, "C.ClusterAction", {}) for api in BETWEEN_NODES.split()),

@@ -11,6 +11,7 @@ from support import nodes
 MODULES = "org.apache.kafka.common.security"
 PLAIN = f"{MODULES}.plain.PlainLoginModule required"
 SCRAM = f"{MODULES}.scram.ScramLoginModule required"
+AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
 API_VERSIONS = struct.pack(">ihhih", 10, 18, 0, 1, -1)
 STORE_PASSWORD = "store-secret"
 PASSWORDS = {"anna": "a b", "boris": "open-sesame"}

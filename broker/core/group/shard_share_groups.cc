@@ -123,7 +123,7 @@ void GroupShard::alter_share_offsets(const AlterShareGroupOffsetsRequest& reques
   ShareStateChange change{id};
   for (const auto& asked : request.topics) {
     const bool is_denied = asker.may_use && !asker.may_use(asked.topic_name);
-    const TopicImage* topic = is_denied ? nullptr : settings_.image().topic(asked.topic_name);
+    const TopicImage* topic = settings_.image().topic(asked.topic_name);
     response.responses.push_back({asked.topic_name, topic != nullptr ? topic->id : Uuid()});
     for (const auto& [index, start_offset] : asked.partitions) {
       response.responses.back().partitions.push_back({index});
