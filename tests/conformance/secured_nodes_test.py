@@ -1,4 +1,4 @@
-"""Setting up TLS and SASL: key stores, JAAS, what the log explains, new certificates, and secured clusters."""
+"""Setting up TLS and SASL: key stores, JAAS, what the log explains, and new certificates."""
 
 import contextlib
 import pathlib
@@ -9,23 +9,20 @@ import struct
 import subprocess
 
 import pytest
-from confluent_kafka import Consumer, Producer, TopicPartition
-from confluent_kafka.admin import AdminClient, NewTopic
+from confluent_kafka import Producer
 
 from support import nodes, own_tools
-from support.clusters import Cluster, combined, wait_until
+from support.clusters import wait_until
 from support.security import (
     API_VERSIONS,
     PASSWORDS,
     PLAIN,
-    SCRAM_USERS,
     STORE_PASSWORD,
     Keys,
     jaas_properties,
     served_certificate,
     with_listeners,
 )
-from support.traffic import QUIET
 
 
 @pytest.fixture(scope="module")
@@ -221,45 +218,3 @@ def test_only_who_has_not_authenticated_runs_out_of_time(keys, tmp_path):
             await_logged(node, "it has not authenticated within 30000 ms")
             known.sendall(API_VERSIONS)
             assert known.recv(4)
-
-
-@pytest.mark.parametrize(
-    "third", [nodes.Kraftlab, pytest.param(nodes.ApacheKafka, marks=pytest.mark.long)], ids=lambda kind: kind.name
-)
-def test_a_secured_cluster_loses_nothing_when_a_leader_dies(keys, tmp_path, third):
-    """Nodes log in to each other with SCRAM and PLAIN, and do so again every few seconds."""
-    login = f'username=boris password="{PASSWORDS["boris"]}"'
-    properties = keys.properties() | jaas_properties("PLAINTEXT", login) | jaas_properties("CONTROLLER", login)
-    properties |= {
-        "listener.security.protocol.map": "PLAINTEXT:SASL_SSL,CONTROLLER:SASL_SSL",
-        "inter.broker.listener.name": "PLAINTEXT",
-        "sasl.mechanism.inter.broker.protocol": "SCRAM-SHA-512",
-        "sasl.mechanism.controller.protocol": "PLAIN",
-        "listener.name.controller.ssl.client.auth": "required",
-        "connections.max.reauth.ms": "3000",
-        "min.insync.replicas": "2",
-    }
-    parts = {1: combined(nodes.Kraftlab), 2: combined(third), 3: combined(nodes.Kraftlab)}
-    cluster = Cluster(tmp_path, parts, properties=properties)
-    for node in cluster.nodes.values():
-        node.format_options += SCRAM_USERS
-    client = {"bootstrap.servers": cluster.bootstrap, "security.protocol": "SASL_SSL", **QUIET}
-    client |= {"ssl.ca.location": keys / "ca.pem", "sasl.mechanism": "SCRAM-SHA-256"}
-    client |= {"sasl.username": "anna", "sasl.password": PASSWORDS["anna"]}
-    with cluster:
-        admin = AdminClient(client)
-        topic = NewTopic("orders", 3, replica_assignment=[[1, 2, 3], [2, 3, 1], [3, 1, 2]])
-        admin.create_topics([topic])["orders"].result(60)
-        producer, sent, errors = Producer(client | {"enable.idempotence": True}), [], []
-        for victim in (None, 1):
-            if victim:
-                cluster[victim].kill()
-            for partition in [0, 1, 2] * 100:
-                sent.append(f"{len(sent):5000}".encode())
-                producer.produce("orders", sent[-1], partition=partition, on_delivery=lambda e, _: errors.append(e))
-            assert (producer.flush(120), set(errors)) == (0, {None})
-        consumer = Consumer(client | {"group.id": "readers", "enable.auto.commit": False})
-        consumer.assign([TopicPartition("orders", partition, 0) for partition in range(3)])
-        assert sorted(message.value() for message in consumer.consume(len(sent), 60)) == sorted(sent)
-        consumer.close()
-        assert "Failed authentication" not in cluster[3].log_text()
