@@ -1,6 +1,7 @@
 """The console and the tap on a listener with TLS and SASL."""
 
 import re
+import shlex
 import subprocess
 
 import pytest
@@ -8,7 +9,7 @@ from confluent_kafka import Producer
 from playwright.sync_api import expect
 from real_console import RealConsole
 
-from support import nodes, security
+from support import nodes, own_tools, security
 from support.folders import BUILD
 
 
@@ -70,3 +71,28 @@ def test_tapped_clients_appear_with_their_principals(broker, tmp_path, new_page)
         expect(talk).to_contain_text("PLAIN · TLSv1.3")
         page.goto(f"{console.address}/acls")
         expect(page.get_by_text("This cluster has no authorizer")).to_be_visible()
+
+
+def test_a_denial_shows_the_command_that_ends_it(tmp_path, new_page):
+    properties = security.jaas_properties("SAFE") | {"kraftlab.live.path": str(tmp_path / "live")}
+    properties |= {"authorizer.class.name": security.AUTHORIZER, "super.users": "User:ANONYMOUS"}
+    with (
+        security.with_listeners(nodes.Kraftlab, tmp_path, {"SAFE": "SASL_PLAINTEXT"}, properties) as node,
+        RealConsole(tmp_path / "console", "--bootstrap", node.bootstrap, "--live", tmp_path / "live") as console,
+    ):
+        own_tools.create_topic(node.bootstrap, "orders")
+        address = ("--bootstrap-server", node.bootstrap)
+        for rule in ("--allow-principal User:anna --operation Describe", "--deny-principal User:* --operation Write"):
+            own_tools.check("kafka-acls", *address, "--add", "--topic", "orders", *rule.split())
+        login = ("security.protocol=SASL_PLAINTEXT", "sasl.mechanism=PLAIN", "sasl.username=anna", "sasl.password=a b")
+        write = ["kcat", "-P", "-t", "orders", "-b", f"127.0.0.1:{node.ports['SAFE']}", *(f"-X{one}" for one in login)]
+        page = new_page()
+        page.goto(console.address)
+        for cause, flag in (("denied by the ACL DENY User:*", "--remove"), ("no ACL allows it", "--add")):
+            assert "authorization failed" in nodes.run(write, stdin="one\n").stderr
+            page.get_by_role("region", name="Conversation").get_by_text(cause).click()
+            command = page.get_by_text(f"admin.properties {flag}").inner_text()
+            own_tools.check("kafka-acls", *address, *shlex.split(command)[5:], stdin="y\n")
+        nodes.run(write, stdin="one\n", check=True)
+        page.goto(f"{console.address}/acls")
+        expect(page.get_by_text("User:anna")).to_have_count(2)
