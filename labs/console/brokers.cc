@@ -9,6 +9,7 @@
 #include <set>
 
 #include "labs/console/labs_program.h"
+#include "labs/grader/os/installation.h"
 #include "labs/grader/model/json_text.h"
 #include "protocol/api/55_describe_quorum.h"
 
@@ -218,7 +219,7 @@ json order_cluster(std::filesystem::path program, const std::string& order, json
   add_node(words, wanted, "node");
   add_node(words, wanted, "other");
   const ProgramOutput end = run_labs_program({.arguments = words});
-  words[0] = "./lab";
+  words[0] = adapted("./lab");
   const std::string command = fmt::format("{}", fmt::join(words, " "));
   if (end.exit_code != 0) {
     throw Refusal(409, fmt::format("{}: {}", command, end.text));

@@ -9,6 +9,7 @@
 #include <optional>
 
 #include "labs/grader/model/json_text.h"
+#include "labs/grader/os/installation.h"
 
 namespace kraftlab::console {
 namespace {
@@ -45,7 +46,8 @@ Answer answer_of(const json& value, int status) {
 }
 
 Answer answer_of(const Refusal& refusal) {
-  return answer_of({{"error", refusal.what()}, {"next", refusal.next()}}, refusal.status());
+  return answer_of({{"error", adapted(refusal.what())}, {"next", adapted(refusal.next())}},
+                   refusal.status());
 }
 
 void read_target(std::string_view target, Request& into) {

@@ -162,7 +162,7 @@ void describe(CLI::App& app, Options& options) {
                "for a container whose port is published on loopback only");
   app.add_option("--live", plan.live, "the folder of a live recording (kraftlab.live.path)")
       ->take_last();
-  app.add_option("--state", plan.state, "the folder of ./lab, with its runs");
+  app.add_option("--state", plan.state, "the state folder, .lab, with the runs");
   app.add_option("--labs", plan.labs, "the program kraftlab, which prints those runs")
       ->check(CLI::ExistingFile);
   app.add_flag("--cluster", plan.is_cluster, "the brokers are those of ./lab cluster");

@@ -8,6 +8,8 @@
 #include <fstream>
 #include <sstream>
 
+#include "labs/grader/os/installation.h"
+
 namespace kraftlab::console {
 namespace {
 
@@ -38,6 +40,28 @@ bool is_place(const Request& request) {
          std::ranges::find(places, request.path[0]) != places.end();
 }
 
+// For a string of JavaScript in any kind of quotes.
+std::string script_escaped(std::string_view text) {
+  std::string escaped;
+  for (const char c : text) {
+    const bool is_special = std::string_view("'\"`$\\\n\r").contains(c);
+    escaped += is_special ? fmt::format("\\x{:02x}", static_cast<uint8_t>(c)) : std::string(1, c);
+  }
+  return escaped;
+}
+
+// The page's texts name commands and files.
+std::string adapted_script(const std::string& script) {
+  const auto& installed = installation();
+  if (!installed) {
+    return script;
+  }
+  return adapted({.command = script_escaped(installed->command),
+                  .root = installed->root,
+                  .root_word = script_escaped(installed->root_word)},
+                 script);
+}
+
 }  // namespace
 
 std::optional<std::string> PageFiles::read(const std::string& name) const {
@@ -64,7 +88,7 @@ Answer PageFiles::answer(const Request& request) const {
   if (!content) {
     throw Refusal(404, fmt::format("the console has nothing at /{}", name), "open /");
   }
-  return {.type = type, .body = std::move(*content)};
+  return {.type = type, .body = name.ends_with(".mjs") ? adapted_script(*content) : *content};
 }
 
 }  // namespace kraftlab::console

@@ -12,6 +12,7 @@
 #include "labs/grader/cli/commands.h"
 #include "labs/grader/course/client_text.h"
 #include "labs/grader/course/solution_client.h"
+#include "labs/grader/os/installation.h"
 #include "labs/grader/os/process.h"
 #include "labs/grader/os/text_columns.h"
 #include "labs/grader/os/text_file.h"
@@ -76,12 +77,16 @@ Result<> copy_starter(const Places& places, const LabFiles& lab, const fs::path&
   if (!error) {
     fs::copy(starter, making, fs::copy_options::recursive, error);
   }
+  if (!error) {
+    fs::remove_all(making / "__pycache__", error);  // pip compiles each file that it installs
+  }
   if (!error && fs::exists(making / "main.go") && !fs::exists(making / "go.mod")) {
     fs::copy(places.labs() / "runtime/go", making, error);  // go.mod and go.sum
   }
   const fs::path readme = in_language(lab.folder / "README.md", places.language);
   if (!error && fs::is_regular_file(readme, error) &&
-      !write_run_file(making / "README.md", text_for(client_in(starter), read_file(readme)))) {
+      !write_run_file(making / "README.md",
+                      adapted(text_for(client_in(starter), read_file(readme))))) {
     error = std::error_code(errno, std::generic_category());
   }
   if (!error) {

@@ -58,7 +58,7 @@ int examine_machine(const Places& places) {
                       "take ownership of it: chown -R $(id -un) " + folder.string());
   }
   std::error_code error;
-  const fs::space_info space = fs::space(places.root, error);
+  const fs::space_info space = fs::space(places.state, error);
   examination.check(Must, !error && space.available >= free_bytes_min, "500 MB of free disk space",
                     "free some space; you can delete old runs in .lab/runs");
   examination.check(Must, load_catalog(places.labs()).has_value(), "the labs can be read",

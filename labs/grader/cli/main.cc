@@ -2,6 +2,8 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
+#include <array>
 #include <cstdio>
 #include <exception>
 #include <functional>
@@ -10,6 +12,7 @@
 
 #include "labs/grader/cli/commands.h"
 #include "labs/grader/language/language.h"
+#include "labs/grader/os/installation.h"
 #include "labs/grader/services/service_command.h"
 #include "labs/grader/verdict/verdict.h"
 #include "labs/sandbox/sandbox.h"
@@ -34,6 +37,13 @@ std::string refuse_language(const std::string& word) {
              : fmt::format("a language is a two-letter code, like en or ru, not '{}'", word);
 }
 
+StandardOutput output_kind(const std::vector<std::string>& words) {
+  constexpr std::array data_words = {"--json",    "evidence", "export",
+                                     "modernize", "records",  "requests"};
+  const bool is_data = std::ranges::find_first_of(words, data_words) != words.end();
+  return is_data ? StandardOutput::Data : StandardOutput::Messages;
+}
+
 // What the command line said.
 class CommandLine {
  public:
@@ -48,7 +58,7 @@ class CommandLine {
     add_evidence_commands();
   }
 
-  CLI::App app{"Labs: learn Kafka by doing, judged from what the broker saw", "./lab"};
+  CLI::App app{"Labs: learn Kafka by doing, judged from what the broker saw", adapted("./lab")};
 
   // Runs the command that was named.
   int run() {
@@ -58,7 +68,7 @@ class CommandLine {
 
  private:
   CLI::App* add(const char* name, std::function<int()> run) {
-    CLI::App* command = app.add_subcommand(name, command_text(table_, name, "about"));
+    CLI::App* command = app.add_subcommand(name, adapted(command_text(table_, name, "about")));
     command->callback([this, run = std::move(run)] { chosen_ = run; });
     return command;
   }
@@ -199,6 +209,7 @@ int main(int argc, char** argv) {
     const std::vector<std::string> words(argv + 2, argv + argc);
     return first == "_guard" ? kraftlab::guard(words) : kraftlab::become_enclosed(words);
   }
+  kraftlab::adapt_messages(kraftlab::output_kind({argv + 1, argv + argc}));
   for (const auto commands : {kraftlab::broker_commands(), kraftlab::console_commands()}) {
     if (const auto status = kraftlab::run_service_command(commands, {argv + 1, argv + argc})) {
       return *status;

@@ -4,6 +4,8 @@
 
 #include <cstdlib>
 
+#include "labs/grader/os/installation.h"
+
 namespace kraftlab {
 
 namespace fs = std::filesystem;
@@ -14,7 +16,8 @@ std::string from_environment(const char* name, const std::string& fallback) {
 }
 
 std::string short_path(const Places& places, const fs::path& path) {
-  const fs::path relative = fs::absolute(path).lexically_relative(fs::absolute(places.root));
+  const fs::path here = fs::absolute(installation() ? "." : places.root);
+  const fs::path relative = fs::absolute(path).lexically_relative(here.lexically_normal());
   return relative.empty() || relative.string().starts_with("..") ? path.string()
                                                                  : relative.string();
 }

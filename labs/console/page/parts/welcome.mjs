@@ -33,7 +33,7 @@ function firstMessage(app) {
       h('label', null, `A message for the topic ${topic} `,
         h('input', { name: 'text', required: true, autocomplete: 'off', placeholder: 'Hello, Kafka' })),
       h('button', { class: 'plain strong' }, 'Send')),
-    h('p', null, 'Or from a terminal, in the folder of kraftlab. The first line sends, the second one reads:'),
+    h('p', null, 'Or from a terminal, in the folder where you started the broker. The first line sends, the second one reads:'),
     h('pre', null, `echo 'Hello, Kafka' | ${tool('producer')}\n${tool('consumer')} --from-beginning`),
     h('p', null, 'To learn Kafka step by step, begin with ', h('a', { href: '/runs' }, 'the first lab'), '.'));
 }
