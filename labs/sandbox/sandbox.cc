@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "labs/grader/course/tool_shelf.h"
+#include "labs/grader/os/installation.h"
 #include "labs/grader/os/process.h"
 #include "labs/grader/os/text_file.h"
 
@@ -77,6 +78,19 @@ void show(Words& words, const char* how, const fs::path& path) {
     append(words, {"--symlink", fs::canonical(path, error).string(), path.string()});
   } else {
     append(words, {how, path.string(), path.string()});
+  }
+}
+
+// An installation may lie in what a program can read: in /usr, or among Python's packages.
+void hide_solutions(Words& words) {
+  const auto& installed = installation();
+  if (!installed) {
+    return;
+  }
+  for (const auto& entry : fs::directory_iterator(installed->root / "labs")) {
+    if (fs::exists(entry.path() / "lab.toml")) {
+      append(words, {"--tmpfs", entry.path().string(), "--remount-ro", entry.path().string()});
+    }
   }
 }
 
@@ -243,6 +257,7 @@ std::vector<std::string> enclosed(const fs::path& solution, const std::vector<st
   }
   const fs::path go = home.parent_path() / "go";
   show(words, "--ro-bind-try", go);
+  hide_solutions(words);
   show(words, "--ro-bind", self);
   show(words, "--bind", home);
   append(words, {"--chdir", solution.string(), "--remount-ro", "/", "--clearenv"});
