@@ -1,5 +1,8 @@
 # The options, the system's libraries, and the rooms. Each room is a library, made in its own folder.
 cmake_minimum_required(VERSION 3.22)
+if(SKBUILD)  # pip is building the wheel (pyproject.toml)
+  include(labs/packaging/pip_build.cmake)
+endif()
 project(kraftlab VERSION 0.1.0 LANGUAGES C CXX)
 
 if(NOT CMAKE_BUILD_TYPE)
@@ -18,7 +21,7 @@ option(KRAFTLAB_FUZZ "build the libFuzzer targets (clang only)" OFF)
 option(KRAFTLAB_JUMBO "compile each folder's files as one unit, which is several times faster" OFF)
 option(KRAFTLAB_QUICK_BUILD "with KRAFTLAB_JUMBO: optimize less where speed matters little (quick_build.cmake)" OFF)
 set(KRAFTLAB_ALONE "" CACHE STRING "files that are compiled alone all the same, because they change often")
-option(KRAFTLAB_PORTABLE "programs that find their libraries beside them (./lab release)" OFF)
+option(KRAFTLAB_PORTABLE "link OpenSSL statically" OFF)
 option(KRAFTLAB_WERROR "a warning stops the build" OFF)
 option(KRAFTLAB_SANITIZE "address and undefined-behaviour sanitizers" OFF)
 
@@ -58,10 +61,9 @@ endif()
 include_directories(${CMAKE_SOURCE_DIR})
 add_compile_definitions(KRAFTLAB_VERSION="${PROJECT_VERSION}")
 
-if(KRAFTLAB_PORTABLE)
-  set(CMAKE_BUILD_RPATH "$ORIGIN;$ORIGIN/kafka/libs")
-  add_link_options(-Wl,--disable-new-dtags)  # so that the libraries find theirs there, too
-endif()
+# An installed tree has the shared libraries in kafka/libs, where the programs look first.
+list(PREPEND CMAKE_BUILD_RPATH "$ORIGIN" "$ORIGIN/kafka/libs")
+add_link_options(-Wl,--disable-new-dtags)  # so that the libraries find theirs there, too
 
 find_package(Threads REQUIRED)
 find_package(PkgConfig REQUIRED)
@@ -120,6 +122,7 @@ add_subdirectory(broker)
 add_subdirectory(labs)
 unset(CMAKE_RUNTIME_OUTPUT_DIRECTORY)
 include(broker/tools/distribution.cmake)  # build/kafka/{bin,config}
+include(labs/packaging/install.cmake)
 
 if(KRAFTLAB_TESTS)
   enable_testing()

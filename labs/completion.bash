@@ -14,7 +14,7 @@ _kraftlab_labs() {  # the labs by number and by name
 }
 
 _kraftlab_words() {  # what may stand behind a command
-  local root=$1 command=$2 state=${KRAFTLAB_STATE:-$1/.lab} word
+  local root=$1 command=$2 state=${KRAFTLAB_STATE:-$3/.lab} word
   if ((COMP_CWORD > 2)) && [[ " $(_kraftlab_table "$command" nodes) " == *" ${COMP_WORDS[2]} "* ]]; then
     ls "$state/cluster" 2>/dev/null | grep '^[1-9]$'
   fi
@@ -30,8 +30,10 @@ _kraftlab_words() {  # what may stand behind a command
 }
 
 _kraftlab_complete() {
-  local current=${COMP_WORDS[COMP_CWORD]} before=${COMP_WORDS[COMP_CWORD - 1]} root choices
+  local current=${COMP_WORDS[COMP_CWORD]} before=${COMP_WORDS[COMP_CWORD - 1]} root home choices
   root=$(cd "$(dirname "$(readlink -f "${COMP_WORDS[0]/#\~/$HOME}" 2>/dev/null || echo .)")" && pwd)
+  home=$root
+  if [[ ${COMP_WORDS[0]##*/} == kraftlab ]]; then root=${_kraftlab_installed:-} home=$PWD; fi
   case $before in
     --solution) COMPREPLY=($(compgen -d -- "$current")); return ;;
     --seed | --secret-seed | --runs | --port) return ;;
@@ -40,7 +42,7 @@ _kraftlab_complete() {
   if ((COMP_CWORD == 1)); then choices=$(_kraftlab_table lab words)
   elif [[ -n ${choices:-} ]]; then :
   elif [[ $current == -* ]]; then choices=$(_kraftlab_table "${COMP_WORDS[1]}" options)
-  else choices=$(_kraftlab_words "$root" "${COMP_WORDS[1]}")
+  else choices=$(_kraftlab_words "$root" "${COMP_WORDS[1]}" "$home")
   fi
   COMPREPLY=($(compgen -W "$choices" -- "$current"))
   # File names never go through -W, which would expand them.

@@ -1,4 +1,4 @@
-# The quick build, which only ./lab asks for: a first message in minutes. Releases and the image do without it.
+# The quick build, which only ./lab and pip ask for: a first message in minutes. Releases and the image do without it.
 #
 # Most of a compiler's time goes into templates, which it instantiates anew for each unit, and into
 # optimizing them. So this file merges rooms into a few large units, and optimizes less where speed

@@ -1,0 +1,51 @@
+# `cmake --install` makes a tree that holds no absolute path, so that it can be moved:
+#   bin/kraftlab          the command
+#   lib/kraftlab/         laid out like a checkout whose build/ is ready, but without the build's files
+#   share/                the manual page and the completion
+set(INSTALLED_ROOT lib/kraftlab)
+set(PACKAGING ${CMAKE_CURRENT_LIST_DIR})
+
+# The programs are those that `distribution` and `kraftlab` depend on, at their places in the build.
+get_target_property(of_distribution distribution MANUALLY_ADDED_DEPENDENCIES)
+get_target_property(of_labs kraftlab MANUALLY_ADDED_DEPENDENCIES)
+set(programs kraftlab ${of_distribution} ${of_labs})
+list(REMOVE_DUPLICATES programs)
+foreach(program ${programs})
+  get_target_property(folder ${program} RUNTIME_OUTPUT_DIRECTORY)
+  cmake_path(RELATIVE_PATH folder BASE_DIRECTORY ${CMAKE_BINARY_DIR})
+  cmake_path(SET folder NORMALIZE ${INSTALLED_ROOT}/build/${folder})
+  # Not install(TARGETS), which leaves an empty entry, the current folder, in the build's RPATH.
+  install(PROGRAMS $<TARGET_FILE:${program}> DESTINATION ${folder})
+  install(CODE "
+    if(CMAKE_INSTALL_DO_STRIP)
+      execute_process(COMMAND_ERROR_IS_FATAL ANY COMMAND \"${CMAKE_STRIP}\"
+                      \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${folder}/$<TARGET_FILE_NAME:${program}>\")
+    endif()")
+endforeach()
+install(DIRECTORY ${KAFKA_TREE}/bin ${KAFKA_TREE}/config DESTINATION ${INSTALLED_ROOT}/build/kafka
+        USE_SOURCE_PERMISSIONS)
+install(DIRECTORY ${CMAKE_BINARY_DIR}/locale DESTINATION ${INSTALLED_ROOT}/build)
+
+# The notes and the labs send their readers to the broker's code and to the compose files.
+install(DIRECTORY broker compose labs notes protocol DESTINATION ${INSTALLED_ROOT} USE_SOURCE_PERMISSIONS
+        REGEX "/labs/(common|packaging|python|commands\\.txt)$" EXCLUDE
+        PATTERN __pycache__ EXCLUDE PATTERN "*.crt" EXCLUDE)
+install(PROGRAMS lab DESTINATION ${INSTALLED_ROOT})
+install(FILES README.md LICENSE NOTICE .dockerignore DESTINATION ${INSTALLED_ROOT})
+install(PROGRAMS ${PACKAGING}/kraftlab DESTINATION bin)
+install(FILES ${PACKAGING}/completion DESTINATION share/bash-completion/completions RENAME kraftlab)
+
+set(GENERATED ${CMAKE_BINARY_DIR}/packaging)
+file(MAKE_DIRECTORY ${GENERATED})
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS labs/commands.txt
+             ${PACKAGING}/installed_commands.awk ${PACKAGING}/manual_page.awk ${PACKAGING}/kraftlab.1.in)
+execute_process(COMMAND awk -f ${PACKAGING}/installed_commands.awk ${CMAKE_SOURCE_DIR}/labs/commands.txt
+                OUTPUT_FILE ${GENERATED}/commands.txt COMMAND_ERROR_IS_FATAL ANY)
+execute_process(COMMAND awk -f ${PACKAGING}/manual_page.awk -v version=${PROJECT_VERSION}
+                        ${GENERATED}/commands.txt ${PACKAGING}/kraftlab.1.in
+                OUTPUT_FILE ${GENERATED}/kraftlab.1 COMMAND_ERROR_IS_FATAL ANY)
+install(FILES ${GENERATED}/commands.txt DESTINATION ${INSTALLED_ROOT}/labs)
+install(FILES ${GENERATED}/kraftlab.1 DESTINATION share/man/man1)
+
+install(CODE "execute_process(COMMAND_ERROR_IS_FATAL ANY COMMAND \"${PACKAGING}/bundle_libraries\"
+                              \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${INSTALLED_ROOT}/build\")")

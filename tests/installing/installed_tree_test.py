@@ -1,0 +1,157 @@
+"""The tree of `cmake --install`, from the programs that are built already, after it was moved."""
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import urllib.request
+
+import pytest
+
+from support import nodes
+from support.folders import BUILD, ROOT
+from support.grading import why_no_sandbox
+
+SOLUTION = "labs/01_first_message/author/reference_console/run"
+CHECKOUT_COMMANDS = {"build", "release", "test", "twin", "lint", "sim", "bench"}
+
+
+def files_in(folder):
+    return {path: path.lstat().st_mtime_ns for path in folder.rglob("*")}
+
+
+@pytest.fixture(scope="module")
+def tree(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("installed")
+    subprocess.run(["cmake", "--install", BUILD, "--prefix", folder / "first"], check=True)
+    moved = (folder / "first").rename(folder / "it's moved")
+    before = files_in(moved)
+    yield moved
+    assert files_in(moved) == before, "a command wrote into the installation"
+    shutil.rmtree(moved)
+
+
+class Learner:
+    """A shell in an empty folder. The tree is on its PATH, and no tool of a build works."""
+
+    def __init__(self, tree, folder):
+        self.home, broken = folder / "home", folder / "broken"
+        self.home.mkdir()
+        broken.mkdir()
+        for tool in ("c++", "g++", "cmake", "ninja"):
+            (broken / tool).symlink_to("/bin/false")
+        self.environment = {"PATH": f"{tree}/bin:{broken}:/usr/bin:/bin", "KRAFTLAB_CONSOLE_PORT": "0"}
+
+    def __call__(self, script, status=0):
+        done = subprocess.run(
+            ["bash", "-ec", script],
+            cwd=self.home,
+            env=self.environment,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            check=False,
+        )
+        assert done.returncode == status, done.stdout
+        return done.stdout
+
+
+@pytest.fixture
+def shell(tree, tmp_path):
+    learner = Learner(tree, tmp_path)
+    yield learner
+    learner("kraftlab down")
+
+
+def test_the_steps_that_up_prints_send_a_first_message(shell):
+    up = shell(f"kraftlab up --port {nodes.free_block(2)}")
+    assert "Next: kraftlab start 01" in up
+    assert "(data: .lab/broker/data)" in up
+    steps = [line for line in up.splitlines() if line.startswith("  ")]
+    assert "Hello, Kafka\n" in shell("\n".join(steps))
+
+    console = re.search(r"Console: (http://[^/\s]+)", up)[1]
+    with urllib.request.urlopen(f"{console}/parts/welcome.mjs") as answer:
+        script = answer.read().decode()
+    assert "'kraftlab up'" in script
+    assert r"it\x27\x5c\x27\x27s moved\x27/build/kafka/bin" in script.replace("/lib/kraftlab", "")
+
+
+def test_lab_01_is_passed_in_the_learners_folder(shell):
+    said = shell("kraftlab start 01; kraftlab hint 01; cat work/*/README.md")
+    said += shell("kraftlab grade 01", status=1)
+    assert "kraftlab explain 01.1" in said
+    assert "./lab" not in said
+    note = re.search(r"`('[^`]*/notes/topic.md)`", said)[1]
+    shell(f"test -r {note}")
+
+    shutil.copy(ROOT / SOLUTION, shell.home / "work/01-first-message/run")
+    assert "PASS  01" in shell("cd work/01-first-message; kraftlab grade 01")
+    assert re.search(r"^01  passed", shell("kraftlab list"), re.MULTILINE)
+    assert sorted(os.listdir(shell.home)) == [".lab", "work"]
+    assert "kraftlab start 02" in shell("kraftlab list --lang ru")
+
+
+def test_messages_name_the_command_as_it_was_typed(shell, tree):
+    assert shell("kraftlab hint 99", status=1) == "kraftlab: there is no lab '99'; kraftlab list shows them\n"
+    assert shell("kraftlab up --port x", status=1).startswith("kraftlab: --port takes")
+    (shell.home / "k").symlink_to(tree / "bin/kraftlab")
+    assert shell("./k status", status=3) == "The broker is not running. Start it: ./k up\n"
+
+
+def test_a_users_own_text_is_not_adapted(shell):
+    text = "# ./lab up, notes/topic.md\nzookeeper.connect=zk:2181\nbroker.id=1\n"
+    (shell.home / "server.properties").write_text(text)
+    assert text.splitlines()[0] in shell("kraftlab modernize server.properties")
+    assert "./lab up" in json.loads(shell("kraftlab replay './lab up' --json 2>/dev/null", status=1))["error"]
+
+
+def test_help_manual_and_completion_have_the_commands_for_learners_and_teachers(shell, tree):
+    commands = set(re.findall(r"^([a-z-]+) cmd_", (ROOT / "labs/commands.txt").read_text(), re.MULTILINE))
+    wanted = commands - CHECKOUT_COMMANDS
+    helps = shell("kraftlab help")
+    manual = (tree / "share/man/man1/kraftlab.1").read_text().replace("\\-", "-")
+    assert set(re.findall(r"kraftlab ([a-z-]+)", helps)) == wanted - {"help"}
+    assert [name for name in wanted - {"help"} if f"kraftlab {name}" not in manual] == []
+    assert "build" not in helps + shell("kraftlab")
+    assert "./lab" not in shell("; ".join(f"kraftlab {name} --help" for name in wanted))
+    assert "in a clone" in shell("kraftlab release", status=1)
+
+    def completed(*words):
+        return shell(f"""source "{tree}/share/bash-completion/completions/kraftlab" kraftlab
+            COMP_WORDS=(kraftlab {" ".join(words)}) COMP_CWORD={len(words)}
+            set +e; $(complete -p kraftlab | cut -d' ' -f3); echo "${{COMPREPLY[@]}}" """).split()
+
+    assert set(completed("''")) == wanted
+    assert completed("start", "first-m") == ["first-message"]
+
+
+def test_the_programs_load_only_glibc_from_the_system(tree):
+    programs = tree / "lib/kraftlab/build"
+    loaded = subprocess.check_output(["ldd", programs / "kraftlab", programs / "kafka/libs/kafka-server"], text=True)
+    outside = {line.split()[0] for line in loaded.splitlines() if " => " in line and str(tree) not in line}
+    assert outside <= {"libc.so.6", "libm.so.6"}
+
+
+def test_no_work_is_kept_in_the_installation(shell, tree):
+    assert "belongs to the installation" in shell(f'cd "{tree}/lib/kraftlab/notes"; kraftlab start 01', status=1)
+
+
+def test_a_teacher_makes_a_class_whose_command_is_lab_again(shell):
+    shell("kraftlab class new course --labs 01")
+    assert "./lab grade 01" in shell("cd course; ./lab start 01")
+
+
+def test_a_sandboxed_program_cannot_read_the_installed_solutions(shell, tree):
+    if why := why_no_sandbox():
+        pytest.skip(why)
+    # The sandbox shows the state's Python environment, where a wheel would have put the tree.
+    shell(f'mkdir .lab mine; cp -al "{tree}" .lab/venv || cp -a "{tree}" .lab/venv')
+    root = shell.home / ".lab/venv/lib/kraftlab"
+    program = shell.home / "mine/run"
+    guard = f"test -r {root}/lab && test ! -e {root}/{SOLUTION} || exit 1"
+    program.write_text(f"#!/bin/sh\n{guard}\n{(ROOT / SOLUTION).read_text()}")
+    program.chmod(0o755)
+    assert "PASS  01" in shell(".lab/venv/bin/kraftlab grade 01 --sandbox --solution mine")

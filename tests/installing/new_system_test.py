@@ -1,0 +1,153 @@
+"""The files of ./lab release in new Debian roots without a compiler, for a user who is not root.
+
+The release is packed from the programs that are built already. `pytest -s` shows the times.
+"""
+
+import os
+import shutil
+import subprocess
+import time
+from pathlib import Path
+
+import pytest
+
+from support.folders import BUILD, ROOT
+
+pytestmark = [pytest.mark.long, pytest.mark.timeout(1800)]
+
+ROOTS = Path(os.environ.get("KRAFTLAB_STATE", ROOT / ".lab")) / "roots"
+APART = ["unshare", "--mount", "--pid", "--fork", "--kill-child"]  # no process and no mount outlives a step
+SOLUTION = ROOT / "labs/01_first_message/author/reference_console/run"
+FIRST_STEPS = """
+    for compiler in cc c++ gcc g++ clang cmake; do if command -v $compiler; then exit 1; fi; done
+    mkdir kafka && cd kafka
+    $kraftlab up | tee ../up.txt
+    eval "$(grep '^  ' ../up.txt)"
+    $kraftlab start 01
+    cat /tmp/run >work/01-first-message/run
+    $kraftlab grade 01
+    $kraftlab down
+"""
+
+
+class System:
+    """A copy of a root that debootstrap made, with the user `learner`."""
+
+    def __init__(self, suite, folder):
+        if not (ROOTS / suite).exists():
+            making = ROOTS / f"{suite}.new"
+            shutil.rmtree(making, ignore_errors=True)
+            making.mkdir(parents=True)
+            subprocess.run([*APART, "debootstrap", "--variant=minbase", suite, making], check=True)
+            making.rename(ROOTS / suite)
+        self.root = folder / suite
+        subprocess.run(["cp", "-a", ROOTS / suite, self.root], check=True)
+        for name in ("hosts", "resolv.conf"):
+            shutil.copy(f"/etc/{name}", self.root / "etc")
+        shutil.copy(SOLUTION, self.root / "tmp")
+        self.as_root("useradd --create-home --uid 1000 learner")
+
+    def as_root(self, script):
+        return self.run([], "", [], script)
+
+    def as_learner(self, script):
+        """Without a network, so that the usual ports are free and nothing can be fetched."""
+        at_home = f"export HOME=/home/learner; cd\n{script}"
+        return self.run(["--net"], "ip link set lo up;", ["--userspec=1000:1000"], at_home)
+
+    def run(self, namespaces, setup, user, script):
+        enter = ["sh", "-ec", f'{setup} mount -t proc proc "$0/proc"; "$@"', self.root, "chroot", *user, self.root]
+        done = subprocess.run(
+            [*APART, *namespaces, *enter, "bash", "-eo", "pipefail", "-c", script],
+            env={"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "DEBIAN_FRONTEND": "noninteractive"},
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        assert done.returncode == 0, done.stdout + done.stderr
+        return done.stdout
+
+    def receive(self, file):
+        shutil.copy(file, self.root / "tmp")
+        return f"/tmp/{file.name}"
+
+
+@pytest.fixture(scope="module")
+def release(tmp_path_factory):
+    if os.geteuid() != 0 or not shutil.which("debootstrap"):
+        pytest.skip("a new root needs debootstrap, run by root")
+    if "VERSION_CODENAME=bookworm" not in Path("/etc/os-release").read_text():
+        pytest.skip("only a release that was built on Debian 12 runs on Debian 12")
+    folder = tmp_path_factory.mktemp("release")
+    variables = os.environ | {"KRAFTLAB_BUILD": str(folder)}
+    subprocess.run([ROOT / "broker/tools/release", "--build", BUILD], env=variables, check=True)
+    return folder / "release"
+
+
+@pytest.fixture(params=["bookworm", "trixie"])
+def system(request, release, tmp_path):
+    made = System(request.param, tmp_path)
+    yield made
+    shutil.rmtree(made.root)
+
+
+def timed(what, step, script):
+    began = time.monotonic()
+    output = step(script)
+    print(f"\n{what}: {time.monotonic() - began:.1f} s")
+    return output
+
+
+def take_first_steps(system, command):
+    began = time.monotonic()
+    said = timed("up, a first message, lab 01", system.as_learner, f"kraftlab={command}{FIRST_STEPS}")
+    assert time.monotonic() - began < 60
+    for text in ("\nHello, Kafka\n", "PASS  01", f"{command} up starts it again"):
+        assert text in said
+
+
+def assert_work_is_kept(system):
+    home = system.root / "home/learner/kafka"
+    assert (home / "work/01-first-message/run").read_text() == SOLUTION.read_text()
+    assert "01" in (home / ".lab/progress.tsv").read_text()
+
+
+def test_the_debian_package(system, release):
+    package = system.receive(next(release.glob("*.deb")))
+    timed("apt-get install", system.as_root, f"apt-get install -y {package}")
+    take_first_steps(system, "kraftlab")
+    assert system.as_root("dpkg --verify kraftlab") == ""
+    system.as_root("cd /usr/share; test -s man/man1/kraftlab.1.gz -a -s bash-completion/completions/kraftlab")
+    system.as_root("apt-get purge -y kraftlab; test ! -e /usr/lib/kraftlab -a ! -e /usr/bin/kraftlab")
+    assert_work_is_kept(system)
+
+
+def test_the_wheel(system, release):
+    wheel = system.receive(next(release.glob("*.whl")))
+    system.as_root("apt-get update; apt-get install -y --no-install-recommends python3-venv")
+    system.as_learner("python3 -m venv venv")
+    timed("pip install", system.as_learner, f"venv/bin/pip install --no-index {wheel}")
+    take_first_steps(system, "/home/learner/venv/bin/kraftlab")
+    assert "  kraftlab start 01" in system.as_learner(". venv/bin/activate; kraftlab")
+    assert "python -m kraftlab start 01" in system.as_learner("venv/bin/python -m kraftlab")
+    system.as_learner("venv/bin/pip uninstall -y kraftlab; test ! -e venv/lib/*/site-packages/kraftlab")
+    assert_work_is_kept(system)
+
+
+def test_the_archive(system, release):
+    archive = system.receive(next(release.glob("*.tar.gz")))
+    steps = FIRST_STEPS.replace("mkdir kafka && cd kafka", "cd kraftlab-*")
+    assert "PASS  01" in system.as_learner(f"tar xf {archive}; kraftlab=./lab{steps}")
+
+
+def test_a_build_by_pip_names_all_missing_packages(system):
+    """CMake's first lines, as pip's backend runs them; the backend brings CMake if there is none."""
+    system.as_root("apt-get update; apt-get install -y --no-install-recommends cmake")
+    for part in ("CMakeLists.txt", "lab", "labs/packages.txt", "labs/commands.txt", "labs/packaging"):
+        subprocess.run(["cp", "-r", "--parents", part, system.root / "opt"], cwd=ROOT, check=True)
+    said = system.as_learner("if cmake -S /opt -B build -DSKBUILD=2 2>&1; then exit 1; fi")
+    advice = next(line for line in said.splitlines() if "apt-get install" in line)
+    packages = advice.partition("apt-get install")[2]
+    assert {"g++", "libfmt-dev", "libssl-dev"} <= set(packages.split())
+    system.as_root(f"apt-get install --simulate {packages}")
