@@ -3,7 +3,7 @@
 #   docker build -t kraftlab -f compose/Dockerfile .
 #
 # TREE names a distribution tree in the build context that was built on Debian 12 already; without
-# it one is built here:
+# it one is built here, unless the context is a release (an unpacked archive, or lib/kraftlab):
 #
 #   docker build -t kraftlab -f compose/Dockerfile --build-arg TREE=build/kafka .
 #
@@ -14,6 +14,7 @@ ARG TREE=
 WORKDIR /src
 COPY . .
 RUN set -eu; \
+    if [ -z "$TREE" ] && [ -d build/kafka/libs/licences ]; then TREE=build/kafka; fi; \
     if [ -z "$TREE" ]; then \
       apt-get update; \
       DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
