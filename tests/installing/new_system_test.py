@@ -3,6 +3,7 @@
 The release is packed from the programs that are built already. `pytest -s` shows the times.
 """
 
+import contextlib
 import os
 import shutil
 import subprocess
@@ -11,6 +12,7 @@ from pathlib import Path
 
 import pytest
 
+from support.engine import Engine, Unavailable
 from support.folders import BUILD, ROOT
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(1800)]
@@ -139,6 +141,24 @@ def test_the_archive(system, release):
     archive = system.receive(next(release.glob("*.tar.gz")))
     steps = FIRST_STEPS.replace("mkdir kafka && cd kafka", "cd kraftlab-*")
     assert "PASS  01" in system.as_learner(f"tar xf {archive}; kraftlab=./lab{steps}")
+
+
+def test_the_image_is_built_from_the_archive_without_compiling(release, tmp_path):
+    subprocess.run(["tar", "-xf", next(release.glob("*.tar.gz")), "--strip-components=1"], cwd=tmp_path, check=True)
+    (tmp_path / "CMakeLists.txt").unlink()  # so that no compiler can have made the programs
+    image = "kraftlab:of-release"
+    try:
+        with contextlib.closing(Engine()) as engine:
+            engine.have_base()
+            began = time.monotonic()
+            engine.docker("build", "--no-cache", "-t", image, "-f", "compose/Dockerfile", ".", cwd=tmp_path)
+            print(f"\ndocker build: {time.monotonic() - began:.1f} s")
+            script = """/etc/kafka/docker/run >/tmp/log 2>&1 &
+                timeout 60 bin/kafka-topics.sh --bootstrap-server localhost:9092 --create --topic hello"""
+            assert "Created topic hello" in engine.docker("run", "--rm", image, "sh", "-c", script).stdout
+            engine.docker("rmi", image)
+    except Unavailable as reason:
+        pytest.skip(f"Docker: {reason}")
 
 
 def test_a_build_by_pip_names_all_missing_packages(system):
