@@ -151,6 +151,20 @@ def test_watch_grades_again_on_saving(tmp_path, compiled):
             watch.kill()
 
 
+def test_watch_sees_a_save_that_its_folder_gets_no_event_for(tmp_path):
+    run = started(tmp_path, "#!/bin/sh\nexit 1\n")
+    elsewhere = tmp_path / "link"  # inotify tells only this folder, and an editor on Windows none
+    os.link(run, elsewhere)
+    with subprocess.Popen([BUILD / "kraftlab", "watch", "01"], env=environment_of(tmp_path),
+                          stdout=subprocess.PIPE, text=True) as watch:
+        try:
+            lines_until(watch.stdout, "Watching")
+            elsewhere.write_text((ROOT / "labs/01_first_message/author/reference_console/run").read_text())
+            assert any(line.startswith("PASS") for line in lines_until(watch.stdout, "Watching"))
+        finally:
+            watch.kill()
+
+
 def test_watch_goes_on_after_a_reset(tmp_path):
     run = started(tmp_path, "#!/bin/sh\nexit 1\n")
     with subprocess.Popen([BUILD / "kraftlab", "watch", "01"], env=environment_of(tmp_path),

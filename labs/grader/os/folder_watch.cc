@@ -1,12 +1,11 @@
 #include "labs/grader/os/folder_watch.h"
 
 #include <fmt/format.h>
-#include <poll.h>
-#include <sys/inotify.h>
-#include <unistd.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <chrono>
+#include <thread>
 
 namespace kraftlab {
 
@@ -14,62 +13,59 @@ namespace fs = std::filesystem;
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
+namespace {
+
+constexpr milliseconds folder_look_interval{100};
+
+// Vim, Kate and Emacs write these while one types.
+bool is_swap_file(const std::string& name) {
+  return name.ends_with("swp") || name.ends_with(".swo") || name.starts_with(".#") ||
+         name.starts_with('#');
+}
+
+int64_t nanoseconds_of(const timespec& time) {
+  return (std::chrono::seconds(time.tv_sec) + std::chrono::nanoseconds(time.tv_nsec)).count();
+}
+
+}  // namespace
+
 Result<std::unique_ptr<FolderWatch>> FolderWatch::start(const fs::path& folder) {
-  const fs::path whole = fs::absolute(folder).lexically_normal();
-  const int fd = inotify_init1(IN_CLOEXEC | IN_NONBLOCK);
-  std::unique_ptr<FolderWatch> watch(new FolderWatch(fd, whole));
-  watch->parent_ = inotify_add_watch(fd, whole.parent_path().c_str(), IN_CREATE | IN_MOVED_TO);
-  watch->watch_folder();
-  if (watch->parent_ < 0 || watch->watched_ < 0) {
+  std::unique_ptr<FolderWatch> watch(new FolderWatch(fs::absolute(folder).lexically_normal()));
+  watch->seen_ = watch->look();
+  if (!watch->seen_) {
     return kafka::fail(kafka::ErrorCode::InvalidRequest,
-                       fmt::format("{} cannot be watched", whole.string()));
+                       fmt::format("{} cannot be watched", watch->folder_.string()));
   }
   return watch;
 }
 
-FolderWatch::~FolderWatch() {
-  close(fd_);
-}
-
-void FolderWatch::watch_folder() {
-  if (watched_ >= 0) {
-    inotify_rm_watch(fd_, watched_);
-  }
-  watched_ = inotify_add_watch(fd_, folder_.c_str(), IN_CLOSE_WRITE | IN_MOVED_TO | IN_DELETE);
-}
-
-bool FolderWatch::take_events() {
-  alignas(inotify_event) char events[4096];
-  bool changed = false;
-  bool is_new = false;
-  for (ssize_t size = 0; (size = read(fd_, events, sizeof events)) > 0;) {
-    for (ssize_t at = 0; at < size;) {
-      const auto* event = reinterpret_cast<const inotify_event*>(events + at);
-      at += static_cast<ssize_t>(sizeof(inotify_event) + event->len);
-      const bool is_folder =
-          event->wd == parent_ && event->len > 0 && folder_.filename() == event->name;
-      is_new = is_new || is_folder;
-      changed = changed || is_folder || (event->wd == watched_ && (event->mask & IN_IGNORED) == 0);
+std::optional<FolderWatch::Stamps> FolderWatch::look() const {
+  Stamps stamps;
+  std::error_code error;
+  for (fs::directory_iterator entry(folder_, error), end; !error && entry != end;
+       entry.increment(error)) {
+    const std::string name = entry->path().filename().string();
+    struct stat file{};
+    if (!is_swap_file(name) && stat(entry->path().c_str(), &file) == 0 && S_ISREG(file.st_mode)) {
+      stamps[name] = {static_cast<int64_t>(file.st_ino), file.st_size, nanoseconds_of(file.st_mtim),
+                      nanoseconds_of(file.st_ctim)};
     }
   }
-  if (is_new) {
-    watch_folder();
-  }
-  return changed;
+  return error ? std::nullopt : std::optional(std::move(stamps));
 }
 
 bool FolderWatch::wait_ms(int timeout_ms) {
-  const auto deadline = steady_clock::now() + milliseconds(timeout_ms);
+  const auto deadline = timeout_ms < 0 ? steady_clock::time_point::max()
+                                       : steady_clock::now() + milliseconds(timeout_ms);
   while (true) {
-    const auto left = std::chrono::duration_cast<milliseconds>(deadline - steady_clock::now());
-    pollfd ready{.fd = fd_, .events = POLLIN, .revents = 0};
-    const int wait = timeout_ms < 0 ? -1 : static_cast<int>(std::max<int64_t>(left.count(), 0));
-    if (poll(&ready, 1, wait) == 0) {
-      return false;
-    }
-    if (take_events()) {
+    if (auto stamps = look(); stamps && stamps != seen_) {
+      seen_ = std::move(stamps);
       return true;
     }
+    if (steady_clock::now() >= deadline) {
+      return false;
+    }
+    std::this_thread::sleep_until(std::min(deadline, steady_clock::now() + folder_look_interval));
   }
 }
 

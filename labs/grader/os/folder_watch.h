@@ -1,11 +1,19 @@
 // FolderWatch: tells when a file in a folder was saved. The folder may be moved away and made anew, as
 // `./lab reset` does: then its successor is watched.
 //
-// Thread: one. Linux (inotify).
+// It compares the files' times and sizes ten times a second. inotify would miss what an editor on
+// Windows saves, in WSL and in a folder that Docker shares.
+//
+// Thread: one.
 #pragma once
 
+#include <array>
+#include <cstdint>
 #include <filesystem>
+#include <map>
 #include <memory>
+#include <optional>
+#include <string>
 
 #include "protocol/result.h"
 
@@ -17,23 +25,19 @@ class FolderWatch {
  public:
   static Result<std::unique_ptr<FolderWatch>> start(const std::filesystem::path& folder);
 
-  FolderWatch(const FolderWatch&) = delete;
-  FolderWatch& operator=(const FolderWatch&) = delete;
-  ~FolderWatch();
-
-  // True when something was saved, or the folder is a new one; -1 waits without a limit.
+  // True when something was saved since the last call, or the folder is a new one; -1 waits without
+  // a limit.
   bool wait_ms(int timeout_ms);
 
  private:
-  FolderWatch(int fd, std::filesystem::path folder) : fd_(fd), folder_(std::move(folder)) {}
+  using Stamps = std::map<std::string, std::array<int64_t, 4>>;  // by the file's name
 
-  void watch_folder();
-  bool take_events();
+  explicit FolderWatch(std::filesystem::path folder) : folder_(std::move(folder)) {}
 
-  int fd_;
+  std::optional<Stamps> look() const;  // none: the folder cannot be read now
+
   std::filesystem::path folder_;
-  int watched_ = -1;  // the folder's watch; -1: it does not exist now
-  int parent_ = -1;
+  std::optional<Stamps> seen_;
 };
 
 }  // namespace kraftlab
