@@ -168,3 +168,15 @@ def test_an_order_that_makes_no_sense_is_refused(network):
                            "--order", order])
         assert (ended.returncode, ended.stdout) == (1, ""), order
         assert ended.stderr
+
+
+def test_orders_arrive_where_no_socket_file_can_be_made(tmp_path):
+    (tmp_path / "control").mkdir()  # bind() fails, as on a Windows drive
+    with subprocess.Popen([LINKS, "--control", "control"], cwd=tmp_path, stdout=subprocess.PIPE, text=True) as relay:
+        try:
+            assert relay.stdout.readline() == "ready\n"
+            ended = nodes.run([LINKS, "--control", tmp_path / "control", "--order", "cut 1 2"])
+            assert (ended.returncode, ended.stdout) == (0, "1-2\n")
+            assert nodes.run([LINKS, "--control", tmp_path / "other", "--order", "list"]).returncode == 1
+        finally:
+            relay.kill()

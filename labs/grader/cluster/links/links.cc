@@ -19,9 +19,11 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <filesystem>
 #include <utility>
 
 #include "broker/base/text.h"
+#include "labs/grader/os/abstract_socket.h"
 #include "labs/grader/os/relay.h"
 #include "labs/grader/os/words.h"
 
@@ -47,6 +49,24 @@ std::optional<sockaddr_un> unix_address(const std::string& path) {
   }
   std::memcpy(address.sun_path, path.c_str(), path.size() + 1);
   return address;
+}
+
+// For a file system that has no sockets, as a Windows drive in WSL or Docker.
+std::string abstract_name_of(const std::string& path) {
+  std::error_code error;  // then both sides have the same empty path
+  const auto whole = std::filesystem::weakly_canonical(std::filesystem::absolute(path), error);
+  return fmt::format("kraftlab-links-{:x}", std::filesystem::hash_value(whole));
+}
+
+int connect_control(const std::string& path) {
+  const auto address = unix_address(path);
+  const int fd = ::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
+  if (address &&
+      ::connect(fd, reinterpret_cast<const sockaddr*>(&*address), sizeof(*address)) == 0) {
+    return fd;
+  }
+  ::close(fd);
+  return connect_abstract(abstract_name_of(path), SOCK_SEQPACKET);
 }
 
 class LinkServer {
@@ -106,6 +126,10 @@ bool LinkServer::open_control(const std::string& path) {
   control_ = ::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
   if (::bind(control_, reinterpret_cast<const sockaddr*>(&*address), sizeof(*address)) != 0 ||
       ::listen(control_, 8) != 0) {
+    ::close(control_);
+    control_ = listen_abstract(abstract_name_of(path), SOCK_SEQPACKET);
+  }
+  if (control_ < 0) {
     return false;
   }
   relay_.watch(control_, [this] { take_order(); });
@@ -113,7 +137,7 @@ bool LinkServer::open_control(const std::string& path) {
 }
 
 void LinkServer::take_order() {
-  const int client = ::accept4(control_, nullptr, nullptr, SOCK_CLOEXEC);
+  const int client = accept_own_user(control_);
   if (client < 0) {
     return;
   }
@@ -235,13 +259,10 @@ int serve_links(const std::string& control_path, const std::vector<Link>& links)
 }
 
 int send_order(const std::string& control_path, const std::string& order) {
-  const auto address = unix_address(control_path);
-  const int fd = ::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
+  const int fd = connect_control(control_path);
   std::array<char, 4096> answer;
   ssize_t size = -1;
-  if (address &&
-      ::connect(fd, reinterpret_cast<const sockaddr*>(&*address), sizeof(*address)) == 0 &&
-      ::send(fd, order.data(), order.size(), MSG_NOSIGNAL) >= 0) {
+  if (fd >= 0 && ::send(fd, order.data(), order.size(), MSG_NOSIGNAL) >= 0) {
     size = ::recv(fd, answer.data(), answer.size(), 0);
   }
   const int why = errno;
