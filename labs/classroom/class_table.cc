@@ -9,6 +9,7 @@
 #include <set>
 
 #include "broker/base/text.h"
+#include "labs/grader/os/local_time.h"
 #include "labs/grader/os/text_columns.h"
 #include "labs/grader/verdict/check.h"
 
@@ -23,7 +24,7 @@ constexpr size_t note_indent = 4;
 std::string when(const HandedIn& row) {
   return row.began_us == 0
              ? ""
-             : fmt::format("{:%Y-%m-%d %H:%M}", fmt::localtime(row.began_us / 1'000'000));
+             : fmt::format("{:%Y-%m-%d %H:%M}", local_time(row.began_us / 1'000'000));
 }
 std::string took(const HandedIn& row) {
   return row.began_us == 0 ? ""

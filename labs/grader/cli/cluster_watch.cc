@@ -12,6 +12,7 @@
 
 #include "labs/grader/cli/command_kit.h"
 #include "labs/grader/cli/commands.h"
+#include "labs/grader/os/local_time.h"
 #include "labs/grader/story/live_watch.h"
 #include "labs/grader/story/marks.h"
 #include "labs/grader/story/speakers.h"
@@ -51,7 +52,7 @@ void print_present(const Cluster& cluster, const MarkReader& reader) {
 void print_mark(const Mark& mark) {
   const auto seconds = static_cast<std::time_t>(mark.time_us / 1'000'000);
   const std::string line =
-      fmt::format("{:%H:%M:%S}.{:03}  {}{}", fmt::localtime(seconds), mark.time_us / 1000 % 1000,
+      fmt::format("{:%H:%M:%S}.{:03}  {}{}", local_time(seconds), mark.time_us / 1000 % 1000,
                   mark.is_bad ? "✕ " : "  ", mark.text);
   fmt::print("{}{}\n", line, mark.more.empty() ? "" : " · " + mark.more);
 }

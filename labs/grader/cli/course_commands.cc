@@ -13,6 +13,7 @@
 #include "labs/grader/course/client_text.h"
 #include "labs/grader/course/solution_client.h"
 #include "labs/grader/os/installation.h"
+#include "labs/grader/os/local_time.h"
 #include "labs/grader/os/process.h"
 #include "labs/grader/os/text_columns.h"
 #include "labs/grader/os/text_file.h"
@@ -205,7 +206,7 @@ int reset_lab(const Places& places, const std::string& wanted, const std::string
   }
   const fs::path kept =
       places.state / "before-reset" /
-      fmt::format("{}-{:%Y%m%d-%H%M%S}", lab->work_name(), fmt::localtime(std::time(nullptr)));
+      fmt::format("{}-{:%Y%m%d-%H%M%S}", lab->work_name(), local_time(std::time(nullptr)));
   const Translation words = translation_of(places);
   if (!yes) {
     fmt::print("{} [y/N] ", words(msg("Start {} over? Your files move to {}",

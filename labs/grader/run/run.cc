@@ -12,6 +12,7 @@
 #include "labs/grader/course/tool_shelf.h"
 #include "labs/grader/language/recorded_text.h"
 #include "labs/grader/model/seal.h"
+#include "labs/grader/os/local_time.h"
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/run/calendar.h"
 #include "labs/grader/run/cluster_run.h"
@@ -153,7 +154,7 @@ Result<fs::path> prepare(const RunPlan& plan, const LabCode& lab, const RunData&
 }
 
 std::string new_run_id(const LabCode& lab, uint64_t seed) {
-  return fmt::format("{}-{:%Y%m%d-%H%M%S}-{}", lab.id, fmt::localtime(std::time(nullptr)), seed);
+  return fmt::format("{}-{:%Y%m%d-%H%M%S}-{}", lab.id, local_time(std::time(nullptr)), seed);
 }
 
 // Makes the run's folder, under another id if there is one already: two grades of the same seed may
