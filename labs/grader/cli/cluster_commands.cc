@@ -1,6 +1,7 @@
 // ./lab cluster: the lasting cluster in .lab/cluster. Its own commands are here; the words for what can
 // be done to nodes are the cluster's (cluster.h).
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <cstdlib>
 #include <nlohmann/json.hpp>
@@ -10,6 +11,7 @@
 #include "labs/grader/cli/cluster_watch.h"
 #include "labs/grader/cli/command_kit.h"
 #include "labs/grader/cli/commands.h"
+#include "labs/grader/cli/run_command.h"
 #include "labs/grader/cluster/cluster.h"
 #include "labs/grader/os/learner_file.h"
 #include "labs/grader/os/process.h"
@@ -36,16 +38,9 @@ fs::path folder_of(const Places& places) {
 // --- start ---------------------------------------------------------------------------------------
 
 std::string settings_of(const Places& places, int nodes) {
-  const int copies = std::min(nodes, 3);
-  const int in_sync = copies > 2 ? 2 : 1;
-  return fmt::format(
-             "default.replication.factor={0}\nmin.insync.replicas={1}\n"
-             "offsets.topic.replication.factor={0}\n"
-             "transaction.state.log.replication.factor={0}\ntransaction.state.log.min.isr={1}\n"
-             "share.coordinator.state.topic.replication.factor={0}\n"
-             "share.coordinator.state.topic.min.isr=1\n"
-             "# Written by ./lab cluster; put your own settings in {2}\n",
-             copies, in_sync, short_path(places, folder_of(places) / "extra.properties"));
+  return replication_settings(nodes) +
+         fmt::format("# Written by ./lab cluster; put your own settings in {}\n",
+                     short_path(places, folder_of(places) / "extra.properties"));
 }
 
 // Empty when it may start.
@@ -255,6 +250,9 @@ int do_to_nodes(Cluster& cluster, const std::vector<std::string>& words) {
 
 int run_cluster(const Places& places, const std::vector<std::string>& words,
                 const ClusterOptions& options) {
+  if (const std::string run = from_environment("KRAFTLAB_RUN"); !run.empty()) {
+    return order_nodes_of_run(run, fmt::format("{}", fmt::join(words, " ")));
+  }
   const std::string& action = words.at(0);
   if (action.find_first_not_of("0123456789") == std::string::npos) {
     return start_cluster(places, action, options.port);

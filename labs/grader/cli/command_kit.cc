@@ -130,6 +130,10 @@ Progress progress_of(const Places& places) {
   return Progress(places.state / "progress.tsv");
 }
 
+fs::path recordings_folder(const Places& places) {
+  return places.state / "recordings";
+}
+
 Result<fs::path> find_evidence(const Places& places, const std::string& run) {
   std::error_code error;  // what cannot be looked at, as a name that is too long, is not there
   if (fs::is_regular_file(run, error)) {
@@ -138,6 +142,9 @@ Result<fs::path> find_evidence(const Places& places, const std::string& run) {
   const fs::path exact = evidence_path(places.runs(), run);
   if (!run.empty() && fs::is_regular_file(exact, error)) {
     return exact;
+  }
+  if (fs::is_regular_file(recordings_folder(places) / run, error)) {
+    return recordings_folder(places) / run;
   }
   const auto lab = find(places, run);
   if (lab && run == lab->id) {  // "11" is lab 11, even if a run has the seed 11

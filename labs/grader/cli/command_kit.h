@@ -37,7 +37,10 @@ Result<LabFiles> find(const Places& places, const std::string& wanted);
 
 Progress progress_of(const Places& places);
 
-// A run's id, a lab or a seed (its latest run is taken), or an evidence file.
+// Recordings that are of no lab: those of failed tests, and the files that the console was given.
+std::filesystem::path recordings_folder(const Places& places);
+
+// A run's id, a lab or a seed (its latest run is taken), a recording's name, or an evidence file.
 Result<std::filesystem::path> find_evidence(const Places& places, const std::string& run);
 Result<History> load_run(const Places& places, const std::string& run);
 

@@ -6,6 +6,8 @@
 #include <csignal>
 
 #include "broker/base/text.h"
+#include "broker/evidence/format.h"
+#include "labs/grader/cli/command_kit.h"
 #include "labs/grader/cluster/cluster.h"
 #include "labs/grader/os/text_file.h"
 #include "labs/grader/services/broker_process.h"
@@ -80,11 +82,39 @@ Result<int> show_console(const Places& places, const Arguments&) {
   return 0;
 }
 
+// The console opens only what ./lab keeps, so it gets a copy under a name that fits an address.
+Result<int> open_recording(const Places& places, const fs::path& file) {
+  const std::string bytes = fs::is_regular_file(file) ? read_file(file) : "";
+  if (!bytes.starts_with(kafka::evidence::magic)) {
+    return refusal(fmt::format("{} is not a recording", file.string()),
+                   "./lab run --record FILE makes one; for the options, see ./lab console --help");
+  }
+  std::string name = file.filename().string();
+  std::error_code is_not_there;
+  if (!fs::equivalent(file, recordings_folder(places) / name, is_not_there) ||
+      !name.starts_with("run-")) {
+    name = fmt::format("file-{:x}", std::hash<std::string>()(bytes));
+    fs::create_directories(recordings_folder(places));
+    TRY(write_private_file(recordings_folder(places) / name, bytes));
+  }
+  if (!find_console(places)) {
+    TRY(start_console(places, {}));
+  }
+  std::string url(kafka::trim(read_file(console_folder(places) / "url")));
+  const size_t token = url.find("/?");
+  url.replace(std::min(token, url.size()), 1, "/run/" + name);
+  fmt::print("Console: {}\n", url);
+  return 0;
+}
+
 Result<int> run_console(const Places& places, const Arguments& arguments) {
   if (!arguments.empty() && arguments[0] == "stop") {
     stop_console(places);
     fmt::print("The console is not running.\n");
     return 0;
+  }
+  if (arguments.size() == 1 && !arguments[0].starts_with('-')) {
+    return open_recording(places, arguments[0]);
   }
   if (!arguments.empty() || !find_console(places)) {
     TRY(start_console(places, arguments));

@@ -156,6 +156,20 @@ Result<std::vector<kafka::evidence::Entry>> entries_in(std::string_view file) {
   return entries;
 }
 
+// Also of a recording of `./lab run`, which has an end but is of no lab.
+Result<History> load_recording(const Places& places, const std::string& run) {
+  const auto file = TRY(find_evidence(places, run));
+  const auto entries = TRY(entries_in(read_file(file)));
+  const auto has = [&](kafka::evidence::Type type) {
+    return std::ranges::count(entries, type, &kafka::evidence::Entry::type) > 0;
+  };
+  if (has(kafka::evidence::Type::Run) || !has(kafka::evidence::Type::End)) {
+    return read_history(entries);
+  }
+  auto seen = TRY(kafka::evidence::history_of(entries));
+  return History{std::move(seen)};
+}
+
 }  // namespace
 
 int print_document(const Places& places, const std::string& run, const DocumentOptions& options) {
@@ -181,7 +195,7 @@ int print_document(const Places& places, const std::string& run, const DocumentO
 }
 
 int show_evidence(const Places& places, const std::string& run, const EvidenceOptions& options) {
-  auto history = load_run(places, run);
+  auto history = load_recording(places, run);
   if (!history) {
     return refuse(history.error().message, options.json);
   }

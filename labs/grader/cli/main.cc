@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "labs/grader/cli/commands.h"
+#include "labs/grader/cli/run_command.h"
 #include "labs/grader/language/language.h"
 #include "labs/grader/os/installation.h"
 #include "labs/grader/services/service_command.h"
@@ -47,7 +48,8 @@ StandardOutput output_kind(const std::vector<std::string>& words) {
 // What the command line said.
 class CommandLine {
  public:
-  CommandLine() {
+  // `command`: what follows `--` in ./lab run.
+  explicit CommandLine(std::vector<std::string> command) : run_{.command = std::move(command)} {
     app.require_subcommand(1);
     app.fallthrough();  // --lang may stand behind the command
     app.add_option("--lang", places_.language, "language: en, ru (default: from LC_ALL, LANG)")
@@ -56,6 +58,7 @@ class CommandLine {
     add_teacher_commands();
     add_run_commands();
     add_evidence_commands();
+    add_run();
   }
 
   CLI::App app{"Labs: learn Kafka by doing, judged from what the broker saw", adapted("./lab")};
@@ -110,6 +113,26 @@ class CommandLine {
       words_ = modernize->remaining();
       chosen_ = [this] { return modernize_text(words_); };
     });
+  }
+
+  void add_run() {
+    CLI::App* run = add("run", [this] { return run_with_nodes(places_, run_); });
+    run->add_option("COMMAND", words_, "after --; it finds the nodes in BOOTSTRAP")
+        ->check([](const std::string&) { return "it must follow --"; });
+    const auto add_list = [&](const char* name, auto& values, const char* type, const char* text) {
+      run->add_option(name, values, text)->allow_extra_args(false)->type_name(type);
+    };
+    run->add_option("--nodes", run_.cluster.nodes, "how many nodes (default: 1)")
+        ->check(CLI::Range(1, 9));
+    add_list("--topic", run_.cluster.topics, "TOPIC",
+             "create it first: NAME[:PARTITIONS[:REPLICAS]][:SETTING=VALUE]...");
+    add_list("--set", run_.cluster.settings, "NAME=VALUE", "a setting of each node");
+    add_list("--fault", run_.cluster.faults, "FAULT", "like 'lose Produce at request 3'");
+    run->add_option("--record", run_.record, "keep the recording here, also if COMMAND succeeds")
+        ->type_name("FILE");
+    run->footer(
+        "COMMAND can call `kraftlab cluster` with kill, pause, cut, heal, restart or requests.\n"
+        "notes/manual/your_tests.md has these, and the syntax of faults.");
   }
 
   void add_teacher_commands() {
@@ -197,6 +220,7 @@ class CommandLine {
   std::string folder_;
   std::vector<std::string> words_;
   ClusterOptions cluster_;
+  RunOptions run_;
 };
 
 }  // namespace
@@ -215,9 +239,12 @@ int main(int argc, char** argv) {
       return *status;
     }
   }
-  kraftlab::CommandLine line;
+  // CLI11 never sees the command of `run`: it would take some of its words apart.
+  char** const end = argv + argc;
+  char** const dashes = first == "run" ? std::find(argv, end, std::string_view("--")) : end;
+  kraftlab::CommandLine line({dashes == end ? end : dashes + 1, end});
   try {
-    line.app.parse(argc, argv);
+    line.app.parse(static_cast<int>(dashes - argv), argv);
   } catch (const CLI::ParseError& problem) {
     return line.app.exit(problem) == 0 ? 0 : 1;  // --help, or an argument that is refused
   }

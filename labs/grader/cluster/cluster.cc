@@ -4,6 +4,7 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <random>
 
@@ -50,6 +51,18 @@ bool has_role(const std::string& roles, std::string_view role) {
 }  // namespace
 
 // --- the files, and what is found in them --------------------------------------------------------
+
+std::string replication_settings(int nodes) {
+  const int copies = std::min(nodes, 3);
+  const int in_sync = copies > 2 ? 2 : 1;
+  return fmt::format(
+      "default.replication.factor={0}\nmin.insync.replicas={1}\n"
+      "offsets.topic.replication.factor={0}\n"
+      "transaction.state.log.replication.factor={0}\ntransaction.state.log.min.isr={1}\n"
+      "share.coordinator.state.topic.replication.factor={0}\n"
+      "share.coordinator.state.topic.min.isr=1\n",
+      copies, in_sync);
+}
 
 std::optional<uint16_t> Cluster::taken_port(uint16_t base, size_t nodes) {
   for (int node = 1; node <= static_cast<int>(nodes); ++node) {
@@ -230,8 +243,11 @@ Result<> Cluster::launch(int id) {
                                     ? fmt::format("kraftlab.evidence.path={}/evidence-{}-{}",
                                                   folder_.string(), id, node.starts)
                                     : fmt::format("kraftlab.live.path={}", live_folder().string());
-  const std::vector<std::string> arguments = {(dist_ / "bin/kafka-server-start.sh").string(),
-                                              file.string(), "--override", recording};
+  std::vector<std::string> arguments = {(dist_ / "bin/kafka-server-start.sh").string(),
+                                        file.string(), "--override", recording};
+  if (plan_.faults.contains(id) && node.starts == 1) {  // a new start would count from 1 again
+    arguments.insert(arguments.end(), {"--override", "kraftlab.faults=" + plan_.faults.at(id)});
+  }
   auto process = TRY(start_daemon({.arguments = arguments,
                                    .output = folder_of(id) / "server.log",
                                    .lasting = plan_.lasting,

@@ -19,6 +19,7 @@
 // server.properties, data, server.log and pid.
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <filesystem>
 #include <map>
@@ -39,7 +40,11 @@ struct ClusterPlan {
   uint16_t base_port = 0;  // 0: wherever there is room
   bool lasting = false;    // it goes on when this program ends
   bool recording = false;  // into evidence-NODE-START in the folder; else live, into live_folder()
+  std::map<int, std::string> faults = {};  // kraftlab.faults by node, until its first restart
 };
+
+// Properties that give topics, also the internal ones, as many replicas as fit that many nodes.
+std::string replication_settings(int nodes);
 
 class Cluster {
  public:
@@ -64,6 +69,8 @@ class Cluster {
 
   // "kill 2", "cut 1 3": one of the words above. A node that restarts is ready later.
   Result<> obey(const std::string& order);
+  // Whether a cluster of that many nodes understands the order.
+  static Result<> check_order(const std::string& order, int nodes);
   Result<> await_node(int node);
   Result<std::string> cuts();  // "1-2 1-3"
 
@@ -94,7 +101,12 @@ class Cluster {
   Result<> cut(int node, int other);
   Result<> heal(int node, int other);
   Result<> restart(int node, int other);
-  Result<int> number_of(const std::string& word) const;
+
+  struct Order {
+    Result<> (Cluster::*act)(int node, int other);
+    std::array<int, 2> nodes;  // 0: not named
+  };
+  static Result<Order> parse_order(const std::string& order, int nodes);
 
   std::filesystem::path dist_;
   std::filesystem::path folder_;

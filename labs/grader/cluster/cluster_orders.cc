@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "labs/grader/cluster/cluster.h"
+#include "labs/grader/os/words.h"
 #include "labs/grader/services/broker_process.h"
 #include "labs/grader/services/daemon.h"
 
@@ -16,23 +17,23 @@ namespace {
 
 using std::chrono::steady_clock;
 
-Result<> refuse_order(std::string why) {
+std::unexpected<kafka::Error> refuse_order(std::string why) {
   return kafka::fail(kafka::ErrorCode::InvalidRequest, std::move(why));
 }
 
 }  // namespace
 
-Result<int> Cluster::number_of(const std::string& word) const {
-  const auto found = std::ranges::find_if(
-      nodes_, [&](const auto& entry) { return std::to_string(entry.first) == word; });
-  return found != nodes_.end()
-             ? Result<int>(found->first)
-             : kafka::fail(
-                   kafka::ErrorCode::InvalidRequest,
-                   fmt::format("there is no node '{}'; the nodes are 1 to {}", word, size()));
+Result<> Cluster::check_order(const std::string& order, int nodes) {
+  TRY(parse_order(order, nodes));
+  return {};
 }
 
 Result<> Cluster::obey(const std::string& order) {
+  const Order parsed = TRY(parse_order(order, size()));
+  return (this->*parsed.act)(parsed.nodes[0], parsed.nodes[1]);
+}
+
+Result<Cluster::Order> Cluster::parse_order(const std::string& order, int nodes) {
   struct Word {
     std::string_view name;
     Result<> (Cluster::*act)(int node, int other);
@@ -56,13 +57,17 @@ Result<> Cluster::obey(const std::string& order) {
   const size_t count = words.size() - 1;
   if (count < word->nodes_min || count > word->nodes_max) {
     return refuse_order(fmt::format("'{}' takes {} of the nodes 1 to {}", word->name,
-                                    word->nodes_max == 1 ? "one" : "one or two", size()));
+                                    word->nodes_max == 1 ? "one" : "one or two", nodes));
   }
   std::array<int, 2> numbers = {0, 0};
   for (size_t i = 0; i < count; ++i) {
-    numbers.at(i) = TRY(number_of(words[i + 1]));
+    numbers.at(i) = number_in(words[i + 1], 1, nodes).value_or(0);
+    if (numbers.at(i) == 0) {
+      return refuse_order(
+          fmt::format("there is no node '{}'; the nodes are 1 to {}", words[i + 1], nodes));
+    }
   }
-  return (this->*word->act)(numbers[0], numbers[1]);
+  return Order{word->act, numbers};
 }
 
 Result<> Cluster::kill(int id, int) {

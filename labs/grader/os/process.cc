@@ -6,7 +6,6 @@
 #include <netinet/in.h>
 #include <poll.h>
 #include <signal.h>
-#include <sys/inotify.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
@@ -21,6 +20,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <sstream>
+#include <thread>
 #include <utility>
 
 #include "labs/grader/os/text_file.h"
@@ -236,20 +236,18 @@ void signal_all_with(const std::string& variable, int signal) {
 
 bool wait_for_text(const std::filesystem::path& file, std::string_view wanted, Process& writer,
                    Deadline deadline) {
-  const int watch = inotify_init1(IN_CLOEXEC | IN_NONBLOCK);
-  inotify_add_watch(watch, file.c_str(), IN_MODIFY);
-  bool found = false;
-  while (!(found = read_file(file).find(wanted) != std::string::npos) &&
-         std::chrono::steady_clock::now() < deadline &&
-         !writer.wait_until(std::chrono::steady_clock::now())) {
-    pollfd change{.fd = watch, .events = POLLIN, .revents = 0};
-    poll(&change, 1, 100);
-    char events[4096];
-    while (read(watch, events, sizeof events) > 0) {
+  using std::chrono::milliseconds;
+  const auto began = std::chrono::steady_clock::now();
+  while (!read_file(file).contains(wanted)) {
+    const auto now = std::chrono::steady_clock::now();
+    if (now >= deadline || writer.wait_until(now)) {
+      return false;
     }
+    // Not inotify: closing its descriptor takes as long as a broker's start.
+    std::this_thread::sleep_for(
+        std::clamp<std::chrono::nanoseconds>((now - began) / 20, milliseconds(1), milliseconds(50)));
   }
-  close(watch);
-  return found;
+  return true;
 }
 
 std::string last_lines(const std::filesystem::path& file) {

@@ -72,7 +72,7 @@ class Process {
 void signal_all_with(const std::string& variable, int signal);
 
 // Waits until a file that `writer` fills has the text; false when the writer ends or time is up
-// before that. Woken by the file's changes.
+// before that.
 bool wait_for_text(const std::filesystem::path& file, std::string_view wanted, Process& writer,
                    Deadline deadline);
 

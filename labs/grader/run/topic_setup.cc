@@ -2,6 +2,7 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <optional>
 #include <utility>
@@ -9,6 +10,8 @@
 #include "broker/tools/admin/topic_admin.h"
 #include "broker/tools/common/replica_assignment.h"
 #include "broker/tools/producer/producer.h"
+#include "labs/grader/os/words.h"
+#include "protocol/api/03_metadata.h"
 #include "protocol/api/16_list_groups.h"
 #include "protocol/api/42_delete_groups.h"
 #include "protocol/api/44_incremental_alter_configs.h"
@@ -67,6 +70,71 @@ ToolResult<> create_offsets_topic(const std::string& bootstrap, int32_t broker) 
   const auto created = kafka::create_topic(client, std::move(topic));
   return created || created.error().code == kafka::ErrorCode::TopicAlreadyExists ? ToolResult<>{}
                                                                                  : created;
+}
+
+ToolResult<kafka::CreateTopicsRequest::CreatableTopic> parse_topic(const std::string& text) {
+  const std::vector<std::string> parts = split_at(':', text);
+  kafka::CreateTopicsRequest::CreatableTopic topic;
+  topic.name = parts[0];
+  topic.num_partitions = -1;
+  topic.replication_factor = -1;
+  for (size_t i = 1; i < parts.size(); ++i) {
+    const auto number = number_in(parts[i], 1, INT16_MAX);
+    if (const size_t mark = parts[i].find('='); mark != std::string::npos) {
+      topic.configs.push_back({parts[i].substr(0, mark), parts[i].substr(mark + 1)});
+    } else if (number && i == 1) {
+      topic.num_partitions = *number;
+    } else if (number && i == 2) {
+      topic.replication_factor = static_cast<int16_t>(*number);
+    } else {
+      return kafka::tool_failure(
+          kafka::illegal_argument,
+          fmt::format("expected NAME[:PARTITIONS[:REPLICAS]][:SETTING=VALUE], not '{}'", text));
+    }
+  }
+  return topic;
+}
+
+// A broker's answer also teaches its planned faults the topics' ids (broker/evidence/faults.h).
+ToolResult<> await_metadata(kafka::AdminClient& client, const std::vector<std::string>& topics,
+                            const std::vector<int>& brokers) {
+  kafka::MetadataRequest request;
+  request.allow_auto_topic_creation = false;
+  for (const std::string& name : topics) {
+    request.topics->push_back({.name = name});
+  }
+  const auto knows_all = [&](int32_t broker) {
+    const auto known = client.ask<kafka::MetadataResponse>(broker, request);
+    return known && known->brokers.size() >= brokers.size() &&
+           std::ranges::all_of(known->topics, [](const auto& one) { return one.error_code == 0; });
+  };
+  kafka::Patience patience(client.api_timeout_ms(), {2, 100});
+  const int64_t usual_ms = client.api_timeout_ms();
+  client.limit_api_time(0);  // its own retries begin with a pause of 100 ms
+  for (const int broker : brokers) {
+    for (; !knows_all(broker); client.forget_nodes()) {
+      if (!patience.wait()) {
+        return kafka::tool_failure(kafka::illegal_argument,
+                                   fmt::format("node {} does not have the metadata", broker));
+      }
+    }
+  }
+  client.limit_api_time(usual_ms);
+  return {};
+}
+
+ToolResult<> create_and_await(const std::string& bootstrap, const std::vector<std::string>& topics,
+                              const std::vector<int>& brokers) {
+  auto client = TRY(kafka::AdminClient::make(
+      bootstrap, {{"client.id", grader_client_id}, {"default.api.timeout.ms", setup_step_ms_max}}));
+  client.suppress_warnings();
+  std::vector<std::string> names;
+  for (const std::string& text : topics) {
+    auto topic = TRY(parse_topic(text));
+    names.push_back(topic.name);
+    TRY(kafka::create_topic(client, std::move(topic)));
+  }
+  return await_metadata(client, names, brokers);
 }
 
 // A keyed line without a colon is a tombstone.
@@ -190,6 +258,11 @@ constexpr std::string_view not_prepared = "the run's topics could not be prepare
 Result<> prepare_topics(const RunData& data, const std::string& bootstrap,
                         const std::function<void()>& after_step) {
   return with_reason(set_up_run(data, bootstrap, after_step), not_prepared);
+}
+
+Result<> create_topics(const std::string& bootstrap, const std::vector<std::string>& topics,
+                       const std::vector<int>& brokers) {
+  return with_reason(create_and_await(bootstrap, topics, brokers), "a topic could not be created");
 }
 
 Result<> produce_lines(const std::string& bootstrap, const TopicPlan& topic,

@@ -18,6 +18,11 @@ Result<> prepare_topics(
     const RunData& data, const std::string& bootstrap,
     const std::function<void()>& after_step = [] {});
 
+// As grader_client_id: creates topics given as NAME[:PARTITIONS[:REPLICAS]][:SETTING=VALUE]...
+// Returns once each of `brokers` knows the topics, and the other brokers.
+Result<> create_topics(const std::string& bootstrap, const std::vector<std::string>& topics,
+                       const std::vector<int>& brokers);
+
 // During a run, as grader_client_id: writes each line as a record, and waits for the acknowledgments.
 Result<> produce_lines(const std::string& bootstrap, const TopicPlan& topic,
                        const std::vector<std::string>& lines);
