@@ -1,0 +1,12 @@
+"""A Kafka broker or cluster for your own tests, with planned faults. See notes/manual/your_tests.md.
+
+with kraftlab.Cluster(topics=["orders"], faults=["lose Produce at request 3"]) as broker:
+    send_orders(broker.bootstrap)
+    assert len(broker.records("orders")) == 5
+"""
+
+from kraftlab.cluster import Cluster, Topic
+from kraftlab.program import KraftlabError
+from kraftlab.recording import Record, Request
+
+__all__ = ["Cluster", "KraftlabError", "Record", "Request", "Topic"]

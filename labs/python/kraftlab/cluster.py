@@ -1,0 +1,196 @@
+"""Cluster: starts `kraftlab run`, and sends it orders (labs/grader/cli/run_command.h).
+
+The command that it wraps only waits for its standard input, which is a pipe from this process. So the
+nodes and their folder go when this process ends, however it ends.
+"""
+
+import os
+import socket
+import subprocess
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import TypedDict
+
+from kraftlab.program import KraftlabError, find_program
+from kraftlab.recording import Record, Request
+
+Settings = Mapping[str, str | int | float | bool]
+
+_WAIT_FOR_PIPE = 'trap "" PIPE; echo "$BOOTSTRAP $KRAFTLAB_RUN"; read -r _; exit 0'
+
+
+@dataclass(frozen=True)
+class Topic:
+    name: str
+    partitions: int = 1
+    replication_factor: int | None = None
+    """None: the number of nodes, but at most 3."""
+    settings: Settings = field(default_factory=dict)
+
+    def __str__(self) -> str:
+        """As `kraftlab run --topic` takes it."""
+        replicas = [] if self.replication_factor is None else [str(self.replication_factor)]
+        parts = [self.name, str(self.partitions), *replicas, *_assignments(self.settings)]
+        if any(":" in part for part in parts):
+            raise KraftlabError(f"the name and the settings of the topic {self.name} must have no colon")
+        return ":".join(parts)
+
+
+class ClusterOptions(TypedDict, total=False):
+    """The arguments of Cluster."""
+
+    nodes: int
+    topics: Iterable[str | Topic]
+    settings: Settings
+    faults: Iterable[str]
+
+
+class Cluster:
+    """Nodes on free ports of 127.0.0.1, numbered from 1. They are ready at once, and run until stop()."""
+
+    def __init__(
+        self,
+        *,
+        nodes: int = 1,
+        topics: Iterable[str | Topic] = (),
+        settings: Settings | None = None,
+        faults: Iterable[str] = (),
+    ) -> None:
+        if isinstance(topics, str) or isinstance(faults, str):
+            raise TypeError("topics and faults are lists: put the string in brackets")
+        self.faults = tuple(faults)
+        self.program = find_program()
+        options = [f"--nodes={nodes}", *(f"--topic={topic}" for topic in topics)]
+        options += [f"--set={setting}" for setting in _assignments(settings or {})]
+        options += [f"--fault={fault}" for fault in self.faults]
+        self._process = subprocess.Popen(
+            [self.program.path, "run", *options, "--", "/bin/sh", "-c", _WAIT_FOR_PIPE],
+            env={**os.environ, **self.program.variables},
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
+            start_new_session=True,  # Ctrl-C leaves the nodes to the test's teardown
+        )
+        _running.append(self)
+        try:
+            announced = self._process.stdout.readline().decode().split() if self._process.stdout else []
+        except BaseException:
+            self._end()
+            raise
+        if not announced:
+            raise KraftlabError(self._end() or f"kraftlab run ended with status {self._process.returncode}")
+        self.bootstrap: str = announced[0]
+        """The value for a client's `bootstrap.servers`."""
+        self._socket_name = announced[1]
+
+    def __enter__(self) -> "Cluster":
+        return self
+
+    def __exit__(self, *exception: object) -> None:
+        self.stop()
+
+    def __repr__(self) -> str:
+        return f"<kraftlab.Cluster {getattr(self, 'bootstrap', 'starting')}>"
+
+    def stop(self) -> None:
+        """Returns when the nodes and their data are gone. A second call does nothing."""
+        if self in _running:
+            said = self._end()
+            if self._process.returncode != 0:
+                raise KraftlabError(f"kraftlab run ended with status {self._process.returncode}\n{said}".strip())
+
+    def address(self, node: int) -> str:
+        addresses = self.bootstrap.split(",")
+        if not 1 <= node <= len(addresses):
+            raise KraftlabError(f"there is no node {node}; the nodes are 1 to {len(addresses)}")
+        return addresses[node - 1]
+
+    def create_topic(self, topic: str | Topic) -> None:
+        self._ask("create", topic)
+
+    def leader(self, topic: str, partition: int = 0) -> int | None:
+        """The leader in the highest epoch that a node knows. That is a killed node until another is elected."""
+        node = int(self._ask("leader", topic, partition))
+        return None if node < 0 else node
+
+    def kill(self, node: int = 1) -> None:
+        """SIGKILL. The node's data stays for restart()."""
+        self._ask("kill", node)
+
+    def pause(self, node: int = 1) -> None:
+        """SIGSTOP, until heal(). Its connections stay open."""
+        self._ask("pause", node)
+
+    def cut(self, node: int, other: int | None = None) -> None:
+        """Cuts the network between it and one or all other nodes. Clients still reach it."""
+        self._ask("cut", node, other)
+
+    def heal(self, node: int | None = None) -> None:
+        """Ends the cuts and the pause of one node, or of all."""
+        self._ask("heal", node)
+
+    def restart(self, node: int = 1) -> None:
+        """Stops it if it runs, and starts it with its data. Waits for it, unless it may lack a quorum."""
+        self._ask("restart", node)
+
+    def requests(self, api: str | None = None) -> list[Request]:
+        """What clients have asked so far, in order: everything, or one API such as "Produce"."""
+        requests = map(Request.from_json, self._ask("requests").splitlines())
+        return [request for request in requests if api in (None, request.api)]
+
+    def sent(self, topic: str) -> list[Record]:
+        """Each record that clients sent, in order: also retries, and what was refused or aborted."""
+        return [Record.from_json(line) for line in self._ask("records", topic).splitlines()]
+
+    def records(self, topic: str) -> list[Record]:
+        """The records that are stored, and in no open or aborted transaction, by partition and offset."""
+        stored = [record for record in self.sent(topic) if record.fate == "stored"]
+        return sorted(stored, key=lambda record: (record.partition, record.offset))
+
+    def unfired_faults(self) -> list[str]:
+        return self._ask("unfired").decode().splitlines()
+
+    def save_recording(self, file: str | os.PathLike[str]) -> Path:
+        """Writes the recording so far, for `kraftlab console FILE`."""
+        recording = self._ask("recording")
+        with open(file, "wb", opener=lambda path, flags: os.open(path, flags, 0o600)) as output:
+            output.write(recording)
+        return Path(file).absolute()
+
+    def _ask(self, *words: object) -> bytes:
+        order = " ".join(str(word) for word in words if word is not None)
+        with socket.socket(socket.AF_UNIX) as connection, connection.makefile("rb") as answer:
+            if connection.connect_ex("\0" + self._socket_name) != 0:
+                raise KraftlabError("the nodes have been stopped")
+            connection.sendall(order.replace("\n", " ").encode() + b"\n")
+            status, output = answer.readline(), answer.read()
+        if status != b"ok\n":
+            raise KraftlabError(output.decode(errors="replace") or "kraftlab run ended before it answered")
+        return output
+
+    def _end(self) -> str:
+        """Returns what the program has said."""
+        _running.remove(self)
+        said = self._process.communicate(b"\n")[1].decode(errors="replace").strip()
+        return said.removeprefix("lab: ").removeprefix("kraftlab: ")
+
+
+def running_clusters() -> list[Cluster]:
+    """Those of this process, the oldest first."""
+    return list(_running)
+
+
+def _assignments(settings: Settings) -> list[str]:
+    return [f"{name}={str(value).lower() if isinstance(value, bool) else value}" for name, value in settings.items()]
+
+
+def _release_in_child() -> None:
+    """A forked worker that outlives its parent must not keep the nodes, nor stop them."""
+    while _running:
+        if pipe := _running.pop()._process.stdin:
+            pipe.close()
+
+
+_running: list[Cluster] = []
+os.register_at_fork(after_in_child=_release_in_child)

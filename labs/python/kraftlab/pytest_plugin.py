@@ -1,0 +1,97 @@
+"""The fixtures kafka_broker, kafka_cluster and start_kafka, and the marker `kraftlab`."""
+
+import re
+import shlex
+import warnings
+from collections.abc import Generator, Iterator
+from contextlib import ExitStack
+from typing import TYPE_CHECKING, Any, Protocol
+
+import pytest
+
+from kraftlab.cluster import Cluster, ClusterOptions, running_clusters
+from kraftlab.program import KraftlabError
+
+if TYPE_CHECKING:
+    from typing import Unpack
+
+
+class UnfiredFaultWarning(UserWarning):
+    """A test passed without a fault that it planned, so it may have shown nothing."""
+
+
+class StartKafka(Protocol):
+    """The type of the fixture start_kafka."""
+
+    def __call__(self, **options: "Unpack[ClusterOptions]") -> Cluster: ...
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    config.addinivalue_line(
+        "markers", "kraftlab(nodes, topics, settings, faults): what kafka_broker or kafka_cluster starts with"
+    )
+
+
+@pytest.fixture
+def start_kafka() -> Iterator[StartKafka]:
+    """A function that takes the arguments of kraftlab.Cluster. The nodes are removed after the test."""
+    with ExitStack() as started:
+
+        def start(**options: "Unpack[ClusterOptions]") -> Cluster:
+            cluster = started.enter_context(Cluster(**options))
+            started.callback(_warn_of_unfired_faults, cluster)
+            return cluster
+
+        yield start
+
+
+@pytest.fixture
+def kafka_broker(request: pytest.FixtureRequest, start_kafka: StartKafka) -> Cluster:
+    """A new broker for this test. @pytest.mark.kraftlab(topics=[...], settings={...}, faults=[...]) configures it."""
+    return start_kafka(**_marked_options(request, nodes=1))
+
+
+@pytest.fixture
+def kafka_cluster(request: pytest.FixtureRequest, start_kafka: StartKafka) -> Cluster:
+    """The same with three nodes."""
+    return start_kafka(**_marked_options(request, nodes=3))
+
+
+def _marked_options(request: pytest.FixtureRequest, **options: Any) -> dict[str, Any]:
+    """An argument of the test's own marker replaces that of its class or module."""
+    for marker in reversed(list(request.node.iter_markers("kraftlab"))):
+        if marker.args:
+            raise TypeError("@pytest.mark.kraftlab takes keywords: nodes, topics, settings, faults")
+        options.update(marker.kwargs)
+    return options
+
+
+def _warn_of_unfired_faults(cluster: Cluster) -> None:
+    if cluster.faults and cluster in running_clusters():
+        for fault in cluster.unfired_faults():
+            warnings.warn(f'the planned fault "{fault}" did not fire', UnfiredFaultWarning, stacklevel=1)
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, pytest.TestReport, pytest.TestReport]:
+    """Also covers the clusters that a project's own fixtures start, whatever their scope."""
+    report = yield
+    if report.failed and (clusters := running_clusters()):
+        text = "\n".join(_save_recording(item, cluster) for cluster in clusters)
+        if add_section := getattr(report.longrepr, "addsection", None):
+            add_section("kraftlab", text)
+        else:
+            report.sections.append(("kraftlab", text))
+    return report
+
+
+def _save_recording(item: pytest.Item, cluster: Cluster) -> str:
+    """Among pytest's temporary folders, of which it keeps those of the last three runs."""
+    folders: pytest.TempPathFactory | None = getattr(item.config, "_tmp_path_factory", None)
+    if folders is None:
+        return "No recording was saved: pytest's plugin tmpdir is turned off."
+    try:
+        file = cluster.save_recording(folders.mktemp(re.sub(r"\W", "_", item.name)[:30]) / "recording")
+    except (KraftlabError, OSError) as error:
+        return f"The recording of {cluster.bootstrap} could not be saved: {error}"
+    return f"To see what {cluster.bootstrap} saw: {cluster.program.typed} console {shlex.quote(str(file))}"
