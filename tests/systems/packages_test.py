@@ -1,0 +1,81 @@
+"""./lab on a system without dpkg and apt: this one, with a PATH that lacks them."""
+
+import os
+import shutil
+import subprocess
+
+import pytest
+
+from support.folders import ROOT
+
+TOOLS = (
+    "bash sh env readlink dirname awk sed grep tail id mkdir rm nproc g++ cmake ninja pkg-config msgfmt patch ccache"
+)
+
+
+@pytest.fixture
+def path(tmp_path):
+    folder = tmp_path / "bin"
+    folder.mkdir()
+    for tool in TOOLS.split():
+        (folder / tool).symlink_to(shutil.which(tool))
+    return folder
+
+
+def script(path, text):
+    path.unlink(missing_ok=True)
+    path.write_text(f"#!/bin/sh\n{text}\n")
+    path.chmod(0o755)
+
+
+def lab(path, *words, **variables):
+    folders = {"KRAFTLAB_STATE": str(path.parent / "state"), "KRAFTLAB_BUILD": str(path.parent / "build")}
+    variables = {"PATH": str(path), **folders, **variables}
+    return subprocess.run([ROOT / "lab", *words], env=variables, text=True, capture_output=True)
+
+
+def test_installed_libraries_are_found_without_dpkg(path):
+    done = lab(path, "_install")
+    assert (done.returncode, done.stderr) == (0, "")
+
+
+@pytest.mark.parametrize(
+    ("manager", "advice"),
+    [("dnf", "dnf install ninja-build re2-devel\n"), ("pacman", "pacman -S --needed ninja re2\n")],
+)
+def test_what_is_missing_has_the_names_of_the_system(manager, advice, path):
+    script(path / manager, "exit 1")
+    script(path / "pkg-config", f'[ "$2" != re2 ] && exec {shutil.which("pkg-config")} "$@"')
+    (path / "ninja").unlink()
+    done = lab(path, "_install")
+    assert done.returncode == 1 and advice in done.stderr, done.stderr
+
+
+def test_every_package_of_a_checkout_has_its_other_names():
+    def rows(name):
+        return [line.split() for line in (ROOT / "labs" / name).read_text().splitlines() if line and line[0] != "#"]
+
+    needed = {row[0] for row in rows("packages.txt") if any(word in row[1] for word in ("build", "checkout", "lab-"))}
+    assert needed - {row[0] for row in rows("packages_elsewhere.txt") if len(row) == 4} == set()
+
+
+def test_cxx_is_the_compiler_that_is_checked(path):
+    (path / "g++").unlink()
+    compiler = shutil.which("g++")
+    assert lab(path, "_install", CXX=f"env {compiler}").returncode == 0
+    assert "the compiler g++-99 is not installed" in lab(path, "_install", CXX="g++-99").stderr
+    script(path / "old", f'exec {compiler} "$@" -std=c++20')
+    assert "old is too old" in lab(path, "_install", CXX="old").stderr
+
+
+def test_another_cxx_configures_the_build_anew(path):
+    build = path.parent / "build"
+    build.mkdir()
+    (build / "build.ninja").touch()
+    compiler = os.path.realpath(shutil.which("g++"))
+    (build / "CMakeCache.txt").write_text(f"CMAKE_CXX_COMPILER:FILEPATH={compiler}\nKRAFTLAB_QUICK_BUILD:BOOL=ON\n")
+    script(path / "cmake", 'echo "$CXX" >"$KRAFTLAB_BUILD/configured"')
+    script(path / "other++", "")
+    assert lab(path, "_configure", CXX="g++").returncode == 0 and not (build / "configured").exists()
+    assert lab(path, "_configure", CXX="other++").returncode == 0 and not (build / "CMakeCache.txt").exists()
+    assert (build / "configured").read_text() == "other++\n"
