@@ -1,5 +1,5 @@
 # The distribution tree, build/kafka, laid out like Apache Kafka's:
-#   bin/     scripts under Kafka's names, a few lines of sh each
+#   bin/     scripts under Kafka's names, a few lines of sh each; in windows/, their .bat files
 #   libs/    the programs that they run, and the console
 #   config/  broker.properties, controller.properties, server.properties, ...
 # It holds no absolute path, so that it can be copied to /opt/kafka as it is.
@@ -40,6 +40,12 @@ tree_file(${SCRIPTS}/kafka-server-start.sh bin/kafka-server-start.sh)
 tree_file(${SCRIPTS}/kafka-server-start.sh bin/zookeeper-server-start.sh)
 foreach(name ${TOOL_SCRIPTS})
   tree_file(${SCRIPTS}/kafka-tool.sh bin/${name}.sh)
+endforeach()
+foreach(name kafka-server-start zookeeper-server-start ${TOOL_SCRIPTS})
+  tree_file(${SCRIPTS}/windows/kafka-tool.bat bin/windows/${name}.bat)
+endforeach()
+foreach(name hand-over.cmd from-windows)
+  tree_file(${SCRIPTS}/windows/${name} bin/windows/${name})
 endforeach()
 file(GLOB CONFIGS CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/broker/config/dist/*.properties)
 foreach(config ${CONFIGS})

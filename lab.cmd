@@ -1,0 +1,3 @@
+@rem ./lab for Windows: runs it in WSL 2 or in Docker. See notes\manual\other_systems.md.
+@setlocal DisableDelayedExpansion
+@"%~dp0broker\tools\bin\windows\hand-over.cmd" lab %*
