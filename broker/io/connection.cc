@@ -37,6 +37,14 @@ void Connection::start() {
 }
 
 void Connection::on_readable() {
+  if (awaits_login_) {
+    owner_.on_login_input(*this);
+  } else {
+    read_input();
+  }
+}
+
+void Connection::read_input() {
   awaiting_input_ = false;
   begin_turn();
   for (int read = 0; read < reads_per_turn && !closed_ && !is_paused(); ++read) {
@@ -94,6 +102,9 @@ void Connection::note_partial_frame() {
 // False: the connection is not read until read_on(). A buffer that has become far too large for
 // what the client sends now is given back first.
 bool Connection::has_memory_for_frame() {
+  if (awaits_login_) {
+    return owner_.reserve_login_memory(info_.id, reader_.frame_bytes());
+  }
   if (granted_bytes_ > RequestMemory::modest_bytes && !reader_.is_inside_frame() &&
       last_frame_bytes_ < granted_bytes_ / 4) {
     release_request_buffer();

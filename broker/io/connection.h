@@ -49,6 +49,10 @@ class ConnectionOwner {
   virtual void send_later(Connection& connection, uint64_t sequence, Writer&& response,
                           int64_t delay_ms) = 0;
   virtual RequestMemory& request_memory() = 0;
+  // It has not authenticated, and there is input: call read_input() when it is its turn.
+  virtual void on_login_input(Connection& connection) = 0;
+  // In place of request_memory(), until it has authenticated. False: it was closed.
+  virtual bool reserve_login_memory(uint64_t connection_id, size_t bytes) = 0;
   // The client has not read this many bytes of answers; `progress`: it read some. May close it.
   virtual void on_unsent(Connection& connection, size_t bytes, bool progress) = 0;
   // How many unanswered requests one connection may have now.
@@ -81,6 +85,9 @@ class Connection : public ReadyHandler, public RequestHolder {
     reader_.set_max_frame_bytes(bytes);
     frame_limit_setting_ = setting;
   }
+  void set_awaits_login(bool awaits) { awaits_login_ = awaits; }
+  bool awaits_login() const { return awaits_login_; }
+  void read_input();
   // ZooKeeper's protocol sends what no request has asked for.
   void push(std::span<const uint8_t> bytes);
   void close_after_sending();
@@ -164,6 +171,7 @@ class Connection : public ReadyHandler, public RequestHolder {
   size_t unsent_bytes_ = 0;  // as the owner knows it
   bool awaiting_memory_ = false;
   bool awaiting_input_ = false;
+  bool awaits_login_ = false;
   bool in_turn_ = false;  // inside on_readable or flush: replies are sent at its end
   bool answered_later_ = false;
   bool blocked_ = false;         // the client does not read its responses

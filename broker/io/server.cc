@@ -102,6 +102,10 @@ void Server::check_idle() {
 
 void Server::on_frame(Connection& connection, uint64_t sequence, std::span<uint8_t> frame) {
   arm_idle(now_ms_ + quiet_check_ms());
+  if (connection.awaits_login() && sequence >= Unauthenticated::requests_max) {
+    connection.close(fmt::format("it has sent {} requests, and has not logged in", sequence));
+    return;
+  }
   sink_.on_request(connection.info(), sequence, frame);
 }
 
@@ -225,7 +229,7 @@ void Server::serve_large_requests() {
 
 void Server::on_closed(Connection& connection, std::string_view reason) {
   const Caller& info = connection.info();
-  if (!reason.empty()) {
+  if (!reason.empty() && (!connection.awaits_login() || may_warn_of_login())) {
     log_warn(socket_logger, "Closing the connection from {}:{} on {} (client.id {}): {}",
              info.peer_host, info.peer_port, info.listener, info.client_id, reason);
   }

@@ -29,6 +29,7 @@
 #include "broker/io/resolver.h"
 #include "broker/io/security.h"
 #include "broker/io/timers.h"
+#include "broker/io/unauthenticated.h"
 #include "broker/io/unsent_answers.h"
 #include "protocol/result.h"
 
@@ -67,9 +68,9 @@ class Server : public ConnectionOwner {
   static constexpr size_t in_flight_total_max = 16'384;
   static constexpr size_t in_flight_floor = 5;
   static constexpr size_t refused_max = 100;
-  // Connections in their TLS handshake or SASL login. Above this, the oldest gives way.
-  static constexpr size_t unauthenticated_max = 1000;
-  static constexpr int64_t authentication_ms_max = 30'000;
+  static constexpr int login_steps_per_event = 8;
+  // Log lines in a second about closed connections that had not authenticated.
+  static constexpr size_t login_warnings_max = 20;
 
   void set_limits(const ServerLimits& limits);
   void set_recorder(EvidenceRecorder* recorder) { recorder_ = recorder; }
@@ -128,6 +129,9 @@ class Server : public ConnectionOwner {
   TlsRole tls_role(const Caller& info);
   void await_authentication(Connection& connection);
   void end_authentication(uint64_t connection_id);
+  bool may_warn_of_login();
+  void on_login_input(Connection& connection) override;
+  bool reserve_login_memory(uint64_t connection_id, size_t bytes) override;
 
   void watch_idle();
   void arm_idle(int64_t at_ms);
@@ -160,8 +164,11 @@ class Server : public ConnectionOwner {
   EvidenceRecorder* recorder_ = nullptr;
   Quotas* quotas_ = nullptr;
   std::map<std::string, ListenerSecurity> security_;
-  std::shared_ptr<StepQueue> handshakes_ = std::make_shared<StepQueue>(loop_);
-  std::map<uint64_t, TimerId> unauthenticated_;  // by connection: when its time is over
+  std::shared_ptr<StepQueue> handshakes_ = std::make_shared<StepQueue>(loop_, 1);
+  std::shared_ptr<StepQueue> logins_ = std::make_shared<StepQueue>(loop_, login_steps_per_event);
+  Unauthenticated unauthenticated_;
+  std::map<uint64_t, TimerId> login_deadlines_;  // by connection
+  size_t login_warnings_ = 0;                    // in this second
   std::set<int> refused_;  // sockets that are closed later, because of a quota
   std::vector<std::unique_ptr<Acceptor>> acceptors_;
   std::unordered_map<uint64_t, std::unique_ptr<Connection>> connections_;

@@ -239,8 +239,8 @@ void Server::accept(Acceptor& acceptor, int fd) {
   Connection& accepted = *connection;
   connections_.emplace(last_connection_id_, std::move(connection));
   share_requests_in_flight();
-  await_authentication(accepted);
   accepted.start();
+  await_authentication(accepted);
   arm_idle(now_ms_ + quiet_check_ms());
 }
 

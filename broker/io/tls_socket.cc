@@ -21,6 +21,10 @@ namespace {
 class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this<TlsSocket> {
  public:
   static constexpr size_t plain_bytes_max = 64U << 10U;  // of one send
+  static constexpr size_t record_bytes_max = SSL3_RT_MAX_PACKET_SIZE;
+  static constexpr size_t hello_buffer_bytes_max = 172U << 10U;  // OpenSSL's
+  static constexpr long certificates_bytes_max = 32L << 10U;     // as in Java
+  static constexpr int key_updates_max = 8;                      // in one receive
 
   TlsSocket(EventLoop& loop, int fd, ReadyHandler& handler, TlsRole role)
       : loop_(loop),
@@ -36,8 +40,11 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
     SSL_set_read_ahead(session_.get(), 1);
     SSL_set_mode(session_.get(), SSL_MODE_RELEASE_BUFFERS);
     SSL_set_options(session_.get(), SSL_OP_NO_RENEGOTIATION | SSL_OP_IGNORE_UNEXPECTED_EOF);
+    SSL_set_msg_callback(session_.get(), count_key_update);
+    SSL_set_msg_callback_arg(session_.get(), this);
     if (role_.host.empty()) {
       SSL_set_accept_state(session_.get());
+      SSL_set_max_cert_list(session_.get(), certificates_bytes_max);
     } else {
       SSL_set_connect_state(session_.get());
       set_tls_host(*session_, role_.host, role_.checks_host);
@@ -80,7 +87,8 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
   ssize_t receive(std::span<uint8_t> out) {
     size_t total = 0;
     has_input_ = false;
-    is_socket_empty_ = false;
+    key_updates_ = 0;
+    readable_bytes_ = out.size() + record_bytes_max;
     while (state_ == State::Open && total < out.size()) {
       size_t count = 0;
       const int result = SSL_read_ex(session_.get(), &out[total], out.size() - total, &count);
@@ -90,6 +98,9 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
         break;
       }
       has_input_ = total == out.size() && SSL_has_pending(session_.get()) == 1;
+    }
+    if (key_updates_ > key_updates_max) {
+      end_with("the peer changes its TLS keys without end");
     }
     drain();  // an answer to a key update, or an alert
     if (total > 0 || (state_ == State::Ended && failure_.empty())) {
@@ -108,7 +119,11 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
       std::memcpy(scratch().data() + size, part.iov_base, taken);
       size += taken;
     }
-    return encrypt(size, more && size < plain_bytes_max);
+    const ssize_t taken = encrypt(size);
+    if (taken >= 0 && !(more && size < plain_bytes_max)) {
+      drain();
+    }
+    return taken;
   }
 
   ssize_t send_file(const FileSlice& slice, int32_t sent) {
@@ -117,26 +132,37 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
     }
     const size_t wanted = std::min(static_cast<size_t>(slice.length - sent), plain_bytes_max);
     const ssize_t size = ::pread(slice.fd, scratch().data(), wanted, slice.position + sent);
-    return size < 0 ? size : encrypt(static_cast<size_t>(size), false);
+    const ssize_t taken = size < 0 ? size : encrypt(static_cast<size_t>(size));
+    if (taken >= 0) {
+      drain(/*more=*/sent + taken < slice.length);  // or each part would end with a tiny packet
+    }
+    return taken;
   }
 
-  void shake_hands() {
+  // False: the socket was closed meanwhile.
+  bool shake_hands() {
     is_queued_ = false;
     if (state_ != State::Handshake) {
-      return;
+      return false;
     }
-    is_socket_empty_ = false;
+    readable_bytes_ = record_bytes_max;
     if (const int result = SSL_do_handshake(session_.get()); result == 1) {
       establish();
     } else {
       note_failure(result);
     }
     drain();
+    if (state_ == State::Handshake && role_.reserve) {
+      // OpenSSL makes room for a ClientHello as soon as it knows its length.
+      const bool is_inside_hello = SSL_get_state(session_.get()) == TLS_ST_SR_CLNT_HELLO;
+      role_.reserve(is_inside_hello ? hello_buffer_bytes_max : 2 * received_bytes_);
+    }
     if (state_ == State::Handshake) {
       watch_input();
     } else {
       notify();
     }
+    return true;
   }
 
   void on_readable() override {
@@ -185,21 +211,39 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
     return method;
   }
 
-  // After a read that emptied the socket, another would only cost a system call.
+  // A key update costs a hundred times as much as a record of its size.
+  static void count_key_update(int is_sent, int /*version*/, int type, const void* message,
+                               size_t /*size*/, SSL* session, void* socket) {
+    if (is_sent == 0 && type == SSL3_RT_HANDSHAKE &&
+        *static_cast<const uint8_t*>(message) == SSL3_MT_KEY_UPDATE &&
+        ++static_cast<TlsSocket*>(socket)->key_updates_ > key_updates_max) {
+      SSL_set_shutdown(session, SSL_RECEIVED_SHUTDOWN);  // it reads no further
+    }
+  }
+
+  // OpenSSL reads until it has what it was asked for, however little each record brings; so each
+  // call has a budget. After a read that emptied the socket, another would only cost a system call.
   int read_socket(BIO* bio, char* out, int size) {
     BIO_clear_retry_flags(bio);
     errno = EAGAIN;
     const ssize_t count =
-        is_socket_empty_
+        readable_bytes_ == 0
             ? -1
             : socket_->receive({reinterpret_cast<uint8_t*>(out), static_cast<size_t>(size)});
-    is_socket_empty_ = count < size;
+    const auto taken = static_cast<size_t>(std::max<ssize_t>(count, 0));
+    readable_bytes_ = count < size ? 0 : readable_bytes_ - std::min(readable_bytes_, taken);
+    received_bytes_ += taken;
     if (count < 0 && (errno == EAGAIN || errno == EINTR)) {
       BIO_set_retry_read(bio);
     } else if (count <= 0) {
       has_peer_closed_ = true;
     } else if (first_byte_ < 0) {
       first_byte_ = static_cast<uint8_t>(out[0]);
+      // A client that gave up while its hello waited is not worth a signature.
+      if (role_.host.empty() && first_byte_ == SSL3_RT_HANDSHAKE && socket_->peer_has_left()) {
+        has_peer_closed_ = true;
+        return 0;
+      }
     }
     return static_cast<int>(count);
   }
@@ -212,7 +256,9 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
     return state_ == State::Open && !is_blocked_;
   }
 
-  ssize_t encrypt(size_t size, bool more) {
+  ssize_t encrypt(size_t size) {
+    constexpr size_t overhead_bytes = 512;  // of a few records
+    unsent_.reserve(unsent_.size() + size + overhead_bytes);
     size_t written = 0;
     const int result =
         size == 0 ? 1 : SSL_write_ex(session_.get(), scratch().data(), size, &written);
@@ -220,17 +266,14 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
       note_failure(result);
       return refusal();
     }
-    if (!more) {
-      drain();
-    }
     return static_cast<ssize_t>(written);
   }
 
-  void drain() {
+  void drain(bool more = false) {
     size_t done = 0;
     while (watch_ != nullptr && !is_blocked_ && done < unsent_.size()) {
       const iovec rest = {&unsent_[done], unsent_.size() - done};
-      if (const ssize_t sent = socket_->send({&rest, 1}, false); sent >= 0) {
+      if (const ssize_t sent = socket_->send({&rest, 1}, more); sent >= 0) {
         done += static_cast<size_t>(sent);
       } else if (errno == EAGAIN) {
         is_blocked_ = true;
@@ -286,10 +329,9 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
 
   void queue_handshake() {
     if (!std::exchange(is_queued_, true)) {
-      role_.handshakes->add([weak = weak_from_this()] {
-        if (const auto alive = weak.lock()) {
-          alive->shake_hands();
-        }
+      role_.handshakes->add(role_.address, [weak = weak_from_this()] {
+        const auto alive = weak.lock();
+        return alive != nullptr && alive->shake_hands();
       });
     }
   }
@@ -335,6 +377,9 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
   State state_ = State::Handshake;
   std::string unsent_;  // encrypted
   std::string failure_;
+  size_t readable_bytes_ = 0;  // from the socket, in this call
+  size_t received_bytes_ = 0;
+  int key_updates_ = 0;  // in this call
   int first_byte_ = -1;
   bool wants_input_ = false;  // the handler does
   bool wants_output_ = false;
@@ -343,7 +388,6 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
   bool is_queued_ = false;
   bool is_blocked_ = false;  // the socket takes no more
   bool has_input_ = false;   // OpenSSL has read more than it has returned
-  bool is_socket_empty_ = false;
   bool has_peer_closed_ = false;
 };
 

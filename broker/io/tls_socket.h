@@ -5,7 +5,7 @@
 // It does the handshake by itself. Until that is done, the Stream says EAGAIN and the Watch is silent.
 // A failed handshake shows as a failed receive() or send(), with its cause in failure().
 //
-// The steps of all handshakes of a node wait in one queue, and one runs in each event. So a crowd of
+// The steps of all handshakes of a node wait in a StepQueue, and one runs in each event. So a crowd of
 // new clients delays the others by one signature at a time. Core thread.
 #pragma once
 
@@ -25,11 +25,14 @@ namespace kafka {
 struct TlsRole {
   std::shared_ptr<ssl_ctx_st> context;  // null: no TLS
   std::shared_ptr<StepQueue> handshakes;
-  std::string host;  // that a client has dialed; empty: this is the server
+  std::string address;  // of the peer, whose handshakes share a turn
+  std::string host;     // that a client has dialed; empty: this is the server
   bool checks_host = true;
   // Gets the subject of the peer's certificate, or an empty text, and the version of TLS.
   // An error ends the connection.
   std::function<Result<>(const std::string& subject, std::string_view version)> on_established;
+  // The handshake now keeps up to so many bytes for the peer. It may close the socket.
+  std::function<void(size_t bytes)> reserve;
 };
 
 struct Transport {

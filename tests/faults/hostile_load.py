@@ -127,10 +127,12 @@ class HonestClient:
     to run and had no processor, nobody counts.
     """
 
-    def __init__(self, node, topic):
+    def __init__(self, node, topic, log_in=None):
+        """`log_in` returns a connection to a secured listener."""
+        log_in = log_in or (lambda: connect(node.port))
         self.ours, theirs = multiprocessing.Pipe()
         self.process = multiprocessing.get_context("fork").Process(
-            target=send_records, args=(node.port, node.process.pid, topic, theirs), daemon=True)
+            target=send_records, args=(log_in, node.process.pid, topic, theirs), daemon=True)
 
     def __enter__(self):
         self.process.start()
@@ -156,10 +158,10 @@ def without_processor(*pids):
     return waited / 1e9
 
 
-def send_records(port, broker_pid, topic, orders):
+def send_records(log_in, broker_pid, topic, orders):
     request = produce_request(topic, [batch(record(b"an honest record"))])
     longest, left = 0.0, None
-    with connect(port) as connection:
+    with log_in() as connection:
         while True:
             began, waited = time.monotonic(), without_processor("self", broker_pid)
             connection.sendall(request)

@@ -114,12 +114,12 @@ class LimitsTest : public ShareLimits {
     EXPECT_EQ(admin.ask<AlterClientQuotasResponse>(request, 1).entries.at(0).error_code, 0);
   }
 
-  void restart_with_sasl() {
+  void restart_with_sasl(const std::string& frame_bytes_max = "1000") {
     restart({{"listener.security.protocol.map", "PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT"},
              {"inter.broker.listener.name", "PLAINTEXT"},
              {"sasl.enabled.mechanisms", "PLAIN"},
              {"sasl.mechanism.inter.broker.protocol", "PLAIN"},
-             {"sasl.server.max.receive.size", "1000"},
+             {"sasl.server.max.receive.size", frame_bytes_max},
              {"listener.name.plaintext.plain.sasl.jaas.config",
               "org.apache.kafka.common.security.plain.PlainLoginModule required username=a "
               "password=b;"}});
@@ -128,11 +128,34 @@ class LimitsTest : public ShareLimits {
   void unauthenticated() {
     restart_with_sasl();
     std::vector<TestClient> clients;
-    for (size_t i = 0; i <= Server::unauthenticated_max; ++i) {
+    for (size_t i = 0; i <= Unauthenticated::connections_max; ++i) {
       clients.push_back(connect());
     }
     EXPECT_TRUE(clients[0].is_closed_by_node());
     EXPECT_TRUE(is_served(clients[1]));
+  }
+
+  void messages_before_login() {
+    restart_with_sasl(std::to_string(Unauthenticated::bytes_max));
+    TestClient greedy = connect();
+    greedy.send_bytes(std::string("\0\x7f\xff\0", 4) + std::string(10'000, '\0'));  // nearly all
+    EXPECT_TRUE(greedy.is_silent_for(20));
+    TestClient modest = connect();
+    const ApiVersionsRequest large{std::string(20'000, 'a'), "1"};
+    EXPECT_EQ(modest.ask<ApiVersionsResponse>(large, 3).error_code, 0);
+    EXPECT_TRUE(greedy.is_closed_by_node());
+  }
+
+  void requests_before_login() {
+    restart_with_sasl();
+    TestClient client = connect();
+    const std::string unknown_version("\0\x12\x7f\0\0\0\0\1\0\0\0", 11);  // of ApiVersions
+    for (size_t i = 0; i < Unauthenticated::requests_max; ++i) {
+      client.send_frame(unknown_version);
+      ASSERT_TRUE(client.receive());
+    }
+    client.send_frame(unknown_version);
+    EXPECT_TRUE(client.is_closed_by_node());
   }
 
   void request_before_login() {
@@ -648,6 +671,8 @@ TEST_F(LimitsTest, EachIsReachedAndDoesWhatTheTableSays) {
       {"new connections above a quota, each kept open for a moment", &T::connections_above_a_quota},
       {"connections in their TLS handshake or SASL login, each for at most 30 s",
        &T::unauthenticated},
+      {"their messages above 8 KiB, together", &T::messages_before_login},
+      {"requests before the SASL login", &T::requests_before_login},
       {"a request before the SASL login", &T::request_before_login},
       {"a client.id that is remembered", &T::client_id},
       {"one request", &T::one_request},
