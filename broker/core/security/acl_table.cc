@@ -57,11 +57,9 @@ void AclTable::add(const Acl& acl) {
     return;
   }
   const bool is_prefix = PatternType{acl.pattern_type} == PatternType::Prefixed;
-  auto& by_name = is_prefix ? index->prefixed : index->literal;
-  by_name[acl.resource_name][acl.principal].push_back(&stored);
-  if (is_prefix) {
-    ++index->prefix_lengths[acl.resource_name.size()];
-  }
+  ByPrincipal& by_principal =
+      is_prefix ? index->prefixed[acl.resource_name] : index->literal[acl.resource_name];
+  by_principal[acl.principal].push_back(&stored);
 }
 
 void AclTable::remove(const Uuid& id) {
@@ -71,32 +69,27 @@ void AclTable::remove(const Uuid& id) {
     return;
   }
   const Acl& acl = removed.mapped();
+  const auto remove_from = [&](auto& by_name) {
+    ByPrincipal& by_principal = by_name.at(acl.resource_name);
+    std::vector<const Acl*>& acls = by_principal.at(acl.principal);
+    std::erase_if(acls, [&](const Acl* other) { return other->id == id; });
+    if (acls.empty()) {
+      by_principal.erase(acl.principal);
+    }
+    if (by_principal.empty()) {
+      by_name.erase(acl.resource_name);
+    }
+  };
   const bool is_prefix = PatternType{acl.pattern_type} == PatternType::Prefixed;
-  auto& by_name = is_prefix ? index->prefixed : index->literal;
-  ByPrincipal& by_principal = by_name.at(acl.resource_name);
-  std::vector<const Acl*>& acls = by_principal.at(acl.principal);
-  std::erase_if(acls, [&](const Acl* other) { return other->id == id; });
-  if (acls.empty()) {
-    by_principal.erase(acl.principal);
-  }
-  if (by_principal.empty()) {
-    by_name.erase(acl.resource_name);
-  }
-  if (is_prefix && --index->prefix_lengths.at(acl.resource_name.size()) == 0) {
-    index->prefix_lengths.erase(acl.resource_name.size());
-  }
+  is_prefix ? remove_from(index->prefixed) : remove_from(index->literal);
 }
 
-void AclTable::look_at(const ByText<ByPrincipal>& by_name, std::string_view name,
-                       const Subject& subject, AclOperation operation, Match& match) {
-  const auto named = by_name.find(name);
-  if (named == by_name.end()) {
-    return;
-  }
+void AclTable::look_at(const ByPrincipal& acls, const Subject& subject, AclOperation operation,
+                       Match& match) {
   match.is_covered = true;
   for (const std::string_view principal : {subject.principal, any_user}) {
-    const auto found = named->second.find(principal);
-    if (found == named->second.end()) {
+    const auto found = acls.find(principal);
+    if (found == acls.end()) {
       continue;
     }
     for (const Acl* acl : found->second) {
@@ -107,18 +100,34 @@ void AclTable::look_at(const ByText<ByPrincipal>& by_name, std::string_view name
   }
 }
 
+void AclTable::look_at_literal(const OfType& index, std::string_view name, const Subject& subject,
+                               AclOperation operation, Match& match) {
+  if (const auto named = index.literal.find(name); named != index.literal.end()) {
+    look_at(named->second, subject, operation, match);
+  }
+}
+
+// Backwards from the name. After a key that is no prefix of it, only what both begin with can be.
+void AclTable::look_at_prefixes(const OfType& index, std::string_view name, const Subject& subject,
+                                AclOperation operation, Match& match) {
+  for (auto at = index.prefixed.upper_bound(name); at != index.prefixed.begin();) {
+    const auto& [key, acls] = *--at;
+    if (name.starts_with(key)) {
+      look_at(acls, subject, operation, match);
+    } else {
+      name = {name.begin(), std::ranges::mismatch(name, key).in1};
+      at = index.prefixed.upper_bound(name);
+    }
+  }
+}
+
 AclTable::Match AclTable::match(const Subject& subject, const Action& action) const {
   const OfType& index = by_type_.at(static_cast<size_t>(action.resource_type));
   const std::string_view name = action.resource_name;
   Match found;
-  look_at(index.literal, name, subject, action.operation, found);
-  look_at(index.literal, acl_wildcard, subject, action.operation, found);
-  for (const auto& [length, count] : index.prefix_lengths) {
-    if (length > name.size()) {
-      break;
-    }
-    look_at(index.prefixed, name.substr(0, length), subject, action.operation, found);
-  }
+  look_at_literal(index, name, subject, action.operation, found);
+  look_at_literal(index, acl_wildcard, subject, action.operation, found);
+  look_at_prefixes(index, name, subject, action.operation, found);
   return found;
 }
 
@@ -128,16 +137,14 @@ bool AclTable::allows_some(const Subject& subject, AclOperation operation,
   const auto is_left_open = [&](const Acl& allowing) {
     const std::string_view name = allowing.resource_name;
     Match denial;
-    look_at(index.literal, acl_wildcard, subject, operation, denial);
+    look_at_literal(index, acl_wildcard, subject, operation, denial);
     if (PatternType{allowing.pattern_type} == PatternType::Literal) {
       if (name == acl_wildcard) {
         return !denies(denial.acl);
       }
-      look_at(index.literal, name, subject, operation, denial);
+      look_at_literal(index, name, subject, operation, denial);
     }
-    for (const auto& [length, count] : index.prefix_lengths) {
-      look_at(index.prefixed, name.substr(0, length), subject, operation, denial);
-    }
+    look_at_prefixes(index, name, subject, operation, denial);
     return !denies(denial.acl);
   };
   return std::ranges::any_of(by_id_, [&](const auto& entry) {

@@ -5,7 +5,8 @@
 // that allows Read, Write, Delete or Alter also allows Describe, and AlterConfigs allows
 // DescribeConfigs; a denial implies nothing.
 //
-// A lookup does not depend on the number of ACLs: they are hashed by name, then by principal.
+// A lookup hardly depends on the number of ACLs: literal names are hashed, prefixes are sorted, and
+// the ACLs of each are hashed by principal.
 #pragma once
 
 #include <array>
@@ -62,14 +63,17 @@ class AclTable {
 
   struct OfType {
     ByText<ByPrincipal> literal;
-    ByText<ByPrincipal> prefixed;
-    std::map<size_t, size_t> prefix_lengths;  // how many ACLs have each
+    std::map<std::string, ByPrincipal, std::less<>> prefixed;
   };
 
   // Null for an ACL that covers nothing, because its resource type or pattern type is unknown.
   OfType* index_of(const Acl& acl);
-  static void look_at(const ByText<ByPrincipal>& by_name, std::string_view name,
-                      const Subject& subject, AclOperation operation, Match& match);
+  static void look_at(const ByPrincipal& acls, const Subject& subject, AclOperation operation,
+                      Match& match);
+  static void look_at_literal(const OfType& index, std::string_view name, const Subject& subject,
+                              AclOperation operation, Match& match);
+  static void look_at_prefixes(const OfType& index, std::string_view name, const Subject& subject,
+                               AclOperation operation, Match& match);
 
   std::map<Uuid, Acl> by_id_;
   std::array<OfType, static_cast<size_t>(ResourceType::User) + 1> by_type_;
