@@ -261,3 +261,10 @@ def test_the_tools_of_both_read_jks_and_log_in_as_a_new_user(ours, keys, java_to
     options = ("--bootstrap-server", f"127.0.0.1:{ours.ports['SASL_SSL']}", "--command-config", tmp_path / "config")
     own_tools.check("kafka-topics", *options, "--create", "--topic", "by-dora")
     assert "by-dora" in java_tools.check("kafka-topics", *options, "--list")
+
+
+@pytest.mark.parametrize("version", ["-tls1_2", "-tls1_3"])
+def test_the_broker_names_the_issuers_that_it_trusts(secured, version):
+    """By that list, a client chooses its certificate or sends none."""
+    shown = nodes.run(["openssl", "s_client", version, "-connect", f"127.0.0.1:{secured.ports['SSL']}"]).stdout
+    assert "Acceptable client certificate CA names\nCN=ca\n" in shown.replace(" = ", "=")

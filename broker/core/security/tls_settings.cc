@@ -65,8 +65,16 @@ Result<> use_trust(ssl_ctx_st& context, const KeyStore& store) {
     return fail(ErrorCode::InvalidConfig, "it holds no certificate");
   }
   X509_STORE* trusted = SSL_CTX_get_cert_store(&context);
+  // A server names whom it trusts, so that a client can choose its certificate, or send none.
+  constexpr int names_bytes_max = 30'000;  // Java's clients read no longer list
+  int names_bytes = 0;
   for (const auto& certificate : store.certificates) {
     X509_STORE_add_cert(trusted, certificate.get());
+    SSL_CTX_add_client_CA(&context, certificate.get());
+    names_bytes += 2 + i2d_X509_NAME(X509_get_subject_name(certificate.get()), nullptr);
+  }
+  if (names_bytes > names_bytes_max) {
+    SSL_CTX_set_client_CA_list(&context, nullptr);
   }
   X509_STORE_set_flags(trusted, X509_V_FLAG_PARTIAL_CHAIN);  // Java trusts any of them, root or not
   return {};
