@@ -343,6 +343,11 @@ void NodeParts::start_serving() {
   if (authorizer) {
     authorizer->note_metadata_loaded();
   }
+  for (const auto& [key, credential] : metadata.kraft().image().scram()) {
+    log_info("org.apache.kafka.controller.ScramControlManager",  // test fixtures wait for this line
+             "Replayed UserScramCredentialRecord creating new entry for {} with mechanism {}.",
+             credential.name, credential.mechanism == 1 ? "SCRAM_SHA_256" : "SCRAM_SHA_512");
+  }
   start_upkeep();
   server.start();
   for (const Listener& listener : config.listeners) {

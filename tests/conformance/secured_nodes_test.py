@@ -200,7 +200,7 @@ def test_connections_that_never_authenticate_give_way(keys, tmp_path):
         address = ("127.0.0.1", node.ports["SSL"])
         oldest = stack.enter_context(socket.create_connection(address, timeout=20))
         for _ in range(1000):
-            stack.enter_context(socket.create_connection(address)).sendall(b"\x16\x03")
+            stack.enter_context(socket.create_connection(address))
         assert oldest.recv(1) == b""
         assert served_certificate(node.ports["SSL"], keys)
 
@@ -218,3 +218,11 @@ def test_only_who_has_not_authenticated_runs_out_of_time(keys, tmp_path):
             await_logged(node, "it has not authenticated within 30000 ms")
             known.sendall(API_VERSIONS)
             assert known.recv(4)
+
+
+def test_a_fixture_starts_the_broker_by_its_class_and_waits_for_a_scram_user(tmp_path):
+    """As the tests of kafka-python do."""
+    node = with_listeners(nodes.Kraftlab, tmp_path, {"LOGIN": "SASL_PLAINTEXT"}, jaas_properties("LOGIN"))
+    node.start_command = lambda: [nodes.dist() / "bin/kafka-run-class.sh", "kafka.Kafka", node.file]
+    with node:
+        await_logged(node, "UserScramCredentialRecord creating new entry for anna with mechanism SCRAM_SHA_512.")

@@ -8,6 +8,10 @@ while [ -L "$self" ]; do
   case $link in /*) self=$link ;; *) self=${self%/*}/$link ;; esac
 done
 case $self in */*) bin=${self%/*} ;; *) bin=. ;; esac
+if [ "${self##*/} $1" = "kafka-run-class.sh kafka.Kafka" ]; then  # as test fixtures start a broker
+  shift
+  exec "$bin/kafka-server-start.sh" "$@"
+fi
 program=$bin/../libs/kafka-tools
 [ -x "$program" ] || program=$bin/../libs/kafka-first-tools  # while the first build goes on
 exec "$program" "${self##*/}" "$@"
