@@ -69,7 +69,9 @@ def test_only_paths_of_windows_are_translated(way, checkout, tmp_path):
 def test_after_a_build_in_docker_the_checkout_has_the_bat_files(checkout, tmp_path):
     shutil.rmtree(checkout / "build")
     folder = on_windows(checkout) + "\\."
-    done = on_linux(tmp_path, "/", checkout / WINDOWS / "from-windows", "--docker", folder, "C:\\.", "lab", "up")
+    done = on_linux(
+        tmp_path, "/", "bash", checkout / WINDOWS / "from-windows", "--docker", folder, "C:\\.", "lab", "up"
+    )
     assert json.loads(done.stdout) == [str(checkout), "up"] and "does not see C:" in done.stderr
     tools = {file.stem for file in (DIST / "bin").glob("*.sh")}
     assert {file.stem for file in (checkout / "build/kafka/bin/windows").glob("*.bat")} == tools
@@ -152,7 +154,7 @@ def test_without_wsl_the_workbench_is_started_and_gets_the_arguments(wine, check
     compose = ["docker.exe", "compose", "-f", on_windows(checkout / "compose/workbench.yml")]
     assert calls[-2] == [*compose, "up", "-d", "lab"]
     assert calls[-1][:9] == [*compose, "exec", "-T", "lab", "bash", f"/kraftlab/{WINDOWS}/from-windows"]
-    inside = on_linux(tmp_path, "/", checkout / WINDOWS / "from-windows", *calls[-1][9:])
+    inside = on_linux(tmp_path, "/", "bash", checkout / WINDOWS / "from-windows", *calls[-1][9:])
     assert json.loads(inside.stdout) == [str(checkout / "work"), *MEANT]
 
 
