@@ -1,6 +1,7 @@
 #include "broker/handlers/produced_batch.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <string>
 #include <utility>

@@ -5,6 +5,7 @@
 #include "labs/09_batching/rules.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <optional>

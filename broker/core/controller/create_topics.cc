@@ -4,6 +4,7 @@
 // too large, it creates none. Per topic: Topic, Config..., ClearElr (if min.insync.replicas is
 // set), Partition...
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>

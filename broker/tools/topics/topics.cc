@@ -43,7 +43,7 @@ ToolResult<std::vector<TopicListing>> chosen_topics(AdminClient& client, const O
     std::erase_if(topics, [&](const TopicListing& t) { return !filter.matches(t.name); });
   }
   if (options.has("exclude-internal")) {
-    std::erase_if(topics, &TopicListing::is_internal);
+    std::erase_if(topics, [](const TopicListing& t) { return t.is_internal; });
   }
   return topics;
 }

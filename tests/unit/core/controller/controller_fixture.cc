@@ -1,6 +1,7 @@
 #include "tests/unit/core/controller/controller_fixture.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <fstream>
 #include <iterator>

@@ -5,6 +5,7 @@
 //     BrokerRegistrationChange 1 fenced
 //     # a remark, kept as it stands
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <sstream>
