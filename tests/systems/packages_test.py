@@ -47,8 +47,9 @@ def test_what_is_missing_has_the_names_of_the_system(manager, advice, path):
     script(path / manager, "exit 1")
     script(path / "pkg-config", f'[ "$2" != re2 ] && exec {shutil.which("pkg-config")} "$@"')
     (path / "ninja").unlink()
-    done = lab(path, "_install")
-    assert done.returncode == 1 and advice in done.stderr, done.stderr
+    for step in ("_install", "_missing"):  # of ./lab up, and of pip
+        done = lab(path, step)
+        assert done.returncode == 1 and advice in done.stderr, done.stderr
 
 
 def test_every_package_of_a_checkout_has_its_other_names():
