@@ -28,17 +28,20 @@ class FixtureTimes:
             self.ms[report.nodeid] += report.duration * 1000
 
 
+def folders_of_brokers():
+    return {path for parent in ("/dev/shm", tempfile.gettempdir()) for path in Path(parent).glob("kraftlab-??????")}
+
+
 def main():
     sys.path.append(str(PYTHON_FOLDER))
     sys.dont_write_bytecode = True
     os.environ["PYTEST_DISABLE_PLUGIN_AUTOLOAD"] = "1"
     times = FixtureTimes()
-    with tempfile.TemporaryDirectory() as folder:
-        os.environ["TMPDIR"] = folder
-        options = ["-q", "-p", "kraftlab.pytest_plugin", "-p", "no:cacheprovider", str(PYTHON_FOLDER / "example")]
-        if pytest.main(options, plugins=[times]) != 0:
-            return 1
-        left = len(os.listdir(folder))
+    before = folders_of_brokers()
+    options = ["-q", "-p", "kraftlab.pytest_plugin", "-p", "no:cacheprovider", str(PYTHON_FOLDER / "example")]
+    if pytest.main(options, plugins=[times]) != 0:
+        return 1
+    left = len(folders_of_brokers() - before)
     ms = sorted(times.ms.values())
     used = resource.getrusage(resource.RUSAGE_CHILDREN)
     print(f"setup and teardown of {len(ms)} tests: mean {statistics.mean(ms):.0f} ms (target: under {TARGET_MS}),")

@@ -96,7 +96,7 @@ std::string Cluster::properties(int node) const {
   for (const auto& [id, other] : nodes_) {
     if (has_role(other.roles, "controller")) {
       voters += fmt::format("{}{}@127.0.0.1:{}", voters.empty() ? "" : ",", id,
-                            port(id, controller_link));
+                            port(id, needs_relay() ? controller_link : controller));
     }
   }
   std::string listeners;
@@ -104,7 +104,8 @@ std::string Cluster::properties(int node) const {
   const auto listen = [&](const char* name, PortOffset at, PortOffset link) {
     const char* comma = listeners.empty() ? "" : ",";
     listeners += fmt::format("{}{}://127.0.0.1:{}", comma, name, port(node, at));
-    advertised += fmt::format("{}{}://127.0.0.1:{}", comma, name, port(node, link));
+    advertised += fmt::format("{}{}://127.0.0.1:{}", comma, name,
+                              port(node, needs_relay() ? link : at));
   };
   const bool is_broker = has_role(roles, "broker");
   if (is_broker) {
@@ -203,6 +204,9 @@ Result<> Cluster::start_links() {
 }
 
 Result<std::string> Cluster::ask_links(const std::string& order) {
+  if (!needs_relay()) {
+    return "";
+  }
   if (!links_) {
     return kafka::fail(
         kafka::ErrorCode::InvalidRequest,
@@ -267,6 +271,10 @@ Result<> Cluster::await_node(int id) {
                                          ready.error().message, log.string()));
 }
 
+bool Cluster::is_ready(int id) const {
+  return read_file(folder_of(id) / "server.log").contains("Kafka Server started");
+}
+
 // False when it had to be killed.
 bool Cluster::end_node(int id, Deadline deadline) {
   Process& process = *nodes_.at(id).process;
@@ -287,7 +295,9 @@ Result<std::unique_ptr<Cluster>> Cluster::start(const fs::path& dist, const fs::
   }
   TRY(cluster->choose_ports());
   TRY(cluster->write_files());
-  TRY(cluster->start_links());
+  if (cluster->needs_relay()) {
+    TRY(cluster->start_links());
+  }
   for (const auto& [id, node] : cluster->nodes_) {
     TRY(cluster->launch(id));
   }

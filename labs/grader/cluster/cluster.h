@@ -72,6 +72,7 @@ class Cluster {
   // Whether a cluster of that many nodes understands the order.
   static Result<> check_order(const std::string& order, int nodes);
   Result<> await_node(int node);
+  bool is_ready(int node) const;  // its latest start has got that far
   Result<std::string> cuts();  // "1-2 1-3"
 
   // All at once, so that a quorum is there while brokers hand over what they lead. Returns those
@@ -88,6 +89,8 @@ class Cluster {
   Cluster(const std::filesystem::path& dist, const std::filesystem::path& folder, ClusterPlan plan)
       : dist_(dist), folder_(std::filesystem::absolute(folder)), plan_(std::move(plan)) {}
 
+  // A test's single node starts sooner without one. A lasting cluster is found by its relay.
+  bool needs_relay() const { return plan_.lasting || size() > 1; }
   std::string properties(int node) const;
   Result<> choose_ports();
   Result<> write_files();

@@ -20,10 +20,21 @@ rm -rf "$0" 2>/dev/null || { sleep 1; rm -rf "$0"; })";
 
 constexpr std::chrono::seconds removal_max{60};
 
+// On a disk, the fsyncs of a broker's start and the removal take as long as all the rest. A
+// container's /dev/shm has only 64 MB.
+std::string usual_temporary_parent() {
+  constexpr uintmax_t memory_bytes_min = uintmax_t{1} << 30;
+  std::error_code error;
+  const auto memory = std::filesystem::space("/dev/shm", error);
+  const bool fits = !error && memory.available >= memory_bytes_min && access("/dev/shm", W_OK) == 0;
+  return fits ? "/dev/shm" : "/tmp";
+}
+
 }  // namespace
 
 Result<std::unique_ptr<TemporaryFolder>> TemporaryFolder::make() {
-  const auto parent = std::filesystem::absolute(from_environment("TMPDIR", "/tmp"));
+  const auto parent =
+      std::filesystem::absolute(from_environment("TMPDIR", usual_temporary_parent()));
   std::string path = parent / "kraftlab-XXXXXX";
   std::array ends = {-1, -1};
   const bool is_made = pipe2(ends.data(), O_CLOEXEC) == 0 && mkdtemp(path.data()) != nullptr;

@@ -1,4 +1,5 @@
-// TemporaryFolder: a private folder in TMPDIR, which is removed however this program ends.
+// TemporaryFolder: a private folder, which is removed however this program ends. It is in TMPDIR;
+// without that in /dev/shm if 1 GB is free there, else in /tmp.
 //
 // A destructor does not run after SIGKILL. So a shell in a session of its own removes the folder, as
 // soon as a pipe from this program closes.

@@ -91,11 +91,6 @@ bool flush_recording_at(const std::string& address) {
   return ready > 0;
 }
 
-// Of an order that Cluster::check_order has passed, and that names one node.
-int node_in(const std::string& order) {
-  return std::stoi(order.substr(order.find(' ')));
-}
-
 // SIGSTOP takes effect a moment after it was sent, and never on a node that has ended by itself.
 void await_pause(pid_t node) {
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(2);
@@ -217,16 +212,21 @@ Result<> TestCluster::act(const std::string& order) {
   }
   TRY(cluster_->obey(order));
   if (order.starts_with("pause ")) {
-    await_pause(cluster_->pid(node_in(order)));
+    await_pause(cluster_->pid(std::stoi(order.substr(order.find(' ')))));
   }
   return add_deed(folder_->path(), order);
 }
 
 // A node is ready only once it reaches a quorum. Without one, the test has more to do first.
-Result<> TestCluster::await_restart(int node) {
+Result<> TestCluster::await_restarts() {
   const std::string cuts = TRY(cluster_->cuts());
-  const bool has_quorum = cuts.empty() && 2 * std::ssize(awake_nodes()) > cluster_->size();
-  return has_quorum ? cluster_->await_node(node) : Result<>{};
+  const std::vector<int> awake = awake_nodes();
+  if (cuts.empty() && 2 * std::ssize(awake) > cluster_->size()) {
+    for (const int node : awake) {
+      TRY(cluster_->await_node(node));
+    }
+  }
+  return {};
 }
 
 int TestCluster::marks_fd() {
@@ -256,7 +256,8 @@ Result<> TestCluster::follow_marks() {
 
 Result<> TestCluster::flush_recordings() {
   for (const int node : awake_nodes()) {
-    if (!flush_recording_at(cluster_->address(node))) {
+    // One that waits for a quorum listens already, but accepts no connection.
+    if (cluster_->is_ready(node) && !flush_recording_at(cluster_->address(node))) {
       return refusal(fmt::format("node {} does not write out its recording", node));
     }
   }
@@ -324,7 +325,7 @@ Result<std::string> TestCluster::answer(const std::string& order) {
   }
   TRY(act(order));
   if (is("restart", 1)) {
-    TRY(await_restart(node_in(order)));
+    TRY(await_restarts());
   }
   return "";
 }

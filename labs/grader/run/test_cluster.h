@@ -61,7 +61,7 @@ class TestCluster {
 
   Result<> plan_faults(const TestClusterPlan& plan);
   Result<> act(const std::string& order);
-  Result<> await_restart(int node);
+  Result<> await_restarts();
   Result<> create(const std::vector<std::string>& topics);
   std::vector<int> awake_nodes() const;
   Result<> flush_recordings();
