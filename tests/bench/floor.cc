@@ -1,10 +1,10 @@
-// bench-floor PORT FOLDER: the least that a server can do with the load that bench-load sends.
+// bench-floor PORT FOLDER [KEY_FILE]: the least that a server can do with the load that bench-load sends.
 //
 // Produce: receive, find the records, verify their CRC32C, write them to a file,
 // answer. Fetch: a small header, then a range of that file by sendfile. No topics, no
 // offsets inside of batches, no validation, nothing durable: what a broker does on
 // top of this is what the ratios in the bench's table show. One blocking thread for
-// each connection.
+// each connection. With a key it speaks TLS, and has to read the file to encrypt it.
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <netinet/tcp.h>
@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstdio>
 #include <mutex>
@@ -173,6 +174,18 @@ void send_file(Socket& client, int fd, std::pair<int64_t, int64_t> range) {
   fcntl(client.fd(), F_SETFL, flags);
 }
 
+void encrypt_file(Socket& client, int fd, std::pair<int64_t, int64_t> range) {
+  std::array<uint8_t, 64U << 10U> part;
+  for (int64_t done = 0; done < range.second;) {
+    const size_t wanted = std::min(part.size(), static_cast<size_t>(range.second - done));
+    const ssize_t got = pread(fd, part.data(), wanted, range.first + done);
+    if (got <= 0 || !client.encrypt(BytesView(part).first(static_cast<size_t>(got)))) {
+      return;
+    }
+    done += got;
+  }
+}
+
 void answer_one(Store& store, Socket& client, BytesView frame, Writer& answer) {
   answer.clear();
   Reader reader(frame);
@@ -182,26 +195,35 @@ void answer_one(Store& store, Socket& client, BytesView frame, Writer& answer) {
     client.try_send(answer.bytes());
   } else if (request.api_key == 1) {
     const auto range = fetch(store, reader, request, answer);
-    (void)!send(client.fd(), answer.bytes().data(), answer.size(), MSG_MORE | MSG_NOSIGNAL);
-    send_file(client, store.fd, range);
+    if (client.has_tls()) {
+      client.encrypt(answer.bytes());
+      encrypt_file(client, store.fd, range);
+    } else {
+      (void)!send(client.fd(), answer.bytes().data(), answer.size(), MSG_MORE | MSG_NOSIGNAL);
+      send_file(client, store.fd, range);
+    }
     client.try_send(Bytes{0, 0, 0});
   } else {
     die("the floor answers Produce and Fetch alone");
   }
 }
 
-void serve(Store& store, Socket client) {
+void serve(Store& store, Socket client, ssl_ctx_st* tls) {
   const int on = 1;
   setsockopt(client.fd(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-  Bytes buffer(receive_bytes);
+  if (tls != nullptr && !client.start_tls(*tls)) {
+    return;
+  }
+  const auto memory = std::make_unique_for_overwrite<uint8_t[]>(receive_bytes);
+  const std::span<uint8_t> buffer(memory.get(), receive_bytes);
   Writer answer;
   size_t held = 0;
   while (true) {
-    const ssize_t got = recv(client.fd(), &buffer[held], buffer.size() - held, 0);
-    if (got <= 0) {
+    const size_t got = client.receive_some(buffer.subspan(held));
+    if (got == 0) {
       return;
     }
-    held += static_cast<size_t>(got);
+    held += got;
     size_t at = 0;
     while (held - at >= length_prefix_bytes) {
       const auto size = static_cast<size_t>(Reader(BytesView(buffer).subspan(at)).int32());
@@ -221,7 +243,7 @@ void serve(Store& store, Socket client) {
   }
 }
 
-int run(uint16_t port, const std::string& folder) {
+int run(uint16_t port, const std::string& folder, ssl_ctx_st* tls) {
   Store store;
   store.fd = open((folder + "/floor.log").c_str(), O_CREAT | O_TRUNC | O_RDWR | O_CLOEXEC, 0644);
   const Socket listener(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
@@ -238,7 +260,7 @@ int run(uint16_t port, const std::string& folder) {
   }
   while (true) {
     Socket client(accept(listener.fd(), nullptr, nullptr));
-    std::thread(serve, std::ref(store), std::move(client)).detach();
+    std::thread(serve, std::ref(store), std::move(client), tls).detach();
   }
 }
 
@@ -246,8 +268,9 @@ int run(uint16_t port, const std::string& folder) {
 }  // namespace kafka::bench
 
 int main(int argc, char** argv) {
-  if (argc != 3) {
-    kafka::bench::die("usage: bench-floor PORT FOLDER");
+  if (argc != 3 && argc != 4) {
+    kafka::bench::die("usage: bench-floor PORT FOLDER [KEY_FILE]");
   }
-  return kafka::bench::run(static_cast<uint16_t>(std::atoi(argv[1])), argv[2]);
+  ssl_ctx_st* tls = argc == 4 ? &kafka::bench::new_tls_context(argv[3]) : nullptr;
+  return kafka::bench::run(static_cast<uint16_t>(std::atoi(argv[1])), argv[2], tls);
 }

@@ -11,8 +11,11 @@
 //             [--each 1]: with the time of each request
 //   fetch     --port P --pid S --topic T --max-bytes B --amount N --warmup W [--verify 1]
 //             N and W are requests of produce and bytes of fetch
+//   connect   --port P --pid S --topic T --amount N
+//             N connections, one after another, each for one record
 //   usage     --pid S
 //
+// With --tls 1, produce, fetch and connect speak TLS.
 // S is a process id, or several with commas between them: the cost is that of all together.
 // Each prints one line of JSON. Times named *_ns are of CLOCK_MONOTONIC, as Python's
 // time.monotonic_ns() is. CPU time is that of process S, all its threads, by the nanosecond.
@@ -164,6 +167,17 @@ int create(const Options& options) {
 
 // ---- Load ----
 
+Socket connect_for_load(const Options& options) {
+  Socket server = Socket::connect_within(options.port(), patience_ms);
+  if (options.number("tls", 0) != 0) {
+    static ssl_ctx_st& context = new_tls_context();
+    if (!server.start_tls(context)) {
+      die("the TLS handshake failed");
+    }
+  }
+  return server;
+}
+
 // What the server used between two moments.
 struct Meter {
   std::vector<int> pids;
@@ -212,7 +226,7 @@ int produce(const Options& options) {
   const int64_t requests = options.number("amount");
   const int64_t in_flight = options.number("in-flight");
 
-  Socket server = Socket::connect_within(options.port(), patience_ms);
+  Socket server = connect_for_load(options);
   std::vector<int64_t> latencies;
   latencies.reserve(static_cast<size_t>(requests + options.number("warmup")));
   pipeline(server, request, options.number("warmup"), in_flight, latencies);
@@ -286,7 +300,7 @@ struct Fetcher {
 int fetch(const Options& options) {
   const std::string topic = options.text("topic");
   const auto max_bytes = static_cast<int32_t>(options.number("max-bytes"));
-  Fetcher fetcher{.server = Socket::connect_within(options.port(), patience_ms),
+  Fetcher fetcher{.server = connect_for_load(options),
                   .request = fetch_request(topic, 0, 0, max_bytes),
                   .offset_position = fetch_offset_position(topic),
                   .verify = options.number("verify", 0) != 0};
@@ -296,6 +310,21 @@ int fetch(const Options& options) {
   const double seconds = meter.seconds();
   std::printf("{\"bytes\": %" PRId64 ", \"seconds\": %.6f, \"cpu_s\": %.6f}\n", bytes, seconds,
               meter.cpu_seconds());
+  return 0;
+}
+
+int connect_often(const Options& options) {
+  Bytes request = produce_request(options.text("topic"), 0, Acks::All, batch_of(1, 100));
+  const int64_t connections = options.number("amount");
+  std::vector<int64_t> latencies;
+  const Meter meter{options.pids()};
+  for (int64_t i = 0; i < connections; ++i) {
+    Socket server = connect_for_load(options);
+    pipeline(server, request, 1, 1, latencies);
+  }
+  const double seconds = meter.seconds();
+  std::printf("{\"requests\": %" PRId64 ", \"seconds\": %.6f, \"cpu_s\": %.6f}\n", connections,
+              seconds, meter.cpu_seconds());
   return 0;
 }
 
@@ -318,10 +347,11 @@ int main(int argc, char** argv) {
   using namespace kafka::bench;
   const std::map<std::string, int (*)(const Options&)> commands = {
       {"first-ack", first_ack}, {"create", create}, {"leader", leader},
-      {"produce", produce},     {"fetch", fetch},   {"usage", usage}};
+      {"produce", produce},     {"fetch", fetch},   {"usage", usage},
+      {"connect", connect_often}};
   const auto command = commands.find(argc > 1 ? argv[1] : "");
   if (command == commands.end()) {
-    die("usage: bench-load first-ack|create|produce|fetch|usage --option VALUE …");
+    die("usage: bench-load first-ack|create|produce|fetch|connect|usage --option VALUE …");
   }
   return command->second(Options(argc, argv));
 }

@@ -11,6 +11,7 @@ from statistics import median
 
 import cluster
 import groups
+import security
 import transactions
 from servers import ApacheKafka, Floor, Ours, free_ports
 
@@ -73,9 +74,9 @@ class Bench:
         base = self.options.port_base
         return (base, base + 1) if base else free_ports(2)
 
-    def make(self, kind):
+    def make(self, kind, ports=None):
         folder = self.new_folder(kind)
-        ports = self.ports()
+        ports = ports or self.ports()
         if kind == "floor":
             return Floor(folder, ports, self.options.programs)
         if kind == "ours":
@@ -255,6 +256,9 @@ class Bench:
                 found.update(transactions.measures(self, kind))
             if kind != "floor" and "groups" in self.options.only:
                 found.update(groups.measures(self, kind))
+        if "security" in self.options.only:
+            for name, found in security.measures(self, kinds).items():
+                measured[name].update(found)
         return measured
 
     def close(self):

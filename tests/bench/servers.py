@@ -96,10 +96,12 @@ class Floor(Server):
 
     def __init__(self, folder, ports, programs):
         super().__init__(folder, ports)
-        self.program = Path(programs) / "bench-floor"
+        self.program = Path(programs).resolve() / "bench-floor"
+        self.key_file = None  # with one, it speaks TLS
 
     def command(self):
-        return [str(self.program), str(self.port), str(self.folder)]
+        return [str(self.program), str(self.port), str(self.folder),
+                *([str(self.key_file)] if self.key_file else [])]
 
 
 class Broker(Server):

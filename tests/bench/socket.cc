@@ -2,11 +2,13 @@
 
 #include <arpa/inet.h>
 #include <netinet/tcp.h>
+#include <openssl/ssl.h>
 #include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
 
 #include <cerrno>
+#include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <fstream>
@@ -16,6 +18,7 @@ namespace {
 
 constexpr size_t frame_bytes_max = 256 * 1024 * 1024;
 constexpr int64_t retry_pause_ns = 200'000;
+constexpr int tls_buffer_bytes = 128 * 1024;  // one system call sends many records
 
 void pause() {
   const timespec time{0, retry_pause_ns};
@@ -37,6 +40,22 @@ int64_t monotonic_ns() {
   timespec now;
   clock_gettime(CLOCK_MONOTONIC, &now);
   return as_ns(now);
+}
+
+ssl_ctx_st& new_tls_context(const std::string& key_file) {
+  std::signal(SIGPIPE, SIG_IGN);  // OpenSSL writes without MSG_NOSIGNAL
+  SSL_CTX* context = SSL_CTX_new(TLS_method());
+  SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
+  SSL_CTX_set_ciphersuites(context, "TLS_AES_256_GCM_SHA384");
+  SSL_CTX_set1_groups_list(context, "X25519");
+  SSL_CTX_set_num_tickets(context, 0);
+  SSL_CTX_set_read_ahead(context, 1);
+  if (!key_file.empty() &&
+      (SSL_CTX_use_certificate_chain_file(context, key_file.c_str()) != 1 ||
+       SSL_CTX_use_PrivateKey_file(context, key_file.c_str(), SSL_FILETYPE_PEM) != 1)) {
+    die(key_file + " does not hold a key and its certificate");
+  }
+  return *context;
 }
 
 Socket::~Socket() {
@@ -70,7 +89,30 @@ Socket Socket::connect_within(uint16_t port, int64_t timeout_ms) {
   die("nobody listens on port " + std::to_string(port));
 }
 
+bool Socket::start_tls(ssl_ctx_st& context) {
+  tls_.reset(SSL_new(&context), SSL_free);
+  BIO* gathered = BIO_new(BIO_f_buffer());
+  BIO_set_write_buffer_size(gathered, tls_buffer_bytes);
+  SSL_set_bio(tls_.get(), BIO_new_socket(fd_, BIO_NOCLOSE),
+              BIO_push(gathered, BIO_new_socket(fd_, BIO_NOCLOSE)));
+  const bool is_server = SSL_CTX_get0_certificate(&context) != nullptr;
+  return (is_server ? SSL_accept(tls_.get()) : SSL_connect(tls_.get())) == 1;
+}
+
+bool Socket::encrypt(BytesView bytes) {
+  return SSL_write(tls_.get(), bytes.data(), static_cast<int>(bytes.size())) > 0;
+}
+
+size_t Socket::receive_some(std::span<uint8_t> to) {
+  const ssize_t got = has_tls() ? SSL_read(tls_.get(), to.data(), static_cast<int>(to.size()))
+                                : recv(fd_, to.data(), to.size(), 0);
+  return got > 0 ? static_cast<size_t>(got) : 0;
+}
+
 bool Socket::try_send(BytesView bytes) {
+  if (has_tls()) {
+    return encrypt(bytes) && BIO_flush(SSL_get_wbio(tls_.get())) == 1;
+  }
   while (!bytes.empty()) {
     const ssize_t sent = send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
     if (sent <= 0) {
@@ -89,7 +131,8 @@ void Socket::send_all(BytesView bytes) {
 
 bool Socket::receive_exactly(uint8_t* to, size_t size) {
   while (size > 0) {
-    const ssize_t got = recv(fd_, to, size, MSG_WAITALL);
+    const ssize_t got = has_tls() ? static_cast<ssize_t>(receive_some({to, size}))
+                                  : recv(fd_, to, size, MSG_WAITALL);
     if (got <= 0) {
       return false;
     }
