@@ -13,6 +13,7 @@
 #include "labs/grader/course/mistake.h"
 #include "labs/grader/course/startable.h"
 #include "labs/grader/language/recorded_text.h"
+#include "labs/grader/model/access_view.h"
 #include "labs/grader/os/folder_watch.h"
 #include "labs/grader/os/learner_file.h"
 #include "labs/grader/os/text_columns.h"
@@ -173,6 +174,12 @@ Result<Graded> plan_of(const Places& places, const std::string& wanted,
       return kafka::fail(
           kafka::ErrorCode::InvalidRequest,
           fmt::format("lab {} runs on a cluster, which --engine kafka does not start", lab.id));
+    }
+    if (is_secured(code->make_data(0))) {
+      return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                         fmt::format("lab {} is graded by logins, which only kraftlab's broker "
+                                     "records; leave out --engine kafka",
+                                     lab.id));
     }
     auto kafka = TRY(find_kafka(fs::absolute(places.state)));
     plan.kafka = std::move(kafka);

@@ -96,6 +96,10 @@ Result<History> read_history(const std::vector<evidence::Entry>& entries) {
       auto end = TRY(parse_run_end(entry.text));
       history.end = std::move(end);
       history.is_sealed = has_seal(entry.text);
+    } else if (entry.type == evidence::Type::Connection) {
+      history.connections[entry.connection] = {entry.text, entry.process.group, entry.time_us};
+    } else if (entry.type == evidence::Type::Disconnection) {
+      history.connections[entry.connection].is_closed = true;
     }
   }
   return history;

@@ -2,6 +2,7 @@
 // (broker/evidence/history.h), and what the grader wrote about the run.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -19,10 +20,19 @@ using kafka::evidence::Exchange;
 using kafka::evidence::for_each;
 using kafka::evidence::ProgramState;
 
+// A connection that a broker accepted. It may have no request, as after a failed TLS handshake.
+struct AcceptedConnection {
+  std::string listener;
+  int process_group = 0;  // 0: not known
+  int64_t time_us = 0;
+  bool is_closed = false;
+};
+
 struct History : kafka::evidence::History {
   RunData run;
   std::optional<RunEnd> end;  // none: the run was cut short
   bool is_sealed = false;     // its end has a seal, as it has in all but the earliest versions
+  std::map<uint64_t, AcceptedConnection> connections = {};
 
   // The exchange that set off the n-th planned fault; nullptr when it did not fire.
   const Exchange* fault(size_t n) const;

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "labs/grader/model/json_text.h"
 
 namespace kraftlab {
@@ -28,6 +30,10 @@ const std::vector<std::string>& RunData::list(const std::string& name) const {
   static const std::vector<std::string> none;
   auto found = lists.find(name);
   return found == lists.end() ? none : found->second;
+}
+
+bool RunData::expects_errors_of(int act) const {
+  return std::ranges::count(list(".expected-errors"), std::to_string(act + 1)) > 0;
 }
 
 std::string to_json(const RunData& data) {

@@ -53,6 +53,8 @@ struct RunData {
 
   // An empty list where there is none of that name.
   const std::vector<std::string>& list(const std::string& name) const;
+  // The list `.expected-errors` has this act's program: neither its output nor its status is shown.
+  bool expects_errors_of(int act) const;
 
   bool operator==(const RunData&) const = default;
 };

@@ -175,7 +175,10 @@ class Crew {
     if (const auto act = act_named(deed, "act ")) {
       return programs_.start(*act);
     }
-    if (!deed.starts_with("sql ") && !deed.starts_with("send ")) {
+    if (constexpr std::string_view note = "note "; deed.starts_with(note)) {
+      return add_deed(plan_.program.evidence.parent_path(), deed.substr(note.size()));
+    }
+    if (!deed.starts_with("sql ") && !deed.starts_with("send ") && !deed.starts_with("intrude ")) {
       announce(msg("planned step: {}. Errors from your client are expected now", deed));
     }
     if (const auto act = act_named(deed, "kill program ")) {

@@ -24,7 +24,9 @@
 //   resume program N          lets it continue (SIGCONT)
 //   send LIST to TOPIC        the grader writes the lines of that list
 //   sql STATEMENT             is run in the run's database (labs/grader/run/database.h)
-//   others                    are done to a cluster's nodes (labs/grader/cluster/cluster.h)
+//   note TEXT                 only goes into the evidence, for the story
+//   others                    are done to a cluster's nodes (labs/grader/cluster/cluster.h), or to a
+//                             secured broker (labs/grader/run/run_security.h)
 //
 // The run ends when every program has ended (and no cue came for a while), when the verdict is
 // certain, when the programs have made no progress for `idle_limit_s`, or at the time limit.

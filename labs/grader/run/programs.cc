@@ -39,7 +39,9 @@ int64_t milliseconds_since(steady_clock::time_point began) {
 }
 
 Programs::Programs(const ProgramPlan& plan, const RunData& data)
-    : plan_(plan), acts_(data.acts.empty() ? std::vector<Environment>{{}} : data.acts) {}
+    : plan_(plan),
+      data_(data),
+      acts_(data.acts.empty() ? std::vector<Environment>{{}} : data.acts) {}
 
 bool Programs::has_variable(const Member& member, const std::string& variable) const {
   return std::ranges::any_of(acts_.at(static_cast<size_t>(member.start.act)), [&](const auto& one) {
@@ -65,7 +67,11 @@ Result<> Programs::start(size_t act) {
   const std::string id = fmt::format("{}-{}", getpid(), realtime_us());
   Environment variables = acts_.at(act);
   variables["LAB_START"] = id;
-  auto process = TRY(Process::start(command_of({fs::absolute(plan_.solution) / "run"}, variables)));
+  Command command = command_of({fs::absolute(plan_.solution) / "run"}, variables);
+  if (data_.expects_errors_of(static_cast<int>(act))) {
+    command.output = plan_.evidence.parent_path() / "expected-errors.log";
+  }
+  auto process = TRY(Process::start(command));
   members_.push_back(
       {std::move(process), {.act = static_cast<int>(act)}, steady_clock::now(), "LAB_START=" + id});
   return note(members_.back(), ProgramState::Is::Started);

@@ -55,6 +55,7 @@ class Programs {
   Result<> note(const Member& member, ProgramState::Is is, int status = 0) const;
 
   const ProgramPlan& plan_;
+  const RunData& data_;
   std::vector<Environment> acts_;
   std::vector<Member> members_;
 };

@@ -11,6 +11,7 @@
 #include "labs/grader/course/startable.h"
 #include "labs/grader/course/tool_shelf.h"
 #include "labs/grader/language/recorded_text.h"
+#include "labs/grader/model/access_view.h"
 #include "labs/grader/model/seal.h"
 #include "labs/grader/os/local_time.h"
 #include "labs/grader/os/text_file.h"
@@ -22,6 +23,7 @@
 #include "labs/grader/run/dead_members.h"
 #include "labs/grader/run/evidence_watch.h"
 #include "labs/grader/run/run_kit.h"
+#include "labs/grader/run/run_security.h"
 #include "labs/grader/run/topic_setup.h"
 #include "labs/grader/services/broker_process.h"
 #include "labs/sandbox/sandbox.h"
@@ -35,7 +37,14 @@ using std::chrono::steady_clock;
 constexpr int port_tries = 5;
 constexpr std::chrono::milliseconds database_run_ahead{400};  // a program may have to start psql
 
-std::string properties(const fs::path& folder, const RunData& data, uint16_t port,
+std::string plaintext_listeners(uint16_t port, uint16_t controller_port) {
+  return fmt::format(
+      "listeners=PLAINTEXT://127.0.0.1:{},CONTROLLER://127.0.0.1:{}\n"
+      "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT\n",
+      port, controller_port);
+}
+
+std::string properties(const fs::path& folder, const RunData& data, const std::string& listeners,
                        uint16_t controller_port) {
   const std::string faults = fmt::format("{}", fmt::join(data.faults, "; "));
   std::string more;
@@ -45,9 +54,8 @@ std::string properties(const fs::path& folder, const RunData& data, uint16_t por
   return fmt::format(
       "process.roles=broker,controller\n"
       "node.id=1\n"
-      "listeners=PLAINTEXT://127.0.0.1:{0},CONTROLLER://127.0.0.1:{1}\n"
+      "{0}"
       "controller.listener.names=CONTROLLER\n"
-      "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT\n"
       "controller.quorum.voters=1@127.0.0.1:{1}\n"
       "log.dirs={2}\n"
       "offsets.topic.replication.factor=1\n"
@@ -56,7 +64,7 @@ std::string properties(const fs::path& folder, const RunData& data, uint16_t por
       "group.initial.rebalance.delay.ms=0\n"
       "kraftlab.evidence.path={3}\n"
       "{4}{5}\n{6}",
-      port, controller_port, (folder / "data").string(), (folder / "evidence").string(),
+      listeners, controller_port, (folder / "data").string(), (folder / "evidence").string(),
       faults.empty() ? "" : "kraftlab.faults=", faults, more);
 }
 
@@ -66,13 +74,16 @@ struct Broker {
   std::optional<Process> behind = std::nullopt;  // Apache Kafka, when `process` is its proxy
 };
 
-Result<Broker> start_broker(const RunPlan& plan, const RunData& data, const fs::path& folder) {
+Result<Broker> start_broker(const RunPlan& plan, const RunData& data, const fs::path& folder,
+                            std::optional<RunSecurity>& security) {
   std::string reason;
   for (int attempt = 0; attempt < port_tries; ++attempt) {
     const uint16_t port = free_port();
     const uint16_t controller_port = free_port(port);
-    auto written = write_run_file(folder / "server.properties",
-                                  properties(folder, data, port, controller_port));
+    const std::string listeners = security ? security->listen(port, controller_port)
+                                           : plaintext_listeners(port, controller_port);
+    auto written = write_private_file(folder / "server.properties",
+                                      properties(folder, data, listeners, controller_port));
     if (written && attempt == 0) {
       written = format_storage(plan.dist, folder / "server.properties");
     }
@@ -205,11 +216,20 @@ Result<> send_list(const RunData& data, const std::string& bootstrap, const std:
 // One broker, and the program beside it.
 Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const RunData& data,
                                  const fs::path& folder) {
-  auto broker = TRY(start_broker(plan, data, folder));
+  std::optional<RunSecurity> security;
+  if (is_secured(data)) {
+    security = TRY(RunSecurity::make(data, folder));
+  }
+  auto broker = TRY(start_broker(plan, data, folder, security));
   // The broker records a connection when it closes. That must precede the start of the program in
   // the evidence, or the console takes the connection for the program's.
   EvidenceWatch recorded(folder / "evidence");
-  TRY(prepare_topics(data, broker.bootstrap, [&] { recorded.await_disconnections(); }));
+  if (security) {
+    TRY(security->prepare());
+    recorded.await_disconnections();
+  } else {
+    TRY(prepare_topics(data, broker.bootstrap, [&] { recorded.await_disconnections(); }));
+  }
   const int64_t began_us = realtime_us();
   ProgramPlan program = program_plan(plan, folder, broker.bootstrap);
   std::unique_ptr<Database> database;
@@ -232,10 +252,13 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
     add_database(crew, *database, data, broker.bootstrap);
   }
   crew.deed = [&](const std::string& deed) {
+    if (security) {
+      return security->carry_out(deed);
+    }
     return deed.starts_with("send ") ? send_list(data, broker.bootstrap, deed)
                                      : database->change(deed.substr(deed.find(' ') + 1));
   };
-  auto end = run_crew(crew, data);
+  auto end = run_crew(crew, security ? security->with_addresses() : data);
   if (database) {
     TRY(database->finish());
   }

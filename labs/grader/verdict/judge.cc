@@ -116,7 +116,8 @@ struct OddEnd {
 OddEnd odd_end(const History& history) {
   const bool stopped_by_us = history.run.together || !history.run.nodes.empty();
   for (const Start& start : history.end->starts) {
-    if (find_program(history, start.act + 1, ProgramState::Is::Suspended) != nullptr) {
+    if (find_program(history, start.act + 1, ProgramState::Is::Suspended) != nullptr ||
+        history.run.expects_errors_of(start.act)) {
       continue;  // a rule says how it should end
     }
     const int signal = start.exit_code > 128 ? start.exit_code - 128 : 0;

@@ -126,6 +126,8 @@ const std::vector<Exception> exceptions = {
     {"labs/grader/run/topic_setup.cc", "broker/tools/", "prepares topics with the tools' client"},
     {"labs/grader/run/dead_members.cc", "broker/tools/admin/",
      "removes a crashed member from its group with the tools' client"},
+    {"labs/grader/run/run_security.", "broker/tools/admin/", "adds users with the tools' client"},
+    {"labs/grader/run/intruder.h", "broker/tools/admin/", "intrudes with the tools' client"},
     {"labs/proxy/", "broker/io/", "records what comes and goes, as a broker does"},
     {"labs/proxy/", "broker/tools/client/", "reaches secured brokers with the tools' client"},
 };

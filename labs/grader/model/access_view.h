@@ -1,0 +1,51 @@
+// Who logged in, what the authorizer denied, and which ACLs exist, in a secured run
+// (labs/grader/run/run_security.h). Only kraftlab's broker records logins and denials.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "labs/grader/model/model.h"
+
+namespace kraftlab {
+
+// The listeners that a program is told about.
+inline constexpr std::string_view tls_listener = "SASL_SSL";
+inline constexpr std::string_view no_tls_listener = "SASL_PLAINTEXT";
+// Only this program (its act, from 1) knows the listener's address.
+std::string impostor_listener(int program);
+
+inline constexpr std::string_view new_password_deed = "change the password of ";
+
+bool is_secured(const RunData& data);
+
+// The request that completed a login.
+struct UserLogin : Fact {
+  std::string principal;
+  std::string mechanism;
+};
+
+// The request that the authorizer refused, in whole or in part.
+struct DeniedRequest : Fact {
+  kafka::evidence::Denial denial;
+};
+
+// An ACL, with the request that created it.
+struct StoredAcl : Fact {
+  kafka::AccessControlEntryRecord acl;
+};
+
+std::vector<UserLogin> logins_of(const Model& model);
+// Each SaslHandshake and SaslAuthenticate that got an error.
+std::vector<Fact> refused_logins_of(const Model& model);
+std::map<uint64_t, std::string> principals_by_connection(const Model& model);
+std::vector<DeniedRequest> denials_of(const Model& model);
+// Also those that got an error. Empty if the request is no CreateAcls.
+std::vector<StoredAcl> acls_asked_for(const Model& model, const Exchange& exchange);
+// Those that no DeleteAcls has removed.
+std::vector<StoredAcl> acls_of(const Model& model);
+
+}  // namespace kraftlab

@@ -1,0 +1,325 @@
+#include "labs/grader/run/run_security.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <ranges>
+#include <sstream>
+#include <utility>
+
+#include "broker/base/text.h"
+#include "broker/core/controller/scram.h"
+#include "broker/core/security/acl.h"
+#include "broker/core/security/sasl_mechanisms.h"
+#include "broker/tools/admin/topic_admin.h"
+#include "labs/grader/model/access_view.h"
+#include "labs/grader/os/certificates.h"
+#include "labs/grader/os/text_file.h"
+#include "labs/grader/run/intruder.h"
+#include "labs/grader/run/run_kit.h"
+#include "protocol/api/30_create_acls.h"
+#include "protocol/api/51_alter_user_scram_credentials.h"
+
+namespace kraftlab {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* graders_user = "grader";
+constexpr const char* intruders_user = "intruder";
+constexpr std::string_view graders_listener = "GRADER";
+constexpr int64_t security_step_ms_max = 30'000;
+
+constexpr std::string_view secured_properties = R"(listeners={listeners}
+listener.security.protocol.map={protocols}
+inter.broker.listener.name=GRADER
+sasl.mechanism.inter.broker.protocol=PLAIN
+ssl.keystore.type=PEM
+ssl.keystore.location={folder}/keys/broker.pem
+ssl.truststore.type=PEM
+ssl.truststore.location={folder}/lab-data/ca.crt
+sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512
+listener.name.grader.sasl.enabled.mechanisms=PLAIN
+listener.name.grader.plain.sasl.jaas.config={grader} user_grader="{password}";
+listener.name.sasl_plaintext.sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256,SCRAM-SHA-512
+listener.name.sasl_plaintext.plain.sasl.jaas.config={plain} required{users};
+authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+super.users=User:grader;User:{super_user}
+)";
+constexpr std::string_view plain_module = "org.apache.kafka.common.security.plain.PlainLoginModule";
+constexpr std::string_view scram_module = "org.apache.kafka.common.security.scram.ScramLoginModule";
+
+std::string jaas_login(std::string_view module, std::string_view user, std::string_view password) {
+  return fmt::format(R"({} required username="{}" password="{}")", module, user, password);
+}
+
+std::vector<int> programs_at_impostors(const RunData& data) {
+  std::vector<int> programs;
+  for (const char* list : {".foreign-ca", ".wrong-host"}) {
+    for (const std::string& program : data.list(list)) {
+      programs.push_back(std::stoi(program));
+    }
+  }
+  return programs;
+}
+
+Result<> write_key_store(const fs::path& file, const KeyAndCertificate& authority,
+                         const std::vector<std::string>& hosts) {
+  const KeyAndCertificate pair = TRY(issue_certificate(authority, {hosts.front(), hosts}));
+  return write_private_file(file, pair.key + pair.certificate);
+}
+
+kafka::ToolResult<> first_refusal(const auto& results) {
+  for (const auto& result : results) {
+    if (result.error_code != 0) {
+      return std::unexpected(kafka::server_error(result.error_code, result.error_message));
+    }
+  }
+  return {};
+}
+
+kafka::ToolResult<> allow_observer(kafka::AdminClient& client, const std::string& user) {
+  using enum kafka::ResourceType;
+  kafka::CreateAclsRequest request;
+  for (const auto type : {Cluster, Group, TransactionalId}) {
+    request.creations.push_back(
+        {.resource_type = std::to_underlying(type),
+         .resource_name =
+             std::string(type == Cluster ? kafka::cluster_resource_name : kafka::acl_wildcard),
+         .principal = "User:" + user,
+         .host = std::string(kafka::acl_wildcard),
+         .operation = std::to_underlying(kafka::AclOperation::Describe),
+         .permission_type = std::to_underlying(kafka::AclPermission::Allow)});
+  }
+  const auto response = TRY(client.ask<kafka::CreateAclsResponse>(kafka::any_node, request));
+  return first_refusal(response.results);
+}
+
+Result<> as_step(const kafka::ToolResult<>& result, std::string_view step) {
+  return result ? Result<>{}
+                : kafka::fail(
+                      kafka::ErrorCode::UnknownServerError,
+                      fmt::format("the grader could not {}: {}", step, result.error().message));
+}
+
+}  // namespace
+
+RunSecurity::RunSecurity(const RunData& data, fs::path folder)
+    : data_(&data), folder_(std::move(folder)) {}
+
+Result<RunSecurity> RunSecurity::make(const RunData& data, const fs::path& folder) {
+  RunSecurity security(data, folder);
+  TRY(security.write_certificates());
+  for (const char* user : {graders_user, intruders_user}) {
+    security.passwords_[user] = TRY(random_password());
+  }
+  for (const std::string& user : data.list(".users")) {
+    security.passwords_[user] = TRY(random_password());
+    TRY(security.hand_out_password(user));
+  }
+  const std::string& super_user = data.list(".users").front();
+  std::string text;
+  for (const auto& [name, value] : security.login_of(super_user)) {
+    text += fmt::format("{}={}\n", name, value);
+  }
+  TRY(write_run_file(folder / "lab-data" / (super_user + ".properties"), text));
+  return security;
+}
+
+Result<> RunSecurity::write_certificates() const {
+  const fs::path keys = folder_ / "keys";
+  std::error_code error;  // the write tells
+  fs::create_directory(keys, error);
+  const std::vector<std::string> this_host = {"localhost", "127.0.0.1"};
+  const KeyAndCertificate own = TRY(make_certificate_authority("the lab's CA"));
+  const KeyAndCertificate foreign = TRY(make_certificate_authority("another CA"));
+  TRY(write_run_file(folder_ / "lab-data/ca.crt", own.certificate));
+  for (const std::string& program : data_->list(".foreign-ca")) {
+    TRY(write_key_store(keys / (program + ".pem"), foreign, this_host));
+  }
+  for (const std::string& program : data_->list(".wrong-host")) {
+    TRY(write_key_store(keys / (program + ".pem"), own, {"wiki.example"}));
+  }
+  return write_key_store(keys / "broker.pem", own, this_host);
+}
+
+// A program may read the file at any moment, so it is replaced in one step.
+Result<> RunSecurity::hand_out_password(const std::string& user) const {
+  const fs::path written = folder_ / "keys/next.password";
+  TRY(write_run_file(written, passwords_.at(user)));
+  std::error_code error;
+  fs::rename(written, folder_ / "lab-data" / (user + ".password"), error);
+  return error ? kafka::fail(kafka::ErrorCode::KafkaStorageError,
+                             fmt::format("cannot move {}: {}", written.string(), error.message()))
+               : Result<>{};
+}
+
+std::string RunSecurity::listen(uint16_t port, uint16_t controller_port) {
+  ports_ = {{std::string(tls_listener), port}, {"CONTROLLER", controller_port}};
+  const auto add_listener = [&](std::string_view name) {
+    uint16_t other = free_port();
+    while (other != 0 && std::ranges::count(ports_ | std::views::values, other) > 0) {
+      other = free_port();
+    }
+    ports_.emplace(name, other);
+  };
+  add_listener(no_tls_listener);
+  add_listener(graders_listener);
+  std::string text;
+  for (const int program : programs_at_impostors(*data_)) {
+    add_listener(impostor_listener(program));
+    text += fmt::format("listener.name.{}.ssl.keystore.location={}/keys/{}.pem\n",
+                        kafka::lower_case(impostor_listener(program)), folder_.string(), program);
+  }
+  std::vector<std::string> listeners;
+  std::vector<std::string> protocols;
+  for (const std::string& name : ports_ | std::views::keys) {
+    listeners.push_back(fmt::format("{}://{}", name, address_of(name)));
+    protocols.push_back(name + (name == "CONTROLLER"      ? ":PLAINTEXT"
+                                : name == no_tls_listener ? ":SASL_PLAINTEXT"
+                                                          : ":SASL_SSL"));
+    if (name != "CONTROLLER" && name != graders_listener) {
+      text += fmt::format(
+          "listener.name.{0}.scram-sha-256.sasl.jaas.config={1} required;\n"
+          "listener.name.{0}.scram-sha-512.sasl.jaas.config={1} required;\n",
+          kafka::lower_case(name), scram_module);
+    }
+  }
+  std::string users;
+  for (const std::string& user : data_->list(".users")) {
+    users += fmt::format(R"( user_{}="{}")", user, passwords_.at(user));
+  }
+  const std::string& password = passwords_.at(graders_user);
+  return text + fmt::format(secured_properties, fmt::arg("listeners", fmt::join(listeners, ",")),
+                            fmt::arg("protocols", fmt::join(protocols, ",")),
+                            fmt::arg("folder", folder_.string()),
+                            fmt::arg("grader", jaas_login(plain_module, graders_user, password)),
+                            fmt::arg("password", password), fmt::arg("plain", plain_module),
+                            fmt::arg("users", users),
+                            fmt::arg("super_user", data_->list(".users").front()));
+}
+
+std::string RunSecurity::address_of(std::string_view listener) const {
+  return fmt::format("127.0.0.1:{}", ports_.at(std::string(listener)));
+}
+
+RunData RunSecurity::with_addresses() const {
+  RunData data = *data_;
+  for (Environment& act : data.acts) {
+    act["BOOTSTRAP_NO_TLS"] = address_of(no_tls_listener);
+  }
+  for (const int program : programs_at_impostors(data)) {
+    data.acts.at(static_cast<size_t>(program - 1))["BOOTSTRAP"] =
+        address_of(impostor_listener(program));
+  }
+  return data;
+}
+
+kafka::ClientProperties RunSecurity::login_of(const std::string& user) const {
+  const bool is_plain = user == graders_user;  // it creates the first SCRAM user
+  return {{"security.protocol", "SASL_SSL"},
+          {"ssl.truststore.type", "PEM"},
+          {"ssl.truststore.location", (folder_ / "lab-data/ca.crt").string()},
+          {"sasl.mechanism", is_plain ? "PLAIN" : "SCRAM-SHA-256"},
+          {"sasl.jaas.config",
+           jaas_login(is_plain ? plain_module : scram_module, user, passwords_.at(user)) + ";"}};
+}
+
+kafka::ToolResult<kafka::AdminClient> RunSecurity::client_of(const std::string& user) const {
+  kafka::ClientProperties properties = login_of(user);
+  properties["client.id"] = grader_client_id;
+  auto client = TRY(kafka::AdminClient::make(
+      address_of(user == graders_user ? graders_listener : tls_listener), properties));
+  client.limit_api_time(security_step_ms_max);
+  client.suppress_warnings();
+  return client;
+}
+
+// One request may name a user only once.
+kafka::ToolResult<> RunSecurity::store_password(kafka::AdminClient& grader,
+                                                const std::string& user) const {
+  const auto random = random_password();
+  if (!random) {
+    return kafka::tool_failure(kafka::kafka_exception, random.error().message);
+  }
+  const kafka::Bytes salt(random->begin(), random->end());
+  for (const char* mechanism : {"SCRAM-SHA-512", "SCRAM-SHA-256"}) {
+    const int8_t type = kafka::scram_type_of(mechanism);
+    constexpr int32_t iterations = kafka::scram_iterations_min;
+    kafka::AlterUserScramCredentialsRequest request;
+    request.upsertions = {{user, type, iterations, salt,
+                           kafka::salted_password(type, passwords_.at(user), salt, iterations)}};
+    const auto response =
+        TRY(grader.ask<kafka::AlterUserScramCredentialsResponse>(kafka::any_node, request));
+    TRY(first_refusal(response.results));
+  }
+  return {};
+}
+
+// The controller may answer before the broker has applied a change. It applies them in order.
+kafka::ToolResult<> RunSecurity::await_login(const std::string& user) const {
+  kafka::Patience patience(security_step_ms_max);
+  while (true) {
+    auto client = TRY(client_of(user));
+    const auto nodes = client.nodes();
+    if (nodes) {
+      return {};
+    }
+    if (!patience.wait()) {
+      return std::unexpected(nodes.error());
+    }
+  }
+}
+
+kafka::ToolResult<> RunSecurity::set_up_broker() const {
+  auto grader = TRY(client_of(graders_user));
+  for (const TopicPlan& topic : data_->topics) {
+    TRY(kafka::create_topic(
+        grader, {.name = topic.name, .num_partitions = topic.partitions, .replication_factor = 1}));
+  }
+  for (const std::string& user : data_->list(".observers")) {
+    TRY(allow_observer(grader, user));
+  }
+  for (const std::string& user : data_->list(".users")) {
+    TRY(store_password(grader, user));
+  }
+  TRY(store_password(grader, intruders_user));
+  return await_login(intruders_user);
+}
+
+Result<> RunSecurity::prepare() {
+  return as_step(set_up_broker(), "prepare the run's topics and users");
+}
+
+// The file changes first: a program whose login fails finds the new password there.
+Result<> RunSecurity::change_password(const std::string& user) {
+  passwords_.at(user) = TRY(random_password());
+  TRY(hand_out_password(user));
+  const auto store = [&]() -> kafka::ToolResult<> {
+    auto grader = TRY(client_of(graders_user));
+    TRY(store_password(grader, user));
+    return await_login(user);
+  };
+  TRY(as_step(store(), "change a password"));
+  return add_deed(folder_, std::string(new_password_deed) + user);
+}
+
+Result<> RunSecurity::carry_out(const std::string& deed) {
+  if (deed.starts_with(new_password_deed)) {
+    return change_password(deed.substr(new_password_deed.size()));
+  }
+  std::string verb, object, word, file;
+  std::istringstream(deed) >> verb >> object >> word >> file;
+  if (verb == "intrude") {
+    const auto attempt = [&]() -> kafka::ToolResult<> {
+      auto client = TRY(client_of(intruders_user));
+      return intrude(client, data_->topics, object);
+    };
+    return as_step(attempt(), "act as the intruder");
+  }
+  return write_run_file(folder_ / "lab-data" / file,
+                        fmt::format("{}\n", fmt::join(data_->list(object), "\n")), true);
+}
+
+}  // namespace kraftlab
