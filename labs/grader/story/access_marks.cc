@@ -87,6 +87,12 @@ Mark denial_mark(int64_t time_us, const kafka::evidence::Denial& denial) {
           .command = command_to_allow(denial)};
 }
 
+bool is_graders_connection(const Model& piece, uint64_t connection) {
+  const auto request = std::ranges::find(piece.requests, connection, &Fact::connection);
+  return !piece.run.lab.empty() && request != piece.requests.end() &&
+         request->sender == Sender::Grader;
+}
+
 Mark login_mark(const Event& event, std::string_view client) {
   const auto& login = std::get<kafka::evidence::Login>(event.state);
   return {.time_us = event.time_us,
@@ -110,6 +116,10 @@ void AccessMarks::take(const Model& piece, std::span<const std::string> speakers
       continue;
     }
     Mark mark = denial_mark(event.time_us, *denial);
+    if (is_graders_connection(piece, event.connection)) {  // a lab's intruder: nothing to repair
+      mark.is_bad = false;
+      mark.command.clear();
+    }
     const auto [told, is_new] = denied_.try_emplace(mark.text + mark.more, event.time_us);
     if (is_new || event.time_us - told->second >= denial_again_us) {
       told->second = event.time_us;

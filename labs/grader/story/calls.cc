@@ -8,6 +8,7 @@
 #include <map>
 #include <utility>
 
+#include "labs/grader/model/access_view.h"
 #include "labs/grader/story/other_calls.h"
 #include "labs/grader/verdict/check.h"
 
@@ -235,6 +236,7 @@ void CallReader::share(const Exchange& exchange, const Call& like) {
 // A broker's settings are left out: they may hold passwords.
 void CallReader::change(const Exchange& exchange, const Call& like) {
   using kafka::ApiKey;
+  constexpr size_t shown_acls_max = 4;
   for (const AdminChange& change : facts_of_frame(model_.changes, exchange.frame)) {
     Call& call = calls_.emplace_back(like);
     call.object = change.is_broker_config ? "a broker" : topic_name(change.topic);
@@ -247,6 +249,13 @@ void CallReader::change(const Exchange& exchange, const Call& like) {
       call.answer = "deleted";
     } else if (change.api == ApiKey::AlterConfigs) {
       call.verb = "Configure";
+    }
+    for (const StoredAcl& asked : acls_asked_for(model_, exchange)) {
+      if (call.facts.size() == shown_acls_max) {
+        call.facts.emplace_back("and more");
+        break;
+      }
+      call.facts.push_back(told(kafka::to_string(asked.acl)));
     }
     if (change.partitions > 0) {
       call.facts.push_back(counted(static_cast<size_t>(change.partitions), "partition"));
