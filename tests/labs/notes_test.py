@@ -99,7 +99,7 @@ def needs_cluster(commands):
 
 
 def skip_without_tools(commands):
-    for tool in ("kcat", "faketime"):
+    for tool in ("kcat", "faketime", "openssl"):
         if any(tool in command for command, _ in commands) and not shutil.which(tool):
             pytest.skip(f"{tool} is not installed")
 
