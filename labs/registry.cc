@@ -19,6 +19,7 @@
 #include "labs/16_postgres/rules.h"
 #include "labs/17_incident/rules.h"
 #include "labs/19_queue/rules.h"
+#include "labs/20_security/rules.h"
 #include "labs/grader/verdict/rule.h"
 
 namespace kraftlab {
@@ -31,6 +32,7 @@ std::span<const LabCode> all_labs() {
       groups_lab(),        delivery_lab(),         exactly_once_lab(),
       two_brokers_lab(),   unclean_election_lab(), quorum_lab(),
       postgres_lab(),      incident_lab(),         queue_lab(),
+      security_lab(),
   };
   return labs;
 }

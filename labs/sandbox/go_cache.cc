@@ -63,16 +63,26 @@ bool is_copy_of(const std::filesystem::path& file, const std::filesystem::path& 
 Result<> prepare_go(const std::filesystem::path& solution, const std::filesystem::path& folder,
                     const std::filesystem::path& labs) {
   std::error_code error;  // what cannot be looked at does not exist
-  // Share groups need a newer franz-go and a newer Go. Only the labs' own modules are ever fetched.
-  const std::filesystem::path newer = labs / "19_queue/app/go";
-  const bool is_newer = is_copy_of(solution / "go.mod", newer / "go.mod");
-  const std::filesystem::path modules = is_newer ? newer : labs / "runtime/go";
-  const std::filesystem::path ready = folder / (is_newer ? "ready-newer" : "ready");
+  // Only the labs' own modules are ever fetched. Share groups need a newer franz-go and a newer Go,
+  // and SCRAM needs another module.
+  struct Modules {
+    const char* folder;
+    const char* program;  // that uses all of them
+    const char* ready;
+  };
+  constexpr const char* first_program = "01_first_message/app/go/main.go";
+  Modules modules{"runtime/go", first_program, "ready"};
+  for (const Modules& own :
+       {Modules{"19_queue/app/go", first_program, "ready-newer"},
+        Modules{"20_security/app/go", "20_security/author/reference_go/main.go", "ready-scram"}}) {
+    modules = is_copy_of(solution / "go.mod", labs / own.folder / "go.mod") ? own : modules;
+  }
+  const std::filesystem::path ready = folder / modules.ready;
   if (!std::filesystem::exists(solution / "main.go", error) || !on_path("go") ||
       std::filesystem::exists(ready, error)) {
     return {};
   }
-  const auto built = build_first(folder, modules, labs / "01_first_message/app/go/main.go", ready);
+  const auto built = build_first(folder, labs / modules.folder, labs / modules.program, ready);
   return built ? built
                : kafka::fail(
                      kafka::ErrorCode::InvalidRequest,

@@ -96,8 +96,13 @@ void hide_solutions(Words& words) {
 
 // "127.0.0.1:9092,127.0.0.1:9192": where the run's brokers are.
 std::string addresses_in(const Environment& variables) {
-  const auto found = variables.find("BOOTSTRAP");
-  return found == variables.end() ? "" : found->second;
+  std::string addresses;
+  for (const auto& [name, value] : variables) {
+    if (name == "BOOTSTRAP" || name == "BOOTSTRAP_NO_TLS") {
+      addresses += (addresses.empty() ? "" : ",") + value;
+    }
+  }
+  return addresses;
 }
 
 fs::path list_beside(const fs::path& home) {

@@ -1,0 +1,159 @@
+// Lab 20, the rules: two services on a broker with TLS, SCRAM and ACLs (scenario.h). logins.cc judges
+// their connections, rights.cc the ACLs, and this file their work.
+//
+// The note they teach: notes/security.md.
+#include "labs/20_security/rules.h"
+
+#include <algorithm>
+
+#include "labs/20_security/logins.h"
+#include "labs/20_security/rights.h"
+#include "labs/20_security/scenario.h"
+#include "labs/grader/verdict/basic_mistakes.h"
+#include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/diagnosis.h"
+#include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/terms.h"
+
+namespace kraftlab::security {
+namespace {
+
+// False if the broker denied nothing.
+bool diagnose_denial(const Model& model, Finding& finding) {
+  const Message denial = last_denial_line(model);
+  if (!denial.empty()) {
+    finding.saw = joined({finding.saw, denial}, "; ");
+    finding.advice = msg("use the names from the README. If the name is right, add an ACL for it");
+  }
+  return !denial.empty();
+}
+
+// Only the broken connection excuses a repeat. Earlier repeats would also set off that fault too soon.
+Finding orders_are_stored(const Model& model, const Message& expected) {
+  ExpectedTopic wanted{.topic = orders_topic, .records = with_values(orders_so_far(model))};
+  const Deed* change = password_change(model);
+  const bool repeats_early =
+      std::ranges::any_of(differences(model, wanted), [&](const Difference& one) {
+        return one.kind == Difference::Kind::Repeated &&
+               (change == nullptr || one.record.frame <= change->after_frame);
+      });
+  wanted.times = repeats_early ? Times::ExactlyOnce : Times::AtLeastOnce;
+  return check_topic(model, wanted, expected, [&](const Difference& difference, Finding& finding) {
+    if (difference.kind != Difference::Kind::Missing) {
+      diagnose_producer(model, wanted, difference, finding);
+    } else if (model.fault(0) != nullptr) {
+      finding.fault = model.fault_line(0);
+      finding.advice = msg("after the new login, send the order again that got no answer");
+    } else if (change != nullptr) {
+      finding.advice =
+          msg("orders.txt grows during the run. Keep reading, and send each line at once");
+    } else if (!diagnose_denial(model, finding)) {
+      finding.advice =
+          msg("send each order at once: call {} after {}", terms::flush, terms::produce);
+    }
+  });
+}
+
+Finding invoices_are_stored(const Model& model, const Message& expected) {
+  ExpectedTopic wanted{.topic = invoices_topic, .times = Times::AtLeastOnce};
+  for (const std::string& order : orders_so_far(model)) {
+    wanted.records.push_back({invoice_for(order)});
+  }
+  return check_topic(model, wanted, expected, [&](const Difference& difference, Finding& finding) {
+    if (difference.kind != Difference::Kind::Missing ||
+        (!diagnose_unread(model, orders_topic, finding) && !diagnose_denial(model, finding))) {
+      finding.advice = msg("for each record of orders, billing must write \"invoice for ORDER\"");
+    }
+  });
+}
+
+Finding every_order_is_billed(const Model& model) {
+  const Message expected = msg("each order is stored, has an invoice, and its offset is committed");
+  if (start_of(model, billing) == nullptr) {
+    return not_reached(expected);
+  }
+  const Finding orders = orders_are_stored(model, expected);
+  const Finding invoices = invoices_are_stored(model, expected);
+  if (orders.outcome != Outcome::Pass || invoices.outcome != Outcome::Pass) {
+    return orders.outcome == Outcome::Pass || (invoices.final && !orders.final) ? invoices : orders;
+  }
+  const std::vector<Record> log = model.output(orders_topic);
+  const std::vector<Fetch> fetches = model.fetches_from(orders_topic);
+  const Commit* commit = model.committed(billing_group, orders_topic, 0);
+  for (const std::string& order : orders_so_far(model)) {
+    const int64_t offset = std::ranges::find(log, order, &Record::value)->offset;
+    if (std::ranges::none_of(fetches, [&](const Fetch& one) { return one.delivered(offset); })) {
+      return fail_with({expected, msg("no Fetch delivered offset {} of orders", offset),
+                        msg("billing must read the orders from the topic, not from the file")});
+    }
+    if (commit == nullptr || commit->offset <= offset) {
+      return fail_with({expected, msg("the group billing has not committed past offset {}", offset),
+                        msg("set {} to billing, and call {} after each invoice", terms::group_id,
+                            terms::commit)});
+    }
+  }
+  return pass_with(expected, joined({orders.saw, invoices.saw}, ", "), *commit);
+}
+
+constexpr Rule lab_rules[] = {
+    {"20.1", msgid("the services log in, and only over TLS"),
+     msgid("SASL says who a client is, and TLS encrypts the connection. Neither does the\n"
+           "other's job. With SASL_PLAINTEXT, the network can read every record, and with\n"
+           "PLAIN also the password.\n"
+           "Read on: notes/security.md"),
+     services_log_in_over_tls},
+    {"20.2", msgid("the services check the broker's certificate"),
+     msgid("Encryption helps only if the other end is your broker. A client must check that\n"
+           "a trusted CA signed the certificate, and that it names the host. Each service\n"
+           "meets two impostors, and each impostor fails one of these checks.\n"
+           "Read on: notes/security.md"),
+     impostors_are_refused},
+    {"20.3", msgid("each service has its own user"),
+     msgid("ACLs name users. Two services with one user have each other's rights. The\n"
+           "authorizer allows a super user everything, without a look at the ACLs.\n"
+           "Read on: notes/security.md"),
+     services_are_their_own_users},
+    {"20.4", msgid("the ACLs let the services work"),
+     msgid("A producer needs Write on its topic. A consumer needs Read on its topic and on\n"
+           "its group. Both operations include Describe, which a client asks for first.\n"
+           "Read on: broker/core/security/api_rights.cc"),
+     services_are_allowed},
+    {"20.5", msgid("the intruder is denied everything"),
+     msgid("The intruder has a valid login, like a user of another team. This broker has\n"
+           "allow.everyone.if.no.acl.found=true, so a resource without any ACL is open to\n"
+           "it. An ACL for User:* includes it, too.\n"
+           "Read on: broker/core/security/standard_authorizer.h"),
+     intruder_is_denied},
+    {"20.6", msgid("the ACLs allow no more than is needed"),
+     msgid("Whoever steals a service's password gets all its rights. So allow each service\n"
+           "only the operations that it uses, on resources with their exact names.\n"
+           "Read on: notes/security.md"),
+     acls_are_the_least},
+    {"20.7", msgid("shop survives a change of its password"),
+     msgid("The broker checks a password only at the login, so open connections outlive it.\n"
+           "A service that keeps the old password fails at its next connection, which may be\n"
+           "days later. It must read the password again.\n"
+           "Read on: notes/security.md"),
+     new_password_is_used},
+    {"20.8", msgid("each order has an invoice"),
+     msgid("Security must not cost records. Each order belongs in orders, and its invoice in\n"
+           "invoices. An order may repeat only after the password has changed.\n"
+           "Read on: notes/delivery.md"),
+     every_order_is_billed},
+    {"20.9", scope_sentence, scope_explanation, nothing_else_changes},
+};
+
+}  // namespace
+}  // namespace kraftlab::security
+
+namespace kraftlab {
+
+LabCode security_lab() {
+  return {.id = "20",
+          .make_data = security::make_data,
+          .rules = security::lab_rules,
+          .cue = security::cue,
+          .idle_limit_s = 15};
+}
+
+}  // namespace kraftlab

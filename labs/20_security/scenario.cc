@@ -1,0 +1,131 @@
+#include "labs/20_security/scenario.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "labs/grader/verdict/check.h"
+
+namespace kraftlab::security {
+namespace {
+
+constexpr const char* later_orders = ".later-orders";
+constexpr const char* intruder_note = "The intruder logs in";
+
+Environment act_of(const Role& role) {
+  return {{"ROLE", role.user}, {"CLIENT_ID", role.user}};
+}
+
+std::string start_deed(const Role& role) {
+  return fmt::format("act {}", role.program);
+}
+
+bool are_first_orders_billed(const Model& model) {
+  const std::vector<Record> invoices = model.output(invoices_topic);
+  return std::ranges::all_of(model.run.list(orders_topic), [&](const std::string& order) {
+    return std::ranges::count(invoices, invoice_for(order), &Record::value) > 0;
+  });
+}
+
+}  // namespace
+
+RunData make_data(uint64_t seed) {
+  WordMaker make(seed);
+  RunData data{.lab = "20", .seed = seed};
+  for (const char* list : {orders_topic, later_orders}) {
+    for (uint64_t left = make.number(8, 12); left > 0; --left) {
+      const uint64_t count = make.number(1, 40);
+      data.lists[list].push_back(fmt::format("{} of {}", count, make.word(8)));
+    }
+  }
+  data.topics = {{.name = orders_topic}, {.name = invoices_topic}};
+  data.lists[".users"] = {admin.user, shop.user, billing.user};
+  data.lists[".observers"] = {"monitoring"};
+  data.acts = {act_of(admin), act_of(shop), act_of(billing)};
+  for (const Impostor& impostor : impostors) {
+    const std::string program = std::to_string(impostor.victim.program);
+    data.acts.push_back(act_of(impostor.victim));
+    data.lists[impostor.has_foreign_ca ? ".foreign-ca" : ".wrong-host"].push_back(program);
+    data.lists[".expected-errors"].push_back(program);
+  }
+  data.together = true;
+  data.broker = {{"allow.everyone.if.no.acl.found", "true"},
+                 {"auto.create.topics.enable", "false"}};
+  // Among the later orders, even though the intruder's record and a few retries count, too.
+  data.faults = {fmt::format("refuse Produce of {} at record {}", orders_topic,
+                             data.list(orders_topic).size() + make.number(6, 8))};
+  return data;
+}
+
+std::vector<std::string> cue(const Model& model) {
+  std::vector<std::string> due;
+  if (!has_ended(model, admin)) {
+    return due;
+  }
+  due.emplace_back("note Programs 4 to 7 get the addresses of impostors");
+  bool have_all_tried = true;
+  for (const Impostor& impostor : impostors) {
+    due.push_back(start_deed(impostor.victim));
+    if (has_refused(model, impostor)) {
+      due.push_back(fmt::format("note {}-{} gives up a handshake with its impostor ({})",
+                                impostor.victim.user, impostor.victim.program,
+                                impostor.has_foreign_ca ? "another CA" : "another host"));
+    } else if (!has_ended(model, impostor.victim)) {
+      have_all_tried = false;
+    }
+  }
+  // A program with the other address never meets its impostor. The services will show why.
+  have_all_tried |= std::ranges::any_of(model.connections, [](const auto& entry) {
+    return entry.second.listener == no_tls_listener && entry.second.is_closed;
+  });
+  if (have_all_tried) {
+    due.insert(due.end(), {start_deed(shop), start_deed(billing)});
+  }
+  if (have_all_tried && are_first_orders_billed(model)) {
+    due.insert(due.end(),
+               {fmt::format("note {}", intruder_note), fmt::format("intrude {}", billing_group)});
+  }
+  // Only at the next look, so that a run that the intruder has decided ends here.
+  if (std::ranges::count(model.deeds, intruder_note, &Deed::text) > 0) {
+    due.insert(due.end(), {fmt::format("{}{}", new_password_deed, shop.user),
+                           fmt::format("send {} to orders.txt", later_orders)});
+  }
+  return due;
+}
+
+const Incarnation* start_of(const Model& model, const Role& role) {
+  const auto found = std::ranges::find(model.incarnations, role.program, &Incarnation::program);
+  return found != model.incarnations.end() ? &*found : nullptr;
+}
+
+bool has_ended(const Model& model, const Role& role) {
+  return find_program(model, role.program, ProgramState::Is::Ended) != nullptr;
+}
+
+bool has_refused(const Model& model, const Impostor& impostor) {
+  const std::string listener = impostor_listener(impostor.victim.program);
+  return std::ranges::any_of(model.connections, [&](const auto& entry) {
+    return entry.second.listener == listener && entry.second.is_closed &&
+           std::ranges::count(model.exchanges, entry.first, &Exchange::connection) == 0;
+  });
+}
+
+const Deed* password_change(const Model& model) {
+  const auto found = std::ranges::find_if(
+      model.deeds, [](const Deed& deed) { return deed.text.starts_with(new_password_deed); });
+  return found != model.deeds.end() ? &*found : nullptr;
+}
+
+std::vector<std::string> orders_so_far(const Model& model) {
+  std::vector<std::string> orders = model.run.list(orders_topic);
+  if (password_change(model) != nullptr) {
+    std::ranges::copy(model.run.list(later_orders), std::back_inserter(orders));
+  }
+  return orders;
+}
+
+std::string invoice_for(const std::string& order) {
+  return "invoice for " + order;
+}
+
+}  // namespace kraftlab::security
