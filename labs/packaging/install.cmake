@@ -28,7 +28,7 @@ install(DIRECTORY ${CMAKE_BINARY_DIR}/locale DESTINATION ${INSTALLED_ROOT}/build
 
 # The notes and the labs send their readers to the broker's code and to the compose files.
 install(DIRECTORY broker compose labs notes protocol DESTINATION ${INSTALLED_ROOT} USE_SOURCE_PERMISSIONS
-        REGEX "/labs/(common|packaging|python|commands\\.txt)$" EXCLUDE
+        REGEX "/labs/(common|packaging|python/kraftlab|commands\\.txt)$" EXCLUDE
         PATTERN __pycache__ EXCLUDE PATTERN "*.crt" EXCLUDE)
 install(PROGRAMS lab DESTINATION ${INSTALLED_ROOT})
 install(FILES README.md LICENSE NOTICE .dockerignore DESTINATION ${INSTALLED_ROOT})
