@@ -138,7 +138,7 @@ def test_the_wheel(system, release):
     subprocess.run([sys.executable, "-m", "pip", "download", "-q", "-d", system.root / "tmp", "pytest"], check=True)
     own_test = "def test_new(kafka_broker): assert kafka_broker.requests('Produce') == []"
     system.as_learner(f'venv/bin/pip install --no-index -f /tmp pytest; echo "{own_test}" >own_test.py')
-    assert "1 passed" in system.as_learner("venv/bin/pytest own_test.py; test ! -e .lab")
+    assert "1 passed" in system.as_learner("venv/bin/python -B -m pytest own_test.py; test ! -e .lab")
 
     system.as_learner("venv/bin/pip uninstall -y kraftlab; test ! -e venv/lib/*/site-packages/kraftlab")
     assert_work_is_kept(system)
