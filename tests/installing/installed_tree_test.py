@@ -101,6 +101,12 @@ def test_messages_name_the_command_as_it_was_typed(shell, tree):
     assert shell("./k status", status=3) == "The broker is not running. Start it: ./k up\n"
 
 
+def test_run_gives_a_command_a_broker_and_leaves_nothing(shell):
+    assert "orders\n" in shell("""kraftlab run --topic orders -- sh -c '
+        kafka-topics.sh --bootstrap-server $BOOTSTRAP --list && kraftlab cluster leader orders 0'""")
+    assert not os.listdir(shell.home)
+
+
 def test_a_users_own_text_is_not_adapted(shell):
     text = "# ./lab up, notes/topic.md\nzookeeper.connect=zk:2181\nbroker.id=1\n"
     (shell.home / "server.properties").write_text(text)
