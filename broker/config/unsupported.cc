@@ -35,7 +35,6 @@ constexpr Unsupported unsupported_settings[] = {
     {"config.providers", "",
      "references such as ${file:...} would not be resolved; write the values themselves"},
     {"create.topic.policy.class.name", "", java_class},
-    {"delegation.token.secret.key", "", "delegation tokens are not supported yet"},
     {"group.consumer.assignors", "uniform, range",
      "this broker has the assignors uniform and range, and cannot load Java classes", a_choice},
     {"group.share.assignors", "simple, org.apache.kafka.coordinator.group.assignor.SimpleAssignor",

@@ -10,7 +10,7 @@ namespace kafka {
 void handle_renew_delegation_token(Node& node, Request& request) {
   const auto message = node.decode_or_close<RenewDelegationTokenRequest>(request);
   if (!message || !tokens_allowed<RenewDelegationTokenResponse>(node, request) ||
-      !decides_here<RenewDelegationTokenResponse>(node, request)) {
+      !decides_on_tokens<RenewDelegationTokenResponse>(node, request)) {
     return;
   }
   auto outcome = DelegationTokens(node.controller().state(), node.config())

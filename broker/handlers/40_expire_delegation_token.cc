@@ -10,7 +10,7 @@ namespace kafka {
 void handle_expire_delegation_token(Node& node, Request& request) {
   const auto message = node.decode_or_close<ExpireDelegationTokenRequest>(request);
   if (!message || !tokens_allowed<ExpireDelegationTokenResponse>(node, request) ||
-      !decides_here<ExpireDelegationTokenResponse>(node, request)) {
+      !decides_on_tokens<ExpireDelegationTokenResponse>(node, request)) {
     return;
   }
   auto outcome = DelegationTokens(node.controller().state(), node.config())

@@ -17,12 +17,8 @@ bool may_replicate(const Node& node, const Caller& caller, int32_t follower,
          follower != node.config().node_id && node.image().broker(follower) != nullptr;
 }
 
-bool may_ask_for_tokens(const Node& node, const Caller& caller) {
-  constexpr std::string_view anonymous = "User:ANONYMOUS";
-  const auto& listeners = node.config().listeners;
-  const auto found = std::ranges::find(listeners, caller.listener, &Listener::name);
-  return found != listeners.end() && found->protocol != SecurityProtocol::Plaintext &&
-         caller.principal != anonymous;
+bool may_ask_for_tokens(const Caller& caller) {
+  return caller.principal != "User:ANONYMOUS" && !caller.token_authenticated;
 }
 
 }  // namespace kafka

@@ -15,8 +15,8 @@ namespace kafka {
 bool may_replicate(const Node& node, const Caller& caller, int32_t follower,
                    std::optional<int64_t> broker_epoch);
 
-// A token speaks for somebody, so only somebody who is known gets one: nobody on a PLAINTEXT listener,
-// and no anonymous client.
-bool may_ask_for_tokens(const Node& node, const Caller& caller);
+// A token speaks for somebody, so only somebody who is known gets one: no anonymous client, and nobody
+// who has only a token.
+bool may_ask_for_tokens(const Caller& caller);
 
 }  // namespace kafka

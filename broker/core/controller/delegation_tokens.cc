@@ -62,22 +62,22 @@ Result<> DelegationTokens::check_enabled() const {
              : Result<>();
 }
 
-Result<const DelegationTokenRecord*> DelegationTokens::find(const Bytes& hmac,
-                                                            const std::string& principal) const {
+Result<const DelegationTokenRecord*> DelegationTokens::find(const Bytes& hmac) const {
   for (const auto& [id, token] : image_.tokens()) {
     if (same_secret(hmac_of(id), hmac)) {
-      return is_owner_or_renewer(token, principal) ? Result<const DelegationTokenRecord*>(&token)
-                                                   : fail(ErrorCode::DelegationTokenOwnerMismatch);
+      return &token;
     }
   }
   return fail(ErrorCode::DelegationTokenNotFound);
 }
 
-DelegationTokens::Outcome<CreateDelegationTokenResponse> DelegationTokens::create(
-    const CreateDelegationTokenRequest& request, const std::string& principal, TimeMs now_ms,
-    Random& random) const {
-  Outcome<CreateDelegationTokenResponse> outcome;
-  CreateDelegationTokenResponse& reply = outcome.reply;
+bool DelegationTokens::is_party(const DelegationTokenRecord& token, const std::string& principal) {
+  return is_owner_or_renewer(token, principal) || token.requester == principal;
+}
+
+CreateDelegationTokenResponse DelegationTokens::parties_of(
+    const CreateDelegationTokenRequest& request, const std::string& principal) {
+  CreateDelegationTokenResponse reply;
   const bool for_another = request.owner_principal_name && !request.owner_principal_name->empty();
   std::tie(reply.token_requester_principal_type, reply.token_requester_principal_name) =
       parts_of(principal);
@@ -85,16 +85,28 @@ DelegationTokens::Outcome<CreateDelegationTokenResponse> DelegationTokens::creat
                                      : reply.token_requester_principal_type;
   reply.principal_name =
       for_another ? *request.owner_principal_name : reply.token_requester_principal_name;
-  if (auto allowed = check_enabled(); !allowed) {
-    reply.error_code = static_cast<int16_t>(allowed.error().code);
-    return outcome;
+  return reply;
+}
+
+Result<> DelegationTokens::check_renewers(const CreateDelegationTokenRequest& request) {
+  const bool are_users = std::ranges::all_of(
+      request.renewers, [](const auto& renewer) { return renewer.principal_type == "User"; });
+  return are_users ? Result<>() : fail(ErrorCode::InvalidPrincipalType);
+}
+
+DelegationTokens::Outcome<CreateDelegationTokenResponse> DelegationTokens::create(
+    const CreateDelegationTokenRequest& request, const std::string& principal, TimeMs now_ms,
+    Random& random) const {
+  Outcome<CreateDelegationTokenResponse> outcome{{}, parties_of(request, principal)};
+  CreateDelegationTokenResponse& reply = outcome.reply;
+  for (const Result<>& allowed : {check_enabled(), check_renewers(request)}) {
+    if (!allowed) {
+      reply.error_code = static_cast<int16_t>(allowed.error().code);
+      return outcome;
+    }
   }
   DelegationTokenRecord token;
   for (const auto& renewer : request.renewers) {
-    if (renewer.principal_type != "User") {
-      reply.error_code = static_cast<int16_t>(ErrorCode::InvalidPrincipalType);
-      return outcome;
-    }
     token.renewers.push_back(renewer.principal_type + ":" + renewer.principal_name);
   }
   const int64_t lifetime_ms = request.max_lifetime_ms > 0
@@ -102,6 +114,11 @@ DelegationTokens::Outcome<CreateDelegationTokenResponse> DelegationTokens::creat
                                   : settings_.max_lifetime_ms;
   token.owner = reply.principal_type + ":" + reply.principal_name;
   token.requester = principal;
+  const auto fits_record = [](const std::string& name) { return name.size() <= INT16_MAX; };
+  if (!fits_record(token.owner) || !std::ranges::all_of(token.renewers, fits_record)) {
+    reply.error_code = static_cast<int16_t>(ErrorCode::UnknownServerError);  // as in Apache Kafka
+    return outcome;
+  }
   token.issue_timestamp = now_ms.wall;
   token.max_timestamp = later(now_ms.wall, lifetime_ms);
   token.expiration_timestamp =
@@ -121,12 +138,15 @@ DelegationTokens::Outcome<RenewDelegationTokenResponse> DelegationTokens::renew(
   if (auto allowed = check_enabled(); !allowed) {
     return {{}, refused<RenewDelegationTokenResponse>(allowed.error().code)};
   }
-  const auto found = find(request.hmac, principal);
+  const auto found = find(request.hmac);
   if (!found) {
     return {{}, refused<RenewDelegationTokenResponse>(found.error().code)};
   }
   if (is_void(**found, now_ms.wall)) {
     return {{}, refused<RenewDelegationTokenResponse>(ErrorCode::DelegationTokenExpired)};
+  }
+  if (!is_owner_or_renewer(**found, principal)) {
+    return {{}, refused<RenewDelegationTokenResponse>(ErrorCode::DelegationTokenOwnerMismatch)};
   }
   const int64_t period_ms = request.renew_period_ms > 0
                                 ? std::min(settings_.renew_lifetime_ms, request.renew_period_ms)
@@ -145,9 +165,12 @@ DelegationTokens::Outcome<ExpireDelegationTokenResponse> DelegationTokens::expir
   if (auto allowed = check_enabled(); !allowed) {
     return {{}, refused<ExpireDelegationTokenResponse>(allowed.error().code)};
   }
-  const auto found = find(request.hmac, principal);
+  const auto found = find(request.hmac);
   if (!found) {
     return {{}, refused<ExpireDelegationTokenResponse>(found.error().code)};
+  }
+  if (!is_owner_or_renewer(**found, principal)) {
+    return {{}, refused<ExpireDelegationTokenResponse>(ErrorCode::DelegationTokenOwnerMismatch)};
   }
   Outcome<ExpireDelegationTokenResponse> outcome;
   if (request.expiry_time_period_ms < 0) {  // at once
@@ -168,18 +191,19 @@ DelegationTokens::Outcome<ExpireDelegationTokenResponse> DelegationTokens::expir
 }
 
 DescribeDelegationTokenResponse DelegationTokens::describe(
-    const DescribeDelegationTokenRequest& request) const {
+    const DescribeDelegationTokenRequest& request,
+    const std::function<bool(const DelegationTokenRecord&)>& may_see) const {
   if (!enabled()) {
     return refused<DescribeDelegationTokenResponse>(ErrorCode::DelegationTokenAuthDisabled);
   }
   const auto is_wanted = [&](const DelegationTokenRecord& token) {
     return !request.owners || std::ranges::any_of(*request.owners, [&](const auto& owner) {
-      return is_owner_or_renewer(token, owner.principal_type + ":" + owner.principal_name);
+      return is_party(token, owner.principal_type + ":" + owner.principal_name);
     });
   };
   DescribeDelegationTokenResponse response;
   for (const auto& [id, token] : image_.tokens()) {
-    if (!is_wanted(token)) {
+    if (!is_wanted(token) || !may_see(token)) {
       continue;
     }
     auto& row = response.tokens.emplace_back();

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -42,7 +43,15 @@ class DelegationTokens {
       : image_(image), settings_(std::move(settings)) {}
   DelegationTokens(const MetadataImage& image, const BrokerConfig& config);
 
-  bool enabled() const { return settings_.secret_key.has_value(); }
+  bool enabled() const { return settings_.secret_key && !settings_.secret_key->empty(); }
+  Bytes hmac_of(const std::string& token_id) const;  // only if enabled
+
+  // An answer with nothing but the token's owner and its requester.
+  static CreateDelegationTokenResponse parties_of(const CreateDelegationTokenRequest& request,
+                                                  const std::string& principal);
+  static Result<> check_renewers(const CreateDelegationTokenRequest& request);
+  // Its owner, its requester or a renewer.
+  static bool is_party(const DelegationTokenRecord& token, const std::string& principal);
 
   // `principal` is the requester: "User:alice".
   Outcome<CreateDelegationTokenResponse> create(const CreateDelegationTokenRequest& request,
@@ -52,16 +61,14 @@ class DelegationTokens {
                                               const std::string& principal, TimeMs now_ms) const;
   Outcome<ExpireDelegationTokenResponse> expire(const ExpireDelegationTokenRequest& request,
                                                 const std::string& principal, TimeMs now_ms) const;
-  DescribeDelegationTokenResponse describe(const DescribeDelegationTokenRequest& request) const;
+  DescribeDelegationTokenResponse describe(const DescribeDelegationTokenRequest& request, const std::function<bool(const DelegationTokenRecord&)>& may_see) const;
 
   // Removes expired tokens, at most tokens_per_sweep at a time.
   static constexpr size_t tokens_per_sweep = 1000;
   std::vector<MetadataRecord> sweep(TimeMs now_ms) const;
 
  private:
-  Bytes hmac_of(const std::string& token_id) const;
-  // For renewing and expiring: the token with this hmac, if this principal may change it.
-  Result<const DelegationTokenRecord*> find(const Bytes& hmac, const std::string& principal) const;
+  Result<const DelegationTokenRecord*> find(const Bytes& hmac) const;
   Result<> check_enabled() const;
 
   const MetadataImage& image_;

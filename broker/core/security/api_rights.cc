@@ -73,14 +73,17 @@ constexpr auto rights_by_key = [] {
       {.key = ApiKey::DescribeLogDirs, .cluster = Describe},
       {.key = ApiKey::SaslAuthenticate},
       {.key = ApiKey::CreatePartitions, .topic = Alter},
-      // for another owner: CreateTokens on that user
-      {.key = ApiKey::CreateDelegationToken, .by_handler = true},
+      // only for another owner
+      {.key = ApiKey::CreateDelegationToken, .user = CreateTokens, .by_handler = true},
       // its owner or a renewer
       {.key = ApiKey::RenewDelegationToken, .by_handler = true},
       // its owner or a renewer
       {.key = ApiKey::ExpireDelegationToken, .by_handler = true},
-      // one's own, or Describe on the token, or DescribeTokens on its owner
-      {.key = ApiKey::DescribeDelegationToken, .by_handler = true},
+      // either; nothing for its owner, its requester or a renewer
+      {.key = ApiKey::DescribeDelegationToken,
+       .delegation_token = Describe,
+       .user = DescribeTokens,
+       .by_handler = true},
       {.key = ApiKey::DeleteGroups, .group = Delete, .by_handler = true},
       {.key = ApiKey::ElectLeaders, .cluster = Alter},
       {.key = ApiKey::IncrementalAlterConfigs,
@@ -170,6 +173,10 @@ AclOperation ApiRights::on(ResourceType type) const {
       return group;
     case ResourceType::Topic:
       return topic;
+    case ResourceType::DelegationToken:
+      return delegation_token;
+    case ResourceType::User:
+      return user;
     default:
       return none;
   }

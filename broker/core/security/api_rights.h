@@ -21,6 +21,8 @@ struct ApiRights {
   AclOperation transactional_id = none;
   AclOperation group = none;
   AclOperation topic = none;
+  AclOperation delegation_token = none;
+  AclOperation user = none;  // the owner of a token
   bool by_handler = false;
 
   AclOperation on(ResourceType type) const;

@@ -165,8 +165,7 @@ TEST(Unsupported, StopsTheStartWithASentence) {
   EXPECT_EQ(why_refused({{"authorizer.class.name", ""}}), "");
   EXPECT_NE(why_refused({{"remote.log.storage.system.enable", "true"}}), "");
   EXPECT_EQ(why_refused({{"remote.log.storage.system.enable", "false"}}), "");
-  EXPECT_EQ(why_refused({{"delegation.token.secret.key", "hunter2"}}).find("hunter2"),
-            std::string::npos);
+  EXPECT_EQ(why_refused({{"delegation.token.secret.key", "hunter2"}}), "");
 }
 
 }  // namespace

@@ -279,9 +279,15 @@ TEST_F(Tokens, AreDescribedWithTheirSecret) {
   const auto token = create();
   DescribeDelegationTokenRequest request;
   request.owners = std::nullopt;
-  EXPECT_EQ(tokens().describe(request).tokens.at(0).hmac, token.hmac);
+  const auto all = [](const DelegationTokenRecord&) { return true; };
+  EXPECT_EQ(tokens().describe(request, all).tokens.at(0).hmac, token.hmac);
+  EXPECT_TRUE(tokens().describe(request, std::not_fn(all)).tokens.empty());
   request.owners.emplace().push_back({"User", "eve"});
-  EXPECT_TRUE(tokens().describe(request).tokens.empty());
+  EXPECT_TRUE(tokens().describe(request, all).tokens.empty());
+}
+
+TEST_F(Tokens, AnEmptyKeyIsNoKey) {
+  EXPECT_FALSE(DelegationTokens(state(), DelegationTokens::Settings{"", 1000, 400}).enabled());
 }
 
 TEST(NoTokens, WithoutASecretKey) {
