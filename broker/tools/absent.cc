@@ -30,7 +30,6 @@ constexpr auto not_built = std::to_array<Absent>({
     {"connect-plugin-path", "Kafka Connect"},
     {"connect-standalone", "Kafka Connect"},
     {"kafka-client-metrics", "client metrics subscriptions"},
-    {"kafka-delegation-tokens", "delegation tokens"},
     {"kafka-e2e-latency", "performance tests of clients"},
     {"kafka-jmx", "JMX"},
     {"kafka-metadata-shell", "the metadata shell (kafka-dump-log.sh prints the same records)"},

@@ -13,7 +13,7 @@ set(TOOL_SCRIPTS
     kafka-topics kafka-console-producer kafka-console-consumer kafka-storage kafka-metadata-quorum
     kafka-server-stop kafka-consumer-groups kafka-groups kafka-get-offsets kafka-configs
     kafka-log-dirs kafka-delete-records kafka-broker-api-versions kafka-cluster kafka-dump-log
-    kafka-share-groups kafka-console-share-consumer kafka-acls
+    kafka-share-groups kafka-console-share-consumer kafka-acls kafka-delegation-tokens
     kafka-leader-election kafka-reassign-partitions kafka-features kafka-transactions
     kafka-producer-perf-test kafka-consumer-perf-test kafka-verifiable-producer
     kafka-verifiable-consumer kafka-streams-application-reset kafka-streams-groups
@@ -22,7 +22,7 @@ set(TOOL_SCRIPTS
     kafka-preferred-replica-election
     # not built
     connect-distributed connect-mirror-maker connect-plugin-path connect-standalone
-    kafka-client-metrics kafka-delegation-tokens kafka-e2e-latency
+    kafka-client-metrics kafka-e2e-latency
     kafka-jmx kafka-metadata-shell kafka-mirror-maker kafka-replica-verification
     kafka-run-class kafka-share-consumer-perf-test
     kafka-verifiable-share-consumer trogdor)

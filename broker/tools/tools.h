@@ -45,6 +45,7 @@ int run_broker_api_versions(const Words& words);
 int run_cluster(const Words& words);
 int run_dump_log(const Words& words);
 int run_acls(const Words& words);
+int run_delegation_tokens(const Words& words);
 int run_leader_election(const Words& words);
 int run_reassign_partitions(const Words& words);
 int run_features(const Words& words);

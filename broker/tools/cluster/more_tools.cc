@@ -20,6 +20,7 @@ std::span<const Tool> more_tools() {
       {"kafka-broker-api-versions", run_broker_api_versions, "API versions that brokers support"},
       {"kafka-dump-log", run_dump_log, "print the files of a log directory"},
       {"kafka-acls", run_acls, "add, remove and list ACLs"},
+      {"kafka-delegation-tokens", run_delegation_tokens, "create, renew, expire and list tokens"},
       {"kafka-leader-election", run_leader_election, "have leaders elected"},
       {"kafka-reassign-partitions", run_reassign_partitions, "move partitions between brokers"},
       {"kafka-features", run_features, "levels of the cluster's features"},

@@ -45,6 +45,17 @@ constexpr auto known_errors = std::to_array<KnownError>({
      "it."},
     {ErrorCode::CoordinatorNotAvailable, "", "The coordinator is not available."},
     {ErrorCode::NotCoordinator, "", "This is not the correct coordinator."},
+    {ErrorCode::DelegationTokenAuthDisabled, "DelegationTokenDisabledException",
+     "Delegation Token feature is not enabled."},
+    {ErrorCode::DelegationTokenNotFound, "", "Delegation Token is not found on server."},
+    {ErrorCode::DelegationTokenOwnerMismatch, "",
+     "Specified Principal is not valid Owner/Renewer."},
+    {ErrorCode::DelegationTokenRequestNotAllowed, "UnsupportedByAuthenticationException",
+     "Delegation Token requests are not allowed on PLAINTEXT/1-way SSL channels and on delegation "
+     "token authenticated channels."},
+    {ErrorCode::DelegationTokenAuthorizationFailed, "DelegationTokenAuthorizationException", ""},
+    {ErrorCode::DelegationTokenExpired, "", "Delegation Token is expired."},
+    {ErrorCode::InvalidPrincipalType, "", "Supplied principalType is not supported."},
 });
 
 const KnownError* find_known(ErrorCode code) {
