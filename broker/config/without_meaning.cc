@@ -33,12 +33,15 @@ constexpr WithoutMeaning rows_without_meaning[] = {
      "ssl.trustmanager.algorithm",
      "it chooses a part of the JVM, and this broker uses OpenSSL"},
     {"ssl.keystore.type, ssl.truststore.type", "the content of a store tells its format"},
-    {"sasl.client.callback.handler.class, sasl.login.callback.handler.class, sasl.login.class, "
-     "sasl.server.callback.handler.class",
+    {"sasl.client.callback.handler.class, sasl.login.class",
      "it names a Java class, so a node that uses SASL refuses it"},
-    {"sasl.kerberos.*, sasl.login.*, sasl.oauthbearer.*",
-     "the mechanisms GSSAPI and OAUTHBEARER are refused"},
-    {"delegation.token.*", "delegation.token.secret.key is refused, so there are no tokens"},
+    {"sasl.kerberos.*", "the mechanism GSSAPI is refused"},
+    {"sasl.login.connect.timeout.ms, sasl.login.read.timeout.ms, sasl.login.retry.*, "
+     "sasl.oauthbearer.assertion.*, sasl.oauthbearer.client.credentials.*, "
+     "sasl.oauthbearer.jwks.endpoint.refresh.ms, sasl.oauthbearer.jwks.endpoint.retry.*, "
+     "sasl.oauthbearer.scope",
+     "tokens and keys come from files, and no identity provider is asked"},
+    {"sasl.login.refresh.*", "a node takes a fresh token for each login"},
     {"early.start.listeners",
      "the controllers' listeners always start before the ACLs are loaded, and no others do"},
     {"follower.fetch.last.tiered.offset.enable, local.retention.*, log.local.retention.*, remote.*",

@@ -94,7 +94,9 @@ void PeerConnection::log_in() {
       refuse_peer(fmt::format("{} does not take the SASL mechanism {}: {}", shown(), mechanism,
                               name(ErrorCode{answer->error_code})));
     } else if (answer) {
-      send_token(sasl_->first_token());
+      const Result<std::string> token = sasl_->first_token();
+      token ? send_token(*token)
+            : refuse_peer(fmt::format("No login to {}: {}", shown(), token.error().message));
     }
   };
   send_own(call_of<SaslHandshakeRequest, SaslHandshakeResponse>({login.mechanism}, done),
@@ -111,7 +113,7 @@ void PeerConnection::send_token(const std::string& token) {
                           : fail(ErrorCode{answer->error_code}, answer->error_message.value_or(""));
     if (!next) {
       refuse_peer(
-          fmt::format("The login to {} failed: {}. Check username and password in the JAAS "
+          fmt::format("The login to {} failed: {}. Check this node's login in the JAAS "
                       "configuration",
                       shown(), next.error().message));
     } else if (*next) {

@@ -22,6 +22,7 @@ struct ListenerSecurity {
   std::vector<std::string> sasl_mechanisms;            // none: no SASL
   std::map<std::string, std::string> passwords;        // PLAIN's, by user
   std::map<std::string, int64_t> session_lifetime_ms;  // by mechanism; below 1: unlimited
+  std::optional<BearerRules> bearer;                   // with OAUTHBEARER
   int32_t sasl_frame_bytes_max = 0;
   int64_t failure_delay_ms = 0;
 

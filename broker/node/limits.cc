@@ -55,6 +55,8 @@ constexpr Limit table[] = {
      "The connection is closed.", "no limit"},
     {"a request before the SASL login", 0, size, "sasl.server.max.receive.size",
      "The connection is closed.", "the same"},
+    {"a token of OAUTHBEARER", bearer_message_bytes_max, size, "", "The login fails.",
+     "only sasl.server.max.receive.size"},
     {"a client.id that is remembered", client_id_bytes_max, size, "",
      "The rest is cut off in member ids and log lines.", "no limit"},
 

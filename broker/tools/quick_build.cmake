@@ -64,7 +64,7 @@ merge(kafka_node kafka_io kafka_handlers)
 split_cold(kafka_node
            node/coordinators/* node/metadata/* node/rpc/* node/storage/director* node/storage/storage_*
            node/storage/failed_directories node/storage/log_cleaner node/storage/producer_expiry
-           node/security/*_settings node/security/denials node/security/tls_contexts
+           node/security/*_settings node/security/denials node/security/tls_contexts node/security/token_logins
            node/zookeeper/* node/limits node/network_settings node/parts node/publisher node/shutdown node/startup
            handlers/0[2-9]_* handlers/[1-9][0-9]_* handlers/config_resources handlers/controller_*
            handlers/group_client handlers/mutation_quota handlers/partition_view handlers/share_requests)

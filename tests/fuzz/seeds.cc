@@ -81,10 +81,17 @@ void write_security_seeds(const fs::path& folder) {
   const std::string store = "\xFE\xED\xFE\xED\0\0\0\2\0\0\0\1\0\0\0\1\0\1a"s + std::string(8, '\0') +
                             "\0\0\0\x33\x30\x31\x30\3\6\1\x2A\4\x2A"s + std::string(42, 'k') +
                             "\0\0\0\1\0\5X.509\0\0\0\1c"s + std::string(20, 'h');
+  const std::string claims = R"({"sub":"a","iat":1,"exp":9.5,"aud":["k"],"scope":["read"]})";
+  const std::string keys = R"({"keys":[{"kty":"EC","crv":"P-256","x":"AA","y":"AA","use":"sig"},)"
+                           R"({"kty":"RSA","alg":"RS256","kid":"k","e":"AQAB","n":")" +
+                           std::string(344, 'z') + "\"}]}";
   int count = 0;
   for (const std::string& seed :
        {"\0\0user\0pencil"s, "\1n,a=user,n=user,r=abc,x=y\nc=biws,r=abcnonce,p="s + std::string(43, 'A') + "=",
-        "\2a.B required x=\"y\\n\" z=1;"s, "\2S { /* c */ a.B optional; // d\n};"s, "\3" + store}) {
+        "\2a.B required x=\"y\\n\" z=1;"s, "\2S { /* c */ a.B optional; // d\n};"s, "\3" + store,
+        "\4n,a=a,\1auth=Bearer eyJhbGciOiJub25lIn0.e30.\1x=y\1\1"s,
+        "\5{\"alg\":\"none\"}\n" + claims + "\n",
+        "\5{\"alg\":\"ES256\"}\n" + claims + "\n" + std::string(64, 's'), "\6" + keys}) {
     write(folder / std::to_string(++count), Bytes(seed.begin(), seed.end()));
   }
 }

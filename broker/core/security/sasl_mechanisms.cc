@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "broker/base/check.h"
+#include "broker/base/text.h"
 #include "broker/core/controller/sha2.h"
 #include "protocol/base64.h"
 #include "protocol/record_batch.h"
@@ -18,6 +19,8 @@ namespace {
 constexpr int32_t client_iterations_min = 4096;
 constexpr int32_t client_iterations_max = 1'000'000;
 constexpr size_t scram_token_bytes_max = 4096;
+constexpr size_t quoted_name_bytes_max = 255;
+constexpr std::string_view bearer_gives_up = "\1";
 
 Sha2 scram_hash_of(std::string_view mechanism) {
   return scram_type_of(mechanism) == 2 ? Sha2::Sha512 : Sha2::Sha256;
@@ -73,7 +76,14 @@ std::string SaslClient::first_bare() const {
                      login_.is_token ? ",tokenauth=true" : "");
 }
 
-std::string SaslClient::first_token() const {
+Result<std::string> SaslClient::first_token() const {
+  if (login_.mechanism == bearer_mechanism) {
+    std::string pairs = TRY(login_.bearer_token());
+    for (const auto& [name, value] : login_.extensions) {
+      pairs += fmt::format("\1{}={}", name, value);
+    }
+    return "n,,\1auth=Bearer " + pairs + "\1\1";
+  }
   return login_.mechanism == plain_mechanism ? '\0' + login_.user + '\0' + login_.password
                                              : "n,," + first_bare();
 }
@@ -81,6 +91,13 @@ std::string SaslClient::first_token() const {
 Result<std::optional<std::string>> SaslClient::answer(std::string_view challenge) {
   if (login_.mechanism == plain_mechanism) {
     return std::nullopt;
+  }
+  if (login_.mechanism == bearer_mechanism) {
+    if (!bearer_refusal_.empty()) {
+      return sasl_failure(bearer_refusal_);
+    }
+    bearer_refusal_ = challenge;
+    return challenge.empty() ? std::nullopt : std::optional(std::string(bearer_gives_up));
   }
   if (!server_signature_.empty()) {
     if (challenge.substr(0, challenge.find(',')) != "v=" + server_signature_) {
@@ -115,6 +132,9 @@ SaslServer::SaslServer(std::string mechanism, std::string nonce)
 Result<std::string> SaslServer::answer(std::string_view token, const Credentials& credentials) {
   if (mechanism_ == plain_mechanism) {
     return check_password(token, credentials);
+  }
+  if (mechanism_ == bearer_mechanism) {
+    return check_bearer(token, credentials);
   }
   if (token.size() > scram_token_bytes_max) {
     return invalid_credentials();
@@ -173,21 +193,40 @@ Result<std::string> SaslServer::challenge(std::string_view token, const Credenti
     return invalid_credentials();
   }
   user_ = with_replaced(with_replaced(name, "=2C", ","), "=3D", "=");
-  const UserScramCredentialRecord* known = credentials.scram(scram_type_of(mechanism_), user_);
-  if (known == nullptr || extensions.contains(",tokenauth=true")) {
-    return invalid_credentials();
-  }
-  if (!acts_as.empty() && acts_as != user_) {
+  const std::string claimed = user_;
+  TRY(find_credential((lower_case(extensions) + ",").contains(",tokenauth=true,"), credentials));
+  if (!acts_as.empty() && acts_as != claimed) {
     return sasl_failure(
         "Authentication failed: Client requested an authorization id that is different from "
         "username");
   }
-  credential_ = *known;
   nonce_ = client_nonce_ + nonce_;
   std::string first =
-      fmt::format("r={},s={},i={}", nonce_, to_base64(known->salt), known->iterations);
+      fmt::format("r={},s={},i={}", nonce_, to_base64(credential_.salt), credential_.iterations);
   transcript_ = bare + "," + first;
   return first;
+}
+
+Result<> SaslServer::find_credential(bool is_token, const Credentials& credentials) {
+  const int8_t type = scram_type_of(mechanism_);
+  if (!is_token) {
+    const UserScramCredentialRecord* known = credentials.scram(type, user_);
+    if (known == nullptr) {
+      return invalid_credentials();
+    }
+    credential_ = *known;
+    return {};
+  }
+  std::optional<DelegatedLogin> token = credentials.token(type, user_);
+  if (!token) {
+    hidden_cause_ = "this node knows no delegation token with that id";
+    return invalid_credentials();
+  }
+  credential_ = std::move(token->credential);
+  user_ = std::move(token->owner);
+  expires_wall_ms_ = token->expires_wall_ms;
+  has_delegation_token_ = true;
+  return {};
 }
 
 Result<std::string> SaslServer::check_proof(std::string_view token) {
@@ -210,6 +249,48 @@ Result<std::string> SaslServer::check_proof(std::string_view token) {
   }
   is_complete_ = true;
   return "v=" + to_base64(hmac(hash, credential_.server_key, transcript));
+}
+
+Result<std::string> SaslServer::check_bearer(std::string_view message,
+                                             const Credentials& credentials) {
+  // Apache Kafka takes another token here, but then a stranger could keep the broker checking them.
+  if (!bearer_refusal_.empty()) {
+    return message == bearer_gives_up ? sasl_failure(bearer_refusal_) : invalid_credentials();
+  }
+  static const RE2 syntax(
+      R"(n,(?:a=((?:[^=,]|=2C|=3D)+))?,(\x01(?:[A-Za-z]+=[ -~\t\r\n]+\x01)*)\x01)", RE2::Latin1);
+  static const RE2 auth(R"(\x01auth=(?i:bearer) +([-_~+/.a-zA-Z0-9]+=*)\x01)", RE2::Latin1);
+  std::string acts_as;
+  std::string pairs;
+  std::string token;
+  if (message.size() > bearer_message_bytes_max) {
+    hidden_cause_ = fmt::format("the token has more than {} bytes", bearer_message_bytes_max);
+    return invalid_credentials();
+  }
+  if (credentials.bearer == nullptr ||
+      !RE2::FullMatch(std::string(message), syntax, &acts_as, &pairs) ||
+      !RE2::PartialMatch(pairs, auth, &token)) {
+    return invalid_credentials();
+  }
+  auto bearer = check_bearer_token(token, *credentials.bearer, credentials.wall_ms);
+  if (!bearer) {
+    hidden_cause_ = bearer.error().cause;
+    bearer_refusal_ = bearer.error().lacks_scope
+                          ? fmt::format(R"({{"status":"insufficient_scope", "scope":"[{}]"}})",
+                                        join_with(", ", credentials.bearer->required_scope))
+                          : R"({"status":"invalid_token"})";
+    return bearer_refusal_;
+  }
+  user_ = std::move(bearer->user);
+  if (!acts_as.empty() && acts_as != user_) {
+    return sasl_failure(
+        fmt::format("Authentication failed: Client requested an authorization id ({}) that is "
+                    "different from the token's principal name ({})",
+                    shortened(acts_as, quoted_name_bytes_max), user_));
+  }
+  expires_wall_ms_ = bearer->expires_wall_ms;
+  is_complete_ = true;
+  return "";
 }
 
 }  // namespace kafka

@@ -17,6 +17,7 @@ namespace kafka {
 namespace {
 
 constexpr int64_t login_interval_ms_min = 1000;
+constexpr size_t logged_cause_bytes_max = 512;
 
 template <class Message>
 bool is_request_of(const Request& request) {
@@ -25,8 +26,7 @@ bool is_request_of(const Request& request) {
 }
 
 // A stranger chose the text, and it goes into the log.
-std::string fit_for_log(std::string_view text) {
-  constexpr size_t bytes_max = 64;
+std::string fit_for_log(std::string_view text, size_t bytes_max = 64) {
   std::string shown(shortened(text, bytes_max));
   std::ranges::replace_if(shown, [](unsigned char c) { return c < ' '; }, '?');
   return shown;
@@ -69,8 +69,9 @@ bool Authenticator::takes_when_logged_in(const Turn& turn, const Request& reques
     on_handshake(turn, request);
     return true;
   }
-  if (now_ms > session.expires_ms) {
-    node_.close_connection(turn.to, "its SASL session is over (connections.max.reauth.ms)");
+  if (now_ms >= session.expires_ms) {
+    node_.close_connection(
+        turn.to, "its SASL session is over (connections.max.reauth.ms, or its token has expired)");
     return true;
   }
   return false;
@@ -139,7 +140,13 @@ Result<std::string> Authenticator::evaluate(const Turn& turn, std::string_view t
     const auto found = all.find({type, user});
     return found != all.end() ? &found->second : nullptr;
   };
-  std::string answer = TRY(exchange.answer(token, {turn.security.passwords, scram}));
+  const auto delegated = [this](int8_t type, const std::string& id) {
+    return token_logins_.find(node_.image(), node_.config(), type, id);
+  };
+  const std::optional<BearerRules>& bearer = turn.security.bearer;
+  const SaslServer::Credentials credentials{turn.security.passwords, scram, delegated,
+                                            bearer ? &*bearer : nullptr, node_.now_ms().wall};
+  std::string answer = TRY(exchange.answer(token, credentials));
   if (is_again && exchange.is_complete() && turn.caller.principal != "User:" + exchange.user()) {
     return fail(
         ErrorCode::SaslAuthenticationFailed,
@@ -150,6 +157,26 @@ Result<std::string> Authenticator::evaluate(const Turn& turn, std::string_view t
   return answer;
 }
 
+// Returns the session's lifetime; 0 stands both for no limit and for a token that has expired.
+int64_t Authenticator::begin_session(const Turn& turn) {
+  Session& session = turn.session;
+  const SaslServer& exchange = session.exchange.value();
+  const TimeMs now_ms = node_.now_ms();
+  session.mechanism = exchange.mechanism();
+  const auto& limits = turn.security.session_lifetime_ms;  // they may have changed meanwhile
+  const int64_t limit_ms = limits.contains(session.mechanism) ? limits.at(session.mechanism) : 1;
+  int64_t lifetime_ms = limit_ms > 0 ? limit_ms : INT64_MAX;
+  if (const auto expires_ms = exchange.expires_wall_ms()) {
+    lifetime_ms = std::min(lifetime_ms, std::max(*expires_ms, now_ms.wall) - now_ms.wall);
+  }
+  session.expires_ms = add_sat(now_ms.steady, lifetime_ms);
+  turn.caller.sasl_mechanism = session.mechanism;
+  turn.caller.token_authenticated = exchange.has_delegation_token();
+  server_.admit(turn.caller.id, exchange.user());
+  session.exchange.reset();
+  return lifetime_ms == INT64_MAX ? 0 : lifetime_ms;
+}
+
 void Authenticator::on_token(const Turn& turn, std::string_view token) {
   Session& session = turn.session;
   const Result<std::string> answer = evaluate(turn, token);
@@ -158,8 +185,11 @@ void Authenticator::on_token(const Turn& turn, std::string_view token) {
   if (!answer) {
     response.error_code = static_cast<int16_t>(answer.error().code);
     response.error_message = answer.error().message;
+    const std::string& cause =
+        exchange.hidden_cause().empty() ? answer.error().message : exchange.hidden_cause();
     refuse(turn,
-           fmt::format("user \"{}\": {}", fit_for_log(exchange.user()), answer.error().message),
+           fmt::format("user \"{}\": {}", fit_for_log(exchange.user()),
+                       fit_for_log(cause, logged_cause_bytes_max)),
            [this, to = turn.to, response, is_bare = session.has_bare_tokens]() mutable {
              if (!is_bare) {
                node_.reply(to, response);
@@ -169,15 +199,7 @@ void Authenticator::on_token(const Turn& turn, std::string_view token) {
   }
   response.auth_bytes.assign(answer->begin(), answer->end());
   if (exchange.is_complete()) {
-    session.mechanism = exchange.mechanism();
-    const auto& lifetimes = turn.security.session_lifetime_ms;  // they may have changed meanwhile
-    const int64_t lifetime_ms =
-        lifetimes.contains(session.mechanism) ? lifetimes.at(session.mechanism) : 1;
-    response.session_lifetime_ms = std::max<int64_t>(lifetime_ms, 0);
-    session.expires_ms = lifetime_ms > 0 ? add_sat(node_.now_ms(), lifetime_ms) : INT64_MAX;
-    turn.caller.sasl_mechanism = session.mechanism;
-    server_.admit(turn.caller.id, exchange.user());
-    session.exchange.reset();
+    response.session_lifetime_ms = begin_session(turn);
   }
   if (session.has_bare_tokens) {
     node_.reply_frame(turn.to, response.auth_bytes);

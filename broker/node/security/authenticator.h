@@ -4,6 +4,7 @@
 //                          ^                                                |
 //                          +----- before connections.max.reauth.ms is over -+
 //
+// A session also ends when the token of its login expires.
 // After SaslHandshake v0 the tokens are bare frames, and a failure has no answer. Any request out of
 // turn closes the connection. A failure is answered late, which slows down the guessing of passwords.
 // A second login must keep mechanism and user, and may come once a second (KIP-368).
@@ -18,6 +19,7 @@
 #include "broker/core/security/sasl_mechanisms.h"
 #include "broker/io/server.h"
 #include "broker/node/node.h"
+#include "broker/node/security/token_logins.h"
 
 namespace kafka {
 
@@ -49,11 +51,13 @@ class Authenticator {
   bool takes_before_login(const Turn& turn, const Request& request);
   void on_handshake(const Turn& turn, const Request& request);
   void on_token(const Turn& turn, std::string_view token);
+  int64_t begin_session(const Turn& turn);
   Result<std::string> evaluate(const Turn& turn, std::string_view token);
   void refuse(const Turn& turn, const std::string& reason, std::function<void()> answer);
 
   Node& node_;
   Server& server_;
+  TokenLogins token_logins_;
   std::unordered_map<uint64_t, Session> sessions_;
 };
 

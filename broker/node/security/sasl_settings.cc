@@ -3,49 +3,27 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdlib>
-#include <sstream>
 
 #include "broker/base/text.h"
 #include "broker/core/security/jaas.h"
-#include "broker/io/user_file.h"
+#include "broker/io/login_files.h"
+#include "broker/node/security/bearer_settings.h"
 
 namespace kafka {
 namespace {
-
-constexpr std::string_view jaas_file_option = "-Djava.security.auth.login.config=";
 
 std::string mechanism_property(const std::string& listener, const std::string& mechanism,
                                std::string_view name) {
   return listener_property(listener, fmt::format("{}.{}", mechanism, name));
 }
 
-// Empty: KAFKA_OPTS names none.
-std::string jaas_file_path() {
-  const char* const options = std::getenv("KAFKA_OPTS");
-  std::istringstream words(options != nullptr ? options : "");
-  std::string path;
-  for (std::string word; words >> word;) {
-    path = word.starts_with(jaas_file_option) ? word.substr(jaas_file_option.size()) : path;
-  }
-  return path.starts_with("file:") ? path.substr(std::string_view("file:").size()) : path;
-}
-
 Result<std::vector<JaasModule>> modules_in_file(const std::string& path,
                                                 const std::string& listener) {
-  const std::optional<UserText> file = TRY(read_user_file(path));
-  if (!file) {
-    return invalid_config(
-        fmt::format("The JAAS file {}, which KAFKA_OPTS names, does not exist", path));
-  }
-  auto sections = parse_jaas_file(file->text);
-  if (!sections) {
-    return invalid_config(fmt::format("The JAAS file {}, {}", path, sections.error().message));
-  }
+  const JaasSections sections = TRY(read_jaas_file(path));
   for (const std::string& name :
        {lower_case(listener) + ".KafkaServer", std::string("KafkaServer")}) {
-    if (sections->contains(name)) {
-      return sections->at(name);
+    if (sections.contains(name)) {
+      return sections.at(name);
     }
   }
   return invalid_config(fmt::format(
@@ -79,21 +57,27 @@ Result<std::map<std::string, std::string>> jaas_options_for(const BrokerConfig& 
                                                             const std::string& mechanism) {
   constexpr std::string_view plain = "org.apache.kafka.common.security.plain.PlainLoginModule";
   constexpr std::string_view scram = "org.apache.kafka.common.security.scram.ScramLoginModule";
-  const std::string_view wanted = mechanism == plain_mechanism ? plain : scram;
+  constexpr std::string_view bearer =
+      "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule";
+  const bool is_bearer = mechanism == bearer_mechanism;
+  const std::string_view with_password = mechanism == plain_mechanism ? plain : scram;
+  const std::string_view wanted = is_bearer ? bearer : with_password;
   std::vector<JaasModule> modules = TRY(jaas_modules(config, listener, mechanism));
-  // Either class makes a client of both mechanisms, and SCRAM's server takes no option.
+  // Either class with a password makes a client of both mechanisms, and SCRAM's server takes no
+  // option.
+  std::erase_if(modules, [&](const JaasModule& one) {
+    return is_bearer ? one.class_name != bearer
+                     : one.class_name != plain && one.class_name != scram;
+  });
   std::ranges::stable_partition(modules, [&](const auto& one) { return one.class_name == wanted; });
   std::map<std::string, std::string> options;
   for (JaasModule& module : modules) {
-    if (module.class_name != plain && module.class_name != scram) {
-      continue;
-    }
     if (module.class_name != plain) {
       std::erase_if(module.options, [](const auto& one) { return one.first.starts_with("user_"); });
     }
     options.merge(module.options);
   }
-  if (modules.empty() || (modules[0].class_name != plain && modules[0].class_name != scram)) {
+  if (modules.empty()) {
     return invalid_config(fmt::format(
         "Listener {}: the JAAS configuration for {} needs the login module {}. This broker cannot "
         "load other Java classes",
@@ -104,22 +88,25 @@ Result<std::map<std::string, std::string>> jaas_options_for(const BrokerConfig& 
 
 Result<> check_mechanism(const std::string& listener, std::string_view property,
                          const std::string& mechanism) {
-  if (mechanism == plain_mechanism || scram_type_of(mechanism) != 0) {
+  if (mechanism == plain_mechanism || mechanism == bearer_mechanism ||
+      scram_type_of(mechanism) != 0) {
     return {};
   }
   return invalid_config(fmt::format(
-      "Listener {}: the SASL mechanism {} is not supported. Set {} to PLAIN, SCRAM-SHA-256 or "
-      "SCRAM-SHA-512",
+      "Listener {}: the SASL mechanism {} is not supported. Set {} to PLAIN, SCRAM-SHA-256, "
+      "SCRAM-SHA-512 or OAUTHBEARER",
       listener, mechanism, property));
 }
 
 // A handler that were ignored could admit whom it should refuse.
 Result<> check_no_sasl_classes(const BrokerConfig& config) {
   for (const auto& [name, value] : config.layers().static_values) {
-    if (name.contains("sasl.") &&
+    if (name.contains("sasl.") && !is_bearer_handler_property(config, name) &&
         (name.ends_with(".handler.class") || name.ends_with(".login.class")) && !value.empty()) {
       return invalid_config(fmt::format(
-          "{}={} is not supported: this broker cannot load Java classes. Remove it", name, value));
+          "{}={} is not supported: this broker cannot load Java classes. Remove it. The handlers "
+          "of OAUTHBEARER need the prefix listener.name.LISTENER.oauthbearer.",
+          name, value));
     }
   }
   return {};
@@ -144,6 +131,9 @@ Result<> read_sasl_listener(const BrokerConfig& config, const std::string& liste
         security.passwords[name.substr(std::string_view("user_").size())] = value;
       }
     }
+    if (mechanism == bearer_mechanism) {
+      security.bearer = TRY(read_bearer_rules(config, listener, options));
+    }
     const std::string own = mechanism_property(listener, mechanism, lifetime);
     security.session_lifetime_ms[mechanism] = to_int(
         (config.is_set(own) ? config.text(own) : config.text_for(listener, lifetime)).value());
@@ -161,6 +151,9 @@ Result<SaslClient::Login> read_sasl_login(const BrokerConfig& config, const std:
   const std::string mechanism = config.text(property).value();
   TRY(check_mechanism(listener, property, mechanism));
   auto options = TRY(jaas_options_for(config, listener, mechanism));
+  if (mechanism == bearer_mechanism) {
+    return read_bearer_login(config, listener, options);
+  }
   if (!options.contains("username") || !options.contains("password")) {
     return invalid_config(fmt::format(
         "Listener {}: nodes log in to each other with {}. Add username and password to its JAAS "

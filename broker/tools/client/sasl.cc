@@ -3,72 +3,16 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "broker/core/security/jaas.h"
 #include "broker/core/security/sasl_mechanisms.h"
+#include "broker/io/login_files.h"
 #include "broker/tools/client/kerberos.h"
-#include "broker/tools/common/console.h"
 #include "broker/tools/common/text.h"
-#include "protocol/base64.h"
-#include "protocol/record_batch.h"
 
 namespace kafka {
 
 namespace {
-
-// PLAIN and SCRAM.
-Result<> authenticate_with_password(const SaslLogin& login, const SaslExchange& exchange) {
-  SaslClient client({login.mechanism, login.option("username"), login.option("password"),
-                     login.option("tokenauth") == "true"},
-                    new_random_id());
-  for (std::optional<std::string> token = client.first_token(); token;) {
-    const std::string challenge = TRY(exchange(*token));
-    token = TRY(client.answer(challenge));
-  }
-  return {};
-}
-
-// --- OAUTHBEARER ---------------------------------------------------------------------------------
-
-std::string to_base64url(std::string_view bytes) {
-  std::string text = to_base64(bytes_of(bytes));
-  std::erase(text, '=');
-  std::ranges::replace(text, '+', '-');
-  std::ranges::replace(text, '/', '_');
-  return text;
-}
-
-Result<> authenticate_bearer(const SaslLogin& login, const SaslExchange& exchange) {
-  const int64_t now_s = wall_clock_ms() / 1000;
-  const auto life_s = parse_number(login.option("unsecuredLoginLifetimeSeconds"), 0, INT32_MAX);
-  nlohmann::ordered_json claims = {{"iat", now_s}, {"exp", now_s + life_s.value_or(3600)}};
-  std::string extensions;
-  for (const auto& [option, value] : login.options) {
-    const std::string name = option.substr(option.find('_') + 1);
-    if (option.starts_with("unsecuredLoginStringClaim_")) {
-      claims[name] = value;
-    } else if (option.starts_with("unsecuredLoginNumberClaim_")) {
-      claims[name] = nlohmann::ordered_json::parse(value, nullptr, false);
-      if (!claims[name].is_number()) {
-        return fail(
-            ErrorCode::SaslAuthenticationFailed,
-            fmt::format("{} in sasl.jaas.config must be a number, not '{}'.", option, value));
-      }
-    } else if (option.starts_with("unsecuredLoginListClaim_") && !value.empty()) {
-      claims[name] = split(value.substr(1), value.front());
-    } else if (option.starts_with("unsecuredLoginExtension_")) {
-      extensions += fmt::format("{}={}\1", name, value);
-    }
-  }
-  const std::string payload = claims.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-  const std::string refusal =
-      TRY(exchange(fmt::format("n,,\1auth=Bearer {}.{}.\1{}\1", to_base64url(R"({"alg":"none"})"),
-                               to_base64url(payload), extensions)));
-  return refusal.empty() ? Result<>() : fail(ErrorCode::SaslAuthenticationFailed, refusal);
-}
-
-// --- options -------------------------------------------------------------------------------------
 
 // The last semicolon may be missing.
 ToolResult<std::map<std::string, std::string>> jaas_options(std::string_view text) {
@@ -80,6 +24,30 @@ ToolResult<std::map<std::string, std::string>> jaas_options(std::string_view tex
     return tool_failure(config_exception, "sasl.jaas.config, " + module.error().message);
   }
   return std::move(module->options);
+}
+
+// Of several modules, the first one's options win.
+ToolResult<std::map<std::string, std::string>> jaas_file_options(const ClientConfig& config) {
+  const std::string path = jaas_file_path();
+  if (path.empty()) {
+    return {};
+  }
+  auto sections = read_jaas_file(path);
+  if (!sections) {
+    return tool_failure(config_exception, sections.error().message);
+  }
+  // Kerberos needs no options: it has the ticket cache.
+  if (!sections->contains("KafkaClient") && config.text("sasl.mechanism") != "GSSAPI") {
+    return tool_failure(illegal_argument,
+                        "Could not find a 'KafkaClient' entry in the JAAS configuration. System "
+                        "property 'java.security.auth.login.config' is " +
+                            path + ". Add that section, or set sasl.jaas.config");
+  }
+  std::map<std::string, std::string> options;
+  for (JaasModule& module : (*sections)["KafkaClient"]) {
+    options.merge(module.options);
+  }
+  return options;
 }
 
 // librdkafka's "principal=alice scope=a,b lifeSeconds=60 extension_x=y"
@@ -107,7 +75,12 @@ std::string SaslLogin::option(const std::string& name) const {
 }
 
 ToolResult<SaslLogin> make_sasl_login(const ClientConfig& config) {
-  auto options = TRY(jaas_options(config.text("sasl.jaas.config")));
+  const std::string& jaas = config.text("sasl.jaas.config");
+  const std::string& handler = config.text("sasl.login.callback.handler.class");
+  const bool has_login = !jaas.empty() || config.is_given("sasl.username") ||
+                         config.is_given("sasl.kerberos.keytab") ||
+                         config.is_given("sasl.oauthbearer.config");
+  auto options = TRY(has_login ? jaas_options(jaas) : jaas_file_options(config));
   SaslLogin login{config.text("sasl.mechanism"), std::move(options)};
   for (const auto& [property, option] : {std::pair{"sasl.username", "username"},
                                          {"sasl.password", "password"},
@@ -118,14 +91,24 @@ ToolResult<SaslLogin> make_sasl_login(const ClientConfig& config) {
       login.options[option] = config.text(property);
     }
   }
+  if (!handler.empty() && login.mechanism != bearer_mechanism) {
+    return config.invalid("sasl.login.callback.handler.class",
+                          "kraftlab's tools take a handler only for OAUTHBEARER. Remove it");
+  }
   if (login.mechanism == "GSSAPI") {
     TRY(prepare_kerberos(login));
     return login;
   }
-  if (login.mechanism == "OAUTHBEARER") {
+  if (login.mechanism == bearer_mechanism) {
     if (config.flag("enable.sasl.oauthbearer.unsecure.jwt")) {
       add_token_options(config.text("sasl.oauthbearer.config"), login);
     }
+    auto bearer =
+        bearer_login(handler, config.text("sasl.oauthbearer.token.endpoint.url"), login.options);
+    if (!bearer) {
+      return tool_failure(config_exception, bearer.error().message);
+    }
+    login.credentials = std::move(*bearer);
     return login;
   }
   if (login.mechanism != "PLAIN" && login.mechanism != "SCRAM-SHA-256" &&
@@ -136,6 +119,8 @@ ToolResult<SaslLogin> make_sasl_login(const ClientConfig& config) {
   if (!login.options.contains("username") || !login.options.contains("password")) {
     return config.invalid("sasl.mechanism", "Set a username and a password in sasl.jaas.config");
   }
+  login.credentials = {login.mechanism, login.option("username"), login.option("password"),
+                       lower_case(login.option("tokenauth")) == "true"};
   return login;
 }
 
@@ -144,10 +129,13 @@ Result<> authenticate(const SaslLogin& login, const std::string& host,
   if (login.mechanism == "GSSAPI") {
     return authenticate_kerberos(login, host, exchange);
   }
-  if (login.mechanism == "OAUTHBEARER") {
-    return authenticate_bearer(login, exchange);
+  SaslClient client(login.credentials, new_random_id());
+  std::optional<std::string> token = TRY(client.first_token());
+  while (token) {
+    const std::string challenge = TRY(exchange(*token));
+    token = TRY(client.answer(challenge));
   }
-  return authenticate_with_password(login, exchange);
+  return {};
 }
 
 }  // namespace kafka

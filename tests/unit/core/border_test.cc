@@ -120,6 +120,7 @@ const std::vector<Exception> exceptions = {
      "asks the controller of its own process, as a request would"},
     {"broker/tools/storage.cc", "broker/io/files.h", "formats directories on a real disk"},
     {"broker/tools/", "broker/io/user_file.h", "one reader for the files that users write"},
+    {"broker/tools/client/sasl.cc", "broker/io/login_files.h", "logs in as a node does"},
     {"labs/", "broker/io/user_file.h", "one reader for the files that users write"},
     {"labs/console/", "broker/tools/client/", "asks brokers with the tools' client"},
     {"labs/console/kafka_calls.cc", "broker/tools/common/", "reads addresses as the tools do"},

@@ -166,6 +166,22 @@ class LimitsTest : public ShareLimits {
     restart();  // the other limits' clients do not log in
   }
 
+  static bool logs_in_with_bearer(size_t message_bytes) {
+    const std::string token = make_unsigned_token({{"unsecuredLoginStringClaim_sub", "a"}}, 0).value();
+    std::string message = "n,,\1auth=Bearer " + token + "\1padding=";
+    message.resize(message_bytes - 2, 'x');
+    const std::map<std::string, std::string> passwords;
+    const BearerRules rules;
+    return SaslServer("OAUTHBEARER", "")
+               .answer(message + "\1\1", {.passwords = passwords, .bearer = &rules}) == "";
+  }
+
+  void bearer_token() {
+    const auto bytes_max = static_cast<size_t>(limit("a token of OAUTHBEARER").value);
+    EXPECT_TRUE(logs_in_with_bearer(bytes_max));
+    EXPECT_FALSE(logs_in_with_bearer(bytes_max + 1));
+  }
+
   void client_id() {
     Caller from;
     Request request;
@@ -674,6 +690,7 @@ TEST_F(LimitsTest, EachIsReachedAndDoesWhatTheTableSays) {
       {"their messages above 8 KiB, together", &T::messages_before_login},
       {"requests before the SASL login", &T::requests_before_login},
       {"a request before the SASL login", &T::request_before_login},
+      {"a token of OAUTHBEARER", &T::bearer_token},
       {"a client.id that is remembered", &T::client_id},
       {"one request", &T::one_request},
       {"large requests that arrive or are handled", &T::large_requests},

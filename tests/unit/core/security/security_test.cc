@@ -63,7 +63,8 @@ class ScramExample : public testing::Test {
 
 TEST_F(ScramExample, BothSidesProveThemselves) {
   SaslClient client({"SCRAM-SHA-256", "user", "pencil"}, client_nonce);
-  const std::string proof = client.answer(serve(client.first_token()).value()).value().value();
+  const std::string proof =
+      client.answer(serve(client.first_token().value()).value()).value().value();
   EXPECT_TRUE(proof.ends_with(",p=dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ="));
   EXPECT_FALSE(server_.is_complete());
   const std::string signature = serve(proof).value();
@@ -75,12 +76,12 @@ TEST_F(ScramExample, BothSidesProveThemselves) {
 
 TEST_F(ScramExample, AWrongPasswordFails) {
   SaslClient client({"SCRAM-SHA-256", "user", "pen"}, client_nonce);
-  EXPECT_FALSE(serve(client.answer(serve(client.first_token()).value()).value().value()));
+  EXPECT_FALSE(serve(client.answer(serve(client.first_token().value()).value()).value().value()));
 }
 
 TEST_F(ScramExample, AProofForAnotherNonceFails) {
   SaslClient client({"SCRAM-SHA-256", "user", "pencil"}, client_nonce);
-  std::string challenge = serve(client.first_token()).value();
+  std::string challenge = serve(client.first_token().value()).value();
   challenge.insert(challenge.find(",s="), "x");
   EXPECT_FALSE(serve(client.answer(challenge).value().value()));
 }
