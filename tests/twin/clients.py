@@ -50,7 +50,7 @@ def build(program, needs, command, **options):
         raise MissingClientError(f"{program} failed. It needs {needs}, and the network once:\n{output}")
 
 
-def prepare_go(folder):
+def prepare_go(folder, package="."):
     """With Go's usual caches and flags, so that the linter and the labs share what is compiled."""
     mode = folder / "config/go/telemetry/mode"
     mode.parent.mkdir(parents=True, exist_ok=True)
@@ -58,7 +58,7 @@ def prepare_go(folder):
     config = pathlib.Path(os.environ.get("XDG_CONFIG_HOME") or pathlib.Path.home() / ".config")
     variables = {"GOENV": config / "go/env", **os.environ}  # the user's settings, such as a proxy, still hold
     variables["XDG_CONFIG_HOME"] = folder / "config"  # where Go finds that its telemetry is off
-    command = ["go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", folder / "go-readers", "."]
+    command = ["go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", folder / "go-readers", package]
     build("go", "Go 1.25 or later (https://go.dev/dl)", command, cwd=READERS / "go", env=variables)
     return [folder / "go-readers"]
 
