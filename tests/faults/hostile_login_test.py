@@ -13,7 +13,7 @@ from hostile_memory import Memory
 from hostile_strangers import API_VERSIONS, USER, Strangers, sasl_handshake, sasl_token, unfinished_frame
 
 from support.nodes import Kraftlab
-from support.security import Keys, jaas_properties, with_listeners
+from support.security import MODULES, Keys, jaas_properties, with_listeners
 
 LONGEST_WAIT_MS = 100
 LOGIN_S = {"127.0.0.2": 3, "127.0.0.1": 10}  # with a large Produce after it, by the flood's address
@@ -47,6 +47,12 @@ OTHERS = {
     "SCRAM with a name of 1,300 escapes": Strangers(
         "LOGIN", sasl_handshake() + sasl_token(b"n,,n=" + b"=2C" * 1300 + b",r=x")
     ),
+    "a bearer token of 22,000 nested lists": Strangers(
+        "BEARER", strangers.bearer_login(b'{"a":' + b"[" * 22_000 + b"]" * 22_000 + b"}"), wave=150
+    ),
+    "a bearer token of 15,000 objects": Strangers(
+        "BEARER", strangers.bearer_login(b'{"a":[' + b"{}," * 15_000 + b"{}]}"), wave=150
+    ),
 }
 
 
@@ -55,7 +61,12 @@ def secured_node(folder):
     keys.openssl("req -x509 -newkey rsa:2048 -nodes -subj /CN=broker -keyout rsa.pem -out rsa.crt")  # a costly key
     (folder / "store.pem").write_text((folder / "rsa.pem").read_text() + (folder / "rsa.crt").read_text())
     properties = {"ssl.keystore.location": keys / "store.pem"} | jaas_properties("SECURE") | jaas_properties("LOGIN")
-    return with_listeners(Kraftlab, folder / "node", {"SECURE": "SASL_SSL", "LOGIN": "SASL_PLAINTEXT"}, properties)
+    properties["listener.name.bearer.sasl.enabled.mechanisms"] = "OAUTHBEARER"
+    properties["listener.name.bearer.oauthbearer.sasl.jaas.config"] = (
+        f"{MODULES}.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub=node;"
+    )
+    protocols = {"SECURE": "SASL_SSL", "LOGIN": "SASL_PLAINTEXT", "BEARER": "SASL_PLAINTEXT"}
+    return with_listeners(Kraftlab, folder / "node", protocols, properties)
 
 
 def seconds_to_be_served(port, flood_address):

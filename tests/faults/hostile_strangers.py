@@ -43,6 +43,12 @@ def sasl_token(token: bytes) -> bytes:
     return load.frame(SASL_AUTHENTICATE, 0, struct.pack(">i", len(token)) + token)
 
 
+def bearer_login(claims: bytes) -> bytes:
+    """OAUTHBEARER with an unsigned token."""
+    header, body = (base64.urlsafe_b64encode(part).rstrip(b"=") for part in (b'{"alg":"none"}', claims))
+    return sasl_handshake("OAUTHBEARER") + sasl_token(b"n,,\1auth=Bearer " + header + b"." + body + b".\1\1")
+
+
 def unfinished_frame(key: int, size: int) -> bytes:
     return struct.pack(">ih", size, key) + bytes(size - 3)
 
