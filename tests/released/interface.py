@@ -78,7 +78,7 @@ def commands(checkout):
         lines |= with_flags(f"./lab {name}", done)
         if name == "cluster":
             lines |= set(re.findall(r"\./lab cluster [a-z]+", done.stdout))
-    for tool in (nodes.dist() / "bin").iterdir():
+    for tool in (nodes.dist() / "bin").glob("*.sh"):
         lines.add(tool.name)
         if tool.name == "kafka-server-stop.sh":
             continue  # Apache Kafka's has no --help, and stops every broker of the machine
