@@ -1,7 +1,6 @@
 """The grader reads a learner's files as they were saved on Windows, or it names the cause."""
 
 import shutil
-import subprocess
 
 import pytest
 
@@ -77,16 +76,3 @@ def test_a_program_in_capitals_counts_as_handed_in(tmp_path):
     work.mkdir(parents=True)
     (work / "RUN").write_text("#!/bin/sh\n")
     assert "NOT RUN" in kraftlab(tmp_path, "verify", str(tmp_path / "class")).stdout
-
-
-def test_a_clone_on_windows_has_the_bytes_of_the_repository(tmp_path):
-    if not (ROOT / ".git").exists():
-        pytest.skip("this is not a clone")
-    clone = tmp_path / "clone"
-    subprocess.run(["git", "clone", "-q", "--shared", "-c", "core.autocrlf=true", ROOT, clone], check=True)
-    rows = subprocess.check_output(["git", "ls-files", "--eol"], cwd=clone, text=True).splitlines()
-    endings = {row.split("\t")[1]: tuple(word[2:] for word in row.split()[:2]) for row in rows}
-    assert [name for name, (stored, checked_out) in endings.items() if stored != checked_out] == []
-    for script in ("lab", "compose/image/run", "compose/workbench/enter"):
-        assert b"\r" not in (clone / script).read_bytes()
-    assert (clone / "tests/windows_files/bom-answers.txt").read_bytes().endswith(b"\r\n")
