@@ -14,7 +14,7 @@ from confluent_kafka.admin import AdminClient, NewTopic
 
 from support import nodes
 
-ROUNDS = int(os.environ.get("KRAFTLAB_KILL_ROUNDS", "200"))
+ROUNDS = int(os.environ.get("KRAFTLAB_KILL_ROUNDS", "200" if os.environ.get("KRAFTLAB_LONG") else "60"))
 SEED = int(os.environ.get("KRAFTLAB_SEED", random.randrange(1_000_000)))
 READ_EVERY = 20
 QUIET = logging.Logger("librdkafka", logging.CRITICAL)  # it says at length that a broker was killed
