@@ -56,13 +56,19 @@ def allow_anna(admin, operation, topic):
     admin.create_acls([binding])[binding].result(60)
 
 
-def errors_of_writing(options, topic, values):
+def errors_of_writing(options, topic, values, first=0):
     """Each value goes to the next of the three partitions."""
     producer, errors = Producer(options), set()
-    for number, value in enumerate(values):
+    for number, value in enumerate(values, first):
         producer.produce(topic, value, partition=number % 3, on_delivery=lambda e, _: errors.add(e and e.code()))
     assert producer.flush(120) == 0
     return errors - {None}
+
+
+def is_denied_on_each_partition(options, topic):
+    """With a producer for each: after one denial, librdkafka fails the topic's other records by itself."""
+    errors = [errors_of_writing(options, topic, [b"one"], partition) for partition in range(3)]
+    return errors == [{KafkaError.TOPIC_AUTHORIZATION_FAILED}] * 3
 
 
 @pytest.mark.parametrize(
@@ -82,15 +88,14 @@ def test_nothing_is_lost_and_acls_hold_when_the_controller_dies(tmp_path, third)
             wait_until(lambda node=node: "salaries" in as_boris(keys, node, "kafka-acls", "--list"), "it has the ACLs")
 
         sent = [f"{number:5000}".encode() for number in range(600)]
-        denied = {KafkaError.TOPIC_AUTHORIZATION_FAILED}
         assert not errors_of_writing(anna | {"enable.idempotence": True}, "orders", sent[:300])
-        assert errors_of_writing(anna, "salaries", sent[:3]) == denied
+        assert is_denied_on_each_partition(anna, "salaries")
 
         victim = active_controller(keys, cluster[1])  # like every node, it leads a partition
         cluster[victim].kill()
         survivors = [node for node in cluster.nodes.values() if node.process]
         assert not errors_of_writing(anna | {"enable.idempotence": True}, "orders", sent[300:])
-        assert errors_of_writing(anna, "salaries", sent[:3]) == denied
+        assert is_denied_on_each_partition(anna, "salaries")
         assert active_controller(keys, survivors[0]) != victim
         allow_anna(admin, "WRITE", "salaries")
         wait_until(lambda: not errors_of_writing(anna, "salaries", sent[:3]), "the new controller's ACL applies")
