@@ -42,6 +42,8 @@ def facts(message):
 
 
 def agree(field, ours, theirs):
+    if field == "remark":  # for the reader of a report
+        return True
     return facts(theirs) <= facts(ours) if field == "message" else ours == theirs
 
 

@@ -7,15 +7,21 @@ The generator does not know what the brokers will answer. A step that is refused
 import dataclasses
 import random
 
+from twin import tools
 from twin.batches import CODECS
+from twin.groups import CLASSIC, CONSUMER
 from twin.history import AGES_MS, DAY_MS, HOUR_MS, JITTER_MS_MAX, History, Record, step
 
 SEEDS_OF_A_RESTART_PLAN = 75
 RESTART_PLANS = (("clean", "hard"), ("hard", "clean"), ("hard", "hard"))
 POLICIES = ("compact", "compact,delete", "delete")
-GROUPS = ("g", "h")
+GROUPS = ("g", "g", CLASSIC, CONSUMER)
 TIMEOUTS_MAX = 3  # each one is seconds of waiting
 LONG_MAX = 2**63 - 1
+MANY_BYTES, MANY_PARTITIONS = 50 << 20, 150
+# The actions that are one request, whose answer needs no other client.
+REQUESTS = {"create", "delete_topic", "alter", "add_partitions", "delete_records", "fetch", "init", "bump", "produce"}
+REQUESTS |= {"retry", "commit_offset", "end", "heartbeat", "leave", "delete_group"}
 
 
 @dataclasses.dataclass
@@ -36,11 +42,13 @@ class Generator:
         self.transaction_version = seed % 3
         self.steps, self.topics = [], []
         self.idempotent, self.transactional = [], {}  # names; name: transactional id
+        self.members, self.present = {CLASSIC: [], CONSUMER: []}, {CLASSIC: [], CONSUMER: []}
         self.timeouts = 0
         self.keys = [f"k{number}" for number in range(self.pick(2, 4, 8, 30))]
         self.ages = [*self.random.sample(list(AGES_MS), self.pick(1, 2, 4)), "-1m"]
         self.codecs = self.random.sample(CODECS, self.pick(1, 2, 5))
         self.tombstones = self.pick(0.05, 0.2, 0.5)
+        self.disconnects = self.pick(0.03, 0.1, 0.3)
         self.weights = {action: weight * self.pick(0.3, 1, 1, 3) for action, weight in WEIGHTS.items()}
 
     def pick(self, *choices):
@@ -78,9 +86,8 @@ class Generator:
             choices["index.interval.bytes"] = (0, 200, 4096)
         return {name: self.pick(*values) for name, values in choices.items()}
 
-    def create_topic(self):
-        size = self.pick(*["small"] * 10, "recompresses", "recompresses", "large")
-        name = "abc"[len(self.topics)]
+    def create_topic(self, name):
+        size = self.pick(*["small"] * 10, "recompresses", "recompresses", "large", "large")
         topic = Topic(name, self.pick(1, 1, 2), self.chance(0.75), size == "recompresses", size == "large")
         always = ("internal.segment.bytes", "compression.type", "delete.retention.ms")
         settings = {name: value for name, value in self.settings(topic).items() if name in always or self.chance(0.15)}
@@ -92,6 +99,18 @@ class Generator:
             settings["segment.bytes"] = 1 << 20
         self.topics.append(topic)
         self.add("create", topic=topic.name, partitions=topic.partitions, settings=settings)
+
+    def delete_topic(self):
+        """A few steps meet the gap, and then a new topic has the name. The settings go first: at its next start,
+        Apache Kafka may give those of a deleted topic to the new one."""
+        topic = self.pick(*self.topics)
+        self.add("alter", topic=topic.name, settings=dict.fromkeys([*self.settings(topic), "segment.bytes"]))
+        self.add("delete_topic", topic=topic.name)
+        self.sometimes_disconnect()
+        self.draw(self.pick(0, 1, 3))
+        if any(other is topic for other in self.topics):  # unless one of those steps has replaced it
+            self.topics.remove(topic)
+            self.create_topic(topic.name)
 
     def alter(self):
         topic = self.pick(*self.topics)
@@ -126,6 +145,21 @@ class Generator:
     def look(self):
         self.add("look")
 
+    def fetch(self):
+        """Only where both brokers have the same bytes can a limit lie between nothing and everything."""
+        places = {(topic.name, partition): topic for topic, partition in (self.place() for _ in range(self.pick(1, 3)))}
+        exact = not any(topic.recompresses or (topic.compacts and self.codecs != ["none"]) for topic in places.values())
+        sizes = (0, 1, 2, MANY_BYTES, MANY_BYTES, *((100, 300, 1000, 100_000) if exact else ()))
+        self.add(
+            "fetch",
+            places=[(*place, self.pick(0, 0, self.random.randrange(100), 100, 100, 150)) for place in places],
+            committed=self.chance(0.4),
+            min_bytes=self.pick(*sizes),
+            max_bytes=self.pick(MANY_BYTES, self.pick(*sizes)),
+            partition_max_bytes=self.pick(MANY_BYTES, self.pick(*sizes)),
+            max_wait_ms=self.pick(0, 50, 200, 200, 200),
+        )
+
     # ---- Producers ----
 
     def records(self, topic):
@@ -147,6 +181,7 @@ class Generator:
         topic, partition = place or self.place()
         arguments = {"producer": producer} if producer else {}
         arguments |= {"topic": topic.name, "partition": partition, "codec": self.pick(*self.codecs)}
+        arguments |= {"acks": 1} if self.chance(0.15) else {}
         if producer and self.chance(0.06):
             arguments["mistake"] = self.pick("gap", "old sequence", "old epoch", "not added", "not transactional")
         self.add("produce", **arguments, records=self.records(topic))
@@ -189,10 +224,11 @@ class Generator:
         newest = {transactional_id: name for name, transactional_id in self.transactional.items()}
         return self.pick(*(self.transactional if self.chance(0.12) else newest.values()))
 
-    def commit_offset(self, producer=None):
+    def commit_offset(self, producer=None, sender=None):
         topic, partition = self.place()
         arguments = {"producer": producer} if producer else {}
-        arguments |= {"group": self.pick(*GROUPS), "topic": topic.name, "partition": partition}
+        arguments |= sender or (self.member() if self.chance(0.3) else {"group": self.pick(*GROUPS)})
+        arguments |= {"topic": topic.name, "partition": partition}
         self.add("commit_offset", **arguments, offset=self.random.randrange(100))
 
     def work(self, producer):
@@ -227,7 +263,106 @@ class Generator:
                 getattr(self, action)(producer)
         self.add("bump", producer=producer, timeout="long")
 
+    # ---- Groups ----
+
+    def subscription(self):
+        return sorted({self.pick(*self.topics).name for _ in range(2)})
+
+    def member(self, group=None):
+        """Mostly one that has not left."""
+        group = group or self.pick(CLASSIC, CONSUMER)
+        members, present = self.members[group], self.present[group]
+        if self.chance({0: 1, 1: 0.4}.get(len(present), 0.08)):
+            members.append(f"{group}{len(members)}")
+            present.append(members[-1])
+            options = {"instance": self.pick("s", "s", "z")} if self.chance(0.3) else {}
+            if group == CLASSIC:
+                options["protocols"] = self.pick(*[("range", "sticky")] * 4, ("range",), ("sticky",))
+            self.add("start_member", member=members[-1], **options)
+            self.add("join", group=group, member=members[-1], topics=self.subscription())
+        return {"group": group, "member": self.pick(*(members if self.chance(0.1) else present))}
+
+    def leave(self, group, member):
+        self.present[group] = [other for other in self.present[group] if other != member]
+        options = {"for_a_while": True} if group == CONSUMER and self.chance(0.3) else {}
+        self.add("leave", group=group, member=member, **options)
+
+    def take_part(self):
+        group = self.pick(CLASSIC, CONSUMER)
+        for _ in range(self.pick(2, 4, 6)):
+            sender = self.member(group)
+            stale = {"stale": True} if self.chance(0.15) else {}
+            action = self.pick("join", "leave", "heartbeat", "heartbeat", "commit", "commit", "sync", "sync", "sync")
+            if action == "join":
+                self.add("join", **sender, topics=self.subscription())
+            elif action == "leave":
+                self.leave(**sender)
+            elif action == "commit":
+                self.commit_offset(sender=sender | stale)
+            elif action == "sync" and group == CONSUMER:
+                self.add("heartbeat", **sender, **({"topics": self.subscription()} if self.chance(0.4) else {}))
+            else:
+                self.add(action, **sender, **stale)
+
+    def delete_group(self):
+        group = self.pick(*GROUPS)
+        for member in self.present.get(group, ()) if self.chance(0.6) else ():
+            self.leave(group, member)
+        self.add("delete_group", group=group)
+
+    # ---- Connections that close ----
+
+    def disconnect(self, how, last):
+        """Other requests may come before `last`. Before a full close, they are those that get no answer."""
+        requests = []
+        for _ in range(self.pick(0, 0, 1, 3)):
+            if how == "half" and self.chance(0.25):
+                self.fetch()
+            else:
+                self.produce(self.pick(None, None, self.any_producer()))
+                self.steps[-1].arguments["acks"] = 0 if how == "full" else self.pick(0, 1, -1)
+            requests.append(self.steps.pop())
+        self.add("disconnect", how=how, requests=[*requests, last])
+
+    def sometimes_disconnect(self):
+        """The client of the last step closes its connection at the first try, and then tries again."""
+        last = self.steps[-1]
+        is_request = last.action in REQUESTS or (last.action, last.arguments.get("group")) == ("join", CONSUMER)
+        if is_request and self.chance(self.disconnects):
+            self.disconnect(self.pick("half", "full"), self.steps.pop())
+            self.steps.append(last)
+
+    def produce_and_disconnect(self):
+        wide = self.chance(0.06)
+        if wide:
+            self.add("create", topic="w", partitions=MANY_PARTITIONS, settings={})
+        self.produce(place=(Topic("w", MANY_PARTITIONS, False, False, False), 0) if wide else None)
+        last = self.steps.pop()
+        last.arguments.update(acks=self.pick(0, 0, 1, -1), **({"partitions": MANY_PARTITIONS} if wide else {}))
+        self.disconnect(self.pick("half", "full"), last)
+        if wide:
+            self.add("delete_topic", topic="w")
+
+    # ---- Tools ----
+
+    def tool(self):
+        """A consumer always finds records: none waits for a timeout."""
+        topic = {"topic": tools.TOPIC, "partition": 0}
+        if not any(one.action == "tool" for one in self.steps):
+            settings = {"compression.type": self.pick("producer", "zstd")}
+            self.add("create", topic=tools.TOPIC, partitions=1, settings=settings)
+            self.add("create", topic=tools.SPARE_TOPIC, partitions=1, settings={})
+            self.add("produce", **topic, codec="none", records=[Record(f"k{n}", 0, "-1m") for n in range(9)])
+        for group in tools.GROUPS:
+            self.add("commit_offset", group=group, **topic, offset=self.random.randrange(3))
+        self.add("tool", topic=tools.TOPIC, **tools.draw(self.random))
+
     # ---- The whole ----
+
+    def draw(self, count):
+        for action in self.random.choices(list(self.weights), list(self.weights.values()), k=count):
+            action(self)
+            self.sometimes_disconnect()
 
     def finish(self):
         """Most logs end in a record outside any transaction, so that a client has to read all that is before it."""
@@ -242,11 +377,10 @@ class Generator:
             self.clean()
 
     def history(self, seed):
-        for _ in range(self.pick(1, 1, 2)):
-            self.create_topic()
+        for name in self.pick("a", "a", "ab"):
+            self.create_topic(name)
         for restart in (*RESTART_PLANS[seed // SEEDS_OF_A_RESTART_PLAN % len(RESTART_PLANS)], None):
-            for action in self.random.choices(list(self.weights), list(self.weights.values()), k=self.pick(12, 20, 30)):
-                action(self)
+            self.draw(self.pick(12, 20, 30))
             if restart:
                 self.add("restart", how=restart)
         self.finish()
@@ -269,6 +403,12 @@ WEIGHTS = {
     Generator.alter: 2,
     Generator.add_partitions: 0.5,
     Generator.look: 1,
+    Generator.fetch: 6,
+    Generator.take_part: 7,
+    Generator.delete_group: 1,
+    Generator.delete_topic: 0.8,
+    Generator.produce_and_disconnect: 3,
+    Generator.tool: 3,
 }
 
 

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 MINUTE_MS, HOUR_MS, DAY_MS = 60_000, 3_600_000, 86_400_000
 PLAY_MS_MAX = 25 * MINUTE_MS
+MEMBER_TIMEOUT_MS = 30 * MINUTE_MS
 AGES_MS = {
     "-30d": -30 * DAY_MS,
     "-10d": -10 * DAY_MS,
@@ -41,6 +42,9 @@ class Step(NamedTuple):
 
     def __str__(self):
         return " ".join([self.action, *(f"{name}={value}" for name, value in self.arguments.items())])
+
+    def __repr__(self):
+        return f"({self})"
 
 
 def step(action, **arguments):

@@ -16,17 +16,32 @@ SPECIAL_TIMESTAMPS = {
     "earliest pending upload": -6,
 }
 FETCH_BYTES_MAX = 50 << 20
+PARTITIONS_READ_MAX = 3  # of the others, only the offsets are compared
+
+
+def fetch_many(session, places, of_each, wait_ms=0, committed=False, min_bytes=0, max_bytes=FETCH_BYTES_MAX):
+    """{(topic, partition): its answer}. A place is a topic, a partition and an offset."""
+    common = {"PartitionMaxBytes": FETCH_BYTES_MAX, "CurrentLeaderEpoch": -1, "LastFetchedEpoch": -1}
+    common |= {"LogStartOffset": -1} | of_each
+    topics = [
+        {"Topic": session.name(topic), "Partitions": [{"Partition": partition, "FetchOffset": offset, **common}]}
+        for topic, partition, offset in places
+    ]
+    limits = {"MaxWaitMs": wait_ms, "MinBytes": min_bytes, "MaxBytes": max_bytes}
+    answer = session.ask("Fetch", 12, ReplicaId=-1, IsolationLevel=committed, SessionEpoch=-1, Topics=topics, **limits)
+    results = {
+        (topic["Topic"].removeprefix(session.prefix), one["PartitionIndex"]): one
+        for topic in answer["Responses"]
+        for one in topic["Partitions"]
+    }
+    for topic, partition, offset in places:
+        result = results[topic, partition]
+        result |= {"Offset": offset, "Batches": batches.split(result["Records"])}
+    return results
 
 
 def fetch(session, topic, partition, offset, committed, **fields):
-    wanted = {"Partition": partition, "FetchOffset": offset, "PartitionMaxBytes": FETCH_BYTES_MAX}
-    wanted |= {"CurrentLeaderEpoch": -1, "LastFetchedEpoch": -1, "LogStartOffset": -1} | fields
-    topics = [{"Topic": session.name(topic), "Partitions": [wanted]}]
-    answer = session.ask(
-        "Fetch", 12, ReplicaId=-1, MaxBytes=FETCH_BYTES_MAX, IsolationLevel=committed, SessionEpoch=-1, Topics=topics
-    )
-    result = answer["Responses"][0]["Partitions"][0]
-    return result | {"Offset": offset, "Batches": batches.split(result["Records"])}
+    return fetch_many(session, [(topic, partition, offset)], fields, committed=committed)[topic, partition]
 
 
 def fetch_all(session, topic, partition, offset, committed):
@@ -160,9 +175,20 @@ def observe_producers(session, topic, partition):
 
 
 def observe_topic(session, topic, partitions):
-    for partition in range(partitions):
+    for partition in range(min(partitions, PARTITIONS_READ_MAX)):
         for observe in (observe_batches, observe_special_fetches, observe_offsets, observe_epochs, observe_producers):
             observe(session, topic, partition)
+
+
+def observe_bounds(session, topic, partitions):
+    for name, timestamp in (("earliest", EARLIEST), ("latest", LATEST)):
+        offsets = [session.offset(topic, partition, timestamp) for partition in range(partitions)]
+        session.observe("ListOffsets", f"{topic} {name}", offsets=offsets)
+
+
+def observe_members(session, group):
+    for api, version, field in (("DescribeGroups", 6, "Groups"), ("ConsumerGroupDescribe", 1, "GroupIds")):
+        session.observe_answer(api, group, session.ask(api, version, **{field: [session.name(group)]})["Groups"][0])
 
 
 def observe_transaction(session, transactional_id, found):

@@ -6,7 +6,7 @@ import time
 
 from support import nodes
 from twin.compare import differences
-from twin.history import DAY_MS, HOUR_MS, PLAY_MS_MAX
+from twin.history import DAY_MS, HOUR_MS, MEMBER_TIMEOUT_MS, PLAY_MS_MAX
 from twin.parallel import for_each, in_parallel
 from twin.player import Player
 from twin.producers import TooSlowError
@@ -28,9 +28,12 @@ SETTINGS = {
     "log.flush.start.offset.checkpoint.interval.ms": 1000,
     "transaction.abort.timed.out.transaction.cleanup.interval.ms": 200,
     "transaction.max.timeout.ms": HOUR_MS,
-    # No other timer changes a log during a play.
+    # No other timer changes a log or a group during a play.
     "producer.id.expiration.check.interval.ms": NEVER_MS,
     "auto.leader.rebalance.enable": "false",
+    "group.consumer.session.timeout.ms": MEMBER_TIMEOUT_MS,
+    "group.consumer.max.session.timeout.ms": MEMBER_TIMEOUT_MS,
+    "group.consumer.assignment.interval.ms": 0,
     # After a crash, Apache Kafka waits this long. A broker that stalls this long gets new leader epochs.
     "broker.session.timeout.ms": 12_000,
     "broker.heartbeat.interval.ms": 500,
@@ -112,6 +115,8 @@ class Pair:
             [Player(history, Session(node, prefix, start_ms), timeout_ms, self.verifying[node]) for node in self.nodes]
             for history, prefix in zip(histories, prefixes, strict=True)
         ]
+        for ours, theirs in twins:
+            ours.reference = theirs
         valid = list(twins)
         for how in (*histories[0].restarts, None):
             players = [player for twin in valid for player in twin]

@@ -7,13 +7,14 @@ import types
 
 import pytest
 
-from twin import clients, known, search
+from twin import clients, fetching, known, search
 from twin.compare import MISSING, causes, differences
 from twin.generate import generate
 from twin.history import DAY_MS, History, Record, step
 from twin.log_files import LogFiles, Segment
 from twin.session import Session
 from twin.shrink import Shrinker
+from twin.twin_test import SEEDS
 
 START_MS = 1_800_000_000_000
 
@@ -26,12 +27,40 @@ def test_a_seed_gives_the_same_history_in_every_process(request):
     assert generate(7).steps != generate(10).steps
 
 
-def test_a_few_seeds_reach_every_action_and_codec():
-    steps = [one for seed in range(12) for one in generate(seed).steps]
+def test_the_seeds_of_ci_reach_every_action_and_codec():
+    steps = [one for seed in SEEDS for one in generate(seed).steps]
     actions = "create alter add_partitions clean retain delete_records restart look pause"
-    actions += " init bump produce retry commit_offset end"
+    actions += " init bump produce retry commit_offset end fetch delete_topic disconnect tool"
+    actions += " start_member join sync heartbeat leave delete_group"
     assert {one.action for one in steps} == set(actions.split())
     assert {one.arguments.get("codec") for one in steps} == {None, "none", "gzip", "snappy", "lz4", "zstd"}
+
+
+def test_the_seeds_of_ci_close_connections_behind_each_kind_of_large_request():
+    reached, settings = set(), {}
+    for one in (one for seed in SEEDS for one in generate(seed).steps):
+        if one.action == "create":
+            settings[one.arguments["topic"]] = one.arguments["settings"]
+        for request in (sent.arguments for sent in one.arguments.get("requests", ()) if sent.action == "produce"):
+            kinds = {
+                "recompressed": settings[request["topic"]].get("compression.type", "producer") != "producer",
+                "large": request["codec"] != "none" and sum(r.size or 0 for r in request["records"]) > 32 << 10,
+                "wide": "partitions" in request,
+            }
+            reached |= {one.arguments["how"], request.get("acks", -1), *(kind for kind in kinds if kinds[kind])}
+    assert reached == {"half", "full", 0, 1, -1, "recompressed", "large", "wide"}
+
+
+def test_no_request_follows_an_answer_on_a_fully_closed_connection():
+    steps = [one.arguments for seed in range(50) for one in generate(seed).steps if one.action == "disconnect"]
+    acks = {(one["how"], request.arguments.get("acks")) for one in steps for request in one["requests"][:-1]}
+    assert acks == {("full", 0), ("half", 0), ("half", 1), ("half", -1), ("half", None)}
+
+
+@pytest.mark.parametrize("delay_ms", [1, 300, 5000])
+@pytest.mark.parametrize("waits", [False, True])
+def test_a_slow_machine_does_not_look_like_a_fetch_that_waits(waits, delay_ms):
+    assert fetching.waits(lambda wait_ms: delay_ms + waits * wait_ms, 200) == waits
 
 
 def test_each_seed_is_played_once_with_others_that_need_the_same_brokers():

@@ -41,12 +41,12 @@ class Producer:
 class Producers:
     """A step of a producer that no `init` has started does nothing: a shortened history may have such steps."""
 
-    def __init__(self, session, short_timeout_ms, verifying):
+    def __init__(self, session, groups, short_timeout_ms, verifying):
         """`verifying` is a lock of all histories on this broker. Apache Kafka verifies concurrent transactional
         writes in one request, and then picks the error codes for all of them by the version of the first."""
         self.session, self.short_timeout_ms, self.verifying = session, short_timeout_ms, verifying
         self.by_name = {None: Producer()}
-        self.groups = set()
+        self.groups = groups
         self.restarts = 0
         self.timeouts_ms = {}  # transactional id: as the broker last described it
 
@@ -77,6 +77,9 @@ class Producers:
     def has_short_timeout(self, name):
         producer = self.by_name.get(name)
         return producer is not None and self.timeouts_ms.get(producer.transactional_id) == self.short_timeout_ms
+
+    def may_time_out(self, name):
+        return self.has_short_timeout(name) or (name in self.by_name and self.by_name[name].timeout == "short")
 
     def let_time_out(self, name, since):
         """Ends a series of steps of one producer with the short timeout. It began at the monotonic time `since`."""
@@ -115,7 +118,8 @@ class Producers:
         for subject in ("answer", "second answer")[: 1 + twice]:
             self.init_producer_id(one, subject, *before, timeout)
 
-    def produce(self, topic, partition, codec, records, producer=None, mistake=None):
+    def produce(self, topic, partition, codec, records, producer=None, mistake=None, acks=-1, partitions=1):
+        """`partitions`: the request has the batch for so many, from `partition` on."""
         one = self.by_name[producer]
         transactional = one.transactional_id is not None and mistake != "not transactional"
         if transactional and one.protocol != "v2" and mistake != "not added":
@@ -125,7 +129,7 @@ class Producers:
         header = (one.id, epoch, sequence) if one.id >= 0 else batches.NO_PRODUCER
         batch = batches.build(records, codec, self.session.start_ms, header, transactional)
         one.sent.append((topic, partition, batch, self.restarts))
-        if self.send(one, topic, partition, batch) == 0:
+        if self.send(one, topic, partition, batch, acks=acks, partitions=partitions) == 0:
             one.sequences[topic, partition] = sequence + len(records)
 
     def retry(self, producer, back):
@@ -134,10 +138,11 @@ class Producers:
             *sent, restarts = one.sent[-min(back, len(one.sent))]
             self.send(one, *sent, subject="retry" if restarts == self.restarts else "retry after a restart")
 
-    def send(self, producer, topic, partition, batch, subject="answer"):
+    def send(self, producer, topic, partition, batch, subject="answer", acks=-1, partitions=1):
         session = self.session
-        data = [{"Name": session.name(topic), "PartitionData": [{"Index": partition, "Records": batch}]}]
-        answer = self.ask(producer, "Produce", Acks=-1, TimeoutMs=60_000, TopicData=data)
+        each = [{"Index": partition + number, "Records": batch} for number in range(partitions)]
+        data = [{"Name": session.name(topic), "PartitionData": each}]
+        answer = self.ask(producer, "Produce", Acks=acks, TimeoutMs=60_000, TopicData=data)
         result = answer["Responses"][0]["PartitionResponses"][0]
         refused = result["RecordErrors"]  # if there are any, a client shows their messages
         message = " ".join(one["BatchIndexErrorMessage"] or "" for one in refused) or result["ErrorMessage"]
@@ -165,9 +170,9 @@ class Producers:
         error = answer["ResultsByTopicV3AndBelow"][0]["ResultsByPartition"][0]["PartitionErrorCode"]
         self.session.observe("AddPartitionsToTxn", "answer", error=error)
 
-    def commit_offset(self, group, topic, partition, offset, producer=None):
+    def commit_offset(self, group, topic, partition, offset, producer=None, member=None, stale=False):
         session, one = self.session, self.by_name[producer]
-        self.groups.add(group)
+        sender = self.groups.identity(group, member, stale)
         committed = {
             "CommittedOffset": offset,
             "CommittedLeaderEpoch": offset % 3 - 1,
@@ -176,14 +181,14 @@ class Producers:
         topics = [{"Name": session.name(topic), "Partitions": [{"PartitionIndex": partition, **committed}]}]
         if producer is None:
             api = "OffsetCommit"
-            answer = session.ask(api, 9, GroupId=session.name(group), GenerationIdOrMemberEpoch=-1, Topics=topics)
+            answer = session.ask(api, 9, GenerationIdOrMemberEpoch=sender.pop("GenerationId"), **sender, Topics=topics)
         else:
             api = "TxnOffsetCommit"
             fields = {"GroupId": session.name(group), "ProducerId": one.id, "ProducerEpoch": one.epoch}
             if one.protocol != "v2":
                 error = self.ask(one, "AddOffsetsToTxn", **fields)["ErrorCode"]
                 session.observe("AddOffsetsToTxn", "answer", error=error)
-            answer = self.ask(one, api, **fields, GenerationId=-1, Topics=topics)
+            answer = self.ask(one, api, **fields | sender, Topics=topics)
         session.observe(api, "answer", error=answer["Topics"][0]["Partitions"][0]["ErrorCode"])
 
     def end(self, producer, commit, same_epoch=False):

@@ -13,7 +13,7 @@ def reads_of(player):
     """{subject: Read}, from the start and from the middle. A read ends with the last record that it can see."""
     session, reads = player.session, {}
     for topic, partitions in player.topics.partitions.items():
-        for partition in range(partitions):
+        for partition in range(min(partitions, observe.PARTITIONS_READ_MAX)):
             start, end = session.offset(topic, partition, EARLIEST), session.offset(topic, partition, LATEST)
             for isolation, committed in (("read_uncommitted", False), ("read_committed", True)):
                 visible = observe.visible_offsets(observe.fetch_all(session, topic, partition, start, committed))

@@ -4,10 +4,14 @@ Two brokers give out different producer ids and read their clocks at different m
 "P0" for the first id that its history saw, and "clock" for a time that the broker took during the play.
 """
 
+import contextlib
 import re
+import struct
+import uuid
 
 from support import schemas
 from support.clusters import wait_until
+from support.heartbeats import Reader
 from support.wire import Wire
 from twin.history import AGES_MS, DAY_MS, HOUR_MS, JITTER_MS_MAX, PLAY_MS_MAX
 
@@ -16,6 +20,21 @@ NOT_LEADER, LOADING, NO_COORDINATOR, NOT_COORDINATOR, CONCURRENT_TRANSACTIONS = 
 NOT_YET = {NOT_LEADER, LOADING, NO_COORDINATOR, NOT_COORDINATOR, CONCURRENT_TRANSACTIONS}
 CLOCKS_MS = {"clock": 0, "clock+1h": HOUR_MS, "clock+1d": DAY_MS, "clock-1d": -DAY_MS}
 EARLIEST, LATEST = -2, -1
+PREPARATIONS = {"ListOffsets", "AddPartitionsToTxn", "AddOffsetsToTxn"}  # a step may ask these before its request
+
+
+class Codec(schemas.Codec.__wrapped__):
+    """Also for fields of bytes, which the classic group protocol has."""
+
+    def encode(self, field, kind, value):
+        return super().encode(field, "records" if kind == "bytes" else kind, value)
+
+    def decode(self, field, kind, reader):
+        return super().decode(field, "records" if kind == "bytes" else kind, reader)
+
+
+class Intercepted(Exception):
+    """Ends a step at its request, which is not sent. The argument is the request's frame."""
 
 
 def says_not_yet(struct):
@@ -40,6 +59,8 @@ class Session:
         self.step = 0
         self.observations = {}  # (step, kind, subject): {field: value}
         self.producer_names = {-1: None}
+        self.aliases = {}  # the ids of members and topics: their names
+        self.intercepting = False
 
     def close(self):
         if self.wire:
@@ -48,15 +69,25 @@ class Session:
 
     def ask(self, api, version, **fields):
         """Asks again while the answer only says "not yet", as every client does."""
+        request, response = Codec(f"{api}Request", version), Codec(f"{api}Response", version)
+        key, body = request.schema["apiKey"], request.encode(request.schema, api, fields)
+        if self.intercepting and api not in PREPARATIONS:
+            header = struct.pack(">hhihB", key, version, 0, -1, 0)
+            raise Intercepted(struct.pack(">i", len(header) + len(body)) + header + body)
         if not self.wire:
             self.wire = Wire(self.node)
             self.wire.socket.settimeout(PATIENCE_S)
 
         def final_answer():
-            answer = schemas.ask(self.wire, api, version, **fields)
+            answer = response.decode(response.schema, api, Reader(self.wire.ask_bytes(key, version, body)))
             return None if says_not_yet(answer) else answer
 
         return wait(final_answer, f"a final answer to {api}")
+
+    def ask_alone(self, api, version, **fields):
+        """On a connection of its own: for a request that waits for others."""
+        with contextlib.closing(Session(self.node, self.prefix, self.start_ms)) as session:
+            return session.ask(api, version, **fields)
 
     def list_offsets(self, topic, partition, timestamp, committed=False):
         wanted = {"PartitionIndex": partition, "CurrentLeaderEpoch": -1, "Timestamp": timestamp}
@@ -69,6 +100,25 @@ class Session:
 
     def observe(self, kind, subject, **fields):
         self.observations[self.step, kind, subject] = fields
+
+    def observe_answer(self, api, subject, answer):
+        """All of its fields."""
+        fields = self.comparable(answer)
+        error, message = fields.pop("ErrorCode"), self.message(fields.pop("ErrorMessage", None))
+        self.observe(api, subject, error=error, message=message, **fields)
+
+    def comparable(self, value):
+        """With names for ids, and with sorted lists: Apache Kafka's have the order of hash maps."""
+        if isinstance(value, dict):
+            return {name: self.comparable(one) for name, one in value.items()}
+        if isinstance(value, list):
+            return sorted(map(self.comparable, value), key=repr)
+        if isinstance(value, str | bytes | uuid.UUID):
+            value = value.decode("latin-1") if isinstance(value, bytes) else str(value)
+            for long, alias in self.aliases.items():
+                value = value.replace(long, alias)
+            return value.replace(self.prefix, "")
+        return value
 
     def name(self, short):
         """Of a topic, group or transactional id on the broker, which other histories use, too."""

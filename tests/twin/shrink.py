@@ -29,11 +29,11 @@ def size(history):
 
 
 def by_subject(history):
-    """All steps of a topic, of a producer, or of an action."""
+    """All steps of a topic, of a producer, of a group, or of an action."""
     groups = {}
     for number, one in enumerate(history.steps):
         if one.action != "restart":
-            for subject in (one.action, *((name, one.arguments.get(name)) for name in ("topic", "producer"))):
+            for subject in (one.action, *((name, one.arguments.get(name)) for name in ("topic", "producer", "group"))):
                 groups.setdefault(subject, set()).add((number, None))
     return sorted(groups.values(), key=len, reverse=True)[:CANDIDATES_MAX]
 

@@ -6,12 +6,15 @@ wait for the result, and restore it. So both brokers clean the same log, the sam
 
 import functools
 import itertools
+import uuid
 
 from twin.batches import HEADER
 from twin.log_files import LogFiles
 from twin.session import EARLIEST, LATEST, wait
 
-TOPIC, SET, DELETE = 2, 0, 1
+TOPIC, CLIENT_METRICS = 2, 16
+OWN_SOURCES = (1, 7)  # of a setting of these two kinds of resources
+SET, DELETE = 0, 1
 
 
 class Topics:
@@ -19,10 +22,10 @@ class Topics:
 
     def __init__(self, session):
         self.session = session
-        self.partitions = {}  # topic: how many
+        self.partitions = {}  # topic: how many; 0 while it is deleted
         self.settings = {}  # topic: {name: value}
         self.log_changes = 0  # by cleaning, retention or DeleteRecords
-        self.changes = itertools.count(10**9)
+        self.changes = itertools.count(1000)
 
     def logs(self, topic):
         name = self.session.name(topic)
@@ -31,10 +34,10 @@ class Topics:
     def has_policy(self, topic, policy):
         return policy in (self.settings[topic].get("cleanup.policy") or "delete")
 
-    def observe_result(self, api, result):
+    def observe_change(self, api, result):
         message = self.session.message(result["ErrorMessage"])
         self.session.observe(api, "answer", error=result["ErrorCode"], message=message)
-        return result["ErrorCode"] == 0
+        self.refresh()
 
     def wait_for_leaders(self, topic):
         for partition in range(self.partitions[topic]):
@@ -50,28 +53,42 @@ class Topics:
 
     # ---- Settings ----
 
-    def send_settings(self, topic, settings):
+    def send_settings(self, topic, settings, kind=TOPIC):
         configs = [
             {"Name": name, "ConfigOperation": DELETE}
             if value is None
             else {"Name": name, "ConfigOperation": SET, "Value": str(value)}
             for name, value in settings.items()
         ]
-        resource = {"ResourceType": TOPIC, "ResourceName": self.session.name(topic), "Configs": configs}
+        resource = {"ResourceType": kind, "ResourceName": self.session.name(topic), "Configs": configs}
         return self.session.ask("IncrementalAlterConfigs", 1, Resources=[resource])["Responses"][0]
 
-    def wait_until_applied(self, topic):
-        """A broker describes a change a moment before its logs have it, but takes changes in order. So the logs have
-        a change when the broker describes one that was made after it had described another."""
-        resource = {"ResourceType": TOPIC, "ResourceName": self.session.name(topic)}
-        resource["ConfigurationKeys"] = ["flush.messages"]
+    def wait_until_applied(self):
+        """A broker describes a change a moment before its logs and groups have it, but takes changes in order. So
+        they have a change when the broker describes one that was made after it had described another. Those two
+        are to a subscription to no client metrics."""
+        marker = {"ResourceType": CLIENT_METRICS, "ResourceName": self.session.name("marker")}
+        for change in map(str, itertools.islice(self.changes, 2)):
+            self.send_settings("marker", {"interval.ms": change}, CLIENT_METRICS)
+            wait(lambda change=change: change in self.described(marker).values(), "the broker has the change", 0.02)
 
-        def described():
-            return self.session.ask("DescribeConfigs", 4, Resources=[resource])["Results"][0]["Configs"][0]["Value"]
+    def described(self, resource):
+        """The settings that were made for it."""
+        configs = self.session.ask("DescribeConfigs", 4, Resources=[resource])["Results"][0]["Configs"]
+        return {one["Name"]: one["Value"] for one in configs if one["ConfigSource"] in OWN_SOURCES}
 
-        for change in itertools.islice(self.changes, 2):
-            self.send_settings(topic, {"flush.messages": change})
-            wait(lambda change=change: described() == str(change), "the broker has the new settings", 0.02)
+    def refresh(self):
+        """Waits until the broker has applied all changes, and learns from it what the topics are like."""
+        session = self.session
+        self.wait_until_applied()
+        for topic in self.partitions:
+            named = [{"Name": session.name(topic), "TopicId": uuid.UUID(int=0)}]
+            [found] = session.ask("Metadata", 12, Topics=named)["Topics"]
+            self.partitions[topic] = len(found["Partitions"])
+            self.settings[topic] = self.described({"ResourceType": TOPIC, "ResourceName": session.name(topic)})
+            alias = session.aliases.setdefault(str(found["TopicId"]), f"{topic} of step {session.step}")
+            session.observe("topic", topic, id=alias, partitions=self.partitions[topic], settings=self.settings[topic])
+            self.wait_for_leaders(topic)
 
     def while_set(self, topic, settings, condition, what):
         result = self.send_settings(topic, settings)
@@ -79,7 +96,7 @@ class Topics:
         self.log_changes += 1
         wait(condition, what, 0.1)
         self.send_settings(topic, {name: self.settings[topic].get(name) for name in settings})
-        self.wait_until_applied(topic)
+        self.wait_until_applied()
 
     # ---- Steps ----
 
@@ -91,22 +108,21 @@ class Topics:
             "ReplicationFactor": 1,
             "Configs": configs,
         }
+        self.partitions.setdefault(topic, 0)
         answer = self.session.ask("CreateTopics", 7, Topics=[new], timeoutMs=60_000)
-        if self.observe_result("CreateTopics", answer["Topics"][0]):
-            self.partitions[topic], self.settings[topic] = partitions, dict(settings)
-            self.wait_for_leaders(topic)
+        self.observe_change("CreateTopics", answer["Topics"][0])
+
+    def delete_topic(self, topic):
+        answer = self.session.ask("DeleteTopics", 5, TopicNames=[self.session.name(topic)], TimeoutMs=60_000)
+        self.observe_change("DeleteTopics", answer["Responses"][0])
 
     def alter(self, topic, settings):
-        if self.observe_result("IncrementalAlterConfigs", self.send_settings(topic, settings)):
-            self.settings[topic] |= settings
-            self.wait_until_applied(topic)
+        self.observe_change("IncrementalAlterConfigs", self.send_settings(topic, settings))
 
     def add_partitions(self, topic, count):
         wanted = [{"Name": self.session.name(topic), "Count": count}]
         answer = self.session.ask("CreatePartitions", 3, Topics=wanted, TimeoutMs=60_000)
-        if self.observe_result("CreatePartitions", answer["Results"][0]):
-            self.partitions[topic] = count
-            self.wait_for_leaders(topic)
+        self.observe_change("CreatePartitions", answer["Results"][0])
 
     def delete_records(self, topic, partition, percent):
         session = self.session

@@ -7,7 +7,8 @@ import pytest
 from twin import clients
 from twin.search import Search
 
-SEEDS = (5, 8, 14, 35, 38, 41)  # they share one pair of brokers, with transaction.version=2
+# They share one pair of brokers, with transaction.version=2. parts_test.py says what they must reach.
+SEEDS = (5, 11, 20, 29, 41, 236)
 
 
 @pytest.fixture(scope="module")
