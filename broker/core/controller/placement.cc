@@ -14,7 +14,9 @@ bool takes_new_replicas(const BrokerImage& broker) {
                             std::ranges::all_of(broker.log_dirs, [&](const Uuid& directory) {
                               return std::ranges::count(*broker.cordoned_log_dirs, directory) > 0;
                             });
-  return !broker.in_controlled_shutdown && !all_cordoned;
+  // The flag stays until the next registration. A broker that has stopped counts like a dead one.
+  const bool is_stopping = broker.in_controlled_shutdown && !broker.fenced;
+  return !is_stopping && !all_cordoned;
 }
 
 template <class T>

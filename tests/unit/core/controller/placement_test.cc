@@ -85,6 +85,14 @@ TEST_F(PlacementTest, AFencedBrokerHoldsReplicasButIsNeverFirst) {
   }
 }
 
+TEST_F(PlacementTest, ABrokerThatHasStoppedHoldsReplicasLikeADeadOne) {
+  add_broker(1);
+  add_broker(2);
+  apply(must(controller_.decide_begin_shutdown(2, epoch_of(2))));
+  apply(must(controller_.decide_fence_broker(2, epoch_of(2))));
+  EXPECT_EQ(place(1, 2).front(), (std::vector<int32_t>{1, 2}));
+}
+
 TEST_F(PlacementTest, ABrokerThatIsStoppingGetsNothing) {
   add_broker(1);
   add_broker(2);
