@@ -40,6 +40,13 @@ struct AlterClientQuotas {
   static auto decide(const Controller& controller, const Request& request, int16_t) {
     return alter_client_quotas(controller.state(), request);
   }
+  static void finish(Node& node, const ReplyTo& to, const Access& /*access*/,
+                     const Request& /*request*/, QuotaAlteration decision) {
+    if (decision.reply.entries.size() <= portion_max) {  // more would keep others waiting
+      order_results(decision.reply);
+    }
+    reply_all_when_committed(node, to, std::move(decision), answered);
+  }
 };
 
 }  // namespace

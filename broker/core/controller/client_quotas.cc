@@ -8,6 +8,9 @@
 #include <optional>
 #include <set>
 #include <string_view>
+#include <tuple>
+
+#include "broker/base/java_order.h"
 
 namespace kafka {
 namespace {
@@ -20,7 +23,32 @@ std::unexpected<Error> invalid_quota(std::string message) {
   return fail(ErrorCode::InvalidRequest, std::move(message));
 }
 
+// ClientQuotaEntity.hashCode().
+int32_t java_hash_of(const QuotaEntity& entity) {
+  uint32_t hash = 31;
+  for (const auto& [type, name] : entity) {
+    hash += static_cast<uint32_t>(java_hash(type) ^ (name ? java_hash(*name) : 0));
+  }
+  return static_cast<int32_t>(hash);
+}
+
 // --- Describe ---
+
+// Apache Kafka's image keeps `size` keys in the smallest table that holds them. Those that were set
+// together come into it from a table of the usual size.
+using Place = std::tuple<uint32_t, int64_t, uint32_t>;
+Place place_in_image(int32_t hash, size_t size, int64_t set_at) {
+  return {java_map_place(hash, size, 1), set_at, java_map_place(hash, 0)};
+}
+
+template <class T>
+std::vector<T> in_order(std::multimap<Place, T> placed) {
+  std::vector<T> items;
+  for (auto& [place, item] : placed) {
+    items.push_back(std::move(item));
+  }
+  return items;
+}
 
 enum class Match : int8_t { Exact = 0, Default = 1, Specified = 2 };
 
@@ -223,18 +251,26 @@ DescribeClientQuotasResponse describe_client_quotas(const MetadataImage& image,
     response.entries = std::nullopt;
     return response;
   }
+  std::multimap<Place, DescribeClientQuotasResponse::EntryData> entries;
   for (const auto& [entity, quotas] : image.client_quotas()) {
     if (!filter->matches(entity)) {
       continue;
     }
-    auto& entry = response.entries->emplace_back();
+    DescribeClientQuotasResponse::EntryData entry;
     for (const auto& [type, name] : entity) {
       entry.entity.push_back({type, name});
     }
+    std::multimap<Place, DescribeClientQuotasResponse::ValueData> values;
     for (const auto& [key, value] : quotas) {
-      entry.values.push_back({key, value});
+      values.insert({place_in_image(java_hash(key), quotas.size(), image.quota_set_at(entity, key)),
+                     {key, value}});
     }
+    entry.values = in_order(std::move(values));
+    entries.emplace(place_in_image(java_hash_of(entity), image.client_quotas().size(),
+                                   image.quota_set_at(entity, "")),
+                    std::move(entry));
   }
+  response.entries = in_order(std::move(entries));
   return response;
 }
 
@@ -257,6 +293,31 @@ QuotaAlteration alter_client_quotas(const MetadataImage& image,
     decision.records.clear();
   }
   return decision;
+}
+
+void order_results(AlterClientQuotasResponse& reply) {
+  using EntryResult = AlterClientQuotasResponse::EntryData;
+  std::vector<std::pair<int32_t, EntryResult*>> results;  // each entity once, with its hash
+  std::map<QuotaEntity, EntryResult*> first;
+  for (EntryResult& result : reply.entries) {
+    std::ranges::stable_sort(result.entity, {}, [size = result.entity.size()](const auto& part) {
+      return java_map_place(java_hash(part.entity_type), size, 1);
+    });
+    QuotaEntity entity;
+    for (const auto& part : result.entity) {
+      entity.emplace_back(part.entity_type, part.entity_name);
+    }
+    if (const auto [known, is_new] = first.try_emplace(entity, &result); is_new) {
+      results.emplace_back(java_hash_of(entity), &result);
+    } else if (result.error_code != 0) {
+      *known->second = std::move(result);
+    }
+  }
+  std::multimap<Place, EntryResult> placed;
+  for (const auto& [hash, result] : results) {
+    placed.emplace(Place{java_map_place(hash, results.size()), 0, 0}, std::move(*result));
+  }
+  reply.entries = in_order(std::move(placed));
 }
 
 }  // namespace kafka

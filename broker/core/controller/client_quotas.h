@@ -6,6 +6,8 @@
 //   ip                            connection_creation_rate
 //
 // A null name means the default for its type: <user alice, client-id default> and so on.
+//
+// Answers list entities and values in the order of Apache Kafka's hash maps: clients' tests rely on it.
 #pragma once
 
 #include <vector>
@@ -27,5 +29,7 @@ struct QuotaAlteration {
 };
 QuotaAlteration alter_client_quotas(const MetadataImage& image,
                                     const AlterClientQuotasRequest& request);
+// From the order of the request to that of the answer. An entity that was named twice gets its error.
+void order_results(AlterClientQuotasResponse& reply);
 
 }  // namespace kafka

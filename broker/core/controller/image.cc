@@ -64,6 +64,7 @@ MetadataImage MetadataImage::clone() const {
   copy.voters_ = voters_;
   copy.next_producer_id_ = next_producer_id_;
   copy.client_quotas_ = client_quotas_;
+  copy.quotas_set_at_ = quotas_set_at_;
   copy.acls_ = acls_.clone();
   copy.scram_ = scram_;
   copy.tokens_ = tokens_;

@@ -216,6 +216,11 @@ class MetadataImage {
 
   using QuotaMap = std::map<QuotaEntity, std::map<std::string, double>>;
   const QuotaMap& client_quotas() const { return client_quotas_; }
+  // The image's offset when a quota was first set; with the key "", when the entity was. It only
+  // orders answers, and a snapshot does not keep it.
+  int64_t quota_set_at(const QuotaEntity& entity, const std::string& key) const {
+    return quotas_set_at_.at(entity).at(key);
+  }
   const std::map<Uuid, AccessControlEntryRecord>& acls() const { return acls_.by_id(); }
   const AclTable& acl_table() const { return acls_; }
   using ScramKey = std::pair<int8_t, std::string>;  // mechanism, user
@@ -239,6 +244,7 @@ class MetadataImage {
   VoterSet voters_;
   int64_t next_producer_id_ = 0;
   QuotaMap client_quotas_;
+  std::map<QuotaEntity, std::map<std::string, int64_t>> quotas_set_at_;
   AclTable acls_;
   std::map<ScramKey, UserScramCredentialRecord> scram_;
   std::map<std::string, DelegationTokenRecord> tokens_;

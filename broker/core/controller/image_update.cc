@@ -319,13 +319,18 @@ struct ImageUpdate {
     }
     std::ranges::sort(entity);  // the same entity in whatever order it was written
     auto& quotas = image.client_quotas_[entity];
+    auto& set_at = image.quotas_set_at_[entity];
     if (record.remove) {
       quotas.erase(record.key);
+      set_at.erase(record.key);
     } else {
       quotas[record.key] = record.value;
+      set_at.try_emplace(record.key, image.offset());
     }
+    set_at.try_emplace("", image.offset());
     if (quotas.empty()) {
       image.client_quotas_.erase(entity);
+      image.quotas_set_at_.erase(entity);
     }
     delta.quotas_changed = true;
     return {};
