@@ -140,20 +140,23 @@ Result<> NodeParts::start_metadata() {
              "node starts with the records that it has.",
              config.metadata_log_dir, *gap);
   }
-  metadata.own(std::move(kraft), config.controller_quorum_request_timeout_ms,
-               {.publish = [this](const MetadataDelta& delta) { on_metadata(delta); },
-                .is_published = [this] { return is_published(); },
-                .fatal =
-                    [this](const Error& error) {
-                      halt(server_logger, fmt::format("The metadata log cannot be trusted any "
-                                                      "more, this node stops: {}",
-                                                      error.message));
-                    },
-                .reply =
-                    [this](const ReplyTo& to, RaftResponse& response) {
-                      std::visit([&](auto& message) { node->reply(to, message); }, response);
-                    },
-                .leader_moved = [this](bool became_active) { on_leader_moved(became_active); }});
+  metadata.own(
+      std::move(kraft), config.controller_quorum_request_timeout_ms,
+      {.publish = [this](const MetadataDelta& delta) { on_metadata(delta); },
+       .is_published = [this] { return is_published(); },
+       .fatal =
+           [this](const Error& error) {
+             halt(server_logger,
+                  fmt::format(
+                      "The metadata log cannot be {}, this node stops: {}",
+                      error.code == ErrorCode::UnsupportedVersion ? "read" : "trusted any more",
+                      error.message));
+           },
+       .reply =
+           [this](const ReplyTo& to, RaftResponse& response) {
+             std::visit([&](auto& message) { node->reply(to, message); }, response);
+           },
+       .leader_moved = [this](bool became_active) { on_leader_moved(became_active); }});
   if (config.is_set("controller.quorum.append.linger.ms")) {
     metadata.set_linger(config.controller_quorum_append_linger_ms);
   }

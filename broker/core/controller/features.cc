@@ -1,5 +1,7 @@
 #include "broker/core/controller/features.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 
@@ -48,6 +50,31 @@ std::span<const FeatureRange> supported_features() {
 const FeatureRange* find_feature(std::string_view name) {
   const auto found = std::ranges::find(features, name, &FeatureRange::name);
   return found == features.end() ? nullptr : &*found;
+}
+
+Error newer_release(std::string_view what) {
+  return {ErrorCode::UnsupportedVersion,
+          fmt::format("{}, and this broker works like Kafka 4.3. To keep the data, go on with that "
+                      "release of Apache Kafka. To use this broker, format new folders for all "
+                      "nodes with: kafka-storage.sh format --release-version 4.3",
+                      what)};
+}
+
+Result<> check_finalized_level(std::string_view feature, int16_t level) {
+  constexpr int16_t last_of_4_4 = 33;
+  const FeatureRange* range = find_feature(feature);
+  if (range != nullptr && level >= range->min_level && level <= range->max_level) {
+    return {};
+  }
+  const std::string used = fmt::format("the cluster uses {} at level {}", feature, level);
+  if (range != nullptr && level < range->min_level) {
+    return fail(ErrorCode::UnsupportedVersion,
+                fmt::format("{}, this broker supports levels {} to {}", used, range->min_level,
+                            range->max_level));
+  }
+  const bool is_4_4 = feature == metadata_version_feature && level <= last_of_4_4;
+  return std::unexpected(
+      newer_release(fmt::format("{} (Kafka 4.4{})", used, is_4_4 ? "" : " or later")));
 }
 
 std::vector<SupportedFeature> registered_features() {

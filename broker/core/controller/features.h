@@ -29,6 +29,11 @@ struct FeatureRange {
 std::span<const FeatureRange> supported_features();
 const FeatureRange* find_feature(std::string_view name);
 
+// UNSUPPORTED_VERSION unless this broker knows the level: records of a newer one could be misread.
+Result<> check_finalized_level(std::string_view feature, int16_t level);
+// That error: `what` is too new, and what the user can do.
+Error newer_release(std::string_view what);
+
 // For RegisterBroker and RegisterController records.
 std::vector<SupportedFeature> registered_features();
 

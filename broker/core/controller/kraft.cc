@@ -28,26 +28,11 @@ LogConfig metadata_log_config(const BrokerConfig& config) {
 
 }  // namespace
 
-// Every finalized feature must be one of ours, at a level that we know: a record of a newer level
-// could be misread.
 Result<> Kraft::check_features(const MetadataImage& image) {
   for (const auto& [name, level] : image.features()) {
-    const FeatureRange* range = find_feature(name);
-    if (range == nullptr || level < range->min_level || level > range->max_level) {
-      return fail(
-          ErrorCode::UnsupportedVersion,
-          fmt::format("the cluster uses {} at level {}, this broker supports {}", name, level,
-                      range == nullptr
-                          ? "no such feature"
-                          : fmt::format("levels {} to {}", range->min_level, range->max_level)));
-    }
+    TRY(check_finalized_level(name, level));
   }
-  if (image.kraft_version() > 1) {
-    return fail(ErrorCode::UnsupportedVersion,
-                fmt::format("the quorum uses kraft.version {}, this broker supports 0 and 1",
-                            image.kraft_version()));
-  }
-  return {};
+  return check_finalized_level(kraft_version_feature, image.kraft_version());
 }
 
 Kraft::Kraft(Files& files, Random& random, const BrokerConfig& config, KraftIdentity identity)
@@ -81,9 +66,13 @@ Result<> Kraft::load(int64_t now_ms) {
   auto history = TRY(log_->load_history(static_voters(config_.controller_quorum_voters, listener)));
   first_gap_ = history.first_gap();
   TRY(join_quorum(std::move(history)));
-  TRY(load_image());
+  const Result<> loaded = load_image();
+  TRY(check_features(image_));  // first: it explains a record that cannot be read
+  if (raft_->is_voter() && log_->end_offset() == 0 && image_.metadata_version() == 0) {
+    TRY(read_bootstrap());  // now, and not when this node is elected
+  }
   last_snapshot_ms_ = now_ms;
-  return check_features(image_);
+  return loaded;
 }
 
 Raft::Config Kraft::raft_config() const {
@@ -264,7 +253,9 @@ Result<> Kraft::apply_committed() {
     if (pending_.empty() || pending_.front().first_offset > next) {
       const int64_t until =
           pending_.empty() ? end_offset : std::min(end_offset, pending_.front().first_offset);
-      TRY(load_log(until));
+      const Result<> loaded = load_log(until);
+      TRY(check_features(image_));
+      TRY(loaded);
       continue;
     }
     const Pending& batch = pending_.front();

@@ -167,6 +167,7 @@ class Kraft {
   // start, stop, upkeep (kraft_lifecycle.cc)
   Result<> start_alone(TimeMs now_ms);
   Result<> activate(TimeMs now_ms);
+  Result<std::vector<MetadataRecord>> read_bootstrap();
   Result<> bootstrap(TimeMs now_ms);
   Result<> register_controller(TimeMs now_ms);
   Result<> register_broker(TimeMs now_ms);

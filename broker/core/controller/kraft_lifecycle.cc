@@ -56,11 +56,22 @@ Result<> Kraft::activate(TimeMs now_ms) {
   return register_controller(now_ms);
 }
 
-Result<> Kraft::bootstrap(TimeMs now_ms) {
+Result<std::vector<MetadataRecord>> Kraft::read_bootstrap() {
   const auto text =
       TRY(read_file(files_, fmt::format("{}/{}", config_.metadata_log_dir, bootstrap_file)));
   auto records = TRY(text.has_value() ? decode_bootstrap(bytes_of(*text))
                                       : Result<std::vector<MetadataRecord>>(default_bootstrap()));
+  for (const MetadataRecord& record : records) {
+    if (const auto* level = std::get_if<FeatureLevelRecord>(&record); level != nullptr) {
+      TRY(level->feature_level == 0 ? Result<>{}
+                                    : check_finalized_level(level->name, level->feature_level));
+    }
+  }
+  return records;
+}
+
+Result<> Kraft::bootstrap(TimeMs now_ms) {
+  auto records = TRY(read_bootstrap());
   auto committed = commit(bootstrap_batch(std::move(records), config_.min_insync_replicas), now_ms);
   return committed ? Result<>{} : std::unexpected(std::move(committed.error()));
 }

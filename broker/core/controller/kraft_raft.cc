@@ -160,8 +160,9 @@ Result<> Kraft::install_snapshot(const SnapshotId& id, TimeMs now_ms) {
   MetadataImage next;
   next.set_cluster_id(identity_.cluster_id);
   MetadataLoader loader(next, nullptr);
-  TRY(loader.load_snapshot(bytes, id));
+  const Result<> loaded = loader.load_snapshot(bytes, id);
   TRY(check_features(next));
+  TRY(loaded);
   add_difference(image_, next, output_.delta);
   LogHistory::Voters voters{id.offset - 1, next.kraft_version(), next.voters()};
   image_ = std::move(next);

@@ -7,6 +7,7 @@
 
 #include "broker/base/loggers.h"
 #include "broker/config/broker_config.h"
+#include "broker/core/controller/features.h"
 #include "broker/io/log_format.h"
 #include "broker/node/node.h"
 #include "broker/node/rpc/to_controller.h"
@@ -53,6 +54,12 @@ void BrokerLifecycle::on_registered(const Result<BrokerRegistrationResponse>& an
     return;
   }
   const ErrorCode error{answer->error_code};
+  if (error == ErrorCode::UnsupportedVersion) {
+    callbacks_.fatal(
+        newer_release("The controller refuses this broker with UNSUPPORTED_VERSION: "
+                      "the cluster uses features of Kafka 4.4 or later"));
+    return;
+  }
   if (error != ErrorCode::None) {
     try_again(said_by(error));
     return;

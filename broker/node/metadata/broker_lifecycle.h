@@ -2,7 +2,7 @@
 //
 //   Registering --registered--> CatchingUp --own registration read--> Recovering
 //       |  ^ refused: try again        (logs are opened: Callbacks::open_logs)  |
-//       v too long: fatal                                    heartbeats ask to be unfenced
+//       v too long, or a newer release: fatal                heartbeats ask to be unfenced
 //                                                                               v
 //   Stopped <--should shut down-- Stopping <--begin_shutdown()-- Running <--own unfencing read
 //                                                                   |
