@@ -170,6 +170,7 @@ constexpr Binding<BrokerConfig> bindings[] = {
     {"group.share.record.lock.duration.ms", &B::group_share_record_lock_duration_ms},
 
     {"kraftlab.evidence.path", &B::kraftlab_evidence_path},
+    {"kraftlab.fast.failover.enable", &B::kraftlab_fast_failover_enable},
     {"kraftlab.faults", &B::kraftlab_faults},
     {"kraftlab.live.path", &B::kraftlab_live_path},
 };

@@ -218,6 +218,7 @@ class BrokerConfig {
   std::string kraftlab_faults;         // evidence/faults.h; only with an evidence path
   std::string kraftlab_evidence_path;  // where requests are recorded for a lab; empty: nowhere
   std::string kraftlab_live_path;      // folder of a live recording (evidence/live.h); empty: none
+  bool kraftlab_fast_failover_enable = true;
 
   // What was set, by layer; DescribeConfigs reads it.
   const ConfigLayers& layers() const { return layers_; }

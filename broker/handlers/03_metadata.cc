@@ -258,8 +258,9 @@ Task answer_metadata(Node& node, MetadataJob job) {
   while (answer.add_next(node.image())) {
     co_await node.turns().pause();
   }
-  MetadataResponse response = std::move(answer).finish(node.image(), [&node](int32_t broker_id) {
-    return node.departures().just_left(broker_id, node.now_ms());
+  const bool fails_over_fast = node.config().kraftlab_fast_failover_enable;
+  MetadataResponse response = std::move(answer).finish(node.image(), [&](int32_t broker_id) {
+    return fails_over_fast && node.departures().just_left(broker_id, node.now_ms());
   });
   const bool is_first_try = !job.settled;
   if (is_first_try && job.message->allow_auto_topic_creation &&
@@ -267,7 +268,7 @@ Task answer_metadata(Node& node, MetadataJob job) {
     auto_create_topics(node, node.connection(job.to),
                        missing_topics(response, topics_on_demand_max));
   }
-  const bool stale = may_be_stale(node, response);
+  const bool stale = fails_over_fast && may_be_stale(node, response);
   if (stale && job.held_until_ms == 0) {
     job.settled = true;
     job.held_until_ms = node.now_ms() + Departures::hold_ms;

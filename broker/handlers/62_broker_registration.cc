@@ -76,7 +76,8 @@ void handle_broker_registration(Node& node, Request& request) {
   const BrokerImage* existing = node.controller().state().broker(message->broker_id);
   registration.holds_directory_lock =
       are_own_directories(message->log_dirs, node) ||
-      (existing != nullptr && succeeds(registration, *existing, node.failures()));
+      (existing != nullptr && node.config().kraftlab_fast_failover_enable &&
+       succeeds(registration, *existing, node.failures()));
   auto registered = node.controller().decide_register_broker(
       registration, node.kraft().end_offset(), node.now_ms());
   if (!registered) {

@@ -123,6 +123,11 @@ constexpr ConfigDef server_rows_table[] = {
      "A file that every request and response is recorded in, for the grading of labs. If not set, "
      "nothing is recorded.",
      internal_row},
+    {"kraftlab.fast.failover.enable", Boolean, "true", any_value(), ReadOnly,
+     "Whether a node counts as dead as soon as its connections and its port are closed. With false "
+     "on all nodes, the cluster waits for broker.session.timeout.ms and "
+     "controller.quorum.fetch.timeout.ms, as Apache Kafka does.",
+     internal_row},
     {"kraftlab.faults", String, no_value, any_value(), ReadOnly,
      "Faults that this broker injects during a lab run, as described in evidence/faults.h. "
      "Requires kraftlab.evidence.path, where the broker records each fault that fires.",

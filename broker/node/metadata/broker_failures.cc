@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "broker/base/loggers.h"
+#include "broker/config/broker_config.h"
 #include "broker/core/controller/controller.h"
 #include "broker/core/controller/image.h"
 #include "broker/io/log_format.h"
@@ -77,7 +78,7 @@ bool BrokerFailures::is_suspect(int32_t broker_id, int64_t broker_epoch) const {
 // A process that dies closes one descriptor after the other: the listener may be among the last.
 void BrokerFailures::probe(const HostPort& at, size_t attempt, std::function<bool()> suspect,
                            std::function<void()> dead) {
-  if (attempt >= std::size(probe_pauses_ms)) {
+  if (attempt >= std::size(probe_pauses_ms) || !node_.config().kraftlab_fast_failover_enable) {
     return;
   }
   timers_.run_at(now_ms_ + probe_pauses_ms[attempt], now_ms_,

@@ -13,7 +13,7 @@
 // decided: the session timeout and the fetch timeout apply, as in Apache Kafka. They also
 // apply to paused processes and broken networks, which close no connection. A broker that
 // was fenced by mistake is unfenced with its next heartbeat. Pre-votes stop an election
-// that began by mistake.
+// that began by mistake. With kraftlab.fast.failover.enable=false only the timeouts apply.
 #pragma once
 
 #include <cstdint>
