@@ -31,7 +31,7 @@
 
 namespace kafka {
 
-// An fsync that can run on another thread; it keeps the descriptor open itself.
+// An fsync that can run on another thread. Until it has run, rename its file only to delete it.
 class PendingSync {
  public:
   virtual ~PendingSync() = default;
@@ -127,15 +127,16 @@ class Files {
   virtual Result<size_t> read_slice(const FileSlice& slice, std::span<uint8_t> out) = 0;
 
   // Called after every operation that failed because of the disk, or because a file was removed
-  // from outside. Not called after errors that may pass (disk full, no free descriptor), nor for a
+  // from outside. Not called after errors of the process (no free descriptor), nor for a
   // PendingSync or a FileWriter, whose caller gets the result. So no caller has to report disk failures.
-  using FailureListener = std::function<void(const std::string& path, const Error& error)>;
+  enum class Cause : uint8_t { Broken, Full };
+  using FailureListener = std::function<void(const std::string& path, const Error& error, Cause)>;
   virtual void on_failure(FailureListener listener) { failure_listener_ = std::move(listener); }
 
  protected:
-  void note_failure(const std::string& path, const Error& error) const {
+  void note_failure(const std::string& path, const Error& error, Cause cause) const {
     if (failure_listener_) {
-      failure_listener_(path, error);
+      failure_listener_(path, error, cause);
     }
   }
 

@@ -13,6 +13,7 @@
 #include <array>
 #include <charconv>
 #include <fstream>
+#include <map>
 #include <memory>
 #include <string_view>
 #include <utility>
@@ -77,6 +78,26 @@ std::vector<pid_t> newest_processes() {
   return newest_first(std::move(processes), last_process_id());
 }
 
+std::string link_to(uint32_t socket) {
+  return fmt::format("socket:[{}]", socket);
+}
+
+// Calls `is_last` with the target of each descriptor, until it returns true: then so does this.
+bool find_link(pid_t process, int& links, auto is_last) {
+  const std::string path = fmt::format("/proc/{}/fd", process);
+  const Folder folder(opendir(path.c_str()));  // none: it ended, or is another user's
+  for (const dirent* entry = folder ? readdir(folder.get()) : nullptr;
+       entry != nullptr && links > 0; entry = readdir(folder.get()), --links) {
+    std::array<char, 64> target;
+    const ssize_t length =
+        readlinkat(dirfd(folder.get()), entry->d_name, target.data(), target.size());
+    if (length > 0 && is_last(std::string_view(target.data(), static_cast<size_t>(length)))) {
+      return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 uint32_t socket_of_peer(const ConnectionEnds& ends) {
@@ -97,36 +118,32 @@ uint32_t socket_of_peer(const ConnectionEnds& ends) {
 }
 
 bool owns_socket(pid_t process, uint32_t socket, int& links) {
-  const std::string wanted = fmt::format("socket:[{}]", socket);
-  const std::string path = fmt::format("/proc/{}/fd", process);
-  const Folder folder(opendir(path.c_str()));  // none: it ended, or is another user's
-  for (const dirent* entry = folder ? readdir(folder.get()) : nullptr;
-       entry != nullptr && links > 0; entry = readdir(folder.get()), --links) {
-    std::array<char, 64> target;
-    const ssize_t length =
-        readlinkat(dirfd(folder.get()), entry->d_name, target.data(), target.size());
-    if (length > 0 && std::string_view(target.data(), static_cast<size_t>(length)) == wanted) {
-      return true;
-    }
-  }
-  return false;
+  return find_link(process, links,
+                   [wanted = link_to(socket)](std::string_view link) { return link == wanted; });
 }
 
-PeerProcess process_of_peer(const ConnectionEnds& ends) {
-  const uint32_t socket = socket_of_peer(ends);
-  if (socket == 0) {
-    return {};
-  }
-  int links = links_max;
-  for (const pid_t process : newest_processes()) {
-    if (owns_socket(process, socket, links)) {
-      return {.id = process, .group = getpgid(process)};
+std::vector<PeerProcess> processes_of_peers(std::span<const ConnectionEnds> connections) {
+  std::vector<PeerProcess> found(connections.size());
+  std::map<std::string, PeerProcess*, std::less<>> wanted;  // by the link to its socket
+  for (size_t i = 0; i < connections.size(); ++i) {
+    if (const uint32_t socket = socket_of_peer(connections[i]); socket != 0) {
+      wanted[link_to(socket)] = &found[i];
     }
-    if (links == 0) {
+  }
+  int links = links_max + static_cast<int>(wanted.size());
+  for (const pid_t process : wanted.empty() ? std::vector<pid_t>() : newest_processes()) {
+    const bool has_all = find_link(process, links, [&](std::string_view link) {
+      if (const auto owned = wanted.find(link); owned != wanted.end()) {
+        *owned->second = {.id = process, .group = getpgid(process)};
+        wanted.erase(owned);
+      }
+      return wanted.empty();
+    });
+    if (has_all || links == 0) {
       break;
     }
   }
-  return {};
+  return found;
 }
 
 }  // namespace kafka::evidence

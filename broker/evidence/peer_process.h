@@ -3,13 +3,15 @@
 //
 // The kernel names the socket at the other end (sock_diag), and /proc/PID/fd shows whose it is. This
 // finds no program of another computer, container or user. The newest processes are looked at first,
-// and links_max file descriptors in all, so that a connection costs little on a busy machine.
+// and only about links_max file descriptors in all. That still takes milliseconds: io/peer_lookup.h.
 #pragma once
 
 #include <sys/types.h>
 
 #include <cstdint>
+#include <span>
 #include <string>
+#include <vector>
 
 namespace kafka::evidence {
 
@@ -34,6 +36,7 @@ uint32_t socket_of_peer(const ConnectionEnds& ends);
 // `links` counts down with each descriptor that was looked at; at 0 the answer is no.
 bool owns_socket(pid_t process, uint32_t socket, int& links);
 
-PeerProcess process_of_peer(const ConnectionEnds& ends);
+// One for each connection, from one pass over the processes.
+std::vector<PeerProcess> processes_of_peers(std::span<const ConnectionEnds> connections);
 
 }  // namespace kafka::evidence

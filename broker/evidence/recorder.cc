@@ -142,11 +142,12 @@ evidence::Entry& EvidenceRecorder::new_entry(evidence::Type type, uint64_t conne
 }
 
 void EvidenceRecorder::on_connection(uint64_t connection, std::string_view listener,
-                                     const evidence::ConnectionEnds& ends) {
+                                     const evidence::ConnectionEnds& ends,
+                                     evidence::PeerProcess process) {
   evidence::LiveConnections::Connection opened{
       .listener = std::string(listener),
       .peer = fmt::format("{}:{}", ends.peer_host, ends.peer_port),
-      .process = evidence::process_of_peer(ends)};
+      .process = process};
   if (faults_) {
     faults_->on_connection(connection, opened.process.group);
   }

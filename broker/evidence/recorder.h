@@ -44,7 +44,7 @@ class EvidenceRecorder {
   ~EvidenceRecorder();
 
   void on_connection(uint64_t connection, std::string_view listener,
-                     const evidence::ConnectionEnds& ends);
+                     const evidence::ConnectionEnds& ends, evidence::PeerProcess process = {});
   // The whole request without its length prefix, before a handler changes it.
   void on_request(uint64_t connection, uint64_t sequence, std::span<const uint8_t> frame);
   // The whole response as it is sent, with its length prefix; file ranges are inserted in between.

@@ -382,8 +382,9 @@ Task produce_in_turns(Node& node, Request request, ProduceRequest message, Produ
       continue;
     }
     const auto work = preparation_of(node, request, production, **partition);
-    const Turns::Begin begin = [&node, work](Turns::Wake wake) {
+    const Turns::Begin begin = [&node, &request, work](Turns::Wake wake) {
       node.elsewhere(
+          request.reply_to,
           [work] {
             work->prepared =
                 prepare_batch(work->validator, work->records, *work->config, work->rules);

@@ -269,7 +269,7 @@ Task decide_open(Node& node, Alterations all) {
     for (size_t i = begin; i < end; ++i) {
       some.push_back(std::move(all.asked[all.open[i]]));
     }
-    // Shared: the client may leave, and this work end, before the outcome is there.
+    // Shared: the node may stop, and this work end, before the outcome is there.
     const auto decided = std::make_shared<std::vector<Result<>>>();
     const Turns::Begin decide = [&](Turns::Wake wake) {
       const AlterationsDone wake_with = [decided, wake](std::vector<Result<>> outcome) {

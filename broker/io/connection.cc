@@ -14,25 +14,35 @@ namespace {
 
 constexpr int reads_per_turn = 4;  // then the others get their turn
 
+// Takes the answers of a client that can get none.
+class DiscardingStream final : public Stream {
+ public:
+  ssize_t receive(std::span<uint8_t> /*out*/) override { return 0; }
+  bool peer_has_left() override { return true; }
+  ssize_t send(std::span<const iovec> parts, bool /*more*/) override {
+    size_t bytes = 0;
+    for (const iovec& part : parts) {
+      bytes += part.iov_len;
+    }
+    return static_cast<ssize_t>(bytes);
+  }
+  ssize_t send_file(const FileSlice& slice, int32_t sent) override { return slice.length - sent; }
+};
+
 }  // namespace
 
 Connection::Connection(ConnectionOwner& owner, EventLoop& loop, int fd, Caller info,
-                       int32_t max_frame_bytes, EvidenceRecorder* recorder, TlsRole tls)
+                       int32_t max_frame_bytes, TlsRole tls)
     : owner_(owner),
       info_(std::move(info)),
-      recorder_(recorder),
       reader_(max_frame_bytes),
       transport_(open_transport(loop, fd, *this, std::move(tls))),
       last_active_ms_(owner.now_ms()) {}
 
 Connection::~Connection() = default;
 
-void Connection::start() {
-  if (recorder_ != nullptr) {
-    recorder_->on_connection(
-        info_.id, info_.listener,
-        {info_.peer_host, info_.peer_port, info_.local_host, info_.local_port});
-  }
+void Connection::start(EvidenceRecorder* recorder) {
+  recorder_ = recorder;
   await_input();
 }
 
@@ -77,7 +87,7 @@ void Connection::note_input(FrameReader::Status status) {
     case FrameReader::Status::Empty:
       break;
     case FrameReader::Status::Closed:
-      close("");
+      outbox_.slots() == 0 || dropped_from_ ? close("") : end_input();
       break;
     case FrameReader::Status::Failed:
       close(errno == ECONNRESET ? "" : "receiving failed: " + transport_.stream->failure());
@@ -135,7 +145,7 @@ void Connection::read_on() {
 }
 
 void Connection::release_request_buffer() {
-  if (held_) {
+  if (holds_ > 0) {
     return;  // the frame that is worked on lies there
   }
   reader_.release();
@@ -207,7 +217,9 @@ void Connection::finish_turn() {
     send();
   }
   in_turn_ = false;
-  if (!closed_ && !is_paused() && !awaiting_memory_) {
+  if (input_ended_ && (outbox_.slots() == 0 || dropped_from_)) {
+    close("");
+  } else if (!closed_ && !is_paused() && !awaiting_memory_) {
     await_input();
   }
 }
@@ -217,9 +229,16 @@ void Connection::send() {
   if (blocked_) {
     return note_unsent(false);
   }
+  if (dropped_from_) {
+    DiscardingStream nowhere;
+    outbox_.flush(nowhere);
+    return note_unsent(true);
+  }
   const uint64_t first = outbox_.first_unsent();
   const Outbox::Status status = outbox_.flush(*transport_.stream);
+  const int error = errno;
   note_sent(first);
+  errno = error;
   switch (status) {
     case Outbox::Status::Done:
       break;
@@ -228,10 +247,11 @@ void Connection::send() {
       transport_.watch->await_writable();
       break;
     case Outbox::Status::Failed:
-      close(errno == EPIPE || errno == ECONNRESET
-                ? ""
-                : "sending failed: " + transport_.stream->failure());
-      return;
+      if (errno != EPIPE && errno != ECONNRESET) {
+        return close("sending failed: " + transport_.stream->failure());
+      }
+      dropped_from_ = outbox_.first_unsent();
+      return send();
   }
   if (outbox_.queued_bytes() != queued) {
     last_active_ms_ = owner_.now_ms();
@@ -283,8 +303,10 @@ void Connection::reply(uint64_t sequence, Writer&& response) {
 }
 
 void Connection::send_delayed(uint64_t sequence, Writer&& response) {
-  outbox_.fill(sequence, std::move(response));
-  answered();
+  if (!closed_) {
+    outbox_.fill(sequence, std::move(response));
+    answered();
+  }
 }
 
 void Connection::push(std::span<const uint8_t> bytes) {
@@ -307,8 +329,9 @@ void Connection::answered() {
 }
 
 void Connection::release() {
-  held_ = false;
-  answered();  // there may be frames that waited
+  if (--holds_ == 0) {
+    closed_ ? end() : answered();  // there may be frames that waited
+  }
 }
 
 void Connection::unmute() {
@@ -343,24 +366,57 @@ void Connection::flush() {
   }
 }
 
-void Connection::close(std::string_view reason) {
-  if (closed_) {
+// --- the end
+
+void Connection::end_input() {
+  if (std::exchange(input_ended_, true)) {
     return;
   }
-  closed_ = true;
   if (granted_bytes_ > 0 || awaiting_memory_) {
     owner_.request_memory().forget(*this);
+    granted_bytes_ = 0;
   }
-  if (!reason.empty()) {
+  if (!closed_) {
+    reader_ = FrameReader(0);  // part of a frame may be left
+  }
+  end_recording();
+  owner_.on_input_ended(*this);
+}
+
+// A client that has closed its side cannot be told from a dead one, so the evidence ends there.
+void Connection::end_recording() {
+  if (EvidenceRecorder* recorder = std::exchange(recorder_, nullptr)) {
+    if (dropped_from_ || outbox_.responses_sent() < recorded_) {
+      recorder->on_unsent(info_.id, dropped_from_.value_or(outbox_.first_unsent()));
+    }
+    recorder->on_close(info_.id);
+  }
+}
+
+void Connection::close(std::string_view reason) {
+  if (std::exchange(closed_, true)) {
+    return;
+  }
+  close_reason_ = reason;
+  if (!reason.empty() && !dropped_from_) {
     outbox_.flush(*transport_.stream);  // as far as it goes: earlier requests were answered
   }
-  if (recorder_ != nullptr) {
-    if (outbox_.responses_sent() < recorded_) {
-      recorder_->on_unsent(info_.id, outbox_.first_unsent());
-    }
-    recorder_->on_close(info_.id);
+  end_recording();
+  if (holds_ == 0) {
+    return end();
   }
-  owner_.on_closed(*this, reason);
+  outbox_ = {};
+  owner_.on_unsent(*this, 0, false);
+}
+
+void Connection::close_at_once() {
+  const bool awaits_release = std::exchange(holds_, 0) > 0 && closed_;
+  awaits_release ? end() : close("");
+}
+
+void Connection::end() {
+  end_input();
+  owner_.on_closed(*this, close_reason_);
 }
 
 void Connection::release_buffers() {

@@ -10,11 +10,19 @@
 // request is in progress (hold). Above a limit the connection is paused, not closed; so is the
 // connection of a client that is above a quota (mute_until). It is closed
 // only for an invalid frame length, or to free memory for others.
+//
+// A request that arrived whole takes effect, whether or not somebody waits for its answer. So the
+// two directions end apart:
+//
+//   sending fails               answers are dropped; the requests that have arrived are handled
+//   the end of input is read    the answers that are owed are still sent, then it closes
+//   close()                     no further request or answer; a request in progress is finished
 #pragma once
 
 #include <algorithm>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 
@@ -39,6 +47,8 @@ class ConnectionOwner {
   virtual void on_frame(Connection& connection, uint64_t sequence, std::span<uint8_t> frame) = 0;
   // No frame may have this length. The connection is closed after this call.
   virtual void on_invalid_length(Connection& connection, int32_t length) = 0;
+  // No further request follows. Once; at the latest just before on_closed().
+  virtual void on_input_ended(Connection& connection) = 0;
   // The connection has ended; the owner deletes it after the event, not inside this call.
   virtual void on_closed(Connection& connection, std::string_view reason) = 0;
   // A response was filled outside the connection's own turn: call flush() before the event ends.
@@ -68,10 +78,11 @@ class Connection : public ReadyHandler, public RequestHolder {
   static constexpr size_t unsent_bytes_max = 64u << 10;
 
   Connection(ConnectionOwner& owner, EventLoop& loop, int fd, Caller info, int32_t max_frame_bytes,
-             EvidenceRecorder* recorder, TlsRole tls = {});
+             TlsRole tls = {});
   ~Connection() override;
 
-  void start();
+  // `recorder` knows of the connection already; null when nothing is recorded.
+  void start(EvidenceRecorder* recorder);
 
   Caller& info() { return info_; }
   Writer take_writer() { return outbox_.take_writer(); }
@@ -92,8 +103,9 @@ class Connection : public ReadyHandler, public RequestHolder {
   void push(std::span<const uint8_t> bytes);
   void close_after_sending();
 
-  // Until release() the next frames wait, and the bytes of the last frame stay valid.
-  void hold() { held_ = true; }
+  // Until as many calls of release() the next frames wait. The connection lives, and the bytes of
+  // the last frame stay valid.
+  void hold() { ++holds_; }
   void release();
   void go_on();
   // For a client that is above a quota: its next frames wait. The owner calls unmute() at that time.
@@ -104,7 +116,9 @@ class Connection : public ReadyHandler, public RequestHolder {
 
   // Sends what is ready, then closes the connection. An empty reason means a normal end.
   void close(std::string_view reason);
+  void close_at_once();  // also if it is held: nobody goes on with that request
   bool is_closed() const { return closed_; }
+  bool has_sent_request() const { return outbox_.first_unsent() + outbox_.slots() > 0; }
 
   int64_t last_active_ms() const { return last_active_ms_; }
   // When the request that is still incomplete began; INT64_MAX if there is none.
@@ -120,9 +134,9 @@ class Connection : public ReadyHandler, public RequestHolder {
   // RequestHolder
   uint64_t id() const override { return info_.id; }
   const std::string& host() const override { return info_.peer_host; }
-  bool is_receiving() const override { return held_ || reader_.is_inside_frame(); }
+  bool is_receiving() const override { return holds_ > 0 || reader_.is_inside_frame(); }
   int64_t last_progress_ms() const override {
-    return held_ ? owner_.now_ms() : is_receiving() ? progress_ms_ : last_active_ms_;
+    return holds_ > 0 ? owner_.now_ms() : is_receiving() ? progress_ms_ : last_active_ms_;
   }
   void release_request_buffer() override;
   void close_for_memory(std::string_view reason) override { close(reason); }
@@ -140,7 +154,7 @@ class Connection : public ReadyHandler, public RequestHolder {
   void note_unsent(bool progress);
   void await_input();
   bool is_paused() const {
-    return blocked_ || held_ || waits_for_turn_ || muted_until_ms_ != 0 ||
+    return blocked_ || holds_ > 0 || input_ended_ || waits_for_turn_ || muted_until_ms_ != 0 ||
            outbox_.queued_bytes() >= unsent_bytes_max ||
            outbox_.slots() >= owner_.requests_in_flight_max();
   }
@@ -149,14 +163,18 @@ class Connection : public ReadyHandler, public RequestHolder {
   bool had_its_turn();
   void note_input(FrameReader::Status status);
   void note_partial_frame();
+  void end_input();
+  void end_recording();
+  void end();
   bool fault_at_request(uint64_t sequence, std::span<const uint8_t> frame);
   bool fault_at_response(uint64_t sequence, Writer& response);
 
   ConnectionOwner& owner_;
   Caller info_;
-  EvidenceRecorder* recorder_;  // null when nothing is recorded
-  uint64_t recorded_ = 0;       // responses passed to the recorder
-  bool some_wait_ = false;      // of them, since the last send()
+  EvidenceRecorder* recorder_ = nullptr;  // null when nothing is recorded
+  uint64_t recorded_ = 0;                 // responses passed to the recorder
+  bool some_wait_ = false;                // of them, since the last send()
+  std::optional<uint64_t> dropped_from_;  // sending failed at this response
   FrameReader reader_;
   Outbox outbox_;
   Transport transport_;
@@ -175,12 +193,14 @@ class Connection : public ReadyHandler, public RequestHolder {
   bool in_turn_ = false;  // inside on_readable or flush: replies are sent at its end
   bool answered_later_ = false;
   bool blocked_ = false;         // the client does not read its responses
-  bool held_ = false;            // a long request is in progress
+  int holds_ = 0;                // a long request is in progress
   bool waits_for_turn_ = false;  // until go_on()
   int64_t muted_until_ms_ = 0;   // 0: not muted
   int turn_left_ = 0;            // requests that may still be handled in this event
   bool held_back_ = false;       // frames may be left in the reader since a pause
+  bool input_ended_ = false;
   bool closed_ = false;
+  std::string close_reason_;
 };
 
 }  // namespace kafka

@@ -1,7 +1,7 @@
 // DiskThread: a thread for work that would block the core thread. A host has three: one for fsync,
 // one for long computations that a client waits for (compressing and decompressing large batches),
-// and one for what no client waits for: compaction, and freeing the space of removed files. Results
-// come back to the loop as events.
+// and one for what no client waits for: compaction, freeing the space of removed files, and the
+// batches of clients that have left. Results come back to the loop as events.
 //
 // Jobs run in order. A job touches only what it was given.
 #pragma once

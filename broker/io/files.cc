@@ -59,14 +59,15 @@ std::unexpected<Error> storage_error(std::string_view operation, const std::stri
                           denied ? owner_note(path) : ""));
 }
 
-// Whether the same may work the next time: the disk is full, or the process has too much open or
-// may not make a file as large (ulimit). A name that exists already says nothing about the disk
-// either.
+// The disk has no room, or the process may not make a file as large (ulimit).
+bool is_lack_of_space(int error) {
+  return error == ENOSPC || error == EDQUOT || error == EFBIG;
+}
+
+// Whether the same may work the next time, as when the process has too much open. A name that exists
+// already says nothing about the disk either.
 bool is_passing(int error) {
   switch (error) {
-    case ENOSPC:
-    case EDQUOT:
-    case EFBIG:
     case EMFILE:
     case ENFILE:
     case ENOMEM:
@@ -88,13 +89,20 @@ uint32_t identity_of(const struct stat& status) {
 }
 
 struct Descriptor {
-  explicit Descriptor(int opened, int no_writing = 0) : fd(opened), write_error(no_writing) {}
-  ~Descriptor() { ::close(fd); }
+  Descriptor(std::shared_ptr<DescriptorBudget> counted_in, int opened, int no_writing = 0)
+      : budget(std::move(counted_in)), fd(opened), write_error(no_writing) {
+    budget->on_file_opened();
+  }
+  ~Descriptor() {
+    ::close(fd);
+    budget->on_file_closed();
+  }
   Descriptor(const Descriptor&) = delete;
   Descriptor& operator=(const Descriptor&) = delete;
   // What a write or truncate ends with.
   int error() const { return errno == EBADF && write_error != 0 ? write_error : errno; }
 
+  const std::shared_ptr<DescriptorBudget> budget;
   const int fd;
   const int write_error;  // why it is open for reading only; 0: it is not
 };
@@ -102,22 +110,36 @@ struct Descriptor {
 class PosixSync final : public PendingSync {
  public:
   PosixSync(std::shared_ptr<Descriptor> descriptor, std::string path, bool directory)
-      : descriptor_(std::move(descriptor)), path_(std::move(path)), directory_(directory) {}
+      : budget_(descriptor->budget),
+        descriptor_(budget_->make_room_for_files() ? std::move(descriptor) : nullptr),
+        path_(std::move(path)),
+        directory_(directory) {}
 
   Result<> run() override {
-    const int outcome = directory_ ? ::fsync(descriptor_->fd) : ::fdatasync(descriptor_->fd);
+    const std::shared_ptr<Descriptor> descriptor = descriptor_ ? std::move(descriptor_) : reopen();
+    if (!descriptor) {  // what was deleted meanwhile need not be durable
+      return errno == ENOENT ? Result<>{} : storage_error("open", path_, errno);
+    }
+    const int outcome = directory_ ? ::fsync(descriptor->fd) : ::fdatasync(descriptor->fd);
     return outcome == 0 ? Result<>{} : storage_error("fsync", path_, errno);
   }
 
  private:
-  std::shared_ptr<Descriptor> descriptor_;
+  std::shared_ptr<Descriptor> reopen() const {
+    const int fd = ::open(path_.c_str(), O_RDONLY | O_CLOEXEC);
+    return fd < 0 ? nullptr : std::make_shared<Descriptor>(budget_, fd);
+  }
+
+  std::shared_ptr<DescriptorBudget> budget_;
+  std::shared_ptr<Descriptor> descriptor_;  // null if there was none to spare
   std::string path_;
   bool directory_;
 };
 
 class PosixLock final : public FileLock {
  public:
-  explicit PosixLock(int fd) : descriptor_(fd) {}
+  PosixLock(std::shared_ptr<DescriptorBudget> budget, int fd)
+      : descriptor_(std::move(budget), fd) {}
 
  private:
   Descriptor descriptor_;  // closing it gives the lock up
@@ -248,10 +270,10 @@ class PosixFile final : public File {
 
   // Takes over a new descriptor, as the most recently used one.
   void opened_as(int fd, int write_error = 0) {
-    descriptor_ = std::make_shared<Descriptor>(fd, write_error);
+    descriptor_ = std::make_shared<Descriptor>(files_.descriptors_, fd, write_error);
     files_.used_.push_front(this);
     place_ = files_.used_.begin();
-    files_.close_least_recently_used(files_.descriptors_max_);
+    files_.descriptors_->make_room_for_files();
   }
 
   void close() {
@@ -303,8 +325,16 @@ size_t PosixFiles::raise_descriptor_limit() {
   return static_cast<size_t>(limit.rlim_cur);
 }
 
-PosixFiles::PosixFiles(size_t descriptors_max)
-    : descriptors_max_(std::max<size_t>(8, descriptors_max)) {}
+PosixFiles::PosixFiles(size_t descriptor_limit)
+    : descriptors_(std::make_shared<DescriptorBudget>(descriptor_limit)) {
+  descriptors_->set_cache([this] {
+    const bool has_more = used_.size() > cached_min;
+    if (has_more) {
+      used_.back()->close();
+    }
+    return has_more;
+  });
+}
 
 PosixFiles::~PosixFiles() {
   CHECK(used_.empty(), "{} files outlive their Files", used_.size());
@@ -314,7 +344,7 @@ std::unexpected<Error> PosixFiles::failed(std::string_view operation, const std:
                                           int error) const {
   auto failure = storage_error(operation, path, error);
   if (!is_passing(error)) {
-    note_failure(path, failure.error());
+    note_failure(path, failure.error(), is_lack_of_space(error) ? Cause::Full : Cause::Broken);
   }
   return failure;
 }
@@ -417,16 +447,16 @@ Result<> PosixFiles::set_modified(const std::string& path, int64_t wall_ms) {
 int PosixFiles::hold_space_of(const std::string& path) const {
   struct stat status{};
   struct statfs file_system{};
-  const bool helps = freeing_thread_ != nullptr && unfreed_files_ < descriptors_max_ / 4 &&
-                     ::lstat(path.c_str(), &status) == 0 && status.st_blocks > 0 &&
-                     ::statfs(path.c_str(), &file_system) == 0 &&
+  const bool helps = freeing_thread_ != nullptr && unfreed_files_ < descriptors_->limit() / 8 &&
+                     descriptors_->make_room_for_files() && ::lstat(path.c_str(), &status) == 0 &&
+                     status.st_blocks > 0 && ::statfs(path.c_str(), &file_system) == 0 &&
                      file_system.f_type != NFS_SUPER_MAGIC;
   return helps ? ::open(path.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC) : -1;
 }
 
 Result<> PosixFiles::remove(const std::string& path) {
   const int fd = hold_space_of(path);
-  auto held = fd < 0 ? nullptr : std::make_shared<Descriptor>(fd);
+  auto held = fd < 0 ? nullptr : std::make_shared<Descriptor>(descriptors_, fd);
   if (std::remove(path.c_str()) != 0) {
     return failed("remove", path, errno);
   }
@@ -443,7 +473,7 @@ Result<std::unique_ptr<PendingSync>> PosixFiles::prepare_directory_sync(const st
   if (fd < 0) {
     return failed("open directory", path, errno);
   }
-  return std::make_unique<PosixSync>(std::make_shared<Descriptor>(fd), path, true);
+  return std::make_unique<PosixSync>(std::make_shared<Descriptor>(descriptors_, fd), path, true);
 }
 
 Result<> PosixFiles::sync_file_system(const std::string& path) {
@@ -451,7 +481,7 @@ Result<> PosixFiles::sync_file_system(const std::string& path) {
   if (fd < 0) {
     return failed("open", path, errno);
   }
-  const Descriptor opened(fd);
+  const Descriptor opened(descriptors_, fd);
   return ::syncfs(fd) == 0 ? Result<>{} : failed("sync the file system of", path, errno);
 }
 
@@ -460,7 +490,7 @@ Result<std::unique_ptr<FileLock>> PosixFiles::lock(const std::string& path) {
   if (fd < 0) {
     return failed("create", path, errno);
   }
-  auto lock = std::make_unique<PosixLock>(fd);
+  auto lock = std::make_unique<PosixLock>(descriptors_, fd);
   // Open file description locks exclude other locks of this process too, and the classic POSIX
   // locks that a JVM takes.
   struct flock whole{};

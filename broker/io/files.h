@@ -1,9 +1,10 @@
 // PosixFiles: the core's Files on a real file system.
 //
 // A File is a path and an entry in a list ordered by last use. Its descriptor is opened at first
-// use. When too many are open, the least recently used one is closed, so that 10,000 partitions
-// work with `ulimit -n 1024`. A FileSlice, a PendingSync and a FileWriter share the descriptor with
-// the File: it is closed when the last owner releases it.
+// use. When too many are open (descriptor_budget.h), the least recently used one is closed, so that
+// 10,000 partitions work with `ulimit -n 1024`. A FileSlice, a PendingSync and a FileWriter share the
+// descriptor with the File: it is closed when the last owner releases it. When descriptors are
+// scarce, a PendingSync keeps only the path, and opens it when it runs.
 //
 //   File --> Descriptor(fd) <-- FileSlice, PendingSync, FileWriter
 //     \__ list of Files with an open descriptor, most recently used first
@@ -21,6 +22,7 @@
 #include <vector>
 
 #include "broker/base/env.h"
+#include "broker/io/descriptor_budget.h"
 
 namespace kafka {
 
@@ -32,9 +34,10 @@ class PosixFiles final : public Files {
   // Raises the soft limit of descriptors to the hard limit; returns the new limit.
   static size_t raise_descriptor_limit();
 
-  // Files keep at most `descriptors_max` descriptors open.
-  // Slices that are still being sent are not counted.
-  explicit PosixFiles(size_t descriptors_max);
+  // So many stay open, however few descriptors are left.
+  static constexpr size_t cached_min = 8;
+
+  explicit PosixFiles(size_t descriptor_limit);  // of the whole process
   ~PosixFiles() override;
 
   Result<std::shared_ptr<File>> open(const std::string& path, OpenMode mode) override;
@@ -51,14 +54,15 @@ class PosixFiles final : public Files {
   Result<size_t> read_slice(const FileSlice& slice, std::span<uint8_t> out) override;
 
   // From now on `thread` frees the space of removed files, a moment after remove() has returned.
-  // The files that wait for it take at most a quarter of `descriptors_max` more descriptors.
+  // The files that wait for it take at most an eighth of the descriptors.
   void free_space_on(DiskThread& thread) { freeing_thread_ = &thread; }
 
+  DescriptorBudget& descriptors() { return *descriptors_; }
   size_t open_descriptors() const { return used_.size(); }
 
  private:
   friend class PosixFile;
-  // Returns the error, and reports it to the listener unless the next try may succeed.
+  // Returns the error, and reports it to the listener if the disk is the cause.
   std::unexpected<Error> failed(std::string_view operation, const std::string& path,
                                 int error) const;
   // Opens a descriptor. If the process has none left, closes cached ones and tries again.
@@ -67,7 +71,7 @@ class PosixFiles final : public Files {
   // A descriptor that keeps the file's space in use; -1: remove() has to free it itself.
   int hold_space_of(const std::string& path) const;
 
-  size_t descriptors_max_;
+  std::shared_ptr<DescriptorBudget> descriptors_;  // each open descriptor shares it
   std::list<PosixFile*> used_;  // Files with a descriptor, most recently used first
   DiskThread* freeing_thread_ = nullptr;
   size_t unfreed_files_ = 0;  // removed, and waiting for that thread

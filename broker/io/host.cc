@@ -25,22 +25,23 @@ void grow_descriptor_table(size_t limit) {
   }
 }
 
-// Descriptors kept open for segments and indexes; the rest of the limit is for connections.
-size_t descriptors_for_files() {
+size_t prepare_descriptors() {
   const size_t limit = PosixFiles::raise_descriptor_limit();
   grow_descriptor_table(limit);
-  return limit / 2;
+  return limit;
 }
 
 class RealHost final : public Host {
  public:
-  RealHost() : files_(descriptors_for_files()) {
+  RealHost() : files_(prepare_descriptors()) {
     std::signal(SIGPIPE, SIG_IGN);  // a client that left is an error of the call, also for sendfile
+    std::signal(SIGXFSZ, SIG_IGN);  // and so is a file that `ulimit -f` does not allow
     files_.free_space_on(background_);
   }
 
   EventLoop& loop() override { return loop_; }
   Files& files() override { return files_; }
+  DescriptorBudget& descriptors() override { return files_.descriptors(); }
   DiskThread& disk() override { return disk_; }
   TimeMs now_ms() override { return read_clocks(); }
   DiskThread& worker() override { return worker_; }

@@ -10,6 +10,7 @@
 
 #include "broker/base/env.h"
 #include "broker/base/time_ms.h"
+#include "broker/io/descriptor_budget.h"
 #include "broker/io/disk_thread.h"
 #include "broker/io/event_loop.h"
 
@@ -25,6 +26,7 @@ class Host {
 
   virtual EventLoop& loop() = 0;
   virtual Files& files() = 0;
+  virtual DescriptorBudget& descriptors() = 0;
   virtual DiskThread& disk() = 0;
   virtual DiskThread& worker() = 0;  // for what keeps a processor busy: no fsync waits behind it
   virtual DiskThread& background() = 0;  // the same at low priority, if no client waits for it

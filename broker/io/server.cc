@@ -32,12 +32,15 @@ void Server::stop() {
     open.push_back(connection.get());
   }
   for (Connection* connection : open) {
-    connection->close("");
+    connection->close_at_once();
   }
   closed_.clear();
 }
 
-void Server::share_requests_in_flight() {
+void Server::count_connections() {
+  if (descriptors_ != nullptr) {
+    descriptors_->set_sockets(connections_.size() + refused_.size());
+  }
   in_flight_max_ = std::clamp(in_flight_total_max / std::max<size_t>(1, connections_.size()),
                               in_flight_floor, Connection::requests_in_flight_max);
 }
@@ -52,7 +55,7 @@ void Server::watch_idle() {
     if (connection->holds_buffers()) {
       next = std::min(next, now_ms_ + buffers_idle_ms);
     }
-    if (limits_.idle_ms_max > 0) {
+    if (limits_.idle_ms_max > 0 && !connection->is_closed()) {
       const int64_t since = std::min(connection->last_active_ms(), connection->frame_began_ms());
       next = std::min(next, add_sat(since, limits_.idle_ms_max));
     }
@@ -160,10 +163,9 @@ void Server::mute(uint64_t connection_id, int64_t duration_ms) {
   }
 }
 
-void Server::look_after(uint64_t connection_id) {
-  if (Connection* connection = find(connection_id); connection && connection->client_has_left()) {
-    connection->close("");
-  }
+bool Server::client_has_left(uint64_t connection_id) {
+  Connection* connection = find(connection_id);
+  return connection != nullptr && (connection->is_closed() || connection->client_has_left());
 }
 
 size_t Server::connections_of(std::string_view listener) const {
@@ -232,6 +234,22 @@ void Server::serve_large_requests() {
   }
 }
 
+// Whether the client still reads shows only when an answer is sent.
+void Server::on_input_ended(Connection& connection) {
+  sink_.on_disconnect(connection.info());
+  if (connection.is_closed()) {
+    return;
+  }
+  if (half_closed_.size() == half_closed_max) {
+    const auto oldest = half_closed_.extract(half_closed_.begin());
+    timers_.cancel(oldest.mapped());
+    close(oldest.key(), "");
+  }
+  const uint64_t id = connection.id();
+  half_closed_[id] =
+      timers_.run_at(now_ms_ + half_closed_ms_max, now_ms_, [this, id] { close(id, ""); });
+}
+
 void Server::on_closed(Connection& connection, std::string_view reason) {
   const Caller& info = connection.info();
   if (!reason.empty() && (!connection.awaits_login() || may_warn_of_login())) {
@@ -241,11 +259,14 @@ void Server::on_closed(Connection& connection, std::string_view reason) {
   quotas_of(info.is_controller_listener).closed(info.listener, info.peer_host);
   unsent_answers_.set(info.id, 0, false, now_ms_);
   end_authentication(info.id);
-  sink_.on_disconnect(info);
+  if (const auto deadline = half_closed_.extract(info.id)) {
+    timers_.cancel(deadline.mapped());
+  }
+  sink_.on_closed(info.id);
   const auto found = connections_.find(info.id);
   closed_.push_back(std::move(found->second));
   connections_.erase(found);
-  share_requests_in_flight();
+  count_connections();
 }
 
 bool Server::finish_event() {

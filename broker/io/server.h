@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -22,8 +23,10 @@
 #include "broker/core/quota/connection_quotas.h"
 #include "broker/core/quota/quotas.h"
 #include "broker/io/connection.h"
+#include "broker/io/descriptor_budget.h"
 #include "broker/io/event_loop.h"
 #include "broker/io/listen_socket.h"
+#include "broker/io/peer_lookup.h"
 #include "broker/io/request.h"
 #include "broker/io/request_memory.h"
 #include "broker/io/resolver.h"
@@ -42,7 +45,9 @@ class RequestSink {
   virtual void on_request(Caller& connection, uint64_t sequence, std::span<uint8_t> frame) = 0;
   // Four bytes that are no valid length. The connection is closed after this call.
   virtual void on_invalid_length(const Caller& /*connection*/, int32_t /*length*/) {}
+  // No further request follows: the client may be dead. Answers may still reach it, until:
   virtual void on_disconnect(const Caller& connection) = 0;
+  virtual void on_closed(uint64_t /*connection_id*/) {}
 };
 
 struct ServerLimits {
@@ -68,6 +73,9 @@ class Server : public ConnectionOwner {
   static constexpr size_t in_flight_total_max = 16'384;
   static constexpr size_t in_flight_floor = 5;
   static constexpr size_t refused_max = 100;
+  // Connections that the client has closed, and that are kept for the answers that it is owed.
+  static constexpr size_t half_closed_max = 32;
+  static constexpr int64_t half_closed_ms_max = 30'000;
   static constexpr int login_steps_per_event = 8;
   // Log lines in a second about closed connections that had not authenticated.
   static constexpr size_t login_warnings_max = 20;
@@ -75,6 +83,7 @@ class Server : public ConnectionOwner {
   void set_limits(const ServerLimits& limits);
   void set_recorder(EvidenceRecorder* recorder) { recorder_ = recorder; }
   void set_quotas(Quotas& quotas) { quotas_ = &quotas; }
+  void set_descriptors(DescriptorBudget& descriptors) { descriptors_ = &descriptors; }
 
   // It holds for new connections, and for later logins of open ones.
   void set_security(const std::string& listener, ListenerSecurity security);
@@ -93,10 +102,11 @@ class Server : public ConnectionOwner {
   void reply_nothing(uint64_t connection_id, uint64_t sequence);
   void close(uint64_t connection_id, std::string_view reason);
   // For a request that takes more than one event (node/scheduling/turns.h): its connection's next
-  // frames wait. look_after() closes the connection if the client has left meanwhile.
+  // frames wait, until release().
   void hold(uint64_t connection_id);
   void release(uint64_t connection_id);
-  void look_after(uint64_t connection_id);
+  // Whether the client has closed its side, also if its last requests are not read yet.
+  bool client_has_left(uint64_t connection_id);
   // The next requests of a client above a quota wait for so long.
   void mute(uint64_t connection_id, int64_t duration_ms);
   // Null if the connection is closed.
@@ -115,7 +125,10 @@ class Server : public ConnectionOwner {
 
   // server_accept.cc
   void accept(Acceptor& acceptor, int fd);
+  void begin_reading(Connection& connection);
+  bool find_descriptor(const Acceptor& acceptor);
   bool exceeds_quota(const Acceptor& acceptor, const std::string& host, int fd);
+  Connection* least_recently_used(const std::function<bool(Connection&)>& among);
   void close_least_recently_used();
   void look_up_new_hosts(const ConnectionsByHost& hosts);
   void look_up(const std::string& host);
@@ -139,7 +152,7 @@ class Server : public ConnectionOwner {
   int64_t quiet_check_ms() const;
   void check_idle();
   void handle_frames_left();
-  void share_requests_in_flight();
+  void count_connections();
   void serve_large_requests();
 
   // ConnectionOwner
@@ -147,6 +160,7 @@ class Server : public ConnectionOwner {
   void on_invalid_length(Connection& connection, int32_t length) override {
     sink_.on_invalid_length(connection.info(), length);
   }
+  void on_input_ended(Connection& connection) override;
   void on_closed(Connection& connection, std::string_view reason) override;
   void on_answered_later(Connection& connection) override;
   void on_frames_left(Connection& connection) override;
@@ -164,6 +178,10 @@ class Server : public ConnectionOwner {
   ServerLimits limits_;
   EvidenceRecorder* recorder_ = nullptr;
   Quotas* quotas_ = nullptr;
+  DescriptorBudget* descriptors_ = nullptr;
+  int64_t descriptors_warned_ms_ = 0;
+  PeerLookup peer_lookup_{loop_};
+  std::map<uint64_t, TimerId> half_closed_;  // by connection: its deadline
   std::map<std::string, ListenerSecurity> security_;
   std::shared_ptr<StepQueue> handshakes_ = std::make_shared<StepQueue>(loop_, 1);
   std::shared_ptr<StepQueue> logins_ = std::make_shared<StepQueue>(loop_, login_steps_per_event);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "broker/base/loggers.h"
+#include "broker/evidence/recorder.h"
 #include "broker/io/log_format.h"
 #include "broker/io/network.h"
 #include "broker/io/server.h"
@@ -17,6 +18,7 @@ namespace {
 
 constexpr int64_t accept_retry_ms = 100;  // after the process ran out of descriptors
 constexpr int accepts_per_event_max = 64;
+constexpr int64_t descriptors_warning_ms = 10'000;  // between two of them
 
 }  // namespace
 
@@ -54,7 +56,8 @@ class Server::Acceptor : public ReadyHandler {
       return;
     }
     for (int accepted = 0; has_room(); ++accepted) {
-      if (accepted == accepts_per_event_max) {
+      // A closed connection keeps its descriptor until the event ends.
+      if (accepted == accepts_per_event_max || !server_.closed_.empty()) {
         await();
         return;
       }
@@ -216,6 +219,10 @@ void Server::accept(Acceptor& acceptor, int fd) {
     loop_.network().close(fd);
     return;
   }
+  if (!find_descriptor(acceptor)) {
+    loop_.network().close(fd);
+    return;
+  }
   if (exceeds_quota(acceptor, peer.host, fd)) {
     return;
   }
@@ -234,26 +241,69 @@ void Server::accept(Acceptor& acceptor, int fd) {
     close_least_recently_used();
   }
   TlsRole tls = tls_role(info);
-  auto connection = std::make_unique<Connection>(
-      *this, loop_, fd, std::move(info), limits_.request_bytes_max, recorder_, std::move(tls));
+  auto connection = std::make_unique<Connection>(*this, loop_, fd, std::move(info),
+                                                 limits_.request_bytes_max, std::move(tls));
   Connection& accepted = *connection;
   connections_.emplace(last_connection_id_, std::move(connection));
-  share_requests_in_flight();
-  accepted.start();
+  count_connections();
+  begin_reading(accepted);
   await_authentication(accepted);
   arm_idle(now_ms_ + quiet_check_ms());
 }
 
-void Server::close_least_recently_used() {
+// A recording names the client's process before its first request.
+void Server::begin_reading(Connection& connection) {
+  if (recorder_ == nullptr) {
+    connection.start(nullptr);
+    return;
+  }
+  const Caller& info = connection.info();
+  const evidence::ConnectionEnds ends{info.peer_host, info.peer_port, info.local_host,
+                                      info.local_port};
+  peer_lookup_.look_up(ends, [this, id = info.id, ends](const evidence::PeerProcess& process) {
+    if (Connection* waiting = find(id)) {
+      recorder_->on_connection(id, waiting->info().listener, ends, process);
+      waiting->start(recorder_);
+    }
+  });
+}
+
+// Without a free descriptor, a connection that has never sent a request gives up its own.
+bool Server::find_descriptor(const Acceptor& acceptor) {
+  const bool between_nodes = acceptor.is_controller || broker_quotas_.is_protected(acceptor.name);
+  if (descriptors_ == nullptr || descriptors_->make_room_for_socket(between_nodes)) {
+    return true;
+  }
+  if (now_ms_ - descriptors_warned_ms_ >= descriptors_warning_ms) {
+    descriptors_warned_ms_ = now_ms_;
+    log_warn(socket_logger,
+             "Refusing connections on {}: {} are open, and this process may have {} file "
+             "descriptors. Close clients, or raise the limit (ulimit -n) and restart the node",
+             acceptor.name, connections_.size(), descriptors_->limit());
+  }
+  Connection* unused = least_recently_used([](Connection& one) { return !one.has_sent_request(); });
+  if (unused != nullptr) {
+    unused->close("");
+  }
+  return unused != nullptr;
+}
+
+Connection* Server::least_recently_used(const std::function<bool(Connection&)>& among) {
   Connection* oldest = nullptr;
   const auto age = [](Connection& one) { return std::pair(one.last_active_ms(), one.info().id); };
   for (const auto& [id, connection] : connections_) {
-    const Caller& info = connection->info();
-    if (!info.is_controller_listener && !broker_quotas_.is_protected(info.listener) &&
+    if (!connection->is_closed() && among(*connection) &&
         (oldest == nullptr || age(*connection) < age(*oldest))) {
       oldest = connection.get();
     }
   }
+  return oldest;
+}
+
+void Server::close_least_recently_used() {
+  Connection* oldest = least_recently_used([this](Connection& one) {
+    return !one.info().is_controller_listener && !broker_quotas_.is_protected(one.info().listener);
+  });
   if (oldest != nullptr) {
     oldest->close("max.connections is reached, and the listener between brokers needs its place");
   }
@@ -274,9 +324,11 @@ bool Server::exceeds_quota(const Acceptor& acceptor, const std::string& host, in
     return true;
   }
   refused_.insert(fd);
+  count_connections();
   timers_.run_at(now_ms_ + wait_ms, now_ms_, [this, fd] {
     if (refused_.erase(fd) > 0) {
       loop_.network().close(fd);
+      count_connections();
     }
   });
   return true;

@@ -71,8 +71,8 @@ void Server::await_authentication(Connection& connection) {
 
 void Server::on_login_input(Connection& connection) {
   logins_->add(connection.host(), [this, id = connection.id()] {
-    if (logins_->size() > Unauthenticated::waiting_steps_max) {
-      look_after(id);  // its client may have given up meanwhile
+    if (logins_->size() > Unauthenticated::waiting_steps_max && client_has_left(id)) {
+      close(id, "");  // its client has given up meanwhile
     }
     Connection* waiting = find(id);
     if (waiting != nullptr) {

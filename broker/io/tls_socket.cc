@@ -68,7 +68,7 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
 
   void await_readable() {
     wants_input_ = true;
-    if (state_ == State::Ended || has_input_) {
+    if (state_ == State::Ended || is_input_ended_ || has_input_) {
       notify_soon();
     } else if (!is_queued_) {
       watch_input();
@@ -103,7 +103,7 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
       end_with("the peer changes its TLS keys without end");
     }
     drain();  // an answer to a key update, or an alert
-    if (total > 0 || (state_ == State::Ended && failure_.empty())) {
+    if (total > 0 || ((state_ == State::Ended || is_input_ended_) && failure_.empty())) {
       return static_cast<ssize_t>(total);
     }
     return refusal();
@@ -111,7 +111,7 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
 
   ssize_t send(std::span<const iovec> parts, bool more) {
     if (!can_send()) {
-      return refusal();
+      return refusal(is_output_ended_);
     }
     size_t size = 0;
     for (const iovec& part : parts) {
@@ -128,7 +128,7 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
 
   ssize_t send_file(const FileSlice& slice, int32_t sent) {
     if (!can_send()) {
-      return refusal();
+      return refusal(is_output_ended_);
     }
     const size_t wanted = std::min(static_cast<size_t>(slice.length - sent), plain_bytes_max);
     const ssize_t size = ::pread(slice.fd, scratch().data(), wanted, slice.position + sent);
@@ -253,7 +253,7 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
       state_ = State::Handshake;
       queue_handshake();
     }
-    return state_ == State::Open && !is_blocked_;
+    return state_ == State::Open && !is_blocked_ && !is_output_ended_;
   }
 
   ssize_t encrypt(size_t size) {
@@ -280,7 +280,8 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
         watch_output();
       } else if (errno != EINTR) {
         done = unsent_.size();
-        state_ = State::Ended;  // the peer is gone
+        is_output_ended_ = true;  // the peer is gone; what it has sent can still be read
+        state_ = state_ == State::Open ? State::Open : State::Ended;
       }
     }
     unsent_.erase(0, done);
@@ -309,6 +310,10 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
     if (error == SSL_ERROR_WANT_READ) {
       return;
     }
+    if (error == SSL_ERROR_ZERO_RETURN && state_ == State::Open) {
+      is_input_ended_ = true;  // the peer may still read
+      return;
+    }
     const bool was_shaking_hands = state_ == State::Handshake;
     const std::string cause =
         error == SSL_ERROR_SSL ? cause_of_tls_failure(*session_, role_.host, first_byte_) : "";
@@ -322,8 +327,8 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
     failure_ = std::move(cause);
   }
 
-  ssize_t refusal() const {
-    errno = state_ != State::Ended ? EAGAIN : (failure_.empty() ? EPIPE : EPROTO);
+  ssize_t refusal(bool has_ended = false) const {
+    errno = state_ != State::Ended && !has_ended ? EAGAIN : (failure_.empty() ? EPIPE : EPROTO);
     return -1;
   }
 
@@ -389,6 +394,8 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
   bool is_blocked_ = false;  // the socket takes no more
   bool has_input_ = false;   // OpenSSL has read more than it has returned
   bool has_peer_closed_ = false;
+  bool is_input_ended_ = false;  // of an open session; the other direction goes on
+  bool is_output_ended_ = false;
 };
 
 class TlsWatch final : public Watch {

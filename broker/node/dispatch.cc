@@ -122,11 +122,6 @@ void NodeParts::dispatch(Caller& connection, uint64_t sequence, std::span<uint8_
 
 void NodeParts::on_disconnect(const Caller& connection) {
   authenticator->on_disconnect(connection.id);
-  if (metrics) {
-    metrics->requests().drop_connection(connection.id);
-  }
-  turns.drop_connection(connection.id);
-  purgatory.drop_connection(connection.id);
   close_share_sessions(connection.id);
   failures->on_disconnect(connection);
   lost_clients->on_disconnect(connection);
@@ -134,6 +129,14 @@ void NodeParts::on_disconnect(const Caller& connection) {
   if (zookeeper_driver) {
     zookeeper_driver->on_disconnect(connection.id);
   }
+}
+
+// A request waits in the purgatory only for its answer.
+void NodeParts::on_closed(uint64_t connection_id) {
+  if (metrics) {
+    metrics->requests().drop_connection(connection_id);
+  }
+  purgatory.drop_connection(connection_id);
 }
 
 }  // namespace kafka

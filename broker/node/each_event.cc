@@ -92,11 +92,11 @@ Turns::World NodeParts::world_of_turns() {
           .post = [this](std::function<void()> event) { loop.post(std::move(event)); },
           .hold = [this](uint64_t connection_id) { server.hold(connection_id); },
           .release = [this](uint64_t connection_id) { server.release(connection_id); },
-          .look_after =
+          .has_left = client_has_left,
+          .on_turn =
               [this](const ReplyTo& request) {
                 slow_events.note(request);
                 throttle.begin_work(request);
-                server.look_after(request.connection_id);
               }};
 }
 

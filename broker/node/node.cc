@@ -47,6 +47,12 @@ ReplicaTable& Node::replicas() {
 Storage& Node::storage() {
   return parts_->storage;
 }
+Files& Node::files() {
+  return parts_->files;
+}
+DescriptorBudget& Node::descriptors() {
+  return parts_->host->descriptors();
+}
 DirectoryMoves& Node::directory_moves() {
   return *parts_->directory_moves;
 }
@@ -147,8 +153,8 @@ void Node::in_turns(const ReplyTo& to, Task work) {
 Turns& Node::turns() {
   return parts_->turns;
 }
-void Node::elsewhere(std::function<void()> job, std::function<void()> done) {
-  parts_->host->worker().run(std::move(job), std::move(done));
+void Node::elsewhere(const ReplyTo& to, std::function<void()> job, std::function<void()> done) {
+  parts_->worker_queue.add(to.connection_id, std::move(job), std::move(done));
 }
 BrokerFailures& Node::failures() {
   return *parts_->failures;

@@ -44,8 +44,10 @@ class BrokerConfig;
 class BrokerFailures;
 class Controller;
 class Departures;
+class DescriptorBudget;
 class DirectoryMoves;
 class FetchSessions;
+class Files;
 class GroupCoordinator;
 class Host;
 class Kraft;
@@ -128,6 +130,8 @@ class Node {
 
   ReplicaTable& replicas();
   Storage& storage();
+  Files& files();
+  DescriptorBudget& descriptors();
   DirectoryMoves& directory_moves();
   GroupCoordinator& groups();
   TransactionCoordinator& transactions();
@@ -205,9 +209,9 @@ class Node {
   // Between two parts the work calls `co_await node.turns().pause()` (node/scheduling/turns.h).
   void in_turns(const ReplyTo& to, Task work);
   Turns& turns();
-  // Runs `job` on a worker thread, then `done` on the core thread.
+  // Runs `job` on another thread, then `done` on the core thread (node/scheduling/worker_queue.h).
   // The job touches only what it was given.
-  void elsewhere(std::function<void()> job, std::function<void()> done);
+  void elsewhere(const ReplyTo& to, std::function<void()> job, std::function<void()> done);
 
   // The connections from which this controller heard of brokers.
   BrokerFailures& failures();

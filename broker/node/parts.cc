@@ -48,6 +48,7 @@ NodeParts::NodeParts(BrokerConfig configuration, std::unique_ptr<Host> the_host)
       turns(world_of_turns()) {
   fetch_sessions.set_connected(is_connected);
   server.set_quotas(quotas);
+  server.set_descriptors(host->descriptors());
   peers.set_settings(peer_settings(config));
   hook_into_loop();
 }

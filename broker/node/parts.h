@@ -57,6 +57,7 @@
 #include "broker/node/rpc/local_calls.h"
 #include "broker/node/scheduling/slow_events.h"
 #include "broker/node/scheduling/turns.h"
+#include "broker/node/scheduling/worker_queue.h"
 #include "broker/node/security/security_settings.h"
 #include "broker/node/storage/directory_driver.h"
 #include "broker/node/storage/directory_moves.h"
@@ -95,6 +96,7 @@ struct NodeParts : public RequestSink {
   void close_connection(const ReplyTo& to, std::string_view reason);
   void on_invalid_length(const Caller& connection, int32_t length) override;
   void on_disconnect(const Caller& connection) override;
+  void on_closed(uint64_t connection_id) override;
 
   // each_event.cc
   void hook_into_loop();
@@ -166,6 +168,10 @@ struct NodeParts : public RequestSink {
   Quotas quotas;
   ClientThrottle throttle;
   const IsConnected is_connected = [this](uint64_t id) { return server.caller_of(id) != nullptr; };
+  const WorkerQueue::HasLeft client_has_left = [this](uint64_t id) {
+    return server.client_has_left(id);
+  };
+  WorkerQueue worker_queue{host->worker(), host->background(), client_has_left};
   // Built by start_coordinators().
   std::unique_ptr<GroupCoordinator> groups;
   std::unique_ptr<CoordinatorDriver<GroupShard>> group_driver;

@@ -132,15 +132,10 @@ Proxy::Client* Proxy::client_of(const kafka::Caller& connection) {
 }
 
 void Proxy::on_answer(uint64_t connection, std::span<uint8_t> frame) {
-  if (const auto left = leaving_.find(connection); left != leaving_.end()) {
-    left->second.asked.pop_front();
-    if (left->second.asked.empty()) {
-      drop(connection, "");
-    }
-    return;
-  }
-  const auto found = clients_.find(connection);
-  if (found == clients_.end() || found->second.asked.empty()) {
+  const bool is_leaving = leaving_.contains(connection);
+  auto& clients = is_leaving ? leaving_ : clients_;
+  const auto found = clients.find(connection);
+  if (found == clients.end() || found->second.asked.empty()) {
     return;
   }
   const Asked asked = found->second.asked.front();
@@ -157,19 +152,17 @@ void Proxy::on_answer(uint64_t connection, std::span<uint8_t> frame) {
   const size_t begin = kafka::begin_frame(answer);
   answer.raw(bytes);
   kafka::end_frame(answer, begin);
+  const bool was_last = is_leaving && found->second.asked.empty();
   server_.reply(connection, asked.sequence, std::move(answer));
+  if (was_last) {
+    ended_.push_back(std::move(leaving_.extract(connection).mapped().upstream));
+  }
 }
 
 void Proxy::drop(uint64_t connection, std::string_view reason) {
-  if (const auto left = leaving_.find(connection); left != leaving_.end()) {
-    ended_.push_back(std::move(left->second.upstream));
-    leaving_.erase(left);
-    return;
-  }
-  const auto found = clients_.find(connection);
-  if (found != clients_.end()) {
-    ended_.push_back(std::move(found->second.upstream));
-    clients_.erase(found);
+  auto& clients = leaving_.contains(connection) ? leaving_ : clients_;
+  if (const auto found = clients.extract(connection)) {
+    ended_.push_back(std::move(found.mapped().upstream));
     server_.close(connection, reason);
   }
 }

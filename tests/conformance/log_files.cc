@@ -138,7 +138,7 @@ class Stopwatch {
 };
 
 int many(const std::string& directory, int count) {
-  PosixFiles files(PosixFiles::raise_descriptor_limit() / 2);
+  PosixFiles files(PosixFiles::raise_descriptor_limit());
   const auto config = std::make_shared<LogConfig>();
   std::vector<std::unique_ptr<Log>> logs;
   std::vector<int64_t> recovery_points;

@@ -9,10 +9,13 @@ its open connections where something on the broker lives as long as they do.
 """
 
 import contextlib
+import fcntl
 import multiprocessing
 import resource
+import signal
 import socket
 import struct
+import termios
 import time
 import zlib
 
@@ -65,9 +68,9 @@ def produce_request(topic, batches, acks=ACKS_ALL):
     return frame(PRODUCE, 3, body)
 
 
-def fetch_request(topic, partitions, min_bytes=2**31 - 1, wait_ms=60_000):
+def fetch_request(topic, partitions, min_bytes=2**31 - 1, wait_ms=60_000, partition_bytes=1):
     """Fetch v4, from offset 0 on; it waits for more than there will ever be."""
-    wanted = [struct.pack(">iqi", index, 0, 1) for index in partitions]
+    wanted = [struct.pack(">iqi", index, 0, partition_bytes) for index in partitions]
     body = struct.pack(">iiiib", -1, wait_ms, min_bytes, 2**31 - 1, 0)
     return frame(FETCH, 4, body + array([text(topic) + array(wanted)]))
 
@@ -110,11 +113,38 @@ def ask(port, request):
         return answer(connection)
 
 
-def create_topic(port, name, partitions=1):
+def unsent_bytes(connection):
+    return struct.unpack("i", fcntl.ioctl(connection, termios.TIOCOUTQ, bytes(4)))[0]
+
+
+@contextlib.contextmanager
+def paused(node):
+    """What clients do meanwhile reaches the broker all at once."""
+    node.process.send_signal(signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        node.process.send_signal(signal.SIGCONT)
+
+
+def produce_errors(body, topic, partitions):
+    """Of an answer to produce_request(), in order."""
+    answers = body[4 + 2 + len(topic) + 4:]
+    return [struct.unpack(">ih", answers[at * 22:][:6])[1] for at in range(partitions)]
+
+
+def create_request(name, partitions):
     """CreateTopics v2."""
     topic = text(name) + struct.pack(">ih", partitions, 1) + array([]) + array([])
-    body = ask(port, frame(CREATE_TOPICS, 2, array([topic]) + struct.pack(">i?", 30_000, False)))
-    error = struct.unpack(">h", body[8 + 2 + len(name):][:2])[0]
+    return frame(CREATE_TOPICS, 2, array([topic]) + struct.pack(">i?", 30_000, False))
+
+
+def creation_error(body, name):
+    return struct.unpack(">h", body[8 + 2 + len(name):][:2])[0]
+
+
+def create_topic(port, name, partitions=1):
+    error = creation_error(ask(port, create_request(name, partitions)), name)
     assert error == 0, f"creating {name} failed with error {error}"
 
 
@@ -196,8 +226,20 @@ def fetch_naming_one_partition_often(port, topic, times=3000, connections=1):
 def produce_that_unpacks(port, topic, batches=20, unpacked_bytes=90_000_000):
     """A megabyte or two that holds gigabytes; the topic has as many partitions. The errors, in order."""
     body = ask(port, produce_request(topic, [gzip_bomb(unpacked_bytes)] * batches))
-    answers = body[4 + 2 + len(topic) + 4:]
-    return [struct.unpack(">ih", answers[at * 22:][:6])[1] for at in range(batches)]
+    return produce_errors(body, topic, batches)
+
+
+def leave_bombs(port, topic, connections=20):
+    """Each closes its connection at once. The broker still has to unpack what they sent."""
+    request = produce_request(topic, [gzip_bomb(20_000_000)])
+    for _ in range(connections):
+        with connect(port) as connection:
+            connection.sendall(request)
+
+
+def connect_at_once(port, connections=500):
+    """A recording broker looks for the process behind each of them."""
+    return [connect(port) for _ in range(connections)]
 
 
 def describe_one_broker_often(port, broker_id=1, times=5000):

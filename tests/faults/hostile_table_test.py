@@ -38,6 +38,8 @@ WORK = {
     "a parked Fetch that names one partition 3,000 times": lambda port: load.fetch_naming_one_partition_often(
         port, "honest", connections=100),
     "a Produce that unpacks to gigabytes": lambda port: load.produce_that_unpacks(port, "packed"),
+    "Produce requests that unpack to much, from clients that leave": lambda port: load.leave_bombs(port, "packed"),
+    "500 new connections": load.connect_at_once,
     "a DescribeConfigs that names the broker 5,000 times": load.describe_one_broker_often,
     "3,000 connections with 120 parked fetches each": lambda port: load.leave_with_many_parked(port, "honest"),
     "a Metadata with 30,000 unknown names": load.metadata_of_unknown_topics,
@@ -65,15 +67,16 @@ def heeds_sigterm_within(node, seconds):
 
 # Whoever shares the attackers' address is as well off as others.
 @pytest.mark.timeout(400)  # it takes one minute on a quiet machine
-@pytest.mark.parametrize("attackers, rows", [
-    ("127.0.0.1", WORK | MEMORY),
-    ("127.0.0.2", MEMORY | {"fetch sessions of 100,000 unknown partitions":
-                            lambda port: memory.sessions_of_unknown_partitions(port, sessions=5)}),
-], ids=["from the same address", "from another address"])
+@pytest.mark.parametrize("attackers, records, rows", [
+    ("127.0.0.1", False, WORK | MEMORY),
+    ("127.0.0.1", True, WORK | MEMORY),
+    ("127.0.0.2", False, MEMORY | {"fetch sessions of 100,000 unknown partitions":
+                                   lambda port: memory.sessions_of_unknown_partitions(port, sessions=5)}),
+], ids=["from the same address", "with a recording", "from another address"])
 @pytest.mark.timing
-def test_no_client_stops_the_others(tmp_path, attackers, rows):
+def test_no_client_stops_the_others(tmp_path, attackers, records, rows):
     held, seen = [], []
-    with Kraftlab(tmp_path / "node") as node:
+    with Kraftlab(tmp_path / "node", {"kraftlab.live.path": tmp_path / "live"} if records else {}) as node:
         for topic, partitions in {"honest": 1, "packed": 20, "wide": 5000}.items():
             load.create_topic(node.port, topic, partitions)
         memory.have_groups(node.port)

@@ -35,7 +35,7 @@ Result<> SimFiles::attempt(FileOperation operation, const std::string& path, Thr
       auto failed =
           error(operation_names[static_cast<size_t>(operation)], path, "Input/output error");
       if (thread == Thread::Core) {
-        note_failure(path, failed.error());
+        note_failure(path, failed.error(), Cause::Broken);
       }
       return failed;
     }

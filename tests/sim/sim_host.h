@@ -112,10 +112,12 @@ class SimHost final : public Host {
         disk_(loop_, sync_us_max),
         worker_(loop_, worker_us_max),
         files_(files),
+        descriptors_(wire.descriptor_limit()),
         clocks_(clocks) {}
 
   SimLoop& loop() override { return loop_; }
   Files& files() override { return files_; }
+  DescriptorBudget& descriptors() override { return descriptors_; }
   DiskThread& disk() override { return disk_; }
   DiskThread& worker() override { return worker_; }
   DiskThread& background() override { return worker_; }
@@ -134,6 +136,7 @@ class SimHost final : public Host {
   SimDisk disk_;
   SimDisk worker_;
   SimFiles& files_;
+  DescriptorBudget descriptors_;
   const SimClocks& clocks_;
   int64_t work_us_ = 0;
 };

@@ -51,6 +51,13 @@ class Wire {
   void set_buffers(size_t bytes) { buffer_bytes_ = bytes; }
   // Sends a frame that `from` sent to `to` some time ago once more; false when there is none.
   bool replay(Machine from, Machine to);
+  // A connection of no process: it sends `frame`, reads nothing, and closes after that time.
+  void connect_ghost(Machine from, Machine to, uint16_t port, Bytes frame, int64_t for_us);
+  // Each connection that `from` has in use to `to` ends its sending after its next request.
+  void half_close(Machine from, Machine to);
+  void set_descriptor_limit(size_t limit) { descriptor_limit_ = limit; }  // of each process
+  size_t descriptor_limit() const { return descriptor_limit_; }
+  bool has_descriptor(Life life) { return descriptors_[life] < descriptor_limit_; }
 
   // -- Machines and processes --
   void process_begins(Machine machine) { sent_frames_.process_begins(machine); }
@@ -136,6 +143,8 @@ class Wire {
   std::map<std::pair<Machine, uint16_t>, int> listeners_;
   uint32_t last_port_ = 0;
   size_t buffer_bytes_ = 256 * 1024;
+  size_t descriptor_limit_ = 1U << 20U;
+  std::map<Life, size_t> descriptors_;  // in use
   SentFrames sent_frames_;
   uint64_t bytes_delivered_ = 0;
 };

@@ -130,7 +130,7 @@ Result<> Log::close() {
 
 Result<> Log::close_all(Files& files, const std::string& log_directory,
                         std::span<Log* const> logs) {
-  constexpr size_t few = 32;  // an fsync each is cheaper up to about here, and needs a descriptor
+  constexpr size_t few = 32;  // an fsync each is cheaper up to about here
   size_t unsynced_segments = 0;
   for (const Log* log : logs) {
     if (log->needs_close()) {

@@ -4,7 +4,7 @@
 //   ask(..., answers.expect());
 //   co_await answers.all(node.turns());
 //
-// An answer may arrive after the client has disconnected and its work is destroyed.
+// An answer may arrive after the node has stopped and the work is destroyed.
 // Thread: the core thread.
 #pragma once
 

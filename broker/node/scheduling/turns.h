@@ -15,7 +15,8 @@
 // Work begins at once, and small work ends at once. Longer work continues in later events, and
 // other clients are served between them. Addresses take turns, and so do the requests of one
 // address. Until a request ends, its connection's next frames wait, as in Apache Kafka; so its own
-// frame stays valid. When a client disconnects, its work is dropped.
+// frame stays valid. Work is never dropped: that of all clients that have left counts as the work of
+// one address.
 //
 // When pause() returns true, anything may have changed: look up pointers into the image,
 // the replicas and the groups again.
@@ -46,15 +47,17 @@ class Turns {
     std::function<void(std::function<void()>)> post;   // runs it as an event of its own
     std::function<void(uint64_t connection_id)> hold;  // its next frames wait
     std::function<void(uint64_t connection_id)> release;
-    // Before each turn except the first: drops the connection if the client has left.
-    std::function<void(const ReplyTo& request)> look_after;
+    std::function<bool(uint64_t connection_id)> has_left;
+    std::function<void(const ReplyTo& request)> on_turn;  // before each turn except the first
   };
   explicit Turns(World world) : world_(std::move(world)) {}
 
   // `client` is the address that the work is done for.
   void start(const ReplyTo& request, std::string_view client, Task task);
-  void drop_connection(uint64_t connection_id);
-  void stop() { works_.clear(); }
+  void stop() {
+    works_.clear();
+    clients_.clear();
+  }
   size_t size() const { return works_.size(); }  // of those that did not end at once
 
   // co_await pause(): continues at once while the turn lasts, else with the next turn. True:
@@ -92,26 +95,20 @@ class Turns {
     std::deque<uint64_t> works;
   };
   struct Running {
-    uint64_t id = 0;  // 0: it begins
-    uint64_t connection_id = 0;
     int64_t end_us = 0;
     Running* outer = nullptr;  // work that began this one
     Begin wait = {};           // set by the work: why it stopped
-    bool dropped = false;      // its connection closed meanwhile
   };
 
-  Running run(uint64_t id, uint64_t connection_id, Task& task, int64_t end_us);
-  bool mark_dropped(uint64_t id, uint64_t connection_id);
+  Running run(Task& task, int64_t end_us);
   void stopped(uint64_t id, Running running);
   void queue(uint64_t id);
   uint64_t take_next();
   void run_event();
   void post_event();
-  void end(uint64_t id);
 
   World world_;
   std::unordered_map<uint64_t, Work> works_;
-  std::unordered_multimap<uint64_t, uint64_t> by_connection_;
   std::deque<Client> clients_;  // the next to run is in front
   Running* running_ = nullptr;
   uint64_t last_id_ = 0;

@@ -210,7 +210,7 @@ void Authenticator::on_token(const Turn& turn, std::string_view token) {
 
 void Authenticator::refuse(const Turn& turn, const std::string& reason,
                            std::function<void()> answer) {
-  server_.hold(turn.caller.id);
+  server_.mute(turn.caller.id, int64_t{turn.security.failure_delay_ms} + 1);  // until it is closed
   node_.run_at(node_.now_ms() + turn.security.failure_delay_ms,
                [this, to = turn.to, reason, answer = std::move(answer)] {
                  answer();

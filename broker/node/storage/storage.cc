@@ -47,8 +47,7 @@ Result<> Storage::open(const BrokerConfig& config) {
       metadata_directory_id_ = meta.directory_id;
     }
   }
-  files_.on_failure(
-      [this](const std::string& path, const Error& error) { note_failure(path, error); });
+  files_.on_failure(std::bind_front(&Storage::note_failure, this));
   for (const std::string& path : config.log_dirs) {
     Directory& directory = directories_.emplace_back();
     partitions_in_.push_back(0);

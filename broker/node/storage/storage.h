@@ -52,6 +52,7 @@ class Storage {
     bool offline = false;
     bool cordoned = false;  // it gets no new partitions (KIP-1066)
     LogNews news;
+    std::optional<Error> refusal;       // of a write, for lack of space; until take_full()
     bool clean_shutdown = false;        // how it was left
     int64_t clean_shutdown_epoch = -1;  // the broker epoch in its marker
     ChangedPartitions changed;          // since the clean stop
@@ -132,6 +133,8 @@ class Storage {
   // At the end of an event: takes directories offline whose disk failed, and rewrites checkpoints
   // that promise more than there is, after a truncation or a removal.
   std::vector<const Directory*> take_failed_offline();
+  // A directory that has refused a write since the last call; null if there is none.
+  std::pair<Directory*, Error> take_full();
   // `removals_go_on`: after removals alone they are rewritten once, at the end.
   void lower_checkpoints(bool removals_go_on = false);
 
@@ -158,7 +161,7 @@ class Storage {
   Result<> open_metadata_directory(const BrokerConfig& config);
   Result<> leave_out_unusable(const BrokerConfig& config);
   Result<bool> check(const Directory& directory);
-  void note_failure(const std::string& path, const Error& error);
+  void note_failure(const std::string& path, const Error& error, Files::Cause cause);
   void for_each_directory(auto&& visit) {
     std::ranges::for_each(directories_, visit);
     if (metadata_alone_) {

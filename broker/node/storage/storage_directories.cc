@@ -263,12 +263,21 @@ Result<> Storage::settle_copies(const MetadataImage& image) {
 
 // --- while running
 
-void Storage::note_failure(const std::string& path, const Error& error) {
+void Storage::note_failure(const std::string& path, const Error& error, Files::Cause cause) {
   for_each_directory([&](Directory& directory) {
     if (is_in_directory(path, directory.files->path()) && !directory.news.failure) {
-      directory.news.failure = error;
+      (cause == Files::Cause::Full ? directory.refusal : directory.news.failure) = error;
     }
   });
+}
+
+std::pair<Storage::Directory*, Error> Storage::take_full() {
+  for (Directory& directory : directories_) {
+    if (directory.refusal) {
+      return {&directory, *std::exchange(directory.refusal, std::nullopt)};
+    }
+  }
+  return {};
 }
 
 // As LogDirectory::check_in_place(), and with the metadata log if that is in it.

@@ -1,6 +1,7 @@
 """Open connections, each of which asks now and then."""
 
 import contextlib
+import functools
 import resource
 import socket
 import struct
@@ -22,12 +23,12 @@ def ask(connection: socket.socket) -> None:
             raise RuntimeError("ApiVersions was answered with an error")
 
 
-def connections(bench: Bench, count: int) -> Cost:
+def connections(bench: Bench, count: int, records: bool = False) -> Cost:
     _, files_max = resource.getrlimit(resource.RLIMIT_NOFILE)
     if files_max < count + 100:
         raise RuntimeError(f"this process may not open {count} connections: ulimit -n")
     resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))
-    started(bench, "ours")
+    started(bench, "ours", **({"kraftlab_live_path": bench.new_folder("live")} if records else {}))
     address = ("127.0.0.1", bench.server.port)
     with metered(bench.server.pid) as cost, contextlib.ExitStack() as stack:
         opened = []
@@ -39,4 +40,7 @@ def connections(bench: Bench, count: int) -> Cost:
     return cost
 
 
-ROWS = [Row("connections", "connections", 1_000, connections)]
+ROWS = [
+    Row("connections", "connections", 1_000, connections),
+    Row("connections-recorded", "connections", 1_000, functools.partial(connections, records=True)),
+]

@@ -56,9 +56,9 @@ TEST_F(PeerProcessTest, IsUnknownWhereNoDescriptorMayBeLookedAt) {
 
 TEST_F(PeerProcessTest, IsUnknownOnAnotherComputer) {
   ends_.peer_host = "192.0.2.1";
-  EXPECT_EQ(process_of_peer(ends_), PeerProcess{});
+  EXPECT_EQ(processes_of_peers({&ends_, 1}).at(0), PeerProcess{});
   ends_.peer_host = "a name";
-  EXPECT_EQ(process_of_peer(ends_), PeerProcess{});
+  EXPECT_EQ(processes_of_peers({&ends_, 1}).at(0), PeerProcess{});
 }
 
 TEST(ProcessOrder, TheNewestComesFirstAlsoWhenIdsHaveBegunAgain) {

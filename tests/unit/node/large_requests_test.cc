@@ -78,7 +78,7 @@ TEST_F(LargeRequestsTest, TheNextRequestOfAConnectionWaitsAndOthersDoNot) {
   EXPECT_TRUE(busy.receive<ApiVersionsResponse>(0));
 }
 
-TEST_F(LargeRequestsTest, AClientThatLeavesInTheMiddleTakesItsWorkAlong) {
+TEST_F(LargeRequestsTest, ClientsThatLeaveInTheMiddleHoldUpNobody) {
   for (int i = 0; i < 20; ++i) {
     TestClient leaving = connect();
     DescribeConfigsRequest describe;

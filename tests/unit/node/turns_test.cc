@@ -49,12 +49,8 @@ class TurnsTest : public testing::Test {
                 .post = [this](std::function<void()> event) { posted_.push_back(event); },
                 .hold = [this](uint64_t id) { held_.insert(id); },
                 .release = [this](uint64_t id) { held_.erase(id); },
-                .look_after =
-                    [this](const ReplyTo& request) {
-                      if (left_.contains(request.connection_id)) {
-                        turns_.drop_connection(request.connection_id);
-                      }
-                    }}};
+                .has_left = [this](uint64_t id) { return left_.contains(id); },
+                .on_turn = [](const ReplyTo&) {}}};
 };
 
 TEST_F(TurnsTest, SmallWorkEndsAtOnceAndHoldsNobody) {
@@ -99,16 +95,17 @@ TEST_F(TurnsTest, ManyThatBeginAtOnceTakeNoLongerThanOneEvent) {
   EXPECT_EQ(ended_.size(), 1000U);
 }
 
-TEST_F(TurnsTest, WorkOfAClientThatLeftIsDropped) {
-  turns_.start({.connection_id = 1}, "a", work('a', 100, 1000));
-  turns_.start({.connection_id = 2}, "a", work('b', 100, 1000));
-  turns_.drop_connection(1);
-  left_.insert(2);
-  const std::string before = done_;
+TEST_F(TurnsTest, WorkOfClientsThatLeftIsFinishedAndCountsAsThatOfOneAddress) {
+  for (uint64_t id = 1; id <= 20; ++id) {
+    turns_.start({.connection_id = id}, "a", work('l', 50, 1000));
+    left_.insert(id);
+  }
+  turns_.start({.connection_id = 100}, "a", work('w', 5, 1000));
   while (run_event()) {
   }
-  EXPECT_EQ(done_, before);
-  EXPECT_EQ(turns_.size(), 0U);
+  EXPECT_EQ(ended_, "w" + std::string(20, 'l'));
+  EXPECT_LE(done_.rfind('w'), 35U) << "each of the others would have had five turns";
+  EXPECT_TRUE(held_.empty());
 }
 
 TEST_F(TurnsTest, WorkThatWaitsGoesOnWhenItIsWoken) {
@@ -120,9 +117,9 @@ TEST_F(TurnsTest, WorkThatWaitsGoesOnWhenItIsWoken) {
   EXPECT_EQ(ended_, "w");
 }
 
-TEST_F(TurnsTest, AWakeForDroppedWorkIsNothing) {
+TEST_F(TurnsTest, AWakeAfterTheStopIsNothing) {
   turns_.start({.connection_id = 1}, "a", waiting_work());
-  turns_.drop_connection(1);
+  turns_.stop();
   wake_();
   EXPECT_FALSE(run_event());
   EXPECT_TRUE(ended_.empty());

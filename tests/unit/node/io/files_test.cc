@@ -25,7 +25,7 @@ class PosixFilesTest : public ::testing::Test {
   ~PosixFilesTest() override { std::filesystem::remove_all(path_); }
 
   std::string path_;
-  PosixFiles files_{8};
+  PosixFiles files_{16};  // files may have half of them
 };
 
 TEST_F(PosixFilesTest, PartsAreWrittenOneAfterAnother) {
@@ -62,6 +62,24 @@ TEST_F(PosixFilesTest, DescriptorsAreBoundedAndReopenedAtNeed) {
     ASSERT_EQ(*all[i]->read_at(0, byte), 1u);
     ASSERT_EQ(byte[0], i);
     ASSERT_LE(files_.open_descriptors(), 8u);
+  }
+}
+
+TEST_F(PosixFilesTest, SyncsOfManyFilesKeepFewDescriptors) {
+  const auto in_use = [] {
+    return std::ranges::distance(std::filesystem::directory_iterator("/proc/self/fd"));
+  };
+  const auto before = in_use();
+  std::vector<std::unique_ptr<PendingSync>> syncs;
+  for (int i = 0; i < 100; ++i) {
+    const auto file = *files_.open(path_ + "/" + std::to_string(i), OpenMode::CreateIfMissing);
+    syncs.push_back(*file->prepare_sync());
+    syncs.push_back(*files_.prepare_directory_sync(path_));
+  }
+  EXPECT_LE(in_use() - before, 8);
+  ASSERT_TRUE(files_.remove(path_ + "/99"));
+  for (const auto& sync : syncs) {
+    EXPECT_TRUE(sync->run());
   }
 }
 
@@ -114,15 +132,19 @@ TEST_F(PosixFilesTest, AFullDiskIsReportedWithPathAndReason) {
   EXPECT_EQ(written.error().message, "write /dev/full: No space left on device");
 }
 
-TEST_F(PosixFilesTest, TheListenerHearsOfADiskThatFailsAndNotOfAFullOne) {
+TEST_F(PosixFilesTest, TheListenerCanTellADiskThatFailsFromAFullOne) {
   std::vector<std::string> heard;
-  files_.on_failure([&](const std::string& path, const Error&) { heard.push_back(path); });
+  std::vector<std::string> heard_full;
+  files_.on_failure([&](const std::string& path, const Error&, Files::Cause cause) {
+    (cause == Files::Cause::Full ? heard_full : heard).push_back(path);
+  });
   const auto full = *files_.open("/dev/full", OpenMode::Existing);
   EXPECT_FALSE(full->write_at(0, Bytes{1}).has_value());
   EXPECT_TRUE(files_.make_directory(path_ + "/d").has_value());
   EXPECT_FALSE(files_.make_directory(path_ + "/d").has_value());
   EXPECT_EQ(*files_.status(path_ + "/nothing"), std::nullopt);
   EXPECT_TRUE(heard.empty());
+  EXPECT_EQ(heard_full, std::vector<std::string>{"/dev/full"});
   EXPECT_FALSE(files_.open(path_ + "/gone/new", OpenMode::CreateEmpty).has_value());
   EXPECT_FALSE(files_.open(path_ + "/d", OpenMode::CreateEmpty).has_value());
   EXPECT_EQ(heard, (std::vector<std::string>{path_ + "/gone/new", path_ + "/d"}));
@@ -174,7 +196,7 @@ TEST_F(PosixFilesTest, AnotherThreadFreesTheSpaceOfSomeRemovedFiles) {
       ASSERT_TRUE(files_.remove(path_ + name));
     }
     EXPECT_TRUE(files_.list(path_)->empty());
-    EXPECT_EQ(removed_but_open(path_), 2);  // a quarter of eight descriptors
+    EXPECT_EQ(removed_but_open(path_), 2);  // an eighth of the descriptors
     while (thread.run_next()) {
     }
     EXPECT_EQ(removed_but_open(path_), 0);
