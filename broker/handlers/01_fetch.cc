@@ -7,7 +7,7 @@
 //
 // If there are fewer than min_bytes and no error, the request waits in the purgatory until one
 // of its partitions changes or max_wait_ms has passed. Then only the changed partitions are
-// checked, and all are read again for the answer. If a request names a partition twice, the last
+// checked, and all are read again for the answer. A reader of a closed segment does not wait. If a request names a partition twice, the last
 // entry counts.
 //
 // Consumers read below the high watermark, with isolation level 1 below the last stable offset.
@@ -209,10 +209,10 @@ void answer(Node& node, FetchJob& job, const Request* request) {
 
 // Checks one partition of a waiting request; true if that alone is a reason to answer.
 bool look_again(Node& node, FetchJob& job, FetchItem& item, int64_t& waiting_bytes) {
-  waiting_bytes -= static_cast<int64_t>(item.data.records.size());
+  waiting_bytes -= item.available_bytes;
   ReadState state{job.max_bytes};
   read_next(node, job, item, state);
-  waiting_bytes += state.bytes;
+  waiting_bytes += item.available_bytes;
   return state.answer_now;
 }
 
@@ -244,7 +244,8 @@ void park_fetch(Node& node, FetchJob job, int32_t max_wait_ms, int64_t waiting_b
   parked.deadline_ms = node.now_ms() + max_wait_ms;
   parked.try_soon = paused;
   parked.bytes = job.context.items.size() * (sizeof(FetchItem) + sizeof(TopicIdPartition));
-  for (const FetchItem& item : job.context.items) {
+  for (FetchItem& item : job.context.items) {
+    item.data.records = {};  // a request that waits keeps no descriptor
     const Partition* partition = job.version >= topic_ids_in_fetch_since
                                      ? node.replicas().find(item.key.topic_id, item.key.partition)
                                      : node.replicas().find(item.key.topic, item.key.partition);
@@ -263,6 +264,9 @@ void park_fetch(Node& node, FetchJob job, int32_t max_wait_ms, int64_t waiting_b
           look_again(node, *waiting, waiting->context.items[place], waiting_bytes) || answer_now;
     }
     if (!answer_now && waiting_bytes < waiting->min_bytes) {
+      for (const uint32_t place : why.moved) {
+        waiting->context.items[place].data.records = {};
+      }
       return false;
     }
     if (waiting->context.items.size() == 1 && !why.moved.empty()) {
@@ -314,7 +318,6 @@ FetchJob job_of(Node& node, const Request& request, const FetchRequest& message)
   FetchJob job;
   job.reply_to = request.reply_to;
   job.version = request.version();
-  job.min_bytes = message.min_bytes;
   job.max_bytes = std::min(message.max_bytes, node.config().fetch_max_bytes);
   job.isolation =
       message.isolation_level == 1 ? Isolation::ReadCommitted : Isolation::ReadUncommitted;
@@ -331,6 +334,7 @@ FetchJob job_of(Node& node, const Request& request, const FetchRequest& message)
           : node.quotas().most_at_once(QuotaType::Fetch, quota_client(*request.caller));
   job.max_bytes =
       static_cast<int32_t>(std::min<double>(job.max_bytes, allowed.value_or(INT32_MAX)));
+  job.min_bytes = std::min(message.min_bytes, job.max_bytes);
   if (!job.follower && selects_by_rack(node, message, job.version)) {
     job.rack = message.rack_id;
     job.listener = request.caller->listener;
@@ -361,11 +365,11 @@ FetchContext begin(Node& node, const Request& request, const FetchJob& job,
 // The first try has been made.
 void answer_or_park(Node& node, const Request& request, FetchJob job, const ReadState& state,
                     int32_t max_wait_ms, bool paused) {
-  if (state.answer_now || state.bytes >= job.min_bytes || max_wait_ms <= 0 ||
+  if (state.answer_now || state.available_bytes >= job.min_bytes || max_wait_ms <= 0 ||
       job.context.items.empty()) {
     answer(node, job, &request);
   } else {
-    park_fetch(node, std::move(job), max_wait_ms, state.bytes, paused);
+    park_fetch(node, std::move(job), max_wait_ms, state.available_bytes, paused);
   }
 }
 

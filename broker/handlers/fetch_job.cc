@@ -7,8 +7,10 @@
 #include <utility>
 #include <vector>
 
+#include "broker/base/env.h"
 #include "broker/core/replica/replica_selector.h"
 #include "broker/handlers/partition_lookup.h"
+#include "broker/io/descriptor_budget.h"
 #include "broker/io/log_format.h"
 #include "broker/node/node.h"
 
@@ -50,7 +52,8 @@ Result<PartitionData> read_item(Node& node, const FetchJob& job, const FetchItem
   fetch.min_one_batch = min_one_batch;
   fetch.isolation = job.isolation;
   fetch.leader_only = job.version < racks_in_fetch_since;
-  if (job.follower && is_throttled(node, job, *partition)) {
+  const bool throttled = job.follower && is_throttled(node, job, *partition);
+  if (throttled) {
     fetch.max_bytes = 0;
     fetch.min_one_batch = false;
   }
@@ -63,7 +66,18 @@ Result<PartitionData> read_item(Node& node, const FetchJob& job, const FetchItem
     log_error("kafka.server.ReplicaManager", "Cannot read {}: {}", to_string(partition->name()),
               read.error().message);
   }
+  if (read && throttled) {
+    read->available_bytes = 0;
+    read->is_final = false;
+  }
   return read;
+}
+
+Result<Records> copy_of(Node& node, const FileSlice& slice) {
+  Bytes bytes(static_cast<size_t>(slice.length));
+  const size_t copied = TRY(node.files().read_slice(slice, bytes));
+  bytes.resize(copied);
+  return Records::of(std::move(bytes));
 }
 
 // The follower that a consumer had better read from, if there is one.
@@ -137,13 +151,19 @@ bool may_name_twice(const FetchRequest& message) {
 void read_next(Node& node, FetchJob& job, FetchItem& item, ReadState& state) {
   item.data = {};
   item.data.partition_index = item.key.partition;
+  item.available_bytes = 0;
+  const bool copies = !node.descriptors().make_room_for_files();
+  if (copies) {
+    state.bytes_left = std::min<int32_t>(state.bytes_left, fetch_copied_bytes_max);
+  }
   Result<PartitionData> read = read_item(node, job, item, state.bytes_left, state.min_one_batch);
   if (!read) {
     fill_error(item.data, read.error().code);
     state.answer_now = true;
     return;
   }
-  state.answer_now = state.answer_now || read->diverging.has_value() || is_news(job, item, *read);
+  state.answer_now = state.answer_now || read->diverging.has_value() || read->is_final ||
+                     is_news(job, item, *read);
   if (!job.rack.empty()) {
     if (const auto replica = better_replica(node, job, item)) {
       item.data.preferred_read_replica = *replica;
@@ -155,9 +175,20 @@ void read_next(Node& node, FetchJob& job, FetchItem& item, ReadState& state) {
   if (bytes > 0) {
     state.min_one_batch = false;
     state.bytes_left = std::max(0, state.bytes_left - bytes);
-    state.bytes += bytes;
   }
+  item.available_bytes = std::max<int64_t>(
+      bytes, std::min<int64_t>(read->available_bytes, item.wanted.partition_max_bytes));
+  state.available_bytes += item.available_bytes;
   fill_data(item.data, std::move(*read), job.isolation);
+  if (copies && bytes > 0) {
+    if (Result<Records> copy = copy_of(node, item.data.records.file)) {
+      item.data.records = std::move(*copy);
+    } else {
+      log_error("kafka.server.ReplicaManager", "Cannot read: {}", copy.error().message);
+      fill_error(item.data, copy.error().code);
+      state.answer_now = true;
+    }
+  }
 }
 
 ReadState read_all(Node& node, FetchJob& job) {

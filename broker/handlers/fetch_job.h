@@ -20,6 +20,9 @@ class Node;
 // The limit for the partitions of one Fetch: each takes a FetchItem and a copy of its topic's name.
 inline constexpr size_t fetch_bytes_max = 64u << 20;
 
+// The records of one answer, if they are copied because no descriptor can be lent to it.
+inline constexpr size_t fetch_copied_bytes_max = 4u << 20;
+
 inline constexpr int16_t racks_in_fetch_since = 11;
 inline constexpr int16_t topic_ids_in_fetch_since = 13;
 
@@ -42,8 +45,8 @@ struct FetchJob {
 struct ReadState {
   int32_t bytes_left = 0;  // of max_bytes
   bool min_one_batch = true;
-  int64_t bytes = 0;
-  bool answer_now = false;  // an error, or a history that is not ours
+  int64_t available_bytes = 0;  // up to each partition's own max_bytes
+  bool answer_now = false;  // an error, a history that is not ours, or waiting would add nothing
 };
 
 // The next partition. Those before it used up some of max_bytes.

@@ -22,6 +22,7 @@
 #include "broker/evidence/live.h"
 #include "broker/handlers/fetch_job.h"
 #include "broker/io/connection.h"
+#include "broker/io/descriptor_budget.h"
 #include "broker/io/http_endpoint.h"
 #include "broker/io/request.h"
 #include "broker/io/request_memory.h"
@@ -41,6 +42,14 @@ constexpr Limit table[] = {
     // --- connections
     {"connections", 0, number, "max.connections", "New clients wait until a connection closes.",
      "the same"},
+    {"file descriptors that no client can take: an eighth of `ulimit -n`, and at least",
+     DescriptorBudget::reserve_min, number, "",
+     "Cached files are closed. Then a connection that has sent no request is closed, or the new "
+     "one.",
+     "no reserve"},
+    {"connections that their clients have closed, each kept at most 30 s for its answers",
+     Server::half_closed_max, number, "",
+     "The oldest gets no more answers. Its requests have had their effect.", "no limit"},
     {"connections of one address", 0, number, "max.connections.per.ip",
      "The new connection is closed.", "the same"},
     {"new connections above a quota, each kept open for a moment", Server::refused_max, number, "",
@@ -90,6 +99,8 @@ constexpr Limit table[] = {
      "The client that holds the most is answered before fetch.max.wait.ms is over.", "no limit"},
     {"partitions of one fetch, each with its topic's name", fetch_bytes_max, size, "",
      "The connection is closed.", "no limit"},
+    {"records that one fetch copies while descriptors are scarce", fetch_copied_bytes_max, size, "",
+     "The next fetch gets the rest.", "never copies"},
     {"fetch sessions", 0, number, "max.incremental.fetch.session.cache.slots",
      "An abandoned or idle session ends, or the client fetches without a session.", "the same"},
     {"partitions in fetch sessions", FetchSessions::bytes_max, size, "",

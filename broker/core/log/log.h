@@ -117,8 +117,9 @@ struct AppendInfo {
 struct LogRead {
   FileSlice records;  // length 0: nothing to read between the offset and the bound
   int64_t segment_base = no_offset;
-  // True if the first batch is larger than max_bytes and min_one_batch was false.
-  bool first_batch_too_large = false;
+  // What this segment has from the offset up to the bound, whatever max_bytes is.
+  int64_t available_bytes = 0;
+  bool bound_is_in_later_segment = false;
 };
 
 // An fsync that must finish before the recovery point may move: call run() on any thread,

@@ -65,23 +65,27 @@ Result<LogRead> Log::read_segment(size_t index, int64_t position, int32_t max_by
     const auto bound = TRY(position_of(index, max_offset));
     end = bound.value_or(end);
   }
+  LogRead read{.records = {},
+               .available_bytes = end - position,
+               .bound_is_in_later_segment = to_the_end && index + 1 < segments_.size()};
   int64_t length = std::min<int64_t>(end - position, std::max(max_bytes, 0));
   if (length < end - position) {
     const auto first = TRY(segment.batch_at(position));
     CHECK(first.has_value(), "{}: no batch at {}", segment.path(".log"), position);
     if (first->size > length) {
       if (!min_one_batch) {
-        return LogRead{.records = {}, .first_batch_too_large = true};
+        return read;
       }
       length = std::min(first->size, end - position);
     }
   }
   if (length <= 0) {
-    return LogRead{};
+    return read;
   }
   auto file = TRY(segment.file());
-  auto slice = TRY(file->slice(position, static_cast<int32_t>(length)));
-  return LogRead{.records = std::move(slice), .segment_base = segment.base_offset()};
+  read.records = TRY(file->slice(position, static_cast<int32_t>(length)));
+  read.segment_base = segment.base_offset();
+  return read;
 }
 
 Result<Bytes> Log::read_bytes(int64_t offset, int32_t max_bytes, int64_t max_offset) {

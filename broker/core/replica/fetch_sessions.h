@@ -71,6 +71,7 @@ struct FetchItem {
   // What the client was last told; -1: nothing yet.
   int64_t told_high_watermark = -1;
   int64_t told_log_start_offset = -1;
+  int64_t available_bytes = 0;  // what it counts towards min_bytes
 };
 
 struct FetchContext {

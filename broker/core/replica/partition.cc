@@ -131,9 +131,9 @@ Result<PartitionData> Partition::read_below(const PartitionFetch& fetch, int64_t
     auto aborted = TRY(log_->aborted_in(read, fetch.offset));
     data.aborted = std::move(aborted);
   }
-  if (!read.first_batch_too_large) {
-    data.records = std::move(read.records);
-  }
+  data.records = std::move(read.records);
+  data.available_bytes = read.available_bytes;
+  data.is_final = read.bound_is_in_later_segment || fetch.offset > bound;
   return data;
 }
 

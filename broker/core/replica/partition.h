@@ -102,6 +102,9 @@ struct PartitionData {
   std::vector<AbortedTransaction> aborted;  // within `records`, for readers of committed data
   // Set if the reader's history differs: where the epoch that it named ended here (KIP-595).
   std::optional<OffsetAndEpoch> diverging;
+  int64_t available_bytes = 0;  // in the segment of `records`, whatever max_bytes is
+  // No append can add to this answer: it is from a closed segment, or beyond the reader's bound.
+  bool is_final = false;
 };
 
 // The result of an ISR proposal.

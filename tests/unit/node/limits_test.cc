@@ -95,6 +95,60 @@ class LimitsTest : public ShareLimits {
     EXPECT_TRUE(second.receive<ApiVersionsResponse>(3));
   }
 
+  void descriptors() {  // a real limit: tests/faults/few_descriptors_test.py
+    DescriptorBudget budget(200);
+    size_t cached = 20;
+    for (size_t i = 0; i < cached; ++i) {
+      budget.on_file_opened();
+    }
+    budget.set_cache([&] { return cached > 0 && (--cached, budget.on_file_closed(), true); });
+    size_t sockets = 0;
+    while (budget.make_room_for_socket(false)) {
+      budget.set_sockets(++sockets);
+    }
+    EXPECT_EQ(sockets, 200 - DescriptorBudget::reserve_min);
+    EXPECT_EQ(cached, 0U);
+    EXPECT_FALSE(budget.make_room_for_files());
+    EXPECT_TRUE(budget.make_room_for_socket(true));
+  }
+
+  void half_closed_connections() {
+    restart();
+    create_topic("half-closed");
+    std::vector<TestClient> clients;
+    for (size_t i = 0; i <= Server::half_closed_max; ++i) {
+      clients.push_back(connect());
+      clients.back().send(waiting_fetch("half-closed"), 12);
+      clients.back().stop_sending();
+      ASSERT_TRUE(clients.back().is_silent_for(5));
+    }
+    EXPECT_TRUE(clients.front().is_closed_by_node());
+    connect().ask<ProduceResponse>(produce_request("half-closed", make_batch()), 9);
+    EXPECT_TRUE(clients.back().receive<FetchResponse>(12));
+    EXPECT_TRUE(clients.back().is_closed_by_node());
+  }
+
+  void copied_records() {
+    restart();
+    create_topic("copied");
+    const Bytes batch = make_batch({.value_bytes = 900'000});
+    for (int i = 0; i < 6; ++i) {
+      connect().ask<ProduceResponse>(produce_request("copied", batch), 9);
+    }
+    FetchRequest request = fetch_request("copied", 0);
+    request.max_bytes = request.topics[0].partitions[0].partition_max_bytes = INT32_MAX;
+    TestClient client = connect();
+    const auto fetched = [&] {
+      return client.ask<FetchResponse>(request, 12).responses.at(0).partitions.at(0).records.size();
+    };
+    EXPECT_EQ(fetched(), 6 * batch.size());
+    const size_t half = node_->descriptors().limit() / 2;
+    for (size_t i = 0; i < half; ++i) {
+      node_->descriptors().on_file_opened();  // as if so many were lent
+    }
+    EXPECT_EQ(fetched(), fetch_copied_bytes_max);
+  }
+
   void connections_of_one_address() {
     restart({{"max.connections.per.ip", "1"}});
     TestClient first = connect();
@@ -705,6 +759,11 @@ TEST_F(LimitsTest, EachIsReachedAndDoesWhatTheTableSays) {
   const auto alone = [](void (*check)()) { return [check](LimitsTest*) { check(); }; };
   std::map<std::string_view, std::function<void(LimitsTest*)>> checks = {
       {"connections", &T::connections},
+      {"file descriptors that no client can take: an eighth of `ulimit -n`, and at least",
+       &T::descriptors},
+      {"connections that their clients have closed, each kept at most 30 s for its answers",
+       &T::half_closed_connections},
+      {"records that one fetch copies while descriptors are scarce", &T::copied_records},
       {"connections of one address", &T::connections_of_one_address},
       {"new connections above a quota, each kept open for a moment", &T::connections_above_a_quota},
       {"connections in their TLS handshake or SASL login, each for at most 30 s",

@@ -131,7 +131,7 @@ TEST_F(AppendTest, TheFirstBatchComesWholeOnlyWhenAskedFor) {
   EXPECT_EQ(value_of(log_->read(0, 1, 10, true)).records.length, size);
   const LogRead refused = value_of(log_->read(0, size - 1, 10, false));
   EXPECT_EQ(refused.records.length, 0);
-  EXPECT_TRUE(refused.first_batch_too_large);
+  EXPECT_EQ(refused.available_bytes, 2 * size);
   EXPECT_EQ(value_of(log_->read(0, size + 10, 10, false)).records.length, size + 10);
   EXPECT_EQ(value_of(log_->read_bytes(0, size + 10, 10)).size(), static_cast<size_t>(size));
 }
