@@ -20,6 +20,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <source_location>
 #include <string>
 #include <vector>
@@ -111,6 +112,7 @@ struct NodeParts : public RequestSink {
   void reconfigure(BrokerConfig changed);  // publisher.cc
   // failed_directories.cc
   void look_after_directories();
+  void look_after_full_directory();
   void report_directories();
   void await_report_of_failure();
   [[noreturn]] void halt(std::string_view logger, const std::string& reason);
@@ -248,6 +250,7 @@ struct NodeParts : public RequestSink {
   };
   void publish_some();
   void apply_change(const TopicIdPartition& partition);
+  void open_later(const TopicIdPartition& partition);
   void remove_log(const Unpublished& removed);
   void remove_unpublished_logs();
   void reload_configs(const MetadataDelta& delta);
@@ -265,6 +268,8 @@ struct NodeParts : public RequestSink {
   bool going_on_ = false;
   bool tried_parked_ = false;  // for as long as this event may
   std::deque<Unpublished> unpublished_;
+  std::set<TopicIdPartition> unopened_;  // their logs could not be made; they are tried again
+  TimerId room_timer_ = 0;               // ends the fencing for a full disk
 };
 
 }  // namespace kafka

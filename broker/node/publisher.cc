@@ -89,7 +89,8 @@ Result<> NodeParts::apply_partition(const TopicImage& topic, int32_t index) {
     if (opened == nullptr) {
       log_error(publisher_logger,
                 "{}-{} is offline: its log is in the directory with directory.id={}, which cannot "
-                "be used or is not in log.dirs",
+                "be used or is not in log.dirs. Bring that directory back. If it is lost, add a "
+                "newly formatted one to log.dirs: the log then begins anew",
                 topic.name, index, directory.to_string());
       return {};
     }
@@ -224,7 +225,21 @@ void NodeParts::apply_change(const TopicIdPartition& partition) {
     // Clients get KAFKA_STORAGE_ERROR or no leader; the other partitions continue.
     log_error(publisher_logger, "{}-{} cannot be opened: {}", topic->name, partition.partition,
               applied.error().message);
+    open_later(partition);
   }
+}
+
+// A disk that was full may have room by then.
+void NodeParts::open_later(const TopicIdPartition& partition) {
+  constexpr int64_t retry_ms = 5'000;
+  if (unopened_.empty()) {
+    timers.run_at(now_ms + retry_ms, now_ms, [this] {
+      for (const TopicIdPartition& unopened : std::exchange(unopened_, {})) {
+        unpublished_.push_back({unopened, nullptr});
+      }
+    });
+  }
+  unopened_.insert(partition);
 }
 
 void NodeParts::reload_configs(const MetadataDelta& delta) {

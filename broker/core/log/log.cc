@@ -27,12 +27,20 @@ Log::~Log() = default;
 
 Result<std::unique_ptr<Log>> Log::open(Files& files, LogOptions options) {
   std::unique_ptr<Log> log(new Log(files, options));
-  TRY(options.create ? log->create(options) : log->load(options));
+  if (!options.create) {
+    TRY(log->load(options));
+    return log;
+  }
+  TRY(files.make_directory(options.directory));
+  if (const Result<> created = log->create(options); !created) {
+    log.reset();
+    TRY(remove_tree(files, options.directory));  // so that another try can succeed
+    return std::unexpected(created.error());
+  }
   return log;
 }
 
 Result<> Log::create(const LogOptions& options) {
-  TRY(files_.make_directory(directory_));
   if (options.topic_id) {
     TRY(write_partition_metadata(files_, directory_, *options.topic_id));
   }

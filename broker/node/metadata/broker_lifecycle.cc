@@ -142,7 +142,7 @@ void BrokerLifecycle::look_at_image() {
              registration_.broker_id);
     state_ = State::Running;
     callbacks_.running();
-  } else if (state_ == State::Running && self->fenced) {
+  } else if (state_ == State::Running && self->fenced && !wants_fence_) {
     heartbeat_now();
   }
 }
@@ -187,6 +187,7 @@ void BrokerLifecycle::heartbeat() {
   request.broker_id = registration_.broker_id;
   request.broker_epoch = epoch_;
   request.current_metadata_offset = node_.image().offset();
+  request.want_fence = wants_fence_;
   request.want_shut_down = state_ == State::Stopping;
   request.offline_log_dirs = node_.storage().offline_directory_ids();
   request.cordoned_log_dirs = node_.storage().cordoned_directory_ids();
@@ -224,7 +225,7 @@ void BrokerLifecycle::on_heartbeat(const Result<BrokerHeartbeatResponse>& answer
   }
   // A refused heartbeat is repeated soon, but never without a pause.
   const int64_t interval = std::max(node_.config().broker_heartbeat_interval_ms, 1);
-  const bool hurry = again || (accepted && answer->is_fenced);
+  const bool hurry = again || (accepted && answer->is_fenced && !wants_fence_);
   const int64_t soon = accepted ? 1 : registration_retry_ms;
   heartbeat_at(now_ms_ + (hurry || !accepted ? soon : interval));
 }

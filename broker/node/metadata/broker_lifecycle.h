@@ -65,6 +65,9 @@ class BrokerLifecycle {
   // The controller has something to hear before the next heartbeat is due:
   // it is another node now, or log directories went offline or were cordoned.
   void report_now();
+  // While it is set, heartbeats ask the controller to keep this broker fenced.
+  void set_wants_fence(bool wants) { wants_fence_ = wants; }
+  bool wants_fence() const { return wants_fence_; }
 
   // Controlled shutdown: asks the controller to move leaderships away, then Callbacks::stopped.
   // Without an answer for half a second and a bit it gives up and stops as it is.
@@ -97,6 +100,7 @@ class BrokerLifecycle {
   int64_t epoch_ = no_broker_epoch;
   int64_t give_up_ms_ = 0;  // registering
   bool logs_open_ = false;
+  bool wants_fence_ = false;
   std::string last_refusal_;    // said once, however often it comes
   int64_t last_answer_ms_ = 0;  // of a controller
   bool in_flight_ = false;      // one heartbeat at a time

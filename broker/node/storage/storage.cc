@@ -8,6 +8,7 @@
 #include "broker/base/check.h"
 #include "broker/base/loggers.h"
 #include "broker/core/controller/format.h"
+#include "broker/core/controller/partition_change.h"
 #include "broker/core/controller/topic_name.h"
 #include "broker/core/log/cleaning.h"
 #include "broker/io/log_format.h"
@@ -76,8 +77,9 @@ Result<> Storage::open_directory(Directory& directory, const BrokerConfig& confi
   const auto marker = TRY(directory.files->read_clean_shutdown());
   directory.clean_shutdown = marker.has_value();
   directory.clean_shutdown_epoch = marker.value_or(-1);
-  const Result<> read = read_checkpoints(directory);
-  return read ? note_existing_partitions(directory, 0) : read;
+  TRY(read_checkpoints(directory));
+  directory.is_new = !directory.clean_shutdown && directory.high_watermarks.empty();
+  return note_existing_partitions(directory, 0);
 }
 
 Result<> Storage::read_checkpoints(Directory& directory) {
@@ -234,7 +236,14 @@ Result<Partition*> Storage::open_partition(TopicReplicas& topic, int32_t index,
     return out_of_reach();  // the disk failed, not the log
   }
   if (!log) {
+    partitions_in(directory) -= is_new ? 1 : 0;
     return std::unexpected(log.error());
+  }
+  if (is_new && in_sync && !is_reserved_directory(directory_id) && !directory_with(directory_id)) {
+    log_warn(log_manager_logger,
+             "{} begins anew in {}: its directory, with directory.id={}, was replaced. Its records "
+             "are lost unless another replica has them",
+             to_string(name), directory.files->path(), directory_id.to_string());
   }
   if ((*log)->cut_bytes() > 0) {
     log_warn(log_manager_logger, "Cut {} bytes of a torn tail from {}; {} bytes were read again",

@@ -10,7 +10,7 @@
 //
 // fsync runs on the disk thread. After any disk failure in a directory, that directory is offline
 // (KIP-112): its partitions answer KAFKA_STORAGE_ERROR, and nothing is written there any more. A
-// full disk does not count as a failure. A directory that is removed, renamed or unmounted while in
+// full disk is only noted (failed_directories.cc). A directory that is removed, renamed or unmounted while in
 // use also goes offline: open files would accept writes that nobody could ever read.
 //
 // A directory that cannot be used at start is offline, too, and the broker serves the others.
@@ -51,6 +51,7 @@ class Storage {
     MetaProperties properties;
     bool offline = false;
     bool cordoned = false;  // it gets no new partitions (KIP-1066)
+    bool is_new = false;    // no broker had served from it before this start
     LogNews news;
     std::optional<Error> refusal;       // of a write, for lack of space; until take_full()
     bool clean_shutdown = false;        // how it was left
@@ -98,7 +99,7 @@ class Storage {
   // Opens (or makes) the log of a partition. `directory_id` is what the metadata says; a reserved
   // or unknown one means the directory with the fewest partitions, unless one has it already.
   // Null when the log is in a directory that is offline or, of a replica that was in sync, not in
-  // log.dirs: it is not made anew in another one.
+  // log.dirs: it is not made anew in another one, unless a new directory has replaced that one.
   Result<Partition*> open_partition(TopicReplicas& topic, int32_t index, const Uuid& directory_id,
                                     bool in_sync, TimeMs now_ms);
   bool is_out_of_reach(const TopicPartition& partition) const {
@@ -168,6 +169,7 @@ class Storage {
       visit(*metadata_alone_);
     }
   }
+  const Directory* directory_with(const Uuid& directory_id) const;
   bool may_be_elsewhere(const Uuid& directory_id, bool in_sync) const;
   struct Copy {
     TopicPartition partition;

@@ -165,20 +165,28 @@ Result<> Storage::leave_out_unusable(const BrokerConfig& config) {
   return {};
 }
 
+const Storage::Directory* Storage::directory_with(const Uuid& directory_id) const {
+  const auto found = std::ranges::find(directories_, directory_id, [](const Directory& directory) {
+    return directory.properties.directory_id;
+  });
+  return found == directories_.end() ? nullptr : &*found;
+}
+
 // A partition's log may be in an offline directory. A replica without a directory in the metadata
 // is new, unless the broker has just started. If the replica was in sync and log.dirs no longer
 // names its directory, the log was there: a new, empty log would be mistaken for the complete one.
+// But if a new directory is there, a disk was replaced. The broker has then registered as after a
+// crash, and has no claim to be in sync (KIP-966).
 bool Storage::may_be_elsewhere(const Uuid& directory_id, bool in_sync) const {
   if (is_reserved_directory(directory_id)) {
     return !all_open_ && std::ranges::any_of(directories_, &Directory::offline);
   }
-  const auto named = std::ranges::find(directories_, directory_id, [](const Directory& directory) {
-    return directory.properties.directory_id;
-  });
-  if (named != directories_.end()) {
+  if (const Directory* named = directory_with(directory_id)) {
     return named->offline;
   }
-  return in_sync || std::ranges::any_of(directories_, [](const Directory& directory) {
+  const bool is_replaced = std::ranges::any_of(directories_, &Directory::is_new);
+  return (in_sync && !is_replaced) ||
+         std::ranges::any_of(directories_, [](const Directory& directory) {
            return directory.offline && directory.properties.directory_id == Uuid{};
          });
 }
