@@ -138,6 +138,7 @@ void Cluster::start(int32_t id) {
   ++starts_;
   wire_.process_begins(id);
   machine.life = world_.begin_life(fmt::format("node {}.{}", id, ++machine.lives));
+  machine.files.has_descriptor([this, life = machine.life] { return wire_.has_descriptor(life); });
   auto host = std::make_unique<SimHost>(world_, wire_, id, machine.life, machine.files,
                                         machine.clocks, settings_.sync_us_max);
   machine.loop = static_cast<SimLoop*>(&host->loop());
@@ -183,7 +184,7 @@ void Cluster::reap(int32_t id, Life life) {
     return;
   }
   if (machine.loop->is_halted()) {
-    if (!machine.had_disk_fault) {
+    if (!machine.had_disk_fault || machine.outlives_disk_fault) {
       throw Violation("a node goes on", fmt::format("node {} gave up without a cause", id));
     }
     world_.trace(fmt::format("node {} gave up", id));

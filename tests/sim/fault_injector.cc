@@ -15,6 +15,10 @@ namespace kafka::sim {
 
 void FaultInjector::strike(const Fault& fault) {
   world_.trace("** " + to_string(fault));
+  if (fault.kind != FaultKind::DataDiskFull && fault.kind != FaultKind::SetWallClock) {
+    const int64_t recovery_us = fault.for_us > 0 ? 5'000'000 : 0;
+    calm_from_us_ = std::max(calm_from_us_, world_.now_us() + fault.for_us + recovery_us);
+  }
   switch (fault.kind) {
     case FaultKind::Kill:
       kill(fault);
@@ -70,6 +74,15 @@ void FaultInjector::strike(const Fault& fault) {
       break;
     case FaultKind::SetWallClock:
       set_wall_clock(fault);
+      break;
+    case FaultKind::DataDiskFull:
+      fill_data_disk(fault);
+      break;
+    case FaultKind::HalfClose:
+      wire_.half_close(fault.other, fault.node);
+      break;
+    case FaultKind::ManyConnections:
+      open_many_connections(fault);
       break;
   }
 }
@@ -131,6 +144,60 @@ void FaultInjector::hurt_disk(const Fault& fault) {
     cluster_.kill(id, 200'000);
     cluster_.start(id);
   });
+}
+
+// One of two directories goes offline, and needs a restart. With one, the node needs no help.
+void FaultInjector::fill_data_disk(const Fault& fault) {
+  constexpr int64_t hand_over_us = 3'000'000;
+  SimMachine& machine = cluster_.machine(fault.node);
+  if (somebody_is_hurt() || power_was_lost_ || !machine.is_broker) {
+    return;
+  }
+  machine.had_disk_fault = true;
+  machine.outlives_disk_fault = !machine.properties.at("log.dirs").contains(',');
+  machine.files.space_left(static_cast<int64_t>(fault.draw % 2'000), "__cluster_metadata");
+  const int64_t freed_us = world_.now_us() + fault.for_us;
+  if (machine.outlives_disk_fault && fault.for_us > hand_over_us) {
+    world_.at(freed_us - hand_over_us, nobody, [this, &machine, fault, freed_us] {
+      if (machine.files.refused_writes() > 0) {
+        world_.at(freed_us - 1, nobody, [this, fault] {
+          if (calm_from_us_ <= fault.at_us) {
+            check_handed_over(fault.node);
+          }
+        });
+      }
+    });
+  }
+  world_.at(freed_us, nobody, [this, &machine] {
+    machine.files.space_unlimited();
+    machine.had_disk_fault = false;
+    if (!std::exchange(machine.outlives_disk_fault, false)) {
+      cluster_.kill(machine.id, 200'000);
+    }
+  });
+}
+
+void FaultInjector::check_handed_over(int32_t id) {
+  for (const auto& [name, topic] : cluster_.best_informed()->image().topics()) {
+    for (const PartitionImage& partition : topic.partitions) {
+      if (partition.isr.size() > 1 && contains(partition.isr, id)) {
+        throw Violation("a full disk holds up nobody",
+                        fmt::format("node {} is still in sync in {}", id, name));
+      }
+    }
+  }
+}
+
+// More than a node with few descriptors has. They are silent, or have asked once.
+void FaultInjector::open_many_connections(const Fault& fault) {
+  constexpr int count = 320;
+  const Bytes api_versions = {0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 1, 0xff, 0xff};
+  const SimMachine& machine = cluster_.machine(fault.node);
+  const bool to_broker = machine.is_broker && (!machine.is_controller || fault.draw % 3 != 0);
+  for (int i = 0; i < count; ++i) {
+    wire_.connect_ghost(clients_.front(), fault.node, to_broker ? 9092 : 9093,
+                        fault.draw % 2 == 0 ? api_versions : Bytes{}, fault.for_us);
+  }
 }
 
 // Never wrong by a day: idempotent producers would be forgotten, rightly, and their retries taken.

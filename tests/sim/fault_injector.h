@@ -32,6 +32,9 @@ class FaultInjector {
   void cut(const Fault& fault, bool both_ways);
   void isolate(const Fault& fault);
   void hurt_disk(const Fault& fault);
+  void fill_data_disk(const Fault& fault);
+  void check_handed_over(int32_t id);
+  void open_many_connections(const Fault& fault);
   void set_wall_clock(const Fault& fault);
   void change_files_of(SimMachine& machine);
   bool may_lose_power(int32_t id);
@@ -45,6 +48,7 @@ class FaultInjector {
   Cluster& cluster_;
   const std::vector<Machine>& clients_;
   bool power_was_lost_ = false;
+  int64_t calm_from_us_ = 5'000'000;  // no fault but a full data disk has an effect by then
 };
 
 }  // namespace kafka::sim

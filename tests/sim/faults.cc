@@ -33,7 +33,13 @@ constexpr std::array<KindInfo, fault_kinds> kinds{{
     {"broken client", 2, 0, 0},
     {"wall clock set", 4, 0, 0},
     {"changed files", 2, 300'000, 4'000'000},
+    {"full data disk", 2, 500'000, 7'000'000},
+    {"half close", 6, 0, 0},
+    {"many connections", 2, 500'000, 6'000'000},
 }};
+
+// Until a broker whose disk has room again is back (broker/node/storage/failed_directories.cc).
+constexpr int64_t return_us = 10'000'000;
 
 const KindInfo& info(FaultKind kind) {
   return kinds[static_cast<size_t>(kind)];
@@ -109,12 +115,18 @@ std::vector<Fault> plan_faults(Random& random, const std::vector<FaultKind>& kin
       case FaultKind::CutBothWays:
       case FaultKind::BreakConnection:
       case FaultKind::Replay:
+      case FaultKind::HalfClose:
         fault.other = random.below(3) == 0
                           ? clients[random.below(clients.size())]
                           : static_cast<int32_t>(1 + random.below(static_cast<uint64_t>(nodes)));
         break;
       case FaultKind::KillClient:
         fault.other = clients[random.below(clients.size())];
+        break;
+      case FaultKind::DataDiskFull:
+        if (fault.at_us + fault.for_us + return_us > end_us) {
+          fault.kind = FaultKind::DiskFull;
+        }
         break;
       default:
         break;

@@ -31,8 +31,11 @@ enum class FaultKind : uint8_t {
   KillClient,    // its connections break
   SetWallClock,  // by minutes or hours, forward or back; it stays wrong when all else heals
   ChangedFiles,  // while a node is down, somebody cuts, deletes or exchanges files of its partitions
+  DataDiskFull,  // the metadata log has room; then space is freed, and nobody restarts the node
+  HalfClose,     // the connections from a client or a node
+  ManyConnections,
 };
-inline constexpr size_t fault_kinds = 16;
+inline constexpr size_t fault_kinds = 19;
 
 struct Fault {
   int64_t at_us = 0;

@@ -87,6 +87,9 @@ ClusterPlan draw_cluster(Random& draw, const std::string& shape, bool power_loss
   if (draw.below(2) == 0) {  // so that something happens to a replica while it moves
     p["replica.alter.log.dirs.io.max.bytes.per.second"] = std::to_string(between(500, 20'000));
   }
+  if (draw.below(2) == 0) {
+    plan.descriptor_limit = static_cast<size_t>(between(160, 300));
+  }
   return plan;
 }
 

@@ -21,6 +21,7 @@ struct ClusterPlan {
   int64_t latency_us_min = 20;
   int64_t latency_us_max = 800;
   size_t buffer_bytes = 256 * 1024;  // of a connection
+  size_t descriptor_limit = 20'000;  // of a process
 };
 
 // Uniform in [low, high].

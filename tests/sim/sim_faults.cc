@@ -28,6 +28,10 @@ Result<> SimFiles::attempt(FileOperation operation, const std::string& path, Thr
     before_each_(operation);
   }
   ++counts_[operation];
+  const bool opens = operation == FileOperation::Create || operation == FileOperation::List;
+  if (opens && has_descriptor_ && !has_descriptor_()) {
+    return error(operation_names[static_cast<size_t>(operation)], path, "Too many open files");
+  }
   for (auto fault = faults_.begin(); fault != faults_.end(); ++fault) {
     if (fault->operation == operation && path.find(fault->path_part) != std::string::npos &&
         fault->after-- == 0) {

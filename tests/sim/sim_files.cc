@@ -78,19 +78,26 @@ class SimFile final : public File {
     TRY(files_.attempt(FileOperation::Write, path_, thread_));
     auto& bytes = found->bytes;
     auto at = static_cast<size_t>(position);
+    const bool is_limited = files_.space_left_ != SimFiles::unlimited &&
+                            (files_.elsewhere_.empty() || !path_.contains(files_.elsewhere_));
     for (const auto part : parts) {
       const size_t end = at + part.size();
       const auto grows = static_cast<int64_t>(end > bytes.size() ? end - bytes.size() : 0);
-      const auto misses = std::max<int64_t>(0, grows - files_.space_left_);
+      const auto misses = is_limited ? std::max<int64_t>(0, grows - files_.space_left_) : 0;
       const size_t n = part.size() - static_cast<size_t>(std::min<int64_t>(misses, part.size()));
       bytes.resize(std::max(bytes.size(), at + n));
       std::copy_n(part.begin(), n, bytes.begin() + static_cast<ptrdiff_t>(at));
-      if (files_.space_left_ != SimFiles::unlimited) {
+      if (is_limited) {
         files_.space_left_ -= grows - misses;
       }
       at += n;
       if (misses > 0) {
-        return SimFiles::error("write", path_, "No space left on device");
+        auto refused = SimFiles::error("write", path_, "No space left on device");
+        if (thread_ == SimFiles::Thread::Core) {
+          ++files_.refused_writes_;
+          files_.note_failure(path_, refused.error(), Files::Cause::Full);
+        }
+        return refused;
       }
     }
     found->modified_ms = files_.now_ms_;

@@ -9,6 +9,7 @@
 //   power loss   power_loss(random): each unsynced sector of each file stays or goes by itself,
 //                and so does the unsynced tail of the journal of names
 //   full disk    space_left(bytes): the write that crosses it fails after a prefix (ENOSPC)
+//   no descriptor  has_descriptor(hook): creating and listing fail while it says no (EMFILE)
 //   bad disk     fail_next(operation, path part): the next such operation fails (EIO)
 //   bit rot      flip_bit(path, position)
 //   other hands  cut(path, size), exchange(path, path), and remove as anybody does it
@@ -38,7 +39,12 @@ class SimFiles final : public Files {
 
   // -- Faults --
   void fail_next(FileOperation operation, std::string path_part, int after = 0);
-  void space_left(int64_t bytes) { space_left_ = bytes; }
+  // Paths that contain `elsewhere` are on a disk with room.
+  void space_left(int64_t bytes, std::string elsewhere = "") {
+    space_left_ = bytes;
+    elsewhere_ = std::move(elsewhere);
+    refused_writes_ = 0;
+  }
   void space_unlimited() { space_left_ = unlimited; }
   void heal() { faults_.clear(); }  // what has not struck yet will not
   void power_loss(Random& random);
@@ -49,7 +55,10 @@ class SimFiles final : public Files {
   // Called before each operation. Who throws there ends the process in the middle of something.
   void before_each(std::function<void(FileOperation)> hook) { before_each_ = std::move(hook); }
 
+  void has_descriptor(std::function<bool()> hook) { has_descriptor_ = std::move(hook); }
+
   // -- What a test looks at --
+  int64_t refused_writes() const { return refused_writes_; }  // since space_left()
   void set_now_ms(int64_t now_ms) { now_ms_ = now_ms; }  // modification times
   bool exists(const std::string& path) const { return nodes_.contains(path); }
   Bytes contents(const std::string& path) const;
@@ -111,6 +120,9 @@ class SimFiles final : public Files {
   std::map<FileOperation, int64_t> counts_;
   static constexpr int64_t unlimited = INT64_MAX;
   int64_t space_left_ = unlimited;
+  std::string elsewhere_;
+  int64_t refused_writes_ = 0;
+  std::function<bool()> has_descriptor_;
   int64_t now_ms_ = 0;
 };
 

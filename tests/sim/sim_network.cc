@@ -58,10 +58,17 @@ Result<ListenSocket> SimNetwork::listen(const ListenAddress& address) {
 }
 
 int SimNetwork::accept(int fd) {
+  if (!wire_.has_descriptor(life_)) {
+    errno = EMFILE;
+    return -1;
+  }
   return wire_.accept(fd);
 }
 
 std::expected<int, int> SimNetwork::start_connect(const NetAddress& address) {
+  if (!wire_.has_descriptor(life_)) {
+    return std::unexpected(EMFILE);
+  }
   sockaddr_in target = {};
   std::memcpy(&target, address.bytes.data(), sizeof(target));
   const uint32_t ip = ntohl(target.sin_addr.s_addr);

@@ -217,6 +217,7 @@ void Simulation::run() {
   shape_ = plan.settings.shape.name;
   wire_.set_latency(plan.latency_us_min, plan.latency_us_max);
   wire_.set_buffers(plan.buffer_bytes);
+  wire_.set_descriptor_limit(plan.descriptor_limit);
   cluster_ = std::make_unique<Cluster>(world_, wire_, plan.settings);
   checker_.watch(*cluster_);
   cluster_->observer = [this](SimMachine& machine) { checker_.after_event(machine); };

@@ -100,18 +100,31 @@ bool Wire::replay(Machine from, Machine to) {
   if (chosen == nullptr) {
     return false;
   }
+  connect_ghost(from, to, chosen->port, chosen->bytes, 2'000'000);
+  return true;
+}
+
+void Wire::connect_ghost(Machine from, Machine to, uint16_t port, Bytes frame, int64_t for_us) {
   Socket ghost;
   ghost.state = Socket::State::Connecting;
   ghost.machine = from;
   ghost.peer_machine = to;
   ghost.port = next_port();
-  ghost.peer_port = chosen->port;
+  ghost.peer_port = port;
   ghost.is_ghost = true;
-  ghost.frame = chosen->bytes;
+  ghost.frame = std::move(frame);
   const int fd = add(std::move(ghost));
-  carry(from, to, [this, fd, to, port = chosen->port] { reach(fd, to, port); });
-  world_.at(world_.now_us() + 2'000'000, nobody, [this, fd] { close(fd); });
-  return true;
+  carry(from, to, [this, fd, to, port] { reach(fd, to, port); });
+  world_.at(world_.now_us() + for_us, nobody, [this, fd] { close(fd); });
+}
+
+void Wire::half_close(Machine from, Machine to) {
+  for (const auto& socket : sockets_) {
+    if (socket && socket->is_client && socket->machine == from && socket->peer_machine == to) {
+      const Socket* peer = find(socket->peer);
+      socket->half_closes = peer != nullptr && peer->sent.whole > 0;
+    }
+  }
 }
 
 // --- machines and processes
@@ -228,6 +241,7 @@ int Wire::connect(Machine from, Life life, Machine to, uint16_t port) {
   socket.life = life;
   socket.is_client = true;
   const int fd = add(std::move(socket));
+  take_descriptor(fd);
   carry(from, to, [this, fd, to, port] { reach(fd, to, port); });
   return fd;
 }
@@ -289,12 +303,19 @@ void Wire::refuse(int client_fd) {
   }
 }
 
+void Wire::take_descriptor(int fd) {
+  Socket& socket = *find(fd);
+  socket.has_descriptor = true;
+  ++descriptors_[socket.life];
+}
+
 int Wire::accept(int fd) {
   Socket* listener = find(fd);
   while (listener != nullptr && !listener->accepted.empty()) {
     const int accepted = listener->accepted.front();
     listener->accepted.pop_front();
     if (find(accepted) != nullptr) {
+      take_descriptor(accepted);
       return accepted;
     }
   }

@@ -11,6 +11,8 @@
 //   a connection breaks              both ends are reset
 //   frames are replayed              what a machine sent arrives again, over a connection of its
 //                                    own (sent_frames.h)
+//   a client half closes             after its next request. It must still get all its answers
+//   connections pile up              until a process has no descriptor left
 //
 // The Wire holds all of it; a SimNetwork is one process's view, the system calls that it makes.
 #pragma once
@@ -90,6 +92,12 @@ class Wire {
     Kind kind = Kind::Data;
     Bytes bytes;
   };
+  struct FrameCount {
+    void add(std::span<const uint8_t> bytes);
+    int64_t whole = 0;
+    int length_bytes = 0;  // of the next frame, so far
+    size_t left = 0;       // of its body
+  };
   struct Socket {
     enum class State : uint8_t { Listening, Connecting, Refused, Open, Broken };
     State state = State::Open;
@@ -108,6 +116,10 @@ class Wire {
     bool ended = false;     // nothing more will come
     bool is_ghost = false;  // of a replay: nobody reads there
     bool is_client = false;
+    bool has_descriptor = false;  // connected or accepted
+    bool half_closes = false;     // after its next frame
+    bool is_half_closed = false;
+    FrameCount sent;
     SimWatch* watch = nullptr;
     bool awaits_read = false;
     bool awaits_write = false;
@@ -126,6 +138,8 @@ class Wire {
   void connected(int client_fd, int server_fd);
   void refuse(int client_fd);
   void reset(int fd);
+  void take_descriptor(int fd);
+  void check_answers(const Socket& closing);
   void wake(int fd);
   bool is_readable(const Socket& socket) const;
   size_t room(const Socket& socket);

@@ -1,4 +1,6 @@
 // The Wire: what the ends of a connection do, and who is woken.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
@@ -7,6 +9,25 @@
 #include "tests/sim/wire.h"
 
 namespace kafka::sim {
+
+void Wire::FrameCount::add(std::span<const uint8_t> bytes) {
+  constexpr int length_bytes_max = 4;
+  while (!bytes.empty()) {
+    size_t taken = 1;
+    if (length_bytes < length_bytes_max) {
+      left = left << 8U | bytes.front();
+      ++length_bytes;
+    } else {
+      taken = std::min(left, bytes.size());
+      left -= taken;
+    }
+    bytes = bytes.subspan(taken);
+    if (length_bytes == length_bytes_max && left == 0) {
+      length_bytes = 0;
+      ++whole;
+    }
+  }
+}
 
 ssize_t Wire::receive(int fd, std::span<uint8_t> out) {
   Socket& socket = *find(fd);
@@ -44,6 +65,9 @@ bool Wire::has_ended(int fd) {
 }
 
 size_t Wire::room(const Socket& socket) {
+  if (socket.is_half_closed) {
+    return 0;  // its process knows nothing of that, and waits
+  }
   const Socket* peer = find(socket.peer);
   if (peer == nullptr) {
     return buffer_bytes_;
@@ -70,10 +94,15 @@ ssize_t Wire::send(int fd, std::span<const uint8_t> bytes) {
     sent_frames_.note({socket.machine, socket.peer_machine}, socket.peer_port, socket.frame,
                       bytes.first(n));
   }
+  socket.sent.add(bytes.first(n));
   const Machine to = socket.peer_machine;
   if (find(socket.peer) != nullptr) {
     const auto end = bytes.begin() + static_cast<ptrdiff_t>(n);
     put(socket.peer, socket.machine, {Segment::Kind::Data, Bytes(bytes.begin(), end)});
+    if (socket.half_closes && socket.sent.length_bytes == 0) {
+      socket.is_half_closed = true;
+      put(socket.peer, socket.machine, {Segment::Kind::End, {}});
+    }
   } else if (is_down(to)) {
     down_[to].push_back(fd);
   } else {
@@ -96,6 +125,17 @@ void Wire::reset(int fd) {
   wake(fd);
 }
 
+// The rule holds only if the process goes on, so it is an event of that process.
+void Wire::check_answers(const Socket& closing) {
+  const Socket* client = find(closing.peer);
+  if (client != nullptr && client->is_half_closed && closing.sent.whole < client->sent.whole) {
+    const std::string what = fmt::format("node {} closed after {} of {} answers", closing.machine,
+                                         closing.sent.whole, client->sent.whole);
+    world_.at(world_.now_us(), closing.life,
+              [what] { throw Violation("a half-closed connection gets its answers", what); });
+  }
+}
+
 void Wire::close(int fd) {
   Socket* socket = find(fd);
   if (socket == nullptr) {
@@ -114,6 +154,10 @@ void Wire::close(int fd) {
   const Machine from = socket->machine;
   const bool was_open = socket->state == Socket::State::Open;
   const bool unread = socket->arrived.size() > socket->taken;
+  descriptors_[socket->life] -= socket->has_descriptor ? 1 : 0;
+  if (was_open && socket->ended) {
+    check_answers(*socket);
+  }
   sockets_[static_cast<size_t>(fd)].reset();
   if (was_open && find(peer) != nullptr) {
     put(peer, from, {unread ? Segment::Kind::Reset : Segment::Kind::End, {}});
