@@ -352,7 +352,8 @@ class Generator:
             settings = {"compression.type": self.pick("producer", "zstd")}
             self.add("create", topic=tools.TOPIC, partitions=1, settings=settings)
             self.add("create", topic=tools.SPARE_TOPIC, partitions=1, settings={})
-            self.add("produce", **topic, codec="none", records=[Record(f"k{n}", 0, "-1m") for n in range(9)])
+            records = [Record(f"k{number}", 0, "-1m") for number in range(tools.RECORDS)]
+            self.add("produce", **topic, codec="none", records=records)
         for group in tools.GROUPS:
             self.add("commit_offset", group=group, **topic, offset=self.random.randrange(3))
         self.add("tool", topic=tools.TOPIC, **tools.draw(self.random))

@@ -135,6 +135,8 @@ class Player:
 
     def tool(self, topic, line, files):
         end = self.session.offset(topic, 0, LATEST)
+        if end < tools.RECORDS:  # in a shortened history; a consumer would wait
+            return
         if tools.run(self.session, line, files) and "produce" in line.split()[0]:  # perhaps with acks=0
             eventually(lambda: self.session.offset(topic, 0, LATEST) > end)
         self.observe_effects()

@@ -10,6 +10,7 @@ from support import own_tools
 from support.java_tools import JavaTools
 
 TOPIC, SPARE_TOPIC, GROUPS = "t", "u", ("v", "x")  # only for tools, which also create and delete the spare topic
+RECORDS = 9  # in the topic before the first tool runs
 STDIN = "key\tvalue\n"  # one record, so that no timer decides about batches
 
 
