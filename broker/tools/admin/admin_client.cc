@@ -64,7 +64,7 @@ ToolResult<> AdminClient::call(int32_t node, ApiKey key,
                                const std::function<Result<>(Link&)>& attempt) {
   Patience retrying(api_timeout_ms_, network_.retry_backoff);
   Patience reconnecting(api_timeout_ms_, network_.reconnect_backoff);
-  const int64_t began_ms = steady_clock_ms();
+  int64_t first_failure_ms = INT64_MAX;
   for (int64_t retries = 0;;) {
     auto link = link_to(node);
     auto done = link ? attempt(*link) : Result<>(std::unexpected(link.error()));
@@ -77,8 +77,9 @@ ToolResult<> AdminClient::call(int32_t node, ApiKey key,
     const Error& error = done.error();
     const bool was_connected = link.has_value();
     link = std::unexpected(error);  // closes it
-    if (!was_connected && node == controller_node && !nodes_.empty() &&
-        steady_clock_ms() - began_ms >= election_ms_max) {
+    first_failure_ms = std::min(first_failure_ms, steady_clock_ms());
+    if (!was_connected && node == controller_node && endpoint_ == EndpointKind::Controller &&
+        !nodes_.empty() && steady_clock_ms() - first_failure_ms >= election_ms_max) {
       return std::unexpected(no_leader(std::vector<ClusterNode>(nodes_)));
     }
     forget_nodes();
@@ -172,43 +173,66 @@ Result<AdminClient::Link> AdminClient::link_to(int32_t node) {
   if (nodes_.empty()) {
     TRY(learn_nodes());
   }
-  const int32_t wanted = node == controller_node ? controller_id_ : node;
-  Error last{ErrorCode::BrokerNotAvailable, fmt::format("the cluster knows no node {}", wanted)};
-  if (node == controller_node && wanted < 0) {
-    last = {ErrorCode::LeaderNotAvailable, "the controllers have no leader"};
+  if (node == controller_node && brokers_forward_) {
+    node = any_node;
   }
+  const int32_t wanted = node == controller_node ? controller_id_ : node;
+  if (node == controller_node && wanted < 0) {
+    return fail(ErrorCode::LeaderNotAvailable, "the controllers have no leader");
+  }
+  std::vector<HostPort> addresses;
   for (const ClusterNode& candidate : nodes_) {
-    if (node == any_node ? candidate.is_fenced : candidate.id != wanted) {
-      continue;
+    if (node == any_node ? !candidate.is_fenced : candidate.id == wanted) {
+      addresses.push_back(candidate.address);
     }
-    auto link = links_->take(candidate.address, network_);
-    if (link) {
-      return link;
+  }
+  if (addresses.empty()) {
+    return fail(ErrorCode::BrokerNotAvailable, fmt::format("the cluster knows no node {}", wanted));
+  }
+  return link_to_any(addresses);
+}
+
+// First a short look at each, then the full time for those that have failed, now or earlier.
+Result<AdminClient::Link> AdminClient::link_to_any(const std::vector<HostPort>& addresses,
+                                                   const std::function<Result<>(Link&)>& check) {
+  Error last{ErrorCode::NetworkException, "no bootstrap address"};
+  for (const bool is_first_look : {true, false}) {
+    for (const HostPort& address : addresses) {
+      const std::string name = kafka::to_string(address);
+      if (is_first_look == (addresses.size() == 1 || unreachable_.contains(name))) {
+        continue;
+      }
+      auto link = links_->take(address, network_, is_first_look ? first_look_ms : INT64_MAX);
+      const Result<> usable = !link   ? std::unexpected(link.error())
+                              : check ? check(*link)
+                                      : Result<>();
+      if (usable) {
+        unreachable_.erase(name);
+        return link;
+      }
+      if (is_passing(usable.error().code)) {
+        unreachable_.insert(name);
+      }
+      if (is_passing(last.code)) {  // a dead broker must not hide a refused login
+        last = usable.error();
+      }
     }
-    last = link.error();  // any node: the next may be there
   }
   return std::unexpected(last);
 }
 
 Result<> AdminClient::learn_nodes() {
-  Error last{ErrorCode::NetworkException, "no bootstrap address"};
-  for (const HostPort& address : network_.bootstrap) {
-    const std::string name = kafka::to_string(address);
-    auto link = links_->take(address, network_);
-    if (!link) {
-      last = link.error();
-      continue;
+  const auto learn = [this](Link& link) -> Result<> {
+    TRY(endpoint_ == EndpointKind::Broker ? learn_brokers(link) : learn_controllers(link));
+    if (nodes_.empty()) {
+      return fail(ErrorCode::BrokerNotAvailable,
+                  kafka::to_string(link.connection().address()) + " knows no broker yet");
     }
-    auto learnt =
-        endpoint_ == EndpointKind::Broker ? learn_brokers(*link) : learn_controllers(*link);
-    if (learnt && !nodes_.empty()) {
-      links_->give_back(std::move(*link));
-      return {};
-    }
-    last = learnt ? Error{ErrorCode::BrokerNotAvailable, name + " knows no broker yet"}
-                  : learnt.error();
-  }
-  return std::unexpected(last);
+    return {};
+  };
+  auto link = TRY(link_to_any(network_.bootstrap, learn));
+  links_->give_back(std::move(link));
+  return {};
 }
 
 Result<> AdminClient::learn_brokers(Link& link) {
@@ -222,6 +246,7 @@ Result<> AdminClient::learn_brokers(Link& link) {
     nodes_.push_back({broker.node_id, {broker.host, broker.port}, broker.rack, false});
   }
   controller_id_ = response.controller_id;
+  brokers_forward_ = link.offers(ApiKey::DescribeQuorum, 0);
   cluster_id_ = response.cluster_id.value_or("");
   return {};
 }

@@ -18,6 +18,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -115,6 +116,9 @@ class AdminClient {
   [[nodiscard]] bool answers(const HostPort& address);
   [[nodiscard]] ToolError give_up(ApiKey key, const Error& last) const;
   [[nodiscard]] Result<Link> link_to(int32_t node);
+  // To the first address that answers, and on whose link `check` succeeds.
+  [[nodiscard]] Result<Link> link_to_any(const std::vector<HostPort>& addresses,
+                                         const std::function<Result<>(Link&)>& check = {});
   [[nodiscard]] Result<> learn_nodes();
   [[nodiscard]] Result<> learn_brokers(Link& link);
   [[nodiscard]] Result<> learn_controllers(Link& link);
@@ -127,7 +131,9 @@ class AdminClient {
 
   std::vector<ClusterNode> nodes_;
   int32_t controller_id_ = -1;
+  bool brokers_forward_ = false;  // to the controller, as they do without ZooKeeper
   std::string cluster_id_;
+  std::set<std::string> unreachable_;  // "host:port" whose last try failed
   std::unique_ptr<LinkPool> links_ = std::make_unique<LinkPool>();
 };
 

@@ -18,7 +18,10 @@ class Channel {
   Channel(const NetworkConfig& config, const Worker& worker) : config_(config), worker_(worker) {}
 
   // Call it only while no request is in flight: it may replace the link.
-  [[nodiscard]] ToolResult<BrokerLink*> connect(const HostPort& address);
+  [[nodiscard]] ToolResult<BrokerLink*> connect(const HostPort& address,
+                                                int64_t timeout_ms_max = INT64_MAX);
+  // One attempt, at the next of the addresses. Returns that address.
+  [[nodiscard]] ToolResult<HostPort> connect_to_any(const std::vector<HostPort>& addresses);
 
   // `wait_ms` is how long the broker may hold the request on purpose.
   template <Message Response, Message Request>
@@ -45,6 +48,8 @@ class Channel {
   const Worker& worker_;
   std::optional<BrokerLink> link_;
   std::map<std::string, int64_t> failures_;  // in a row, by address
+  size_t turn_ = 0;
+  int64_t failed_turns_ = 0;  // in a row
 };
 
 }  // namespace kafka

@@ -34,8 +34,9 @@ ToolResult<HostPort> CoordinatorChannel::find() {
   FindCoordinatorRequest request;
   request.coordinator_key = key_;
   request.key_type = static_cast<int8_t>(type_);
-  const auto response = TRY(channel_.ask<FindCoordinatorResponse>(metadata_.any_broker(turn_++),
-                                                                  request, find_one_coordinator));
+  const HostPort address = TRY(channel_.connect_to_any(metadata_.addresses()));
+  const auto response =
+      TRY(channel_.ask<FindCoordinatorResponse>(address, request, find_one_coordinator));
   TRY(check(response.error_code, response.error_message));
   return HostPort{response.host, response.port};
 }

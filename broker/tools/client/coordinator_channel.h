@@ -47,7 +47,6 @@ class CoordinatorChannel {
   CoordinatorType type_;
   std::string key_;
   std::optional<HostPort> address_;
-  size_t turn_ = 0;
 };
 
 }  // namespace kafka

@@ -5,7 +5,8 @@
 
 namespace kafka {
 
-Result<BrokerLink> LinkPool::take(const HostPort& address, const NetworkConfig& config) {
+Result<BrokerLink> LinkPool::take(const HostPort& address, const NetworkConfig& config,
+                                  int64_t timeout_ms_max) {
   std::unique_lock lock(mutex_);
   while (auto idle = idle_.extract(to_string(address))) {
     if (!idle.mapped().is_stale()) {
@@ -13,8 +14,9 @@ Result<BrokerLink> LinkPool::take(const HostPort& address, const NetworkConfig& 
     }
   }
   lock.unlock();
-  return BrokerLink::open(
-      address, config, std::min<int64_t>(config.request_timeout_ms, config.setup_timeout.first_ms));
+  return BrokerLink::open(address, config,
+                          std::min<int64_t>({config.request_timeout_ms,
+                                             config.setup_timeout.first_ms, timeout_ms_max}));
 }
 
 void LinkPool::give_back(BrokerLink link) {

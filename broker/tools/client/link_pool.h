@@ -14,7 +14,8 @@ namespace kafka {
 class LinkPool {
  public:
   // An idle link to the address, or else a new one.
-  [[nodiscard]] Result<BrokerLink> take(const HostPort& address, const NetworkConfig& config);
+  [[nodiscard]] Result<BrokerLink> take(const HostPort& address, const NetworkConfig& config,
+                                        int64_t timeout_ms_max = INT64_MAX);
   // Only for a link that is not broken and has no request in flight.
   void give_back(BrokerLink link);
 

@@ -105,7 +105,7 @@ void Metadata::watch(const std::set<std::string>& topics) {
   }
 }
 
-HostPort Metadata::any_broker(size_t turn) const {
+std::vector<HostPort> Metadata::addresses() const {
   const std::scoped_lock lock(mutex_);
   std::vector<HostPort> addresses;
   for (const auto& [id, address] : view_.brokers) {
@@ -114,7 +114,7 @@ HostPort Metadata::any_broker(size_t turn) const {
   if (addresses.empty() || config_.rebootstraps) {
     addresses.insert(addresses.end(), config_.bootstrap.begin(), config_.bootstrap.end());
   }
-  return addresses[turn % addresses.size()];
+  return addresses;
 }
 
 void Metadata::step() {
@@ -131,9 +131,7 @@ void Metadata::step() {
   }
   const auto topics = topics_;
   lock.unlock();
-  const HostPort address =
-      channel_.link() != nullptr ? channel_.link()->connection().address() : any_broker(turn_++);
-  auto view = fetch_cluster_view(channel_, address, topics, creates_topics_);
+  auto view = fetch(topics);
   if (view) {
     accept(std::move(*view));
     worker_.pause(config_.retry_backoff.after(fruitless_updates_));
@@ -145,6 +143,14 @@ void Metadata::step() {
     listener_(view);
   }
   worker_.pause(config_.reconnect_backoff.first_ms);
+}
+
+ToolResult<ClusterView> Metadata::fetch(const std::optional<std::set<std::string>>& topics) {
+  if (channel_.link() == nullptr) {
+    TRY(channel_.connect_to_any(addresses()));
+  }
+  const HostPort address = channel_.link()->connection().address();
+  return fetch_cluster_view(channel_, address, topics, creates_topics_);
 }
 
 void Metadata::accept(ClusterView view) {

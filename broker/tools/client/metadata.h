@@ -86,11 +86,12 @@ class Metadata {
   // Any thread may call these.
   void request_update();
   void watch(const std::set<std::string>& topics);
-  // A broker for requests that any of them can answer; another one for each `turn`.
-  [[nodiscard]] HostPort any_broker(size_t turn) const;
+  // Where to send requests that any broker can answer. Never empty.
+  [[nodiscard]] std::vector<HostPort> addresses() const;
 
  private:
   void step();
+  [[nodiscard]] ToolResult<ClusterView> fetch(const std::optional<std::set<std::string>>& topics);
   void accept(ClusterView view);
   void warn_about_missing(const ClusterView& view);
 
@@ -99,7 +100,6 @@ class Metadata {
   Channel channel_;
   Listener listener_;
   bool creates_topics_ = false;
-  size_t turn_ = 0;
   int64_t fruitless_updates_ = 0;  // in a row
   std::set<std::string> reported_missing_;
 

@@ -20,6 +20,10 @@ struct Backoff {
   [[nodiscard]] int64_t after(int64_t earlier_failures) const;
 };
 
+// How long a broker may stay silent when another one could be asked instead. The kernel accepts
+// connections for a paused process, so only silence gives it away.
+inline constexpr int64_t first_look_ms = 500;
+
 struct NetworkConfig {
   std::vector<HostPort> bootstrap;
   std::string client_id;
