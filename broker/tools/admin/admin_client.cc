@@ -30,6 +30,10 @@ bool is_passing(ErrorCode code) {
          code == ErrorCode::NotController;
 }
 
+Result<> only_connect(BrokerLink&) {
+  return {};
+}
+
 }  // namespace
 
 Patience::Patience(int64_t limit_ms, Backoff backoff)
@@ -60,7 +64,7 @@ ToolResult<AdminClient> AdminClient::make(std::string_view bootstrap,
 
 // --- asking --------------------------------------------------------------------------------------
 
-ToolResult<> AdminClient::call(int32_t node, ApiKey key,
+ToolResult<> AdminClient::call(int32_t node, ApiKey key, Retry retry,
                                const std::function<Result<>(Link&)>& attempt) {
   Patience retrying(api_timeout_ms_, network_.retry_backoff);
   Patience reconnecting(api_timeout_ms_, network_.reconnect_backoff);
@@ -91,8 +95,16 @@ ToolResult<> AdminClient::call(int32_t node, ApiKey key,
                            error.message, api_timeout_ms_ / 1000),
                "org.apache.kafka.clients.NetworkClient");
     }
-    if (was_connected ? retries++ >= retries_ || !retrying.wait() : !reconnecting.wait()) {
-      return std::unexpected(give_up(key, error));
+    ToolError failure = give_up(key, error);
+    if (was_connected && retries++ >= retries_) {
+      return std::unexpected(failure);
+    }
+    if (retry == Retry::Rerouted) {
+      failure.code = needs_rerouting;
+      return std::unexpected(failure);
+    }
+    if (!(was_connected ? retrying : reconnecting).wait()) {
+      return std::unexpected(failure);
     }
   }
 }
@@ -153,10 +165,24 @@ ToolResult<ClusterNode> AdminClient::coordinator(const std::string& key, Coordin
 // --- whom to ask ---------------------------------------------------------------------------------
 
 ToolResult<std::vector<ClusterNode>> AdminClient::nodes() {
-  if (auto known = call(any_node, ApiKey::Metadata, [](Link&) { return Result<>{}; }); !known) {
-    return std::unexpected(std::move(known.error()));
-  }
+  TRY(call(any_node, ApiKey::Metadata, Retry::SameNode, only_connect));
   return nodes_;
+}
+
+ToolResult<std::set<int32_t>> AdminClient::live_nodes(
+    const std::optional<std::set<int32_t>>& among) {
+  const auto round = [&]() -> ToolResult<std::set<int32_t>> {
+    const auto listed = TRY(nodes());
+    std::set<int32_t> live;
+    for (const ClusterNode& node : listed) {
+      if (!among || among->contains(node.id)) {
+        TRY(call(node.id, ApiKey::ApiVersions, Retry::Rerouted, only_connect));
+        live.insert(node.id);
+      }
+    }
+    return live;
+  };
+  return with_rerouting(round, [](const auto&) { return false; });
 }
 
 ToolResult<int32_t> AdminClient::controller_id() {

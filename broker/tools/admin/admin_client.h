@@ -10,6 +10,9 @@
 // controllers that answer, nobody waits longer than an election takes. The highest version that
 // both sides know is used, per connection, as ApiVersions says.
 //
+// A broker may be dead or paused and still be listed. What any broker can answer goes to the next
+// one. Who needs a leader or a coordinator uses with_rerouting(), who needs all live_nodes().
+//
 // With EndpointKind::Controller the addresses are those of controller
 // listeners (--bootstrap-controller).
 #pragma once
@@ -73,12 +76,26 @@ class AdminClient {
   // answer are valid until the next request.
   template <Message Response, Message Request>
   [[nodiscard]] ToolResult<Response> ask(int32_t node, const Request& request,
-                                         int16_t highest_version = Request::max_version);
+                                         int16_t highest_version = Request::max_version) {
+    return exchange<Response>(node, request, highest_version, Retry::SameNode);
+  }
 
   // The same, again while `again(response)` holds and the time is not over: for answers that say
   // "not yet" or "not me". The last answer is returned.
   template <Message Response, Message Request, class Again>
-  [[nodiscard]] ToolResult<Response> ask_again(int32_t node, const Request& request, Again again);
+  [[nodiscard]] ToolResult<Response> ask_again(int32_t node, const Request& request, Again again) {
+    return with_rerouting([&] { return ask<Response>(node, request); }, again);
+  }
+
+  // Runs `round`, which finds out whom to ask and uses ask_once(). Starts it over with fresh nodes
+  // while one of them cannot be reached or `again(result)` holds, and the time is not over.
+  template <class Round, class Again>
+  [[nodiscard]] auto with_rerouting(Round round, Again again) -> decltype(round());
+  template <Message Response, Message Request>
+  [[nodiscard]] ToolResult<Response> ask_once(int32_t node, const Request& request,
+                                              int16_t highest_version = Request::max_version) {
+    return exchange<Response>(node, request, highest_version, Retry::Rerouted);
+  }
 
   // The broker that coordinates a group, or a transactional id.
   [[nodiscard]] ToolResult<ClusterNode> coordinator(const std::string& key,
@@ -86,6 +103,10 @@ class AdminClient {
 
   // The nodes, fresh on the first call and after forget_nodes().
   [[nodiscard]] ToolResult<std::vector<ClusterNode>> nodes();
+  // The ids of the nodes, or of those `among` them, that are there. Waits until each one answers or
+  // is no longer listed.
+  [[nodiscard]] ToolResult<std::set<int32_t>> live_nodes(
+      const std::optional<std::set<int32_t>>& among = {});
   [[nodiscard]] ToolResult<int32_t> controller_id();
   [[nodiscard]] ToolResult<std::string> cluster_id();
   void forget_nodes() { nodes_.clear(); }
@@ -109,9 +130,14 @@ class AdminClient {
 
  private:
   using Link = BrokerLink;
+  enum class Retry { SameNode, Rerouted };
+  static constexpr ErrorCode needs_rerouting = ErrorCode::BrokerNotAvailable;
 
+  template <Message Response, Message Request>
+  [[nodiscard]] ToolResult<Response> exchange(int32_t node, const Request& request,
+                                              int16_t highest_version, Retry retry);
   // Runs `attempt` on a link to the node until it succeeds, fails for good, or the time is over.
-  [[nodiscard]] ToolResult<> call(int32_t node, ApiKey key,
+  [[nodiscard]] ToolResult<> call(int32_t node, ApiKey key, Retry retry,
                                   const std::function<Result<>(Link&)>& attempt);
   [[nodiscard]] bool answers(const HostPort& address);
   [[nodiscard]] ToolError give_up(ApiKey key, const Error& last) const;
@@ -138,10 +164,10 @@ class AdminClient {
 };
 
 template <Message Response, Message Request>
-ToolResult<Response> AdminClient::ask(int32_t node, const Request& request,
-                                      int16_t highest_version) {
+ToolResult<Response> AdminClient::exchange(int32_t node, const Request& request,
+                                           int16_t highest_version, Retry retry) {
   Response response;
-  auto done = call(node, Request::key, [&](Link& link) -> Result<> {
+  auto done = call(node, Request::key, retry, [&](Link& link) -> Result<> {
     auto answer = TRY(link.ask<Response>(request, request_timeout_ms(), highest_version));
     last_frame_ = link.last_frame();
     response = std::move(answer);
@@ -153,13 +179,13 @@ ToolResult<Response> AdminClient::ask(int32_t node, const Request& request,
   return response;
 }
 
-template <Message Response, Message Request, class Again>
-ToolResult<Response> AdminClient::ask_again(int32_t node, const Request& request, Again again) {
+template <class Round, class Again>
+auto AdminClient::with_rerouting(Round round, Again again) -> decltype(round()) {
   Patience patience(api_timeout_ms_, network_.retry_backoff);
   for (;;) {
-    auto response = ask<Response>(node, request);
-    if (!response || !again(*response) || !patience.wait()) {
-      return response;
+    auto result = round();
+    if (!(result ? again(*result) : result.error().code == needs_rerouting) || !patience.wait()) {
+      return result;
     }
     forget_nodes();
   }

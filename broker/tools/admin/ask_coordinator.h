@@ -1,5 +1,5 @@
-// Asks the coordinator of a group or a transactional id; again while it is loading, has just moved,
-// or is still busy with the transaction before.
+// Asks the coordinator of a group or a transactional id; again while it is loading, has just moved
+// or died, or is still busy with the transaction before.
 #pragma once
 
 #include <cstdint>
@@ -20,14 +20,12 @@ template <class Response, CoordinatorType type = CoordinatorType::Group, class R
 ToolResult<Response> ask_coordinator(AdminClient& client, const std::string& key,
                                      const Request& request, ErrorOf error_of,
                                      int16_t highest_version = Request::max_version) {
-  Patience patience(client.api_timeout_ms());
-  for (;;) {
-    auto coordinator = TRY(client.coordinator(key, type));
-    auto response = client.ask<Response>(coordinator.id, request, highest_version);
-    if (!response || !is_moving(error_of(*response)) || !patience.wait()) {
-      return response;
-    }
-  }
+  const auto round = [&]() -> ToolResult<Response> {
+    const auto coordinator = TRY(client.coordinator(key, type));
+    return client.ask_once<Response>(coordinator.id, request, highest_version);
+  };
+  return client.with_rerouting(
+      round, [&](const Response& response) { return is_moving(error_of(response)); });
 }
 
 }  // namespace kafka

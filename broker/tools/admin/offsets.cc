@@ -15,6 +15,9 @@ std::map<int32_t, ListOffsetsRequest> by_leader(const std::map<TopicPartition, i
                                                 int64_t timestamp, int32_t timeout_ms) {
   std::map<int32_t, ListOffsetsRequest> requests;
   for (const auto& [partition, leader] : leaders) {
+    if (leader < 0) {
+      continue;
+    }
     ListOffsetsRequest& request = requests[leader];
     request.replica_id = -1;
     request.timeout_ms = timeout_ms;
@@ -24,6 +27,27 @@ std::map<int32_t, ListOffsetsRequest> by_leader(const std::map<TopicPartition, i
     request.topics.back().partitions.push_back({partition.partition, -1, timestamp});
   }
   return requests;
+}
+
+ToolResult<FoundOffsets> ask_for_offsets(AdminClient& client,
+                                         const std::vector<TopicPartition>& partitions,
+                                         int64_t timestamp) {
+  const auto leaders = TRY(find_leaders(client, partitions));
+  FoundOffsets found;
+  for (const TopicPartition& partition : partitions) {
+    found[partition].error = leaders.contains(partition) ? ErrorCode::LeaderNotAvailable
+                                                         : ErrorCode::UnknownTopicOrPartition;
+  }
+  for (const auto& [leader, request] : by_leader(leaders, timestamp, client.request_timeout_ms())) {
+    auto response = TRY(client.ask_once<ListOffsetsResponse>(leader, request));
+    for (const auto& topic : response.topics) {
+      for (const auto& partition : topic.partitions) {
+        found[{topic.name, partition.partition_index}] = {
+            partition.offset, partition.timestamp, static_cast<ErrorCode>(partition.error_code)};
+      }
+    }
+  }
+  return found;
 }
 
 }  // namespace
@@ -41,7 +65,7 @@ ToolResult<std::map<TopicPartition, int32_t>> find_leaders(
   for (const auto& topic : response.topics) {
     for (const auto& partition : topic.partitions) {
       TopicPartition name{topic.name.value_or(""), partition.partition_index};
-      if (partition.leader_id >= 0 && wanted.contains(name)) {
+      if (wanted.contains(name)) {
         leaders.emplace(std::move(name), partition.leader_id);
       }
     }
@@ -52,24 +76,15 @@ ToolResult<std::map<TopicPartition, int32_t>> find_leaders(
 ToolResult<FoundOffsets> list_offsets(AdminClient& client,
                                       const std::vector<TopicPartition>& partitions,
                                       int64_t timestamp) {
-  FoundOffsets found;
   if (partitions.empty()) {
-    return found;
+    return FoundOffsets();
   }
-  for (const TopicPartition& partition : partitions) {
-    found[partition].error = ErrorCode::UnknownTopicOrPartition;
-  }
-  auto leaders = TRY(find_leaders(client, partitions));
-  for (const auto& [leader, request] : by_leader(leaders, timestamp, client.request_timeout_ms())) {
-    auto response = TRY(client.ask<ListOffsetsResponse>(leader, request));
-    for (const auto& topic : response.topics) {
-      for (const auto& partition : topic.partitions) {
-        found[{topic.name, partition.partition_index}] = {
-            partition.offset, partition.timestamp, static_cast<ErrorCode>(partition.error_code)};
-      }
-    }
-  }
-  return found;
+  return client.with_rerouting([&] { return ask_for_offsets(client, partitions, timestamp); },
+                               [](const FoundOffsets& found) {
+                                 return std::ranges::any_of(found, [](const auto& entry) {
+                                   return is_leader_changing(entry.second.error);
+                                 });
+                               });
 }
 
 }  // namespace kafka

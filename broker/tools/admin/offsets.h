@@ -18,13 +18,18 @@ struct FoundOffset {
 };
 using FoundOffsets = std::map<TopicPartition, FoundOffset>;
 
-// Asks each leader once, at the most recent version both sides know. A partition without a leader,
+// Asks the leaders, at the most recent version both sides know. A partition without a leader,
 // or that does not exist, has an error of its own.
 [[nodiscard]] ToolResult<FoundOffsets> list_offsets(AdminClient& client,
                                                     const std::vector<TopicPartition>& partitions,
                                                     int64_t timestamp);
 
-// The leader of each partition; missing ones are left out.
+// Whether a leader's answer says that another try, after a fresh look at the leaders, will do.
+[[nodiscard]] inline bool is_leader_changing(ErrorCode code) {
+  return code == ErrorCode::NotLeaderOrFollower || code == ErrorCode::OffsetNotAvailable;
+}
+
+// The leader of each partition, or -1. Partitions that do not exist are left out.
 [[nodiscard]] ToolResult<std::map<TopicPartition, int32_t>> find_leaders(
     AdminClient& client, const std::vector<TopicPartition>& partitions);
 

@@ -74,6 +74,10 @@ ToolResult<std::map<TopicPartition, Outcome>> delete_records(AdminClient& client
   }
   std::map<int32_t, DeleteRecordsRequest> requests;
   for (const auto& [partition, leader] : *leaders) {
+    if (leader < 0) {
+      outcomes[partition].error = ErrorCode::LeaderNotAvailable;
+      continue;
+    }
     auto& request = requests[leader];
     request.timeout_ms = client.request_timeout_ms();
     if (request.topics.empty() || request.topics.back().name != partition.topic) {
@@ -82,7 +86,7 @@ ToolResult<std::map<TopicPartition, Outcome>> delete_records(AdminClient& client
     request.topics.back().partitions.push_back({partition.partition, wanted.at(partition)});
   }
   for (const auto& [leader, request] : requests) {
-    auto response = TRY(client.ask<DeleteRecordsResponse>(leader, request));
+    auto response = TRY(client.ask_once<DeleteRecordsResponse>(leader, request));
     for (const auto& topic : response.topics) {
       for (const auto& partition : topic.partitions) {
         outcomes[{topic.name, partition.partition_index}] = {
@@ -96,7 +100,12 @@ ToolResult<std::map<TopicPartition, Outcome>> delete_records(AdminClient& client
 ToolResult<> delete_records(AdminClient& client, const Options& options) {
   const auto wanted = TRY(read_wanted(options.text_or("offset-json-file", "")));
   fmt::print("Executing records delete operation\n");
-  const auto outcomes = delete_records(client, wanted);
+  const auto outcomes = client.with_rerouting(
+      [&] { return delete_records(client, wanted); },
+      [](const auto& all) {
+        return std::ranges::any_of(
+            all, [](const auto& entry) { return is_leader_changing(entry.second.error); });
+      });
   if (!outcomes) {
     return std::unexpected(outcomes.error());
   }

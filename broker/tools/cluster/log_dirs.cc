@@ -63,11 +63,6 @@ ToolResult<ordered_json> broker_json(AdminClient& client, int32_t broker,
 }
 
 ToolResult<std::set<int32_t>> chosen_brokers(AdminClient& client, const Options& options) {
-  auto nodes = TRY(client.nodes());
-  std::set<int32_t> known;
-  for (const ClusterNode& node : nodes) {
-    known.insert(node.id);
-  }
   std::set<int32_t> chosen;
   for (const std::string& text : split(options.text_or("broker-list", ""), ',')) {
     const auto number = parse_number(trim(text), INT32_MIN, INT32_MAX);
@@ -79,16 +74,20 @@ ToolResult<std::set<int32_t>> chosen_brokers(AdminClient& client, const Options&
       chosen.insert(static_cast<int32_t>(*number));
     }
   }
+  const auto live = TRY(client.live_nodes(chosen.empty() ? std::nullopt : std::optional(chosen)));
   std::vector<int32_t> missing;
-  std::ranges::set_difference(chosen, known, std::back_inserter(missing));
+  std::ranges::set_difference(chosen, live, std::back_inserter(missing));
   if (!missing.empty()) {
-    const std::vector<int32_t> all(known.begin(), known.end());
+    const auto nodes = TRY(client.nodes());
+    std::vector<int32_t> all;
+    std::ranges::transform(nodes, std::back_inserter(all), &ClusterNode::id);
+    std::ranges::sort(all);
     return tool_failure(
         "", fmt::format("ERROR: The given brokers do not exist from --broker-list: {}. Current "
                         "existent brokers: {}",
                         join_with(",", missing), join_with(",", all)));
   }
-  return chosen.empty() ? known : chosen;
+  return live;
 }
 
 ToolResult<> describe_log_dirs(AdminClient& client, const Options& options) {

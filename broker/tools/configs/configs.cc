@@ -103,9 +103,9 @@ ToolResult<std::vector<std::string>> all_names(AdminClient& client, const std::s
     return names;
   }
   if (type == "brokers" || type == "broker-loggers") {
-    auto nodes = TRY(client.nodes());
-    for (const ClusterNode& node : nodes) {
-      names.push_back(std::to_string(node.id));
+    const auto nodes = TRY(client.live_nodes());
+    for (const int32_t node : nodes) {
+      names.push_back(std::to_string(node));
     }
     if (type == "brokers") {
       names.emplace_back();  // and the default of all
@@ -131,10 +131,8 @@ ToolResult<std::optional<std::string>> absence(AdminClient& client, const Config
     return known ? std::nullopt : std::optional(sentence);
   }
   if (entity.type == "brokers" || entity.type == "broker-loggers") {
-    auto nodes = TRY(client.nodes());
-    const bool known = std::ranges::any_of(
-        nodes, [&](const ClusterNode& node) { return std::to_string(node.id) == *entity.name; });
-    return known ? std::nullopt : std::optional(sentence);
+    const auto live = TRY(client.live_nodes(std::set{node_for(entity)}));
+    return live.empty() ? std::optional(sentence) : std::nullopt;
   }
   auto names = TRY(resource_names(client, resource_type(entity.type)));
   const bool known = std::ranges::find(names, *entity.name) != names.end();

@@ -138,12 +138,12 @@ auto& topic_entry(Topics& topics, const std::string& name) {
 ToolResult<std::vector<GroupListing>> list_all_groups(AdminClient& client,
                                                       const std::vector<std::string>& states,
                                                       const std::vector<std::string>& types) {
-  auto nodes = TRY(client.nodes());
+  const auto nodes = TRY(client.live_nodes());
   const ListGroupsRequest request{states, types};
   std::vector<GroupListing> groups;
-  for (const ClusterNode& node : nodes) {
+  for (const int32_t node : nodes) {
     auto response = client.ask_again<ListGroupsResponse>(
-        node.id, request,
+        node, request,
         [](const ListGroupsResponse& answer) { return is_moving(answer.error_code); });
     if (!response) {
       return std::unexpected(std::move(response.error()));

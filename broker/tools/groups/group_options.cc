@@ -175,7 +175,7 @@ OptionParser group_option_parser() {
       .optional_value("type", "types",
                       "With --list: print the kind of group, only these if any are given.");
   add_reset_options(parser)
-      .number("timeout", "ms", "How long to wait for the cluster (5000).", ValueType::Int64)
+      .number("timeout", "ms", "How long to wait for the cluster (30000).", ValueType::Int64)
       .help_and_version();
   return parser;
 }

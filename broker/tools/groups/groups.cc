@@ -24,7 +24,7 @@ namespace kafka {
 
 namespace {
 
-constexpr int64_t timeout_ms = 5000;
+constexpr int64_t timeout_ms = 30'000;
 
 // --- list ----------------------------------------------------------------------------------------
 

@@ -35,9 +35,12 @@ ToolResult<std::map<TopicPartition, int64_t>> offsets_at(AdminClient& client,
   }
   std::map<TopicPartition, int64_t> offsets;
   std::vector<std::string> missing;
+  std::vector<std::string> leaderless;
   for (const auto& [partition, entry] : *found) {
     if (entry.error == ErrorCode::UnknownTopicOrPartition) {
       missing.push_back(kafka::to_string(partition));
+    } else if (entry.error == ErrorCode::LeaderNotAvailable) {
+      leaderless.push_back(kafka::to_string(partition));
     } else if (entry.error != ErrorCode::None) {
       return std::unexpected(server_error(static_cast<int16_t>(entry.error)));
     }
@@ -47,6 +50,11 @@ ToolResult<std::map<TopicPartition, int64_t>> offsets_at(AdminClient& client,
     return tool_failure(
         exception_of(ErrorCode::UnknownTopicOrPartition),
         fmt::format("The partitions \"{}\" do not exist", fmt::join(missing, ", ")));
+  }
+  if (!leaderless.empty()) {
+    return tool_failure(
+        exception_of(ErrorCode::LeaderNotAvailable),
+        fmt::format("The partitions \"{}\" have no leader", fmt::join(leaderless, ",")));
   }
   return offsets;
 }

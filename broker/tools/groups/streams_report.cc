@@ -134,8 +134,8 @@ ToolResult<> print_streams_lag(AdminClient& client, const StreamsDescription& gr
   Rows rows;
   for (const auto& [partition, end] : ends) {
     const ErrorCode error = end.error != ErrorCode::None ? end.error : starts[partition].error;
-    if (error == ErrorCode::UnknownTopicOrPartition) {
-      continue;  // an input may have fewer partitions than its subtopology has tasks
+    if (error == ErrorCode::UnknownTopicOrPartition || error == ErrorCode::LeaderNotAvailable) {
+      continue;  // an input may be offline, or have fewer partitions than its subtopology has tasks
     }
     if (error != ErrorCode::None) {
       return std::unexpected(server_error(static_cast<int16_t>(error)));

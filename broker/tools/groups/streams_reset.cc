@@ -104,14 +104,28 @@ ToolResult<> require_no_members(AdminClient& client, const std::string& id, bool
                   id, list_text(members)));
 }
 
+// Without a leader there is no offset to reset to.
+ToolResult<FoundOffsets> online_offsets(AdminClient& client,
+                                        const std::vector<TopicPartition>& partitions,
+                                        int64_t timestamp) {
+  auto found = TRY(list_offsets(client, partitions, timestamp));
+  for (const auto& [partition, entry] : found) {
+    if (entry.error == ErrorCode::LeaderNotAvailable) {
+      return tool_failure(exception_of(entry.error),
+                          kafka::to_string(partition) + " has no leader");
+    }
+  }
+  return found;
+}
+
 // Offsets as they are found in the logs; the tool says where it had to choose another one.
 ToolResult<NewOffsets> within_logs(AdminClient& client, const NewOffsets& wanted) {
   std::vector<TopicPartition> partitions;
   for (const auto& [partition, offset] : wanted) {
     partitions.push_back(partition);
   }
-  auto earliest = TRY(list_offsets(client, partitions, earliest_offset));
-  auto latest = TRY(list_offsets(client, partitions, latest_offset));
+  auto earliest = TRY(online_offsets(client, partitions, earliest_offset));
+  auto latest = TRY(online_offsets(client, partitions, latest_offset));
   NewOffsets offsets;
   for (const auto& [partition, offset] : wanted) {
     const int64_t low = earliest[partition].offset;
@@ -130,8 +144,8 @@ ToolResult<NewOffsets> within_logs(AdminClient& client, const NewOffsets& wanted
 
 ToolResult<NewOffsets> at_time(AdminClient& client, const std::vector<TopicPartition>& partitions,
                                int64_t time) {
-  const auto found = TRY(list_offsets(client, partitions, time));
-  auto latest = TRY(list_offsets(client, partitions, latest_offset));
+  const auto found = TRY(online_offsets(client, partitions, time));
+  auto latest = TRY(online_offsets(client, partitions, latest_offset));
   NewOffsets offsets;
   for (const auto& [partition, entry] : found) {
     offsets[partition] = entry.offset;
@@ -149,7 +163,7 @@ ToolResult<NewOffsets> at_time(AdminClient& client, const std::vector<TopicParti
 ToolResult<NewOffsets> shifted_by(AdminClient& client, const std::string& group,
                                   const std::vector<TopicPartition>& partitions, int64_t count) {
   const auto committed = TRY(committed_offsets(client, group));
-  const auto latest = TRY(list_offsets(client, partitions, latest_offset));
+  const auto latest = TRY(online_offsets(client, partitions, latest_offset));
   NewOffsets wanted;
   for (const auto& [partition, end] : latest) {
     const auto known = committed.find(partition);
@@ -192,9 +206,9 @@ ToolResult<NewOffsets> input_offsets(AdminClient& client, const Options& options
   if (const auto path = options.text("from-file")) {
     return from_file(client, group, partitions, *path);
   }
-  const auto found = TRY(list_offsets(client, partitions,
-                                      options.has("to-latest") ? latest_offset  //
-                                                               : earliest_offset));
+  const auto found = TRY(online_offsets(client, partitions,
+                                        options.has("to-latest") ? latest_offset  //
+                                                                 : earliest_offset));
   NewOffsets offsets;
   for (const auto& [partition, entry] : found) {
     offsets[partition] = entry.offset;
@@ -248,7 +262,7 @@ ToolResult<NewOffsets> plan_intermediate(AdminClient& client, const Options& opt
   fmt::print("Following intermediate topics offsets will be reset to end (for consumer group {})\n",
              options.text_or("application-id", ""));
   const auto partitions = TRY(named_partitions(client, topics));
-  const auto ends = TRY(list_offsets(client, partitions, latest_offset));
+  const auto ends = TRY(online_offsets(client, partitions, latest_offset));
   for (const auto& [partition, end] : ends) {
     fmt::print("Topic: {}\n", partition.topic);
     offsets[partition] = end.offset;

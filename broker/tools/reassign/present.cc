@@ -167,7 +167,11 @@ ToolResult<ReplicaPlaces> replica_places(AdminClient& client, const std::set<int
   ReplicaPlaces places;
   DescribeLogDirsRequest request;
   request.topics = std::nullopt;  // all
-  for (const int32_t broker : brokers) {
+  const auto live = client.live_nodes(brokers);
+  if (!live) {
+    return failed_future(live.error());
+  }
+  for (const int32_t broker : *live) {
     const auto response = client.ask<DescribeLogDirsResponse>(broker, request);
     if (!response) {
       return failed_future(response.error());
@@ -231,14 +235,11 @@ ToolResult<> throttle_directories(AdminClient& client, const std::set<int32_t>& 
 }
 
 ToolResult<> clear_throttles(AdminClient& client, const ReassignmentPlan& plan) {
-  const auto nodes = client.nodes();
+  const auto nodes = client.live_nodes();
   if (!nodes) {
     return failed_future(nodes.error());
   }
-  std::set<int32_t> brokers;
-  for (const ClusterNode& node : *nodes) {
-    brokers.insert(node.id);
-  }
+  std::set<int32_t> brokers = *nodes;
   std::map<std::string, std::vector<ConfigChange>> topics;
   for (const auto& [partition, replicas] : plan) {
     brokers.insert(replicas.replicas.begin(), replicas.replicas.end());

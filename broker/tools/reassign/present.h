@@ -35,10 +35,11 @@ struct ReplicaPlace {
   std::string moving_to;  // "": it stays
 };
 using ReplicaPlaces = std::map<std::pair<TopicPartition, int32_t>, ReplicaPlace>;
+// Leaves out the replicas of dead brokers.
 [[nodiscard]] ToolResult<ReplicaPlaces> replica_places(AdminClient& client,
                                                        const std::set<int32_t>& brokers);
 
-// Fills in the directories.
+// Fills in the directories. On a dead broker they stay "any".
 [[nodiscard]] ToolResult<> add_directories(AdminClient& client, ReassignmentPlan& plan);
 
 // ---- Throttles ----

@@ -57,9 +57,9 @@ ToolResult<> generate(AdminClient& client, const Options& options) {
   const auto topics = TRY(read_topics_to_move(options.text_or("topics-to-move-json-file", "")));
   const auto brokers = TRY(parse_broker_list(options.text_or("broker-list", "")));
   auto present = TRY(present_replicas(client, topics));
+  TRY(add_directories(client, present));
   const auto proposed =
       TRY(propose_replicas(client, present, brokers, options.has("disable-rack-aware")));
-  TRY(add_directories(client, present));
   fmt::print("Current partition replica assignment\n{}\n\n", to_json(present));
   fmt::print("Proposed partition reassignment configuration\n{}\n", to_json(proposed));
   return {};

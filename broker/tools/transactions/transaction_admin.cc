@@ -65,6 +65,9 @@ ToolResult<std::map<int32_t, std::vector<TopicPartition>>> by_broker(
       return std::unexpected(
           server_error(static_cast<int16_t>(ErrorCode::UnknownTopicOrPartition)));
     }
+    if (leader->second < 0) {
+      return std::unexpected(server_error(static_cast<int16_t>(ErrorCode::LeaderNotAvailable)));
+    }
     groups[leader->second].push_back(partition);
   }
   return groups;
@@ -94,20 +97,20 @@ std::optional<int16_t> marker_error(const WriteTxnMarkersResponse& response) {
 ToolResult<std::vector<TransactionListing>> list_transactions(
     AdminClient& client, const ListTransactionsRequest& request) {
   std::vector<TransactionListing> listings;
-  const auto brokers = TRY(client.nodes());
-  for (const ClusterNode& broker : brokers) {
+  const auto brokers = TRY(client.live_nodes());
+  for (const int32_t broker : brokers) {
     auto response = TRY(client.ask_again<ListTransactionsResponse>(
-        broker.id, request, [](const ListTransactionsResponse& answer) {
+        broker, request, [](const ListTransactionsResponse& answer) {
           return answer.error_code == static_cast<int16_t>(ErrorCode::CoordinatorLoadInProgress);
         }));
     if (response.error_code != 0) {
       return failed_with(response.error_code,
                          fmt::format("ListTransactions request sent to broker {} failed with an "
                                      "unexpected exception",
-                                     broker.id));
+                                     broker));
     }
     for (auto& transaction : response.transaction_states) {
-      listings.push_back({broker.id, std::move(transaction)});
+      listings.push_back({broker, std::move(transaction)});
     }
   }
   std::ranges::sort(listings, {}, [](const TransactionListing& listing) {
@@ -147,10 +150,19 @@ ToolResult<TransactionDescription> describe_transaction(AdminClient& client,
 ToolResult<ActiveProducers> describe_producers(AdminClient& client,
                                                const std::vector<TopicPartition>& partitions,
                                                std::optional<int32_t> broker) {
+  using Responses = std::vector<DescribeProducersResponse>;
+  const auto round = [&]() -> ToolResult<Responses> {
+    Responses responses;
+    const auto groups = TRY(by_broker(client, partitions, broker));
+    for (const auto& [id, asked] : groups) {
+      auto response = TRY(client.ask_once<DescribeProducersResponse>(id, request_for(asked)));
+      responses.push_back(std::move(response));
+    }
+    return responses;
+  };
+  auto responses = TRY(client.with_rerouting(round, [](const Responses&) { return false; }));
   ActiveProducers producers;
-  const auto groups = TRY(by_broker(client, partitions, broker));
-  for (const auto& [id, asked] : groups) {
-    auto response = TRY(client.ask<DescribeProducersResponse>(id, request_for(asked)));
+  for (auto& response : responses) {
     for (auto& topic : response.topics) {
       for (auto& partition : topic.partitions) {
         if (partition.error_code != 0) {
@@ -176,23 +188,23 @@ ToolResult<> abort_transaction(AdminClient& client, const AbortTransaction& what
                              .producer_epoch = what.producer_epoch,
                              .topics = {{what.partition.topic, {what.partition.partition}}},
                              .coordinator_epoch = what.coordinator_epoch});
-  Patience patience(client.api_timeout_ms());
-  for (;;) {
+  const auto round = [&]() -> ToolResult<WriteTxnMarkersResponse> {
     const auto leader = TRY(by_broker(client, {what.partition}, std::nullopt));
-    const auto response = TRY(client.ask<WriteTxnMarkersResponse>(leader.begin()->first, request));
-    const auto code = marker_error(response);
-    if (!code) {
-      return tool_failure("org.apache.kafka.common.KafkaException",
-                          "WriteTxnMarkers response included unexpected entries");
-    }
-    if (*code == 0) {
-      return {};
-    }
-    const bool moved = static_cast<ErrorCode>(*code) == ErrorCode::NotLeaderOrFollower;
-    if (!moved || !patience.wait()) {
-      return failed_with(*code, sentence_of_abort(what, *code));
-    }
+    return client.ask_once<WriteTxnMarkersResponse>(leader.begin()->first, request);
+  };
+  const auto has_moved = [](const WriteTxnMarkersResponse& answer) {
+    return is_leader_changing(static_cast<ErrorCode>(marker_error(answer).value_or(0)));
+  };
+  const auto response = TRY(client.with_rerouting(round, has_moved));
+  const auto code = marker_error(response);
+  if (!code) {
+    return tool_failure("org.apache.kafka.common.KafkaException",
+                        "WriteTxnMarkers response included unexpected entries");
   }
+  if (*code != 0) {
+    return failed_with(*code, sentence_of_abort(what, *code));
+  }
+  return {};
 }
 
 ToolResult<> terminate_transaction(AdminClient& client, const std::string& id) {
