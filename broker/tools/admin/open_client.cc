@@ -1,14 +1,11 @@
 #include "broker/tools/admin/open_client.h"
 
+#include "broker/tools/client/given_properties.h"
+
 namespace kafka {
 
 ToolResult<AdminClient> open_client(const Options& options) {
-  ClientProperties properties;
-  const bool old_name = !options.has("command-config");  // what some tools called it
-  if (const auto path = options.text(old_name ? "admin.config" : "command-config")) {
-    auto read = TRY(read_client_properties(*path));
-    properties = std::move(read);
-  }
+  const auto properties = TRY(file_properties(options.text("command-config")));
   if (const auto controllers = options.text("bootstrap-controller")) {
     return AdminClient::make(*controllers, properties, EndpointKind::Controller);
   }

@@ -9,8 +9,8 @@
 
 namespace kafka {
 
-// Renames what Java has another name for. If both names are given, librdkafka's wins: the tools
-// fill in their own defaults under Java's.
+// Renames what Java has another name for. If both names are given, Java's wins, as it does
+// with Apache Kafka's tools.
 [[nodiscard]] ClientProperties with_java_names(ClientProperties properties);
 
 // What the tools honor although Java has no name for it.

@@ -2,6 +2,7 @@
 #include <fmt/core.h>
 
 #include "broker/tools/admin/open_client.h"
+#include "broker/tools/client/given_properties.h"
 #include "broker/tools/common/console.h"
 #include "broker/tools/common/subcommands.h"
 #include "broker/tools/common/table.h"
@@ -27,8 +28,8 @@ CommandParser cluster_parser() {
        .short_name = "-C",
        .doc = "host:port,... of controllers.",
        .group = "bootstrap"},
-      {.name = "--config", .short_name = "-c", .doc = "Deprecated: --command-config."},
-      {.name = "--command-config", .short_name = {}, .doc = "Properties for the connection."}};
+      {.name = "--config", .short_name = {}, .doc = "Deprecated: --command-config."},
+      {.name = "--command-config", .short_name = "-c", .doc = "Properties for the connection."}};
   auto with_id = connection;
   with_id.push_back(
       {.name = "--id", .short_name = "-i", .required = true, .doc = "The broker's id."});
@@ -45,13 +46,8 @@ CommandParser cluster_parser() {
 }
 
 ToolResult<AdminClient> open_cluster_client(const ParsedCommand& command) {
-  ClientProperties properties;
-  const auto path =
-      command.has("--command-config") ? command.text("--command-config") : command.text("--config");
-  if (path) {
-    auto read = TRY(read_client_properties(*path));
-    properties = std::move(read);
-  }
+  const std::string file = TRY(command.name_in_use("--command-config", "--config"));
+  const auto properties = TRY(file_properties(command.text(file)));
   return open_client(command, properties);
 }
 

@@ -161,11 +161,6 @@ ToolResult<> print_election(const Election& election, const ElectLeadersResponse
 
 ToolResult<> elect_leaders(const Options& options) {
   const auto election = TRY(wanted_election(options));
-  if (options.has("admin.config")) {
-    fmt::print(
-        "Option --admin.config has been deprecated and will be removed in a future version. Use "
-        "--command-config instead.\n");
-  }
   auto client = TRY(open_client(options));
   const auto response = TRY(client.ask<ElectLeadersResponse>(
       controller_node, election_request(election, client.request_timeout_ms())));
@@ -181,7 +176,7 @@ int run_leader_election(const Words& words) {
   OptionParser parser("Asks the controller to elect the leaders of partitions.");
   parser.value("bootstrap-server", "host:port,...", "Brokers to ask first. Required.")
       .value("command-config", "file", "Properties for the connection.")
-      .value("admin.config", "file", "Deprecated: --command-config.")
+      .deprecated("admin.config")
       .value("election-type", "PREFERRED or UNCLEAN",
              "preferred: the preferred replica. unclean: any live replica, if no in-sync replica "
              "is left. Required.")
@@ -194,6 +189,9 @@ int run_leader_election(const Words& words) {
   auto options = read_command_line(parser, words);
   if (!options) {
     return options.error();
+  }
+  if (const auto complaint = options->adopt_deprecated()) {
+    return print_usage(parser, *complaint);
   }
   const auto done = elect_leaders(*options);
   return done ? 0 : print_failure(done.error());

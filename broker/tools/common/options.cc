@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <utility>
 
 #include "broker/tools/common/console.h"
 #include "broker/tools/common/text.h"
@@ -103,6 +104,30 @@ ToolResult<> Options::check_values() const {
     }
   }
   return {};
+}
+
+std::optional<std::string> Options::adopt_deprecated(const DeprecationWording& wording) {
+  std::string warnings;
+  for (const OptionSpec& spec : *specs_) {
+    if (spec.new_name.empty() || !has(spec.name)) {
+      continue;
+    }
+    if (!values_.try_emplace(spec.new_name, values_.at(spec.name)).second) {
+      return fmt::format(fmt::runtime(wording.conflict), spec.name, spec.new_name);
+    }
+    values_.erase(spec.name);
+    warnings += fmt::format(fmt::runtime(wording.warning), spec.name, spec.new_name) + "\n";
+  }
+  fmt::print("{}", warnings);
+  return std::nullopt;
+}
+
+OptionParser& OptionParser::deprecated(std::string name) {
+  OptionSpec old = specs_.back();
+  old.new_name = std::exchange(old.name, std::move(name));
+  old.doc = fmt::format("Deprecated: --{}.", old.new_name);
+  specs_.push_back(std::move(old));
+  return *this;
 }
 
 OptionParser& OptionParser::flag(std::string name, std::string doc) {

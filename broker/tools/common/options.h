@@ -32,6 +32,15 @@ struct OptionSpec {
   std::string doc;
   ValueType type = ValueType::Text;
   bool repeatable = false;
+  std::string new_name = {};  // of a deprecated option
+};
+
+// What a tool says about a deprecated option. {0} is its name, {1} the new one.
+struct DeprecationWording {
+  std::string_view warning =
+      "Option --{0} has been deprecated and will be removed in a future version. Use --{1} "
+      "instead.";
+  std::string_view conflict = R"(Option "[{0}]" can't be used with option "[{1}]")";
 };
 
 class Options {
@@ -48,6 +57,10 @@ class Options {
 
   // "Cannot parse argument 'x' of option partitions", "Found multiple arguments for option ...".
   [[nodiscard]] ToolResult<> check_values() const;
+
+  // Gives the values of deprecated options to their new names, with a warning on stdout for each.
+  // Returns a complaint instead if an option has both of its names.
+  [[nodiscard]] std::optional<std::string> adopt_deprecated(const DeprecationWording& wording = {});
 
  private:
   friend class OptionParser;
@@ -69,6 +82,8 @@ class OptionParser {
                        ValueType type = ValueType::Int32);
   OptionParser& repeated(std::string name, std::string value_name, std::string doc);
   OptionParser& optional_value(std::string name, std::string value_name, std::string doc);
+  // An old name of the option that was added last. See Options::adopt_deprecated().
+  OptionParser& deprecated(std::string name);
   // --help and --version, which every tool has.
   OptionParser& help_and_version();
 

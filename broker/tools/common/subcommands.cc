@@ -84,6 +84,21 @@ std::vector<std::string> ParsedCommand::all(const std::string& name) const {
   return found == values.end() ? std::vector<std::string>{} : found->second;
 }
 
+ToolResult<std::string> ParsedCommand::name_in_use(const std::string& name,
+                                                   const std::string& old_name) const {
+  if (!has(old_name)) {
+    return name;
+  }
+  if (has(name)) {
+    return tool_failure(usage_error,
+                        fmt::format("{} and {} cannot be specified together.", name, old_name));
+  }
+  fmt::print(
+      "Option {} has been deprecated and will be removed in a future version. Use {} instead.\n",
+      old_name, name);
+  return old_name;
+}
+
 ToolResult<std::optional<int64_t>> ParsedCommand::number(const std::string& name, int64_t low,
                                                          int64_t high) const {
   const auto words = text(name);

@@ -52,6 +52,9 @@ struct ParsedCommand {
   [[nodiscard]] bool has(const std::string& name) const { return values.contains(name); }
   [[nodiscard]] std::optional<std::string> text(const std::string& name) const;
   [[nodiscard]] std::vector<std::string> all(const std::string& name) const;
+  // Which of an option's two names to read. The old one gets a warning; both are a usage_error.
+  [[nodiscard]] ToolResult<std::string> name_in_use(const std::string& name,
+                                                    const std::string& old_name) const;
   // A usage_error when it is none, or out of bounds.
   [[nodiscard]] ToolResult<std::optional<int64_t>> number(const std::string& name,
                                                           int64_t low = INT32_MIN,

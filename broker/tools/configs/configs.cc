@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cctype>
 
 #include "broker/config/config_def.h"
 #include "broker/tools/admin/open_client.h"
@@ -203,6 +204,10 @@ ToolResult<> describe(AdminClient& client, const ConfigEntity& entity, bool all)
 
 using Change = IncrementalAlterConfigsRequest::AlterableConfig;
 
+bool is_key_character(unsigned char c) {
+  return std::isalnum(c) != 0 || std::string_view("$._-").contains(static_cast<char>(c));
+}
+
 ToolResult<std::vector<Change>> changes_of(const Options& options) {
   std::vector<Change> changes;
   const auto pairs = parse_config_pairs(options.text_or("add-config", ""));
@@ -222,6 +227,12 @@ ToolResult<std::vector<Change>> changes_of(const Options& options) {
     }
     for (const auto& [name, value] : *file) {
       changes.push_back({name, operation_set, value});
+    }
+  }
+  for (const Change& change : changes) {
+    if (!std::ranges::all_of(change.name, is_key_character)) {
+      return tool_failure(illegal_argument,
+                          "Invalid character found for config key: " + change.name);
     }
   }
   for (const std::string& item : split(options.text_or("delete-config", ""), ',')) {
@@ -308,6 +319,9 @@ std::optional<std::string> plain_complaint(const Options& options,
   }
   if (entity.name && entity.name->empty() && entity.type != "brokers" && !have_quotas(entities)) {
     return fmt::format("There are no defaults of {}: give a name.", entity.type);
+  }
+  if (options.has("add-config") && options.has("add-config-file")) {
+    return "Only one of --add-config or --add-config-file must be specified";
   }
   if (options.has("alter") && !options.has("add-config") && !options.has("add-config-file") &&
       !options.has("delete-config")) {

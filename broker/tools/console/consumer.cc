@@ -171,7 +171,9 @@ int run_console_consumer(const Words& words) {
   if (const auto complaint = consumer_options_complaint(*options)) {
     return print_usage(parser, *complaint);
   }
-  print_consumer_warnings(*options);
+  if (const auto complaint = options->adopt_deprecated(consumer_deprecation)) {
+    return print_usage(parser, *complaint);
+  }
   if (auto checked = options->check_values(); !checked) {
     return print_uncaught(checked.error());
   }

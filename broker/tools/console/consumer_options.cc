@@ -3,12 +3,11 @@
 #include <fmt/core.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
-#include <array>
 #include <random>
 #include <set>
 #include <utility>
 
+#include "broker/tools/client/given_properties.h"
 #include "broker/tools/client/timestamps.h"
 #include "broker/tools/common/text.h"
 
@@ -28,21 +27,13 @@ std::optional<int64_t> parse_offset(std::string_view text) {
   return parse_number(text, 0, INT64_MAX);
 }
 
-ToolResult<> add_file(ClientProperties& into, const std::optional<std::string>& path) {
-  if (!path) {
-    return {};
-  }
-  auto read = TRY(read_client_properties(*path));
-  into.insert(read.begin(), read.end());
-  return {};
-}
-
 std::string random_group() {
   std::random_device random;
   return fmt::format("console-consumer-{}", std::uniform_int_distribution(0, 99'999)(random));
 }
 
-// --group, group.id as a property and in a file must name one group.
+// --group, group.id as a property and in a file must name one group. A reader of one
+// --partition must name none: it would overwrite the offsets of a group that it is no member of.
 std::optional<std::string> group_complaint(const Options& options, const ClientProperties& given,
                                            const ClientProperties& from_file,
                                            const char* old_file) {
@@ -55,13 +46,16 @@ std::optional<std::string> group_complaint(const Options& options, const ClientP
       groups.insert(found->second);
     }
   }
-  if (groups.size() < 2) {
-    return std::nullopt;
+  if (groups.size() > 1) {
+    return fmt::format(
+        "The group ids provided in different places (directly using '--group', via "
+        "'--consumer-property', or via '--{}') do not match. Detected group ids: '{}'",
+        old_file, fmt::join(groups, "', '"));
   }
-  return fmt::format(
-      "The group ids provided in different places (directly using '--group', via "
-      "'--consumer-property', or via '--{}') do not match. Detected group ids: '{}'",
-      old_file, fmt::join(groups, "', '"));
+  if (!groups.empty() && options.has("partition")) {
+    return "Options group and partition cannot be specified together.";
+  }
+  return std::nullopt;
 }
 
 void choose_reset(const Options& options, ConsumerPlan& plan) {
@@ -93,6 +87,10 @@ OptionParser consumer_option_parser() {
       .number("timeout-ms", "ms", "Exit if no record arrives for this long.", ValueType::Int64)
       .value("group", "id", "The consumer group. Defaults to a new group with a generated id.")
       .value("isolation-level", "level", "read_uncommitted (default) or read_committed.")
+      .repeated("command-property", "key=value", "A property of the consumer.")
+      .deprecated("consumer-property")
+      .value("command-config", "file", "Properties of the consumer.")
+      .deprecated("consumer.config")
       .value("formatter", "class",
              "DefaultMessageFormatter, LoggingMessageFormatter, "
              "NoOpMessageFormatter, OffsetsMessageFormatter, GroupMetadataMessageFormatter or "
@@ -102,12 +100,8 @@ OptionParser consumer_option_parser() {
                 "print.epoch, print.delivery, print.value (true or false), key.separator, "
                 "line.separator, headers.separator, null.literal, key.deserializer, "
                 "value.deserializer, headers.deserializer")
+      .deprecated("property")
       .value("formatter-config", "file", "A file of --formatter-property.")
-      .repeated("property", "key=value", "Deprecated: --formatter-property.")
-      .repeated("command-property", "key=value", "A property of the consumer.")
-      .value("command-config", "file", "Properties of the consumer.")
-      .repeated("consumer-property", "key=value", "Deprecated: --command-property.")
-      .value("consumer.config", "file", "Deprecated: --command-config.")
       .value("key-deserializer", "class", "One of Kafka's own, like LongDeserializer.")
       .value("value-deserializer", "class", "One of Kafka's own, like LongDeserializer.")
       .flag("skip-message-on-error", "Skip a record that cannot be printed.")
@@ -123,20 +117,8 @@ std::optional<std::string> consumer_options_complaint(const Options& options) {
   if (auto missing = missing_option(options, {"bootstrap-server"})) {
     return missing;
   }
-  constexpr auto exclusive = std::to_array<std::pair<std::string_view, std::string_view>>({
-      {"property", "formatter-property"},
-      {"consumer-property", "command-property"},
-      {"consumer.config", "command-config"},
-      {"from-beginning", "offset"},
-      {"group", "partition"},
-  });
-  for (const auto& [one, other] : exclusive) {
-    if (!options.has(one) || !options.has(other)) {
-      continue;
-    }
-    const bool plain = one == "from-beginning" || one == "group";
-    return fmt::format("Options {0}{1} and {0}{2} cannot be specified together.", plain ? "" : "--",
-                       one, other);
+  if (options.has("from-beginning") && options.has("offset")) {
+    return "Options from-beginning and offset cannot be specified together.";
   }
   if (options.has("offset") && !options.has("partition")) {
     return "The partition is required when offset is specified.";
@@ -153,36 +135,11 @@ std::optional<std::string> consumer_options_complaint(const Options& options) {
   return std::nullopt;
 }
 
-void print_consumer_warnings(const Options& options) {
-  constexpr auto replaced = std::to_array<std::pair<std::string_view, std::string_view>>({
-      {"property", "formatter-property"},
-      {"consumer-property", "command-property"},
-      {"consumer.config", "command-config"},
-  });
-  for (const auto& [old, modern] : replaced) {
-    warn_if_deprecated(options, old, modern);
-  }
-}
-
-void warn_if_deprecated(const Options& options, std::string_view old, std::string_view modern) {
-  if (options.has(old)) {
-    fmt::print(
-        "Option --{} is deprecated and will be removed in a future version. Use --{} instead.\n",
-        old, modern);
-  }
-}
-
 ToolResult<ConsumerPlan> given_consumer_plan(const Options& options, const char* old_file) {
   ConsumerPlan plan;
-  ClientProperties from_file;
-  for (const char* file : {"command-config", old_file}) {
-    TRY(add_file(from_file, options.text(file)));
-  }
-  ClientProperties given = parse_key_values(options.all("command-property"));
-  given.merge(parse_key_values(options.all("consumer-property")));
-  plan.complaint = group_complaint(options, given, from_file, old_file);
-  plan.properties = given;
-  plan.properties.insert(from_file.begin(), from_file.end());
+  const auto from_file = TRY(file_properties(options.text("command-config")));
+  plan.properties = overridden(from_file, options.all("command-property"));
+  plan.complaint = group_complaint(options, plan.properties, from_file, old_file);
   plan.properties["bootstrap.servers"] = options.text_or("bootstrap-server", "");
   return plan;
 }
@@ -209,15 +166,13 @@ ToolResult<ConsumerPlan> plan_consumer(const Options& options) {
 }
 
 ToolResult<ClientProperties> formatter_properties(const Options& options) {
-  ClientProperties properties = parse_key_values(options.all("formatter-property"));
-  properties.merge(parse_key_values(options.all("property")));
+  auto properties = TRY(file_properties(options.text("formatter-config")));
   for (const std::string part : {"key", "value"}) {
-    if (const auto name = options.text(part + "-deserializer")) {
-      properties.try_emplace(part + ".deserializer", *name);
+    if (const std::string name = options.text_or(part + "-deserializer", ""); !name.empty()) {
+      properties[part + ".deserializer"] = name;
     }
   }
-  TRY(add_file(properties, options.text("formatter-config")));
-  return properties;
+  return overridden(std::move(properties), options.all("formatter-property"));
 }
 
 }  // namespace kafka

@@ -15,16 +15,16 @@ namespace kafka {
 // What is wrong with the combination of options, or nullopt.
 [[nodiscard]] std::optional<std::string> consumer_options_complaint(const Options& options);
 
-// Sentences about options that are on their way out; Kafka prints them on stdout.
-void print_consumer_warnings(const Options& options);
-void warn_if_deprecated(const Options& options, std::string_view old, std::string_view modern);
+inline constexpr DeprecationWording consumer_deprecation = {
+    "Option --{0} is deprecated and will be removed in a future version. Use --{1} instead.",
+    "Options --{0} and --{1} cannot be specified together."};
 
 struct ConsumerPlan {
   ClientProperties properties;  // under Java's names
   std::optional<int32_t> partition;
   // Where to begin in it: -2 earliest, -1 latest, or an offset.
   int64_t offset = -1;
-  // What --group, --command-property and files disagree about, as a complaint; else nullopt.
+  // What is wrong with the group, however it was given; else nullopt.
   std::optional<std::string> complaint;
   // --from-beginning beside another auto.offset.reset: a sentence without the table.
   std::optional<std::string> conflict;

@@ -26,6 +26,9 @@ namespace {
 
 constexpr std::string_view error_logger =
     "org.apache.kafka.clients.producer.internals.ErrorLoggingCallback";
+constexpr DeprecationWording producer_deprecation = {
+    "Warning: --{0} is deprecated and will be removed in a future version. Use --{1} instead.",
+    "Options --{1} and --{0} cannot be specified together."};
 
 void log_delivery_failure(std::string_view topic, const ProducerRecord& record,
                           const ToolError& error) {
@@ -103,6 +106,9 @@ int run_console_producer(const Words& words) {
     return options.error();
   }
   if (const auto complaint = producer_options_complaint(*options)) {
+    return print_usage(parser, *complaint);
+  }
+  if (const auto complaint = options->adopt_deprecated(producer_deprecation)) {
     return print_usage(parser, *complaint);
   }
   print_producer_warnings(*options);

@@ -5,6 +5,8 @@
 #include <array>
 #include <utility>
 
+#include "broker/tools/client/given_properties.h"
+
 namespace kafka {
 
 namespace {
@@ -32,21 +34,6 @@ constexpr auto property_options = std::to_array<PropertyOption>({
     {"max-memory-bytes", "buffer.memory", "33554432"},
 });
 
-void merge(ClientProperties& into, const ClientProperties& from) {
-  for (const auto& [key, value] : from) {
-    into[key] = value;
-  }
-}
-
-ToolResult<> merge_file(ClientProperties& into, const std::optional<std::string>& path) {
-  if (!path) {
-    return {};
-  }
-  auto read = TRY(read_client_properties(*path));
-  merge(into, read);
-  return {};
-}
-
 }  // namespace
 
 OptionParser producer_option_parser() {
@@ -55,15 +42,15 @@ OptionParser producer_option_parser() {
       .value("bootstrap-server", "host:port,...", "Brokers to ask first. Required.")
       .value("broker-list", "host:port,...", "The old name of --bootstrap-server.")
       .repeated("command-property", "key=value", "A property of the producer.")
+      .deprecated("producer-property")
       .value("command-config", "file", "Properties of the producer.")
-      .repeated("producer-property", "key=value", "Deprecated: --command-property.")
-      .value("producer.config", "file", "Deprecated: --command-config.")
+      .deprecated("producer.config")
       .repeated("reader-property", "key=value",
                 "How lines are read: parse.key, key.separator (tab), parse.headers, "
                 "headers.delimiter (tab), headers.separator (,), headers.key.separator (:), "
                 "null.marker, ignore.error. With all of them: h1:v1,h2:v2<tab>key<tab>value")
+      .deprecated("property")
       .value("reader-config", "file", "A file of --reader-property.")
-      .repeated("property", "key=value", "Deprecated: --reader-property.")
       .value("line-reader", "class", "Only Kafka's own LineMessageReader.")
       .flag("sync", "Wait for the answer to each record before the next one is sent.")
       .optional_value("compression-codec", "codec",
@@ -90,16 +77,6 @@ std::optional<std::string> producer_options_complaint(const Options& options) {
   if (auto missing = missing_option(options, {"topic"})) {
     return missing;
   }
-  constexpr auto exclusive = std::to_array<std::pair<std::string_view, std::string_view>>({
-      {"command-property", "producer-property"},
-      {"command-config", "producer.config"},
-      {"reader-property", "property"},
-  });
-  for (const auto& [modern, old] : exclusive) {
-    if (options.has(modern) && options.has(old)) {
-      return fmt::format("Options --{} and --{} cannot be specified together.", modern, old);
-    }
-  }
   if (!options.has("bootstrap-server") && !options.has("broker-list")) {
     return missing_option(options, {"bootstrap-server"});
   }
@@ -112,19 +89,6 @@ std::optional<std::string> producer_options_complaint(const Options& options) {
 }
 
 void print_producer_warnings(const Options& options) {
-  constexpr auto replaced = std::to_array<std::pair<std::string_view, std::string_view>>({
-      {"property", "reader-property"},
-      {"producer-property", "command-property"},
-      {"producer.config", "command-config"},
-  });
-  for (const auto& [old, modern] : replaced) {
-    if (options.has(old)) {
-      fmt::print(
-          "Warning: --{} is deprecated and will be removed in a future version. Use --{} "
-          "instead.\n",
-          old, modern);
-    }
-  }
   if (options.has("max-partition-memory-bytes")) {
     fmt::print(
         "Warning: --max-partition-memory-bytes is deprecated and will be removed in Apache "
@@ -136,12 +100,8 @@ void print_producer_warnings(const Options& options) {
 }
 
 ToolResult<ClientProperties> producer_properties(const Options& options) {
-  ClientProperties properties;
-  for (const char* file : {"command-config", "producer.config"}) {
-    TRY(merge_file(properties, options.text(file)));
-  }
-  merge(properties, parse_key_values(options.all("command-property")));
-  merge(properties, parse_key_values(options.all("producer-property")));
+  const auto from_file = TRY(file_properties(options.text("command-config")));
+  ClientProperties properties = overridden(from_file, options.all("command-property"));
   properties["bootstrap.servers"] =
       options.text("bootstrap-server").value_or(options.text_or("broker-list", ""));
   properties.try_emplace("client.id", "console-producer");
@@ -164,12 +124,9 @@ ToolResult<ClientProperties> reader_properties(const Options& options) {
   if (reader != line_reader) {
     return tool_failure("java.lang.ClassNotFoundException", reader);
   }
-  ClientProperties properties;
-  TRY(merge_file(properties, options.text("reader-config")));
+  auto properties = TRY(file_properties(options.text("reader-config")));
   properties["topic"] = options.text_or("topic", "");
-  merge(properties, parse_key_values(options.all("property")));
-  merge(properties, parse_key_values(options.all("reader-property")));
-  return properties;
+  return overridden(std::move(properties), options.all("reader-property"));
 }
 
 }  // namespace kafka

@@ -16,6 +16,7 @@
 #include "broker/tools/admin/offsets.h"
 #include "broker/tools/admin/open_client.h"
 #include "broker/tools/admin/topic_admin.h"
+#include "broker/tools/client/given_properties.h"
 #include "broker/tools/common/console.h"
 #include "broker/tools/common/options.h"
 #include "broker/tools/common/text.h"
@@ -52,7 +53,7 @@ OptionParser streams_reset_parser() {
       .number("shift-by", "count", "Shift by this many records, forward or (if negative) back.",
               ValueType::Int64)
       .value("command-config", "file", "Properties for the connection.")
-      .value("config-file", "file", "Deprecated: --command-config.")
+      .deprecated("config-file")
       .flag("force", "Remove members that are still in the group.")
       .flag("dry-run", "Only print what would be done.")
       .help_and_version();
@@ -333,12 +334,7 @@ ToolResult<> delete_internal_topics(AdminClient& client, const Options& options,
 // The exit code.
 ToolResult<int> reset_application(const Options& options) {
   TRY(options.check_values());
-  ClientProperties properties;
-  const auto path = options.text(options.has("config-file") ? "config-file" : "command-config");
-  if (path) {
-    auto read = TRY(read_client_properties(*path));
-    properties = std::move(read);
-  }
+  const auto properties = TRY(file_properties(options.text("command-config")));
   auto client =
       TRY(AdminClient::make(options.text_or("bootstrap-server", "localhost:9092"), properties));
   TRY(require_no_members(client, options.text_or("application-id", ""), options.has("force")));
@@ -363,7 +359,7 @@ ToolResult<int> reset_application(const Options& options) {
 
 int run_streams_application_reset(const Words& words) {
   const OptionParser parser = streams_reset_parser();
-  const auto options = read_command_line(parser, words, [&](const ToolError& error) {
+  auto options = read_command_line(parser, words, [&](const ToolError& error) {
     return print_parse_error(parser, error, true);
   });
   if (!options) {
@@ -379,10 +375,8 @@ int run_streams_application_reset(const Words& words) {
       return print_usage(parser, *conflict);
     }
   }
-  if (options->has("config-file")) {
-    fmt::print(
-        "Option --config-file has been deprecated and will be removed in a future version. Use "
-        "--command-config instead.\n");
+  if (const auto complaint = options->adopt_deprecated()) {
+    return print_usage(parser, *complaint);
   }
   if (options->has("intermediate-topics")) {
     fmt::print(

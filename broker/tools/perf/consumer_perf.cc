@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <random>
 
+#include "broker/tools/client/given_properties.h"
 #include "broker/tools/common/console.h"
 #include "broker/tools/common/options.h"
 #include "broker/tools/common/stop_signal.h"
@@ -25,14 +26,14 @@ OptionParser consumer_perf_parser() {
       .value("topic", "name", "The topic. This or --include is required.")
       .value("include", "regular expression", "Topics whose names match.")
       .number("num-records", "count", "How many records. Required.", ValueType::Int64)
-      .number("messages", "count", "Deprecated: --num-records.", ValueType::Int64)
+      .deprecated("messages")
       .value("group", "id", "The consumer group. Defaults to a new group with a generated id.")
       .number("fetch-size", "bytes", "The most bytes to fetch per partition (1048576).")
       .number("socket-buffer-size", "bytes", "The socket's receive buffer (2097152).")
       .flag("from-latest", "Start from the end, if the group has no offsets yet.")
       .repeated("command-property", "key=value", "A property of the consumer.")
       .value("command-config", "file", "Properties of the consumer.")
-      .value("consumer.config", "file", "Deprecated: --command-config.")
+      .deprecated("consumer.config")
       .flag("print-metrics", "Not supported: metrics of the Java client.")
       .flag("show-detailed-stats", "A line for each --reporting-interval.")
       .number("reporting-interval", "ms", "Milliseconds between two lines (5000).",
@@ -54,23 +55,12 @@ std::optional<std::string> complaint_about(const Options& options) {
   if (options.has("num-records") == options.has("messages")) {
     return "Exactly one of the following arguments is required: [num-records], [messages]";
   }
-  if (options.has("consumer.config") && options.has("command-config")) {
-    return "Options [consumer.config] and [command-config] cannot be specified together.";
-  }
   return std::nullopt;
 }
 
 ToolResult<ClientProperties> consumer_perf_properties(const Options& options) {
-  ClientProperties properties;
-  const auto path = options.text(options.has("consumer.config") ? "consumer.config"  //
-                                                                : "command-config");
-  if (path) {
-    auto read = TRY(read_client_properties(*path));
-    properties = std::move(read);
-  }
-  for (auto& [name, value] : parse_key_values(options.all("command-property"))) {
-    properties[name] = value;
-  }
+  const auto from_file = TRY(file_properties(options.text("command-config")));
+  ClientProperties properties = overridden(from_file, options.all("command-property"));
   properties["bootstrap.servers"] = options.text_or("bootstrap-server", "");
   properties["group.id"] =
       options.text_or("group", fmt::format("perf-consumer-{}", std::random_device{}() % 100'000));
@@ -99,7 +89,7 @@ class ConsumerPerfTest {
  public:
   explicit ConsumerPerfTest(const Options& options)
       : date_format_(options.text_or("date-format", "yyyy-MM-dd HH:mm:ss:SSS")),
-        records_(options.number(options.has("messages") ? "messages" : "num-records").value_or(0)),
+        records_(options.number_or("num-records", 0)),
         timeout_ms_(options.number_or("timeout", 10'000)),
         interval_ms_(options.number_or("reporting-interval", 5000)),
         detailed_(options.has("show-detailed-stats")) {}
@@ -218,7 +208,7 @@ ToolResult<> run_perf_test(const Options& options) {
 
 int run_consumer_perf_test(const Words& words) {
   const OptionParser parser = consumer_perf_parser();
-  const auto options = read_command_line(parser, words, [&](const ToolError& error) {
+  auto options = read_command_line(parser, words, [&](const ToolError& error) {
     return print_parse_error(parser, error, true);
   });
   if (!options) {
@@ -227,11 +217,9 @@ int run_consumer_perf_test(const Words& words) {
   if (const auto complaint = complaint_about(*options)) {
     return print_usage(parser, *complaint);
   }
-  for (const auto& [old_name, name] : {std::pair{"messages", "num-records"},  //
-                                       {"consumer.config", "command-config"}}) {
-    if (options->has(old_name)) {
-      fmt::print("Warning: --{} is deprecated. Use --{} instead.\n", old_name, name);
-    }
+  if (const auto complaint = options->adopt_deprecated(
+          {.warning = "Warning: --{0} is deprecated. Use --{1} instead."})) {
+    return print_usage(parser, *complaint);
   }
   if (options->has("print-metrics")) {
     tool_log(Severity::Warn, "--print-metrics shows metrics of the Java client; there are none.",

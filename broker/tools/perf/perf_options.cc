@@ -4,30 +4,11 @@
 
 #include <charconv>
 
+#include "broker/tools/client/given_properties.h"
 #include "broker/tools/common/console.h"
 #include "broker/tools/common/text.h"
 
 namespace kafka {
-
-namespace {
-
-// An option under its name or its old one, with a warning.
-ToolResult<std::string> name_in_use(const ParsedCommand& command, const std::string& name,
-                                    const std::string& old_name) {
-  if (!command.has(old_name)) {
-    return name;
-  }
-  if (command.has(name)) {
-    return tool_failure(usage_error,
-                        fmt::format("{} and {} cannot be specified together.", name, old_name));
-  }
-  fmt::print(
-      "Option {} has been deprecated and will be removed in a future version. Use {} instead.\n",
-      old_name, name);
-  return old_name;
-}
-
-}  // namespace
 
 ArgumentSpec perf_properties(std::string name, std::string doc) {
   ArgumentSpec spec = value_option(std::move(name), std::move(doc));
@@ -57,23 +38,22 @@ ToolResult<double> perf_rate(const ParsedCommand& command, const std::string& na
   return rate;
 }
 
-ToolResult<ClientProperties> perf_client_properties(const ParsedCommand& command,
-                                                    const std::string& client) {
-  const std::string file = TRY(name_in_use(command, "--command-config", "--" + client + ".config"));
-  const std::string list =
-      TRY(name_in_use(command, "--command-property", "--" + client + "-props"));
-  ClientProperties properties;
-  if (const auto path = command.text(file)) {
-    auto read = TRY(read_client_properties(*path));
-    properties = std::move(read);
-  }
+ToolResult<ClientProperties> perf_given_properties(const ParsedCommand& command,
+                                                   const std::string& client) {
+  const std::string list = TRY(command.name_in_use("--command-property", "--" + client + "-props"));
+  const std::string file = TRY(command.name_in_use("--command-config", "--" + client + ".config"));
+  const auto from_file = TRY(file_properties(command.text(file)));
   for (const std::string& property : command.all(list)) {
-    const size_t equals = property.find('=');
-    if (equals == std::string::npos) {
+    if (!property.contains('=')) {
       return tool_failure(illegal_argument, "Invalid property: " + property);
     }
-    properties[property.substr(0, equals)] = property.substr(equals + 1);
   }
+  return overridden(from_file, command.all(list));
+}
+
+ToolResult<ClientProperties> perf_client_properties(const ParsedCommand& command,
+                                                    const std::string& client) {
+  auto properties = TRY(perf_given_properties(command, client));
   if (const auto bootstrap = command.text("--bootstrap-server")) {
     properties["bootstrap.servers"] = *bootstrap;
   }

@@ -18,8 +18,11 @@ namespace kafka {
                                                              const std::string& name, int64_t low);
 [[nodiscard]] ToolResult<double> perf_rate(const ParsedCommand& command, const std::string& name);
 
-// What --command-config and --command-property say, and --bootstrap-server. `client` is the word in
-// the old names: --producer.config, --producer-props.
+// What --command-config and --command-property say. `client` is the word in the old names:
+// --producer.config, --producer-props.
+[[nodiscard]] ToolResult<ClientProperties> perf_given_properties(const ParsedCommand& command,
+                                                                 const std::string& client);
+// The same, and over it --bootstrap-server.
 [[nodiscard]] ToolResult<ClientProperties> perf_client_properties(const ParsedCommand& command,
                                                                   const std::string& client);
 

@@ -48,7 +48,9 @@ ToolResult<NumbersPlan> plan_numbers(const ParsedCommand& command) {
   const auto prefix = TRY(perf_number(command, "--value-prefix", INT32_MIN));
   const auto keys = TRY(perf_number(command, "--repeating-keys", 1));
   const auto records_per_second = TRY(perf_rate(command, "--throughput"));
-  auto properties = TRY(perf_client_properties(command, "producer"));
+  auto properties = TRY(perf_given_properties(command, "producer"));
+  // As in Apache Kafka, this tool's file wins against its options.
+  properties.try_emplace("bootstrap.servers", command.text("--bootstrap-server").value_or(""));
   properties.try_emplace("acks", command.text("--acks").value_or("-1"));
   properties.try_emplace("retries", "0");  // a failure shall show
   return NumbersPlan{

@@ -5,7 +5,6 @@
 // has left stdout's buffer.
 #include <fmt/core.h>
 
-#include <array>
 #include <csignal>
 
 #include "broker/tools/common/console.h"
@@ -18,12 +17,6 @@ namespace kafka {
 
 namespace {
 
-constexpr auto renamed_options = std::to_array<std::pair<std::string_view, std::string_view>>({
-    {"consumer-property", "command-property"},
-    {"consumer-config", "command-config"},
-    {"property", "formatter-property"},
-});
-
 OptionParser share_consumer_parser() {
   OptionParser parser("Prints the records of a topic, as a member of a share group.");
   parser.value("topic", "name", "The topic. Required.")
@@ -34,15 +27,15 @@ OptionParser share_consumer_parser() {
       .flag("release", "Release each record: the broker delivers it again.")
       .flag("reject", "Reject each record: the broker does not deliver it again.")
       .flag("reject-message-on-error", "Reject a record that cannot be printed, and continue.")
+      .repeated("command-property", "key=value", "A property of the consumer.")
+      .deprecated("consumer-property")
+      .value("command-config", "file", "Properties of the consumer.")
+      .deprecated("consumer-config")
       .value("formatter", "class", "As in kafka-console-consumer.sh.")
       .repeated("formatter-property", "key=value",
                 "As in kafka-console-consumer.sh. print.delivery=true prints the delivery count.")
+      .deprecated("property")
       .value("formatter-config", "file", "A file of --formatter-property.")
-      .repeated("property", "key=value", "Deprecated: --formatter-property.")
-      .repeated("command-property", "key=value", "A property of the consumer.")
-      .value("command-config", "file", "Properties of the consumer.")
-      .repeated("consumer-property", "key=value", "Deprecated: --command-property.")
-      .value("consumer-config", "file", "Deprecated: --command-config.")
       .value("key-deserializer", "class", "One of Kafka's own, like LongDeserializer.")
       .value("value-deserializer", "class", "One of Kafka's own, like LongDeserializer.")
       .flag("enable-systest-events", "Print when the consumer has shut down.")
@@ -56,11 +49,6 @@ std::optional<std::string> share_consumer_complaint(const Options& options) {
   }
   if (options.has("reject") && options.has("release")) {
     return "At most one of --reject and --release may be specified.";
-  }
-  for (const auto& [old, modern] : renamed_options) {
-    if (options.has(old) && options.has(modern)) {
-      return fmt::format("Options --{} and --{} cannot be specified together.", old, modern);
-    }
   }
   return missing_option(options, {"bootstrap-server"});
 }
@@ -173,7 +161,7 @@ ToolResult<Formatter> formatter_of(const Options& options) {
 
 int run_console_share_consumer(const Words& words) {
   const OptionParser parser = share_consumer_parser();
-  const auto options = read_command_line(parser, words, [&](const ToolError& error) {
+  auto options = read_command_line(parser, words, [&](const ToolError& error) {
     return print_parse_error(parser, error, true);
   });
   if (!options) {
@@ -182,8 +170,8 @@ int run_console_share_consumer(const Words& words) {
   if (const auto complaint = share_consumer_complaint(*options)) {
     return print_usage(parser, *complaint);
   }
-  for (const auto& [old, modern] : renamed_options) {
-    warn_if_deprecated(*options, old, modern);
+  if (const auto complaint = options->adopt_deprecated(consumer_deprecation)) {
+    return print_usage(parser, *complaint);
   }
   const auto plan = plan_share_consumer(*options);
   if (!plan) {
