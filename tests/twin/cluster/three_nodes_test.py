@@ -5,8 +5,8 @@ import pytest
 from twin.cluster.search import search
 
 SEEDS = {
-    "a topic and the first group while a node is stopped, then a new disk": 11,
-    "a reassignment while a node is dead": 15,
+    "a topic and the first group while a node is stopped": 11,
+    "a reassignment while a node is dead, then its new disk": 7,
 }
 
 
