@@ -16,6 +16,9 @@ namespace kafka {
 Result<bool> Log::truncate_to(int64_t offset) {
   TRY(fit_for_appending());
   if (offset >= log_end_offset_) {
+    // An append that the disk refused may have left an epoch without records.
+    auto known = TRY(epochs());
+    TRY(known->truncate_from_end(log_end_offset_) ? write_epochs() : Result<>{});
     return false;
   }
   if (offset < segments_.front()->base_offset()) {

@@ -318,6 +318,17 @@ TEST_F(CutTest, AFullDiskDoesNotBreakATruncation) {
   EXPECT_EQ(value_of(log_->end_of_epoch(2)), (OffsetAndEpoch{1, 1}));
 }
 
+// A follower would name that epoch in each fetch, and its leader would answer each with a truncation.
+TEST_F(CutTest, ATruncationAtTheEndForgetsTheEpochOfARefusedAppend) {
+  create();
+  append(padded(), 2);
+  files_.space_left(0);
+  EXPECT_EQ(append_error(padded(), 3), ErrorCode::KafkaStorageError);
+  files_.space_unlimited();
+  EXPECT_FALSE(value_of(log_->truncate_to(1)));
+  EXPECT_EQ(value_of(log_->last_epoch()), 2);
+}
+
 // The epoch of the failed append is known in memory: the next append must not assume that the file
 // has it, too.
 TEST_F(CutTest, AnEpochThatCouldNotBeWrittenIsWrittenLater) {
