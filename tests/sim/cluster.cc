@@ -207,6 +207,7 @@ void Cluster::reap(int32_t id, Life life) {
 void Cluster::end_process(SimMachine& machine) {
   const Life life = machine.life;
   machine.node.reset();
+  machine.outlives_disk_fault = false;  // a start needs room
   machine.loop = nullptr;
   wire_.process_ends(life);
 }

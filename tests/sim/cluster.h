@@ -56,7 +56,7 @@ struct SimMachine {
   bool stays_down = false;         // until start() is called
   bool is_stopping = false;        // it was asked to end
   bool had_disk_fault = false;     // a process of it may end with an error
-  bool outlives_disk_fault = false;  // but may not give up while it runs
+  bool outlives_disk_fault = false;  // but not this process: it was serving
   bool is_off = false;             // no power
   bool files_are_changed = false;  // before the next start
   int misses_records_in = 0;       // the last life that may begin without all its records

@@ -150,7 +150,10 @@ void FaultInjector::hurt_disk(const Fault& fault) {
 void FaultInjector::fill_data_disk(const Fault& fault) {
   constexpr int64_t hand_over_us = 3'000'000;
   SimMachine& machine = cluster_.machine(fault.node);
-  if (somebody_is_hurt() || power_was_lost_ || !machine.is_broker) {
+  const BrokerImage* self = machine.node ? machine.node->image().broker(fault.node) : nullptr;
+  const bool serves =
+      self != nullptr && self->epoch == machine.node->broker_epoch() && !self->fenced;
+  if (somebody_is_hurt() || power_was_lost_ || !serves) {
     return;
   }
   machine.had_disk_fault = true;
