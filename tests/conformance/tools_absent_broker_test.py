@@ -41,6 +41,7 @@ def cluster(tmp_path):
         yield started
 
 
+@pytest.mark.timing
 @pytest.mark.parametrize("failure", FAILURES)
 def test_every_tool_does_without_a_broker(java_tools, cluster, failure, tmp_path_factory):
     everyone, survivors = reached_by(cluster, 0, 1, 2), reached_by(cluster, 1, 2)

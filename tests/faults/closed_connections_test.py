@@ -10,21 +10,24 @@ import zlib
 
 import hostile_load as load
 import pytest
-from confluent_kafka import Consumer, TopicPartition
+from confluent_kafka import TopicPartition
 from confluent_kafka.admin import AdminClient, OffsetSpec
 
 from support import nodes, security
 from support.clusters import Cluster, combined, wait_until
 from support.traffic import QUIET, create_topic
 
+DELETE_RECORDS = 21
 SMALL = load.batch(load.record(b"small"))
 LARGE_GZIP = load.batch(zlib.compress(load.record(os.urandom(40_000)), wbits=31), codec=1)
 LINES = "".join(f"line {number}\n" for number in range(6000))
 
 
-def stored(node, topic, partitions=1):
+def stored(node, topic, partitions=1, before=None):
+    """How many records were stored, in all or before the log's start."""
     admin = AdminClient({"bootstrap.servers": node.bootstrap, **QUIET})
-    ends = admin.list_offsets({TopicPartition(topic, index): OffsetSpec.latest() for index in range(partitions)})
+    wanted = before or OffsetSpec.latest()
+    ends = admin.list_offsets({TopicPartition(topic, index): wanted for index in range(partitions)})
     return sum(end.result(30).offset for end in ends.values())
 
 
@@ -43,7 +46,7 @@ def send_and_close(connection, requests):
 def test_a_producer_without_acks_loses_nothing_that_is_compressed_anew(shared_node, client):
     create_topic(shared_node.bootstrap, client, compression_type="zstd")
     command = {
-        "kcat": ["kcat", "-P", "-X", "acks=0", "-t", client, "-b"],
+        "kcat": ["kcat", "-P", "-X", "acks=0", "-X", "batch.num.messages=50", "-t", client, "-b"],
         "console": [
             nodes.dist() / "bin/kafka-console-producer.sh",
             *("--request-required-acks", "0", "--topic", client, "--bootstrap-server"),
@@ -65,18 +68,14 @@ def test_requests_before_the_close_are_stored(shared_node, name, batches, reques
     await_stored(shared_node, topic, len(batches) * requests, len(batches))
 
 
-def test_a_large_commit_before_the_close_is_stored(shared_node):
-    create_topic(shared_node.bootstrap, "committed", 3000)
-    consumer = Consumer({"bootstrap.servers": shared_node.bootstrap, "group.id": "hurried", **QUIET})
-    last = [TopicPartition("committed", 2999)]
-    assert consumer.committed(last, 30)[0].offset < 0
-    offsets = load.array([struct.pack(">iq", index, 7) + load.text("") for index in range(3000)])
-    group = load.text("hurried") + struct.pack(">i", -1) + load.text("")
-    commit = load.frame(8, 5, group + load.array([load.text("committed") + offsets]))
+def test_a_long_delete_records_before_the_close_is_done(shared_node):
+    create_topic(shared_node.bootstrap, "cut", 1000)
+    load.ask(shared_node.port, load.produce_request("cut", [SMALL] * 1000))
+    offsets = load.array([struct.pack(">iq", index, 1) for index in range(1000)])
+    request = load.frame(DELETE_RECORDS, 1, load.array([load.text("cut") + offsets]) + struct.pack(">i", 30_000))
     with load.paused(shared_node):
-        send_and_close(load.connect(shared_node.port), commit)
-    wait_until(lambda: consumer.committed(last, 30)[0].offset == 7, "the commit", 20)
-    consumer.close()
+        send_and_close(load.connect(shared_node.port), request)
+    wait_until(lambda: stored(shared_node, "cut", 1000, OffsetSpec.earliest()) == 1000, "all logs are cut", 20, 0.1)
 
 
 def test_requests_before_the_close_are_stored_with_tls(tmp_path):
