@@ -101,7 +101,11 @@ ConsumerGroupDescribeResponse::DescribedGroup ConsumerGroup::describe(
     shown.client_host = member.metadata.client_host;
     shown.subscribed_topic_names = member.metadata.subscribed_topic_names;
     shown.subscribed_topic_regex = member.metadata.subscribed_topic_regex;
-    shown.assignment = with_names(member.assigned, image);
+    OwnedPartitions held = member.assigned;  // until it confirms that it gave them up
+    for (const auto& [topic, partitions] : member.revoking) {
+      held[topic].insert(partitions.begin(), partitions.end());
+    }
+    shown.assignment = with_names(held, image);
     const PartitionSet* target = target_of(member_id);
     shown.target_assignment = with_names(target ? *target : PartitionSet{}, image);
     shown.member_type = member.is_classic() ? classic_member : consumer_member;

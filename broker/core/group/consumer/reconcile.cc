@@ -64,7 +64,8 @@ ConsumerMember step_to_target(const ConsumerMember& member, const Reconciliation
       if (!how.subscribed.contains(topic) || epoch_of(next.assigned, topic, partition)) {
         continue;
       }
-      if (how.is_free(topic, partition)) {
+      // It need not wait for a partition that it has just given up itself.
+      if (how.is_free(topic, partition) || epoch_of(member.revoking, topic, partition)) {
         next.assigned[topic][partition] = how.target_epoch;
       } else {
         next.state = MemberState::UnreleasedPartitions;
