@@ -31,7 +31,7 @@ Result<> Cleaning::begin(Log& log, const DirtyPart& part, const CleaningSettings
                          TimeMs now_ms) {
   log.stop_cleaning();
   TRY(log.secure_epochs());
-  auto aborted = TRY(log.aborted_transactions(log.segments_.front()->base_offset(), part.end));
+  auto aborted = TRY(log.aborted_transactions(log.log_start_offset(), part.end));
   std::unique_ptr<Cleaning> cleaning(
       new Cleaning(log, part, settings, std::move(aborted), now_ms.wall));
   cleaning->segment_ = log.segment_of(part.first_dirty);

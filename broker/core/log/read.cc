@@ -69,6 +69,11 @@ Result<LogRead> Log::read_segment(size_t index, int64_t position, int32_t max_by
                .available_bytes = end - position,
                .bound_is_in_later_segment = to_the_end && index + 1 < segments_.size()};
   int64_t length = std::min<int64_t>(end - position, std::max(max_bytes, 0));
+  if (max_bytes == 0 && !min_one_batch) {  // Apache Kafka names aborted transactions even then
+    read.records.position = position;
+    read.segment_base = segment.base_offset();
+    return read;
+  }
   if (length < end - position) {
     const auto first = TRY(segment.batch_at(position));
     CHECK(first.has_value(), "{}: no batch at {}", segment.path(".log"), position);

@@ -50,7 +50,7 @@ Result<std::vector<AbortedTransaction>> Log::aborted_transactions(int64_t first,
 }
 
 Result<std::vector<AbortedTransaction>> Log::aborted_in(const LogRead& read, int64_t offset) {
-  if (read.records.length == 0) {
+  if (read.segment_base == no_offset) {
     return std::vector<AbortedTransaction>{};
   }
   const size_t segment = segment_of(read.segment_base);
