@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 namespace kafka {
 
@@ -140,7 +141,10 @@ std::span<const ConsumedRecord> Consumer::take_from(AssignedPartition& partition
     if (records.size() > records_max) {
       records = records.first(records_max);
       returned_->taken += records_max;
-      partition.position = {records.back().offset + 1, records.back().leader_epoch};
+      // Apache Kafka's tools poll more than they want and seek back, which forgets the epoch.
+      const bool seeks = std::cmp_less(records_max, state_.config.poll_records_max);
+      partition.position = {records.back().offset + 1,
+                            seeks ? no_epoch : records.back().leader_epoch};
       break;
     }
     returned_->taken += records.size();
@@ -158,7 +162,7 @@ void Consumer::give_back(const ConsumedRecord& record) {
   const std::scoped_lock lock(state_.mutex);
   const auto found = state_.partitions.find({std::string(record.topic), record.partition});
   if (found != state_.partitions.end() && found->second->position.offset > record.offset) {
-    found->second->position = {record.offset, record.leader_epoch};
+    found->second->position = {record.offset, no_epoch};
   }
 }
 
