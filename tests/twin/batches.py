@@ -73,3 +73,8 @@ def build(records, codec, start_ms, producer=NO_PRODUCER, transactional=False):
         headers = [("trace", b"1"), ("empty", None)][: record.headers]
         builder.append(delta, timestamp, key, value, headers)
     return bytes(builder.build())
+
+
+def numbers(batch):
+    """What tells a retry: the producer's id and epoch, the first sequence, and the count of records."""
+    return batch[43:61]

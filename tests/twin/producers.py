@@ -128,6 +128,9 @@ class Producers:
         epoch = max(one.epoch - (mistake == "old epoch"), 0)
         header = (one.id, epoch, sequence) if one.id >= 0 else batches.NO_PRODUCER
         batch = batches.build(records, codec, self.session.start_ms, header, transactional)
+        before_restart = {(*place, batches.numbers(old)) for *place, old, starts in one.sent if starts < self.restarts}
+        if one.id >= 0 and (topic, partition, batches.numbers(batch)) in before_restart:
+            return  # left to retry(), which knows that the brokers may answer differently
         one.sent.append((topic, partition, batch, self.restarts))
         if self.send(one, topic, partition, batch, acks=acks, partitions=partitions) == 0:
             one.sequences[topic, partition] = sequence + len(records)
@@ -136,7 +139,10 @@ class Producers:
         one = self.by_name[producer]
         if one.sent:
             *sent, restarts = one.sent[-min(back, len(one.sent))]
-            self.send(one, *sent, subject="retry" if restarts == self.restarts else "retry after a restart")
+            if restarts == self.restarts:
+                self.send(one, *sent, subject="retry")
+            elif not self.session.intercepting:  # a listed difference would decide about the requests behind it
+                self.send(one, *sent, subject="retry after a restart")
 
     def send(self, producer, topic, partition, batch, subject="answer", acks=-1, partitions=1):
         session = self.session

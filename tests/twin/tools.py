@@ -11,6 +11,7 @@ from support.java_tools import JavaTools
 
 TOPIC, SPARE_TOPIC, GROUPS = "t", "u", ("v", "x")  # only for tools, which also create and delete the spare topic
 RECORDS = 9  # in the topic before the first tool runs
+PROPERTY = "--command-property"
 STDIN = "key\tvalue\n"  # one record, so that no timer decides about batches
 
 
@@ -18,7 +19,7 @@ class Setting(NamedTuple):
     name: str
     values: tuple
     option: str | None = None  # {} stands for the value
-    as_property: str | None = "--command-property"
+    as_property: str | None = PROPERTY
     in_file: str = "--command-config"
     chance: float = 0.4
 
@@ -43,25 +44,27 @@ CONSUMER = (
 READ = "--topic @t --max-messages 2 --timeout-ms 60000"
 TOOLS = (
     Tool(
-            "kafka-console-consumer",
-            (READ, f"{READ} --partition 0 --offset 5", f"{READ} --partition 0 --offset earliest"),
-            (
-                *CONSUMER,
-                Setting("auto.offset.reset", ("earliest",), "--from-beginning", chance=1),
-                Setting("isolation.level", ("read_committed", "read_uncommitted"), "--isolation-level {}"),
-                Setting("print.offset", BOOLEANS, None, "--formatter-property", "--formatter-config", 0.8),
-            ), weight=4,
+        "kafka-console-consumer",
+        (READ, f"{READ} --partition 0 --offset 5", f"{READ} --partition 0 --offset earliest"),
+        (
+            *CONSUMER,
+            Setting("auto.offset.reset", ("earliest",), "--from-beginning", chance=1),
+            Setting("isolation.level", ("read_committed", "read_uncommitted"), "--isolation-level {}"),
+            Setting("print.offset", BOOLEANS, None, "--formatter-property", "--formatter-config", 0.8),
         ),
+        weight=4,
+    ),
     Tool(
-            "kafka-console-producer",
-            ("--topic @t", "--topic @t --sync", "--topic @t --compression-codec gzip"),
-            (
-                *PRODUCER,
-                Setting("acks", (0, 0, 1, "all", 2), "--request-required-acks {}", chance=0.7),
-                Setting("batch.size", (0, 1000, -1), "--batch-size {}", chance=0.2),
-                Setting("parse.key", BOOLEANS, None, "--reader-property", "--reader-config"),
-            ), weight=2,
+        "kafka-console-producer",
+        ("--topic @t", "--topic @t --sync", "--topic @t --compression-codec gzip"),
+        (
+            *PRODUCER,
+            Setting("acks", (0, 0, 1, "all", 2), "--request-required-acks {}", chance=0.7),
+            Setting("batch.size", (0, 1000, -1), "--batch-size {}", chance=0.2),
+            Setting("parse.key", BOOLEANS, None, "--reader-property", "--reader-config"),
         ),
+        weight=2,
+    ),
     Tool(
         "kafka-producer-perf-test",
         ("--topic @t --num-records 1 --throughput -1 --payload-monotonic",),
@@ -104,6 +107,11 @@ def draw(random):
                 files.setdefault(way, []).append(f"{setting.name}={value}")
             else:
                 words.append(way.format(value) if way == setting.option else f"{way} {setting.name}={value}")
+    if tool.name == "kafka-producer-perf-test":  # Apache Kafka's keeps only the last of repeated options
+        properties = [word.removeprefix(PROPERTY).strip() for word in words if word.startswith(PROPERTY)]
+        words = [word for word in words if not word.startswith(PROPERTY)] + (
+            [PROPERTY, *properties] if properties else []
+        )
     return {"line": " ".join(words), "files": files}
 
 

@@ -1,0 +1,77 @@
+"""Short histories for what few seeds draw, played on both brokers."""
+
+import pytest
+
+from twin import clients, tools
+from twin.history import History, Record, step
+from twin.pair import Pair
+
+K0 = {"group": "k", "member": "k0"}
+
+
+def create(topic, **settings):
+    return step("create", topic=topic, partitions=1, settings=settings)
+
+
+def produce(topic, *records, **options):
+    return step("produce", topic=topic, partition=0, codec="none", records=list(records), **options)
+
+
+def aborted(topic, *records):
+    begin = step("init", producer="t", transactional_id="y", protocol="v1")
+    return [begin, *(produce(topic, one, producer="t") for one in records), step("end", producer="t", commit=False)]
+
+
+HISTORIES = {
+    "a member has a partition until it confirms the loss, and can get it back at once": [
+        create("a"),
+        create("b"),
+        step("start_member", member="k0"),
+        step("join", **K0, topics=["b"]),
+        step("heartbeat", **K0, topics=["a"]),
+        step("look"),
+        step("heartbeat", **K0, topics=["b"]),
+    ],
+    "the cleaner knows no transaction that was aborted before the log's start": [
+        create("a", **{"cleanup.policy": "compact,delete", "internal.segment.bytes": 700}),
+        *aborted("a", Record("x", 0, "+40m"), Record("y", 0, "-1m")),
+        *(produce("a", Record(key, size, "-1m")) for key, size in (("a", 0), ("b", 0), ("c", 500))),
+        step("delete_records", topic="a", partition=0, percent=70),
+        step("clean", topic="a", merge=True),
+    ],
+    "a Fetch without room for records names aborted transactions": [
+        create("a"),
+        create("b"),
+        produce("a", Record("x", 0, "-1m")),
+        *aborted("b", Record("x", 0, "-1m")),
+        step(
+            "fetch",
+            places=[("a", 0, 0), ("b", 0, 0)],
+            committed=True,
+            min_bytes=0,
+            max_bytes=1000,
+            partition_max_bytes=0,
+            max_wait_ms=0,
+        ),
+    ],
+    "a console consumer that leaves records commits no leader epoch": [
+        create(tools.TOPIC),
+        produce(tools.TOPIC, *[Record("x", 0, "-1m")] * tools.RECORDS),
+        step("commit_offset", group="v", topic=tools.TOPIC, partition=0, offset=0),
+        step(
+            "tool",
+            topic=tools.TOPIC,
+            line=f"kafka-console-consumer {tools.READ} --bootstrap-server BROKER --group @v --from-beginning",
+            files={},
+        ),
+    ],
+}
+
+
+@pytest.mark.timeout(600)
+def test_both_brokers_show_the_same(kafka_libs, tmp_path):
+    with Pair(tmp_path, 2) as pair:
+        histories = [History(seed, 2, tuple(steps)) for seed, steps in enumerate(HISTORIES.values())]
+        found = zip(HISTORIES, pair.play(histories, clients.Clients({})), strict=True)
+    different = [f"{name}: {differences[0]}" for name, differences in found if differences]
+    assert not different, "\n".join(different)
