@@ -355,7 +355,8 @@ class Generator:
             records = [Record(f"k{number}", 0, "-1m") for number in range(tools.RECORDS)]
             self.add("produce", **topic, codec="none", records=records)
         for group in tools.GROUPS:
-            self.add("commit_offset", group=group, **topic, offset=self.random.randrange(3))
+            # Offset 2 would come with leader epoch 1, and the Java consumer waits until the partition has it.
+            self.add("commit_offset", group=group, **topic, offset=self.pick(0, 1, 3))
         self.add("tool", topic=tools.TOPIC, **tools.draw(self.random))
 
     # ---- The whole ----
