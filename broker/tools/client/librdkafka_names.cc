@@ -90,7 +90,7 @@ std::string java_value(std::string_view name, const std::string& value) {
 ClientProperties with_java_names(ClientProperties properties) {
   for (const auto& [name, java_name] : librdkafka::names) {
     if (const auto found = properties.find(name); found != properties.end()) {
-      properties.try_emplace(std::string(java_name), librdkafka::java_value(name, found->second));
+      properties[std::string(java_name)] = librdkafka::java_value(name, found->second);
       properties.erase(found);
     }
   }

@@ -9,8 +9,7 @@
 
 namespace kafka {
 
-// Renames what Java has another name for. If both names are given, Java's wins, as it does
-// with Apache Kafka's tools.
+// Renames what Java has another name for. If both names are given, librdkafka's wins.
 [[nodiscard]] ClientProperties with_java_names(ClientProperties properties);
 
 // What the tools honor although Java has no name for it.
