@@ -50,10 +50,9 @@ constexpr std::string_view hindering[] = {
     "log.message.timestamp.before.max.ms=min", "message.timestamp.before.max.ms=min",
     "transaction.max.timeout.ms=min",
     // No answer comes in time.
-    "broker.session.timeout.ms=min", "controller.quorum.election.timeout.ms=min",
-    "controller.quorum.fetch.timeout.ms=min", "controller.quorum.request.timeout.ms=min",
-    "initial.broker.registration.timeout.ms=min", "offsets.commit.timeout.ms=min",
-    "request.timeout.ms=min", "server.max.startup.time.ms=min",
+    "controller.quorum.election.timeout.ms=min", "controller.quorum.fetch.timeout.ms=min",
+    "controller.quorum.request.timeout.ms=min", "initial.broker.registration.timeout.ms=min",
+    "offsets.commit.timeout.ms=min", "request.timeout.ms=min", "server.max.startup.time.ms=min",
     "share.coordinator.write.timeout.ms=min",
     // A session ends between two heartbeats. The node warns, and groups cannot be configured.
     "group.consumer.heartbeat.interval.ms=max", "group.consumer.session.timeout.ms=min",
