@@ -139,12 +139,14 @@ def observe_offsets(session, topic, partition):
     for name, timestamp in (SPECIAL_TIMESTAMPS | times).items():
         for committed in (False, True) if name in ("latest", "max timestamp", "time -1m") else (False,):
             found = session.list_offsets(topic, partition, timestamp, committed)
+            time = session.time(found["Timestamp"])
+            may_be_tied = session.has_pipelined and (name, time) == ("max timestamp", "clock")
             session.observe(
                 "ListOffsets",
                 f"{topic}-{partition} {name}{' read_committed' * committed}",
                 error=found["ErrorCode"],
-                offset=found["Offset"],
-                timestamp=session.time(found["Timestamp"]),
+                offset=None if may_be_tied else found["Offset"],
+                timestamp=time,
                 leader_epoch=found["LeaderEpoch"],
             )
 

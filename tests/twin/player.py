@@ -144,6 +144,7 @@ class Player:
     def disconnect(self, how, requests):
         """Sends the requests of these steps at once on a new connection, and closes it."""
         frames = [frame for frame in map(self.frame_of, requests) if frame]
+        self.session.has_pipelined |= len(frames) > 1
         verifies = any("producer" in one.arguments for one in requests)
         with self.producers.verifying if verifies else contextlib.nullcontext():
             closing.send_and_close(self.session.node, frames, how)

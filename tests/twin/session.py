@@ -61,6 +61,7 @@ class Session:
         self.producer_names = {-1: None}
         self.aliases = {}  # the ids of members and topics: their names
         self.intercepting = False
+        self.has_pipelined = False  # several requests were sent at once
 
     def close(self):
         if self.wire:

@@ -116,7 +116,7 @@ def draw(random):
 
 
 def run(session, line, files):
-    """Whether the tool ended with status 0."""
+    """Whether the tool succeeded. kafka-consumer-groups reports some failures with status 0."""
 
     def filled(text):
         return text.replace("@", session.prefix).replace("BROKER", session.node.bootstrap)
@@ -130,5 +130,6 @@ def run(session, line, files):
         tools = JavaTools.shared() if session.node.name == "kafka" else own_tools
         ended = tools.run(tool, *arguments, stdin=STDIN, timeout=180)
     read = ended.out if tool == "kafka-console-consumer" and ended.code == 0 else None
-    session.observe(tool, "its end", refused=ended.code != 0, read=read, remark=ended.err[:300] if ended.code else "")
-    return ended.code == 0
+    refused = ended.code != 0 or "Error: Executing consumer group command failed" in ended.out + ended.err
+    session.observe(tool, "its end", refused=refused, read=read, remark=ended.err[:300] if refused else "")
+    return not refused
