@@ -24,9 +24,10 @@ def is_recognized_retry(difference):
     return (difference.our_fields.get("error"), difference.their_fields.get("error")) == (0, OUT_OF_ORDER_SEQUENCE)
 
 
-def is_time_of_marker(difference):
-    place = (difference.kind, difference.subject, difference.field)
-    return place == ("Produce", "retry after a restart", "append_time") and difference.theirs == "clock"
+def is_stable_offset_below_start(difference):
+    is_latest = difference.subject.endswith("latest read_committed") and difference.field == "offset"
+    is_stable = (difference.kind, difference.field) == ("Fetch", "last_stable")
+    return (is_latest or is_stable) and 0 <= difference.theirs < difference.ours == difference.our_fields["log_start"]
 
 
 KNOWN = (
@@ -38,11 +39,10 @@ KNOWN = (
         is_recognized_retry,
     ),
     Known(
-        "the time in the answer to a retry after a restart",
-        "Both brokers answer a retry with the first batch's timestamp. A producer snapshot has one timestamp for "
-        "each producer, so after a restart Apache Kafka answers with that of the transaction's marker. No client "
-        "retries a batch after its transaction has ended.",
-        is_time_of_marker,
+        "a last stable offset below the log's start",
+        "If the log starts inside a batch and an older transaction is open, Apache Kafka's last stable offset is that "
+        "batch's first. A consumer that begins there is out of range. kraftlab's broker answers with the log's start.",
+        is_stable_offset_below_start,
     ),
 )
 

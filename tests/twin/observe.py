@@ -136,6 +136,7 @@ def observe_special_fetches(session, topic, partition):
 def observe_offsets(session, topic, partition):
     times = {f"time {age}": session.start_ms + age_ms + JITTER_MS_MAX // 3 for age, age_ms in AGES_MS.items()}
     times |= {"time 0": 0, "time of the start": session.start_ms}
+    log_start = session.list_offsets(topic, partition, EARLIEST, False)["Offset"]
     for name, timestamp in (SPECIAL_TIMESTAMPS | times).items():
         for committed in (False, True) if name in ("latest", "max timestamp", "time -1m") else (False,):
             found = session.list_offsets(topic, partition, timestamp, committed)
@@ -147,6 +148,7 @@ def observe_offsets(session, topic, partition):
                 error=found["ErrorCode"],
                 offset=None if may_be_tied else found["Offset"],
                 timestamp=time,
+                log_start=log_start,
                 leader_epoch=found["LeaderEpoch"],
             )
 

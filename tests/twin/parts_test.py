@@ -116,6 +116,13 @@ def test_the_list_excuses_no_more_than_it_names(subject, ours, theirs, listed):
     assert (known.entry_for(found) is not None) == listed
 
 
+@pytest.mark.parametrize(("ours", "theirs", "listed"), [(30, 26, True), (31, 26, False), (30, 31, False)])
+def test_the_list_excuses_only_a_stable_offset_below_the_start(ours, theirs, listed):
+    answers = ({(0, "Fetch", "a-0"): {"last_stable": one, "log_start": 30}} for one in (ours, theirs))
+    [found] = differences(*answers)
+    assert (known.entry_for(found) is not None) == listed
+
+
 def test_only_the_times_of_the_brokers_clock_are_blurred():
     session = Session(None, "seed1.0.", START_MS)
     times = (START_MS + 1, START_MS + 90_000, START_MS + DAY_MS + 5, START_MS - 59_999, START_MS - 59_998, -1)

@@ -39,6 +39,15 @@ HISTORIES = {
         step("delete_records", topic="a", partition=0, percent=70),
         step("clean", topic="a", merge=True),
     ],
+    "after a restart, a retry gets the time that its batch had before the cleaner": [
+        create("a", **{"cleanup.policy": "compact", "internal.segment.bytes": 700}),
+        step("init", producer="i"),
+        produce("a", Record("x", 0, "-1m", 433), Record("x", 0, "-1m"), producer="i"),
+        produce("a", Record("y", 600, "-1m")),
+        step("clean", topic="a", merge=True),
+        step("restart", how="clean"),
+        step("retry", producer="i", back=1),
+    ],
     "a Fetch without room for records names aborted transactions": [
         create("a"),
         create("b"),

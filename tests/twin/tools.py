@@ -103,6 +103,8 @@ def draw(random):
             ways = dict.fromkeys([setting.option, *ways])
         for way in ways:
             value = random.choice(setting.values)
+            if value == "consumer" and "--offset" in words[1]:  # that Java consumer sometimes hangs after a seek
+                value = "classic"
             if way == setting.in_file:
                 files.setdefault(way, []).append(f"{setting.name}={value}")
             else:

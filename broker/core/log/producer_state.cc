@@ -236,8 +236,10 @@ void ProducerStates::recall(const ProducerStates& earlier) {
         known->second.newest().last_offset != producer.newest().last_offset) {
       continue;
     }
+    const Batch newest = producer.newest();  // the snapshot's time: a cleaner may change the log's
     producer.batches = known->second.batches;
     producer.batch_count = known->second.batch_count;
+    producer.batches[producer.batch_count - 1] = newest;
   }
 }
 
