@@ -36,6 +36,16 @@ add_compile_options(-ffunction-sections -fdata-sections)  # so that a program ho
 # CHECK names a file from the project's folder on, so one compiler cache fits every checkout.
 add_compile_options(-fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
 add_link_options(-Wl,--gc-sections)
+# Packed relocations make each program about 100 KB smaller. They need glibc 2.36.
+include(CheckSourceRuns)
+set(CMAKE_REQUIRED_LINK_OPTIONS -Wl,-z,pack-relative-relocs)
+if(NOT CMAKE_CROSSCOMPILING)
+  check_source_runs(CXX "int main() {}" RELOCATIONS_CAN_BE_PACKED)
+endif()
+if(RELOCATIONS_CAN_BE_PACKED)
+  add_link_options(${CMAKE_REQUIRED_LINK_OPTIONS})
+endif()
+unset(CMAKE_REQUIRED_LINK_OPTIONS)
 if(KRAFTLAB_JUMBO AND NOT KRAFTLAB_WERROR)
   add_compile_options(-w)  # a user's build: looking for warnings takes time
 else()
