@@ -107,7 +107,7 @@ def test_a_request_that_waits_shows_in_the_latency_and_a_deleted_topic_goes(node
     client = RawProducer(node)
     client.create("empty")
     topics = [{"Topic": "empty", "Partitions": [{"CurrentLeaderEpoch": -1, "LastFetchedEpoch": -1}]}]
-    client.ask("Fetch", 12, ReplicaId=-1, MaxWaitMs=300, MinBytes=1, SessionEpoch=-1, Topics=topics)
+    client.ask("Fetch", 12, ReplicaId=-1, MaxWaitMs=300, MinBytes=1, MaxBytes=1000, SessionEpoch=-1, Topics=topics)
     assert scrape(node)[series(REQUESTS + "totaltimems", request="FetchConsumer", quantile="0.99")] >= 299
     assert 'topic="empty"' in page_of(node)
     client.ask("DeleteTopics", 5, TopicNames=["empty"], TimeoutMs=30_000)
