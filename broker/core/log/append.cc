@@ -5,6 +5,7 @@
 //
 // Every step that can fail comes before the write or is the write; later steps only change memory.
 #include <algorithm>
+#include <utility>
 
 #include "broker/base/check.h"
 #include "broker/core/log/epochs.h"
@@ -142,7 +143,7 @@ Result<> Log::write_batches(std::span<const uint8_t> batches) {
     }
     return written;
   }
-  log_end_offset_ = appending_.back().last_offset + 1;
+  const int64_t old_end = std::exchange(log_end_offset_, appending_.back().last_offset + 1);
   if (!positions_) {
     positions_ = std::make_unique<PositionCache>();
   }
@@ -155,8 +156,16 @@ Result<> Log::write_batches(std::span<const uint8_t> batches) {
     if (view->is_transactional()) {
       verifications_.on_append(*view);
     }
-    if (const auto aborted = producers_->update(*view)) {
-      TRY(note_aborted(*aborted));
+    const auto aborted = producers_->update(*view);
+    if (auto noted = aborted ? note_aborted(*aborted) : Result<>{}; !noted) {
+      // Readers would miss the abort, so the append is taken back.
+      if (auto cut = active.truncate(start, old_end); !cut) {
+        break_down(cut.error());
+      }
+      log_end_offset_ = old_end;
+      positions_.reset();
+      producers_.reset();
+      return noted;
     }
   }
   const bool due = log_end_offset_ - recovery_point_ >= config_->flush_messages;

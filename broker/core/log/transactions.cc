@@ -32,9 +32,6 @@ Result<> Log::note_aborted(const AbortedTransaction& aborted) {
   TransactionIndex& index = segments_[segment_of(aborted.last_offset)]->aborted_transactions();
   const auto added = index.add(aborted);
   directory_unsynced_ = directory_unsynced_ || index.count() == 1;
-  if (!added) {
-    break_down(added.error());  // the marker is written, but readers would miss the abort
-  }
   return added;
 }
 

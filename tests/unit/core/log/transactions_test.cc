@@ -246,6 +246,24 @@ TEST_F(TransactionsTest, ALogWithoutAbortedTransactionsHasNoIndexOfThem) {
   EXPECT_FALSE(files_.exists(file(0, ".txnindex")));
 }
 
+TEST_F(TransactionsTest, AMarkerWhoseEntryIsRefusedIsTakenBack) {
+  create();
+  write(ann);
+  Bytes marker = encode_marker({ann, 0, 1, false}, now);
+  set_base_offset(marker, 1);
+  set_partition_leader_epoch(marker, 0);
+  files_.space_left(std::ssize(marker) + 10);
+  EXPECT_FALSE(log_->append_as_follower(marker, now));
+  EXPECT_FALSE(log_->broken());
+  EXPECT_EQ(log_->log_end_offset(), 1);
+  EXPECT_EQ(value_of(log_->last_stable_offset(1)), 0);
+  EXPECT_TRUE(aborted().empty());
+  files_.space_left(INT64_MAX);
+  value_of(log_->append_as_follower(marker, now));
+  close_and_reopen();
+  EXPECT_EQ(aborted().size(), 1u);
+}
+
 TEST_F(TransactionsTest, TheIndexIsMadeAnewFromTheBatchesAfterAnUncleanStop) {
   create();
   write(ann);
