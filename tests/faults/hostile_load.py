@@ -11,11 +11,13 @@ its open connections where something on the broker lives as long as they do.
 import contextlib
 import fcntl
 import multiprocessing
+import os
 import resource
 import signal
 import socket
 import struct
 import termios
+import threading
 import time
 import zlib
 
@@ -188,17 +190,41 @@ def without_processor(*pids):
     return waited / 1e9
 
 
+class Freezes:
+    """A host may stop a processor of a virtual machine for 100 ms. That shows in a thread that only sleeps there."""
+
+    NAP_S, FROZEN_S = 0.01, 0.05
+
+    def __init__(self, processor):
+        self.known = (0.0, time.monotonic())  # frozen seconds, until when
+        threading.Thread(target=self.watch, args=(processor,), daemon=True).start()
+
+    def until(self, now):
+        seconds, woke = self.known
+        return seconds + (now - woke - self.NAP_S if now - woke > self.FROZEN_S else 0)
+
+    def watch(self, processor):
+        os.sched_setaffinity(0, {processor})
+        while True:
+            time.sleep(self.NAP_S)
+            now = time.monotonic()
+            self.known = (self.until(now), now)
+
+
 def send_records(log_in, broker_pid, topic, orders):
     request = produce_request(topic, [batch(record(b"an honest record"))])
     longest, left = 0.0, None
+    freezes = [Freezes(processor) for processor in os.sched_getaffinity(0)]
     with log_in() as connection:
         while True:
             began, waited = time.monotonic(), without_processor("self", broker_pid)
+            before = [one.until(began) for one in freezes]
             connection.sendall(request)
             body = answer(connection)
             took = time.monotonic() - began
             if took > longest:
-                longest = max(longest, took - (without_processor("self", broker_pid) - waited))
+                frozen = (one.until(began + took) - old for one, old in zip(freezes, before, strict=True))
+                longest = max(longest, took - max(without_processor("self", broker_pid) - waited, *frozen))
             error = struct.unpack(">h", body[4 + 2 + len(topic) + 4 + 4:][:2])[0]
             assert error == 0, f"an honest record was refused with error {error}"
             if left is None and orders.poll():
