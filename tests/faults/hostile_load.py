@@ -265,7 +265,10 @@ def leave_bombs(port, topic, connections=20):
 
 def connect_at_once(port, connections=500):
     """A recording broker looks for the process behind each of them."""
-    return [connect(port) for _ in range(connections)]
+    with contextlib.ExitStack() as all_of_them:
+        opened = [all_of_them.enter_context(connect(port)) for _ in range(connections)]
+        opened[-1].sendall(metadata_request([], False))
+        answer(opened[-1])
 
 
 def describe_one_broker_often(port, broker_id=1, times=5000):
