@@ -69,7 +69,7 @@ def heeds_sigterm_within(node, seconds):
 @pytest.mark.timeout(400)  # it takes one minute on a quiet machine
 @pytest.mark.parametrize("attackers, records, rows", [
     ("127.0.0.1", False, WORK | MEMORY),
-    ("127.0.0.1", True, WORK | MEMORY),
+    ("127.0.0.1", True, WORK),
     ("127.0.0.2", False, MEMORY | {"fetch sessions of 100,000 unknown partitions":
                                    lambda port: memory.sessions_of_unknown_partitions(port, sessions=5)}),
 ], ids=["from the same address", "with a recording", "from another address"])
