@@ -85,6 +85,10 @@ struct SplitFrame {
   template <Message M>
   [[nodiscard]] std::optional<Bytes> edited(const auto& edit) const {
     const BytesView header = whole.first(whole.size() - body.size());
+    // Decoding a long list would stop all clients. An envelope is no list.
+    if (M::key != ApiKey::Envelope && whole.size() > whole_bytes_max) {
+      return zeroed_after(whole, header.size());
+    }
     const auto original = decode<M>(body, version);
     if (!original) {
       return zeroed_after(whole, header.size());

@@ -8,8 +8,9 @@
 //   HMACs                                             the four requests for delegation tokens
 //   metadata records with any of these; snapshots     Fetch, FetchSnapshot
 //
-// A field becomes "[hidden]", also inside an Envelope. Records become zeros, and so does a frame that
-// cannot be decoded but could hold a credential. Records of other topics stay as they are.
+// A field becomes "[hidden]", also inside an Envelope. Records become zeros. So does a frame that
+// could hold a credential, if it cannot be decoded or is longer than whole_bytes_max. Records of
+// other topics stay as they are.
 #pragma once
 
 #include <cstdint>

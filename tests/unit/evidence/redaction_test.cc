@@ -114,6 +114,22 @@ TEST_F(RedactionTest, HidesSecretSettingsAndErrorsThatQuoteThem) {
                 CreateTopicsResponse{.topics = {{.error_message = secret}}}, "4711");
 }
 
+TEST_F(RedactionTest, KeepsOnlyTheHeadersOfALongList) {
+  IncrementalAlterConfigsRequest request;
+  request.resources.assign(5000, {4, "1", {{"ssl.key.password", 0, secret}}});
+  IncrementalAlterConfigsResponse response;
+  response.responses.assign(5000, {.error_message = secret});
+  const Bytes asked = asking(request);
+  const Bytes answer = answering(response);
+  for (const std::string& text :
+       {recorded(asked, entry_for(answer)),
+        recorded(asking(EnvelopeRequest{.request_data = asked}),
+                 entry_for(answering(EnvelopeResponse{.response_data = answer})))}) {
+    EXPECT_TRUE(text.contains("admin"));
+    EXPECT_FALSE(text.contains(secret) || text.contains("ssl.key.password"));
+  }
+}
+
 TEST_F(RedactionTest, HidesLoginsAndTokens) {
   const Bytes bytes = secret_bytes();
   expect_hidden(SaslAuthenticateRequest{bytes}, SaslAuthenticateResponse{.auth_bytes = bytes});
