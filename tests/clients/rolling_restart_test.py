@@ -16,6 +16,10 @@ from support.traffic import create_topic, metadata
 from support.word_count import PARTITIONS, SOON, STREAMS, WORDS, Application, Counts, write_lines
 
 LINES = 100  # at a time
+# librdkafka fails a commit that it has queued again when it learns of the new coordinator, and then looks
+# for the coordinator anew. It leaves that loop only if FindCoordinator is answered within retry.backoff.ms,
+# so that request must not stand behind a Fetch that waits for 500 ms.
+READER = {"group.protocol": "consumer", "fetch.wait.max.ms": 20}
 
 
 class ShareWorker:
@@ -63,7 +67,7 @@ def test_three_kinds_of_groups_go_through_a_rolling_restart(kafka_libs, tmp_path
     with Cluster(tmp_path, {i: combined(nodes.Kraftlab) for i in (1, 2, 3)}, properties=properties) as cluster:
         for topic in ("lines", "counts"):
             create_topic(cluster.bootstrap, topic, PARTITIONS, replicas=3)
-        readers = [Member(cluster, "readers", "lines", name, **{"group.protocol": "consumer"}) for name in "ab"]
+        readers = [Member(cluster, "readers", "lines", name, **READER) for name in "ab"]
         counts = Counts(cluster.bootstrap)
         with ShareWorker(tmp_path, cluster.bootstrap) as worker, Application(tmp_path, cluster.bootstrap, STREAMS):
             wait_until(lambda: shared(readers, PARTITIONS), "both readers have a partition")
