@@ -13,7 +13,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/tools/common/console.h"
+#include "broker/client/common/console.h"
 #include "broker/tools/tools.h"
 
 namespace kafka {

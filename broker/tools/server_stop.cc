@@ -19,10 +19,10 @@
 #include <iterator>
 #include <optional>
 
+#include "broker/client/common/text.h"
 #include "broker/config/properties.h"
 #include "broker/io/user_file.h"
 #include "broker/tools/common/subcommands.h"
-#include "broker/tools/common/text.h"
 #include "broker/tools/tools.h"
 
 namespace kafka {

@@ -5,17 +5,17 @@
 #include <cstdio>
 #include <random>
 
+#include "broker/client/common/console.h"
+#include "broker/client/common/given_file.h"
+#include "broker/client/common/text.h"
 #include "broker/config/broker_config.h"
 #include "broker/config/properties.h"
 #include "broker/core/controller/features.h"
 #include "broker/core/controller/format.h"
 #include "broker/core/controller/uuids.h"
 #include "broker/io/files.h"
-#include "broker/tools/common/console.h"
 #include "broker/tools/common/feature_text.h"
-#include "broker/tools/common/given_file.h"
 #include "broker/tools/common/subcommands.h"
-#include "broker/tools/common/text.h"
 #include "broker/tools/tools.h"
 
 extern char** environ;

@@ -6,7 +6,7 @@
 #include <chrono>
 #include <map>
 
-#include "broker/tools/client/coordinator_channel.h"
+#include "broker/client/coordinator_channel.h"
 #include "labs/console/group_members.h"
 #include "labs/console/records.h"
 #include "labs/console/topics.h"

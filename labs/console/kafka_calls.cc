@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/tools/client/config_file.h"
-#include "broker/tools/client/metadata.h"
-#include "broker/tools/common/text.h"
+#include "broker/client/common/text.h"
+#include "broker/client/config_file.h"
+#include "broker/client/metadata.h"
 #include "labs/console/http.h"
 
 namespace kraftlab::console {

@@ -1,4 +1,4 @@
-// KafkaCalls: the console's requests to brokers. The tools' client (broker/tools/client) sends
+// KafkaCalls: the console's requests to brokers. The tools' client (broker/client) sends
 // them; this class gives each one try, and turns a failure into a Refusal: 503 if no broker
 // answers, 504 if one is too slow. Pass the error codes inside of an answer to check().
 //
@@ -15,7 +15,7 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/tools/client/link_pool.h"
+#include "broker/client/link_pool.h"
 #include "labs/console/http.h"
 #include "protocol/api/03_metadata.h"
 

@@ -19,7 +19,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/tools/client/config_file.h"
+#include "broker/client/config_file.h"
 #include "labs/console/console.h"
 
 namespace kraftlab::console {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "broker/tools/client/metadata.h"
+#include "broker/client/metadata.h"
 
 namespace kraftlab::console {
 namespace {

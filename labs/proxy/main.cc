@@ -11,8 +11,8 @@
 #include <optional>
 #include <string>
 
+#include "broker/client/config_file.h"
 #include "broker/evidence/recorder.h"
-#include "broker/tools/client/config_file.h"
 #include "labs/proxy/proxy.h"
 #include "labs/proxy/tap.h"
 

@@ -14,7 +14,7 @@
 #include <thread>
 #include <utility>
 
-#include "broker/tools/client/broker_link.h"
+#include "broker/client/broker_link.h"
 #include "protocol/api/00_produce.h"
 #include "protocol/api/17_sasl_handshake.h"
 #include "protocol/api/36_sasl_authenticate.h"

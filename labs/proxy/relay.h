@@ -9,7 +9,7 @@
 
 #include <memory>
 
-#include "broker/tools/client/network_config.h"
+#include "broker/client/network_config.h"
 #include "protocol/frame.h"
 #include "protocol/result.h"
 

@@ -7,8 +7,8 @@
 #include <cstring>
 #include <utility>
 
-#include "broker/tools/client/broker_link.h"
-#include "broker/tools/client/config_file.h"
+#include "broker/client/broker_link.h"
+#include "broker/client/config_file.h"
 #include "protocol/api/03_metadata.h"
 #include "protocol/frame.h"
 

@@ -6,8 +6,8 @@ import re
 from support import nodes
 from support.folders import ROOT
 
-TABLE = ROOT / "broker/tools/client/property_table.cc"
-LIBRDKAFKA_TABLE = ROOT / "broker/tools/client/librdkafka_names.cc"
+TABLE = ROOT / "broker/client/property_table.cc"
+LIBRDKAFKA_TABLE = ROOT / "broker/client/librdkafka_names.cc"
 ROW = re.compile(r'\{"([\w.]+)",\s+"([PCA]+)",\s+(\w+),\s+"([^"]*)",\s+(\w+)')
 HEADINGS = {"Honored": "Honored", "Replaced": "Replaced by the tool", "WithoutMeaning": "Without meaning"}
 

@@ -36,7 +36,7 @@ foreach(name frame message batch zookeeper security)
   target_link_libraries(fuzz-${name} PRIVATE fuzz_protocol)
 endforeach()
 target_link_libraries(fuzz-zookeeper PRIVATE fuzz_zookeeper)
-target_sources(fuzz-security PRIVATE ${broker}/core/controller/sha2.cc ${broker}/core/security/jaas.cc
+target_sources(fuzz-security PRIVATE ${broker}/core/security/sha2.cc ${broker}/core/security/jaas.cc
                ${broker}/core/security/jks.cc ${broker}/core/security/sasl_mechanisms.cc
                ${broker}/core/security/bearer_token.cc ${broker}/core/security/json_web_keys.cc)
 set_target_properties(fuzz-security PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)

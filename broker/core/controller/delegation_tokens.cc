@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "broker/core/controller/features.h"
-#include "broker/core/controller/sha2.h"
 #include "broker/core/controller/uuids.h"
+#include "broker/core/security/sha2.h"
 
 namespace kafka {
 namespace {

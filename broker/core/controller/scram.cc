@@ -5,7 +5,7 @@
 #include <set>
 
 #include "broker/core/controller/features.h"
-#include "broker/core/controller/sha2.h"
+#include "broker/core/security/sha2.h"
 
 namespace kafka {
 namespace {

@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "broker/base/user_text.h"
-#include "broker/core/controller/sha2.h"
+#include "broker/core/security/sha2.h"
 #include "protocol/record_batch.h"
 #include "protocol/wire.h"
 

@@ -9,7 +9,7 @@
 
 #include "broker/base/check.h"
 #include "broker/base/text.h"
-#include "broker/core/controller/sha2.h"
+#include "broker/core/security/sha2.h"
 #include "protocol/base64.h"
 #include "protocol/record_batch.h"
 

@@ -5,10 +5,10 @@
 #include <cstdio>
 #include <iostream>
 
-#include "broker/tools/admin/open_client.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/text.h"
 #include "broker/tools/cluster/acl_options.h"
-#include "broker/tools/common/console.h"
-#include "broker/tools/common/text.h"
+#include "broker/tools/common/open_client.h"
 #include "broker/tools/tools.h"
 #include "protocol/api/29_describe_acls.h"
 #include "protocol/api/30_create_acls.h"

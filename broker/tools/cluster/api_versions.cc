@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "broker/tools/admin/open_client.h"
-#include "broker/tools/common/console.h"
+#include "broker/client/common/console.h"
+#include "broker/tools/common/open_client.h"
 #include "broker/tools/tools.h"
 #include "protocol/api_keys.h"
 

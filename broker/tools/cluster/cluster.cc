@@ -1,12 +1,12 @@
 // kafka-cluster.sh: the id of a cluster, and where its nodes listen.
 #include <fmt/core.h>
 
-#include "broker/tools/admin/open_client.h"
-#include "broker/tools/client/given_properties.h"
-#include "broker/tools/common/console.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/text.h"
+#include "broker/client/given_properties.h"
+#include "broker/tools/common/open_client.h"
 #include "broker/tools/common/subcommands.h"
 #include "broker/tools/common/table.h"
-#include "broker/tools/common/text.h"
 #include "broker/tools/tools.h"
 #include "protocol/api/60_describe_cluster.h"
 #include "protocol/api/64_unregister_broker.h"

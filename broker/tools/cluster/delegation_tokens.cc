@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <array>
 
-#include "broker/tools/admin/open_client.h"
-#include "broker/tools/common/console.h"
-#include "broker/tools/common/text.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/text.h"
+#include "broker/tools/common/open_client.h"
 #include "broker/tools/perf/date_format.h"
 #include "broker/tools/tools.h"
 #include "protocol/api/38_create_delegation_token.h"

@@ -7,10 +7,10 @@
 
 #include <map>
 
-#include "broker/tools/admin/offsets.h"
-#include "broker/tools/admin/open_client.h"
-#include "broker/tools/common/console.h"
+#include "broker/client/admin/offsets.h"
+#include "broker/client/common/console.h"
 #include "broker/tools/common/json_file.h"
+#include "broker/tools/common/open_client.h"
 #include "broker/tools/tools.h"
 #include "protocol/api/21_delete_records.h"
 

@@ -7,11 +7,11 @@
 #include <map>
 
 #include "broker/base/versions.h"
-#include "broker/tools/admin/open_client.h"
-#include "broker/tools/common/console.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/text.h"
 #include "broker/tools/common/feature_text.h"
+#include "broker/tools/common/open_client.h"
 #include "broker/tools/common/subcommands.h"
-#include "broker/tools/common/text.h"
 #include "broker/tools/tools.h"
 #include "protocol/api/18_api_versions.h"
 #include "protocol/api/57_update_features.h"

@@ -6,11 +6,11 @@
 #include <functional>
 #include <map>
 
-#include "broker/tools/admin/offsets.h"
-#include "broker/tools/admin/open_client.h"
-#include "broker/tools/common/console.h"
+#include "broker/client/admin/offsets.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/text.h"
+#include "broker/tools/common/open_client.h"
 #include "broker/tools/common/partition_filter.h"
-#include "broker/tools/common/text.h"
 #include "broker/tools/tools.h"
 #include "protocol/api/03_metadata.h"
 

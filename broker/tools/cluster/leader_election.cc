@@ -9,10 +9,10 @@
 #include <set>
 
 #include "broker/base/types.h"
-#include "broker/tools/admin/open_client.h"
-#include "broker/tools/common/console.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/text.h"
 #include "broker/tools/common/json_file.h"
-#include "broker/tools/common/text.h"
+#include "broker/tools/common/open_client.h"
 #include "broker/tools/tools.h"
 #include "protocol/api/43_elect_leaders.h"
 

@@ -8,9 +8,9 @@
 #include <set>
 
 #include "broker/base/types.h"
-#include "broker/tools/admin/open_client.h"
-#include "broker/tools/common/console.h"
-#include "broker/tools/common/text.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/text.h"
+#include "broker/tools/common/open_client.h"
 #include "broker/tools/tools.h"
 #include "protocol/api/35_describe_log_dirs.h"
 

@@ -5,9 +5,9 @@
 
 #include <algorithm>
 
-#include "broker/tools/admin/open_client.h"
+#include "broker/client/common/console.h"
 #include "broker/tools/cluster/quorum_voters.h"
-#include "broker/tools/common/console.h"
+#include "broker/tools/common/open_client.h"
 #include "broker/tools/common/subcommands.h"
 #include "broker/tools/common/table.h"
 #include "broker/tools/tools.h"

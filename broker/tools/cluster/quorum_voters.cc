@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "broker/tools/common/text.h"
+#include "broker/client/common/text.h"
 #include "protocol/api/80_add_raft_voter.h"
 #include "protocol/api/81_remove_raft_voter.h"
 #include "protocol/uuid.h"

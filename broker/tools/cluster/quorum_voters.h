@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "broker/tools/admin/admin_client.h"
+#include "broker/client/admin/admin_client.h"
 
 namespace kafka {
 

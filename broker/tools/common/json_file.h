@@ -7,9 +7,9 @@
 #include <string>
 #include <string_view>
 
-#include "broker/tools/common/console.h"
-#include "broker/tools/common/given_file.h"
-#include "broker/tools/common/tool_error.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/given_file.h"
+#include "broker/client/common/tool_error.h"
 
 namespace kafka {
 

@@ -7,8 +7,8 @@
 #include <cstdio>
 #include <utility>
 
-#include "broker/tools/common/console.h"
-#include "broker/tools/common/text.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/text.h"
 
 namespace kafka {
 

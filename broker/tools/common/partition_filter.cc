@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "broker/tools/common/text.h"
+#include "broker/client/common/text.h"
 #include "protocol/result.h"
 
 namespace kafka {

@@ -17,7 +17,7 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/tools/common/tool_error.h"
+#include "broker/client/common/tool_error.h"
 
 namespace kafka {
 

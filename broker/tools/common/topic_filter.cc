@@ -1,6 +1,6 @@
 #include "broker/tools/common/topic_filter.h"
 
-#include "broker/tools/common/console.h"
+#include "broker/client/common/console.h"
 
 namespace kafka {
 

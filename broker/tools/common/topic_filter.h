@@ -8,8 +8,8 @@
 #include <string_view>
 #include <utility>
 
-#include "broker/tools/common/java_pattern.h"
-#include "broker/tools/common/tool_error.h"
+#include "broker/client/common/java_pattern.h"
+#include "broker/client/common/tool_error.h"
 
 namespace kafka {
 

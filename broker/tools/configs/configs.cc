@@ -7,11 +7,11 @@
 #include <algorithm>
 #include <cctype>
 
+#include "broker/client/admin/topic_admin.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/text.h"
 #include "broker/config/config_def.h"
-#include "broker/tools/admin/open_client.h"
-#include "broker/tools/admin/topic_admin.h"
-#include "broker/tools/common/console.h"
-#include "broker/tools/common/text.h"
+#include "broker/tools/common/open_client.h"
 #include "broker/tools/configs/entities.h"
 #include "broker/tools/configs/quotas.h"
 #include "broker/tools/configs/scram_users.h"

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <array>
 
-#include "broker/tools/common/text.h"
+#include "broker/client/common/text.h"
 
 namespace kafka {
 

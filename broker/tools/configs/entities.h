@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/tools/admin/topic_admin.h"
+#include "broker/client/admin/topic_admin.h"
 #include "broker/tools/common/options.h"
 
 namespace kafka {

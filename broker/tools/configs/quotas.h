@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/tools/admin/admin_client.h"
+#include "broker/client/admin/admin_client.h"
 #include "broker/tools/configs/entities.h"
 
 namespace kafka {

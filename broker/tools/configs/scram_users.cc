@@ -6,9 +6,9 @@
 #include <string>
 #include <utility>
 
+#include "broker/client/common/text.h"
 #include "broker/core/controller/scram.h"
 #include "broker/core/security/sasl_mechanisms.h"
-#include "broker/tools/common/text.h"
 
 namespace kafka {
 namespace {

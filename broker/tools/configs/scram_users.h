@@ -7,7 +7,7 @@
 
 #include <vector>
 
-#include "broker/tools/admin/admin_client.h"
+#include "broker/client/admin/admin_client.h"
 #include "broker/tools/configs/entities.h"
 #include "broker/tools/configs/quotas.h"
 

@@ -3,15 +3,15 @@
 // As in Apache Kafka: without --group a group is made up and commits nothing; the count of records
 // goes to stderr at the end; a timeout is an error in the log and not of the exit code. A group
 // gets an offset for every partition that was assigned here.
-#include "broker/tools/consumer/consumer.h"
+#include "broker/client/consumer/consumer.h"
 
 #include <fmt/core.h>
 
 #include <csignal>
 #include <cstdio>
 
-#include "broker/tools/common/console.h"
-#include "broker/tools/common/stop_signal.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/stop_signal.h"
 #include "broker/tools/console/consumer_options.h"
 #include "broker/tools/console/formatter.h"
 #include "broker/tools/tools.h"

@@ -7,9 +7,9 @@
 #include <set>
 #include <utility>
 
-#include "broker/tools/client/given_properties.h"
-#include "broker/tools/client/timestamps.h"
-#include "broker/tools/common/text.h"
+#include "broker/client/common/text.h"
+#include "broker/client/given_properties.h"
+#include "broker/client/timestamps.h"
 
 namespace kafka {
 

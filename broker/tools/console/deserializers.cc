@@ -8,7 +8,7 @@
 #include <cmath>
 #include <utility>
 
-#include "broker/tools/common/text.h"
+#include "broker/client/common/text.h"
 #include "protocol/result.h"
 
 namespace kafka {

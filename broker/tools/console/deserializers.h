@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/tools/common/tool_error.h"
+#include "broker/client/common/tool_error.h"
 
 namespace kafka {
 

@@ -4,7 +4,7 @@
 
 #include <array>
 
-#include "broker/tools/common/text.h"
+#include "broker/client/common/text.h"
 #include "broker/tools/console/deserializers.h"
 #include "broker/tools/console/offsets_formatter.h"
 

@@ -10,9 +10,9 @@
 #include <string>
 #include <string_view>
 
-#include "broker/tools/common/addresses.h"
-#include "broker/tools/common/tool_error.h"
-#include "broker/tools/consumer/fetched_records.h"
+#include "broker/client/common/addresses.h"
+#include "broker/client/common/tool_error.h"
+#include "broker/client/consumer/fetched_records.h"
 
 namespace kafka {
 

@@ -2,7 +2,7 @@
 
 #include <fmt/core.h>
 
-#include "broker/tools/common/text.h"
+#include "broker/client/common/text.h"
 
 namespace kafka {
 

@@ -12,10 +12,10 @@
 #include <string>
 #include <string_view>
 
-#include "broker/tools/common/addresses.h"
-#include "broker/tools/common/java_pattern.h"
-#include "broker/tools/common/tool_error.h"
-#include "broker/tools/producer/accumulator.h"
+#include "broker/client/common/addresses.h"
+#include "broker/client/common/java_pattern.h"
+#include "broker/client/common/tool_error.h"
+#include "broker/client/producer/accumulator.h"
 
 namespace kafka {
 

@@ -4,7 +4,7 @@
 // input ends, a delivery that fails is an error on stderr and not of the exit code, a line that
 // cannot be parsed ends the program with 1 after what came before was sent. So does a signal, with
 // 128 and its number.
-#include "broker/tools/producer/producer.h"
+#include "broker/client/producer/producer.h"
 
 #include <fmt/core.h>
 #include <unistd.h>
@@ -12,9 +12,9 @@
 #include <cstdio>
 #include <string>
 
-#include "broker/tools/common/console.h"
-#include "broker/tools/common/stop_signal.h"
-#include "broker/tools/common/text.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/stop_signal.h"
+#include "broker/client/common/text.h"
 #include "broker/tools/console/input_lines.h"
 #include "broker/tools/console/line_reader.h"
 #include "broker/tools/console/producer_options.h"

@@ -5,7 +5,7 @@
 #include <array>
 #include <utility>
 
-#include "broker/tools/client/given_properties.h"
+#include "broker/client/given_properties.h"
 
 namespace kafka {
 

@@ -2,7 +2,7 @@
 // is pointed to.
 #pragma once
 
-#include "broker/tools/common/addresses.h"
+#include "broker/client/common/addresses.h"
 #include "broker/tools/common/options.h"
 
 namespace kafka {

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "broker/client/common/text.h"
 #include "broker/tools/common/camel_case.h"
-#include "broker/tools/common/text.h"
 #include "protocol/cluster_records.h"
 #include "protocol/consumer_protocol.h"
 #include "protocol/control_records.h"

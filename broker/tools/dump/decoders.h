@@ -6,7 +6,7 @@
 #include <span>
 #include <string>
 
-#include "broker/tools/common/tool_error.h"
+#include "broker/client/common/tool_error.h"
 #include "protocol/record_batch.h"
 
 namespace kafka {

@@ -4,9 +4,9 @@
 #include <cstdio>
 #include <filesystem>
 
-#include "broker/tools/common/console.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/text.h"
 #include "broker/tools/common/options.h"
-#include "broker/tools/common/text.h"
 #include "broker/tools/dump/log_files.h"
 #include "broker/tools/tools.h"
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "broker/tools/common/text.h"
+#include "broker/client/common/text.h"
 #include "broker/tools/dump/log_files.h"
 #include "protocol/crc32c.h"
 #include "protocol/record_batch.h"

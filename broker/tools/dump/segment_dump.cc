@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "broker/tools/common/text.h"
+#include "broker/client/common/text.h"
 #include "broker/tools/dump/log_files.h"
 #include "protocol/record_batch.h"
 

@@ -6,9 +6,9 @@
 
 #include <algorithm>
 
-#include "broker/tools/admin/open_client.h"
-#include "broker/tools/common/console.h"
-#include "broker/tools/common/text.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/text.h"
+#include "broker/tools/common/open_client.h"
 #include "broker/tools/groups/group_admin.h"
 #include "broker/tools/tools.h"
 

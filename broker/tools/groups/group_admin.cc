@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "broker/tools/admin/ask_coordinator.h"
+#include "broker/client/admin/ask_coordinator.h"
 #include "protocol/api/08_offset_commit.h"
 #include "protocol/api/09_offset_fetch.h"
 #include "protocol/api/15_describe_groups.h"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "broker/base/types.h"
-#include "broker/tools/admin/admin_client.h"
+#include "broker/client/admin/admin_client.h"
 
 namespace kafka {
 

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <regex>
 
-#include "broker/tools/common/text.h"
+#include "broker/client/common/text.h"
 #include "broker/tools/groups/reset.h"
 
 namespace kafka {

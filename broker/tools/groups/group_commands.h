@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/tools/admin/admin_client.h"
+#include "broker/client/admin/admin_client.h"
 #include "broker/tools/common/options.h"
 
 namespace kafka {

@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
+#include "broker/client/common/text.h"
 #include "broker/tools/common/table.h"
-#include "broker/tools/common/text.h"
 #include "broker/tools/groups/csv.h"
 
 namespace kafka {

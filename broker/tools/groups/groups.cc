@@ -8,11 +8,11 @@
 
 #include <algorithm>
 
+#include "broker/client/admin/offsets.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/text.h"
 #include "broker/core/group/consumer/topics.h"
-#include "broker/tools/admin/offsets.h"
-#include "broker/tools/admin/open_client.h"
-#include "broker/tools/common/console.h"
-#include "broker/tools/common/text.h"
+#include "broker/tools/common/open_client.h"
 #include "broker/tools/groups/group_admin.h"
 #include "broker/tools/groups/group_commands.h"
 #include "broker/tools/groups/group_options.h"

@@ -5,12 +5,12 @@
 
 #include <algorithm>
 
-#include "broker/tools/admin/offsets.h"
-#include "broker/tools/admin/topic_admin.h"
-#include "broker/tools/common/console.h"
-#include "broker/tools/common/given_file.h"
-#include "broker/tools/common/text.h"
-#include "broker/tools/common/time_text.h"
+#include "broker/client/admin/offsets.h"
+#include "broker/client/admin/topic_admin.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/given_file.h"
+#include "broker/client/common/text.h"
+#include "broker/client/common/time_text.h"
 #include "broker/tools/groups/csv.h"
 
 namespace kafka {

@@ -9,9 +9,9 @@
 #include <algorithm>
 #include <set>
 
-#include "broker/tools/admin/open_client.h"
-#include "broker/tools/admin/topic_admin.h"
-#include "broker/tools/common/console.h"
+#include "broker/client/admin/topic_admin.h"
+#include "broker/client/common/console.h"
+#include "broker/tools/common/open_client.h"
 #include "broker/tools/common/table.h"
 #include "broker/tools/groups/group_commands.h"
 #include "broker/tools/groups/group_options.h"

@@ -6,10 +6,10 @@
 #include <map>
 #include <utility>
 
-#include "broker/tools/admin/ask_coordinator.h"
-#include "broker/tools/admin/offsets.h"
+#include "broker/client/admin/ask_coordinator.h"
+#include "broker/client/admin/offsets.h"
+#include "broker/client/common/text.h"
 #include "broker/tools/common/table.h"
-#include "broker/tools/common/text.h"
 #include "broker/tools/groups/group_admin.h"
 #include "broker/tools/groups/group_commands.h"
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "broker/tools/admin/admin_client.h"
+#include "broker/client/admin/admin_client.h"
 #include "broker/tools/common/options.h"
 #include "protocol/api/89_streams_group_describe.h"
 

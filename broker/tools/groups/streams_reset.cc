@@ -12,15 +12,15 @@
 #include <fstream>
 #include <set>
 
-#include "broker/tools/admin/ask_coordinator.h"
-#include "broker/tools/admin/offsets.h"
-#include "broker/tools/admin/open_client.h"
-#include "broker/tools/admin/topic_admin.h"
-#include "broker/tools/client/given_properties.h"
-#include "broker/tools/common/console.h"
+#include "broker/client/admin/ask_coordinator.h"
+#include "broker/client/admin/offsets.h"
+#include "broker/client/admin/topic_admin.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/text.h"
+#include "broker/client/common/time_text.h"
+#include "broker/client/given_properties.h"
+#include "broker/tools/common/open_client.h"
 #include "broker/tools/common/options.h"
-#include "broker/tools/common/text.h"
-#include "broker/tools/common/time_text.h"
 #include "broker/tools/groups/group_admin.h"
 #include "broker/tools/groups/group_commands.h"
 #include "broker/tools/groups/group_report.h"

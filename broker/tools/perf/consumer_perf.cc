@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <random>
 
-#include "broker/tools/client/given_properties.h"
-#include "broker/tools/common/console.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/stop_signal.h"
+#include "broker/client/consumer/consumer.h"
+#include "broker/client/given_properties.h"
 #include "broker/tools/common/options.h"
-#include "broker/tools/common/stop_signal.h"
-#include "broker/tools/consumer/consumer.h"
 #include "broker/tools/perf/date_format.h"
 #include "broker/tools/tools.h"
 

@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <string_view>
 
-#include "broker/tools/common/console.h"
+#include "broker/client/common/console.h"
 
 namespace kafka {
 

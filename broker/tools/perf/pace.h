@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "broker/tools/client/worker.h"
-#include "broker/tools/common/console.h"
-#include "broker/tools/common/stop_signal.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/stop_signal.h"
+#include "broker/client/worker.h"
 
 namespace kafka {
 

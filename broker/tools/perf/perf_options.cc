@@ -4,9 +4,9 @@
 
 #include <charconv>
 
-#include "broker/tools/client/given_properties.h"
-#include "broker/tools/common/console.h"
-#include "broker/tools/common/text.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/text.h"
+#include "broker/client/given_properties.h"
 
 namespace kafka {
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "broker/tools/common/addresses.h"
+#include "broker/client/common/addresses.h"
 #include "broker/tools/common/subcommands.h"
 
 namespace kafka {

@@ -8,15 +8,15 @@
 #include <optional>
 #include <random>
 
-#include "broker/tools/common/console.h"
-#include "broker/tools/common/java_pattern.h"
-#include "broker/tools/common/stop_signal.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/java_pattern.h"
+#include "broker/client/common/stop_signal.h"
+#include "broker/client/common/text.h"
+#include "broker/client/producer/producer.h"
 #include "broker/tools/common/subcommands.h"
-#include "broker/tools/common/text.h"
 #include "broker/tools/perf/latency_stats.h"
 #include "broker/tools/perf/pace.h"
 #include "broker/tools/perf/perf_options.h"
-#include "broker/tools/producer/producer.h"
 #include "broker/tools/tools.h"
 
 namespace kafka {

@@ -2,11 +2,11 @@
 // is assigned, reads and commits.
 #include <fmt/core.h>
 
-#include "broker/tools/common/console.h"
-#include "broker/tools/common/stop_signal.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/stop_signal.h"
+#include "broker/client/common/text.h"
+#include "broker/client/consumer/consumer.h"
 #include "broker/tools/common/subcommands.h"
-#include "broker/tools/common/text.h"
-#include "broker/tools/consumer/consumer.h"
 #include "broker/tools/perf/events.h"
 #include "broker/tools/perf/perf_options.h"
 #include "broker/tools/tools.h"

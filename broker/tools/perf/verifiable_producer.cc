@@ -3,13 +3,13 @@
 
 #include <optional>
 
-#include "broker/tools/common/console.h"
-#include "broker/tools/common/stop_signal.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/stop_signal.h"
+#include "broker/client/producer/producer.h"
 #include "broker/tools/common/subcommands.h"
 #include "broker/tools/perf/events.h"
 #include "broker/tools/perf/pace.h"
 #include "broker/tools/perf/perf_options.h"
-#include "broker/tools/producer/producer.h"
 #include "broker/tools/tools.h"
 
 namespace kafka {

@@ -7,7 +7,7 @@
 #include <map>
 #include <utility>
 
-#include "broker/tools/common/console.h"
+#include "broker/client/common/console.h"
 #include "broker/tools/reassign/present.h"
 #include "protocol/api/34_alter_replica_log_dirs.h"
 

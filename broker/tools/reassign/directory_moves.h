@@ -3,7 +3,7 @@
 
 #include <set>
 
-#include "broker/tools/admin/admin_client.h"
+#include "broker/client/admin/admin_client.h"
 #include "broker/tools/reassign/plan.h"
 
 namespace kafka {

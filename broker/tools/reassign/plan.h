@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "broker/base/types.h"
-#include "broker/tools/common/tool_error.h"
+#include "broker/client/common/tool_error.h"
 
 namespace kafka {
 

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "broker/tools/admin/topic_admin.h"
+#include "broker/client/admin/topic_admin.h"
 #include "protocol/api/35_describe_log_dirs.h"
 #include "protocol/api/44_incremental_alter_configs.h"
 #include "protocol/api/46_list_partition_reassignments.h"

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/tools/admin/admin_client.h"
+#include "broker/client/admin/admin_client.h"
 #include "broker/tools/reassign/plan.h"
 
 namespace kafka {

@@ -7,9 +7,9 @@
 #include <random>
 #include <set>
 
+#include "broker/client/common/text.h"
 #include "broker/core/controller/image.h"
 #include "broker/core/controller/placement.h"
-#include "broker/tools/common/text.h"
 
 namespace kafka {
 

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "broker/tools/admin/admin_client.h"
+#include "broker/client/admin/admin_client.h"
 #include "broker/tools/reassign/plan.h"
 
 namespace kafka {

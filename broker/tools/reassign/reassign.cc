@@ -11,8 +11,8 @@
 #include <algorithm>
 #include <iterator>
 
-#include "broker/tools/admin/open_client.h"
-#include "broker/tools/common/console.h"
+#include "broker/client/common/console.h"
+#include "broker/tools/common/open_client.h"
 #include "broker/tools/reassign/directory_moves.h"
 #include "broker/tools/reassign/options.h"
 #include "broker/tools/reassign/present.h"

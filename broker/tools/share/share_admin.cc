@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
-#include "broker/tools/admin/ask_coordinator.h"
-#include "broker/tools/common/console.h"
+#include "broker/client/admin/ask_coordinator.h"
+#include "broker/client/common/console.h"
 #include "protocol/api/77_share_group_describe.h"
 #include "protocol/api/90_describe_share_group_offsets.h"
 #include "protocol/api/91_alter_share_group_offsets.h"

@@ -7,8 +7,8 @@
 
 #include <csignal>
 
-#include "broker/tools/common/console.h"
-#include "broker/tools/common/stop_signal.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/stop_signal.h"
 #include "broker/tools/console/consumer_options.h"
 #include "broker/tools/share/share_reader.h"
 #include "broker/tools/tools.h"

@@ -6,10 +6,10 @@
 
 #include <algorithm>
 
-#include "broker/tools/admin/ask_coordinator.h"
-#include "broker/tools/common/console.h"
-#include "broker/tools/common/stop_signal.h"
-#include "broker/tools/common/text.h"
+#include "broker/client/admin/ask_coordinator.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/stop_signal.h"
+#include "broker/client/common/text.h"
 #include "protocol/api/03_metadata.h"
 
 namespace kafka {

@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/tools/admin/admin_client.h"
+#include "broker/client/admin/admin_client.h"
 #include "broker/tools/console/formatter.h"
 #include "protocol/api/78_share_fetch.h"
 #include "protocol/api/79_share_acknowledge.h"

@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "broker/base/java_order.h"
+#include "broker/client/common/text.h"
 #include "broker/config/config_def.h"
-#include "broker/tools/common/text.h"
 
 namespace kafka {
 

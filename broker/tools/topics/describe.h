@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "broker/tools/admin/topic_admin.h"
+#include "broker/client/admin/topic_admin.h"
 #include "broker/tools/common/options.h"
 
 namespace kafka {

@@ -7,11 +7,11 @@
 
 #include <algorithm>
 
-#include "broker/tools/admin/open_client.h"
-#include "broker/tools/admin/topic_admin.h"
-#include "broker/tools/common/console.h"
-#include "broker/tools/common/replica_assignment.h"
-#include "broker/tools/common/text.h"
+#include "broker/client/admin/topic_admin.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/replica_assignment.h"
+#include "broker/client/common/text.h"
+#include "broker/tools/common/open_client.h"
 #include "broker/tools/common/topic_filter.h"
 #include "broker/tools/tools.h"
 #include "broker/tools/topics/describe.h"

@@ -4,7 +4,7 @@
 #include <set>
 #include <span>
 
-#include "broker/tools/admin/topic_admin.h"
+#include "broker/client/admin/topic_admin.h"
 
 namespace kafka {
 

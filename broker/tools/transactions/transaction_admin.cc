@@ -6,8 +6,8 @@
 #include <tuple>
 #include <utility>
 
-#include "broker/tools/admin/ask_coordinator.h"
-#include "broker/tools/admin/offsets.h"
+#include "broker/client/admin/ask_coordinator.h"
+#include "broker/client/admin/offsets.h"
 #include "protocol/api/22_init_producer_id.h"
 #include "protocol/api/27_write_txn_markers.h"
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "broker/base/types.h"
-#include "broker/tools/admin/admin_client.h"
+#include "broker/client/admin/admin_client.h"
 #include "protocol/api/61_describe_producers.h"
 #include "protocol/api/65_describe_transactions.h"
 #include "protocol/api/66_list_transactions.h"

@@ -5,11 +5,11 @@
 
 #include <algorithm>
 
-#include "broker/tools/admin/open_client.h"
-#include "broker/tools/common/console.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/text.h"
+#include "broker/tools/common/open_client.h"
 #include "broker/tools/common/subcommands.h"
 #include "broker/tools/common/table.h"
-#include "broker/tools/common/text.h"
 #include "broker/tools/tools.h"
 #include "broker/tools/transactions/hanging.h"
 #include "broker/tools/transactions/transaction_admin.h"

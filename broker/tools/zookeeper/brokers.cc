@@ -6,8 +6,8 @@
 #include <nlohmann/json.hpp>
 #include <vector>
 
-#include "broker/tools/admin/admin_client.h"
-#include "broker/tools/common/text.h"
+#include "broker/client/admin/admin_client.h"
+#include "broker/client/common/text.h"
 
 namespace kafka {
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "broker/tools/common/addresses.h"
+#include "broker/client/common/addresses.h"
 #include "broker/zookeeper/client.h"
 
 namespace kafka {

@@ -8,9 +8,9 @@
 #include <functional>
 #include <map>
 
-#include "broker/tools/admin/admin_client.h"
-#include "broker/tools/common/console.h"
-#include "broker/tools/common/text.h"
+#include "broker/client/admin/admin_client.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/text.h"
 #include "broker/tools/tools.h"
 #include "broker/tools/zookeeper/brokers.h"
 

@@ -8,8 +8,8 @@
 #include <array>
 #include <cstdio>
 
-#include "broker/tools/common/console.h"
-#include "broker/tools/common/text.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/text.h"
 #include "broker/tools/common/topic_filter.h"
 #include "broker/tools/tools.h"
 #include "broker/tools/zookeeper/brokers.h"

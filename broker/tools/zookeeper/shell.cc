@@ -12,8 +12,8 @@
 #include <iostream>
 #include <sstream>
 
-#include "broker/tools/common/console.h"
-#include "broker/tools/common/text.h"
+#include "broker/client/common/console.h"
+#include "broker/client/common/text.h"
 #include "broker/tools/tools.h"
 #include "broker/tools/zookeeper/brokers.h"
 

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "broker/core/controller/sha2.h"
+#include "broker/core/security/sha2.h"
 #include "broker/evidence/format.h"
 #include "labs/grader/model/json_text.h"
 

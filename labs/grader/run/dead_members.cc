@@ -1,6 +1,6 @@
 #include "labs/grader/run/dead_members.h"
 
-#include "broker/tools/admin/admin_client.h"
+#include "broker/client/admin/admin_client.h"
 #include "protocol/api/13_leave_group.h"
 #include "protocol/api/15_describe_groups.h"
 #include "protocol/api/16_list_groups.h"

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/tools/admin/admin_client.h"
+#include "broker/client/admin/admin_client.h"
 #include "labs/grader/model/run_data.h"
 
 namespace kraftlab {

@@ -9,10 +9,10 @@
 #include <utility>
 
 #include "broker/base/text.h"
+#include "broker/client/admin/topic_admin.h"
 #include "broker/core/controller/scram.h"
 #include "broker/core/security/acl.h"
 #include "broker/core/security/sasl_mechanisms.h"
-#include "broker/tools/admin/topic_admin.h"
 #include "labs/grader/model/access_view.h"
 #include "labs/grader/os/certificates.h"
 #include "labs/grader/os/text_file.h"

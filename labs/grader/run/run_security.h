@@ -27,7 +27,7 @@
 #include <map>
 #include <string>
 
-#include "broker/tools/admin/admin_client.h"
+#include "broker/client/admin/admin_client.h"
 #include "labs/grader/model/run_data.h"
 
 namespace kraftlab {

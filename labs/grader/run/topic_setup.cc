@@ -7,9 +7,9 @@
 #include <optional>
 #include <utility>
 
-#include "broker/tools/admin/topic_admin.h"
-#include "broker/tools/common/replica_assignment.h"
-#include "broker/tools/producer/producer.h"
+#include "broker/client/admin/topic_admin.h"
+#include "broker/client/common/replica_assignment.h"
+#include "broker/client/producer/producer.h"
 #include "labs/grader/os/words.h"
 #include "protocol/api/03_metadata.h"
 #include "protocol/api/16_list_groups.h"

@@ -1,6 +1,6 @@
 // The borders between the rooms. Includes go one way:
 //
-//   protocol <- base <- config <- core <- evidence <- io <- node, handlers <- programs (labs, tools)
+//   protocol <- base <- config <- core <- evidence <- io <- node, handlers, client <- labs, tools
 //
 // And the core is pure: no file up to it knows a socket, a clock, a thread, the OS's files or
 // global randomness. Time, disks and chance come in as arguments.
@@ -84,9 +84,13 @@ const std::vector<Room> rooms = {
       "broker/evidence", "broker/io"}},
     {"broker/handlers",
      {"protocol", "broker/base", "broker/config", "broker/core", "broker/io", "broker/node"}},
+    {"broker/client", {"protocol", "broker/base", "broker/config", "broker/core"}},
     {"broker/tools",
-     {"protocol", "broker/base", "broker/config", "broker/core", "broker/zookeeper"}},
-    {"labs", {"protocol", "broker/base", "broker/config", "broker/core", "broker/evidence"}},
+     {"protocol", "broker/base", "broker/config", "broker/core", "broker/zookeeper",
+      "broker/client"}},
+    {"labs",
+     {"protocol", "broker/base", "broker/config", "broker/core", "broker/evidence",
+      "broker/client"}},
 };
 
 // Inside labs/, a folder includes only those before it. The labs themselves come after all of them:
@@ -120,17 +124,10 @@ const std::vector<Exception> exceptions = {
      "asks the controller of its own process, as a request would"},
     {"broker/tools/storage.cc", "broker/io/files.h", "formats directories on a real disk"},
     {"broker/tools/", "broker/io/user_file.h", "one reader for the files that users write"},
-    {"broker/tools/client/sasl.cc", "broker/io/login_files.h", "logs in as a node does"},
+    {"broker/client/", "broker/io/user_file.h", "one reader for the files that users write"},
+    {"broker/client/sasl.cc", "broker/io/login_files.h", "logs in as a node does"},
     {"labs/", "broker/io/user_file.h", "one reader for the files that users write"},
-    {"labs/console/", "broker/tools/client/", "asks brokers with the tools' client"},
-    {"labs/console/kafka_calls.cc", "broker/tools/common/", "reads addresses as the tools do"},
-    {"labs/grader/run/topic_setup.cc", "broker/tools/", "prepares topics with the tools' client"},
-    {"labs/grader/run/dead_members.cc", "broker/tools/admin/",
-     "removes a crashed member from its group with the tools' client"},
-    {"labs/grader/run/run_security.", "broker/tools/admin/", "adds users with the tools' client"},
-    {"labs/grader/run/intruder.h", "broker/tools/admin/", "intrudes with the tools' client"},
     {"labs/proxy/", "broker/io/", "records what comes and goes, as a broker does"},
-    {"labs/proxy/", "broker/tools/client/", "reaches secured brokers with the tools' client"},
 };
 
 const Room* room_of(std::string_view path) {

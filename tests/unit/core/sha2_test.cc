@@ -1,5 +1,5 @@
 // Known answers: FIPS 180-4 examples, RFC 4231, RFC 7677.
-#include "broker/core/controller/sha2.h"
+#include "broker/core/security/sha2.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

@@ -1,10 +1,10 @@
 // The pure parts of the tools' producer and consumer.
 #include <gtest/gtest.h>
 
-#include "broker/tools/common/java_pattern.h"
-#include "broker/tools/consumer/consumer_config.h"
+#include "broker/client/common/java_pattern.h"
+#include "broker/client/consumer/consumer_config.h"
+#include "broker/client/producer/accumulator.h"
 #include "broker/tools/perf/date_format.h"
-#include "broker/tools/producer/accumulator.h"
 
 namespace kafka {
 namespace {

@@ -3,10 +3,10 @@
 
 #include <gtest/gtest.h>
 
+#include "broker/client/producer/producer_config.h"
 #include "broker/tools/console/consumer_options.h"
 #include "broker/tools/console/producer_options.h"
 #include "broker/tools/groups/group_options.h"
-#include "broker/tools/producer/producer_config.h"
 #include "broker/tools/topics/topic_options.h"
 
 namespace kafka {

@@ -1,0 +1,55 @@
+// Channel: a worker's link to one broker at a time. It connects on demand, waits for
+// reconnect.backoff.ms after a failure, and warns once about each address that it cannot reach.
+#pragma once
+
+#include <optional>
+
+#include "broker/base/saturating.h"
+#include "broker/client/broker_link.h"
+#include "broker/client/worker.h"
+
+namespace kafka {
+
+// Whether the same request may succeed later.
+[[nodiscard]] bool is_retriable(const ToolError& error);
+
+class Channel {
+ public:
+  Channel(const NetworkConfig& config, const Worker& worker) : config_(config), worker_(worker) {}
+
+  // Call it only while no request is in flight: it may replace the link.
+  [[nodiscard]] ToolResult<BrokerLink*> connect(const HostPort& address,
+                                                int64_t timeout_ms_max = INT64_MAX);
+  // One attempt, at the next of the addresses. Returns that address.
+  [[nodiscard]] ToolResult<HostPort> connect_to_any(const std::vector<HostPort>& addresses);
+
+  // `wait_ms` is how long the broker may hold the request on purpose.
+  template <Message Response, Message Request>
+  [[nodiscard]] ToolResult<Response> ask(const HostPort& address, const Request& request,
+                                         int16_t highest_version = Request::max_version,
+                                         int64_t wait_ms = 0) {
+    BrokerLink* link = TRY(connect(address));
+    auto response =
+        link->ask<Response>(request, add_sat(config_.request_timeout_ms, wait_ms), highest_version);
+    if (!response) {
+      close();
+      return std::unexpected(client_error(response.error()));
+    }
+    return std::move(*response);
+  }
+
+  // Null while it is not connected.
+  [[nodiscard]] BrokerLink* link() { return link_ ? &*link_ : nullptr; }
+  void close() { link_.reset(); }
+  void close_if_stale();
+
+ private:
+  const NetworkConfig& config_;
+  const Worker& worker_;
+  std::optional<BrokerLink> link_;
+  std::map<std::string, int64_t> failures_;  // in a row, by address
+  size_t turn_ = 0;
+  int64_t failed_turns_ = 0;  // in a row
+};
+
+}  // namespace kafka

@@ -1,0 +1,212 @@
+#include "broker/client/connection.h"
+
+#include <fmt/core.h>
+#include <netdb.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <cstring>
+#include <memory>
+#include <utility>
+
+#include "broker/client/worker.h"
+
+namespace kafka {
+
+namespace {
+
+constexpr size_t frame_bytes_max = 512u << 20;  // of a response; a broker sends far less
+
+void set_socket_option(int fd, int level, int option, int value) {
+  if (value > 0) {
+    ::setsockopt(fd, level, option, &value, sizeof(value));
+  }
+}
+
+}  // namespace
+
+Result<ClientConnection> ClientConnection::open(const HostPort& address,
+                                                const NetworkConfig& config, int64_t deadline_ms,
+                                                int cancel_descriptor) {
+  ClientConnection connection(address, cancel_descriptor);
+  addrinfo hints{};
+  hints.ai_family = config.address_family;
+  hints.ai_socktype = SOCK_STREAM;
+  addrinfo* list = nullptr;
+  const int failed =
+      ::getaddrinfo(address.host.c_str(), std::to_string(address.port).c_str(), &hints, &list);
+  if (failed != 0) {
+    return connection.broken(
+        fmt::format("the name \"{}\" does not resolve: {}", address.host, ::gai_strerror(failed)));
+  }
+  const std::unique_ptr<addrinfo, void (*)(addrinfo*)> owner(list, ::freeaddrinfo);
+  int error = ETIMEDOUT;
+  for (const addrinfo* target = list; target != nullptr && error != 0; target = target->ai_next) {
+    error = connection.connect(*target, config, deadline_ms);
+  }
+  if (error != 0) {
+    return connection.broken(std::strerror(error));
+  }
+  if (config.tls) {
+    connection.tls_.emplace(*config.tls, address.host);
+    TRY(connection.shake_hands(deadline_ms));
+  }
+  return connection;
+}
+
+int ClientConnection::connect(const addrinfo& target, const NetworkConfig& config,
+                              int64_t deadline_ms) {
+  if (fd_ >= 0) {
+    ::close(fd_);
+  }
+  fd_ = ::socket(target.ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+  if (fd_ < 0) {
+    return errno;
+  }
+  set_socket_option(fd_, SOL_SOCKET, SO_SNDBUF, config.send_buffer_bytes);
+  set_socket_option(fd_, SOL_SOCKET, SO_RCVBUF, config.receive_buffer_bytes);
+  set_socket_option(fd_, SOL_SOCKET, SO_KEEPALIVE, 1);
+  set_socket_option(fd_, IPPROTO_TCP, TCP_NODELAY, 1);
+  if (::connect(fd_, target.ai_addr, target.ai_addrlen) != 0 && errno != EINPROGRESS) {
+    return errno;
+  }
+  int error = ETIMEDOUT;
+  if (wait_for(POLLOUT, deadline_ms)) {
+    socklen_t size = sizeof(error);
+    ::getsockopt(fd_, SOL_SOCKET, SO_ERROR, &error, &size);
+  }
+  return error;
+}
+
+Result<> ClientConnection::shake_hands(int64_t deadline_ms) {
+  for (;;) {
+    const bool done = TRY(tls_->handshake());
+    TRY(write_socket(tls_->take_output(), deadline_ms));
+    if (done) {
+      return {};
+    }
+    TRY(pass_input_to_tls(deadline_ms));
+  }
+}
+
+ClientConnection::ClientConnection(ClientConnection&& other) noexcept
+    : address_(std::move(other.address_)),
+      cancel_descriptor_(other.cancel_descriptor_),
+      fd_(std::exchange(other.fd_, -1)),
+      tls_(std::move(other.tls_)) {}
+
+ClientConnection& ClientConnection::operator=(ClientConnection&& other) noexcept {
+  std::swap(address_, other.address_);
+  std::swap(cancel_descriptor_, other.cancel_descriptor_);
+  std::swap(fd_, other.fd_);
+  std::swap(tls_, other.tls_);
+  return *this;
+}
+
+ClientConnection::~ClientConnection() {
+  if (fd_ >= 0) {
+    ::close(fd_);
+  }
+}
+
+Result<> ClientConnection::send(std::span<const uint8_t> frame, int64_t deadline_ms) {
+  if (!tls_) {
+    return write_socket(frame, deadline_ms);
+  }
+  TRY(tls_->write(frame));
+  return write_socket(tls_->take_output(), deadline_ms);
+}
+
+Result<Bytes> ClientConnection::receive(int64_t deadline_ms) {
+  std::array<uint8_t, 4> prefix{};
+  TRY(receive_all(prefix, deadline_ms));
+  const int32_t size = Reader(prefix).int32();
+  if (size < 4 || static_cast<size_t>(size) > frame_bytes_max) {
+    return broken(fmt::format("answered with a frame of {} bytes: not a Kafka broker?", size));
+  }
+  Bytes body;
+  // Grows with what arrives: a wrong size does not make us allocate it.
+  while (body.size() < static_cast<size_t>(size)) {
+    const size_t begin = body.size();
+    body.resize(std::min<size_t>(static_cast<size_t>(size), begin + (2u << 20)));
+    TRY(receive_all(std::span(body).subspan(begin), deadline_ms));
+  }
+  return body;
+}
+
+bool ClientConnection::wait_for_input(int64_t deadline_ms, int wake_descriptor) const {
+  return (tls_ && tls_->has_input()) || wait_for(POLLIN, deadline_ms, wake_descriptor);
+}
+
+bool ClientConnection::is_closed_by_peer() const {
+  return wait_for(POLLRDHUP, 0);
+}
+
+Result<> ClientConnection::receive_all(std::span<uint8_t> bytes, int64_t deadline_ms) {
+  while (!bytes.empty()) {
+    const size_t count = TRY(tls_ ? tls_->read(bytes) : read_socket(bytes, deadline_ms));
+    if (count == 0) {
+      TRY(pass_input_to_tls(deadline_ms));
+    }
+    bytes = bytes.subspan(count);
+  }
+  return {};
+}
+
+Result<> ClientConnection::pass_input_to_tls(int64_t deadline_ms) {
+  std::array<uint8_t, 1 << 15> encrypted{};
+  const size_t count = TRY(read_socket(encrypted, deadline_ms));
+  tls_->add_input(std::span(encrypted).first(count));
+  return {};
+}
+
+Result<> ClientConnection::write_socket(std::span<const uint8_t> bytes, int64_t deadline_ms) {
+  while (!bytes.empty()) {
+    const ssize_t n = ::send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+    if (n > 0) {
+      bytes = bytes.subspan(static_cast<size_t>(n));
+    } else if (errno != EAGAIN && errno != EINTR) {
+      return broken(std::strerror(errno));
+    } else if (!wait_for(POLLOUT, deadline_ms)) {
+      return broken("accepts no more bytes");
+    }
+  }
+  return {};
+}
+
+Result<size_t> ClientConnection::read_socket(std::span<uint8_t> bytes, int64_t deadline_ms) {
+  for (;;) {
+    const ssize_t n = ::recv(fd_, bytes.data(), bytes.size(), 0);
+    if (n > 0) {
+      return static_cast<size_t>(n);
+    }
+    if (n == 0) {
+      return broken("closed the connection before it answered");
+    }
+    if (errno != EAGAIN && errno != EINTR) {
+      return broken(std::strerror(errno));
+    }
+    if (!wait_for(POLLIN, deadline_ms)) {
+      return fail(ErrorCode::RequestTimedOut,
+                  kafka::to_string(address_) + ": no answer within the time limit");
+    }
+  }
+}
+
+bool ClientConnection::wait_for(short events, int64_t deadline_ms, int wake_descriptor) const {
+  std::array<pollfd, 3> waited = {pollfd{fd_, events, 0}, pollfd{cancel_descriptor_, POLLIN, 0},
+                                  pollfd{wake_descriptor, POLLIN, 0}};
+  poll_until(waited, deadline_ms);
+  return waited[0].revents != 0;
+}
+
+std::unexpected<Error> ClientConnection::broken(std::string_view what) const {
+  return fail(ErrorCode::NetworkException, fmt::format("{}: {}", kafka::to_string(address_), what));
+}
+
+}  // namespace kafka

@@ -1,0 +1,67 @@
+// ClientConnection: one TCP connection to a broker, plain or with TLS, that carries frames.
+//
+// Blocking on purpose: each wait has a deadline, and another thread can cancel it. Errors are
+// sentences that name the address and what the system said; after an error the connection is of no
+// further use.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "broker/client/network_config.h"
+#include "broker/config/listeners.h"
+#include "protocol/result.h"
+#include "protocol/wire.h"
+
+struct addrinfo;
+
+namespace kafka {
+
+class ClientConnection {
+ public:
+  // Tries every address that the name has. All waits end when `cancel_descriptor` (-1: none) is
+  // readable. Deadlines are times of steady_clock_ms().
+  [[nodiscard]] static Result<ClientConnection> open(const HostPort& address,
+                                                     const NetworkConfig& config,
+                                                     int64_t deadline_ms, int cancel_descriptor);
+
+  ClientConnection(ClientConnection&& other) noexcept;
+  ClientConnection& operator=(ClientConnection&& other) noexcept;
+  ClientConnection(const ClientConnection&) = delete;
+  ClientConnection& operator=(const ClientConnection&) = delete;
+  ~ClientConnection();
+
+  [[nodiscard]] const HostPort& address() const { return address_; }
+
+  // A whole frame, with its size.
+  [[nodiscard]] Result<> send(std::span<const uint8_t> frame, int64_t deadline_ms);
+  // The next frame, without its size.
+  [[nodiscard]] Result<Bytes> receive(int64_t deadline_ms);
+
+  // Whether a frame has begun to arrive. Also returns when `wake_descriptor` is readable.
+  [[nodiscard]] bool wait_for_input(int64_t deadline_ms, int wake_descriptor) const;
+  [[nodiscard]] bool is_closed_by_peer() const;
+
+ private:
+  ClientConnection(HostPort address, int cancel_descriptor)
+      : address_(std::move(address)), cancel_descriptor_(cancel_descriptor) {}
+  // 0, or the system's error.
+  [[nodiscard]] int connect(const addrinfo& target, const NetworkConfig& config,
+                            int64_t deadline_ms);
+  [[nodiscard]] Result<> shake_hands(int64_t deadline_ms);
+  [[nodiscard]] Result<> receive_all(std::span<uint8_t> bytes, int64_t deadline_ms);
+  [[nodiscard]] Result<> pass_input_to_tls(int64_t deadline_ms);
+  [[nodiscard]] Result<> write_socket(std::span<const uint8_t> bytes, int64_t deadline_ms);
+  [[nodiscard]] Result<size_t> read_socket(std::span<uint8_t> bytes, int64_t deadline_ms);
+  [[nodiscard]] bool wait_for(short events, int64_t deadline_ms, int wake_descriptor = -1) const;
+  [[nodiscard]] std::unexpected<Error> broken(std::string_view what) const;
+
+  HostPort address_;
+  int cancel_descriptor_ = -1;
+  int fd_ = -1;
+  std::optional<TlsSession> tls_;
+};
+
+}  // namespace kafka
