@@ -133,7 +133,7 @@ add_subdirectory(protocol)
 add_subdirectory(broker)
 add_subdirectory(labs)
 unset(CMAKE_RUNTIME_OUTPUT_DIRECTORY)
-include(broker/tools/distribution.cmake)  # build/kafka/{bin,config}
+include(labs/packaging/distribution.cmake)  # build/kafka/{bin,config}
 include(labs/packaging/install.cmake)
 
 if(KRAFTLAB_TESTS)
@@ -141,5 +141,5 @@ if(KRAFTLAB_TESTS)
   add_subdirectory(tests)
 endif()
 if(KRAFTLAB_QUICK_BUILD AND KRAFTLAB_JUMBO)
-  include(broker/tools/quick_build.cmake)
+  include(labs/packaging/quick_build.cmake)
 endif()

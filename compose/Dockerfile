@@ -18,7 +18,7 @@ RUN set -eu; \
     if [ -z "$TREE" ]; then \
       apt-get update; \
       DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-        $(awk '/^[^#]/ && $2 ~ /build/ { print $1 }' labs/packages.txt); \
+        $(awk '/^[^#]/ && $2 ~ /build/ { print $1 }' labs/packaging/packages.txt); \
       cmake -S . -B /build -G Ninja -DCMAKE_BUILD_TYPE=Release -DKRAFTLAB_JUMBO=ON -DCMAKE_EXE_LINKER_FLAGS=-s \
         -DKRAFTLAB_TESTS=OFF -DKRAFTLAB_BENCH=OFF; \
       cmake --build /build --target distribution -j "$(./lab _jobs)"; \
@@ -30,7 +30,7 @@ RUN set -eu; \
     chmod -R 755 /image/etc/kafka/docker
 
 FROM debian:bookworm-slim
-COPY labs/packages.txt /tmp/
+COPY labs/packaging/packages.txt /tmp/
 RUN set -eu; \
     apt-get update; \
     DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \

@@ -1,6 +1,6 @@
 # Each room links only those before it.
-foreach(room grader/os grader/language grader/course grader/model grader/verdict grader/story grader/compose
-        grader/services grader/cluster sandbox grader/run grader/cli classroom modernize proxy console)
+foreach(room local/os grader/language grader/course grader/model grader/verdict grader/story grader/compose
+        local/services local/cluster grader/sandbox grader/run cli grader/classroom cli/modernize grader/proxy console)
   add_subdirectory(${room})
 endforeach()
 
@@ -11,6 +11,6 @@ compile_together(kraftlab_labs)
 target_link_libraries(kraftlab_labs PUBLIC kraftlab_classroom kraftlab_modernize)
 add_dependencies(kraftlab_labs kraftlab_catalogs)
 
-add_executable(kraftlab grader/cli/main.cc)
+add_executable(kraftlab cli/main.cc)
 target_link_libraries(kraftlab PRIVATE kraftlab_labs)
 add_dependencies(kraftlab kraftlab-names kraftlab-links kraftlab-proxy kraftlab-console)

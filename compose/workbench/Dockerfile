@@ -1,7 +1,7 @@
 # The workbench: all that ./lab needs to build, run and grade, for a machine that has only Docker.
 # The checkout is not in it; compose/workbench.yml mounts it at /kraftlab.
 FROM debian:bookworm-slim
-COPY labs/packages.txt /tmp/
+COPY labs/packaging/packages.txt /tmp/
 RUN set -eu; \
     apt-get update; \
     DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \

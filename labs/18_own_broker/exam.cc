@@ -9,11 +9,11 @@
 
 #include "broker/evidence/state.h"
 #include "labs/grader/course/startable.h"
-#include "labs/grader/os/text_file.h"
-#include "labs/grader/os/user_settings.h"
-#include "labs/grader/os/words.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/verdict/check.h"
+#include "labs/local/os/text_file.h"
+#include "labs/local/os/user_settings.h"
+#include "labs/local/os/words.h"
 
 namespace kraftlab::own_broker {
 namespace {

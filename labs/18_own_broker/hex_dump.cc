@@ -6,8 +6,8 @@
 #include <charconv>
 #include <vector>
 
-#include "labs/grader/os/text_columns.h"
 #include "labs/grader/verdict/check.h"
+#include "labs/local/os/text_columns.h"
 
 namespace kraftlab::own_broker {
 namespace {

@@ -4,7 +4,7 @@
 //                            ├─ Recorder ──▶ the learner's broker, one connection for each client's
 //   the grader's requests ─▶ ┘
 //
-// labs/proxy trusts its broker: it decodes and rewrites answers. This one changes no byte, keeps bytes
+// labs/grader/proxy trusts its broker: it decodes and rewrites answers. This one changes no byte, keeps bytes
 // that are no frame, and sends each request in pieces. A client gets no answer that the referee rejects.
 //
 // Thread: one. POSIX (poll).
@@ -20,7 +20,7 @@
 #include <string_view>
 
 #include "labs/18_own_broker/referee.h"
-#include "labs/grader/os/descriptor.h"
+#include "labs/local/os/descriptor.h"
 
 namespace kraftlab::own_broker {
 

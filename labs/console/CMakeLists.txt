@@ -1,5 +1,5 @@
 add_room(kraftlab_console)
-include(page_files.cmake)
+include(server/page_files.cmake)
 target_sources(kraftlab_console PRIVATE ${CMAKE_BINARY_DIR}/page_files.cc)
 target_link_libraries(kraftlab_console PUBLIC kraftlab_story kafka_client Boost::headers spdlog::spdlog
                       PRIVATE ${BOOST_URL_LIBRARY})

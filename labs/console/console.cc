@@ -16,13 +16,13 @@
 
 #include "broker/evidence/format.h"
 #include "broker/evidence/live.h"
-#include "labs/console/acls.h"
-#include "labs/console/brokers.h"
-#include "labs/console/groups.h"
-#include "labs/console/records.h"
-#include "labs/console/topic_config.h"
-#include "labs/console/topics.h"
-#include "labs/console/upload_limits.h"
+#include "labs/console/cluster/acls.h"
+#include "labs/console/cluster/brokers.h"
+#include "labs/console/cluster/groups.h"
+#include "labs/console/cluster/records.h"
+#include "labs/console/cluster/topic_config.h"
+#include "labs/console/cluster/topics.h"
+#include "labs/console/course/upload_limits.h"
 
 namespace kraftlab::console {
 namespace {

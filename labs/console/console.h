@@ -5,14 +5,14 @@
 #include <memory>
 #include <string>
 
-#include "labs/console/course.h"
-#include "labs/console/kafka_calls.h"
-#include "labs/console/live_feed.h"
-#include "labs/console/page_files.h"
-#include "labs/console/replication.h"
-#include "labs/console/runs.h"
-#include "labs/console/sampler.h"
-#include "labs/console/server.h"
+#include "labs/console/cluster/kafka_calls.h"
+#include "labs/console/cluster/replication.h"
+#include "labs/console/cluster/sampler.h"
+#include "labs/console/course/course.h"
+#include "labs/console/course/runs.h"
+#include "labs/console/live/live_feed.h"
+#include "labs/console/server/page_files.h"
+#include "labs/console/server/server.h"
 
 namespace kraftlab::console {
 

@@ -28,8 +28,9 @@ install(DIRECTORY ${CMAKE_BINARY_DIR}/locale DESTINATION ${INSTALLED_ROOT}/build
 
 # The notes and the labs send their readers to the broker's code and to the compose files.
 install(DIRECTORY broker compose labs notes protocol DESTINATION ${INSTALLED_ROOT} USE_SOURCE_PERMISSIONS
-        REGEX "/labs/(common|packaging|python/kraftlab|commands\\.txt)$" EXCLUDE
+        REGEX "/labs/(common|packaging|python/kraftlab|cli/commands\\.txt)$" EXCLUDE
         PATTERN __pycache__ EXCLUDE PATTERN "*.crt" EXCLUDE)
+install(FILES ${PACKAGING}/packages.txt ${PACKAGING}/packages_elsewhere.txt DESTINATION ${INSTALLED_ROOT}/labs/packaging)
 install(PROGRAMS lab DESTINATION ${INSTALLED_ROOT})
 install(FILES README.md LICENSE NOTICE .dockerignore DESTINATION ${INSTALLED_ROOT})
 install(PROGRAMS ${PACKAGING}/kraftlab DESTINATION bin)
@@ -37,14 +38,14 @@ install(FILES ${PACKAGING}/completion DESTINATION share/bash-completion/completi
 
 set(GENERATED ${CMAKE_BINARY_DIR}/packaging)
 file(MAKE_DIRECTORY ${GENERATED})
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS labs/commands.txt
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS labs/cli/commands.txt
              ${PACKAGING}/installed_commands.awk ${PACKAGING}/manual_page.awk ${PACKAGING}/kraftlab.1.in)
-execute_process(COMMAND awk -f ${PACKAGING}/installed_commands.awk ${CMAKE_SOURCE_DIR}/labs/commands.txt
+execute_process(COMMAND awk -f ${PACKAGING}/installed_commands.awk ${CMAKE_SOURCE_DIR}/labs/cli/commands.txt
                 OUTPUT_FILE ${GENERATED}/commands.txt COMMAND_ERROR_IS_FATAL ANY)
 execute_process(COMMAND awk -f ${PACKAGING}/manual_page.awk -v version=${PROJECT_VERSION}
                         ${GENERATED}/commands.txt ${PACKAGING}/kraftlab.1.in
                 OUTPUT_FILE ${GENERATED}/kraftlab.1 COMMAND_ERROR_IS_FATAL ANY)
-install(FILES ${GENERATED}/commands.txt DESTINATION ${INSTALLED_ROOT}/labs)
+install(FILES ${GENERATED}/commands.txt DESTINATION ${INSTALLED_ROOT}/labs/cli)
 install(FILES ${GENERATED}/kraftlab.1 DESTINATION share/man/man1)
 
 install(CODE "execute_process(COMMAND_ERROR_IS_FATAL ANY COMMAND \"${PACKAGING}/bundle_libraries\"

@@ -1,4 +1,4 @@
-# Makes the installed copy of labs/commands.txt: without the commands of a checkout, and without
+# Makes the installed copy of labs/cli/commands.txt: without the commands of a checkout, and without
 # the steps of `up` that an installation has behind it.
 /^#/ { next }
 /^[^ ]/ { entry = $1 }

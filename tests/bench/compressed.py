@@ -111,7 +111,7 @@ def measures(bench: "Bench", kinds: list[str]) -> dict[str, dict[str, float]]:
     """By the name of the server."""
     found: dict[str, dict[str, float]] = defaultdict(dict)
     if shutil.which("kcat") is None:
-        print("SKIPPED: codecs: kcat is not installed (labs/packages.txt)", flush=True)
+        print("SKIPPED: codecs: kcat is not installed (labs/packaging/packages.txt)", flush=True)
         return found
     records = Path(bench.folder) / "records.json"
     brokers = [kind for kind in kinds if kind != "floor"]

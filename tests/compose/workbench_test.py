@@ -18,7 +18,7 @@ WORKBENCH = ROOT / "compose/workbench"
 
 def test_it_has_what_the_build_needs():
     [query] = re.findall(r"\$\(awk '(.*)' /tmp/packages.txt\)", (WORKBENCH / "Dockerfile").read_text())
-    packages = ROOT / "labs/packages.txt"
+    packages = ROOT / "labs/packaging/packages.txt"
     installed = subprocess.run(["awk", query, packages], text=True, capture_output=True, check=True).stdout.split()
     wanted = re.findall(r"(?m)^([^#\s]+) +(?:build|checkout) ", packages.read_text())
     assert {"cmake", "librdkafka-dev"} <= set(wanted) < set(installed) and "chromium" not in installed

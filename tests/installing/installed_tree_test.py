@@ -143,7 +143,7 @@ def test_a_users_own_text_is_not_adapted(shell):
 
 
 def test_help_manual_and_completion_have_the_commands_for_learners_and_teachers(shell, tree):
-    commands = set(re.findall(r"^([a-z-]+) cmd_", (ROOT / "labs/commands.txt").read_text(), re.MULTILINE))
+    commands = set(re.findall(r"^([a-z-]+) cmd_", (ROOT / "labs/cli/commands.txt").read_text(), re.MULTILINE))
     wanted = commands - CHECKOUT_COMMANDS
     helps = shell("kraftlab help")
     manual = (tree / "share/man/man1/kraftlab.1").read_text().replace("\\-", "-")

@@ -84,7 +84,7 @@ def release(tmp_path_factory):
         pytest.skip("only a release that was built on Debian 12 runs on Debian 12")
     folder = tmp_path_factory.mktemp("release")
     variables = os.environ | {"KRAFTLAB_BUILD": str(folder)}
-    subprocess.run([ROOT / "broker/tools/release", "--build", BUILD], env=variables, check=True)
+    subprocess.run([ROOT / "labs/packaging/release", "--build", BUILD], env=variables, check=True)
     return folder / "release"
 
 
@@ -171,7 +171,7 @@ def test_the_image_is_built_from_the_archive_without_compiling(release, tmp_path
 def test_a_build_by_pip_names_all_missing_packages(system):
     """CMake's first lines, as pip's backend runs them; the backend brings CMake if there is none."""
     system.as_root("apt-get update; apt-get install -y --no-install-recommends cmake")
-    for part in ("CMakeLists.txt", "lab", "labs/packages.txt", "labs/commands.txt", "labs/packaging"):
+    for part in ("CMakeLists.txt", "lab", "labs/cli", "labs/packaging"):
         subprocess.run(["cp", "-r", "--parents", part, system.root / "opt"], cwd=ROOT, check=True)
     said = system.as_learner("if cmake -S /opt -B build -DSKBUILD=2 2>&1; then exit 1; fi")
     advice = next(line for line in said.splitlines() if "apt-get install" in line)

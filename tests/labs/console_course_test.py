@@ -1,4 +1,4 @@
-"""The console's answers about the course, asked as its page asks: labs/console/course.h."""
+"""The console's answers about the course, asked as its page asks: labs/console/course/course.h."""
 
 import json
 import signal
@@ -219,9 +219,9 @@ def test_a_lab_that_cannot_be_graded_says_why(console):
 
 def test_a_package_that_lab_would_install_is_named(tmp_path):
     root = copy_of_course(tmp_path / "root")
-    with open(root / "labs/packages.txt", "a") as packages:
+    with open(root / "labs/packaging/packages.txt", "a") as packages:
         packages.write("no-such-package lab-01 the database\nbash lab-01 a shell\n")
-    with open(root / "labs/packages_elsewhere.txt", "a") as probes:
+    with open(root / "labs/packaging/packages_elsewhere.txt", "a") as probes:
         probes.write("bash bash\n")
     with CourseConsole(tmp_path / "state", KRAFTLAB_ROOT=str(root)) as console:
         assert console.json("GET", "/api/labs/01")["missing"] == ["no-such-package: the database"]

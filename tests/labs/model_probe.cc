@@ -9,8 +9,8 @@
 #include <map>
 #include <set>
 
-#include "labs/grader/os/text_file.h"
 #include "labs/grader/verdict/rule.h"
+#include "labs/local/os/text_file.h"
 
 namespace {
 

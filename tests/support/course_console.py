@@ -42,9 +42,9 @@ class CourseConsole(Console):
 def copy_of_course(folder):
     """A root with lab 01 and the notes, whose texts a test may change."""
     shutil.copytree(ROOT / "notes", folder / "notes")
-    for part in ("01_first_message", "runtime"):
+    for part in ("01_first_message", "runtime", "cli", "packaging"):
         shutil.copytree(ROOT / "labs" / part, folder / "labs" / part)
-    for file in ("lab", "labs/chapters.toml", "labs/commands.txt", "labs/packages.txt", "labs/packages_elsewhere.txt"):
+    for file in ("lab", "labs/chapters.toml"):
         shutil.copy(ROOT / file, folder / file)
     return folder
 

@@ -132,8 +132,8 @@ class Engine:
                             ignore=shutil.ignore_patterns("logs", "kafka-first-tools"))
             for program in (context / "build/kafka/libs").iterdir():
                 subprocess.run(["strip", program], check=True)
-            (context / "labs").mkdir()
-            shutil.copy(root / "labs/packages.txt", context / "labs")
+            (context / "labs/packaging").mkdir(parents=True)
+            shutil.copy(root / "labs/packaging/packages.txt", context / "labs/packaging")
             arguments = ["--build-arg", "TREE=build/kafka"]
         else:
             for part in ("CMakeLists.txt", "broker", "labs", "protocol"):

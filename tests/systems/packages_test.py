@@ -54,7 +54,11 @@ def test_what_is_missing_has_the_names_of_the_system(manager, advice, path):
 
 def test_every_package_of_a_checkout_has_its_other_names():
     def rows(name):
-        return [line.split() for line in (ROOT / "labs" / name).read_text().splitlines() if line and line[0] != "#"]
+        return [
+            line.split()
+            for line in (ROOT / "labs/packaging" / name).read_text().splitlines()
+            if line and line[0] != "#"
+        ]
 
     needed = {row[0] for row in rows("packages.txt") if any(word in row[1] for word in ("build", "checkout", "lab-"))}
     assert needed - {row[0] for row in rows("packages_elsewhere.txt") if len(row) == 4} == set()

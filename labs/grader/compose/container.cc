@@ -5,7 +5,7 @@
 #include <sstream>
 
 #include "broker/base/text.h"
-#include "labs/grader/os/words.h"
+#include "labs/local/os/words.h"
 
 namespace kraftlab {
 namespace {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "broker/base/text.h"
-#include "labs/grader/os/text_file.h"
+#include "labs/local/os/text_file.h"
 
 namespace kraftlab {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "labs/grader/course/catalog.h"
-#include "labs/grader/os/places.h"
+#include "labs/local/os/places.h"
 
 namespace kraftlab {
 

@@ -3,7 +3,7 @@
 #include <chrono>
 
 #include "broker/base/text.h"
-#include "labs/grader/os/process.h"
+#include "labs/local/os/process.h"
 
 namespace kraftlab {
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <system_error>
 
-#include "labs/grader/os/process.h"
+#include "labs/local/os/process.h"
 
 namespace kraftlab {
 namespace {

@@ -9,8 +9,8 @@
 #include <fstream>
 #include <sstream>
 
-#include "labs/grader/os/text_file.h"
-#include "labs/grader/os/words.h"
+#include "labs/local/os/text_file.h"
+#include "labs/local/os/words.h"
 
 namespace kraftlab {
 namespace {

@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "labs/grader/os/text_file.h"
+#include "labs/local/os/text_file.h"
 
 namespace kraftlab {
 

@@ -7,7 +7,7 @@
 #include <fstream>
 #include <string>
 
-#include "labs/grader/os/learner_file.h"
+#include "labs/local/os/learner_file.h"
 
 namespace kraftlab {
 namespace {

@@ -6,7 +6,7 @@
 #include <cstdlib>
 #include <sstream>
 
-#include "labs/grader/os/text_file.h"
+#include "labs/local/os/text_file.h"
 
 namespace kraftlab {
 namespace {

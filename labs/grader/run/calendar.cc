@@ -8,9 +8,9 @@
 #include <variant>
 
 #include "labs/grader/model/model.h"
-#include "labs/grader/os/text_file.h"
 #include "labs/grader/run/evidence_watch.h"
 #include "labs/grader/run/topic_setup.h"
+#include "labs/local/os/text_file.h"
 
 namespace kraftlab {
 namespace {

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "labs/grader/model/run_data.h"
-#include "labs/grader/os/process.h"
+#include "labs/local/os/process.h"
 
 namespace kraftlab {
 

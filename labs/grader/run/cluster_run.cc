@@ -7,15 +7,15 @@
 #include <sstream>
 
 #include "broker/config/config_table.h"
-#include "labs/grader/cluster/cluster.h"
 #include "labs/grader/language/recorded_text.h"
-#include "labs/grader/os/learner_file.h"
-#include "labs/grader/os/text_file.h"
-#include "labs/grader/os/words.h"
 #include "labs/grader/run/crew.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/topic_setup.h"
-#include "labs/grader/services/broker_process.h"
+#include "labs/local/cluster/cluster.h"
+#include "labs/local/os/learner_file.h"
+#include "labs/local/os/text_file.h"
+#include "labs/local/os/words.h"
+#include "labs/local/services/broker_process.h"
 
 namespace kraftlab {
 namespace {

@@ -1,4 +1,4 @@
-// Runs on a cluster of their own (labs/grader/cluster/cluster.h). The learner's folder may hold,
+// Runs on a cluster of their own (labs/local/cluster/cluster.h). The learner's folder may hold,
 // besides the program:
 //
 //   cluster.properties   settings for all nodes, NAME=VALUE a line

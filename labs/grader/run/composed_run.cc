@@ -11,14 +11,14 @@
 #include "broker/config/properties.h"
 #include "labs/grader/compose/compose_file.h"
 #include "labs/grader/compose/container.h"
-#include "labs/grader/os/learner_file.h"
-#include "labs/grader/os/places.h"
-#include "labs/grader/os/text_file.h"
-#include "labs/grader/os/user_settings.h"
 #include "labs/grader/run/crew.h"
 #include "labs/grader/run/run_kit.h"
-#include "labs/grader/services/broker_process.h"
 #include "labs/grader/verdict/rule.h"
+#include "labs/local/os/learner_file.h"
+#include "labs/local/os/places.h"
+#include "labs/local/os/text_file.h"
+#include "labs/local/os/user_settings.h"
+#include "labs/local/services/broker_process.h"
 
 namespace kraftlab {
 namespace {

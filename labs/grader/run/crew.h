@@ -26,7 +26,7 @@
 //   send to TOPIC LINE        the grader writes this line
 //   sql STATEMENT             is run in the run's database (labs/grader/run/database.h)
 //   note TEXT                 only goes into the evidence, for the story
-//   others                    are done to a cluster's nodes (labs/grader/cluster/cluster.h), or to a
+//   others                    are done to a cluster's nodes (labs/local/cluster/cluster.h), or to a
 //                             secured broker (labs/grader/run/run_security.h)
 //
 // The run ends when every program has ended (and no cue came for a while), when the verdict is

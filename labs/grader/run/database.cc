@@ -14,10 +14,10 @@
 #include <utility>
 
 #include "labs/grader/model/table_view.h"
-#include "labs/grader/os/text_file.h"
-#include "labs/grader/os/user_settings.h"
 #include "labs/grader/run/database_schema.h"
 #include "labs/grader/run/run_kit.h"
+#include "labs/local/os/text_file.h"
+#include "labs/local/os/user_settings.h"
 
 namespace kraftlab {
 namespace {

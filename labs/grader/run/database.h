@@ -19,7 +19,7 @@
 
 #include "labs/grader/model/commit_crash.h"
 #include "labs/grader/model/run_data.h"
-#include "labs/grader/os/process.h"
+#include "labs/local/os/process.h"
 
 namespace kraftlab {
 

@@ -4,9 +4,9 @@
 #include <fmt/ranges.h>
 #include <unistd.h>
 
-#include "labs/grader/os/places.h"
-#include "labs/grader/os/user_settings.h"
 #include "labs/grader/run/topic_setup.h"
+#include "labs/local/os/places.h"
+#include "labs/local/os/user_settings.h"
 
 namespace kraftlab {
 namespace {

@@ -1,5 +1,5 @@
 // Engine: what a run has for a broker when that is Apache Kafka itself: a Java virtual machine, and
-// before it our proxy (labs/proxy), which records and carries out the planned faults.
+// before it our proxy (labs/grader/proxy), which records and carries out the planned faults.
 //
 //   learner's program ──▶ kraftlab-proxy ──▶ Apache Kafka
 //                              │ evidence, faults
@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "labs/grader/model/run_data.h"
-#include "labs/grader/os/process.h"
+#include "labs/local/os/process.h"
 
 namespace kraftlab {
 

@@ -7,9 +7,9 @@
 #include <algorithm>
 
 #include "labs/grader/course/startable.h"
-#include "labs/grader/os/user_settings.h"
 #include "labs/grader/run/run_kit.h"
-#include "labs/sandbox/sandbox.h"
+#include "labs/grader/sandbox/sandbox.h"
+#include "labs/local/os/user_settings.h"
 
 namespace kraftlab {
 namespace {

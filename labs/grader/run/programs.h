@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "labs/grader/model/history.h"
-#include "labs/grader/os/process.h"
+#include "labs/local/os/process.h"
 
 namespace kraftlab {
 

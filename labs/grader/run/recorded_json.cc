@@ -9,11 +9,11 @@
 #include <variant>
 
 #include "labs/grader/model/model.h"
-#include "labs/grader/os/words.h"
-#include "labs/grader/services/service_command.h"
 #include "labs/grader/story/describe.h"
 #include "labs/grader/story/message_json.h"
 #include "labs/grader/story/traffic_model.h"
+#include "labs/local/os/words.h"
+#include "labs/local/services/service_command.h"
 #include "protocol/base64.h"
 
 namespace kraftlab {

@@ -13,8 +13,6 @@
 #include "labs/grader/language/recorded_text.h"
 #include "labs/grader/model/access_view.h"
 #include "labs/grader/model/seal.h"
-#include "labs/grader/os/local_time.h"
-#include "labs/grader/os/text_file.h"
 #include "labs/grader/run/calendar.h"
 #include "labs/grader/run/cluster_run.h"
 #include "labs/grader/run/composed_run.h"
@@ -25,8 +23,10 @@
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/run_security.h"
 #include "labs/grader/run/topic_setup.h"
-#include "labs/grader/services/broker_process.h"
-#include "labs/sandbox/sandbox.h"
+#include "labs/grader/sandbox/sandbox.h"
+#include "labs/local/os/local_time.h"
+#include "labs/local/os/text_file.h"
+#include "labs/local/services/broker_process.h"
 
 namespace kraftlab {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "broker/evidence/live.h"
 #include "labs/grader/course/tool_shelf.h"
-#include "labs/grader/os/text_file.h"
+#include "labs/local/os/text_file.h"
 
 namespace kraftlab {
 

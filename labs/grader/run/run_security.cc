@@ -14,10 +14,10 @@
 #include "broker/core/security/acl.h"
 #include "broker/core/security/sasl_mechanisms.h"
 #include "labs/grader/model/access_view.h"
-#include "labs/grader/os/certificates.h"
-#include "labs/grader/os/text_file.h"
 #include "labs/grader/run/intruder.h"
 #include "labs/grader/run/run_kit.h"
+#include "labs/local/os/certificates.h"
+#include "labs/local/os/text_file.h"
 #include "protocol/api/30_create_acls.h"
 #include "protocol/api/51_alter_user_scram_credentials.h"
 

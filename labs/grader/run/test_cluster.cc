@@ -15,14 +15,14 @@
 #include "broker/config/config_table.h"
 #include "broker/evidence/faults.h"
 #include "labs/grader/model/seal.h"
-#include "labs/grader/os/text_file.h"
-#include "labs/grader/os/words.h"
 #include "labs/grader/run/recorded_json.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/topic_setup.h"
-#include "labs/grader/services/broker_process.h"
-#include "labs/grader/services/daemon.h"
-#include "labs/grader/services/service_command.h"
+#include "labs/local/os/text_file.h"
+#include "labs/local/os/words.h"
+#include "labs/local/services/broker_process.h"
+#include "labs/local/services/daemon.h"
+#include "labs/local/services/service_command.h"
 
 namespace kraftlab {
 namespace {

@@ -19,9 +19,9 @@
 #include <string>
 #include <vector>
 
-#include "labs/grader/cluster/cluster.h"
-#include "labs/grader/os/temporary_folder.h"
 #include "labs/grader/run/evidence_watch.h"
+#include "labs/local/cluster/cluster.h"
+#include "labs/local/os/temporary_folder.h"
 
 namespace kraftlab {
 

@@ -10,7 +10,7 @@
 #include "broker/client/admin/topic_admin.h"
 #include "broker/client/common/replica_assignment.h"
 #include "broker/client/producer/producer.h"
-#include "labs/grader/os/words.h"
+#include "labs/local/os/words.h"
 #include "protocol/api/03_metadata.h"
 #include "protocol/api/16_list_groups.h"
 #include "protocol/api/42_delete_groups.h"

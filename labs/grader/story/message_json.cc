@@ -4,7 +4,7 @@
 #include <string_view>
 #include <type_traits>
 
-#include "labs/grader/os/utf8.h"
+#include "labs/local/os/utf8.h"
 #include "protocol/api/00_produce.h"
 #include "protocol/api/01_fetch.h"
 #include "protocol/api/03_metadata.h"

@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "labs/grader/os/text_columns.h"
 #include "labs/grader/story/teller.h"
+#include "labs/local/os/text_columns.h"
 #include "protocol/api/18_api_versions.h"
 
 namespace kraftlab {

@@ -5,8 +5,8 @@
 #include "labs/grader/course/progress.h"
 #include "labs/grader/model/json_text.h"
 #include "labs/grader/model/seal.h"
-#include "labs/grader/os/text_file.h"
 #include "labs/grader/verdict/rule.h"
+#include "labs/local/os/text_file.h"
 
 namespace kraftlab {
 namespace {

@@ -35,7 +35,7 @@ struct LabCode {
   BinaryFiles (*make_files)(uint64_t seed) = nullptr;  // null: none
 
   // Of a cluster's run: what has to have been done, given what was seen so far; each deed is done
-  // once. "act N" starts the lab's N-th act, the others are words of labs/grader/cluster/cluster.h.
+  // once. "act N" starts the lab's N-th act, the others are words of labs/local/cluster/cluster.h.
   std::vector<std::string> (*cue)(const Model& model) = nullptr;
 
   // A program is stopped when no record has been written, delivered or committed for this long.

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "labs/grader/os/text_columns.h"
+#include "labs/local/os/text_columns.h"
 
 namespace kraftlab {
 namespace {

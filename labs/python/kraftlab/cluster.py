@@ -1,4 +1,4 @@
-"""Cluster: starts `kraftlab run`, and sends it orders (labs/grader/cli/run_command.h).
+"""Cluster: starts `kraftlab run`, and sends it orders (labs/cli/run_command.h).
 
 The command that it wraps only waits for its standard input, which is a pipe from this process. So the
 nodes and their folder go when this process ends, however it ends.

@@ -96,16 +96,18 @@ const std::vector<Room> rooms = {
 // Inside labs/, a folder includes only those before it. The labs themselves come after all of them:
 // they include no other lab, and only labs/registry.cc includes them.
 constexpr std::array<std::string_view, 16> lab_rooms = {
-    "labs/grader/os/",      "labs/grader/language/", "labs/grader/course/",
+    "labs/local/os/",       "labs/grader/language/", "labs/grader/course/",
     "labs/grader/model/",   "labs/grader/verdict/",  "labs/grader/story/",
-    "labs/grader/compose/", "labs/grader/services/", "labs/grader/cluster/",
-    "labs/sandbox/",        "labs/grader/run/",      "labs/grader/cli/",
-    "labs/classroom/",      "labs/modernize/",       "labs/proxy/",
+    "labs/grader/compose/", "labs/local/services/",  "labs/local/cluster/",
+    "labs/grader/sandbox/", "labs/grader/run/",      "labs/cli/",
+    "labs/grader/classroom/", "labs/cli/modernize/", "labs/grader/proxy/",
     "labs/console/"};
 
 bool may_include_in_labs(std::string_view file, std::string_view included) {
   const auto room = [](std::string_view path) {
-    return std::ranges::find_if(lab_rooms, [&](auto folder) { return path.starts_with(folder); });
+    const auto holds = [&](std::string_view folder) { return path.starts_with(folder); };
+    const auto last = std::find_if(lab_rooms.rbegin(), lab_rooms.rend(), holds);  // the innermost
+    return last == lab_rooms.rend() ? lab_rooms.end() : last.base() - 1;
   };
   const auto folder = [](std::string_view path) { return path.substr(0, path.rfind('/')); };
   return file == "labs/registry.cc" || folder(file) == folder(included) ||
@@ -127,7 +129,7 @@ const std::vector<Exception> exceptions = {
     {"broker/client/", "broker/io/user_file.h", "one reader for the files that users write"},
     {"broker/client/sasl.cc", "broker/io/login_files.h", "logs in as a node does"},
     {"labs/", "broker/io/user_file.h", "one reader for the files that users write"},
-    {"labs/proxy/", "broker/io/", "records what comes and goes, as a broker does"},
+    {"labs/grader/proxy/", "broker/io/", "records what comes and goes, as a broker does"},
 };
 
 const Room* room_of(std::string_view path) {
@@ -171,7 +173,7 @@ TEST(Border, IncludesGoOneWay) {
   EXPECT_FALSE(may_include("broker/core/log/log.cc", "broker/io/files.h"));
   EXPECT_FALSE(may_include("broker/io/server.cc", "broker/node/node.h"));
   EXPECT_FALSE(may_include("labs/grader/model/history.cc", "labs/grader/run/run.h"));
-  EXPECT_FALSE(may_include("labs/grader/cli/main.cc", "labs/04_keys/rules.h"));
+  EXPECT_FALSE(may_include("labs/cli/main.cc", "labs/04_keys/rules.h"));
   EXPECT_FALSE(may_include("labs/05_segments/rules.cc", "labs/04_keys/rules.h"));
 }
 

@@ -2,8 +2,8 @@
 // cluster is started for it.
 #include "labs/grader/run/cluster_run.h"
 
-#include "labs/grader/os/text_file.h"
 #include "labs/grader/run/run_kit.h"
+#include "labs/local/os/text_file.h"
 #include "tests/unit/labs/folder_fixture.h"
 
 namespace kraftlab {

@@ -1,4 +1,4 @@
-#include "labs/grader/os/installation.h"
+#include "labs/local/os/installation.h"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 #include "labs/grader/course/mistake.h"
 
-#include "labs/grader/os/text_file.h"
+#include "labs/local/os/text_file.h"
 #include "tests/unit/labs/folder_fixture.h"
 
 namespace kraftlab {

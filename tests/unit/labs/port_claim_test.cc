@@ -1,8 +1,8 @@
-#include "labs/grader/os/port_claim.h"
+#include "labs/local/os/port_claim.h"
 
 #include <gtest/gtest.h>
 
-#include "labs/grader/os/process.h"
+#include "labs/local/os/process.h"
 
 namespace kraftlab {
 namespace {

@@ -1,4 +1,4 @@
-#include "labs/grader/os/process.h"
+#include "labs/local/os/process.h"
 
 #include <gtest/gtest.h>
 #include <unistd.h>

@@ -5,7 +5,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "labs/grader/cluster/links/links.h"
+#include "labs/local/cluster/links/links.h"
 
 namespace kraftlab {
 namespace {

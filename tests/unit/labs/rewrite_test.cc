@@ -1,4 +1,4 @@
-#include "labs/proxy/rewrite.h"
+#include "labs/grader/proxy/rewrite.h"
 
 #include <gtest/gtest.h>
 

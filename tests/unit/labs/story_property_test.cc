@@ -8,10 +8,10 @@
 #include <set>
 
 #include "labs/grader/model/share_view.h"
-#include "labs/grader/os/process.h"
-#include "labs/grader/os/text_file.h"
 #include "labs/grader/story/live_story.h"
 #include "labs/grader/verdict/recorded_run.h"
+#include "labs/local/os/process.h"
+#include "labs/local/os/text_file.h"
 #include "protocol/inspect.h"
 #include "tests/support/source_folder.h"
 #include "tests/unit/labs/folder_fixture.h"

@@ -1,9 +1,9 @@
 // Widths are those of wcwidth() in glibc, which terminals follow.
-#include "labs/grader/os/text_columns.h"
+#include "labs/local/os/text_columns.h"
 
 #include <gtest/gtest.h>
 
-#include "labs/grader/os/utf8.h"
+#include "labs/local/os/utf8.h"
 
 namespace kraftlab {
 namespace {

@@ -1,5 +1,5 @@
 // A recording is private, or it is not written.
-#include "labs/grader/os/text_file.h"
+#include "labs/local/os/text_file.h"
 
 #include <gtest/gtest.h>
 

@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "labs/grader/course/first_answers.h"
-#include "labs/grader/os/text_columns.h"
-#include "labs/grader/os/words.h"
+#include "labs/local/os/text_columns.h"
+#include "labs/local/os/words.h"
 #include "protocol/api/18_api_versions.h"
 #include "tests/unit/labs/folder_fixture.h"
 #include "tests/unit/labs/history_fixture.h"

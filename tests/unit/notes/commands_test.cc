@@ -1,6 +1,6 @@
 // notes/manual/commands.md has every command and environment variable, and no others.
 //
-//   a command    `./lab WORD` or `./lab WORD WORD` in the help texts of labs/commands.txt
+//   a command    `./lab WORD` or `./lab WORD WORD` in the help texts of labs/cli/commands.txt
 //   a variable   a word with one of `variable_prefixes` in a script, or in a string of C++
 //
 // Each needs the first cell of a table row. The tests' variables have a section of their own.
@@ -64,7 +64,7 @@ Names commands_in(const std::string& text) {
 }
 
 std::string table() {
-  return text_of("labs/commands.txt");
+  return text_of("labs/cli/commands.txt");
 }
 
 // What `./lab` and `./lab help` print.
@@ -144,9 +144,8 @@ TEST(CommandsTable, HasAnEntryAndAFunctionForEachCommandOfTheHelp) {
 }
 
 TEST(CommandsTable, DescribesEachCommandOfTheProgram) {
-  EXPECT_EQ(
-      matches(table(), R"(\n([a-z-]+) cmd_.*(?:\n  help .*)*\n  about )"),
-      matches(text_of("labs/grader/cli/main.cc"), R"re(\badd(?:_for_\w*lab)?\("([a-z-]+)")re"));
+  EXPECT_EQ(matches(table(), R"(\n([a-z-]+) cmd_.*(?:\n  help .*)*\n  about )"),
+            matches(text_of("labs/cli/main.cc"), R"re(\badd(?:_for_\w*lab)?\("([a-z-]+)")re"));
 }
 
 TEST(CommandsPage, HasTheVariablesOfTheSources) {

@@ -1,4 +1,4 @@
-// What the server answers about the course: labs/grader/cli/page_commands.cc, labs/console/grading.h.
+// What the server answers about the course: labs/cli/page_commands.cc, labs/console/course/grading.h.
 
 /**
  * @typedef {{ id: string, title: string, goal: string, state: 'new' | 'begun' | 'passed',

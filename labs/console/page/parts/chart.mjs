@@ -1,4 +1,4 @@
-// Chart: the last minutes of a topic, a group or the cluster (labs/console/charts.h). Its numbers are
+// Chart: the last minutes of a topic, a group or the cluster (labs/console/cluster/charts.h). Its numbers are
 // also there as text: the latest and the highest above the drawing, all of them in a table.
 import { get, path } from '../api.mjs';
 import { amount, ceilingOf, gapsOf, stepsOf } from '../model/chart.mjs';

@@ -1,8 +1,8 @@
-#include "labs/console/charts.h"
+#include "labs/console/cluster/charts.h"
 
 #include <gtest/gtest.h>
 
-#include "labs/console/metadata_survey.h"
+#include "labs/console/cluster/metadata_survey.h"
 
 namespace kraftlab::console {
 namespace {

@@ -1,5 +1,5 @@
 // Who may ask the console: its own page, and nobody else's.
-#include "labs/console/gate.h"
+#include "labs/console/server/gate.h"
 
 #include <gtest/gtest.h>
 

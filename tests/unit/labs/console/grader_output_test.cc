@@ -1,9 +1,9 @@
 // What the console makes of the bytes that `kraftlab _grade` prints.
-#include "labs/console/grader_output.h"
+#include "labs/console/course/grader_output.h"
 
 #include <gtest/gtest.h>
 
-#include "labs/grader/cli/grade_event_mark.h"
+#include "labs/cli/grade_event_mark.h"
 
 namespace kraftlab::console {
 namespace {

@@ -1,5 +1,5 @@
 // Addresses as browsers send them.
-#include "labs/console/http.h"
+#include "labs/console/server/http.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // What waits for a browser that is slower than the broker.
-#include "labs/console/live_feed.h"
+#include "labs/console/live/live_feed.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Which file of the page an address gets.
-#include "labs/console/page_files.h"
+#include "labs/console/server/page_files.h"
 
 #include <gtest/gtest.h>
 

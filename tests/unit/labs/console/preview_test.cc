@@ -1,5 +1,5 @@
 // Record contents as a browser gets them, and the filters.
-#include "labs/console/preview.h"
+#include "labs/console/cluster/preview.h"
 
 #include <gtest/gtest.h>
 

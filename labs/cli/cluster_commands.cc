@@ -1,0 +1,292 @@
+// ./lab cluster: the lasting cluster in .lab/cluster. Its own commands are here; the words for what can
+// be done to nodes are the cluster's (cluster.h).
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <cstdlib>
+#include <nlohmann/json.hpp>
+#include <sstream>
+
+#include "broker/base/text.h"
+#include "labs/cli/cluster_watch.h"
+#include "labs/cli/command_kit.h"
+#include "labs/cli/commands.h"
+#include "labs/cli/run_command.h"
+#include "labs/grader/run/run_kit.h"
+#include "labs/local/cluster/cluster.h"
+#include "labs/local/os/learner_file.h"
+#include "labs/local/os/process.h"
+#include "labs/local/os/text_file.h"
+#include "labs/local/services/broker_process.h"
+#include "labs/local/services/daemon.h"
+#include "labs/local/services/port_owner.h"
+
+namespace kraftlab {
+namespace {
+
+namespace fs = std::filesystem;
+using std::chrono::steady_clock;
+
+constexpr int cluster_nodes_max = 9;
+constexpr uint16_t base_port_max = 64999;  // the highest ports are 409 above it
+constexpr std::chrono::seconds stop_patience{10};
+
+fs::path folder_of(const Places& places) {
+  return places.state / "cluster";
+}
+
+// --- start ---------------------------------------------------------------------------------------
+
+std::string settings_of(const Places& places, int nodes) {
+  return replication_settings(nodes) +
+         fmt::format("# Written by ./lab cluster; put your own settings in {}\n",
+                     short_path(places, folder_of(places) / "extra.properties"));
+}
+
+// Empty when it may start.
+std::string refuse_start(const Places& places, const std::string& size, const std::string& port) {
+  const auto number = [](const std::string& word) {
+    const bool is_number = !word.empty() && word.size() < 6 && word[0] != '0' &&
+                           word.find_first_not_of("0123456789") == std::string::npos;
+    return is_number ? std::atoi(word.c_str()) : 0;
+  };
+  if (number(size) < 1 || number(size) > cluster_nodes_max) {
+    return fmt::format("a cluster has 1 to {} nodes, not {}", cluster_nodes_max, size);
+  }
+  if (number(port) < 1 || number(port) > base_port_max) {
+    return fmt::format("--port takes a number from 1 to {}, not '{}'", base_port_max, port);
+  }
+  if (const auto there = Cluster::find(places.dist, folder_of(places))) {
+    if (there->is_running()) {
+      return "a cluster is already up\n     see ./lab cluster status; stop it: ./lab cluster stop";
+    }
+    if (std::to_string(there->size()) != size) {
+      return fmt::format(
+          "data from a {0}-node cluster already exists\n     delete it: ./lab cluster reset; or "
+          "start it: ./lab cluster {0}",
+          there->size());
+    }
+  }
+  const auto base = static_cast<uint16_t>(number(port));
+  if (const auto taken = Cluster::taken_port(base, static_cast<size_t>(number(size)))) {
+    return fmt::format(
+        "port {} on 127.0.0.1 is already in use{}\n     stop it, or use other ports: ./lab cluster "
+        "{} --port 19092",
+        *taken, port_owner(*taken), size);
+  }
+  return {};
+}
+
+int start_cluster(const Places& places, const std::string& size, const std::string& port) {
+  if (const std::string why = refuse_start(places, size, port); !why.empty()) {
+    return refuse(why);
+  }
+  const int nodes = std::atoi(size.c_str());
+  const std::string kept(kafka::trim(read_file(folder_of(places) / "cluster.id")));
+  const auto id = kept.empty() ? new_cluster_id(places.dist) : kept;
+  if (!id) {
+    return refuse(id.error().message);
+  }
+  const auto own_settings = learner_text(folder_of(places) / "extra.properties");
+  if (!own_settings) {
+    return refuse(own_settings.error().message);
+  }
+  const auto cluster = Cluster::start(
+      places.dist, folder_of(places),
+      {.roles = std::vector<std::string>(static_cast<size_t>(nodes), "broker,controller"),
+       .settings = settings_of(places, nodes) + *own_settings,
+       .cluster_id = *id,
+       .base_port = static_cast<uint16_t>(std::atoi(port.c_str())),
+       .lasting = true});
+  if (!cluster) {
+    return refuse(cluster.error().message);
+  }
+  const bool colour = style_of_output().colour;
+  fmt::print(
+      "\n{0}a cluster of {2} is up{1}: {3}\n\n"
+      "  {4}/kafka-topics.sh --bootstrap-server {5} --create --topic orders --partitions 3\n"
+      "  {4}/kafka-topics.sh --bootstrap-server {5} --describe --topic orders\n"
+      "  ./lab cluster watch         shows leaders, replicas and the quorum as they change\n"
+      "  ./lab cluster kill 1        in another terminal\n",
+      colour ? "\x1b[1;32m" : "", colour ? "\x1b[0m" : "", nodes, (*cluster)->bootstrap(),
+      short_path(places, places.dist / "bin"), (*cluster)->address(1));
+  return 0;
+}
+
+// --- status --------------------------------------------------------------------------------------
+
+// For programs, as the console: the nodes and which pairs are cut, without asking the brokers.
+int print_nodes(Cluster& cluster) {
+  nlohmann::json nodes = nlohmann::json::array();
+  for (int node = 1; node <= cluster.size(); ++node) {
+    const pid_t pid = cluster.pid(node);
+    nodes.push_back({{"id", node},
+                     {"address", cluster.address(node)},
+                     {"state", pid == 0         ? "killed"
+                               : is_paused(pid) ? "paused"
+                                                : "running"}});
+  }
+  nlohmann::json cuts = nlohmann::json::array();
+  std::istringstream pairs(cluster.is_running() ? cluster.cuts().value_or("") : "");
+  int from = 0;
+  for (int to = 0; pairs >> from >> to;) {  // "1-2 1-3": the second number has its sign
+    cuts.push_back({from, -to});
+  }
+  fmt::print("{}\n", nlohmann::json{{"version", 1}, {"nodes", nodes}, {"cuts", cuts}}.dump());
+  return 0;
+}
+
+std::string node_line(const Cluster& cluster, int node) {
+  const pid_t pid = cluster.pid(node);
+  const std::string state = pid == 0 ? "down"
+                                     : fmt::format("pid {}, {:.0f} MB{}", pid, memory_mb(pid),
+                                                   is_paused(pid) ? ", paused" : "");
+  return fmt::format("node {}   {}   {}", node, cluster.address(node), state);
+}
+
+// What a node says about the quorum, and the epoch of the leader that it knows.
+struct QuorumAnswer {
+  int64_t epoch = -1;
+  std::string text;
+};
+
+QuorumAnswer read_quorum_answer(const fs::path& file) {
+  QuorumAnswer answer;
+  std::istringstream lines(read_file(file));
+  for (std::string line; std::getline(lines, line);) {
+    const std::string name = line.substr(0, line.find(':'));
+    if (name == "LeaderEpoch") {
+      answer.epoch = std::atoll(line.c_str() + name.size() + 1);
+    }
+    if (name == "LeaderId" || name == "LeaderEpoch" || name == "HighWatermark" ||
+        name == "CurrentVoters") {
+      answer.text += line + "\n";
+    }
+  }
+  return answer;
+}
+
+// Every node is asked, since one that is cut off knows no better than it did. The highest epoch is
+// right.
+Result<std::string> quorum_status(const Places& places, const Cluster& cluster) {
+  const fs::path patience = folder_of(places) / "status.properties";
+  TRY(write_run_file(patience, "default.api.timeout.ms=1500\nrequest.timeout.ms=1500\n"));
+  std::vector<Process> asked;
+  for (int node = 1; node <= cluster.size(); ++node) {
+    const fs::path says = cluster.folder_of(node) / "quorum";
+    TRY(write_run_file(says, ""));
+    auto process = TRY(Process::start(
+        {.arguments = {(places.dist / "bin/kafka-metadata-quorum.sh").string(),
+                       "--bootstrap-server", cluster.address(node), "--command-config",
+                       patience.string(), "describe", "--status"},
+         .environment = {},
+         .folder = {},
+         .output = says}));
+    asked.push_back(std::move(process));
+  }
+  QuorumAnswer newest;
+  for (int node = 1; node <= cluster.size(); ++node) {
+    asked[static_cast<size_t>(node - 1)].wait_until(steady_clock::now() + broker_stop_max);
+    QuorumAnswer answer = read_quorum_answer(cluster.folder_of(node) / "quorum");
+    newest = answer.epoch > newest.epoch ? std::move(answer) : newest;
+  }
+  return newest.epoch < 0 ? "no active controller\n" : newest.text;
+}
+
+int show_cluster(const Places& places, Cluster& cluster) {
+  for (int node = 1; node <= cluster.size(); ++node) {
+    fmt::print("{}\n", node_line(cluster, node));
+  }
+  if (!cluster.is_running()) {
+    return 0;
+  }
+  const auto cuts = cluster.cuts();
+  const auto quorum = quorum_status(places, cluster);
+  if (!cuts || !quorum) {
+    return refuse((cuts ? quorum.error() : cuts.error()).message);
+  }
+  fmt::print("{}{}", cuts->empty() ? "" : fmt::format("cut: {}\n", *cuts), *quorum);
+  return 0;
+}
+
+// --- the others ----------------------------------------------------------------------------------
+
+void stop_cluster(Cluster& cluster) {
+  for (const int node : cluster.stop(stop_patience)) {
+    fmt::print("node {} did not stop within {} s: killed\n", node, stop_patience.count());
+  }
+}
+
+int show_node_log(const Cluster& cluster, const std::string& node, bool follow) {
+  const fs::path log = cluster.folder_of(std::atoi(node.c_str())) / "server.log";
+  if (!fs::exists(log)) {
+    return refuse(
+        fmt::format("there is no node '{}'; the nodes are 1 to {}", node, cluster.size()));
+  }
+  return refuse(show_log(log, follow).message);
+}
+
+// kill, pause, cut, heal, restart.
+int do_to_nodes(Cluster& cluster, const std::vector<std::string>& words) {
+  const std::string order = fmt::format("{}", fmt::join(words, " "));
+  if (const auto done = cluster.obey(order); !done) {
+    return refuse(done.error().message + "\n     for the commands, see ./lab cluster --help");
+  }
+  if (const auto noted = add_live_deed(cluster.live_folder(), order); !noted) {
+    fmt::print(stderr, "lab: the console will not show this command: {}\n", noted.error().message);
+  }
+  if (words[0] == "restart") {
+    const int node = std::atoi(words[1].c_str());
+    const auto ready = cluster.await_node(node);
+    return ready ? (fmt::print("node {} is up\n", node), 0) : refuse(ready.error().message);
+  }
+  if (words[0] == "cut" || words[0] == "partition") {
+    fmt::print("{}\n", cluster.cuts().value_or(""));
+  }
+  return 0;
+}
+
+}  // namespace
+
+int run_cluster(const Places& places, const std::vector<std::string>& words,
+                const ClusterOptions& options) {
+  if (const std::string run = from_environment("KRAFTLAB_RUN"); !run.empty()) {
+    return order_nodes_of_run(run, fmt::format("{}", fmt::join(words, " ")));
+  }
+  const std::string& action = words.at(0);
+  if (action.find_first_not_of("0123456789") == std::string::npos) {
+    return start_cluster(places, action, options.port);
+  }
+  const fs::path folder = folder_of(places);
+  const auto cluster = Cluster::find(places.dist, folder);
+  if (cluster == nullptr) {
+    const bool is_fine = action == "status" || action == "stop" || action == "reset";
+    fmt::print(is_fine ? stdout : stderr, "{}There is no cluster.{}\n",
+               is_fine ? "" : "lab: ", action == "stop" ? "" : " Start one: ./lab cluster 3");
+    return action == "status" ? 3 : is_fine ? 0 : 1;
+  }
+  if (action == "status") {
+    return options.json ? print_nodes(*cluster) : show_cluster(places, *cluster);
+  }
+  if (action == "watch") {
+    return watch_cluster(*cluster);
+  }
+  if (action == "logs") {
+    return show_node_log(*cluster, words.size() > 1 ? words[1] : "", options.follow);
+  }
+  if (action == "stop") {
+    stop_cluster(*cluster);
+    fmt::print("Stopped. Its data stays in {}; ./lab cluster {} starts it again.\n",
+               short_path(places, folder), cluster->size());
+    return 0;
+  }
+  if (action == "reset") {
+    stop_cluster(*cluster);
+    fs::remove_all(folder);
+    fmt::print("The cluster and its data are deleted.\n");
+    return 0;
+  }
+  return do_to_nodes(*cluster, words);
+}
+
+}  // namespace kraftlab

@@ -1,0 +1,200 @@
+// ./lab console and ./lab tap.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <csignal>
+
+#include "broker/base/text.h"
+#include "broker/evidence/format.h"
+#include "labs/cli/command_kit.h"
+#include "labs/local/cluster/cluster.h"
+#include "labs/local/os/text_file.h"
+#include "labs/local/services/broker_process.h"
+#include "labs/local/services/daemon.h"
+#include "labs/local/services/local_services.h"
+#include "labs/local/services/secure_broker.h"
+#include "labs/local/services/service_command.h"
+
+namespace kraftlab {
+namespace {
+
+namespace fs = std::filesystem;
+using std::chrono::steady_clock;
+
+// The console shows ./lab cluster if that runs, else the broker of ./lab up.
+Arguments console_source(const Places& places, const Arguments& options) {
+  const auto cluster = Cluster::find(places.dist, places.state / "cluster");
+  if (cluster != nullptr && cluster->is_running()) {
+    return {"--cluster", "--live", cluster->live_folder(), "--bootstrap", cluster->bootstrap()};
+  }
+  const std::string address = broker_address(places);
+  if (address.empty()) {
+    return {};
+  }
+  Arguments source = {"--live", broker_folder(places) / "live", "--bootstrap", address};
+  // admin's password is for this broker alone.
+  const bool chooses = std::ranges::any_of(options, [](const std::string& option) {
+    return option.starts_with("--bootstrap") || option.starts_with("--command-config");
+  });
+  if (is_broker_secure(places) && !chooses) {
+    source.insert(source.end(), {"--command-config", admin_properties(places)});
+  }
+  return source;
+}
+
+// Replaces the one that runs. `options` are those of kraftlab-console.
+Result<> start_console(const Places& places, const Arguments& options) {
+  const fs::path folder = console_folder(places);
+  stop_console(places);
+  fs::create_directories(folder);
+  std::error_code has_no_modes;
+  fs::permissions(folder, fs::perms::owner_all, has_no_modes);  // its log and url have the token
+  Arguments line = {places.dist / "libs/kraftlab-console", "--state", places.state, "--labs",
+                    program_beside("kraftlab")};
+  for (const Arguments& more : {console_source(places, options), options}) {
+    line.insert(line.end(), more.begin(), more.end());
+  }
+  auto console = TRY(
+      start_daemon({.arguments = line, .output = folder / "log", .lasting = true}, folder / "pid"));
+  if (wait_for_text(folder / "log", "Console: ", console, steady_clock::now() + broker_start_max)) {
+    return {};
+  }
+  ask_to_stop(console);
+  await_end(console, folder / "pid", steady_clock::now() + broker_stop_max);
+  return refusal("the console did not start", std::string(kafka::trim(read_file(folder / "log"))));
+}
+
+// For commands that work without a console, too.
+void print_console(const Places& places, bool is_running, std::string_view next_step = "") {
+  const fs::path folder = console_folder(places);
+  if (is_running) {
+    fmt::print("Console: {}\n", kafka::trim(read_file(folder / "url")));
+  } else {
+    fmt::print("{}\n", styled("2", fmt::format("The console did not start: see {}{}",
+                                               short_path(places, folder / "log"), next_step)));
+  }
+}
+
+// The address of a place, such as "/labs", with the token if the console needs one.
+std::string console_address_of(const Places& places, const std::string& place) {
+  std::string url(kafka::trim(read_file(console_folder(places) / "url")));
+  return url.replace(std::min(url.find("/?"), url.size()), 1, place);
+}
+
+// The last lines of what brings a broker up.
+Result<int> show_console(const Places& places, const Arguments&) {
+  const bool is_running = find_console(places) || start_console(places, {});
+  if (is_running) {
+    fmt::print("The labs in your browser: {}\n", styled("1", console_address_of(places, "/labs")));
+  }
+  print_console(places, is_running, ", then ./lab console");
+  return 0;
+}
+
+// The console opens only what ./lab keeps, so it gets a copy under a name that fits an address.
+Result<int> open_recording(const Places& places, const fs::path& file) {
+  const std::string bytes = fs::is_regular_file(file) ? read_file(file) : "";
+  if (!bytes.starts_with(kafka::evidence::magic)) {
+    return refusal(fmt::format("{} is not a recording", file.string()),
+                   "./lab run --record FILE makes one; for the options, see ./lab console --help");
+  }
+  std::string name = file.filename().string();
+  std::error_code is_not_there;
+  if (!fs::equivalent(file, recordings_folder(places) / name, is_not_there) ||
+      !name.starts_with("run-")) {
+    name = fmt::format("file-{:x}", std::hash<std::string>()(bytes));
+    fs::create_directories(recordings_folder(places));
+    TRY(write_private_file(recordings_folder(places) / name, bytes));
+  }
+  if (!find_console(places)) {
+    TRY(start_console(places, {}));
+  }
+  fmt::print("Console: {}\n", console_address_of(places, "/run/" + name));
+  return 0;
+}
+
+Result<int> run_console(const Places& places, const Arguments& arguments) {
+  if (!arguments.empty() && arguments[0] == "stop") {
+    stop_console(places);
+    fmt::print("The console is not running.\n");
+    return 0;
+  }
+  if (arguments.size() == 1 && !arguments[0].starts_with('-')) {
+    return open_recording(places, arguments[0]);
+  }
+  if (!arguments.empty() || !find_console(places)) {
+    TRY(start_console(places, arguments));
+  }
+  print_console(places, true);
+  return 0;
+}
+
+volatile std::sig_atomic_t is_tap_interrupted = 0;
+
+// After SIGINT or SIGTERM, the proxy ends once it has passed on the last answers.
+Result<int> run_proxy(const Arguments& line) {
+  for (const int signal : {SIGINT, SIGTERM}) {
+    std::signal(signal, [](int) { is_tap_interrupted = 1; });
+  }
+  auto proxy = TRY(Process::start({.arguments = line}));
+  while (!proxy.wait_until(steady_clock::now() + std::chrono::milliseconds(100))) {
+    if (is_tap_interrupted != 0) {
+      is_tap_interrupted = 0;
+      ask_to_stop(proxy);
+    }
+  }
+  return proxy.exit_code();
+}
+
+// Stands between an application and a Kafka cluster that runs anywhere, until Ctrl-C.
+Result<int> run_tap(const Places& places, const Arguments& arguments) {
+  std::string broker;
+  std::string port = "19092";
+  Arguments security;
+  for (size_t i = 0; i < arguments.size(); ++i) {
+    if (arguments[i] == "--port") {
+      port = ++i < arguments.size() ? arguments[i] : "";
+    } else if (arguments[i] == "--command-config") {
+      if (++i == arguments.size()) {
+        return refusal_with_usage(places, "tap", "--command-config needs a file's name");
+      }
+      security = {"--command-config", arguments[i]};
+    } else if (arguments[i].contains(':')) {
+      broker = arguments[i];
+    } else {
+      return refusal_with_usage(places, "tap", "tap: unknown argument '" + arguments[i] + "'");
+    }
+  }
+  if (broker.empty()) {
+    return refusal_with_usage(places, "tap", "tap needs a broker's address");
+  }
+  if (port.empty() || port.find_first_not_of("0123456789") != std::string::npos) {
+    return refusal("--port takes a number, not '" + port + "'");
+  }
+  const fs::path live = places.state / "tap/live";
+  fs::remove_all(live);
+  fs::create_directories(live);
+  const auto secured = [&](Arguments line) {
+    line.insert(line.end(), security.begin(), security.end());
+    return line;
+  };
+  print_console(
+      places, start_console(places, secured({"--bootstrap", broker, "--live", live})).has_value());
+  const size_t colon = broker.rfind(':');
+  auto status = run_proxy(
+      secured({program_beside("kraftlab-proxy"), "--broker-host", broker.substr(0, colon),
+               "--broker-port", broker.substr(colon + 1), "--port", port, "--live", live}));
+  stop_console(places);
+  return status;
+}
+
+}  // namespace
+
+std::span<const ServiceCommand> console_commands() {
+  static constexpr std::array<ServiceCommand, 3> commands = {
+      {{"_show-console", show_console}, {"console", run_console}, {"tap", run_tap}}};
+  return commands;
+}
+
+}  // namespace kraftlab

@@ -1,0 +1,326 @@
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+#include <iostream>
+#include <nlohmann/json.hpp>
+
+#include "labs/cli/command_kit.h"
+#include "labs/cli/commands.h"
+#include "labs/cli/lab_material.h"
+#include "labs/grader/course/chapters.h"
+#include "labs/grader/course/client_text.h"
+#include "labs/grader/course/jdk.h"
+#include "labs/grader/course/solution_client.h"
+#include "labs/grader/run/run.h"
+#include "labs/grader/verdict/rule.h"
+#include "labs/local/os/installation.h"
+#include "labs/local/os/local_time.h"
+#include "labs/local/os/process.h"
+#include "labs/local/os/text_columns.h"
+#include "labs/local/os/text_file.h"
+
+namespace kraftlab {
+
+namespace fs = std::filesystem;
+
+const char* state_of(const Places& places, const Progress& progress, const LabFiles& lab) {
+  if (progress.passed(lab.id)) {
+    return msgid("passed");
+  }
+  return fs::exists(places.work() / lab.work_name()) ? msgid("begun") : "";
+}
+
+Result<fs::path> starter_of(const LabFiles& lab, const std::string& language) {
+  const fs::path app = lab.folder / "app";
+  if (language == "go" && !on_path("go")) {
+    return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                       "the Go starter needs Go, which is not installed: apt-get install golang "
+                       "(1.18 or later), or choose another language");
+  }
+  if (const std::string why = language == "java" ? why_no_jdk(lab.folder.parent_path()) : "";
+      !why.empty()) {
+    return kafka::fail(kafka::ErrorCode::InvalidRequest, why + ", or choose another language");
+  }
+  if (fs::exists(app / "run")) {
+    if (language.empty() || language == "cpp") {
+      return app;
+    }
+    return kafka::fail(
+        kafka::ErrorCode::InvalidRequest,
+        fmt::format(
+            "lab {} has only one starter, but its `run` may start a program in any language",
+            lab.id));
+  }
+  const std::string usual = fs::exists(app / "cpp")  ? "cpp"
+                            : fs::exists(app / "sh") ? "sh"
+                                                     : "python";
+  const std::string wanted = language.empty() ? usual : language;
+  if (fs::exists(app / wanted / "run")) {
+    return app / wanted;
+  }
+  std::vector<std::string> there;
+  for (const auto& entry : fs::directory_iterator(app)) {
+    there.push_back(entry.path().filename().string());
+  }
+  std::ranges::sort(there);
+  return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                     fmt::format("lab {} has no starter in {}; it has: {}", lab.id, wanted,
+                                 fmt::join(there, ", ")));
+}
+
+namespace {
+
+// Each text in the learner's language, under its English name, which verdicts use.
+void copy_stages(const fs::path& from, const fs::path& to, const std::string& language,
+                 std::error_code& error) {
+  fs::create_directories(to, error);
+  for (const auto& text : fs::directory_iterator(from, error)) {
+    if (!error && !text.path().stem().has_extension()) {
+      fs::copy_file(in_language(text.path(), language), to / text.path().filename(), error);
+    }
+  }
+}
+
+// The starter, what its language needs beside it, and the text. Half of it is never there: what
+// was cut short (a full disk, Ctrl-C) would be taken for the learner's own.
+Result<> copy_starter(const Places& places, const LabFiles& lab, const fs::path& starter,
+                      const fs::path& folder) {
+  const fs::path making =
+      folder.parent_path() / fmt::format(".{}.{}", folder.filename().string(), getpid());
+  std::error_code error;
+  fs::create_directories(making, error);
+  if (!error) {
+    fs::copy(starter, making, fs::copy_options::recursive, error);
+  }
+  if (!error) {
+    fs::remove_all(making / "__pycache__", error);  // pip compiles each file that it installs
+  }
+  if (!error && fs::exists(making / "main.go") && !fs::exists(making / "go.mod")) {
+    fs::copy(places.labs() / "runtime/go", making, error);  // go.mod and go.sum
+  }
+  const fs::path readme = in_language(lab.folder / "README.md", places.language);
+  if (!error && fs::is_regular_file(readme, error) &&
+      !write_run_file(making / "README.md",
+                      adapted(text_for(client_in(starter), read_file(readme))))) {
+    error = std::error_code(errno, std::generic_category());
+  }
+  if (!error && fs::exists(lab.folder / "stages")) {
+    copy_stages(lab.folder / "stages", making / "stages", places.language, error);
+  }
+  if (!error) {
+    fs::rename(making, folder, error);
+  }
+  if (error) {
+    std::error_code ignored;
+    fs::remove_all(making, ignored);
+    return kafka::fail(kafka::ErrorCode::KafkaStorageError,
+                       fmt::format("cannot create {}: {}", folder.string(), error.message()));
+  }
+  return {};
+}
+
+void print_first_steps(const Places& places, const LabFiles& lab) {
+  const Translation words = translation_of(places, &lab);
+  constexpr size_t indent = 7;
+  const auto line = [&](const char* label, const std::string& text) {
+    fmt::print("{}{}\n", padded(words(label), indent), folded(text, columns_of_output(), indent));
+  };
+  fmt::print("{} · {}\n\n", lab.id, words(lab.title));
+  line(msgid("Goal"), words(lab.goal));
+  line(msgid("First"), words(lab.first_step));
+  line(msgid("Then"),
+       fmt::format("./lab grade {0}      {1} ./lab hint {0}", lab.id, words(msg("stuck?"))));
+}
+
+Message time_of(int minutes) {
+  constexpr int hour = 60;
+  return minutes < 2 * hour ? msg("{} min", minutes) : msg("{} h", minutes / hour);
+}
+
+// A lab's row in what a teacher gets.
+struct Row {
+  std::string id;
+  std::string name;
+  std::string title;
+  std::string state;
+  std::string passed_at;
+  std::string run;
+  int hints = 0;
+  std::string chapter;
+  int minutes = 0;
+};
+
+// In the order of their numbers.
+std::vector<Row> rows_of(const Places& places, const std::vector<Chapter>& chapters) {
+  const Progress progress = progress_of(places);
+  std::vector<Row> rows;
+  for (const Chapter& chapter : chapters) {
+    for (const auto& [lab, minutes] : chapter.labs) {
+      const Passed passed = progress.first_pass(lab.id);
+      rows.push_back({lab.id, lab.name, lab.title, state_of(places, progress, lab), passed.at,
+                      passed.run, progress.hints_read(lab.id), chapter.title, minutes});
+    }
+  }
+  std::ranges::sort(rows, {}, &Row::id);
+  return rows;
+}
+
+}  // namespace
+
+int list_labs(const Places& places, bool json) {
+  if (json) {
+    return export_progress(places, "json");
+  }
+  const auto chapters = load_chapters(places.labs());
+  if (!chapters) {
+    return refuse(chapters.error().message);
+  }
+  const Progress progress = progress_of(places);
+  const Translation words = translation_of(places);
+  constexpr size_t title_column = 31;
+  for (const Chapter& chapter : *chapters) {
+    fmt::print("{}\n", words(chapter.title));
+    for (const auto& [lab, minutes] : chapter.labs) {
+      const std::string title = translation_of(places, &lab)(lab.title);
+      const std::string time = minutes > 0 ? fmt::format(" ({})", words(time_of(minutes))) : "";
+      fmt::print("{}  {}{:<18}{}\n", lab.id, padded(words(state_of(places, progress, lab)), 9),
+                 lab.name, folded(title + time, columns_of_output(), title_column));
+    }
+  }
+  const LabFiles* next = next_lab(*chapters, progress);
+  fmt::print("\n{}\n", words(next != nullptr ? msg("Next: {}", "./lab start " + next->id)
+                                             : msg("All passed.")));
+  return 0;
+}
+
+int start_lab(const Places& places, const std::string& wanted, const std::string& language) {
+  auto lab = find(places, wanted);
+  if (!lab) {
+    return refuse(lab.error().message);
+  }
+  const fs::path folder = places.work() / lab->work_name();
+  if (fs::exists(folder)) {
+    const Translation words = translation_of(places);
+    fmt::print(
+        "{}\n{}\n\n",
+        words(msg("{} already exists; nothing in it was touched.", short_path(places, folder))),
+        words(msg("To start over: ./lab reset {}",
+                  language.empty() ? lab->id : lab->id + " --in " + language)));
+    print_first_steps(places, *lab);
+    return 0;
+  }
+  auto starter = starter_of(*lab, language);
+  if (!starter) {
+    return refuse(starter.error().message);
+  }
+  if (auto copied = copy_starter(places, *lab, *starter, folder); !copied) {
+    return refuse(copied.error().message);
+  }
+  print_first_steps(places, *lab);
+  return 0;
+}
+
+int reset_lab(const Places& places, const std::string& wanted, const std::string& language,
+              bool yes) {
+  auto lab = find(places, wanted);
+  if (!lab) {
+    return refuse(lab.error().message);
+  }
+  auto starter = starter_of(*lab, language);
+  if (!starter) {
+    return refuse(starter.error().message);
+  }
+  const fs::path folder = places.work() / lab->work_name();
+  if (!fs::exists(folder)) {
+    return start_lab(places, wanted, language);
+  }
+  const fs::path kept =
+      places.state / "before-reset" /
+      fmt::format("{}-{:%Y%m%d-%H%M%S}", lab->work_name(), local_time(std::time(nullptr)));
+  const Translation words = translation_of(places);
+  if (!yes) {
+    fmt::print("{} [y/N] ", words(msg("Start {} over? Your files move to {}",
+                                      short_path(places, folder), short_path(places, kept))));
+    std::fflush(stdout);
+    std::string answer;
+    if (!std::getline(std::cin, answer) || (answer != "y" && answer != "Y")) {
+      return refuse(words(msg("nothing was changed")));
+    }
+  }
+  std::error_code error;
+  fs::create_directories(kept.parent_path(), error);
+  if (error) {
+    return refuse(
+        fmt::format("cannot create {}: {}", kept.parent_path().string(), error.message()));
+  }
+  fs::rename(folder, kept, error);
+  if (error) {  // another disk
+    error.clear();
+    fs::copy(folder, kept, fs::copy_options::recursive, error);
+    if (!error) {
+      fs::remove_all(folder, error);
+    }
+  }
+  if (error) {
+    return refuse(fmt::format("cannot move {}: {}", folder.string(), error.message()));
+  }
+  fmt::print("{}\n", words(msg("Your old files are in {}.", short_path(places, kept))));
+  return start_lab(places, wanted, language);
+}
+
+int show_progress(const Places& places) {
+  const auto chapters = load_chapters(places.labs());
+  if (!chapters) {
+    return refuse(chapters.error().message);
+  }
+  const std::vector<Row> rows = rows_of(places, *chapters);
+  const Translation words = translation_of(places);
+  size_t passed = 0;
+  for (const Row& row : rows) {
+    passed += row.state == "passed" ? 1 : 0;
+    fmt::print("{}  {:<18}{}{:<22}{}\n", row.id, row.name, padded(words(row.state), 8),
+               row.passed_at, row.hints == 0 ? "" : words(msg("hints read: {}", row.hints)));
+  }
+  fmt::print("\n{}\n", words(msg("{} of {} passed. The file: {}", passed, rows.size(),
+                                 short_path(places, places.state / "progress.tsv"))));
+  return 0;
+}
+
+int export_progress(const Places& places, const std::string& format) {
+  const auto chapters = load_chapters(places.labs());
+  if (!chapters) {
+    return refuse(chapters.error().message, format == "json");
+  }
+  const std::vector<Row> rows = rows_of(places, *chapters);
+  if (format == "csv") {
+    fmt::print("lab,name,state,passed_at,hints_read,run\n");
+    for (const Row& row : rows) {
+      fmt::print("{},{},{},{},{},{}\n", row.id, row.name, row.state, row.passed_at, row.hints,
+                 row.run);
+    }
+    return 0;
+  }
+  nlohmann::json labs = nlohmann::json::array();
+  for (const Row& row : rows) {
+    labs.push_back({{"lab", row.id},
+                    {"name", row.name},
+                    {"title", row.title},
+                    {"state", row.state},
+                    {"passed_at", row.passed_at},
+                    {"hints_read", row.hints},
+                    {"run", row.run},
+ {"chapter", row.chapter},
+ {"minutes", row.minutes}});
+  }
+  const LabFiles* next = next_lab(*chapters, progress_of(places));
+  fmt::print("{}\n", nlohmann::json{{"version", 1}, {"labs", labs}, {"next", next != nullptr ? next->id : ""}}.dump(
+                         2, ' ', false, nlohmann::json::error_handler_t::replace));
+  return 0;
+}
+
+}  // namespace kraftlab

@@ -1,0 +1,281 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <fstream>
+#include <map>
+#include <optional>
+#include <set>
+
+#include "labs/cli/command_kit.h"
+#include "labs/cli/commands.h"
+#include "labs/cli/grade_events.h"
+#include "labs/grader/model/seal.h"
+#include "labs/grader/story/describe.h"
+#include "labs/grader/story/run_document.h"
+#include "labs/grader/story/story.h"
+#include "labs/grader/story/teller.h"
+#include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/recorded_run.h"
+#include "labs/local/os/text_columns.h"
+#include "labs/local/os/text_file.h"
+#include "labs/local/os/words.h"
+
+namespace kraftlab {
+namespace {
+
+namespace fs = std::filesystem;
+
+// The records of each Produce request, by frame: the bytes of a batch say nothing to a person.
+std::map<uint64_t, std::vector<std::string>> records_by_frame(const Model& model) {
+  std::map<uint64_t, std::vector<std::string>> lines;
+  for (const Record& record : model.records) {
+    lines[record.frame].push_back(fmt::format(
+        "{}-{}  {}  key {}  value {}", record.topic, record.partition,
+        record.offset < 0 ? "not stored" : fmt::format("offset {}", record.offset),
+        record.key ? shown(*record.key) : "null", record.value ? shown(*record.value) : "null"));
+    for (const auto& [name, value] : record.headers) {
+      lines[record.frame].back() += fmt::format("  header {} {}", shown(name), shown(value));
+    }
+  }
+  return lines;
+}
+
+// Calls show(one) for each exchange, deed and event, in the order in which they happened.
+template <class Show>
+void in_order(const History& history, Show show) {
+  auto deed = history.deeds.begin();
+  auto event = history.events.begin();
+  const auto show_before = [&](uint64_t frame) {
+    for (; deed != history.deeds.end() && deed->after_frame < frame; ++deed) {
+      show(*deed);
+    }
+    for (; event != history.events.end() && event->after_frame < frame; ++event) {
+      show(*event);
+    }
+  };
+  for (const Exchange& exchange : history.exchanges) {
+    show_before(exchange.frame);
+    show(exchange);
+  }
+  show_before(UINT64_MAX);
+}
+
+// Prints a history for people. Routine is counted and not shown: "... 12 Fetch, 3 Metadata".
+class EvidenceReader {
+ public:
+  EvidenceReader(const Model& model, bool all) : records_(records_by_frame(model)), all_(all) {
+    const Story story = story_of(model, judge_recorded(model, {}, "").findings);
+    for (const StoryRow& row : story.rows) {
+      if (const Call* call = row.call(); call != nullptr && !call->is_routine) {
+        telling_.insert(call->frames.begin(), call->frames.end());
+      }
+    }
+  }
+
+  void show(const Exchange& exchange) {
+    if (!all_ && !telling_.contains(exchange.frame) && exchange.fault.empty()) {
+      ++folded_[std::string(kafka::name(static_cast<kafka::ApiKey>(exchange.header.api_key)))];
+      return;
+    }
+    show_folded();
+    fmt::print("{}\n", in_lines(describe(exchange)));
+    const auto found = records_.find(exchange.frame);
+    for (size_t i = 0; found != records_.end() && i < found->second.size(); ++i) {
+      fmt::print("      record  {}\n", found->second[i]);
+    }
+  }
+
+  void show(const Deed& deed) {
+    show_folded();
+    fmt::print("{}\n", in_lines("meanwhile  " + deed.text));
+  }
+
+  void show(const Event& event) {
+    const std::string line = describe(event);
+    if (!all_ && line.contains("  __")) {  // the broker's own topics
+      ++folded_["change of internal topics"];
+      return;
+    }
+    show_folded();
+    fmt::print("{}\n", in_lines(line));
+  }
+
+  void show_folded() {
+    std::string text;
+    for (const auto& [name, count] : folded_) {
+      text += fmt::format("{}{} {}", text.empty() ? "" : ", ", count, name);
+    }
+    if (!text.empty()) {
+      fmt::print("{}\n", in_lines("      ...     " + text));
+    }
+    folded_.clear();
+  }
+
+ private:
+  // In the columns of the terminal; a long message is cut, unless all was asked for.
+  std::string in_lines(const std::string& text) const {
+    constexpr size_t indent = 14;
+    constexpr size_t rows_max = 4;
+    std::string out;
+    for (const std::string& line : split_at('\n', text)) {
+      const std::string rest = line.size() > indent ? line.substr(indent) : "";
+      const auto rows = split_at('\n', folded(rest, columns_of_output(), indent));
+      out += (out.empty() ? "" : "\n") + line.substr(0, indent);
+      for (size_t i = 0; i < rows.size() && (all_ || i < rows_max); ++i) {
+        out += (i == 0 ? "" : "\n") + rows[i];
+      }
+      out += all_ || rows.size() <= rows_max ? "" : " ...";
+    }
+    return out;
+  }
+
+  std::map<uint64_t, std::vector<std::string>> records_;
+  std::set<uint64_t> telling_;
+  std::map<std::string, size_t> folded_;
+  bool all_;
+};
+
+// The verdict on what a file holds. A run of this machine is called by its folder, another by the
+// name that was asked for.
+Verdict judge_file(const Places& places, const History& history, const fs::path& file,
+                   const std::string& run) {
+  const std::string folder = fs::absolute(file).parent_path().filename().string();
+  Verdict verdict = judge_recorded(history, file, file.filename() == "evidence" ? folder : run);
+  if (auto lab = find(places, verdict.lab)) {
+    verdict.title = lab->name;
+  }
+  return verdict;
+}
+
+// As read_all(), in a list that seldom has to grow: growing it is a large part of opening a long run.
+Result<std::vector<kafka::evidence::Entry>> entries_in(std::string_view file) {
+  constexpr size_t usual_entry_bytes = 64;
+  if (!file.starts_with(kafka::evidence::magic)) {
+    return kafka::evidence::read_all(file);  // which says what is wrong
+  }
+  std::vector<kafka::evidence::Entry> entries;
+  entries.reserve(file.size() / usual_entry_bytes);
+  TRY(kafka::evidence::read_some(file.substr(kafka::evidence::magic.size()), entries));
+  return entries;
+}
+
+// Also of a recording of `./lab run`, which has an end but is of no lab.
+Result<History> load_recording(const Places& places, const std::string& run) {
+  const auto file = TRY(find_evidence(places, run));
+  const auto entries = TRY(entries_in(read_file(file)));
+  const auto has = [&](kafka::evidence::Type type) {
+    return std::ranges::count(entries, type, &kafka::evidence::Entry::type) > 0;
+  };
+  if (has(kafka::evidence::Type::Run) || !has(kafka::evidence::Type::End)) {
+    return read_history(entries);
+  }
+  auto seen = TRY(kafka::evidence::history_of(entries));
+  return History{std::move(seen)};
+}
+
+}  // namespace
+
+int print_document(const Places& places, const std::string& run, const DocumentOptions& options) {
+  const auto file = find_evidence(places, run);
+  const std::string bytes = file ? read_file(*file) : "";
+  const auto entries = file ? entries_in(bytes) : std::unexpected(file.error());
+  if (!entries) {
+    return refuse(entries.error().message, true);
+  }
+  if (options.frame != 0) {
+    const std::string exchange = exchange_document(*entries, options.frame);
+    fmt::print("{}", exchange);
+    return exchange.empty() ? refuse(fmt::format("the run has no frame {}", options.frame), true)
+                            : 0;
+  }
+  const auto history = read_history(*entries);
+  auto verdict = history ? std::optional(judge_file(places, *history, *file, run)) : std::nullopt;
+  if (verdict && options.translated) {
+    verdict = translated(places, *verdict);
+  }
+  const std::string document = run_document(*entries, verdict ? &*verdict : nullptr,
+                                            options.packed ? EntryForm::Packed : EntryForm::Whole);
+  std::fwrite(document.data(), 1, document.size(), stdout);
+  return 0;
+}
+
+int show_evidence(const Places& places, const std::string& run, const EvidenceOptions& options) {
+  auto history = load_recording(places, run);
+  if (!history) {
+    return refuse(history.error().message, options.json);
+  }
+  if (options.json) {
+    in_order(*history, [](const auto& one) { fmt::print("{}\n", describe_json(one)); });
+    return 0;
+  }
+  EvidenceReader reader(model_of(*history), options.all);
+  in_order(*history, [&](const auto& one) { reader.show(one); });
+  reader.show_folded();
+  fmt::print("{}",
+             options.all ? "" : "(--all shows long messages in full, and every routine request)\n");
+  for (size_t i = 0; history->end && i < history->end->starts.size(); ++i) {
+    const Start& start = history->end->starts[i];
+    fmt::print("the program ended with status {} after {} ms{}{}\n", start.exit_code,
+               start.duration_ms, start.timed_out ? " (time limit)" : "",
+               start.killed ? " (killed by the grader, as planned)" : "");
+  }
+  return 0;
+}
+
+int replay_run(const Places& places, const std::string& run, bool json) {
+  auto file = find_evidence(places, run);
+  if (!file) {
+    return refuse(file.error().message, json);
+  }
+  auto history = read_history(read_file(*file));
+  if (!history) {
+    return refuse(history.error().message, json);
+  }
+  const Verdict verdict = judge_file(places, *history, *file, run);
+  if (!json) {
+    fmt::print("{}\n", tell_run(*history, verdict));
+  }
+  show_verdict(places, verdict, json, {{msg("earlier"), correction_of(verdict)}});
+  return exit_status(verdict.outcome);
+}
+
+int verify_run(const Places& places, const std::string& file, const GradeOptions& options) {
+  const auto evidence = find_evidence(places, file);
+  if (!evidence) {
+    return refuse(evidence.error().message, options.json);
+  }
+  const std::string bytes = read_file(*evidence);
+  const auto history = read_history(bytes);
+  if (!history) {
+    return refuse(history.error().message, options.json);
+  }
+  const Condition condition = condition_of(bytes);
+  if (condition == Condition::Edited) {
+    return refuse("the seal of the evidence file does not match: the file was edited after the run",
+                  options.json);
+  }
+  const Origin origin = origin_of(*history);
+  if (origin == Origin::OtherData) {
+    return refuse(judge_recorded(*history, *evidence, "").trouble.english(), options.json);
+  }
+  if (condition == Condition::Unsealed) {
+    fmt::print(stderr, "lab: {}\n", unsealed_note);
+  }
+  const int judged = replay_run(places, file, options.json);
+  const bool is_same_task = origin == Origin::SameTask;
+  if (!options.seed || (is_same_task && judged == exit_status(Outcome::Inconclusive))) {
+    return judged;
+  }
+  if (options.solution.empty()) {
+    return refuse("--secret-seed runs the program again: name its folder with --solution",
+                  options.json);
+  }
+  GradeOptions same = options;
+  same.sandbox = true;
+  same.engine = history->run.engine.empty() ? options.engine : history->run.engine;
+  const int again = grade_lab(places, history->run.lab, same);
+  return is_same_task && judged != 0 ? judged : again;
+}
+
+}  // namespace kraftlab

@@ -1,0 +1,341 @@
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <optional>
+#include <random>
+
+#include "labs/cli/command_kit.h"
+#include "labs/cli/commands.h"
+#include "labs/cli/grade_events.h"
+#include "labs/grader/course/chapters.h"
+#include "labs/grader/course/first_answers.h"
+#include "labs/grader/course/mistake.h"
+#include "labs/grader/course/startable.h"
+#include "labs/grader/language/recorded_text.h"
+#include "labs/grader/model/access_view.h"
+#include "labs/grader/run/cluster_run.h"
+#include "labs/grader/run/run.h"
+#include "labs/grader/run/run_kit.h"
+#include "labs/grader/sandbox/python_files.h"
+#include "labs/grader/sandbox/sandbox.h"
+#include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/recorded_run.h"
+#include "labs/grader/verdict/rule.h"
+#include "labs/local/os/learner_file.h"
+#include "labs/local/os/text_columns.h"
+#include "labs/local/os/text_file.h"
+
+namespace kraftlab {
+namespace {
+
+namespace fs = std::filesystem;
+
+struct Judged {
+  Verdict verdict;
+  std::optional<History> history;
+};
+
+// A program that puts an earlier run's evidence in the place of its own has shown nothing.
+bool is_of(const History& history, const LabCode& code, const RunPlan& plan) {
+  RunData data = code.make_data(plan.seed);
+  data.engine = history.run.engine;
+  return history.run == data;
+}
+
+// In the evidence, which then tells its verdict after the lab's task has changed.
+void keep_outcome(const Places& places, const RunEnd& end, Verdict& verdict) {
+  const auto kept =
+      record_outcome(evidence_path(places.runs(), verdict.run_id), end, verdict.outcome);
+  if (!kept) {
+    fmt::print(stderr, "lab: the evidence will not have this verdict: {}\n", kept.error().message);
+  }
+  verdict.recorded_outcome = name(verdict.outcome);
+}
+
+// Beside the evidence: the console lists runs by it.
+void keep_verdict(const Places& places, const Verdict& verdict) {
+  if (verdict.run_id.empty()) {
+    return;  // nothing was run
+  }
+  const auto kept =
+      write_run_file(places.runs() / verdict.run_id / "verdict.json", to_json(verdict));
+  if (!kept) {
+    fmt::print(stderr, "lab: the console will not show this verdict: {}\n", kept.error().message);
+  }
+}
+
+Result<PythonFiles> python_for_sandbox(const fs::path& venv, const fs::path& helpers) {
+  if (const std::string named = from_environment("LAB_PYTHON"); !named.empty()) {
+    return files_of_python(fs::absolute(named));
+  }
+  if (fs::exists(venv / "bin/python")) {
+    return files_of_python(venv / "bin/python");
+  }
+  // A machine needs no Python. If the program does, lab-missing says so.
+  return files_of_python(helpers / "lab-python").value_or(PythonFiles{});
+}
+
+// Puts a copy of the program into a scratch home, so that it runs in the sandbox.
+Result<std::optional<ScratchHome>> enclose(const Places& places, const LabCode& code,
+                                           RunPlan& plan) {
+  TRY(sandbox_works());
+  const fs::path homes = fs::absolute(places.state) / "sandbox";
+  TRY(prepare_go(plan.solution, homes / "go", fs::absolute(places.labs())));
+  const fs::path common = plan.helpers.parent_path();
+  std::vector<fs::path> readable = {plan.dist, plan.helpers, common / "go", common / "notebook.py"};
+  readable.push_back(common / "java");
+  const auto of_java = TRY(prepare_java(plan.solution, homes, plan.helpers));
+  readable.insert(readable.end(), of_java.begin(), of_java.end());
+  const fs::path venv = fs::absolute(places.state) / "venv";
+  const PythonFiles python = TRY(python_for_sandbox(venv, plan.helpers));
+  readable.insert(readable.end(), python.needed.begin(), python.needed.end());
+  readable.push_back(venv);  // last: it covers the links that were made in it
+  auto home = TRY(ScratchHome::make(plan.solution, homes / fmt::format("{}-{}", code.id, getpid()),
+                                    python.interpreter, readable));
+  plan.solution = home.solution();
+  return home;
+}
+
+// One run, its evidence judged. Trouble of ours becomes an Inconclusive verdict.
+Judged run_and_judge(const Places& places, const LabCode& code, const RunPlan& plan) {
+  auto id = run_solution(code, plan);
+  Judged judged;
+  Verdict& verdict = judged.verdict;
+  if (!id) {
+    verdict.trouble = message_in_text(id.error().message);
+  } else if (auto history = load_run(places, *id); !history) {
+    verdict.trouble = verbatim(history.error().message);
+    verdict.run_id = *id;
+  } else if (!is_of(*history, code, plan)) {
+    verdict.trouble =
+        msg("the evidence is from another run: something overwrote it during this run");
+    verdict.run_id = *id;
+  } else {
+    verdict = judge(*history, *id);
+    if (history->end) {
+      keep_outcome(places, *history->end, verdict);
+    }
+    judged.history = std::move(*history);
+  }
+  verdict.lab = code.id;
+  verdict.seed = plan.seed;
+  return judged;
+}
+
+struct Graded {
+  LabFiles lab;
+  const LabCode* code;
+  RunPlan plan;
+};
+
+// A file that cannot be read as it was saved is refused before a run is made for it.
+Result<> check_saved_files(const fs::path& solution, const RunData& data) {
+  TRY(has_exact_name(solution / "run"));
+  if (!data.nodes.empty()) {
+    TRY(learner_text(solution / "cluster.properties"));
+    TRY(learner_text(solution / "answers.txt"));
+  }
+  if (!data.compose.empty()) {
+    TRY(learner_text(solution / "compose.yml"));
+    TRY(learner_text(solution / ".env"));
+    TRY(has_exact_name(solution / "inside.properties"));
+    TRY(has_exact_name(solution / "outside.properties"));
+  }
+  return {};
+}
+
+Result<Graded> plan_of(const Places& places, const std::string& wanted,
+                       const GradeOptions& options) {
+  auto lab = TRY(find(places, wanted));
+  const LabCode* code = find_lab(lab.id);
+  if (code == nullptr) {
+    return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                       fmt::format("lab {} cannot be graded by this version", lab.id));
+  }
+  RunPlan plan{.dist = fs::absolute(places.dist),
+               .runs = places.runs(),
+               .solution = options.solution.empty() ? places.work() / lab.work_name()
+                                                    : fs::path(options.solution),
+               .helpers = fs::absolute(places.labs() / "runtime/bin"),
+               .cache = fs::absolute(places.state / "compiled"),
+               .hidden_tools = lab.hides,
+               .time_limit_s = lab.time_limit_s,
+               .seed = 0,
+               .quiet = options.json || options.runs > 1 || options.sandbox};
+  if (options.sandbox && !code->make_data(0).compose.empty()) {
+    return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                       fmt::format("lab {} starts a broker from the learner's own file, and that "
+                                   "does not run in the sandbox; judge the evidence instead",
+                                   lab.id));
+  }
+  if (code->run != nullptr && (options.sandbox || options.engine == "kafka")) {
+    return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                       fmt::format("in lab {} the learner's program is the broker, {}", lab.id,
+                                   options.sandbox ? "and no client can reach it in the sandbox; "
+                                                     "judge the evidence instead"
+                                                   : "so leave out --engine kafka"));
+  }
+  if (options.engine == "kafka") {
+    if (!code->make_data(0).nodes.empty()) {
+      return kafka::fail(
+          kafka::ErrorCode::InvalidRequest,
+          fmt::format("lab {} runs on a cluster, which --engine kafka does not start", lab.id));
+    }
+    if (is_secured(code->make_data(0))) {
+      return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                         fmt::format("lab {} is graded by logins, which only kraftlab's broker "
+                                     "records; leave out --engine kafka",
+                                     lab.id));
+    }
+    auto kafka = TRY(find_kafka(fs::absolute(places.state)));
+    plan.kafka = std::move(kafka);
+  }
+  if (is_mistake(plan.solution)) {
+    auto made = TRY(make_mistake(plan.solution, places.state / "mistakes" / lab.id));
+    plan.solution = std::move(made);
+  }
+  TRY(check_saved_files(plan.solution, code->make_data(0)));
+  if (!fs::exists(plan.solution / "run")) {
+    return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                       fmt::format("{}/run does not exist; begin with ./lab start {}",
+                                   short_path(places, plan.solution), lab.id));
+  }
+  TRY(is_startable(plan.solution / "run"));
+  return Graded{std::move(lab), code, std::move(plan)};
+}
+
+uint64_t seed_of_run(const GradeOptions& options, int run) {
+  static std::random_device device;
+  return options.seed ? *options.seed + static_cast<uint64_t>(run) : device() % 1'000'000;
+}
+
+int report_no_sandbox(const Places& places, const Graded& graded, const GradeOptions& options,
+                      const kafka::Error& error) {
+  if (error.code == kafka::ErrorCode::MessageTooLarge) {  // the solution's fault
+    return refuse(error.message, options.json);
+  }
+  const Verdict verdict{.lab = graded.lab.id,
+                        .title = graded.lab.name,
+                        .seed = seed_of_run(options, 0),
+                        .trouble = verbatim(error.message),
+                        .is_of_machine = true};
+  show_verdict(places, verdict, options.json, {});
+  return exit_status(verdict.outcome);
+}
+
+VerdictLine next_after(const Places& places, const Graded& graded) {
+  const Message solutions = msg("./lab solution {}: reference solutions", graded.lab.id);
+  const auto chapters = load_chapters(places.labs());  // if that fails, ./lab list says why
+  const LabFiles* next =
+      chapters ? next_lab(*chapters, progress_of(places), graded.lab.id) : nullptr;
+  const std::string onward = next != nullptr ? fmt::format("./lab start {}: {}", next->id,
+                                                           translation_of(places, next)(next->title))
+                                             : "./lab list";
+  return {msg("next"), joined({verbatim(onward), solutions}, "   ·   ")};
+}
+
+// A pass, or the stage that the next hints are about. False if it cannot be written.
+bool note_progress(const Places& places, const Verdict& verdict) {
+  if (verdict.outcome == Outcome::Pass) {
+    return progress_of(places).note_passed(verdict.lab, verdict.run_id);
+  }
+  const Finding* failed = verdict.decisive();
+  return failed == nullptr || failed->stages.empty() ||
+         progress_of(places).note_stage(verdict.lab,
+                                        static_cast<int>(failed - verdict.findings.data()) + 1);
+}
+
+}  // namespace
+
+int grade_lab(const Places& places, const std::string& wanted, const GradeOptions& options) {
+  GradeEvents events(options.for_page);
+  auto graded = plan_of(places, wanted, options);
+  if (!graded) {
+    return refuse(graded.error().message, options.json);
+  }
+  auto home = options.sandbox ? enclose(places, *graded->code, graded->plan)
+                              : Result<std::optional<ScratchHome>>(std::nullopt);
+  if (!home) {
+    return report_no_sandbox(places, *graded, options, home.error());
+  }
+  if (!needs_sandbox(graded->plan.solution)) {
+    compile_ahead(graded->plan);
+  }
+  const Translation words = translation_of(places, &graded->lab);
+  if (!graded->plan.quiet) {
+    graded->plan.announce = [&](const Message& line) {
+      fmt::print(stderr, "lab: {}\n", folded(words(line), columns_of_output(), 5));
+    };
+  }
+  Outcome worst = Outcome::Pass;
+  for (int run = 0; run < options.runs; ++run) {
+    graded->plan.seed = seed_of_run(options, run);
+    if (!graded->plan.quiet && !graded->lab.notice.empty()) {
+      fmt::print("{}\n\n", folded(words(graded->lab.notice), columns_of_output(), 0));
+      std::fflush(stdout);
+    }
+    auto [verdict, history] = run_and_judge(places, *graded->code, graded->plan);
+    if (!graded->plan.quiet) {
+      fmt::print("\n");  // above it is what the program printed
+    }
+    verdict.title = graded->lab.name;
+    keep_verdict(places, verdict);
+    std::vector<VerdictLine> more;
+    if (history) {
+      more.push_back(link_to(places, verdict));
+      if (options.solution.empty()) {
+        more.push_back({msg("at first"),
+                        verbatim(remember_answers(places.state / "first-answers" / graded->lab.id,
+                                                  answers_of(*history)))});
+      }
+    }
+    if (verdict.outcome == Outcome::Pass && options.runs == 1) {
+      more.push_back(next_after(places, *graded));
+    }
+    if (!events.take(places, verdict)) {
+      show_verdict(places, verdict, options.json, more);
+    }
+    worst = verdict.outcome == Outcome::Pass || worst == Outcome::Fail ? worst : verdict.outcome;
+    if (options.solution.empty() && !note_progress(places, verdict)) {
+      fmt::print(stderr, "lab: your progress could not be written to {}\n", places.state.string());
+    }
+  }
+  return exit_status(worst);
+}
+
+Result<fs::path> folder_to_grade(const Places& places, const std::string& wanted,
+                                 const GradeOptions& options) {
+  const Graded graded = TRY(plan_of(places, wanted, options));
+  return graded.plan.solution;
+}
+
+int explain_rule(const Places& places, const std::string& wanted) {
+  const Rule* rule = find_rule(wanted);
+  const auto lab = find(places, wanted.substr(0, wanted.find('.')));
+  const Translation words = translation_of(places, lab ? &*lab : nullptr);
+  auto print = [&](const Rule& each) {
+    fmt::print("{}: {}\n\n{}\n", each.id, words(each.sentence), words(each.explanation));
+  };
+  if (rule != nullptr) {
+    print(*rule);
+    return 0;
+  }
+  const LabCode* code = lab ? find_lab(lab->id) : nullptr;
+  if (code != nullptr && wanted.contains('.')) {
+    return refuse(fmt::format("there is no rule '{}'; lab {} has {} to {}", wanted, lab->id,
+                              code->rules.front().id, code->rules.back().id));
+  }
+  if (code == nullptr) {
+    return refuse(
+        fmt::format("there is no rule '{}'; use the number from a verdict, like 01.2", wanted));
+  }
+  for (const Rule& each : code->rules) {
+    print(each);
+    fmt::print("\n");
+  }
+  return 0;
+}
+
+}  // namespace kraftlab

@@ -1,0 +1,70 @@
+#include "labs/cli/grade_events.h"
+
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdio>
+
+#include "labs/cli/command_kit.h"
+#include "labs/cli/grade_event_mark.h"
+#include "labs/grader/model/json_text.h"
+#include "labs/local/os/installation.h"
+
+namespace kraftlab {
+namespace {
+
+// Not through stdout, which an installed kraftlab adapts without regard for JSON's quotes.
+void print_grade_event(const nlohmann::json& event) {
+  std::fflush(stdout);
+  const std::string line = std::string(grade_event_mark) + json_line(event) + "\n";
+  for (std::string_view rest = line; !rest.empty();) {
+    const ssize_t written = write(STDOUT_FILENO, rest.data(), rest.size());
+    if (written < 0 && errno != EINTR) {
+      return;  // the console has ended
+    }
+    rest.remove_prefix(written < 0 ? 0 : static_cast<size_t>(written));
+  }
+}
+
+}  // namespace
+
+GradeEvents::GradeEvents(bool is_wanted) : is_wanted_(is_wanted) {
+  if (is_wanted_) {
+    print_grade_event({{"event", "begin"}});
+  }
+}
+
+GradeEvents::~GradeEvents() {
+  if (is_wanted_) {
+    print_grade_event({{"event", "end"}, {"verdict", verdict_}});
+  }
+}
+
+bool GradeEvents::take(const Places& places, const Verdict& verdict) {
+  if (is_wanted_) {
+    verdict_ = {{"run", verdict.run_id},
+                {"outcome", name(verdict.outcome)},
+                {"trouble", translated(places, verdict).trouble.english()}};
+  }
+  return is_wanted_;
+}
+
+Verdict translated(const Places& places, Verdict verdict) {
+  const auto lab = find(places, verdict.lab);
+  const Translation words = translation_of(places, lab ? &*lab : nullptr);
+  const auto translate = [&](Message& message) { message = verbatim(adapted(words(message))); };
+  translate(verdict.trouble);
+  translate(verdict.program);
+  for (Finding& finding : verdict.findings) {
+    finding.witness = frames_of(finding);
+    finding.records.clear();  // their frames would go before the witness
+    finding.sentence = words(finding.sentence);
+    for (Message* text :
+         {&finding.fault, &finding.expected, &finding.saw, &finding.advice, &finding.bytes}) {
+      translate(*text);
+    }
+  }
+  return verdict;
+}
+
+}  // namespace kraftlab

@@ -1,0 +1,31 @@
+// What the console's page of a lab needs to know about grading.
+#pragma once
+
+#include <nlohmann/json.hpp>
+
+#include "labs/grader/verdict/verdict.h"
+#include "labs/local/os/places.h"
+
+namespace kraftlab {
+
+// Prints the events of grade_event_mark.h for one grading, if they are wanted. The end comes with the
+// destructor, when the progress has been written.
+class GradeEvents {
+ public:
+  explicit GradeEvents(bool is_wanted);
+  ~GradeEvents();
+  GradeEvents(const GradeEvents&) = delete;
+  GradeEvents& operator=(const GradeEvents&) = delete;
+
+  // False if no events are wanted: then the caller shows the verdict.
+  bool take(const Places& places, const Verdict& verdict);
+
+ private:
+  bool is_wanted_;
+  nlohmann::json verdict_;
+};
+
+// With its texts in the language of `places`. Its findings name the same frames.
+Verdict translated(const Places& places, Verdict verdict);
+
+}  // namespace kraftlab

@@ -1,0 +1,272 @@
+// kraftlab: the program behind ./lab. Its command line; commands.h says what the commands do.
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <array>
+#include <cstdio>
+#include <exception>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "labs/cli/command_kit.h"
+#include "labs/cli/commands.h"
+#include "labs/cli/page_commands.h"
+#include "labs/cli/run_command.h"
+#include "labs/grader/language/language.h"
+#include "labs/grader/sandbox/sandbox.h"
+#include "labs/grader/verdict/verdict.h"
+#include "labs/local/os/installation.h"
+#include "labs/local/services/service_command.h"
+
+namespace kraftlab {
+namespace {
+
+// A word for a seed: CLI11 would take "-5" for 2^64 - 5.
+std::string refuse_seed(const std::string& word) {
+  constexpr size_t digits_max = 18;
+  const bool is_number = !word.empty() && word.size() <= digits_max &&
+                         word.find_first_not_of("0123456789") == std::string::npos;
+  return is_number ? ""
+                   : fmt::format("a seed is a non-negative number of at most {} digits, not '{}'",
+                                 digits_max, word);
+}
+
+// A word for a language: "russian" would silently mean English.
+std::string refuse_language(const std::string& word) {
+  return word.empty() || language_of(word) == word.substr(0, word.find_first_of("_.@-"))
+             ? ""
+             : fmt::format("a language is a two-letter code, like en or ru, not '{}'", word);
+}
+
+StandardOutput output_kind(const std::vector<std::string>& words) {
+  constexpr std::array data_words = {"--json",    "evidence", "export",
+                                     "modernize", "records",  "requests"};
+  const bool is_data = std::ranges::find_first_of(words, data_words) != words.end();
+  return is_data ? StandardOutput::Data : StandardOutput::Messages;
+}
+
+// What the command line said.
+class CommandLine {
+ public:
+  // `command`: what follows `--` in ./lab run.
+  explicit CommandLine(std::vector<std::string> command) : run_{.command = std::move(command)} {
+    app.require_subcommand(1);
+    app.fallthrough();  // --lang may stand behind the command
+    app.add_option("--lang", places_.language, "language: en, ru (default: from LC_ALL, LANG)")
+        ->check(refuse_language);
+    add_course_commands();
+    add_teacher_commands();
+    add_run_commands();
+    add_evidence_commands();
+    add_run();
+  }
+
+  CLI::App app{"Labs: learn Kafka by doing, judged from what the broker saw", adapted("./lab")};
+
+  // Runs the command that was named.
+  int run() {
+    places_.language = language_of(places_.language);
+    return chosen_();
+  }
+
+ private:
+  CLI::App* add(const char* name, std::function<int()> run) {
+    CLI::App* command = app.add_subcommand(name, adapted(command_text(table_, name, "about")));
+    command->callback([this, run = std::move(run)] { chosen_ = run; });
+    return command;
+  }
+  CLI::App* add_for_lab(const char* name, std::function<int()> run) {
+    CLI::App* command = add_for_current_lab(name, std::move(run));
+    command->get_option("lab")->description("its number or name")->required();
+    return command;
+  }
+  CLI::App* add_for_current_lab(const char* name, std::function<int()> run) {
+    CLI::App* command = add(name, [this, run = std::move(run)] {
+      const auto lab = select_lab(places_, what_);
+      if (!lab) {
+        return refuse(lab.error().message, options_.json);
+      }
+      what_ = *lab;
+      return run();
+    });
+    command->add_option("lab", what_, "its number or name (default: the lab that you work on)");
+    return command;
+  }
+  void take_language(CLI::App* command) {
+    command->add_option("--in", language_, "the starter's language")
+        ->check(CLI::IsMember({"cpp", "python", "go", "java", "sh", "notebook"}));
+  }
+
+  void add_course_commands() {
+    add("list", [this] { return list_labs(places_, json_); })->add_flag("--json", json_, "as JSON");
+    take_language(add_for_lab("start", [this] { return start_lab(places_, what_, language_); }));
+    CLI::App* reset =
+        add_for_lab("reset", [this] { return reset_lab(places_, what_, language_, yes_); });
+    take_language(reset);
+    reset->add_flag("--yes,-y", yes_, "do not ask");
+    add_for_current_lab("hint", [this] { return show_hint(places_, what_); });
+    add_for_current_lab("solution", [this] { return show_solution(places_, what_); });
+    add("progress", [this] { return show_progress(places_); });
+    CLI::App* cluster = add("cluster", [this] { return run_cluster(places_, words_, cluster_); });
+    cluster->add_option("words", words_, "what to do")->required();
+    cluster->add_option("--port", cluster_.port, "the port of node 1")->expected(0, 1);
+    cluster->add_flag("-f,--follow", cluster_.follow, "logs: follow the log");
+    cluster->add_flag("--json", cluster_.json, "status: as JSON, without the quorum");
+    cluster->add_flag("--yes,-y", yes_, "install what is missing without asking");
+    add_modernize();
+    add("doctor", [this] { return examine_machine(places_); });
+  }
+
+  void add_modernize() {
+    CLI::App* modernize = add("modernize", {});
+    modernize->fallthrough(false);  // a command line's own options are not for us
+    modernize->prefix_command();
+    modernize->callback([this, modernize] {
+      words_ = modernize->remaining();
+      chosen_ = [this] { return modernize_text(words_); };
+    });
+  }
+
+  void add_run() {
+    CLI::App* run = add("run", [this] { return run_with_nodes(places_, run_); });
+    run->add_option("COMMAND", words_, "after --; it finds the nodes in BOOTSTRAP")
+        ->check([](const std::string&) { return "it must follow --"; });
+    const auto add_list = [&](const char* name, auto& values, const char* type, const char* text) {
+      run->add_option(name, values, text)->allow_extra_args(false)->type_name(type);
+    };
+    run->add_option("--nodes", run_.cluster.nodes, "how many nodes (default: 1)")
+        ->check(CLI::Range(1, 9));
+    add_list("--topic", run_.cluster.topics, "TOPIC",
+             "create it first: NAME[:PARTITIONS[:REPLICAS]][:SETTING=VALUE]...");
+    add_list("--set", run_.cluster.settings, "NAME=VALUE", "a setting of each node");
+    add_list("--fault", run_.cluster.faults, "FAULT", "like 'lose Produce at request 3'");
+    run->add_option("--record", run_.record, "keep the recording here, also if COMMAND succeeds")
+        ->type_name("FILE");
+    run->footer(
+        "COMMAND can call `kraftlab cluster` with kill, pause, cut, heal, restart or requests.\n"
+        "notes/manual/your_tests.md has these, and the syntax of faults.");
+  }
+
+  void add_teacher_commands() {
+    CLI::App* progress = add("export", [this] {
+      return folder_.empty() ? export_progress(places_, format_) : collect_work(places_, folder_);
+    });
+    progress->add_option("--format", format_, "json or csv")->check(CLI::IsMember({"json", "csv"}));
+    progress->add_option("--to", folder_,
+                         "copy your programs and their evidence to this folder, to hand in");
+    add_verify();
+  }
+
+  void add_verify() {
+    CLI::App* verify =
+        add("verify", [this] {
+          class_.seed = options_.seed;
+          return std::filesystem::is_directory(what_) ? verify_class(places_, what_, class_)
+                                                      : verify_run(places_, what_, options_);
+        });
+    verify
+        ->add_option("file", what_,
+                     "an evidence file, a run's id, or a folder with an entry for each learner")
+        ->required();
+    verify
+        ->add_option("--secret-seed", options_.seed, "also run the handed-in program on this seed")
+        ->check(refuse_seed);
+    verify->add_option("--solution", options_.solution, "for one file: the folder with `run`");
+    verify->add_flag("--json", options_.json, "for one file: verdicts as JSON");
+    verify->add_option("--html", class_.html, "for a folder: write the table as HTML");
+    verify->add_option("--csv", class_.csv, "for a folder: write the table as CSV");
+    verify->add_option("--lab", class_.lab,
+                       "for a folder: the lab to assume if a program's folder names none");
+  }
+
+  void add_run_commands() {
+    CLI::App* grade = add_for_current_lab("grade", [this] { return grade_lab(places_, what_, options_); });
+    CLI::App* watch = add_for_current_lab("watch", [this] { return watch_lab(places_, what_, options_); });
+    for (CLI::App* command : {grade, watch}) {
+      command->add_option("--seed", options_.seed, "repeat a run's data and faults")
+          ->check(refuse_seed);
+      command->add_option("--solution", options_.solution,
+                          "a folder with a different `run`, or a patch in author/");
+      command->add_option("--engine", options_.engine, "kafka: on Apache Kafka, through a proxy")
+          ->check(CLI::IsMember({"kraftlab", "kafka"}));
+    }
+    grade->add_option("--runs", options_.runs, "how many runs")->check(CLI::Range(1, 1000));
+    grade->add_flag("--json", options_.json, "the verdict as JSON");
+    grade->add_flag("--sandbox", options_.sandbox,
+                    "run the program in a sandbox, where it reaches only the run's broker");
+  }
+
+  void add_evidence_commands() {
+    add("explain", [this] { return explain_rule(places_, what_); })
+        ->add_option("rule", what_, "a rule like 01.2, or a lab")
+        ->required();
+    CLI::App* evidence = add("evidence", [this] {
+      return document_ ? print_document(places_, what_, printed_)
+                       : show_evidence(places_, what_, {.json = json_, .all = all_});
+    });
+    evidence->add_flag("--all", all_, "also show routine requests");
+    evidence->add_flag("--document", document_, "the whole run as the JSON that the console draws");
+    evidence->add_flag("--packed", printed_.packed, "with --document: in the console's short form");
+    evidence->add_flag("--translated", printed_.translated, "with --document: the verdict in --lang");
+    evidence->add_option("--frame", printed_.frame, "with --document: only this request");
+    CLI::App* replay = add("replay", [this] { return replay_run(places_, what_, json_); });
+    for (CLI::App* command : {evidence, replay}) {
+      command->add_option("run", what_, "a lab (its latest run), a run's id or seed, or a file")
+          ->required();
+      command->add_flag("--json", json_, "as JSON");
+    }
+  }
+
+  Places places_;
+  std::string table_ = command_table(places_);
+  std::function<int()> chosen_;
+  std::string what_;
+  std::string language_;
+  std::string format_ = "json";
+  bool json_ = false;
+  bool all_ = false;
+  bool document_ = false;
+  bool yes_ = false;
+  DocumentOptions printed_;
+  GradeOptions options_;
+  ClassOptions class_;
+  std::string folder_;
+  std::vector<std::string> words_;
+  ClusterOptions cluster_;
+  RunOptions run_;
+};
+
+}  // namespace
+}  // namespace kraftlab
+
+int main(int argc, char** argv) {
+  const std::string_view first = argc > 1 ? argv[1] : "";
+  if (first == "_guard" ||
+      first == "_inside") {  // the sandbox's own steps (labs/grader/sandbox/sandbox.h)
+    const std::vector<std::string> words(argv + 2, argv + argc);
+    return first == "_guard" ? kraftlab::guard(words) : kraftlab::become_enclosed(words);
+  }
+  kraftlab::adapt_messages(kraftlab::output_kind({argv + 1, argv + argc}));
+  for (const auto commands : {kraftlab::broker_commands(), kraftlab::console_commands(), kraftlab::page_commands()}) {
+    if (const auto status = kraftlab::run_service_command(commands, {argv + 1, argv + argc})) {
+      return *status;
+    }
+  }
+  // CLI11 never sees the command of `run`: it would take some of its words apart.
+  char** const end = argv + argc;
+  char** const dashes = first == "run" ? std::find(argv, end, std::string_view("--")) : end;
+  kraftlab::CommandLine line({dashes == end ? end : dashes + 1, end});
+  try {
+    line.app.parse(static_cast<int>(dashes - argv), argv);
+  } catch (const CLI::ParseError& problem) {
+    return line.app.exit(problem) == 0 ? 0 : 1;  // --help, or an argument that is refused
+  }
+  try {
+    return line.run();
+  } catch (const std::exception& trouble) {
+    std::fprintf(stderr, "lab: %s\n", trouble.what());
+    return kraftlab::exit_status(kraftlab::Outcome::Inconclusive);
+  }
+}

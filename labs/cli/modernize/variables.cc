@@ -1,0 +1,108 @@
+#include "labs/cli/modernize/variables.h"
+
+#include <algorithm>
+#include <cctype>
+
+#include "broker/base/text.h"
+#include "labs/cli/modernize/text_changes.h"
+
+namespace kraftlab {
+namespace {
+
+constexpr int defaults_nested_max = 8;
+
+// The length of the ${...} at the front; 0: there is none.
+size_t braces_at(std::string_view text) {
+  if (!text.starts_with("${")) {
+    return 0;
+  }
+  int open = 0;
+  for (size_t i = 1; i < text.size(); ++i) {
+    open += text[i] == '{' ? 1 : 0;
+    if (text[i] == '}' && --open == 0) {
+      return i + 1;
+    }
+  }
+  return text.size();
+}
+
+size_t name_size(std::string_view text) {
+  const auto end =
+      std::ranges::find_if(text, [](unsigned char c) { return std::isalnum(c) == 0 && c != '_'; });
+  return static_cast<size_t>(end - text.begin());
+}
+
+std::string with_values(std::string_view text, const Variables& known, int depth) {
+  std::string made;
+  while (!text.empty()) {
+    if (!text.starts_with('$') || text.starts_with("$$")) {
+      const size_t size = text.starts_with("$$") ? 2 : 1;
+      made += text.substr(0, size);
+      text.remove_prefix(size);
+      continue;
+    }
+    const size_t braces = braces_at(text);
+    const std::string_view whole =
+        text.substr(0, braces > 0 ? braces : 1 + name_size(text.substr(1)));
+    const std::string_view inner = braces > 2 ? whole.substr(2, braces - 3) : whole.substr(1);
+    const std::string_view rest = inner.substr(name_size(inner));
+    const auto found = known.find(std::string(inner.substr(0, name_size(inner))));
+    if (found != known.end()) {
+      made += found->second;
+    } else if ((rest.starts_with('-') || rest.starts_with(":-")) && depth < defaults_nested_max) {
+      made += with_values(rest.substr(rest.find('-') + 1), known, depth + 1);
+    } else {
+      made += whole;
+    }
+    text.remove_prefix(whole.size());
+  }
+  return made;
+}
+
+}  // namespace
+
+Variables read_variables(std::string_view text) {
+  Variables variables;
+  for (std::string_view line : lines_in(text)) {
+    line = kafka::trim(line);
+    line.remove_prefix(line.starts_with("export ") ? line.find(' ') : 0);
+    const size_t equals = line.find_first_of("=:");
+    const std::string name(kafka::trim(line.substr(0, equals)));
+    if (name.empty() || name.starts_with('#')) {
+      continue;
+    }
+    const std::string_view value = kafka::trim(line.substr(equals + 1));
+    if (equals == std::string_view::npos) {
+      variables[name] = "${" + name + "}";
+    } else if (value.starts_with('"') || value.starts_with('\'')) {
+      variables[name] = value.substr(1, value.find(value[0], 1) - 1);
+    } else {
+      variables[name] = kafka::trim(value.substr(0, value.find(" #")));
+    }
+  }
+  return variables;
+}
+
+std::string interpolated(std::string_view text, const Variables& known) {
+  return with_values(text, known, 0);
+}
+
+std::vector<std::string> split_at(std::string_view text, std::string_view separator) {
+  std::vector<std::string> parts;
+  size_t begin = 0;
+  for (size_t at = 0; at < text.size();) {
+    if (text.substr(at).starts_with(separator)) {
+      parts.emplace_back(kafka::trim(text.substr(begin, at - begin)));
+      at += separator.size();
+      begin = at;
+    } else {
+      at += std::max<size_t>(braces_at(text.substr(at)), 1);
+    }
+  }
+  if (const std::string_view last = kafka::trim(text.substr(begin)); !last.empty()) {
+    parts.emplace_back(last);
+  }
+  return parts;
+}
+
+}  // namespace kraftlab

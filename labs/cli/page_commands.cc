@@ -1,0 +1,304 @@
+#include "labs/cli/page_commands.h"
+
+#include <fmt/format.h>
+#include <sys/prctl.h>
+
+#include <algorithm>
+#include <array>
+#include <csignal>
+#include <cstdlib>
+#include <nlohmann/json.hpp>
+
+#include "labs/cli/command_kit.h"
+#include "labs/cli/lab_material.h"
+#include "labs/cli/page_texts.h"
+#include "labs/grader/course/chapters.h"
+#include "labs/grader/course/client_text.h"
+#include "labs/grader/course/current_lab.h"
+#include "labs/grader/course/solution_client.h"
+#include "labs/grader/model/json_text.h"
+#include "labs/grader/verdict/rule.h"
+#include "labs/local/os/installation.h"
+#include "labs/local/os/process.h"
+#include "labs/local/os/text_file.h"
+#include "labs/local/os/words.h"
+
+namespace kraftlab {
+namespace {
+
+namespace fs = std::filesystem;
+
+// An answer with a status of HTTP other than 200.
+struct PageRefusal {
+  int status;
+  std::string error;
+  std::string next;
+};
+
+template <class Value>
+Value or_page_refusal(Result<Value> result, int status) {
+  if (!result) {
+    throw PageRefusal{.status = status, .error = result.error().message};
+  }
+  return std::move(*result);
+}
+
+std::vector<std::string> sorted_names_in(const fs::path& folder) {
+  std::vector<std::string> names;
+  std::error_code error;  // no folder, no names
+  for (const auto& entry : fs::directory_iterator(folder, error)) {
+    names.push_back(entry.path().filename().string());
+  }
+  std::erase_if(names, [](const std::string& name) {
+    return name.starts_with('.') || name.starts_with("__");
+  });
+  std::ranges::sort(names);
+  return names;
+}
+
+class CoursePage {
+ public:
+  CoursePage(Places places, nlohmann::json asked)
+      : places_(std::move(places)),
+        asked_(std::move(asked)),
+        catalog_(or_page_refusal(load_catalog(places_.labs()), 500)),
+        chapters_(or_page_refusal(load_chapters(places_.labs()), 500)),
+        progress_(progress_of(places_)) {
+    places_.language = language_of(word("lang"));
+  }
+
+  nlohmann::json answer() const {
+    const std::string what = word("what");
+    nlohmann::json answer = what == "chapters"    ? chapters()
+                            : what == "state"     ? summary(lab())
+                            : what == "lab"       ? whole_lab()
+                            : what == "solutions" ? solutions()
+                                                  : text("/notes/" + word("text"), Client::Unknown);
+    std::vector<std::string> languages = sorted_names_in(program_beside("locale"));
+    languages.insert(languages.begin(), "en");
+    answer.update({{"language", places_.language}, {"languages", languages}});
+    return answer;
+  }
+
+ private:
+  std::string word(const char* name) const { return asked_.value(name, ""); }
+  fs::path work_of(const LabFiles& lab) const { return places_.work() / lab.work_name(); }
+
+  const LabFiles& lab() const {
+    const LabFiles* found = find_by_name(catalog_, word("lab"));
+    if (found == nullptr) {
+      throw PageRefusal{.status = 404,
+                        .error = fmt::format("there is no lab '{}'", word("lab")),
+                        .next = "the labs are at /labs"};
+    }
+    return *found;
+  }
+
+  nlohmann::json summary(const LabFiles& lab) const {
+    const Translation words = translation_of(places_, &lab);
+    const std::string state = state_of(places_, progress_, lab);
+    nlohmann::json summary = {{"id", lab.id},
+                              {"title", words(lab.title)},
+                              {"goal", words(lab.goal)},
+                              {"state", state.empty() ? "new" : state},
+                              {"hints_read", progress_.hints_read(lab.id)}};
+    for (const Chapter& chapter : chapters_) {
+      for (const auto& [files, minutes] : chapter.labs) {
+        if (files.id == lab.id) {
+          summary.update({{"chapter", words(chapter.title)}, {"minutes", minutes}});
+        }
+      }
+    }
+    return summary;
+  }
+
+  nlohmann::json summary_or_null(const LabFiles* lab) const {
+    return lab != nullptr ? summary(*lab) : nlohmann::json();
+  }
+
+  nlohmann::json chapters() const {
+    nlohmann::json chapters = nlohmann::json::array();
+    for (const Chapter& chapter : chapters_) {
+      nlohmann::json labs = nlohmann::json::array();
+      for (const ChapterLab& lab : chapter.labs) {
+        labs.push_back(summary(lab.files));
+      }
+      chapters.push_back({{"title", translation_of(places_)(chapter.title)}, {"labs", labs}});
+    }
+    const auto current = current_lab(places_, catalog_);
+    const LabFiles* next = current && !progress_.passed(current->id)
+                               ? &*current
+                               : next_lab(chapters_, progress_, current ? current->id : "");
+    return {{"chapters", chapters}, {"next", summary_or_null(next)}};
+  }
+
+  // `texts` has every text that this one may link to.
+  nlohmann::json text(const std::string& address, Client client) const {
+    const std::vector<PageText> texts = page_texts(places_, catalog_);
+    const auto found = std::ranges::find(texts, address, &PageText::address);
+    if (found == texts.end()) {
+      throw PageRefusal{.status = 404,
+                        .error = fmt::format("there is no text at {}", address),
+                        .next = "the labs are at /labs"};
+    }
+    nlohmann::json others = nlohmann::json::array();
+    for (const PageText& other : texts) {
+      others.push_back(
+          {{"path", other.path}, {"shown", adapted(other.path)}, {"address", other.address}});
+    }
+    const fs::path english = places_.root / found->path;
+    const fs::path file = in_language(english, places_.language);
+    return {{"text",
+             {{"path", found->path},
+              {"language", file == english ? "en" : places_.language},
+              {"html", html_of_markdown(adapted(text_for(client, read_file(file))))}}},
+            {"texts", others}};
+  }
+
+  nlohmann::json starters(const LabFiles& lab) const {
+    const std::string names = command_text(command_table(places_), "--in", "names");
+    nlohmann::json starters = nlohmann::json::array();
+    for (const std::string& id : sorted_names_in(lab.folder / "app")) {
+      if (!fs::exists(lab.folder / "app" / id / "run")) {
+        continue;
+      }
+      std::string name = static_cast<char>(std::toupper(id.front())) + id.substr(1);
+      for (const std::string& pair : split_at(' ', names)) {
+        name = pair.starts_with(id + "=") ? pair.substr(id.size() + 1) : name;
+      }
+      const auto usable = starter_of(lab, id);
+      starters.push_back(
+          {{"id", id}, {"name", name}, {"trouble", usable ? "" : adapted(usable.error().message)}});
+    }
+    return starters;
+  }
+
+  // What ./lab would install before it starts or grades this lab. Only a terminal can allow that.
+  std::vector<std::string> missing_packages(const LabFiles& lab) const {
+    constexpr std::chrono::seconds time_max{30};
+    if (!read_file(places_.labs() / "packaging/packages.txt").contains("lab-" + lab.id)) {
+      return {};
+    }
+    const ProgramOutput said =
+        or_page_refusal(output_of({.arguments = {places_.root / "lab", "_lacking", "lab-" + lab.id},
+                                   .shares_stderr = true},
+                                  std::chrono::steady_clock::now() + time_max),
+                        500);
+    std::vector<std::string> lines = split_at('\n', said.text);
+    std::erase(lines, "");
+    return lines;
+  }
+
+  // What ./lab explain prints, by the rule's id.
+  nlohmann::json explanations(const LabFiles& lab) const {
+    const Translation words = translation_of(places_, &lab);
+    nlohmann::json explanations = nlohmann::json::object();
+    if (const LabCode* code = find_lab(lab.id)) {
+      for (const Rule& rule : code->rules) {
+        explanations[std::string(rule.id)] = adapted(words(rule.explanation));
+      }
+    }
+    return explanations;
+  }
+
+  nlohmann::json whole_lab() const {
+    const LabFiles& files = lab();
+    const fs::path work = work_of(files);
+    const bool is_begun = fs::exists(work);
+    const nlohmann::json choices = starters(files);
+    const bool has_wanted = std::ranges::any_of(
+        choices, [&](const nlohmann::json& one) { return one.at("id") == word("in"); });
+    const fs::path starter =
+        has_wanted ? files.folder / "app" / word("in") : starter_of(files, "").value_or(fs::path());
+    std::vector<std::string> hints = hints_of(places_, files);
+    const size_t hint_count = hints.size();
+    hints.resize(std::min<size_t>(hint_count, std::max(progress_.hints_read(files.id), 0)));
+    for (std::string& hint : hints) {
+      hint = html_of_markdown(adapted(hint));
+    }
+    nlohmann::json answer = summary(files);
+    answer.update(text("/lab/" + files.id + (word("text").empty() ? "" : "/" + word("text")),
+                       client_in(is_begun ? work : starter)));
+    answer.update(
+        {{"folder", is_begun ? nlohmann::json(fs::absolute(work).lexically_normal()) : nullptr},
+         {"files", sorted_names_in(work)},
+         {"starters", choices},
+         {"starter", choices.empty() ? "" : starter.filename().string()},
+         {"missing", missing_packages(files)},
+         {"explanations", explanations(files)},
+         {"hints", hints},
+         {"hint_count", hint_count},
+         {"next", summary_or_null(next_lab(chapters_, progress_, files.id))}});
+    return answer;
+  }
+
+  nlohmann::json solutions() const {
+    nlohmann::json solutions = nlohmann::json::array();
+    for (const auto& reference : or_page_refusal(references_of(places_, lab()), 403)) {
+      nlohmann::json files = nlohmann::json::array();
+      for (const auto& [name, content] : reference.files) {
+        files.push_back({{"name", name}, {"text", content}});
+      }
+      solutions.push_back({{"name", reference.folder.filename().string()},
+                           {"folder", short_path(places_, reference.folder)},
+                           {"files", files}});
+    }
+    return {{"solutions", solutions}};
+  }
+
+  Places places_;
+  nlohmann::json asked_;
+  std::vector<LabFiles> catalog_;
+  std::vector<Chapter> chapters_;
+  Progress progress_;
+};
+
+Result<nlohmann::json> page_question_in(const Arguments& arguments) {
+  nlohmann::json asked = parse_json(arguments.empty() ? "" : arguments.front());
+  if (!asked.is_object()) {
+    return refusal("this command is the console's", "open its page of the labs: ./lab console");
+  }
+  return asked;
+}
+
+Result<int> answer_page(const Places& places, const Arguments& arguments) {
+  const nlohmann::json asked = TRY(page_question_in(arguments));
+  try {
+    fmt::print("{}\n", json_line(CoursePage(places, asked).answer()));
+    return 0;
+  } catch (const PageRefusal& refused) {
+    fmt::print(
+        "{}\n",
+        json_line({{"status", refused.status}, {"error", refused.error}, {"next", refused.next}}));
+    return 1;
+  }
+}
+
+Result<int> grade_for_page(const Places& usual, const Arguments& arguments) {
+  prctl(PR_SET_PDEATHSIG, SIGTERM);  // not SIGKILL: if the console is killed, the run must end, too
+  const nlohmann::json asked = TRY(page_question_in(arguments));
+  Places places = usual;
+  places.language = language_of(asked.value("lang", ""));
+  // The installed command looks for it at each call, and the learner may have made it since the
+  // console's start.
+  if (const fs::path python = places.state / "venv/bin/python";
+      installation() && from_environment("LAB_PYTHON").empty() && fs::exists(python)) {
+    setenv("LAB_PYTHON", python.c_str(), 1);
+  }
+  const std::string lab = TRY(select_lab(places, asked.value("lab", "")));
+  try {
+    return (asked.value("watch", false) ? watch_lab : grade_lab)(places, lab, {.for_page = true});
+  } catch (const std::exception& trouble) {
+    return refusal(trouble.what());
+  }
+}
+
+}  // namespace
+
+std::span<const ServiceCommand> page_commands() {
+  static constexpr std::array<ServiceCommand, 2> commands = {
+      {{"_page", answer_page}, {"_grade", grade_for_page}}};
+  return commands;
+}
+
+}  // namespace kraftlab

@@ -1,0 +1,243 @@
+#include "labs/cli/run_command.h"
+
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+#include <poll.h>
+#include <signal.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+
+#include <array>
+#include <atomic>
+#include <cerrno>
+#include <cstdio>
+#include <cstdlib>
+#include <cstring>
+
+#include "broker/base/text.h"
+#include "labs/cli/command_kit.h"
+#include "labs/local/os/abstract_socket.h"
+#include "labs/local/os/descriptor.h"
+#include "labs/local/os/local_time.h"
+#include "labs/local/os/text_file.h"
+#include "labs/local/os/words.h"
+#include "labs/local/services/service_command.h"
+
+namespace kraftlab {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr int nodes_failed_status = 125;
+constexpr int not_executable_status = 126;
+constexpr int not_found_status = 127;
+constexpr size_t run_order_bytes_max = 64U << 10;
+constexpr timeval order_patience{.tv_sec = 10, .tv_usec = 0};
+constexpr int marks_look_ms = 100;  // where inotify is silent
+
+// --- the command ---------------------------------------------------------------------------------
+
+std::atomic<pid_t> wrapped_command = 0;
+
+// The nodes stay until the command has ended: it may need them to shut down.
+void forward_signal(int signal, siginfo_t* info, void* /*context*/) {
+  const bool has_it_already = signal == SIGINT && info->si_code == SI_KERNEL;  // from the terminal
+  if (const pid_t command = wrapped_command; command > 0 && !has_it_already) {
+    kill(command, signal);
+  }
+}
+
+void forward_signals() {
+  for (const int signal : {SIGINT, SIGTERM, SIGHUP}) {
+    struct sigaction action{};
+    sigaction(signal, nullptr, &action);
+    if (action.sa_handler != SIG_IGN) {
+      action.sa_sigaction = forward_signal;
+      action.sa_flags = SA_SIGINFO | SA_RESTART;
+      sigaction(signal, &action, nullptr);
+    }
+  }
+}
+
+// Unlike Process::start, it leaves the command our process group and descriptors: so it can read the
+// terminal, as a debugger does.
+Result<Process> start_in_foreground(std::vector<std::string> words) {
+  std::vector<char*> arguments;
+  arguments.reserve(words.size() + 1);
+  for (std::string& word : words) {
+    arguments.push_back(word.data());
+  }
+  arguments.push_back(nullptr);
+  const pid_t parent = getpid();
+  const pid_t child = fork();
+  if (child == 0) {
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    if (getppid() == parent) {
+      execvp(arguments[0], arguments.data());
+    }
+    const int why = errno;
+    refuse(fmt::format("cannot start {}: {}", words[0], std::strerror(why)));
+    std::fflush(stderr);
+    _exit(why == ENOENT ? not_found_status : not_executable_status);
+  }
+  auto process = child > 0 ? Process::find(child) : std::nullopt;
+  if (!process) {
+    return refusal(fmt::format("cannot start {}: {}", words[0], std::strerror(errno)));
+  }
+  wrapped_command = child;
+  forward_signals();
+  return std::move(*process);
+}
+
+// --- orders --------------------------------------------------------------------------------------
+
+bool send_whole(const Descriptor& socket, std::string_view bytes) {
+  while (!bytes.empty()) {
+    const ssize_t sent = send(socket.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
+    if (sent < 0 && errno != EINTR) {
+      return false;
+    }
+    bytes.remove_prefix(sent < 0 ? 0 : static_cast<size_t>(sent));
+  }
+  return true;
+}
+
+// False at the end of the stream.
+bool receive_more(const Descriptor& socket, std::string& bytes) {
+  std::array<char, 16U << 10> piece{};
+  const ssize_t size = recv(socket.get(), piece.data(), piece.size(), 0);
+  bytes.append(piece.data(), size < 0 ? 0 : static_cast<size_t>(size));
+  return size > 0 || (size < 0 && errno == EINTR);
+}
+
+void take_run_order(const Descriptor& listener, TestCluster& cluster) {
+  const Descriptor client(accept_own_user(listener.get()));
+  for (const int direction : {SO_RCVTIMEO, SO_SNDTIMEO}) {
+    setsockopt(client.get(), SOL_SOCKET, direction, &order_patience, sizeof order_patience);
+  }
+  std::string line;
+  while (!line.contains('\n')) {
+    if (line.size() > run_order_bytes_max || !receive_more(client, line)) {
+      return;
+    }
+  }
+  const auto answer = cluster.answer(std::string(kafka::trim(line)));
+  send_whole(client, answer ? "ok\n" + *answer : "error\n" + answer.error().message);
+}
+
+void serve_until_end(Process& command, const Descriptor& listener, TestCluster& cluster) {
+  while (!command.wait_until(std::chrono::steady_clock::now())) {
+    std::array<pollfd, 3> ready = {{{.fd = listener.get(), .events = POLLIN, .revents = 0},
+                                    {.fd = command.pidfd(), .events = POLLIN, .revents = 0},
+                                    {.fd = cluster.marks_fd(), .events = POLLIN, .revents = 0}}};
+    poll(ready.data(), ready.size(), marks_look_ms);
+    if (const auto done = cluster.follow_marks(); !done) {
+      refuse(done.error().message);
+    }
+    if (ready[0].revents != 0) {
+      take_run_order(listener, cluster);
+    }
+  }
+  wrapped_command = 0;
+}
+
+// --- the end -------------------------------------------------------------------------------------
+
+Result<> keep_recording(const Places& places, TestCluster& cluster, fs::path file) {
+  if (file.empty()) {
+    file = recordings_folder(places) /
+           fmt::format("run-{:%Y%m%d-%H%M%S}-{}", local_time(std::time(nullptr)), getpid());
+  }
+  std::error_code error;  // the write tells
+  fs::create_directories(file.parent_path(), error);
+  const std::string recording = TRY(cluster.answer("recording"));
+  TRY(write_private_file(file, recording));
+  fmt::print(stderr, "To see what the broker saw: ./lab console \"{}\"\n",
+             in_double_quotes(fs::absolute(file).string()));
+  return {};
+}
+
+// A test that passes without its fault has shown nothing.
+Result<> warn_of_unfired_faults(TestCluster& cluster) {
+  const std::string faults = TRY(cluster.answer("unfired"));
+  for (const std::string& fault : split_at('\n', faults)) {
+    if (!fault.empty()) {
+      refuse(fmt::format("the planned fault \"{}\" did not fire", fault));
+    }
+  }
+  return {};
+}
+
+Result<int> run_wrapped(const Places& places, const RunOptions& options) {
+  const fs::path dist = fs::absolute(places.dist);
+  const auto cluster = TRY(TestCluster::start(dist, options.cluster));
+  const std::string name = fmt::format("{}-{}", cluster->name(), getpid());
+  const Descriptor listener(listen_abstract(name, SOCK_STREAM));
+  if (listener.get() < 0) {
+    return refusal(fmt::format("cannot listen on a Unix socket: {}", std::strerror(errno)));
+  }
+  const std::string path = fmt::format("{}:{}:{}", from_environment("PATH", "/usr/bin:/bin"),
+                                       (dist / "bin").string(), program_beside(""));
+  setenv("BOOTSTRAP", cluster->bootstrap().c_str(), 1);
+  setenv("KRAFTLAB_RUN", name.c_str(), 1);
+  setenv("PATH", path.c_str(), 1);
+  auto command = TRY(start_in_foreground(options.command));
+  serve_until_end(command, listener, *cluster);
+  const int status = command.exit_code();
+  if (status == not_found_status || status == not_executable_status) {
+    return status;
+  }
+  auto told = warn_of_unfired_faults(*cluster);
+  if (told && (status != 0 || !options.record.empty())) {
+    told = keep_recording(places, *cluster, options.record);
+  }
+  if (!told) {
+    refuse(told.error().message);
+  }
+  return told || status != 0 ? status : nodes_failed_status;
+}
+
+}  // namespace
+
+int run_with_nodes(const Places& places, const RunOptions& options) {
+  if (options.command.empty()) {
+    return refuse("run needs a command after --, like: ./lab run --topic orders -- go test ./...");
+  }
+  if (std::error_code error;
+      fs::exists(options.record, error) && !fs::is_regular_file(options.record, error)) {
+    return refuse(fmt::format("--record takes a file's name, and {} is no file", options.record));
+  }
+  const auto status = run_wrapped(places, options);
+  if (!status) {
+    refuse(status.error().message);
+  }
+  return status.value_or(nodes_failed_status);
+}
+
+int order_nodes_of_run(const std::string& run, const std::string& order) {
+  const Descriptor socket(connect_abstract(run, SOCK_STREAM));
+  if (socket.get() < 0 || !send_whole(socket, order + "\n")) {
+    return refuse(
+        fmt::format("the nodes that KRAFTLAB_RUN names do not answer: {}\n     if their "
+                    "./lab run has ended, unset that variable",
+                    std::strerror(errno)));
+  }
+  std::string answer;
+  while (receive_more(socket, answer)) {
+  }
+  const std::string rest = answer.substr(answer.find('\n') + 1);
+  if (!answer.starts_with("ok\n")) {
+    return refuse(rest.empty() ? "./lab run ended before it answered" : rest);
+  }
+  // Data, not a message: no byte of it may change.
+  for (std::string_view left = rest; !left.empty();) {
+    const ssize_t written = write(STDOUT_FILENO, left.data(), left.size());
+    if (written < 0) {
+      return refuse(fmt::format("cannot write the output: {}", std::strerror(errno)));
+    }
+    left.remove_prefix(static_cast<size_t>(written));
+  }
+  return 0;
+}
+
+}  // namespace kraftlab

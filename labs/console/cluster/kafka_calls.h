@@ -1,0 +1,88 @@
+// KafkaCalls: the console's requests to brokers. The tools' client (broker/client) sends
+// them; this class gives each one try, and turns a failure into a Refusal: 503 if no broker
+// answers, 504 if one is too slow. Pass the error codes inside of an answer to check().
+//
+//   const auto reply = client.ask<ListGroupsResponse>(client.any(), ListGroupsRequest{});
+//
+// Thread: any but the server's, because each call blocks.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "broker/client/link_pool.h"
+#include "labs/console/server/http.h"
+#include "protocol/api/03_metadata.h"
+
+namespace kraftlab::console {
+
+using kafka::HostPort;
+
+// "a:9092,b:9092"; throws a Refusal that names the part which is no address.
+std::vector<HostPort> addresses_of(std::string_view bootstrap);
+
+// Records in `message` point into `frame`.
+template <class Response>
+struct Reply {
+  Response message;
+  std::shared_ptr<const kafka::Bytes> frame;
+};
+
+// Throws a Refusal for what a broker answered; `what` begins its sentence.
+void check(int16_t error_code, std::string_view what,
+           const std::optional<std::string>& message = std::nullopt);
+
+// Whether TLS or the login failed: asking again will not help.
+bool is_about_security(const Refusal& refusal);
+
+class KafkaCalls {
+ public:
+  // Of `security` it takes TLS and SASL.
+  KafkaCalls(std::string_view bootstrap, std::string_view client_id,
+             const kafka::NetworkConfig& security);
+
+  // The highest version that both sides know, but at most `version_max`.
+  template <class Response, class Request>
+  Reply<Response> ask(const HostPort& to, const Request& request,
+                      int16_t version_max = Request::max_version) {
+    kafka::BrokerLink link = link_for(to, Request::key, {Request::min_version, version_max});
+    const auto pending = link.send(request, network_.request_timeout_ms, version_max);
+    if (!pending) {
+      refuse(to, Request::key, pending.error());
+    }
+    auto response = link.receive<Response>(*pending);
+    if (!response) {
+      refuse(to, Request::key, response.error());
+    }
+    Reply<Response> reply{std::move(*response), link.last_frame()};
+    links_.give_back(std::move(link));
+    return reply;
+  }
+
+  // Where any() looks from now on.
+  void set_bootstrap(std::vector<HostPort> addresses);
+  // A broker that answers, of the bootstrap addresses.
+  HostPort any();
+  // Of these topics; of all without a list.
+  kafka::MetadataResponse metadata(const std::optional<std::vector<std::string>>& topics = {});
+
+ private:
+  kafka::BrokerLink link_for(const HostPort& to, kafka::ApiKey key, kafka::VersionRange versions);
+  [[noreturn]] static void refuse(const HostPort& to, kafka::ApiKey key, const kafka::Error& error);
+
+  kafka::NetworkConfig network_;
+  kafka::LinkPool links_;
+  std::mutex bootstrap_mutex_;  // for network_.bootstrap: the one that answered last is first
+};
+
+// Where the leader of a partition listens; a Refusal if there is none.
+HostPort leader_of(const kafka::MetadataResponse& metadata, std::string_view topic,
+                   int32_t partition);
+HostPort address_of(const kafka::MetadataResponse& metadata, int32_t node);
+
+}  // namespace kraftlab::console

@@ -1,0 +1,78 @@
+// Replication: who leads each partition and the quorum, and how far each replica is. All of it comes
+// through Kafka's protocol, so any cluster can be shown:
+//
+//   leaders, in-sync replicas   Metadata (metadata_survey.h)
+//   a replica's log end         ListOffsets with replica id -2, which followers answer too
+//   the high watermark          ListOffsets as a consumer
+//   the quorum                  DescribeQuorum through several brokers; the highest epoch is right
+//   eligible leader replicas    DescribeTopicPartitions, for under-replicated partitions only
+//   min.insync.replicas         DescribeConfigs, likewise
+//
+// Thread: any but the server's. Looks take turns.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <mutex>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "labs/console/cluster/metadata_survey.h"
+#include "labs/console/cluster/topics.h"
+
+namespace kraftlab::console {
+
+using PartitionMetadata = kafka::MetadataResponse::MetadataResponsePartition;
+
+inline bool is_under_replicated(const PartitionMetadata& partition) {
+  return partition.leader_id < 0 || partition.isr_nodes.size() < partition.replica_nodes.size();
+}
+
+// What one node said of its replicas.
+struct NodeLogs {
+  Offsets ends;
+  Offsets high_watermarks;                 // of those that it leads
+  std::map<std::string, kafka::Uuid> ids;  // of the topics: a name can be used again
+};
+
+using EligibleReplicas = std::map<std::pair<std::string, int32_t>, std::vector<int32_t>>;
+using MinInSync = std::map<std::string, int64_t>;  // by topic
+
+struct ReplicationState {
+  Survey survey;
+  Moment oldest;  // an answer from before is no longer true
+  std::map<int32_t, Heard<NodeLogs>> logs;
+  json quorum;       // null: no leader answers
+  json last_quorum;  // the latest that was not null
+  std::optional<Refusal> quorum_refusal;
+  EligibleReplicas eligible;
+  MinInSync min_in_sync;
+};
+
+class Replication {
+ public:
+  Replication(KafkaCalls& client, std::vector<HostPort> bootstrap)
+      : client_(client), survey_(client, std::move(bootstrap)) {}
+
+  // `known`: nodes that the caller knows of. Those in `left_out` are not asked.
+  ReplicationState look(const std::map<int32_t, HostPort>& known,
+                        const std::set<int32_t>& left_out);
+
+ private:
+  void ask_logs(const Survey& survey, const std::set<int32_t>& left_out);
+  void ask_about_under_replicated(const Survey& survey);
+  void take_quorum(ReplicationState& state, const std::vector<int32_t>& asked);
+
+  KafkaCalls& client_;
+  std::mutex mutex_;
+  Moment looked_at_;
+  MetadataSurvey survey_;
+  Inquiries<NodeLogs> logs_;
+  Inquiries<json> quorums_;
+  Inquiries<EligibleReplicas> eligible_;
+  Inquiries<MinInSync> min_in_sync_;
+  json last_quorum_;
+};
+
+}  // namespace kraftlab::console

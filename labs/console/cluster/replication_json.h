@@ -1,0 +1,28 @@
+// The state of replication as the Cluster page gets it (notes/manual/console.md has the fields).
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "labs/console/cluster/replication.h"
+
+namespace kraftlab::console {
+
+struct PartitionChoice {
+  std::string topic;  // a part of the name
+  bool has_internal = false;
+  bool only_under_replicated = false;
+  int64_t from = 0;
+  int64_t limit = 0;
+};
+
+// Adds to each of `nodes`, by its "id", whether it answers and what it holds.
+void describe_nodes(json& nodes, const ReplicationState& state);
+
+// Nodes that hold a replica, or were seen lately, but are not among `brokers`.
+json absent_nodes(const json& brokers, const ReplicationState& state);
+
+// The numbers of all partitions, and the chosen ones with their replicas.
+json describe_partitions(const ReplicationState& state, const PartitionChoice& choice);
+
+}  // namespace kraftlab::console

@@ -1,0 +1,144 @@
+#include "labs/console/course/course.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <span>
+
+#include "broker/base/text.h"
+#include "labs/console/server/labs_program.h"
+#include "labs/grader/model/json_text.h"
+
+namespace kraftlab::console {
+namespace {
+
+std::string word_field(const json& body, const char* name) {
+  constexpr size_t letters_max = 32;
+  const json field = body.value(name, json(""));
+  if (!field.is_string() || field.get_ref<const std::string&>().size() > letters_max) {
+    throw Refusal(400,
+                  fmt::format("'{}' has to be a word of at most {} letters", name, letters_max));
+  }
+  return field;
+}
+
+std::optional<bool> flag_field(const json& body, const char* name) {
+  const json field = body.value(name, json());
+  if (!field.is_null() && !field.is_boolean()) {
+    throw Refusal(400, fmt::format("'{}' has to be true or false", name));
+  }
+  return field.is_null() ? std::nullopt : std::optional(field.get<bool>());
+}
+
+}  // namespace
+
+json Course::ask(const json& question) const {
+  if (plan_.program.empty()) {
+    throw Refusal(404, "this console has no labs",
+                  "run ./lab up on your own machine, and open the address that it prints");
+  }
+  const std::vector<std::string> words = {plan_.program.string(), "_page", json_line(question),
+                                          "--json"};
+  const ProgramOutput end = run_labs_program({.arguments = words, .shares_stderr = true});
+  json answer = parse_json(end.text);
+  if (!answer.is_object()) {
+    throw Refusal(500, "the labs cannot be read", "see: ./lab list");
+  }
+  if (end.exit_code != 0) {
+    throw Refusal(answer.value("status", 500), answer.value("error", ""), answer.value("next", ""));
+  }
+  return answer;
+}
+
+json Course::read(std::string_view what, const Request& request) const {
+  return ask({{"what", what},
+              {"lab", request.path.size() > 2 ? request.path[2] : ""},
+              {"lang", request.parameter("lang")},
+              {"in", request.parameter("in")},
+              {"text", request.parameter("text")}});
+}
+
+bool Course::is_asked_for(const Request& request) {
+  return request.path.size() > 1 && (request.path[0] == "lab" || request.path[0] == "notes");
+}
+
+bool Course::has_place(const Request& request) const {
+  const bool is_lab = request.path.at(0) == "lab";
+  std::string text =
+      fmt::format("{}", fmt::join(std::span(request.path).subspan(is_lab ? 2 : 1), "/"));
+  if (is_lab && (text == "result" || text == "solutions")) {
+    text.clear();
+  }
+  try {
+    ask({{"what", is_lab ? "lab" : "note"}, {"lab", request.path.at(1)}, {"text", text}});
+  } catch (const Refusal& refusal) {
+    return refusal.status() != 404;  // the page asks again, and shows the reason
+  }
+  return true;
+}
+
+std::string Course::why_no_orders() const {
+  if (plan_.is_read_only) {
+    return "this console was started with --read-only";
+  }
+  return plan_.is_unguarded ? "other machines can reach this console without a token" : "";
+}
+
+// A command as a learner types it.
+json Course::run(std::vector<std::string> words, const std::string& lab, const json& body) const {
+  words.insert(words.begin(), plan_.program.string());
+  if (const std::string language = word_field(body, "lang"); !language.empty()) {
+    words.push_back("--lang=" + language);
+  }
+  if (const std::string starter = word_field(body, "in"); !starter.empty()) {
+    words.push_back("--in=" + starter);
+  }
+  words.push_back(lab);
+  const ProgramOutput end = run_labs_program({.arguments = words});
+  std::string_view said = kafka::trim(end.text);
+  if (end.exit_code != 0) {
+    said = said.substr(0, said.find('\n'));
+    const size_t name = said.substr(0, said.find(' ')).ends_with("lab:") ? said.find(' ') + 1 : 0;
+    throw Refusal(400, std::string(said.substr(name)));
+  }
+  return {{"output", said}};
+}
+
+json Course::order(const Request& request) {
+  if (const std::string why = why_no_orders(); !why.empty()) {
+    throw Refusal(403, "labs are not started or graded here: " + why, "use a terminal: ./lab list");
+  }
+  const json body = object_in(request);
+  const std::string& what = request.path.at(3);
+  const std::lock_guard one_order(orders_mutex_);
+  const json lab = ask({{"what", "state"}, {"lab", request.path.at(2)}});
+  const std::string id = lab.at("id");
+  if (what == "start") {
+    return run({"start"}, id, body);
+  }
+  if (what == "reset") {
+    if (grading_.is_running(id)) {
+      throw Refusal(409, fmt::format("lab {} is being graded", id), "stop the run first");
+    }
+    return run({"reset", "--yes"}, id, body);
+  }
+  if (what == "hint") {
+    // A second click, or a hint that a terminal has shown meanwhile, opens no further one.
+    const bool is_read = number_field(body, "number", 1, INT32_MAX) <= lab.at("hints_read");
+    return is_read ? json{{"output", ""}} : run({"hint"}, id, body);
+  }
+  if (what == "grade") {
+    return grading_.begin(id, word_field(body, "lang"), flag_field(body, "watch"));
+  }
+  if (what == "unwatch") {
+    return grading_.stop_watching(id);
+  }
+  if (what == "stop") {
+    return grading_.stop(id);
+  }
+  throw Refusal(404, fmt::format("a lab has no order '{}'", what),
+                "it takes start, reset, hint, grade, unwatch and stop");
+}
+
+}  // namespace kraftlab::console

@@ -1,0 +1,41 @@
+// GraderOutput: reads what `kraftlab _grade` prints (labs/cli/grade_event_mark.h), and keeps the latest
+// run's. Of a long output it keeps the beginning, where a compiler's first error is, and the end.
+#pragma once
+
+#include <chrono>
+#include <string>
+#include <string_view>
+
+#include "labs/console/server/http.h"
+
+namespace kraftlab::console {
+
+class GraderOutput {
+ public:
+  static constexpr size_t part_bytes_max = 16 << 10;
+
+  // The bytes may end anywhere, also inside an event.
+  void add(std::string_view bytes);
+
+  // As the events of these names, for a grader that has not begun yet or that ended without a word.
+  void begin();
+  void end();
+
+  bool is_running() const { return is_running_; }
+  // `running`, `began_ms`, `elapsed_ms`, `verdict` or null, and `output`: `head`, `omitted` bytes and `tail`.
+  json describe() const;
+
+ private:
+  void keep(std::string_view text);
+  bool obey(std::string_view event);
+
+  bool is_running_ = false;
+  std::chrono::system_clock::time_point began_;
+  std::string undecided_;  // may be the beginning of an event
+  std::string head_;
+  std::string tail_;
+  size_t omitted_ = 0;
+  json verdict_;
+};
+
+}  // namespace kraftlab::console

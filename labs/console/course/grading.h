@@ -1,0 +1,71 @@
+// Grading: the one `kraftlab _grade` that the console has running, and what every open page is told
+// about it. A run goes on when its page is closed. Grading on each save ends soon after the last
+// page has left, so that nothing is run unseen.
+//
+// Thread: follow() on the server's; the orders block, and use any other. The process belongs to a
+// thread of its own, because it ends with the thread that started it.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <filesystem>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <thread>
+
+#include "labs/console/course/grader_output.h"
+#include "labs/console/server/server.h"
+#include "labs/local/os/process.h"
+
+namespace kraftlab::console {
+
+class Grading {
+ public:
+  Grading(asio::io_context& context, std::filesystem::path program)
+      : context_(context), program_(std::move(program)) {}
+
+  // Each order answers with the state: `lab`, `watching`, `stopped`, and the
+  // fields of GraderOutput.
+
+  // Joins a run of this lab that goes on, and refuses with 409 during one of another lab.
+  // `watches`: grade again on each save; none: as before.
+  json begin(const std::string& lab, const std::string& language, std::optional<bool> watches);
+  // A run that goes on gets its verdict.
+  json stop_watching(const std::string& lab);
+  // Returns when the processes have ended. Without a lab: whichever is graded.
+  json stop(const std::string& lab = "");
+
+  bool is_running(const std::string& lab) const;
+  // The state now, and after each change.
+  std::unique_ptr<Feed> follow();
+
+ private:
+  class Listener;
+  using Clock = std::chrono::steady_clock;
+
+  json state() const;
+  void end_worker();
+  void work(const std::stop_token& stop, Command command);
+  void read_from(Process& grader, int pipe, const std::stop_token& stop);
+  bool is_wanted();
+  void take(std::string_view bytes);
+
+  asio::io_context& context_;
+  std::filesystem::path program_;
+  std::atomic<uint64_t> version_ = 1;
+  std::atomic<int> listeners_ = 0;
+
+  mutable std::mutex state_mutex_;
+  std::string lab_;
+  bool is_watching_ = false;
+  bool is_stopped_ = false;
+  Clock::time_point listened_;
+  GraderOutput output_;
+
+  std::mutex orders_mutex_;  // taken before state_mutex_
+  std::jthread worker_;
+};
+
+}  // namespace kraftlab::console

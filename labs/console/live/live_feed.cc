@@ -1,0 +1,250 @@
+#include "labs/console/live/live_feed.h"
+
+#include <fmt/format.h>
+#include <spdlog/spdlog.h>
+#include <unistd.h>
+
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/posix/stream_descriptor.hpp>
+#include <boost/asio/redirect_error.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <exception>
+#include <iterator>
+#include <set>
+
+#include "labs/grader/story/live_story.h"
+#include "labs/grader/story/live_watch.h"
+#include "labs/grader/story/run_entries.h"
+#include "protocol/api_keys.h"
+
+namespace kraftlab::console {
+namespace {
+
+namespace evidence = kafka::evidence;
+
+constexpr auto look_pause = std::chrono::milliseconds(20);  // as often as a screen shows it
+
+// Requests whose responses name the topics that later messages know only by their id.
+bool asks_for_names(const evidence::Entry& request) {
+  if (request.frame.size() < 2) {
+    return false;
+  }
+  const int key = static_cast<unsigned char>(request.frame[0]) << 8 |
+                  static_cast<unsigned char>(request.frame[1]);
+  return key == static_cast<int>(kafka::ApiKey::Metadata) ||
+         key == static_cast<int>(kafka::ApiKey::CreateTopics);
+}
+
+// What has to be read of an entry that is not shown, so that later ones can be.
+bool is_needed_later(const evidence::Entry& entry) {
+  switch (entry.type) {
+    case evidence::Type::Connection:
+    case evidence::Type::Disconnection:
+    case evidence::Type::Response:  // costs nothing if its request was left out
+      return true;
+    case evidence::Type::Request:
+      return asks_for_names(entry);
+    case evidence::Type::Event:  // a PartitionLayout
+      return entry.text.contains(": topic id ");
+    default:
+      return false;
+  }
+}
+
+}  // namespace
+
+void BatchQueue::push(std::shared_ptr<const LiveBatch> batch) {
+  bytes_ += batch->entries.size() + batch->rows.size();
+  batches_.push_back(std::move(batch));
+  while (bytes_ > bytes_max_ && batches_.size() > 1) {
+    const LiveBatch& oldest = *batches_.front();
+    bytes_ -= oldest.entries.size() + oldest.rows.size();
+    skipped_ += oldest.count + oldest.skipped;
+    batches_.pop_front();
+  }
+}
+
+// An entry is printed once for all browsers, so a message only joins texts that are JSON already.
+std::string BatchQueue::message() const {
+  std::string message = "{\"entries\":[";
+  std::string rows;
+  size_t skipped = skipped_;
+  for (const auto& batch : batches_) {
+    message += message.ends_with('[') || batch->entries.empty() ? "" : ",";
+    message += batch->entries;
+    rows += rows.empty() || batch->rows.empty() ? "" : ",";
+    rows += batch->rows;
+    skipped += batch->skipped;
+  }
+  return message + fmt::format(R"(],"rows":[{}],"skipped":{}}})", rows, skipped);
+}
+
+void BatchQueue::clear() {
+  batches_.clear();
+  bytes_ = 0;
+  skipped_ = 0;
+}
+
+// One browser.
+class LiveFeed::Follower : public Feed {
+ public:
+  Follower(asio::io_context& context, std::shared_ptr<Recording> recording);
+  ~Follower() override;
+
+  void push(const std::shared_ptr<const LiveBatch>& batch) {
+    waiting_.push(batch);
+    arrival_.cancel();
+  }
+
+  asio::awaitable<std::string> next() override {
+    while (waiting_.is_empty()) {
+      boost::system::error_code woken;  // by push()
+      co_await arrival_.async_wait(asio::redirect_error(asio::use_awaitable, woken));
+    }
+    std::string message = waiting_.message();
+    waiting_.clear();
+    co_return message;
+  }
+
+ private:
+  std::shared_ptr<Recording> recording_;
+  BatchQueue waiting_{waiting_bytes_max};
+  asio::steady_timer arrival_;
+};
+
+// Reads the recording as long as somebody follows it.
+class LiveFeed::Recording {
+ public:
+  Recording(asio::io_context& context, const std::filesystem::path& folder)
+      : watch_(folder), written_(context, dup(watch_.fd())) {
+    auto entries = watch_.take();
+    while (watch_.has_more()) {
+      std::ranges::move(watch_.take(), std::back_inserter(entries));
+    }
+    show(entries, first_entries_max);
+  }
+
+  static asio::awaitable<void> run(std::shared_ptr<Recording> recording) {
+    asio::steady_timer pause(co_await asio::this_coro::executor);
+    while (!recording->followers_.empty()) {
+      recording->show(recording->watch_.take(), entries_max);
+      if (!recording->watch_.has_more()) {
+        boost::system::error_code ended;  // by leave()
+        co_await recording->written_.async_wait(asio::posix::stream_descriptor::wait_read,
+                                                asio::redirect_error(asio::use_awaitable, ended));
+      }
+      pause.expires_after(look_pause);
+      co_await pause.async_wait(asio::use_awaitable);
+    }
+  }
+
+  std::string history() const { return recent_.message(); }
+  void join(Follower* follower) { followers_.insert(follower); }
+  void leave(Follower* follower) {
+    followers_.erase(follower);
+    if (followers_.empty()) {
+      written_.cancel();
+    }
+  }
+
+ private:
+  void show(const std::vector<evidence::Entry>& entries, size_t most) {
+    const size_t shown_from = entries.size() - std::min(entries.size(), most);
+    auto batch = std::make_shared<LiveBatch>();
+    for (size_t i = 0; i < entries.size(); ++i) {
+      const bool is_shown = i >= shown_from;
+      if (!is_shown && !is_needed_later(entries[i])) {
+        ++batch->skipped;
+      } else if (!is_known(entries[i])) {
+        EntryJson printed = printer_.next(entries[i]);
+        story_.add(entries[i], printed.frame);
+        add(std::move(printed), is_shown, *batch);
+      }
+    }
+    add_rows(*batch);
+    if (batch->count + batch->skipped == 0) {
+      return;
+    }
+    recent_.push(batch);
+    for (Follower* follower : followers_) {
+      follower->push(batch);
+    }
+  }
+
+  // Each part of a recording begins with the connections that are open.
+  bool is_known(const evidence::Entry& entry) {
+    if (entry.type == evidence::Type::Disconnection) {
+      connections_.erase(entry.connection);
+    }
+    return entry.type == evidence::Type::Connection &&
+           !connections_.insert(entry.connection).second;
+  }
+
+  static void add(EntryJson entry, bool is_shown, LiveBatch& batch) {
+    // An answer belongs to a request that was perhaps shown.
+    if (!entry.fields.is_null() && (is_shown || entry.is_more)) {
+      batch.entries += batch.count++ > 0 ? "," : "";
+      batch.entries += object_of(std::move(entry));
+    }
+  }
+
+  void add_rows(LiveBatch& batch) {
+    const auto rows = story_.take();
+    if (!rows) {
+      spdlog::warn("a part of the live recording cannot be read: {}", rows.error().message);
+      return;
+    }
+    for (const StoryRow& row : *rows) {
+      batch.rows += batch.rows.empty() ? "" : ",";
+      batch.rows += json_line(row_json(row));
+    }
+  }
+
+  LiveWatch watch_;
+  asio::posix::stream_descriptor written_;  // readable when something was
+  RunEntries printer_;
+  LiveStory story_;
+  std::set<uint64_t> connections_;  // open ones
+  BatchQueue recent_{history_bytes_max};
+  std::set<Follower*> followers_;
+};
+
+LiveFeed::Follower::Follower(asio::io_context& context, std::shared_ptr<Recording> recording)
+    : recording_(std::move(recording)), arrival_(context, asio::steady_timer::time_point::max()) {
+  recording_->join(this);
+}
+
+LiveFeed::Follower::~Follower() {
+  recording_->leave(this);
+}
+
+std::shared_ptr<LiveFeed::Recording> LiveFeed::recording() {
+  auto recording = recording_.lock();
+  if (!recording) {
+    recording = std::make_shared<Recording>(context_, folder_);
+    recording_ = recording;
+  }
+  return recording;
+}
+
+std::unique_ptr<Feed> LiveFeed::follow() {
+  const bool is_new = recording_.expired();
+  auto shared = recording();
+  auto follower = std::make_unique<Follower>(context_, shared);
+  if (is_new) {
+    asio::co_spawn(context_, Recording::run(std::move(shared)), [](std::exception_ptr problem) {
+      if (problem) {
+        std::rethrow_exception(problem);
+      }
+    });
+  }
+  return follower;
+}
+
+std::string LiveFeed::history() {
+  return recording()->history();
+}
+
+}  // namespace kraftlab::console

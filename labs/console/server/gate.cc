@@ -1,0 +1,100 @@
+#include "labs/console/server/gate.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace kraftlab::console {
+namespace {
+
+constexpr std::string_view cookie_name = "kraftlab-token=";
+
+bool shows_only(const Request& request) {
+  return request.path == std::vector<std::string>{"api", "runs", "read"};
+}
+
+// The address without its token, so that it is neither seen nor kept in the history.
+std::string path_text(const Request& request) {
+  std::string text;
+  for (const std::string& part : request.path) {
+    text += '/';
+    for (const char c : part) {
+      const bool plain = std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '_';
+      text += plain ? std::string(1, c) : fmt::format("%{:02X}", static_cast<unsigned char>(c));
+    }
+  }
+  return text.empty() ? "/" : text;
+}
+
+}  // namespace
+
+bool same_secret(std::string_view a, std::string_view b) {
+  unsigned difference = a.size() == b.size() ? 0 : 1;
+  for (size_t i = 0; i < std::min(a.size(), b.size()); ++i) {
+    difference |= static_cast<unsigned char>(a[i]) ^ static_cast<unsigned char>(b[i]);
+  }
+  return difference == 0;
+}
+
+bool Gate::is_ours(std::string_view host) const {
+  const size_t colon = host.find_last_not_of("0123456789");
+  if (colon != host.npos && host[colon] == ':') {
+    host = host.substr(0, colon);
+  }
+  return host == "127.0.0.1" || host == "localhost" || host == "[::1]" ||
+         std::ranges::find(plan_.names, host) != plan_.names.end();
+}
+
+bool Gate::has_token(std::string_view cookies) const {
+  while (!cookies.empty()) {
+    const size_t end = std::min(cookies.find(';'), cookies.size());
+    std::string_view cookie = cookies.substr(0, end);
+    cookie.remove_prefix(std::min(cookie.find_first_not_of(' '), cookie.size()));
+    if (cookie.starts_with(cookie_name) &&
+        same_secret(cookie.substr(cookie_name.size()), plan_.token)) {
+      return true;
+    }
+    cookies.remove_prefix(std::min(end + 1, cookies.size()));
+  }
+  return false;
+}
+
+std::optional<Answer> Gate::check(const Request& request, const Caller& caller) const {
+  if (!is_ours(caller.host)) {
+    throw Refusal(403, fmt::format("the console does not answer for the host '{}'", caller.host),
+                  fmt::format("open http://127.0.0.1:{}", plan_.port));
+  }
+  const bool writes = request.method != "GET" && request.method != "HEAD";
+  constexpr std::string_view scheme = "http://";
+  const std::string_view page =
+      caller.origin.starts_with(scheme) ? caller.origin.substr(scheme.size()) : "";
+  // Behind a forwarded port, the console's own port belongs to another program on the browser's machine.
+  const std::string port = fmt::format(":{}", plan_.port);
+  const bool from_us =
+      page == caller.host || (is_ours(page) && page.ends_with(port) && caller.host.ends_with(port));
+  if ((writes || caller.upgrades) && !from_us) {
+    throw Refusal(403, "only the console's own page may do this: the Origin is another one");
+  }
+  if (request.method == "POST" && !shows_only(request) &&
+      !caller.content_type.starts_with("application/json")) {
+    throw Refusal(415, "the body has to be JSON", "send Content-Type: application/json");
+  }
+  if (!plan_.token.empty() && !has_token(caller.cookie)) {
+    if (writes || !same_secret(request.parameter("token"), plan_.token)) {
+      throw Refusal(401, "this console needs its token",
+                    "open the address that it printed when it started");
+    }
+    return Answer{.status = 303,
+                  .type = "text/plain",
+                  .headers = {{"Location", path_text(request)},
+                              {"Set-Cookie", fmt::format("{}{}; HttpOnly; SameSite=Strict; Path=/",
+                                                         cookie_name, plan_.token)}}};
+  }
+  if (writes && plan_.read_only && !shows_only(request)) {
+    throw Refusal(403, "this console only shows: it was started with --read-only",
+                  "start it without --read-only");
+  }
+  return std::nullopt;
+}
+
+}  // namespace kraftlab::console

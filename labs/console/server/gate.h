@@ -1,0 +1,55 @@
+// Gate: who may ask the console. Any page that is open in the same browser can send requests to a
+// port of this machine, and a name of its own may point to 127.0.0.1 (DNS rebinding). So:
+//
+//   every request            `Host` is one of the console's own names, with any port: it may be forwarded
+//   WebSockets, POST, DELETE `Origin` is that `Host`, or one of the names with the console's own port
+//   POST                     JSON: a form of another page cannot send that
+//   another address than loopback: a token, once in the address, from then on in a cookie
+//
+// --read-only refuses every POST and DELETE but the ones that only show a run.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "labs/console/server/http.h"
+
+namespace kraftlab::console {
+
+// The headers that decide.
+struct Caller {
+  std::string_view host;
+  std::string_view origin;
+  std::string_view cookie;
+  std::string_view content_type;
+  bool upgrades = false;  // to a WebSocket
+};
+
+class Gate {
+ public:
+  struct Plan {
+    std::vector<std::string> names;  // besides 127.0.0.1, localhost and [::1]
+    uint16_t port = 0;
+    std::string token;  // empty: nobody needs one
+    bool read_only = false;
+  };
+  explicit Gate(Plan plan) : plan_(std::move(plan)) {}
+
+  // Throws the Refusal. An Answer is a redirection that leaves the token in a cookie.
+  std::optional<Answer> check(const Request& request, const Caller& caller) const;
+  bool is_read_only() const { return plan_.read_only; }
+
+ private:
+  bool is_ours(std::string_view host) const;
+  bool has_token(std::string_view cookies) const;
+
+  Plan plan_;
+};
+
+// True if both are the same; takes as long for every text of the same length.
+bool same_secret(std::string_view a, std::string_view b);
+
+}  // namespace kraftlab::console

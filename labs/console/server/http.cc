@@ -1,0 +1,133 @@
+#include "labs/console/server/http.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/url/parse.hpp>
+#include <boost/url/rfc/pchars.hpp>
+#include <charconv>
+#include <optional>
+
+#include "labs/grader/model/json_text.h"
+#include "labs/local/os/installation.h"
+
+namespace kraftlab::console {
+namespace {
+
+constexpr size_t path_parts_max = 16;
+constexpr size_t parameters_max = 32;
+
+// Browsers and curl send characters such as [ ] { } | ^ as they are. RFC 3986 wants them escaped.
+std::string strictly_escaped(std::string_view target) {
+  constexpr auto allowed = boost::urls::pchars + '/' + '?' + '%';
+  std::string escaped;
+  for (const char c : target) {
+    escaped += allowed(c) ? std::string(1, c) : fmt::format("%{:02X}", static_cast<uint8_t>(c));
+  }
+  return escaped;
+}
+
+std::optional<int64_t> whole_number(std::string_view text) {
+  int64_t value = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+  return error == std::errc() && end == text.data() + text.size() ? std::optional(value)
+                                                                  : std::nullopt;
+}
+
+}  // namespace
+
+std::string_view Request::parameter(std::string_view name) const {
+  const auto found = query.find(name);
+  return found == query.end() ? std::string_view() : std::string_view(found->second);
+}
+
+Answer answer_of(const json& value, int status) {
+  return {.status = status, .body = json_line(value)};
+}
+
+Answer answer_of(const Refusal& refusal) {
+  return answer_of({{"error", adapted(refusal.what())}, {"next", adapted(refusal.next())}},
+                   refusal.status());
+}
+
+void read_target(std::string_view target, Request& into) {
+  if (!target.starts_with('/')) {
+    throw Refusal(400, "the address has to begin with /");
+  }
+  const std::string escaped = strictly_escaped(target);
+  const auto url = boost::urls::parse_origin_form(escaped);
+  if (!url) {
+    throw Refusal(400, "the address has a % without two hexadecimal digits behind it");
+  }
+  const auto segments = url->segments();
+  into.path.assign(segments.begin(), segments.end());
+  if (!into.path.empty() && into.path.back().empty()) {
+    into.path.pop_back();  // "/runs/" is "/runs"
+  }
+  const auto is_forbidden = [](const std::string& name) {
+    return name == "." || name == ".." || name.contains('\0');
+  };
+  // segments() leaves out a "." at the beginning.
+  if (target.starts_with("/./") || std::ranges::any_of(into.path, is_forbidden) ||
+      into.path.size() > path_parts_max) {
+    throw Refusal(400, "this is not an address of the console");
+  }
+  for (const auto& parameter : url->params()) {  // "a+b" is "a b"
+    if (parameter.key.empty() && !parameter.has_value) {
+      continue;  // as in "/t?" and "/t?a=1&"
+    }
+    if (into.query.size() == parameters_max) {
+      throw Refusal(400, fmt::format("an address has at most {} parameters", parameters_max));
+    }
+    into.query[parameter.key] = parameter.value;
+  }
+}
+
+json object_in(const Request& request) {
+  json body = parse_json(request.body);
+  if (!body.is_object()) {
+    throw Refusal(400, "the body has to be a JSON object",
+                  fmt::format("check its syntax, and nest at most {} levels", json_depth_max));
+  }
+  return body;
+}
+
+int64_t number_field(const json& body, const char* name, int64_t least, int64_t most) {
+  const auto value = whole_number(json_line(body.value(name, json())));
+  if (!value || *value < least || *value > most) {
+    throw Refusal(400, fmt::format("'{}' has to be a whole number from {} to {}", name, least, most));
+  }
+  return *value;
+}
+
+json object_field(const json& body, const char* name) {
+  json field = body.value(name, json());
+  if (!field.is_object() && !field.empty()) {
+    throw Refusal(400, fmt::format("'{}' has to be an object of names and values", name));
+  }
+  return field;
+}
+
+int64_t number_in(const Request& request, std::string_view name, int64_t otherwise, int64_t least,
+                  int64_t most) {
+  if (!request.query.contains(name)) {
+    return otherwise;
+  }
+  const std::string_view text = request.parameter(name);
+  const auto value = whole_number(text);
+  if (!value || *value < least || *value > most) {
+    throw Refusal(400, fmt::format("{} has to be a whole number from {} to {}, not '{}'", name,
+                                   least, most, text));
+  }
+  return *value;
+}
+
+int64_t number_at(const Request& request, size_t part, int64_t most) {
+  const auto value = whole_number(request.path.at(part));
+  if (!value || *value < 0 || *value > most) {
+    throw Refusal(404, fmt::format("'{}' is not a whole number from 0 on", request.path[part]));
+  }
+  return *value;
+}
+
+}  // namespace kraftlab::console

@@ -1,0 +1,35 @@
+// Runs `kraftlab`, the program of the labs. It judges and prints runs and acts on the nodes of
+// ./lab cluster, so that the console needs neither the memory nor the time.
+#pragma once
+
+#include <fmt/core.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <chrono>
+#include <cstring>
+
+#include "labs/console/server/http.h"
+#include "labs/local/os/process.h"
+
+namespace kraftlab::console {
+
+// Blocks until the program has ended. Throws a Refusal if it cannot start or takes too long.
+inline ProgramOutput run_labs_program(const Command& command) {
+  constexpr std::chrono::seconds time_max(60);
+  const std::string& program = command.arguments.at(0);
+  if (access(program.c_str(), X_OK) != 0) {
+    throw Refusal(500, fmt::format("{} cannot be started: {}", program, std::strerror(errno)),
+                  "build it: ./lab build");
+  }
+  auto ended = output_of(command, std::chrono::steady_clock::now() + time_max);
+  if (!ended) {
+    throw Refusal(500, ended.error().message);
+  }
+  if (ended->exit_code < 0) {
+    throw Refusal(504, fmt::format("{} did not end within {} s", program, time_max.count()));
+  }
+  return std::move(*ended);
+}
+
+}  // namespace kraftlab::console

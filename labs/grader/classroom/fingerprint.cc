@@ -1,0 +1,135 @@
+#include "labs/grader/classroom/fingerprint.h"
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <deque>
+#include <functional>
+#include <string>
+
+namespace kraftlab {
+namespace {
+
+constexpr size_t grams_min = 100;  // smaller programs look alike without being copies
+
+struct Token {
+  enum class Kind { Name, Text, Sign } kind = Kind::Sign;
+  std::string_view text;
+};
+
+bool is_name_character(char c) {
+  return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_';
+}
+
+// Reads a program token by token.
+class Tokens {
+ public:
+  explicit Tokens(std::string_view text) : text_(text) {}
+
+  // False at the end.
+  bool next(Token& token) {
+    skip_blanks_and_comments();
+    if (at_ == text_.size()) {
+      return false;
+    }
+    const size_t begin = at_;
+    const char first = text_[at_];
+    if (is_name_character(first)) {
+      while (at_ < text_.size() && is_name_character(text_[at_])) {
+        ++at_;
+      }
+      token = {Token::Kind::Name, text_.substr(begin, at_ - begin)};
+    } else if (first == '"' || first == '\'' || first == '`') {
+      skip_text(first);
+      token = {Token::Kind::Text, text_.substr(begin, at_ - begin)};
+    } else {
+      ++at_;
+      token = {Token::Kind::Sign, text_.substr(begin, 1)};
+    }
+    return true;
+  }
+
+ private:
+  bool here(std::string_view wanted) const { return text_.substr(at_).starts_with(wanted); }
+
+  void skip_to(std::string_view end) {
+    const size_t found = text_.find(end, at_);
+    at_ = found == std::string_view::npos ? text_.size() : found + end.size();
+  }
+
+  void skip_blanks_and_comments() {
+    while (at_ < text_.size()) {
+      const bool begins_word =
+          at_ == 0 || std::isspace(static_cast<unsigned char>(text_[at_ - 1])) != 0;
+      if (std::isspace(static_cast<unsigned char>(text_[at_])) != 0) {
+        ++at_;
+      } else if (here("//") || (text_[at_] == '#' && begins_word)) {  // not ${name#prefix}
+        skip_to("\n");
+      } else if (here("/*")) {
+        skip_to("*/");
+      } else {
+        return;
+      }
+    }
+  }
+
+  // A string. A quote without a second one in its line is an apostrophe.
+  void skip_text(char quote) {
+    for (++at_; at_ < text_.size() && text_[at_] != '\n'; ++at_) {
+      if (text_[at_] == quote) {
+        ++at_;
+        return;
+      }
+      at_ += text_[at_] == '\\' && at_ + 1 < text_.size() ? 1 : 0;
+    }
+  }
+
+  std::string_view text_;
+  size_t at_ = 0;
+};
+
+uint64_t gram_of(const std::deque<Token>& tokens) {
+  std::array<std::string_view, gram_tokens> names;
+  size_t known = 0;
+  std::string gram;
+  for (const Token& token : tokens) {
+    if (token.kind != Token::Kind::Name) {
+      gram += token.kind == Token::Kind::Text ? "\"" : token.text;
+      continue;
+    }
+    const auto end = names.begin() + static_cast<std::ptrdiff_t>(known);
+    const auto found = std::find(names.begin(), end, token.text);
+    gram += static_cast<char>('a' + (found - names.begin()));
+    if (found == end) {
+      names.at(known++) = token.text;
+    }
+  }
+  return std::hash<std::string>{}(gram);
+}
+
+}  // namespace
+
+Fingerprint fingerprint_of(std::string_view program) {
+  Fingerprint grams;
+  std::deque<Token> window;
+  Tokens tokens(program);
+  for (Token token; tokens.next(token);) {
+    window.push_back(token);
+    if (window.size() == gram_tokens) {
+      grams.insert(gram_of(window));
+      window.pop_front();
+    }
+  }
+  return grams;
+}
+
+double likeness(const Fingerprint& a, const Fingerprint& b) {
+  const size_t smaller = std::min(a.size(), b.size());
+  if (smaller < grams_min) {
+    return 0;
+  }
+  const auto common = std::ranges::count_if(a, [&](uint64_t gram) { return b.contains(gram); });
+  return static_cast<double>(common) / static_cast<double>(smaller);
+}
+
+}  // namespace kraftlab

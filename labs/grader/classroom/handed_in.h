@@ -1,0 +1,61 @@
+// Finds the work of all learners in one folder. Each entry of the folder is a learner, unless the
+// folder itself is the work of a single learner.
+//
+//   handed-in/anna/01-first-message.evidence    as `./lab export --to` writes it
+//   handed-in/anna/01-first-message/run         and the program
+//   handed-in/ben/.lab/runs/ID/evidence         or a clone of a learner's repository
+//   handed-in/ben/work/01-first-message/run
+//   handed-in/carla.evidence                    or a single file
+//
+// Do not trust these files: links are not followed, and sizes are limited.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "labs/grader/classroom/fingerprint.h"
+#include "labs/grader/course/catalog.h"
+
+namespace kraftlab {
+
+// One learner's work on one lab: a row of the table.
+struct HandedIn {
+  std::string learner;
+  std::string lab;      // "01"; empty: the evidence does not say
+  std::string title;    // "first-message"
+  std::string verdict;  // PASS, FAIL, INCONCLUSIVE, CUT SHORT, FORGED, or NOT RUN
+  std::string rule;     // that failed
+  std::string again;    // the verdict on the teacher's secret seed
+  std::string again_rule;
+  uint64_t seed = 0;
+  int64_t began_us = 0;  // 0: unknown
+  int64_t duration_ms = 0;
+  std::vector<std::string> notes;
+  std::filesystem::path solution;  // the folder with `run`; empty: not handed in
+  Fingerprint program;             // of the code that the learner added to the starter
+  std::string files;               // the same as text, to find copies of short programs
+  bool passed_earlier = false;     // by a version of the lab with another task
+};
+
+struct Roster {
+  std::vector<std::filesystem::directory_entry> learners;
+  std::vector<std::filesystem::directory_entry> unclaimed;  // work on a lab, beside the learners
+};
+
+// The folder itself is the only learner if its entries are labs.
+Roster roster_of(const std::vector<LabFiles>& catalog, const std::filesystem::path& folder,
+                 const std::string& lab);
+
+// `lab`: for programs whose folder does not name one; empty: they are ignored.
+std::vector<HandedIn> read_handed_in(const std::vector<LabFiles>& catalog,
+                                     const std::filesystem::path& folder, const std::string& lab);
+
+// The verdict on one evidence file.
+HandedIn judge_evidence(const std::filesystem::path& file);
+
+// Adds a note to each row that shares its run, seed or program with another learner.
+void flag_copies(std::vector<HandedIn>& rows);
+
+}  // namespace kraftlab

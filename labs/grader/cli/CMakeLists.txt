@@ -1,2 +1,0 @@
-add_room(kraftlab_cli)
-target_link_libraries(kraftlab_cli PUBLIC kraftlab_run PRIVATE ${MD4C_HTML_LIBRARY})

@@ -1,0 +1,54 @@
+#include <chrono>
+
+#include "broker/base/text.h"
+#include "labs/grader/sandbox/sandbox.h"
+#include "labs/local/os/process.h"
+#include "labs/local/os/text_file.h"
+
+namespace kraftlab {
+namespace {
+
+// A distribution's JDK has links to its configuration, such as /etc/java-17-openjdk.
+std::vector<std::filesystem::path> folders_of_jdk(const std::filesystem::path& jdk) {
+  std::vector<std::filesystem::path> folders = {jdk};
+  std::error_code error;  // without them, Java says what it lacks
+  for (const auto& entry : std::filesystem::directory_iterator("/etc", error)) {
+    const std::string name = entry.path().filename().string();
+    if (name.starts_with("java") || name == "crypto-policies") {
+      folders.push_back(entry.path());
+    }
+  }
+  return folders;
+}
+
+bool calls_lab_java(const std::filesystem::path& run) {
+  std::error_code error;  // what is not a regular file has no size, and is not read
+  return std::filesystem::file_size(run, error) <= sandbox_limits.file_bytes &&
+         read_file(run).contains("lab-java");
+}
+
+}  // namespace
+
+Result<std::vector<std::filesystem::path>> prepare_java(const std::filesystem::path& solution,
+                                                        const std::filesystem::path& homes,
+                                                        const std::filesystem::path& helpers) {
+  constexpr std::chrono::minutes first_fetch_max{5};
+  if (!calls_lab_java(solution / "run")) {
+    return {};
+  }
+  const auto [exit_code, text] =
+      TRY(output_of({.arguments = {(helpers / "lab-java").string(), "--prepare"},
+                     .environment = {{"LAB_CACHE", homes.string()}, {"LAB_JAVA", ""}}},
+                    std::chrono::steady_clock::now() + first_fetch_max));
+  std::error_code error;
+  const std::filesystem::path jdk = std::filesystem::canonical(homes / "java/jdk", error);
+  if (exit_code != 0 || error) {
+    const std::string_view lines = kafka::trim(text);
+    return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                       "programs in Java cannot be compiled in the sandbox: " +
+                           std::string(lines.substr(lines.rfind('\n') + 1)));
+  }
+  return folders_of_jdk(jdk);
+}
+
+}  // namespace kraftlab

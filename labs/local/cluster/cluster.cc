@@ -1,0 +1,334 @@
+#include "labs/local/cluster/cluster.h"
+
+#include <fmt/format.h>
+#include <signal.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <random>
+
+#include "broker/base/text.h"
+#include "labs/local/os/places.h"
+#include "labs/local/os/process.h"
+#include "labs/local/os/text_file.h"
+#include "labs/local/os/user_settings.h"
+#include "labs/local/services/broker_process.h"
+#include "labs/local/services/daemon.h"
+
+namespace kraftlab {
+namespace {
+
+namespace fs = std::filesystem;
+using std::chrono::steady_clock;
+
+// What is added to the base and a node's number. The relay listens where a port has a link.
+enum PortOffset {
+  clients = -1,
+  internal = 100,
+  internal_link = 200,
+  controller = 300,
+  controller_link = 400,
+};
+
+constexpr int base_tries = 200;
+constexpr uint16_t bases_from = 20000;  // below the ports that the system gives to who dials
+constexpr int base_count = 220;
+
+// 20000, 20010, ... 20090, 20500, ...: clusters at two of these bases have no port in common.
+uint16_t base_at(int index) {
+  return static_cast<uint16_t>(bases_from + index / 10 * 500 + index % 10 * 10);
+}
+
+uint16_t port_at(uint16_t base, int node, PortOffset offset) {
+  return static_cast<uint16_t>(base + offset + node);
+}
+
+bool has_role(const std::string& roles, std::string_view role) {
+  return roles.find(role) != std::string::npos;
+}
+
+}  // namespace
+
+// --- the files, and what is found in them --------------------------------------------------------
+
+std::string replication_settings(int nodes) {
+  const int copies = std::min(nodes, 3);
+  const int in_sync = copies > 2 ? 2 : 1;
+  return fmt::format(
+      "default.replication.factor={0}\nmin.insync.replicas={1}\n"
+      "offsets.topic.replication.factor={0}\n"
+      "transaction.state.log.replication.factor={0}\ntransaction.state.log.min.isr={1}\n"
+      "share.coordinator.state.topic.replication.factor={0}\n"
+      "share.coordinator.state.topic.min.isr=1\n",
+      copies, in_sync);
+}
+
+std::optional<uint16_t> Cluster::taken_port(uint16_t base, size_t nodes) {
+  for (int node = 1; node <= static_cast<int>(nodes); ++node) {
+    for (const PortOffset offset :
+         {clients, internal, controller, internal_link, controller_link}) {
+      if (const uint16_t port = port_at(base, node, offset); !is_free(port)) {
+        return port;
+      }
+    }
+  }
+  return std::nullopt;
+}
+
+Result<> Cluster::choose_ports() {
+  std::random_device device;
+  std::uniform_int_distribution<int> any(0, base_count - 1);
+  for (int attempt = 0; plan_.base_port == 0 && attempt < base_tries; ++attempt) {
+    const uint16_t base = base_at(any(device));
+    base_claim_ = PortClaim::of(base);
+    plan_.base_port = base_claim_ && !taken_port(base, nodes_.size()) ? base : 0;
+  }
+  return plan_.base_port != 0 ? Result<>{}
+                              : kafka::fail(kafka::ErrorCode::BrokerNotAvailable,
+                                            "there are no free ports for a cluster");
+}
+
+std::string Cluster::properties(int node) const {
+  const std::string& roles = nodes_.at(node).roles;
+  const auto port = [&](int id, PortOffset offset) { return port_at(plan_.base_port, id, offset); };
+  std::string voters;
+  for (const auto& [id, other] : nodes_) {
+    if (has_role(other.roles, "controller")) {
+      voters += fmt::format("{}{}@127.0.0.1:{}", voters.empty() ? "" : ",", id,
+                            port(id, needs_relay() ? controller_link : controller));
+    }
+  }
+  std::string listeners;
+  std::string advertised;
+  const auto listen = [&](const char* name, PortOffset at, PortOffset link) {
+    const char* comma = listeners.empty() ? "" : ",";
+    listeners += fmt::format("{}{}://127.0.0.1:{}", comma, name, port(node, at));
+    advertised += fmt::format("{}{}://127.0.0.1:{}", comma, name,
+                              port(node, needs_relay() ? link : at));
+  };
+  const bool is_broker = has_role(roles, "broker");
+  if (is_broker) {
+    listen("PLAINTEXT", clients, clients);
+    listen("INTERNAL", internal, internal_link);
+  }
+  if (has_role(roles, "controller")) {
+    listen("CONTROLLER", controller, controller_link);
+  }
+  return fmt::format(
+      "process.roles={}\nnode.id={}\nlisteners={}\nadvertised.listeners={}\n{}"
+      "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT\n"
+      "controller.listener.names=CONTROLLER\ncontroller.quorum.voters={}\nlog.dirs={}\n"
+      "group.initial.rebalance.delay.ms=0\n{}",
+      roles, node, listeners, advertised, is_broker ? "inter.broker.listener.name=INTERNAL\n" : "",
+      voters, (folder_of(node) / "data").string(), plan_.settings);
+}
+
+Result<> Cluster::write_files() {
+  for (const auto& [id, node] : nodes_) {
+    std::error_code error;  // the write tells
+    fs::create_directories(folder_of(id), error);
+    TRY(write_run_file(folder_of(id) / "server.properties", properties(id)));
+  }
+  TRY(write_run_file(folder_ / "cluster.id", plan_.cluster_id + "\n"));
+  return write_run_file(folder_ / "port", fmt::format("{}\n", plan_.base_port));
+}
+
+std::unique_ptr<Cluster> Cluster::find(const fs::path& dist, const fs::path& folder) {
+  std::unique_ptr<Cluster> cluster(new Cluster(dist, folder, {.lasting = true}));
+  for (int id = 1; fs::is_directory(cluster->folder_of(id)); ++id) {
+    auto process = find_daemon(cluster->folder_of(id) / "pid",
+                               (cluster->folder_of(id) / "server.properties").string());
+    Node& node = cluster->nodes_[id];
+    if (process) {
+      node.process.emplace(std::move(*process));
+    }
+  }
+  if (cluster->nodes_.empty()) {
+    return nullptr;
+  }
+  cluster->plan_.base_port = static_cast<uint16_t>(std::atoi(read_file(folder / "port").c_str()));
+  cluster->plan_.cluster_id = kafka::trim(read_file(folder / "cluster.id"));
+  if (auto links = find_daemon(folder / "links.pid", "kraftlab-links", folder)) {
+    cluster->links_.emplace(std::move(*links));
+  }
+  return cluster;
+}
+
+std::string Cluster::address(int node) const {
+  return fmt::format("127.0.0.1:{}", port_at(plan_.base_port, node, clients));
+}
+
+std::string Cluster::bootstrap() const {
+  std::string all;
+  for (const auto& [id, node] : nodes_) {
+    if (has_role(node.roles, "broker")) {
+      all += (all.empty() ? "" : ",") + address(id);
+    }
+  }
+  return all;
+}
+
+pid_t Cluster::pid(int node) const {
+  const auto& process = nodes_.at(node).process;
+  return process ? process->pid() : 0;
+}
+
+// --- the relay -----------------------------------------------------------------------------------
+
+Result<> Cluster::start_links() {
+  std::vector<std::string> arguments = {program_beside("kraftlab-links"), "--control",
+                                        "links.sock"};
+  for (const auto& [id, node] : nodes_) {
+    const auto link = [&, id = id](PortOffset listen, PortOffset target) {
+      arguments.push_back("--link");
+      arguments.push_back(fmt::format("{}:{}:{}", id, port_at(plan_.base_port, id, listen),
+                                      port_at(plan_.base_port, id, target)));
+    };
+    if (has_role(node.roles, "broker")) {
+      link(internal_link, internal);
+    }
+    if (has_role(node.roles, "controller")) {
+      link(controller_link, controller);
+    }
+  }
+  const fs::path says = folder_ / "links.log";
+  auto process = TRY(start_daemon(
+      {.arguments = arguments, .folder = folder_, .output = says, .lasting = plan_.lasting},
+      folder_ / "links.pid"));
+  links_.emplace(std::move(process));
+  return wait_for_text(says, "ready", *links_, steady_clock::now() + broker_start_max)
+             ? Result<>{}
+             : kafka::fail(kafka::ErrorCode::BrokerNotAvailable,
+                           "the relay between the nodes did not start: " + last_lines(says));
+}
+
+Result<std::string> Cluster::ask_links(const std::string& order) {
+  if (!needs_relay()) {
+    return "";
+  }
+  if (!links_) {
+    return kafka::fail(
+        kafka::ErrorCode::InvalidRequest,
+        fmt::format("the cluster is not running. Start it: ./lab cluster {}", size()));
+  }
+  const fs::path answer = folder_ / fmt::format("order-{}.log", getpid());
+  TRY(write_run_file(answer, ""));
+  auto process = TRY(Process::start(
+      {.arguments = {program_beside("kraftlab-links"), "--control", "links.sock", "--order", order},
+       .environment = {},
+       .folder = folder_,
+       .output = answer}));
+  const bool ended = process.wait_until(steady_clock::now() + broker_stop_max);
+  const std::string said(kafka::trim(last_lines(answer)));
+  fs::remove(answer);
+  if (!ended || process.exit_code() != 0) {
+    return kafka::fail(kafka::ErrorCode::UnknownServerError,
+                       fmt::format("the relay refused \"{}\": {}", order, said));
+  }
+  return said;
+}
+
+Result<std::string> Cluster::cuts() {
+  return ask_links("list");
+}
+
+// --- nodes ---------------------------------------------------------------------------------------
+
+// The process runs at once. It is ready later (await_node), since a quorum needs the others.
+Result<> Cluster::launch(int id) {
+  Node& node = nodes_.at(id);
+  ++node.starts;
+  const fs::path file = folder_of(id) / "server.properties";
+  if (!fs::exists(folder_of(id) / "data/meta.properties")) {
+    TRY(format_storage(dist_, file, plan_.cluster_id));
+  }
+  const std::string recording = plan_.recording
+                                    ? fmt::format("kraftlab.evidence.path={}/evidence-{}-{}",
+                                                  folder_.string(), id, node.starts)
+                                    : fmt::format("kraftlab.live.path={}", live_folder().string());
+  std::vector<std::string> arguments = {(dist_ / "bin/kafka-server-start.sh").string(),
+                                        file.string(), "--override", recording};
+  if (plan_.faults.contains(id) && node.starts == 1) {  // a new start would count from 1 again
+    arguments.insert(arguments.end(), {"--override", "kraftlab.faults=" + plan_.faults.at(id)});
+  }
+  auto process = TRY(start_daemon({.arguments = arguments,
+                                   .output = folder_of(id) / "server.log",
+                                   .lasting = plan_.lasting,
+                                   .drops = points_elsewhere},
+                                  folder_of(id) / "pid"));
+  node.process.emplace(std::move(process));
+  TRY(ask_links(fmt::format("node {} {}", id, node.process->pid())));
+  return {};
+}
+
+Result<> Cluster::await_node(int id) {
+  const fs::path log = folder_of(id) / "server.log";
+  const auto ready = await_broker(*nodes_.at(id).process, log);
+  return ready ? Result<>{}
+               : kafka::fail(ready.error().code,
+                             fmt::format("node {} did not start: {}\nits log: {}", id,
+                                         ready.error().message, log.string()));
+}
+
+bool Cluster::is_ready(int id) const {
+  return read_file(folder_of(id) / "server.log").contains("Kafka Server started");
+}
+
+// False when it had to be killed.
+bool Cluster::end_node(int id, Deadline deadline) {
+  Process& process = *nodes_.at(id).process;
+  const bool stopped = await_end(process, folder_of(id) / "pid", deadline);
+  if (!stopped) {
+    process.signal_group(SIGKILL);
+    await_end(process, folder_of(id) / "pid", steady_clock::now() + broker_stop_max);
+  }
+  nodes_.at(id).process.reset();
+  return stopped;
+}
+
+Result<std::unique_ptr<Cluster>> Cluster::start(const fs::path& dist, const fs::path& folder,
+                                                ClusterPlan plan) {
+  std::unique_ptr<Cluster> cluster(new Cluster(dist, folder, std::move(plan)));
+  for (const std::string& roles : cluster->plan_.roles) {
+    cluster->nodes_[cluster->size() + 1].roles = roles;
+  }
+  TRY(cluster->choose_ports());
+  TRY(cluster->write_files());
+  if (cluster->needs_relay()) {
+    TRY(cluster->start_links());
+  }
+  for (const auto& [id, node] : cluster->nodes_) {
+    TRY(cluster->launch(id));
+  }
+  for (const auto& [id, node] : cluster->nodes_) {
+    TRY(cluster->await_node(id));
+  }
+  return cluster;
+}
+
+std::vector<int> Cluster::stop(std::chrono::seconds patience) {
+  if (links_) {
+    (void)ask_links("heal");  // who is cut off stops all the same, only later
+  }
+  for (const auto& [id, node] : nodes_) {
+    if (node.process) {
+      ask_to_stop(*node.process);
+    }
+  }
+  const Deadline deadline = steady_clock::now() + patience;
+  std::vector<int> killed;
+  for (const auto& [id, node] : nodes_) {
+    if (node.process && !end_node(id, deadline)) {
+      killed.push_back(id);
+    }
+  }
+  if (links_) {
+    ask_to_stop(*links_);
+    await_end(*links_, folder_ / "links.pid", steady_clock::now() + broker_stop_max);
+    links_.reset();
+  }
+  return killed;
+}
+
+}  // namespace kraftlab

@@ -1,0 +1,77 @@
+#include <fmt/core.h>
+
+#include <climits>
+#include <fstream>
+#include <string>
+
+#include "broker/evidence/peer_process.h"
+#include "labs/local/cluster/links/links.h"
+#include "labs/local/os/words.h"
+
+namespace kraftlab {
+
+namespace {
+
+constexpr int64_t node_max = 1000;
+
+// The inode of the socket at 127.0.0.1:from that is connected to 127.0.0.1:to. A cut must work on every
+// computer, and not all have sock_diag (broker/evidence/peer_process.h).
+uint32_t inode_of_connection(uint16_t from, uint16_t to) {
+  const std::string near = fmt::format("0100007F:{:04X}", from);
+  const std::string far = fmt::format("0100007F:{:04X}", to);
+  std::ifstream table("/proc/net/tcp");
+  std::string line;
+  while (std::getline(table, line)) {
+    std::vector<std::string> fields;
+    for (const std::string& field : split_at(' ', line)) {
+      if (!field.empty()) {
+        fields.push_back(field);
+      }
+    }
+    if (fields.size() > 9 && fields[1] == near && fields[2] == far && fields[9] != "0") {
+      return static_cast<uint32_t>(std::stoul(fields[9]));
+    }
+  }
+  return 0;
+}
+
+}  // namespace
+
+std::optional<Link> parse_link(std::string_view text) {
+  const std::vector<std::string> parts = split_at(':', text);
+  if (parts.size() != 3) {
+    return std::nullopt;
+  }
+  const auto node = number_in(parts[0], 0, node_max);
+  const auto listen_port = number_in(parts[1], 1, UINT16_MAX);
+  const auto target_port = number_in(parts[2], 1, UINT16_MAX);
+  if (!node || !listen_port || !target_port) {
+    return std::nullopt;
+  }
+  return Link{*node, static_cast<uint16_t>(*listen_port), static_cast<uint16_t>(*target_port)};
+}
+
+void Cuts::heal(int node) {
+  std::erase_if(pairs_, [&](const auto& cut) { return cut.first == node || cut.second == node; });
+}
+
+std::string Cuts::to_string() const {
+  std::string out;
+  for (const auto& [a, b] : pairs_) {
+    out += fmt::format("{}{}-{}", out.empty() ? "" : " ", a, b);
+  }
+  return out;
+}
+
+int owner_of_connection(uint16_t from, uint16_t to, const std::map<int, pid_t>& processes) {
+  const uint32_t inode = inode_of_connection(from, to);
+  for (const auto& [node, process] : processes) {
+    int links = INT_MAX;
+    if (inode != 0 && kafka::evidence::owns_socket(process, inode, links)) {
+      return node;
+    }
+  }
+  return 0;
+}
+
+}  // namespace kraftlab

@@ -1,0 +1,327 @@
+// ./lab up, down, status, logs and reset-broker.
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdio>
+#include <ctime>
+#include <sstream>
+
+#include "labs/local/os/learner_file.h"
+#include "labs/local/os/text_file.h"
+#include "labs/local/os/words.h"
+#include "labs/local/services/broker_process.h"
+#include "labs/local/services/daemon.h"
+#include "labs/local/services/local_services.h"
+#include "labs/local/services/port_owner.h"
+#include "labs/local/services/secure_broker.h"
+#include "labs/local/services/service_command.h"
+
+namespace kraftlab {
+namespace {
+
+namespace fs = std::filesystem;
+using std::chrono::steady_clock;
+
+constexpr int status_when_down = 3;
+constexpr uint16_t usual_port = 9092;
+
+constexpr std::string_view broker_properties =
+    R"({head} your own settings go to {extra}
+process.roles=broker,controller
+node.id=1
+listeners={protocol}://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller}
+advertised.listeners={protocol}://127.0.0.1:{port}
+listener.security.protocol.map={protocol}:{protocol},CONTROLLER:{protocol}
+controller.listener.names=CONTROLLER
+controller.quorum.voters=1@127.0.0.1:{controller}
+log.dirs={folder}/data
+kraftlab.live.path={folder}/live
+offsets.topic.replication.factor=1
+transaction.state.log.replication.factor=1
+transaction.state.log.min.isr=1
+share.coordinator.state.topic.replication.factor=1
+share.coordinator.state.topic.min.isr=1
+group.initial.rebalance.delay.ms=0
+)";
+
+constexpr std::string_view broker_is_up = R"(
+{}: broker 1 listens on {}{}   (data: {})
+
+Put the tools on your PATH, and set the address that the labs call $BOOTSTRAP:
+  export PATH="{}/bin:$PATH" BOOTSTRAP={}
+
+)";
+
+constexpr std::string_view first_steps = R"(Send a first message and read it back:
+  echo 'Hello, Kafka' |
+    kafka-console-producer.sh --bootstrap-server $BOOTSTRAP --topic hello
+  kafka-console-consumer.sh --bootstrap-server $BOOTSTRAP --topic hello \
+    --from-beginning --max-messages 1
+
+Next: {} begins your first graded lab. ./lab down stops the broker.
+)";
+
+std::string_view security_remark(const Places& places) {
+  return is_broker_secure(places) ? " with TLS, logins and ACLs" : "";
+}
+
+std::string data_folder(const Places& places) {
+  return short_path(places, broker_folder(places) / "data");
+}
+
+// --- up ------------------------------------------------------------------------------------------
+
+bool has_secure_option(const Arguments& arguments) {
+  return arguments.size() == 2 && arguments[1] == "--secure";
+}
+
+// ./lab reads the options of `up` before anything is compiled, and passes the port and --secure.
+Result<uint16_t> port_argument(const Arguments& arguments) {
+  const auto port = arguments.size() == 1 || has_secure_option(arguments)
+                        ? number_in(arguments[0], 1, 65534)
+                        : std::nullopt;
+  if (!port) {
+    return refusal("this is one step of ./lab up, and takes a port from 1 to 65534");
+  }
+  return static_cast<uint16_t>(*port);
+}
+
+Result<int> check_ports(const Places& places, const Arguments& arguments) {
+  const uint16_t first = TRY(port_argument(arguments));
+  if (find_broker(places)) {
+    return 0;
+  }
+  for (const uint16_t port : {first, static_cast<uint16_t>(first + 1)}) {
+    if (is_free(port)) {
+      continue;
+    }
+    // Below 1024 a port may be forbidden instead of taken. Then the broker says so.
+    if (const std::string owner = port_owner(port); port >= 1024 || !owner.empty()) {
+      return refusal(fmt::format("port {} on 127.0.0.1 is already in use{}", port, owner),
+                     "stop it, or use another port: ./lab up --port 19092");
+    }
+  }
+  return 0;
+}
+
+Result<> write_broker_properties(const Places& places, uint16_t port, bool is_secure) {
+  const fs::path folder = broker_folder(places);
+  const fs::path extra = folder / "extra.properties";
+  const std::string own_settings = TRY(learner_text(extra));
+  fs::create_directories(folder);
+  const std::string settings = fmt::format(
+      broker_properties,
+      fmt::arg("head", is_secure ? secure_properties_head : "# Written by ./lab up;"),
+      fmt::arg("extra", short_path(places, extra)),
+      fmt::arg("protocol", is_secure ? "SASL_SSL" : "PLAINTEXT"), fmt::arg("port", port),
+      fmt::arg("controller", port + 1), fmt::arg("folder", folder.string()));
+  if (!is_secure) {
+    return write_run_file(folder / "server.properties", settings + own_settings);
+  }
+  const std::string security = TRY(prepare_security(places, fmt::format("127.0.0.1:{}", port)));
+  return write_private_file(folder / "server.properties", settings + security + own_settings);
+}
+
+Result<> format_once(const Places& places) {
+  const fs::path folder = broker_folder(places);
+  if (fs::exists(folder / "data/meta.properties")) {
+    return {};
+  }
+  const std::string id = TRY(new_cluster_id(places.dist));
+  if (const auto made = format_storage(places.dist, folder / "server.properties", id); !made) {
+    if (made.error().code == kafka::ErrorCode::InvalidConfig) {
+      return made;
+    }
+    fmt::print(stderr, "{}", read_file(folder / "format.log"));
+    return refusal("the data folder could not be formatted",
+                   "see " + (folder / "format.log").string());
+  }
+  return {};
+}
+
+// The last errors in the log, or its last lines if it has none.
+void print_last_errors(const fs::path& log) {
+  constexpr size_t lines_max = 5;
+  std::vector<std::string> all;
+  std::vector<std::string> errors;
+  std::istringstream text(read_file(log));
+  for (std::string line; std::getline(text, line);) {
+    all.push_back(line);
+    if (line.contains("ERROR") || line.contains("FATAL") || line.contains("kafka-server:")) {
+      errors.push_back(line);
+    }
+  }
+  const std::span<const std::string> lines = errors.empty() ? all : errors;
+  for (const std::string& line : lines.last(std::min(lines.size(), lines_max))) {
+    fmt::print(stderr, "{}\n", line);
+  }
+}
+
+Result<> start_broker(const Places& places) {
+  const fs::path folder = broker_folder(places);
+  const fs::path log = folder / "server.log";
+  auto broker = TRY(start_daemon(
+      {.arguments = {places.dist / "bin/kafka-server-start.sh", folder / "server.properties"},
+       .output = log,
+       .lasting = true},
+      folder / "pid"));
+  if (await_broker(broker, log)) {
+    return {};
+  }
+  if (!await_end(broker, folder / "pid", steady_clock::now())) {
+    return refusal(
+        fmt::format("the broker is still not ready after {} s", broker_start_max.count()),
+        "its log: ./lab logs");
+  }
+  print_last_errors(log);
+  return refusal("the broker did not start", "its whole log: ./lab logs");
+}
+
+Result<int> up(const Places& places, const Arguments& arguments) {
+  const uint16_t port = TRY(port_argument(arguments));
+  const bool is_secure = has_secure_option(arguments);
+  const bool changes_security = is_secure != is_broker_secure(places);
+  if (const auto broker = find_broker(places)) {
+    if (changes_security) {
+      return refusal(
+          fmt::format("the broker is already up, {} --secure", is_secure ? "without" : "with"),
+          fmt::format("restart it, and its data stays: ./lab down; ./lab up{}{}",
+                      is_secure ? " --secure" : "",
+                      port == usual_port ? "" : fmt::format(" --port {}", port)));
+    }
+    fmt::print("The broker is already up (pid {}).\n", broker->pid());
+  } else {
+    if (changes_security || is_secure) {
+      stop_console(places);  // one that outlived its broker has that broker's login, or none
+    }
+    TRY(write_broker_properties(places, port, is_secure));
+    TRY(format_once(places));
+    TRY(start_broker(places));
+    if (changes_security && !is_secure) {
+      fmt::print("Without --secure, every client may do everything. The data keeps its ACLs.\n");
+    }
+  }
+  const std::string address = broker_address(places);
+  fmt::print(broker_is_up, styled("1;32", "kraftlab is up"), styled("1", address),
+             security_remark(places), data_folder(places), in_double_quotes(places.dist.string()),
+             address);
+  fmt::print("{}", is_secure ? secure_first_steps(places)
+                             : fmt::format(first_steps, styled("1", "./lab start 01")));
+  return 0;
+}
+
+// --- the others ----------------------------------------------------------------------------------
+
+Result<int> down(const Places& places, const Arguments&) {
+  stop_console(places);
+  auto broker = find_broker(places);
+  if (!broker) {
+    fmt::print("The broker is not running.\n");
+    return 0;
+  }
+  ask_to_stop(*broker);
+  if (!await_end(*broker, broker_folder(places) / "pid", steady_clock::now() + broker_stop_max)) {
+    return refusal(
+        fmt::format("the broker (pid {}) did not stop within {} s", broker->pid(),
+                    broker_stop_max.count()),
+        fmt::format("look at ./lab logs, then: kill -9 {} (nothing acknowledged is lost)",
+                    broker->pid()));
+  }
+  fmt::print("Stopped. Its data stays in {}; ./lab up{} starts it again.\n", data_folder(places),
+             is_broker_secure(places) ? " --secure" : "");
+  return 0;
+}
+
+// "Sun Dec 27 01:06:45 2026"
+std::string time_of_writing(const fs::path& file) {
+  struct stat about{};
+  std::array<char, 32> text{};
+  if (stat(file.c_str(), &about) == 0) {
+    std::strftime(text.data(), text.size(), "%a %b %e %T %Y", std::localtime(&about.st_mtime));
+  }
+  return text.data();
+}
+
+Result<int> status(const Places& places, const Arguments&) {
+  const auto broker = find_broker(places);
+  if (!broker) {
+    fmt::print("The broker is not running. Start it: ./lab up\n");
+    return status_when_down;
+  }
+  const std::string address = broker_address(places);
+  fmt::print("The broker is up: pid {}, listens on {}{}, since {}, {:.0f} MB of memory\nTopics:\n",
+             broker->pid(), address, security_remark(places),
+             time_of_writing(broker_folder(places) / "pid"), memory_mb(broker->pid()));
+  Arguments list = {places.dist / "bin/kafka-topics.sh", "--bootstrap-server", address, "--list"};
+  if (is_broker_secure(places)) {
+    list.insert(list.end(), {"--command-config", admin_properties(places)});
+  }
+  const ProgramOutput topics =
+      TRY(output_of({.arguments = list, .shares_stderr = true},
+                    steady_clock::now() + std::chrono::minutes(2)));  // the tool gives up after one
+  std::istringstream lines(topics.text);
+  for (std::string line; std::getline(lines, line);) {
+    fmt::print("  {}\n", line);
+  }
+  return topics.exit_code < 0 ? 1 : topics.exit_code;
+}
+
+Result<int> logs(const Places& places, const Arguments& arguments) {
+  const fs::path log = broker_folder(places) / "server.log";
+  if (!fs::exists(log)) {
+    return refusal("there is no log yet", "start the broker: ./lab up");
+  }
+  const bool follow = !arguments.empty();
+  if (follow && arguments[0] != "-f" && arguments[0] != "--follow") {
+    return refusal_with_usage(places, "logs", "logs: unknown argument '" + arguments[0] + "'");
+  }
+  return std::unexpected(show_log(log, follow));
+}
+
+Result<int> reset_broker(const Places& places, const Arguments& arguments) {
+  if (from_environment("CI") != "true" && (arguments.empty() || arguments[0] != "--yes")) {
+    if (isatty(STDIN_FILENO) != 1) {
+      return refusal("deleting the data needs your confirmation", "run again with --yes");
+    }
+    fmt::print(stderr, "Delete every topic in {}? [y/N] ", data_folder(places));
+    std::array<char, 256> answer{};
+    if (std::fgets(answer.data(), answer.size(), stdin) == nullptr ||
+        (answer[0] != 'y' && answer[0] != 'Y')) {
+      return refusal("nothing was deleted");
+    }
+  }
+  TRY(down(places, {}));
+  fs::remove_all(broker_folder(places) / "data");
+  fs::remove_all(broker_folder(places) / "live");
+  fmt::print("The broker's data is deleted. ./lab up starts an empty broker.\n");
+  return 0;
+}
+
+Result<int> close_console(const Places& places, const Arguments&) {
+  stop_console(places);
+  return 0;
+}
+
+// A program of an earlier release refuses it. So ./lab knows whether it has to build one.
+Result<int> has_services(const Places&, const Arguments&) {
+  return 0;
+}
+
+}  // namespace
+
+std::span<const ServiceCommand> broker_commands() {
+  static constexpr std::array<ServiceCommand, 8> commands = {{{"_has-services", has_services},
+                                                              {"_check-ports", check_ports},
+                                                              {"_up", up},
+                                                              {"_stop-console", close_console},
+                                                              {"down", down},
+                                                              {"status", status},
+                                                              {"logs", logs},
+                                                              {"reset-broker", reset_broker}}};
+  return commands;
+}
+
+}  // namespace kraftlab

@@ -1,0 +1,31 @@
+// One broker as a process: its data folder is formatted, it is started, awaited and stopped.
+#pragma once
+
+#include <chrono>
+#include <filesystem>
+#include <string>
+#include <string_view>
+
+#include "labs/local/os/process.h"
+
+namespace kraftlab {
+
+inline constexpr std::chrono::seconds broker_start_max{30};
+inline constexpr std::chrono::seconds broker_stop_max{10};
+
+Result<std::string> new_cluster_id(const std::filesystem::path& dist);
+
+// Formats the data folder that a properties file names.
+inline constexpr std::string_view run_cluster_id = "5L6g3nShT-eMCtK--X86sw";
+Result<> format_storage(const std::filesystem::path& dist, const std::filesystem::path& properties,
+                        const std::string& cluster_id = std::string(run_cluster_id));
+
+// Starts a broker; what it says goes to `log`. It is ready when await_broker says so: an Error
+// holds its last words.
+Result<Process> launch_broker(const std::filesystem::path& dist,
+                              const std::filesystem::path& properties,
+                              const std::filesystem::path& log);
+Result<> await_broker(Process& broker, const std::filesystem::path& log);
+Result<> stop_broker(Process& broker);
+
+}  // namespace kraftlab

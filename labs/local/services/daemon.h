@@ -1,0 +1,34 @@
+// A process that a later command finds again by its pid file: the broker of ./lab up, the console,
+// a cluster's nodes and their relay. It is ready when its log says so (wait_for_text).
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+
+#include "labs/local/os/process.h"
+
+namespace kraftlab {
+
+// Its log, `command.output`, starts empty.
+Result<Process> start_daemon(const Command& command, const std::filesystem::path& pid_file);
+
+// Pids are reused, so the process must also have `argument` in its command line, and run in the
+// folder `started_in` if that is given.
+std::optional<Process> find_daemon(const std::filesystem::path& pid_file,
+                                   const std::string& argument,
+                                   const std::filesystem::path& started_in = {});
+
+// Sends SIGTERM, in a way that also reaches a paused process.
+void ask_to_stop(const Process& daemon);
+
+// True if it has ended by the deadline. Its pid file is gone then.
+bool await_end(Process& daemon, const std::filesystem::path& pid_file, Deadline deadline);
+
+bool is_paused(pid_t pid);
+double memory_mb(pid_t pid);
+
+// Replaces this program with `tail`. Returns only if that fails.
+kafka::Error show_log(const std::filesystem::path& log, bool follow);
+
+}  // namespace kraftlab

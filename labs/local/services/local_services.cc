@@ -1,0 +1,59 @@
+#include "labs/local/services/local_services.h"
+
+#include <signal.h>
+
+#include "labs/local/os/text_file.h"
+#include "labs/local/services/daemon.h"
+
+namespace kraftlab {
+
+namespace fs = std::filesystem;
+
+// Not `state / "broker"`: a command line has the path as it was typed, even with two slashes.
+fs::path broker_folder(const Places& places) {
+  return places.state.string() + "/broker";
+}
+
+std::optional<Process> find_broker(const Places& places) {
+  return find_daemon(broker_folder(places) / "pid", broker_folder(places) / "server.properties");
+}
+
+std::string broker_address(const Places& places) {
+  const std::string properties = read_file(broker_folder(places) / "server.properties");
+  const std::string_view key =
+      is_broker_secure(places) ? "\nlisteners=SASL_SSL://" : "\nlisteners=PLAINTEXT://";
+  const size_t line = properties.rfind(key);  // extra.properties may set it again
+  if (line == std::string::npos) {
+    return "";
+  }
+  const size_t from = line + key.size();
+  return properties.substr(from, properties.find_first_of(",\n", from) - from);
+}
+
+bool is_broker_secure(const Places& places) {
+  return read_file(broker_folder(places) / "server.properties").starts_with(secure_properties_head);
+}
+
+fs::path console_folder(const Places& places) {
+  return places.state / "console";
+}
+
+std::optional<Process> find_console(const Places& places) {
+  return find_daemon(console_folder(places) / "pid",
+                     std::string("--state") + '\0' + places.state.string());
+}
+
+void stop_console(const Places& places) {
+  constexpr std::chrono::seconds patience{5};
+  const fs::path pid_file = console_folder(places) / "pid";
+  if (auto console = find_console(places)) {
+    ask_to_stop(*console);
+    if (!await_end(*console, pid_file, std::chrono::steady_clock::now() + patience)) {
+      console->signal_group(SIGKILL);  // it has no data to lose
+      await_end(*console, pid_file, std::chrono::steady_clock::now() + patience);
+    }
+  }
+  fs::remove(console_folder(places) / "url");  // one that was killed leaves it, too
+}
+
+}  // namespace kraftlab

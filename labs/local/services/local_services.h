@@ -1,0 +1,31 @@
+// The broker of ./lab up and the console, by their files in .lab:
+//
+//   broker/    server.properties, extra.properties, data/, live/, format.log, server.log, pid, secure/
+//   console/   url, log, pid
+//
+// Every release keeps them there, and finds the processes that an earlier one started.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "labs/local/os/places.h"
+#include "labs/local/os/process.h"
+
+namespace kraftlab {
+
+std::filesystem::path broker_folder(const Places& places);
+std::optional<Process> find_broker(const Places& places);
+// "127.0.0.1:9092", as of its latest start; empty if it was never started.
+std::string broker_address(const Places& places);
+// Whether its latest start was with --secure. Then its server.properties begins with this.
+bool is_broker_secure(const Places& places);
+inline constexpr std::string_view secure_properties_head = "# Written by ./lab up --secure;";
+
+std::filesystem::path console_folder(const Places& places);
+std::optional<Process> find_console(const Places& places);
+void stop_console(const Places& places);
+
+}  // namespace kraftlab

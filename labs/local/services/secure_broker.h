@@ -1,0 +1,31 @@
+// What ./lab up --secure adds to its broker: TLS, logins and an authorizer, and a folder for clients.
+//
+//   ca.crt, ca.key, USER.password   made once
+//   broker.crt, .key, .pem          made at each start, as are the next two
+//   USER.properties                 for Java clients and the tools
+//   USER.conf                       for librdkafka and kcat
+//
+// The users log in with PLAIN, so they are in no data folder: the same data starts with and
+// without --secure, and ./lab reset-broker keeps them.
+#pragma once
+
+#include <filesystem>
+#include <string>
+
+#include "labs/local/os/places.h"
+#include "protocol/result.h"
+
+namespace kraftlab {
+
+std::filesystem::path secure_folder(const Places& places);
+
+// The client properties of the super user.
+std::filesystem::path admin_properties(const Places& places);
+
+// Writes the folder for a broker at `address`. Returns the broker's settings, which hold passwords.
+kafka::Result<std::string> prepare_security(const Places& places, const std::string& address);
+
+// What a learner can paste, once $BOOTSTRAP is set.
+std::string secure_first_steps(const Places& places);
+
+}  // namespace kraftlab
