@@ -14,7 +14,6 @@
 
 #include "broker/base/loggers.h"
 #include "broker/io/log_format.h"
-#include "broker/io/program_pages.h"
 #include "broker/node/node.h"
 #include "broker/node/parts.h"
 
@@ -22,7 +21,6 @@ namespace kafka {
 
 namespace {
 
-constexpr int64_t settled_ms = 300;  // after the start
 constexpr int64_t same_signal_ms = 1000;
 constexpr int64_t hand_over_ms = 300;      // what a successor may take to be elected
 constexpr int64_t hand_over_look_ms = 10;  // between two looks whether it was
@@ -43,7 +41,6 @@ int Node::run() {
                         });
   parts.heeds_signals = true;
   parts.say_started();
-  parts.timers.run_at(parts.now_ms + settled_ms, parts.now_ms, give_back_program_pages);
   parts.loop.run();
   return shut_down();
 }
