@@ -14,6 +14,7 @@
 #include "labs/cli/run_command.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/local/cluster/cluster.h"
+#include "labs/local/os/installation.h"
 #include "labs/local/os/learner_file.h"
 #include "labs/local/os/process.h"
 #include "labs/local/os/text_file.h"
@@ -58,10 +59,11 @@ std::string refuse_start(const Places& places, const std::string& size, const st
   }
   if (const auto there = Cluster::find(places.dist, folder_of(places))) {
     if (there->is_running()) {
-      return "a cluster is already up\n     see ./lab cluster status; stop it: ./lab cluster stop";
+      return adapted(
+          "a cluster is already up\n     see ./lab cluster status; stop it: ./lab cluster stop");
     }
     if (std::to_string(there->size()) != size) {
-      return fmt::format(
+      return adapted(
           "data from a {0}-node cluster already exists\n     delete it: ./lab cluster reset; or "
           "start it: ./lab cluster {0}",
           there->size());
@@ -69,7 +71,7 @@ std::string refuse_start(const Places& places, const std::string& size, const st
   }
   const auto base = static_cast<uint16_t>(number(port));
   if (const auto taken = Cluster::taken_port(base, static_cast<size_t>(number(size)))) {
-    return fmt::format(
+    return adapted(
         "port {} on 127.0.0.1 is already in use{}\n     stop it, or use other ports: ./lab cluster "
         "{} --port 19092",
         *taken, port_owner(*taken), size);
@@ -103,13 +105,15 @@ int start_cluster(const Places& places, const std::string& size, const std::stri
   }
   const bool colour = style_of_output().colour;
   fmt::print(
-      "\n{0}a cluster of {2} is up{1}: {3}\n\n"
-      "  {4}/kafka-topics.sh --bootstrap-server {5} --create --topic orders --partitions 3\n"
-      "  {4}/kafka-topics.sh --bootstrap-server {5} --describe --topic orders\n"
-      "  ./lab cluster watch         shows leaders, replicas and the quorum as they change\n"
-      "  ./lab cluster kill 1        in another terminal\n",
-      colour ? "\x1b[1;32m" : "", colour ? "\x1b[0m" : "", nodes, (*cluster)->bootstrap(),
-      short_path(places, places.dist / "bin"), (*cluster)->address(1));
+      "{}",
+      adapted(
+          "\n{0}a cluster of {2} is up{1}: {3}\n\n"
+          "  {4}/kafka-topics.sh --bootstrap-server {5} --create --topic orders --partitions 3\n"
+          "  {4}/kafka-topics.sh --bootstrap-server {5} --describe --topic orders\n"
+          "  ./lab cluster watch         shows leaders, replicas and the quorum as they change\n"
+          "  ./lab cluster kill 1        in another terminal\n",
+          colour ? "\x1b[1;32m" : "", colour ? "\x1b[0m" : "", nodes, (*cluster)->bootstrap(),
+          short_path(places, places.dist / "bin"), (*cluster)->address(1)));
   return 0;
 }
 
@@ -230,10 +234,11 @@ int show_node_log(const Cluster& cluster, const std::string& node, bool follow) 
 int do_to_nodes(Cluster& cluster, const std::vector<std::string>& words) {
   const std::string order = fmt::format("{}", fmt::join(words, " "));
   if (const auto done = cluster.obey(order); !done) {
-    return refuse(done.error().message + "\n     for the commands, see ./lab cluster --help");
+    return refuse(done.error().message +
+                  adapted("\n     for the commands, see ./lab cluster --help"));
   }
   if (const auto noted = add_live_deed(cluster.live_folder(), order); !noted) {
-    fmt::print(stderr, "lab: the console will not show this command: {}\n", noted.error().message);
+    print_error(fmt::format("the console will not show this command: {}", noted.error().message));
   }
   if (words[0] == "restart") {
     const int node = std::atoi(words[1].c_str());
@@ -261,9 +266,14 @@ int run_cluster(const Places& places, const std::vector<std::string>& words,
   const auto cluster = Cluster::find(places.dist, folder);
   if (cluster == nullptr) {
     const bool is_fine = action == "status" || action == "stop" || action == "reset";
-    fmt::print(is_fine ? stdout : stderr, "{}There is no cluster.{}\n",
-               is_fine ? "" : "lab: ", action == "stop" ? "" : " Start one: ./lab cluster 3");
-    return action == "status" ? 3 : is_fine ? 0 : 1;
+    const std::string none = action == "stop"
+                                 ? "There is no cluster."
+                                 : adapted("There is no cluster. Start one: ./lab cluster 3");
+    if (!is_fine) {
+      return refuse(none);
+    }
+    fmt::print("{}\n", none);
+    return action == "status" ? 3 : 0;
   }
   if (action == "status") {
     return options.json ? print_nodes(*cluster) : show_cluster(places, *cluster);
@@ -276,8 +286,8 @@ int run_cluster(const Places& places, const std::vector<std::string>& words,
   }
   if (action == "stop") {
     stop_cluster(*cluster);
-    fmt::print("Stopped. Its data stays in {}; ./lab cluster {} starts it again.\n",
-               short_path(places, folder), cluster->size());
+    fmt::print("{}", adapted("Stopped. Its data stays in {}; ./lab cluster {} starts it again.\n",
+                             short_path(places, folder), cluster->size()));
     return 0;
   }
   if (action == "reset") {

@@ -16,6 +16,7 @@
 #include "labs/grader/story/marks.h"
 #include "labs/grader/story/speakers.h"
 #include "labs/grader/story/traffic_model.h"
+#include "labs/local/os/installation.h"
 #include "labs/local/os/local_time.h"
 
 namespace kraftlab {
@@ -46,7 +47,9 @@ void print_present(const Cluster& cluster, const MarkReader& reader) {
     fmt::print("and {} more partitions\n", lines.size() - leaders_max);
   }
   fmt::print(
-      "\nChanges appear below. Try ./lab cluster kill 1 in another terminal. Ctrl-C quits.\n");
+      "{}",
+      adapted(
+          "\nChanges appear below. Try ./lab cluster kill 1 in another terminal. Ctrl-C quits.\n"));
 }
 
 void print_mark(const Mark& mark) {

@@ -15,6 +15,7 @@
 #include "labs/grader/course/chapters.h"
 #include "labs/grader/course/current_lab.h"
 #include "labs/grader/run/run.h"
+#include "labs/local/os/installation.h"
 #include "labs/local/os/process.h"
 #include "labs/local/os/text_file.h"
 
@@ -60,7 +61,7 @@ Result<fs::path> latest_evidence_of(const Places& places, const LabFiles& lab) {
 }  // namespace
 
 int refuse(const std::string& message, bool json) {
-  fmt::print(stderr, "lab: {}\n", message);
+  print_error(message);
   if (json) {
     fmt::print("{}\n", nlohmann::json{{"version", 1}, {"error", message}}.dump(
                            2, ' ', false, nlohmann::json::error_handler_t::replace));
@@ -97,7 +98,7 @@ VerdictLine link_to(const Places& places, const Verdict& verdict) {
   const Finding* finding = verdict.decisive();
   const auto frames = finding != nullptr ? frames_of(*finding) : std::vector<uint64_t>{};
   const std::string frame = frames.empty() ? "" : fmt::format("#f{}", frames.front());
-  const std::string link = url.empty() ? fmt::format("./lab replay {}", verdict.run_id)
+  const std::string link = url.empty() ? adapted("./lab replay {}", verdict.run_id)
                                        : fmt::format("{}/run/{}{}", url, verdict.run_id, frame);
   return {msg("see it"), verbatim(link)};
 }
@@ -123,7 +124,7 @@ Result<LabFiles> find(const Places& places, const std::string& wanted) {
   const LabFiles* lab = find_by_name(catalog, wanted);
   if (lab == nullptr) {
     return kafka::fail(kafka::ErrorCode::InvalidRequest,
-                       fmt::format("there is no lab '{}'; ./lab list shows them", wanted));
+                       adapted("there is no lab '{}'; ./lab list shows them", wanted));
   }
   return *lab;
 }
@@ -132,8 +133,8 @@ Result<std::string> select_lab(const Places& places, const std::string& wanted) 
   if (!wanted.empty()) {
     const LabFiles lab = TRY(find(places, wanted));
     if (const auto noted = note_current_lab(places, lab); !noted) {
-      fmt::print(stderr, "lab: the next command will need the lab's number: {}\n",
-                 noted.error().message);
+      print_error(
+          fmt::format("the next command will need the lab's number: {}", noted.error().message));
     }
     return lab.id;
   }
@@ -143,7 +144,8 @@ Result<std::string> select_lab(const Places& places, const std::string& wanted) 
   }
   const auto chapters = TRY(load_chapters(places.labs()));
   const LabFiles* next = next_lab(chapters, progress_of(places));
-  const std::string command = next != nullptr ? "./lab start " + next->id : "./lab list";
+  const std::string command =
+      next != nullptr ? adapted("./lab start {}", next->id) : adapted("./lab list");
   return kafka::fail(kafka::ErrorCode::InvalidRequest,
                      translation_of(places)(msg("no lab is begun; try {}", command)));
 }

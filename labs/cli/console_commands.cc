@@ -9,6 +9,7 @@
 #include "broker/evidence/format.h"
 #include "labs/cli/command_kit.h"
 #include "labs/local/cluster/cluster.h"
+#include "labs/local/os/installation.h"
 #include "labs/local/os/text_file.h"
 #include "labs/local/services/broker_process.h"
 #include "labs/local/services/daemon.h"
@@ -88,7 +89,7 @@ Result<int> show_console(const Places& places, const Arguments&) {
   if (is_running) {
     fmt::print("The labs in your browser: {}\n", styled("1", console_address_of(places, "/labs")));
   }
-  print_console(places, is_running, ", then ./lab console");
+  print_console(places, is_running, adapted(", then ./lab console"));
   return 0;
 }
 
@@ -96,8 +97,9 @@ Result<int> show_console(const Places& places, const Arguments&) {
 Result<int> open_recording(const Places& places, const fs::path& file) {
   const std::string bytes = fs::is_regular_file(file) ? read_file(file) : "";
   if (!bytes.starts_with(kafka::evidence::magic)) {
-    return refusal(fmt::format("{} is not a recording", file.string()),
-                   "./lab run --record FILE makes one; for the options, see ./lab console --help");
+    return refusal(
+        fmt::format("{} is not a recording", file.string()),
+        adapted("./lab run --record FILE makes one; for the options, see ./lab console --help"));
   }
   std::string name = file.filename().string();
   std::error_code is_not_there;

@@ -106,7 +106,7 @@ Result<> copy_starter(const Places& places, const LabFiles& lab, const fs::path&
   const fs::path readme = in_language(lab.folder / "README.md", places.language);
   if (!error && fs::is_regular_file(readme, error) &&
       !write_run_file(making / "README.md",
-                      adapted(text_for(client_in(starter), read_file(readme))))) {
+                      adapted_text(text_for(client_in(starter), read_file(readme))))) {
     error = std::error_code(errno, std::generic_category());
   }
   if (!error && fs::exists(lab.folder / "stages")) {
@@ -134,7 +134,7 @@ void print_first_steps(const Places& places, const LabFiles& lab) {
   line(msgid("Goal"), words(lab.goal));
   line(msgid("First"), words(lab.first_step));
   line(msgid("Then"),
-       fmt::format("./lab grade {0}      {1} ./lab hint {0}", lab.id, words(msg("stuck?"))));
+       adapted("./lab grade {0}      {1} ./lab hint {0}", lab.id, words(msg("stuck?"))));
 }
 
 Message time_of(int minutes) {
@@ -193,7 +193,7 @@ int list_labs(const Places& places, bool json) {
     }
   }
   const LabFiles* next = next_lab(*chapters, progress);
-  fmt::print("\n{}\n", words(next != nullptr ? msg("Next: {}", "./lab start " + next->id)
+  fmt::print("\n{}\n", words(next != nullptr ? msg("Next: {}", adapted("./lab start {}", next->id))
                                              : msg("All passed.")));
   return 0;
 }

@@ -2,12 +2,13 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <chrono>
+
 #include "labs/cli/command_kit.h"
 #include "labs/cli/commands.h"
 #include "labs/grader/course/jdk.h"
+#include "labs/local/os/installation.h"
 #include "labs/local/os/process.h"
-
-#include <chrono>
 
 namespace kraftlab {
 namespace {
@@ -52,7 +53,7 @@ int examine_machine(const Places& places) {
   for (const char* tool : {"kafka-server-start.sh", "kafka-storage.sh", "kafka-topics.sh"}) {
     examination.check(Must, access((places.dist / "bin" / tool).c_str(), X_OK) == 0,
                       fmt::format("{}/bin/{}", short_path(places, places.dist), tool),
-                      "./lab build");
+                      adapted("./lab build"));
   }
   for (const fs::path& folder : {places.state, places.work()}) {
     examination.check(Must, writable(folder), short_path(places, folder) + " is writable",
@@ -74,8 +75,9 @@ int examine_machine(const Places& places) {
   examination.check(Nice, why_no_jdk(places.labs()).empty(), "JDK 17 or later, for solutions in Java",
                     "apt-get install default-jdk-headless");
   examination.check(Nice, on_path("kcat"), "kcat, to inspect topics", "apt-get install kcat");
-  fmt::print("\n{}\n", examination.failed() ? "Fix what is MISSING, then run ./lab doctor again."
-                                            : "This machine has everything that the labs require.");
+  fmt::print("\n{}\n", examination.failed()
+                           ? adapted("Fix what is MISSING, then run ./lab doctor again.")
+                           : "This machine has everything that the labs require.");
   return examination.failed() ? 1 : 0;
 }
 

@@ -17,6 +17,7 @@
 #include "labs/grader/story/teller.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/recorded_run.h"
+#include "labs/local/os/installation.h"
 #include "labs/local/os/text_columns.h"
 #include "labs/local/os/text_file.h"
 #include "labs/local/os/words.h"
@@ -260,7 +261,7 @@ int verify_run(const Places& places, const std::string& file, const GradeOptions
     return refuse(judge_recorded(*history, *evidence, "").trouble.english(), options.json);
   }
   if (condition == Condition::Unsealed) {
-    fmt::print(stderr, "lab: {}\n", unsealed_note);
+    print_error(unsealed_note);
   }
   const int judged = replay_run(places, file, options.json);
   const bool is_same_task = origin == Origin::SameTask;

@@ -23,6 +23,7 @@
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/recorded_run.h"
 #include "labs/grader/verdict/rule.h"
+#include "labs/local/os/installation.h"
 #include "labs/local/os/learner_file.h"
 #include "labs/local/os/text_columns.h"
 #include "labs/local/os/text_file.h"
@@ -49,7 +50,7 @@ void keep_outcome(const Places& places, const RunEnd& end, Verdict& verdict) {
   const auto kept =
       record_outcome(evidence_path(places.runs(), verdict.run_id), end, verdict.outcome);
   if (!kept) {
-    fmt::print(stderr, "lab: the evidence will not have this verdict: {}\n", kept.error().message);
+    print_error(fmt::format("the evidence will not have this verdict: {}", kept.error().message));
   }
   verdict.recorded_outcome = name(verdict.outcome);
 }
@@ -62,7 +63,7 @@ void keep_verdict(const Places& places, const Verdict& verdict) {
   const auto kept =
       write_run_file(places.runs() / verdict.run_id / "verdict.json", to_json(verdict));
   if (!kept) {
-    fmt::print(stderr, "lab: the console will not show this verdict: {}\n", kept.error().message);
+    print_error(fmt::format("the console will not show this verdict: {}", kept.error().message));
   }
 }
 
@@ -199,8 +200,8 @@ Result<Graded> plan_of(const Places& places, const std::string& wanted,
   TRY(check_saved_files(plan.solution, code->make_data(0)));
   if (!fs::exists(plan.solution / "run")) {
     return kafka::fail(kafka::ErrorCode::InvalidRequest,
-                       fmt::format("{}/run does not exist; begin with ./lab start {}",
-                                   short_path(places, plan.solution), lab.id));
+                       adapted("{}/run does not exist; begin with ./lab start {}",
+                               short_path(places, plan.solution), lab.id));
   }
   TRY(is_startable(plan.solution / "run"));
   return Graded{std::move(lab), code, std::move(plan)};
@@ -230,9 +231,9 @@ VerdictLine next_after(const Places& places, const Graded& graded) {
   const auto chapters = load_chapters(places.labs());  // if that fails, ./lab list says why
   const LabFiles* next =
       chapters ? next_lab(*chapters, progress_of(places), graded.lab.id) : nullptr;
-  const std::string onward = next != nullptr ? fmt::format("./lab start {}: {}", next->id,
-                                                           translation_of(places, next)(next->title))
-                                             : "./lab list";
+  const std::string onward = next != nullptr ? adapted("./lab start {}: {}", next->id,
+                                                       translation_of(places, next)(next->title))
+                                             : adapted("./lab list");
   return {msg("next"), joined({verbatim(onward), solutions}, "   ·   ")};
 }
 
@@ -266,7 +267,7 @@ int grade_lab(const Places& places, const std::string& wanted, const GradeOption
   const Translation words = translation_of(places, &graded->lab);
   if (!graded->plan.quiet) {
     graded->plan.announce = [&](const Message& line) {
-      fmt::print(stderr, "lab: {}\n", folded(words(line), columns_of_output(), 5));
+      print_error(folded(words(line), columns_of_output(), 5));
     };
   }
   Outcome worst = Outcome::Pass;
@@ -299,7 +300,7 @@ int grade_lab(const Places& places, const std::string& wanted, const GradeOption
     }
     worst = verdict.outcome == Outcome::Pass || worst == Outcome::Fail ? worst : verdict.outcome;
     if (options.solution.empty() && !note_progress(places, verdict)) {
-      fmt::print(stderr, "lab: your progress could not be written to {}\n", places.state.string());
+      print_error(fmt::format("your progress could not be written to {}", places.state.string()));
     }
   }
   return exit_status(worst);

@@ -8,7 +8,6 @@
 #include "labs/cli/command_kit.h"
 #include "labs/cli/grade_event_mark.h"
 #include "labs/grader/model/json_text.h"
-#include "labs/local/os/installation.h"
 
 namespace kraftlab {
 namespace {
@@ -52,7 +51,7 @@ bool GradeEvents::take(const Places& places, const Verdict& verdict) {
 Verdict translated(const Places& places, Verdict verdict) {
   const auto lab = find(places, verdict.lab);
   const Translation words = translation_of(places, lab ? &*lab : nullptr);
-  const auto translate = [&](Message& message) { message = verbatim(adapted(words(message))); };
+  const auto translate = [&](Message& message) { message = verbatim(words(message)); };
   translate(verdict.trouble);
   translate(verdict.program);
   for (Finding& finding : verdict.findings) {

@@ -9,6 +9,7 @@
 #include "labs/cli/lab_material.h"
 #include "labs/grader/course/client_text.h"
 #include "labs/grader/course/solution_client.h"
+#include "labs/local/os/installation.h"
 #include "labs/local/os/text_file.h"
 
 namespace kraftlab {
@@ -81,7 +82,7 @@ std::vector<std::string> hints_of(const Places& places, const LabFiles& lab) {
       return hints;
     }
     const std::string text = read_file(in_language(file, places.language));
-    hints.push_back(text_for(client, text_for_stage(stage, text)));
+    hints.push_back(adapted_text(text_for(client, text_for_stage(stage, text))));
   }
 }
 
@@ -89,9 +90,8 @@ Result<std::vector<ReferenceSolution>> references_of(const Places& places, const
   if (!progress_of(places).passed(lab.id)) {
     return kafka::fail(
         kafka::ErrorCode::InvalidRequest,
-        fmt::format(
-            "the solutions of lab {0} unlock when you pass it; until then, try ./lab hint {0}",
-            lab.id));
+        adapted("the solutions of lab {0} unlock when you pass it; until then, try ./lab hint {0}",
+                lab.id));
   }
   if (lab.solutions.empty()) {
     return kafka::fail(

@@ -3,8 +3,6 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <array>
-#include <cstdio>
 #include <exception>
 #include <functional>
 #include <string>
@@ -40,13 +38,6 @@ std::string refuse_language(const std::string& word) {
              : fmt::format("a language is a two-letter code, like en or ru, not '{}'", word);
 }
 
-StandardOutput output_kind(const std::vector<std::string>& words) {
-  constexpr std::array data_words = {"--json",    "evidence", "export",
-                                     "modernize", "records",  "requests"};
-  const bool is_data = std::ranges::find_first_of(words, data_words) != words.end();
-  return is_data ? StandardOutput::Data : StandardOutput::Messages;
-}
-
 // What the command line said.
 class CommandLine {
  public:
@@ -73,7 +64,7 @@ class CommandLine {
 
  private:
   CLI::App* add(const char* name, std::function<int()> run) {
-    CLI::App* command = app.add_subcommand(name, adapted(command_text(table_, name, "about")));
+    CLI::App* command = app.add_subcommand(name, command_text(table_, name, "about"));
     command->callback([this, run = std::move(run)] { chosen_ = run; });
     return command;
   }
@@ -144,9 +135,9 @@ class CommandLine {
     add_list("--fault", run_.cluster.faults, "FAULT", "like 'lose Produce at request 3'");
     run->add_option("--record", run_.record, "keep the recording here, also if COMMAND succeeds")
         ->type_name("FILE");
-    run->footer(
+    run->footer(adapted(
         "COMMAND can call `kraftlab cluster` with kill, pause, cut, heal, restart or requests.\n"
-        "notes/manual/your_tests.md has these, and the syntax of faults.");
+        "notes/manual/your_tests.md has these, and the syntax of faults."));
   }
 
   void add_teacher_commands() {
@@ -248,7 +239,6 @@ int main(int argc, char** argv) {
     const std::vector<std::string> words(argv + 2, argv + argc);
     return first == "_guard" ? kraftlab::guard(words) : kraftlab::become_enclosed(words);
   }
-  kraftlab::adapt_messages(kraftlab::output_kind({argv + 1, argv + argc}));
   for (const auto commands : {kraftlab::broker_commands(), kraftlab::console_commands(), kraftlab::page_commands()}) {
     if (const auto status = kraftlab::run_service_command(commands, {argv + 1, argv + argc})) {
       return *status;
@@ -266,7 +256,7 @@ int main(int argc, char** argv) {
   try {
     return line.run();
   } catch (const std::exception& trouble) {
-    std::fprintf(stderr, "lab: %s\n", trouble.what());
+    kraftlab::print_error(trouble.what());
     return kraftlab::exit_status(kraftlab::Outcome::Inconclusive);
   }
 }

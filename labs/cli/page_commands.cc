@@ -144,14 +144,14 @@ class CoursePage {
     nlohmann::json others = nlohmann::json::array();
     for (const PageText& other : texts) {
       others.push_back(
-          {{"path", other.path}, {"shown", adapted(other.path)}, {"address", other.address}});
+          {{"path", other.path}, {"shown", adapted_text(other.path)}, {"address", other.address}});
     }
     const fs::path english = places_.root / found->path;
     const fs::path file = in_language(english, places_.language);
     return {{"text",
              {{"path", found->path},
               {"language", file == english ? "en" : places_.language},
-              {"html", html_of_markdown(adapted(text_for(client, read_file(file))))}}},
+              {"html", html_of_markdown(adapted_text(text_for(client, read_file(file))))}}},
             {"texts", others}};
   }
 
@@ -168,7 +168,7 @@ class CoursePage {
       }
       const auto usable = starter_of(lab, id);
       starters.push_back(
-          {{"id", id}, {"name", name}, {"trouble", usable ? "" : adapted(usable.error().message)}});
+          {{"id", id}, {"name", name}, {"trouble", usable ? "" : usable.error().message}});
     }
     return starters;
   }
@@ -195,7 +195,7 @@ class CoursePage {
     nlohmann::json explanations = nlohmann::json::object();
     if (const LabCode* code = find_lab(lab.id)) {
       for (const Rule& rule : code->rules) {
-        explanations[std::string(rule.id)] = adapted(words(rule.explanation));
+        explanations[std::string(rule.id)] = words(rule.explanation);
       }
     }
     return explanations;
@@ -214,7 +214,7 @@ class CoursePage {
     const size_t hint_count = hints.size();
     hints.resize(std::min<size_t>(hint_count, std::max(progress_.hints_read(files.id), 0)));
     for (std::string& hint : hints) {
-      hint = html_of_markdown(adapted(hint));
+      hint = html_of_markdown(hint);
     }
     nlohmann::json answer = summary(files);
     answer.update(text("/lab/" + files.id + (word("text").empty() ? "" : "/" + word("text")),
@@ -256,7 +256,8 @@ class CoursePage {
 Result<nlohmann::json> page_question_in(const Arguments& arguments) {
   nlohmann::json asked = parse_json(arguments.empty() ? "" : arguments.front());
   if (!asked.is_object()) {
-    return refusal("this command is the console's", "open its page of the labs: ./lab console");
+    return refusal("this command is the console's",
+                   adapted("open its page of the labs: ./lab console"));
   }
   return asked;
 }

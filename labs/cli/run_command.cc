@@ -18,6 +18,7 @@
 #include "labs/cli/command_kit.h"
 #include "labs/local/os/abstract_socket.h"
 #include "labs/local/os/descriptor.h"
+#include "labs/local/os/installation.h"
 #include "labs/local/os/local_time.h"
 #include "labs/local/os/text_file.h"
 #include "labs/local/os/words.h"
@@ -152,8 +153,9 @@ Result<> keep_recording(const Places& places, TestCluster& cluster, fs::path fil
   fs::create_directories(file.parent_path(), error);
   const std::string recording = TRY(cluster.answer("recording"));
   TRY(write_private_file(file, recording));
-  fmt::print(stderr, "To see what the broker saw: ./lab console \"{}\"\n",
-             in_double_quotes(fs::absolute(file).string()));
+  fmt::print(stderr, "{}",
+             adapted("To see what the broker saw: ./lab console \"{}\"\n",
+                     in_double_quotes(fs::absolute(file).string())));
   return {};
 }
 
@@ -201,7 +203,8 @@ Result<int> run_wrapped(const Places& places, const RunOptions& options) {
 
 int run_with_nodes(const Places& places, const RunOptions& options) {
   if (options.command.empty()) {
-    return refuse("run needs a command after --, like: ./lab run --topic orders -- go test ./...");
+    return refuse(
+        adapted("run needs a command after --, like: ./lab run --topic orders -- go test ./..."));
   }
   if (std::error_code error;
       fs::exists(options.record, error) && !fs::is_regular_file(options.record, error)) {
@@ -218,24 +221,19 @@ int order_nodes_of_run(const std::string& run, const std::string& order) {
   const Descriptor socket(connect_abstract(run, SOCK_STREAM));
   if (socket.get() < 0 || !send_whole(socket, order + "\n")) {
     return refuse(
-        fmt::format("the nodes that KRAFTLAB_RUN names do not answer: {}\n     if their "
-                    "./lab run has ended, unset that variable",
-                    std::strerror(errno)));
+        adapted("the nodes that KRAFTLAB_RUN names do not answer: {}\n     if their "
+                "./lab run has ended, unset that variable",
+                std::strerror(errno)));
   }
   std::string answer;
   while (receive_more(socket, answer)) {
   }
   const std::string rest = answer.substr(answer.find('\n') + 1);
   if (!answer.starts_with("ok\n")) {
-    return refuse(rest.empty() ? "./lab run ended before it answered" : rest);
+    return refuse(rest.empty() ? adapted("./lab run ended before it answered") : rest);
   }
-  // Data, not a message: no byte of it may change.
-  for (std::string_view left = rest; !left.empty();) {
-    const ssize_t written = write(STDOUT_FILENO, left.data(), left.size());
-    if (written < 0) {
-      return refuse(fmt::format("cannot write the output: {}", std::strerror(errno)));
-    }
-    left.remove_prefix(static_cast<size_t>(written));
+  if (std::fwrite(rest.data(), 1, rest.size(), stdout) != rest.size() || std::fflush(stdout) != 0) {
+    return refuse(fmt::format("cannot write the output: {}", std::strerror(errno)));
   }
   return 0;
 }

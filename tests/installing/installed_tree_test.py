@@ -139,6 +139,7 @@ def test_a_users_own_text_is_not_adapted(shell):
     text = "# ./lab up, notes/topic.md\nzookeeper.connect=zk:2181\nbroker.id=1\n"
     (shell.home / "server.properties").write_text(text)
     assert text.splitlines()[0] in shell("kraftlab modernize server.properties")
+    assert "there is no lab './lab notes/topic.md'" in shell("kraftlab hint './lab notes/topic.md'", status=1)
     assert "./lab up" in json.loads(shell("kraftlab replay './lab up' --json 2>/dev/null", status=1))["error"]
 
 

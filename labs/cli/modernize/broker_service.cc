@@ -10,6 +10,7 @@
 #include "labs/cli/modernize/service_commands.h"
 #include "labs/cli/modernize/shell_words.h"
 #include "labs/cli/modernize/vendors.h"
+#include "labs/local/os/installation.h"
 
 namespace kraftlab {
 namespace {
@@ -128,7 +129,7 @@ std::string BrokerService::id() const {
 std::string BrokerService::obstacle() const {
   if (!service_->unread.empty()) {
     return service_->unread.front() +
-           " cannot be read; run ./lab modernize FILE with that file in its place";
+           adapted(" cannot be read; run ./lab modernize FILE with that file in its place");
   }
   const std::string listeners = value_in(given_, "listeners");
   if (!listeners_in(listeners.empty() ? value_in(given_, "advertised.listeners") : listeners,
@@ -141,7 +142,7 @@ std::string BrokerService::obstacle() const {
     const bool is_read =
         !mount.target.starts_with("/etc/kafka/") || service_->script().contains(mount.target);
     if (mount.target.ends_with("/server.properties") && is_read) {
-      return fmt::format(
+      return adapted(
           "its settings are in {}; run ./lab modernize on that file, and mount it at "
           "/mnt/shared/config/server.properties of {}",
           mount.source, todays_image);

@@ -10,6 +10,7 @@
 #include "labs/cli/modernize/modernize.h"
 #include "labs/cli/modernize/shell_words.h"
 #include "labs/cli/modernize/text_changes.h"
+#include "labs/local/os/installation.h"
 
 namespace kraftlab {
 namespace {
@@ -73,7 +74,7 @@ std::optional<std::string> read_beside(const std::filesystem::path& file, const 
 
 void list_marks(std::string_view text) {
   if (text.contains(not_translated)) {
-    fmt::print(stderr, "lab: finish the parts marked {} by hand:\n", not_translated);
+    print_error(fmt::format("finish the parts marked {} by hand:", not_translated));
   }
   size_t number = 0;
   for (const std::string_view line : lines_in(text)) {
@@ -106,8 +107,7 @@ int modernize_text(const std::vector<std::string>& words) {
   }
   const bool is_changed = made->text != text;
   if (is_changed && format.encoding != kafka::TextEncoding::Utf8) {
-    fmt::print(stderr,
-               "lab: the old text is in UTF-16; the new one is in UTF-8, which Kafka reads\n");
+    print_error("the old text is in UTF-16; the new one is in UTF-8, which Kafka reads");
     format = {};
   }
   const std::string bytes = kafka::encode_user_text(is_changed ? made->text : verbatim, format);
@@ -122,7 +122,7 @@ int modernize_text(const std::vector<std::string>& words) {
         "modernize reads compose files, properties files and command lines");
   }
   if (!is_changed && !text.contains(not_translated)) {
-    fmt::print(stderr, "lab: nothing was changed: no line needs a change for Kafka 4\n");
+    print_error("nothing was changed: no line needs a change for Kafka 4");
   }
   return 0;
 }

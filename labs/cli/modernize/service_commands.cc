@@ -8,6 +8,7 @@
 #include "broker/base/text.h"
 #include "labs/cli/modernize/shell_words.h"
 #include "labs/cli/modernize/vendors.h"
+#include "labs/local/os/installation.h"
 
 namespace kraftlab {
 namespace {
@@ -36,8 +37,8 @@ bool check_scripts(const Service& service, const OldCluster& cluster, const Read
   for (const auto& [file, text] : mounted_scripts(service, read_file)) {
     if (!text || for_cluster(*text, cluster, Place::OldImage).text != *text) {
       changes.mark(service.path(),
-                   fmt::format("{} {}; run ./lab modernize on that file", file,
-                               text ? "uses ZooKeeper or an old option" : "cannot be read here"));
+                   adapted("{} {}; run ./lab modernize on that file", file,
+                           text ? "uses ZooKeeper or an old option" : "cannot be read here"));
     }
     all_run = all_run && text && runs_in_todays_image(*text) &&
               for_cluster(*text, cluster, Place::TodaysImage).text == *text;

@@ -197,7 +197,8 @@ json order_cluster(std::filesystem::path program, const std::string& order, json
     throw Refusal(404, fmt::format("nothing called '{}' can be done to a node", order));
   }
   if (program.empty()) {
-    throw Refusal(409, "these nodes are not of ./lab cluster", "start such nodes: ./lab cluster 3");
+    throw Refusal(409, adapted("these nodes are not of ./lab cluster"),
+                  "start such nodes: ./lab cluster 3");
   }
   std::vector<std::string> words = {program.string(), "cluster", std::string(known->word)};
   add_node(words, wanted, "node");

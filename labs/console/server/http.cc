@@ -46,7 +46,7 @@ Answer answer_of(const json& value, int status) {
 }
 
 Answer answer_of(const Refusal& refusal) {
-  return answer_of({{"error", adapted(refusal.what())}, {"next", adapted(refusal.next())}},
+  return answer_of({{"error", refusal.what()}, {"next", adapted_text(refusal.next())}},
                    refusal.status());
 }
 

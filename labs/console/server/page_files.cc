@@ -75,10 +75,10 @@ std::string adapted_script(const std::string& script) {
   if (!installed) {
     return script;
   }
-  return adapted({.command = script_escaped(installed->command),
-                  .root = installed->root,
-                  .root_word = script_escaped(installed->root_word)},
-                 script);
+  return adapted_text({.command = script_escaped(installed->command),
+                       .root = installed->root,
+                       .root_word = script_escaped(installed->root_word)},
+                      script);
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include "labs/grader/classroom/handed_in.h"
 #include "labs/grader/run/run.h"
 #include "labs/grader/verdict/check.h"
+#include "labs/local/os/installation.h"
 #include "labs/local/os/text_file.h"
 
 namespace kraftlab {
@@ -90,7 +91,7 @@ int collect_work(const Places& places, const fs::path& folder) {
     count += *collected ? 1 : 0;
   }
   if (count == 0) {
-    return refuse("you have nothing to hand in yet; begin with ./lab start 01");
+    return refuse(adapted("you have nothing to hand in yet; begin with ./lab start 01"));
   }
   fmt::print("Your work on {} is now in {}. Hand in this folder.\n", counted(count, "lab"),
              folder.string());

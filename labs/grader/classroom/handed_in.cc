@@ -12,6 +12,7 @@
 #include "broker/io/user_file.h"
 #include "labs/grader/model/seal.h"
 #include "labs/grader/verdict/recorded_run.h"
+#include "labs/local/os/installation.h"
 #include "labs/local/os/text_file.h"
 
 namespace kraftlab {
@@ -152,8 +153,9 @@ HandedIn judge_evidence(const fs::path& file) {
     return refused(std::move(row), "INCONCLUSIVE", "the evidence cannot be read: it is too large");
   }
   if (access(file.c_str(), R_OK) != 0) {
-    return refused(std::move(row), "INCONCLUSIVE",
-                   "only its owner may read the evidence; ./lab export --to makes a copy to hand in");
+    return refused(
+        std::move(row), "INCONCLUSIVE",
+        adapted("only its owner may read the evidence; ./lab export --to makes a copy to hand in"));
   }
   const std::string bytes = read_file(file);
   if (!bytes.starts_with(kafka::evidence::magic)) {

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "labs/grader/language/message.h"
+#include "labs/grader/language/mo_file.h"
 
 namespace kraftlab {
 
@@ -23,8 +24,7 @@ std::string language_of(const std::string& wanted);
 // README.ru.md for README.md, where there is one.
 std::filesystem::path in_language(const std::filesystem::path& file, const std::string& language);
 
-// Looks messages up with libintl. A lookup changes the environment for a moment, so no other thread
-// may read the environment meanwhile.
+// Messages as a person reads them: in their language, and adapted to the installation.
 class Translation {
  public:
   Translation() = default;  // English
@@ -38,10 +38,10 @@ class Translation {
   std::string operator()(std::string_view id) const;
 
  private:
-  const char* look_up(const char* id, const char* plural_id, uint64_t count) const;
+  std::string look_up(std::string_view id, const char* plural_id, uint64_t count) const;
 
   std::string language_;
-  std::vector<std::string> domains_;
+  std::vector<MoFile> catalogs_;
 };
 
 }  // namespace kraftlab

@@ -40,7 +40,7 @@ struct Count {
 class Message {
  public:
   // The text for an id, as ngettext() chooses it. `plural_id` is null if the message has no count.
-  using Lookup = std::function<const char*(const char* id, const char* plural_id, uint64_t count)>;
+  using Lookup = std::function<std::string(const char* id, const char* plural_id, uint64_t count)>;
 
   Message() = default;
   Message(const char* id, const char* plural_id, std::initializer_list<Message> arguments);

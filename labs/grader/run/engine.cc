@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "labs/grader/run/topic_setup.h"
+#include "labs/local/os/installation.h"
 #include "labs/local/os/places.h"
 #include "labs/local/os/user_settings.h"
 
@@ -48,7 +49,7 @@ Result<KafkaEngine> find_kafka(const fs::path& state) {
   }
   if (access(engine.proxy.c_str(), X_OK) != 0) {
     return kafka::fail(kafka::ErrorCode::InvalidConfig,
-                       fmt::format("{} is not built: ./lab build", engine.proxy.string()));
+                       adapted("{} is not built: ./lab build", engine.proxy.string()));
   }
   if (!engine.scratch.empty()) {
     return engine;
@@ -56,9 +57,9 @@ Result<KafkaEngine> find_kafka(const fs::path& state) {
   if (!fs::is_directory(engine.libs)) {
     return kafka::fail(
         kafka::ErrorCode::InvalidConfig,
-        fmt::format("Apache Kafka's jars are not in {}: ./lab test --all fetches them; or set "
-                    "KRAFTLAB_KAFKA_LIBS to the `libs` folder of a Kafka installation",
-                    engine.libs.string()));
+        adapted("Apache Kafka's jars are not in {}: ./lab test --all fetches them; or set "
+                "KRAFTLAB_KAFKA_LIBS to the `libs` folder of a Kafka installation",
+                engine.libs.string()));
   }
   if (java().empty()) {
     return kafka::fail(kafka::ErrorCode::InvalidConfig,

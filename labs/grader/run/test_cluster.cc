@@ -18,6 +18,7 @@
 #include "labs/grader/run/recorded_json.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/topic_setup.h"
+#include "labs/local/os/installation.h"
 #include "labs/local/os/text_file.h"
 #include "labs/local/os/words.h"
 #include "labs/local/services/broker_process.h"
@@ -58,7 +59,7 @@ Result<std::string> property_line(const std::string& setting) {
   if (known == nullptr) {
     return refusal(
         fmt::format("a broker has no setting '{}'", name),
-        "notes/manual/configuration.md lists them; a topic's settings go with the topic");
+        adapted("notes/manual/configuration.md lists them; a topic's settings go with the topic"));
   }
   if (is_set_by_cluster(name)) {
     return refusal(fmt::format("{} cannot be set: a test's nodes get their own", name));
@@ -122,7 +123,7 @@ Result<> TestCluster::plan_faults(const TestClusterPlan& plan) {
     if (!parsed) {
       const std::string& why = parsed.error().message;  // it begins with the broker's setting
       return refusal("the fault " + why.substr(why.find('"')),
-                     "notes/manual/your_tests.md has the syntax");
+                     adapted("notes/manual/your_tests.md has the syntax"));
     }
     for (const kafka::Fault& fault : parsed->faults()) {
       if (fault.action == kafka::FaultAction::Crash) {

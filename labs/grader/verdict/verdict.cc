@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "labs/local/os/installation.h"
 #include "labs/local/os/text_columns.h"
 
 namespace kraftlab {
@@ -61,7 +62,7 @@ std::string render_pass(const Verdict& verdict, const Style& style,
     }
   }
   add_line(out, style, msg("program"), verdict.program);
-  add_line(out, style, msg("evidence"), verbatim(fmt::format("./lab evidence {}", verdict.run_id)));
+  add_line(out, style, msg("evidence"), verbatim(adapted("./lab evidence {}", verdict.run_id)));
   add_more(out, style, more);
   return out + fmt::format("{}PASS{}  {} {}   seed {}\n", begin, end, verdict.lab, verdict.title,
                            verdict.seed);
@@ -112,10 +113,9 @@ std::string render_fail(const Verdict& verdict, const Finding& finding, const St
     add_line(out, style, msg("also"),
              is_wrong_too ? joined({verbatim(other.rule), other.saw}, ": ") : Message());
   }
-  add_line(
-      out, style, msg("next"),
-      verbatim(fmt::format("./lab explain {}   ·   ./lab hint {}", finding.rule, verdict.lab)));
-  add_line(out, style, msg("evidence"), verbatim(fmt::format("./lab evidence {}", verdict.run_id)));
+  add_line(out, style, msg("next"),
+           verbatim(adapted("./lab explain {}   ·   ./lab hint {}", finding.rule, verdict.lab)));
+  add_line(out, style, msg("evidence"), verbatim(adapted("./lab evidence {}", verdict.run_id)));
   add_line(out, style, msg("again"),
            msg("./lab grade {} --seed {}   the same data and faults", verdict.lab, verdict.seed));
   add_more(out, style, more);

@@ -9,6 +9,7 @@
 #include <random>
 
 #include "broker/base/text.h"
+#include "labs/local/os/installation.h"
 #include "labs/local/os/places.h"
 #include "labs/local/os/process.h"
 #include "labs/local/os/text_file.h"
@@ -208,9 +209,8 @@ Result<std::string> Cluster::ask_links(const std::string& order) {
     return "";
   }
   if (!links_) {
-    return kafka::fail(
-        kafka::ErrorCode::InvalidRequest,
-        fmt::format("the cluster is not running. Start it: ./lab cluster {}", size()));
+    return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                       adapted("the cluster is not running. Start it: ./lab cluster {}", size()));
   }
   const fs::path answer = folder_ / fmt::format("order-{}.log", getpid());
   TRY(write_run_file(answer, ""));

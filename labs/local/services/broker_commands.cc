@@ -9,6 +9,7 @@
 #include <ctime>
 #include <sstream>
 
+#include "labs/local/os/installation.h"
 #include "labs/local/os/learner_file.h"
 #include "labs/local/os/text_file.h"
 #include "labs/local/os/words.h"
@@ -84,7 +85,7 @@ Result<uint16_t> port_argument(const Arguments& arguments) {
                         ? number_in(arguments[0], 1, 65534)
                         : std::nullopt;
   if (!port) {
-    return refusal("this is one step of ./lab up, and takes a port from 1 to 65534");
+    return refusal(adapted("this is one step of ./lab up, and takes a port from 1 to 65534"));
   }
   return static_cast<uint16_t>(*port);
 }
@@ -101,7 +102,7 @@ Result<int> check_ports(const Places& places, const Arguments& arguments) {
     // Below 1024 a port may be forbidden instead of taken. Then the broker says so.
     if (const std::string owner = port_owner(port); port >= 1024 || !owner.empty()) {
       return refusal(fmt::format("port {} on 127.0.0.1 is already in use{}", port, owner),
-                     "stop it, or use another port: ./lab up --port 19092");
+                     adapted("stop it, or use another port: ./lab up --port 19092"));
     }
   }
   return 0;
@@ -174,10 +175,10 @@ Result<> start_broker(const Places& places) {
   if (!await_end(broker, folder / "pid", steady_clock::now())) {
     return refusal(
         fmt::format("the broker is still not ready after {} s", broker_start_max.count()),
-        "its log: ./lab logs");
+        adapted("its log: ./lab logs"));
   }
   print_last_errors(log);
-  return refusal("the broker did not start", "its whole log: ./lab logs");
+  return refusal("the broker did not start", adapted("its whole log: ./lab logs"));
 }
 
 Result<int> up(const Places& places, const Arguments& arguments) {
@@ -188,9 +189,9 @@ Result<int> up(const Places& places, const Arguments& arguments) {
     if (changes_security) {
       return refusal(
           fmt::format("the broker is already up, {} --secure", is_secure ? "without" : "with"),
-          fmt::format("restart it, and its data stays: ./lab down; ./lab up{}{}",
-                      is_secure ? " --secure" : "",
-                      port == usual_port ? "" : fmt::format(" --port {}", port)));
+          adapted("restart it, and its data stays: ./lab down; ./lab up{}{}",
+                  is_secure ? " --secure" : "",
+                  port == usual_port ? "" : fmt::format(" --port {}", port)));
     }
     fmt::print("The broker is already up (pid {}).\n", broker->pid());
   } else {
@@ -209,7 +210,7 @@ Result<int> up(const Places& places, const Arguments& arguments) {
              security_remark(places), data_folder(places), in_double_quotes(places.dist.string()),
              address);
   fmt::print("{}", is_secure ? secure_first_steps(places)
-                             : fmt::format(first_steps, styled("1", "./lab start 01")));
+                             : adapted(first_steps, styled("1", adapted("./lab start 01"))));
   return 0;
 }
 
@@ -224,14 +225,13 @@ Result<int> down(const Places& places, const Arguments&) {
   }
   ask_to_stop(*broker);
   if (!await_end(*broker, broker_folder(places) / "pid", steady_clock::now() + broker_stop_max)) {
-    return refusal(
-        fmt::format("the broker (pid {}) did not stop within {} s", broker->pid(),
-                    broker_stop_max.count()),
-        fmt::format("look at ./lab logs, then: kill -9 {} (nothing acknowledged is lost)",
-                    broker->pid()));
+    return refusal(fmt::format("the broker (pid {}) did not stop within {} s", broker->pid(),
+                               broker_stop_max.count()),
+                   adapted("look at ./lab logs, then: kill -9 {} (nothing acknowledged is lost)",
+                           broker->pid()));
   }
-  fmt::print("Stopped. Its data stays in {}; ./lab up{} starts it again.\n", data_folder(places),
-             is_broker_secure(places) ? " --secure" : "");
+  fmt::print("{}", adapted("Stopped. Its data stays in {}; ./lab up{} starts it again.\n",
+                           data_folder(places), is_broker_secure(places) ? " --secure" : ""));
   return 0;
 }
 
@@ -248,7 +248,7 @@ std::string time_of_writing(const fs::path& file) {
 Result<int> status(const Places& places, const Arguments&) {
   const auto broker = find_broker(places);
   if (!broker) {
-    fmt::print("The broker is not running. Start it: ./lab up\n");
+    fmt::print("{}", adapted("The broker is not running. Start it: ./lab up\n"));
     return status_when_down;
   }
   const std::string address = broker_address(places);
@@ -272,7 +272,7 @@ Result<int> status(const Places& places, const Arguments&) {
 Result<int> logs(const Places& places, const Arguments& arguments) {
   const fs::path log = broker_folder(places) / "server.log";
   if (!fs::exists(log)) {
-    return refusal("there is no log yet", "start the broker: ./lab up");
+    return refusal("there is no log yet", adapted("start the broker: ./lab up"));
   }
   const bool follow = !arguments.empty();
   if (follow && arguments[0] != "-f" && arguments[0] != "--follow") {
@@ -296,7 +296,7 @@ Result<int> reset_broker(const Places& places, const Arguments& arguments) {
   TRY(down(places, {}));
   fs::remove_all(broker_folder(places) / "data");
   fs::remove_all(broker_folder(places) / "live");
-  fmt::print("The broker's data is deleted. ./lab up starts an empty broker.\n");
+  fmt::print("{}", adapted("The broker's data is deleted. ./lab up starts an empty broker.\n"));
   return 0;
 }
 

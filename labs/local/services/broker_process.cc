@@ -5,6 +5,7 @@
 
 #include "broker/base/text.h"
 #include "labs/grader/language/recorded_text.h"
+#include "labs/local/os/installation.h"
 #include "labs/local/os/text_file.h"
 #include "labs/local/os/user_settings.h"
 
@@ -20,7 +21,7 @@ Result<std::string> new_cluster_id(const fs::path& dist) {
   if (made.exit_code != 0) {
     return kafka::fail(
         kafka::ErrorCode::KafkaStorageError,
-        "kafka-storage.sh random-uuid failed\n     ./lab build builds what is missing");
+        adapted("kafka-storage.sh random-uuid failed\n     ./lab build builds what is missing"));
   }
   return std::string(kafka::trim(made.text));
 }

@@ -7,6 +7,7 @@
 
 #include "broker/base/text.h"
 #include "labs/local/os/certificates.h"
+#include "labs/local/os/installation.h"
 #include "labs/local/os/learner_file.h"
 #include "labs/local/os/text_file.h"
 #include "labs/local/os/utf8.h"
@@ -182,7 +183,7 @@ Result<std::string> prepare_security(const Places& places, const std::string& ad
 }
 
 std::string secure_first_steps(const Places& places) {
-  return fmt::format(secure_steps, in_double_quotes(secure_folder(places).string()));
+  return adapted(secure_steps, in_double_quotes(secure_folder(places).string()));
 }
 
 }  // namespace kraftlab

@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <sstream>
 
+#include "labs/local/os/installation.h"
 #include "labs/local/os/text_file.h"
 #include "labs/local/os/words.h"
 
@@ -14,7 +15,7 @@ namespace {
 
 int report_failure(const std::string& message) {
   const size_t first_line = std::min(message.find('\n'), message.size());
-  fmt::print(stderr, "{}{}\n", styled("31", "lab: " + message.substr(0, first_line)),
+  fmt::print(stderr, "{}{}\n", styled("31", with_program_name(message.substr(0, first_line))),
              message.substr(first_line));
   return 1;
 }
@@ -43,7 +44,7 @@ std::optional<int> run_service_command(std::span<const ServiceCommand> commands,
 }
 
 std::string command_table(const Places& places) {
-  return read_file(places.labs() / "cli/commands.txt");
+  return adapted_text(read_file(places.labs() / "cli/commands.txt"));
 }
 
 std::string command_text(std::string_view table, std::string_view command, std::string_view key) {

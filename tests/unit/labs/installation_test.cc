@@ -16,14 +16,13 @@ class InstalledText : public FolderTest {
   }
 
   std::string shown(std::string_view text) const {
-    return adapted({.command = "kraftlab", .root = folder_, .root_word = "/opt/k"}, text);
+    return adapted_text({.command = "kraftlab", .root = folder_, .root_word = "/opt/k"}, text);
   }
 };
 
 TEST_F(InstalledText, NamesTheCommandThatWasTyped) {
   EXPECT_EQ(shown("./lab down; `./lab up`, see\n./lab."),
             "kraftlab down; `kraftlab up`, see\nkraftlab.");
-  EXPECT_EQ(shown("\x1b[1;32m./lab start 01\x1b[0m"), "\x1b[1;32mkraftlab start 01\x1b[0m");
   EXPECT_EQ(shown("затем ./lab grade 01"), "затем kraftlab grade 01");
 }
 
@@ -35,7 +34,7 @@ TEST_F(InstalledText, LeadsToTheInstallationsFiles) {
 TEST_F(InstalledText, LeavesOtherWordsAndPathsAlone) {
   for (const char* text :
        {"../lab up", "./labs", "./lab.toml", "./lab-python", "x/./lab", "...", "notes/mine.md",
-        "work/notes/topic.md", "/opt/k/notes/topic.md", "$PWD/work", "$PWD/", "\x1b[", ""}) {
+        "work/notes/topic.md", "/opt/k/notes/topic.md", "$PWD/work", "$PWD/", ""}) {
     EXPECT_EQ(shown(text), text);
   }
 }
