@@ -2,39 +2,31 @@
 
 #include <algorithm>
 
+#include "labs/grader/model/action.h"
+
 namespace kraftlab {
 namespace {
 
-Message why_port_is_closed(const std::vector<std::string>& listeners, const std::string& port) {
-  const auto listener = std::ranges::find_if(
-      listeners, [&](const std::string& one) { return one.ends_with(":" + port); });
-  if (listener == listeners.end()) {
+Message why_port_is_closed(const std::vector<action::Listens>& listeners, const std::string& port) {
+  const auto found = std::ranges::find_if(
+      listeners, [&](const action::Listens& one) { return one.listener.ends_with(":" + port); });
+  if (found == listeners.end()) {
     return msg("no listener in KAFKA_LISTENERS has the container's port {}", port);
   }
-  if (listener->starts_with("CONTROLLER:")) {
+  const std::string& listener = found->listener;
+  if (listener.starts_with("CONTROLLER:")) {
     return msg("port {} belongs to the controller. Clients need another listener", port);
   }
-  if (listener->contains("//localhost:") || listener->contains("//127.0.0.1:")) {
+  if (listener.contains("//localhost:") || listener.contains("//127.0.0.1:")) {
     return msg(
         "{} accepts connections only from the broker's own container. Leave out the host "
         "in KAFKA_LISTENERS",
-        *listener);
+        listener);
   }
   return {};
 }
 
 }  // namespace
-
-std::vector<std::string> deeds_with_prefix(const Model& model, const std::string& prefix) {
-  std::vector<std::string> found;
-  for (const Deed& deed : model.deeds) {
-    if (deed.text.starts_with(prefix) &&
-        std::ranges::count(found, deed.text.substr(prefix.size())) == 0) {
-      found.push_back(deed.text.substr(prefix.size()));
-    }
-  }
-  return found;
-}
 
 std::string canonical_address(const std::string& address) {
   return address.starts_with("127.0.0.1:") ? "localhost" + address.substr(address.find(':'))
@@ -55,7 +47,7 @@ Message why_unreachable(const Model& model, const std::string& place, const std:
                      "machine, connect to a published port on localhost")
                : msg("from your machine, only localhost leads to the published ports");
   }
-  const auto listeners = deeds_with_prefix(model, "the broker listens on ");
+  const auto listeners = actions_of<action::Listens>(model);
   if (listeners.empty()) {
     return {};
   }
@@ -63,22 +55,26 @@ Message why_unreachable(const Model& model, const std::string& place, const std:
   if (place == "inside") {
     return why_port_is_closed(listeners, port);
   }
-  const auto targets = deeds_with_prefix(model, "compose publishes " + port + ":");
-  return targets.empty() ? msg("port {} is not published. Under ports:, your machine's port comes "
-                               "first, then the container's",
-                               port)
-                         : why_port_is_closed(listeners, targets.front());
+  for (const auto& [host_port, container_port] : actions_of<action::Publishes>(model)) {
+    if (host_port == port) {
+      return why_port_is_closed(listeners, container_port);
+    }
+  }
+  return msg(
+      "port {} is not published. Under ports:, your machine's port comes first, then the "
+      "container's",
+      port);
 }
 
 bool is_cut_off(const Model& model, const std::string& place) {
-  const auto listeners = deeds_with_prefix(model, "the broker listens on ");
+  const auto listeners = actions_of<action::Listens>(model);
   const auto is_open = [&](const std::string& address) {
     return why_port_is_closed(listeners, address.substr(address.rfind(':') + 1)).empty();
   };
   return !listeners.empty() &&
-         std::ranges::none_of(
-             place == "inside" ? listeners : deeds_with_prefix(model, "compose publishes "),
-             is_open);
+         (place == "inside" ? std::ranges::none_of(listeners, is_open, &action::Listens::listener)
+                            : std::ranges::none_of(actions_of<action::Publishes>(model), is_open,
+                                                   &action::Publishes::container_port));
 }
 
 }  // namespace kraftlab

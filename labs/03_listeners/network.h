@@ -8,9 +8,6 @@
 
 namespace kraftlab {
 
-// The rest of each deed that has this prefix; in order, each once.
-std::vector<std::string> deeds_with_prefix(const Model& model, const std::string& prefix);
-
 // "127.0.0.1:9092" is "localhost:9092", as in the deeds.
 std::string canonical_address(const std::string& address);
 

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <set>
 
 #include "labs/03_listeners/network.h"
 #include "labs/grader/language/recorded_text.h"
@@ -49,13 +50,21 @@ std::vector<T> from_place(std::vector<T> facts, const std::string& place) {
   return facts;
 }
 
-std::string deed_beginning(const Model& model, const std::string& begin) {
-  const auto found = deeds_with_prefix(model, begin);
-  return found.empty() ? "" : found.front();
+// "HOST: there is no such name", of the first name that the place did not find; empty: none.
+std::string failed_lookup(const Model& model, const std::string& place) {
+  const auto lookups = actions_of<action::LookupFailed>(model);
+  const auto found = std::ranges::find(lookups, place, &action::LookupFailed::place);
+  return found == lookups.end() ? "" : fmt::format(no_such_name, found->host);
 }
 
 std::vector<std::string> dialled_by(const Model& model, const std::string& place) {
-  return deeds_with_prefix(model, place + " dials ");
+  std::vector<std::string> addresses;
+  for (const auto& [from, address] : actions_of<action::Dialled>(model)) {
+    if (from == place && std::ranges::count(addresses, address) == 0) {
+      addresses.push_back(address);
+    }
+  }
+  return addresses;
 }
 
 bool has_dialled(const Model& model, const std::string& place, const std::string& address) {
@@ -65,16 +74,22 @@ bool has_dialled(const Model& model, const std::string& place, const std::string
 // What is odd about a valid compose file, to be said behind what was seen.
 Message with_compose_remarks(const Message& saw, const Model& model) {
   std::vector<Message> parts = {saw};
-  for (const std::string& remark : deeds_with_prefix(model, "compose remark: ")) {
-    parts.push_back(message_in_text(remark));
+  std::set<std::string> said;
+  for (const auto& [remark] : actions_of<action::ComposeRemark>(model)) {
+    if (said.insert(remark).second) {
+      parts.push_back(message_in_text(remark));
+    }
   }
   return joined(parts, "; compose.yml, ");
 }
 
 Finding broker_starts(const Model& model) {
   const Message expected = msg("the broker starts with the settings in compose.yml");
-  for (const char* who : {"compose refused: ", "broker refused: "}) {
-    if (const std::string why = deed_beginning(model, who); !why.empty()) {
+  for (const Deed& deed : model.deeds) {
+    const auto compose = action_in<action::ComposeRefused>(deed);
+    const auto broker = action_in<action::BrokerRefused>(deed);
+    if (compose || broker) {
+      const std::string& why = compose ? compose->why : broker->why;
       // The run has an address of its own: whoever has the port listens on all addresses.
       if (why.find("is already in use") != std::string::npos) {
         Finding finding;
@@ -86,7 +101,7 @@ Finding broker_starts(const Model& model) {
       return fail_with(
           {expected,
            message_in_text(told(why)),
-           std::string_view(who).starts_with("compose")
+           compose
                ? msg("docker compose config shows how Docker Compose reads the file. The grader "
                      "uses `environment:` and `ports:` of the service `broker`")
                : msg("correct that property in compose.yml. Each listener needs its own name and "
@@ -114,7 +129,7 @@ Failure bootstrap_failure(const Model& model, const std::string& place, const Me
             model),
         why.empty() ? msg("connect without TLS, and set {} to $CLIENT_ID", terms::client_id) : why};
   }
-  if (const std::string name = deed_beginning(model, place + " looks up "); !name.empty()) {
+  if (const std::string name = failed_lookup(model, place); !name.empty()) {
     return {expected, msg("{} looks up {}", place, message_in_text(name)),
             why_unreachable(model, place, name)};
   }
@@ -136,7 +151,8 @@ Finding bootstrap_is_reached(const Model& model) {
       return model.exchanges.at(request.frame - 1).listener == "CONTROLLER";
     });
     if (requests.empty()) {
-      const bool has_tried = !deeds_with_prefix(model, place + " ").empty();
+      const bool has_tried =
+          !dialled_by(model, place).empty() || !failed_lookup(model, place).empty();
       return fail_with(bootstrap_failure(model, place, expected),
                        has_tried && is_cut_off(model, place));
     }
@@ -191,7 +207,7 @@ Finding told_well(const Model& model, const std::string& place, std::string_view
     if (why.empty()) {
       continue;
     }
-    const std::string looked = deed_beginning(model, place + " looks up ");
+    const std::string looked = failed_lookup(model, place);
     const Message lookup =
         looked.empty() ? Message() : msg("{} looks up {}", place, message_in_text(looked));
     return fail_with({expected, joined({line_of(told), lookup}, "; "),

@@ -131,12 +131,8 @@ RunData make_data(uint64_t seed) {
 
 // The tool that was to do the program's work; empty: none.
 std::string hidden_tool(const Model& model) {
-  for (const Deed& deed : model.deeds) {
-    if (deed.text.starts_with(hidden_tool_deed)) {
-      return deed.text.substr(std::string_view(hidden_tool_deed).size());
-    }
-  }
-  return {};
+  const auto calls = actions_of<action::HiddenToolCalled>(model);
+  return calls.empty() ? "" : calls.front().tool;
 }
 
 ExpectedTopic values_of(const std::vector<LogRecord>& records) {

@@ -4,6 +4,7 @@
 
 #include <optional>
 
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/check.h"
 
@@ -58,16 +59,16 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
-std::vector<std::string> cue(const Model& model) {
-  std::vector<std::string> deeds = {"act 3"};  // the other worker
+std::vector<Action> cue(const Model& model) {
+  std::vector<Action> deeds = {action::StartProgram{3}};  // the other worker
   if (model.fault(suspend_fault) != nullptr) {
-    deeds.insert(deeds.end(), {"suspend program 1", "act 2"});
+    deeds.insert(deeds.end(), {action::SuspendProgram{1}, action::StartProgram{2}});
   }
   if (const auto taken_over_us = takeover_time_us(model)) {
-    deeds.push_back("resume program 1");
+    deeds.emplace_back(action::ResumeProgram{1});
     if (find_program(model, suspended_program, ProgramState::Is::Ended) != nullptr &&
         model.requests.back().arrived_us > *taken_over_us + undisturbed_us) {
-      deeds.push_back("send .later to orders");
+      deeds.emplace_back(action::SendList{".later", "orders"});
     }
   }
   return deeds;

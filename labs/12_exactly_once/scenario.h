@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/model.h"
 #include "labs/grader/verdict/outcome.h"
 
@@ -26,7 +27,7 @@ inline constexpr Stage stages[] = {{"invoice", "orders", "invoices", "invoice: "
                                    {"mail", "invoices", "mails", "mail: invoice: "}};
 
 RunData make_data(uint64_t seed);
-std::vector<std::string> cue(const Model& model);
+std::vector<Action> cue(const Model& model);
 
 // For the orders that the grader has written so far.
 ExpectedTopic expected_output(const Model& model, const Stage& stage);

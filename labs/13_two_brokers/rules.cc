@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/replica_view.h"
 #include "labs/grader/run/cluster_run.h"
 #include "labs/grader/verdict/check.h"
@@ -47,7 +48,7 @@ RunData make_data(uint64_t seed) {
 }
 
 SteppedTopic payments(const Model& model) {
-  return {topic_name, {{1, "morning"}, {2, "afternoon", deed_time_us(model, "cut ")}}};
+  return {topic_name, {{1, "morning"}, {2, "afternoon", deed_time_us<action::CutLink>(model)}}};
 }
 
 // Only a leader acknowledges a record, or refuses it for lack of replicas.
@@ -58,8 +59,8 @@ bool reached_leader(const Record& record) {
 // The broker that is to die, or has died: who last took or refused a payment until then. Not "who
 // took the morning's": on a busy machine another may lead before anything is done to the brokers.
 int leader_of(const Model& model) {
-  if (const Deed* kill = find_deed(model, "kill ")) {
-    return std::stoi(kill->text.substr(5));
+  if (const auto kills = actions_of<action::KillNode>(model); !kills.empty()) {
+    return kills.front().node;
   }
   int leader = 0;
   for (const Record& record : model.sent(topic_name)) {
@@ -71,8 +72,8 @@ int leader_of(const Model& model) {
 // The first payment that the other broker took or refused after the leader's death.
 std::optional<Record> sent_to_survivor(const Model& model) {
   for (const Record& record : model.sent(topic_name)) {
-    if (record.arrived_us > deed_time_us(model, "kill ") && record.node != leader_of(model) &&
-        reached_leader(record)) {
+    if (record.arrived_us > deed_time_us<action::KillNode>(model) &&
+        record.node != leader_of(model) && reached_leader(record)) {
       return record;
     }
   }
@@ -82,15 +83,15 @@ std::optional<Record> sent_to_survivor(const Model& model) {
 // 1. The morning is over and copied: the network between the brokers is cut, the afternoon begins.
 // 2. The follower is out of the ISR, and the leader has taken or refused a payment since: it dies.
 // 3. The other has shown what it can do alone: the dead one is restarted and the network healed.
-std::vector<std::string> cue(const Model& model) {
+std::vector<Action> cue(const Model& model) {
   const int leader = leader_of(model);
-  const Deed* cut = find_deed(model, "cut ");
+  const Deed* cut = find_deed<action::CutLink>(model);
   if (cut == nullptr && (!is_written(model, payments(model), "morning") ||
                          FollowerPositions(model, topic_name).at(leader).offset <
                              std::ssize(model.run.list("morning")))) {
     return {};
   }
-  std::vector<std::string> deeds = {"cut 1 2", "act 2"};
+  std::vector<Action> deeds = {action::CutLink{1, 2}, action::StartProgram{2}};
   const bool is_alone = is_leader_alone(model, topic_name);
   const auto found_it_alone = [&](const Record& record) {
     return record.node == leader && record.handled_us >= cut->time_us &&
@@ -99,23 +100,23 @@ std::vector<std::string> cue(const Model& model) {
   if (cut == nullptr || std::ranges::none_of(model.sent(topic_name), found_it_alone)) {
     return deeds;
   }
-  deeds.push_back(fmt::format("kill {}", leader));
+  deeds.emplace_back(action::KillNode{leader});
   if (sent_to_survivor(model)) {
-    deeds.insert(deeds.end(), {"heal", fmt::format("restart {}", leader)});
+    deeds.insert(deeds.end(), {action::HealAll{}, action::RestartNode{leader}});
   }
   return deeds;
 }
 
 Message death_line(const Model& model) {
-  const Deed* cut = find_deed(model, "cut ");
-  const Deed* kill = find_deed(model, "kill ");
+  const Deed* cut = find_deed<action::CutLink>(model);
+  const Deed* kill = find_deed<action::KillNode>(model);
   if (cut == nullptr || kill == nullptr) {
     return {};
   }
   return msg(
       "the brokers were cut off from each other after frame {}; after frame {} broker {} was "
       "killed",
-      Frame{cut->after_frame}, Frame{kill->after_frame}, kill->text.substr(5));
+      Frame{cut->after_frame}, Frame{kill->after_frame}, leader_of(model));
 }
 
 Failure why_no_topic(const Model& model, const Message& expected) {
@@ -218,7 +219,7 @@ Message min_isr_advice(const Model& model, Frame frame) {
 Finding nothing_acknowledged_dies(const Model& model) {
   const Message expected =
       msg("when the leader died, the other broker had every acknowledged payment");
-  const Deed* kill = find_deed(model, "kill ");
+  const Deed* kill = find_deed<action::KillNode>(model);
   if (kill == nullptr) {
     return not_reached(expected);
   }
@@ -254,12 +255,12 @@ Finding nothing_acknowledged_dies(const Model& model) {
 
 // The afternoon's program still runs, and the next move is the grader's or the cluster's.
 bool waits_for_cluster(const Model& model) {
-  const std::vector<std::string> due = cue(model);
+  const std::vector<Action> due = cue(model);
   if (due.size() <= 2 || find_program(model, 2, ProgramState::Is::Ended) != nullptr) {
     return false;
   }
   const int dead = leader_of(model);
-  const bool is_restart = due.back().starts_with("restart ");
+  const bool is_restart = is_one_of<action::RestartNode>(due.back());
   return std::ranges::none_of(leaderships(model, topic_name), [&](const Leadership& now) {
     return now.time_us > deed_time_us(model, due.back()) &&
            (is_restart ? now.isr.size() == 2 : now.leader > 0 && now.leader != dead);
@@ -271,7 +272,7 @@ Finding all_arrive_at_last(const Model& model) {
       msg("in the end, all payments of the morning and the afternoon are acknowledged");
   Finding finding = check_steps(model, payments(model), expected);
   if (finding.outcome != Outcome::Fail) {
-    return find_deed(model, "restart ") != nullptr ? finding : not_reached(expected);
+    return find_deed<action::RestartNode>(model) != nullptr ? finding : not_reached(expected);
   }
   finding.fault = death_line(model);
   return model.end && !finding.final && waits_for_cluster(model) ? not_reached(expected) : finding;

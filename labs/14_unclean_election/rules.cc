@@ -12,6 +12,7 @@
 #include "broker/config/config_def.h"
 #include "labs/14_unclean_election/reader.h"
 #include "labs/14_unclean_election/schedule.h"
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/replica_view.h"
 #include "labs/grader/run/cluster_run.h"
 #include "labs/grader/verdict/check.h"
@@ -77,7 +78,7 @@ Finding ledger_is_not_unclean(const Model& model) {
   const Message loss =
       msg("after an unclean election, acknowledged bookings are lost. The ledger "
           "has to wait for the broker that has them");
-  const Deed* kill = find_deed(model, "kill ");
+  const Deed* kill = find_deed<action::KillNode>(model);
   const std::string own = model.config_of(ledger_topic)[policy_name];
   if (!own.empty() && kafka::to_bool(own)) {
     const auto change = std::ranges::find(model.changes.rbegin(), model.changes.rend(),
@@ -170,7 +171,7 @@ Finding ledger_is_whole(const Model& model) {
   const Message expected =
       msg("in the end, all bookings are in the ledger, each at its own offset");
   const Finding finding = check_sent(model, ledger(model), expected);
-  const Deed* restart = find_deed(model, "restart ");
+  const Deed* restart = find_deed<action::RestartNode>(model);
   const bool stayed_down =
       model.end && restart != nullptr &&
       std::ranges::none_of(leaderships(model, ledger_topic), [&](const Leadership& now) {
@@ -194,7 +195,7 @@ Message truncation_line(const Model& model) {
 Finding loss_is_understood(const Model& model) {
   const Message expected = msg("the right answer to {}", question_name);
   const auto resumed = resumed_at(model);
-  if (!resumed || find_deed(model, "restart ") == nullptr) {
+  if (!resumed || find_deed<action::RestartNode>(model) == nullptr) {
     return not_reached(expected);
   }
   const size_t all = model.run.list("clicks-morning").size() + model.run.list("clicks-noon").size();

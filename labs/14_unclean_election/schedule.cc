@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "labs/grader/language/message.h"
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/model.h"
 #include "labs/grader/model/replica_view.h"
 #include "labs/grader/verdict/check.h"
@@ -22,13 +23,13 @@ namespace {
 // Fewer than those of noon, so that even a client without leader epochs gets an error.
 constexpr int early_click_count = 3;
 
-std::string early_clicks_deed(uint64_t seed) {
+Action early_clicks_deed(uint64_t seed) {
   WordMaker make(~seed);
-  std::string deed = fmt::format("send to {}:", clicks_topic);
+  action::SendLines send{.topic = clicks_topic};
   for (int i = 0; i < early_click_count; ++i) {
-    deed += fmt::format("\nearly click {}", make.word(9));
+    send.lines += fmt::format("{}early click {}", i > 0 ? "\n" : "", make.word(9));
   }
-  return deed;
+  return send;
 }
 
 // A killed broker loses what it has not yet written to its evidence.
@@ -44,27 +45,30 @@ bool is_noon_delivered(const Model& model) {
 SteppedTopic ledger(const Model& model) {
   return {ledger_topic,
           {{1, "ledger-morning"},
-           {2, "ledger-noon", deed_time_us(model, "cut ")},
-           {5, "ledger-evening", deed_time_us(model, "restart ")}}};
+           {2, "ledger-noon", deed_time_us<action::CutLink>(model)},
+           {5, "ledger-evening", deed_time_us<action::RestartNode>(model)}}};
 }
 
 SteppedTopic clicks(const Model& model) {
   const bool is_afternoon =
-      act_started_us(model, 4) != INT64_MAX || find_deed(model, "restart ") != nullptr;
-  return {clicks_topic,
-          {{1, "clicks-morning"},
-           {2, "clicks-noon", deed_time_us(model, "cut ")},
-           {4, "clicks-afternoon", is_afternoon ? deed_time_us(model, "kill ") : INT64_MAX}},
-          true};
+      act_started_us(model, 4) != INT64_MAX || find_deed<action::RestartNode>(model) != nullptr;
+  return {
+      clicks_topic,
+      {{1, "clicks-morning"},
+       {2, "clicks-noon", deed_time_us<action::CutLink>(model)},
+       {4, "clicks-afternoon", is_afternoon ? deed_time_us<action::KillNode>(model) : INT64_MAX}},
+      true};
 }
 
 int64_t fetched(const Model& model, std::string_view topic) {
-  return FollowerPositions(model, topic).at(leader_id, deed_time_us(model, "kill ")).offset;
+  return FollowerPositions(model, topic)
+      .at(leader_id, deed_time_us<action::KillNode>(model))
+      .offset;
 }
 
 std::optional<Leadership> election_of(const Model& model, std::string_view topic) {
   for (const Leadership& now : leaderships(model, topic)) {
-    if (now.time_us > deed_time_us(model, "kill ") && now.leader != leader_id) {
+    if (now.time_us > deed_time_us<action::KillNode>(model) && now.leader != leader_id) {
       return now;
     }
   }
@@ -72,8 +76,8 @@ std::optional<Leadership> election_of(const Model& model, std::string_view topic
 }
 
 Message death_line(const Model& model) {
-  const Deed* cut = find_deed(model, "cut ");
-  const Deed* kill = find_deed(model, "kill ");
+  const Deed* cut = find_deed<action::CutLink>(model);
+  const Deed* kill = find_deed<action::KillNode>(model);
   return cut == nullptr || kill == nullptr
              ? Message()
              : msg("broker 2 was cut off after frame {}, so only broker 1 has noon's records; "
@@ -90,7 +94,7 @@ std::vector<Record> early_clicks(const Model& model) {
 std::optional<Fetch> resumed_at(const Model& model) {
   const int64_t kept = fetched(model, clicks_topic);
   for (const Fetch& fetch : model.fetches_from(clicks_topic)) {
-    if (fetch.node == follower_id && fetch.arrived_us > deed_time_us(model, "kill ") &&
+    if (fetch.node == follower_id && fetch.arrived_us > deed_time_us<action::KillNode>(model) &&
         fetch.offset <= kept && fetch.took_effect()) {
       return fetch;
     }
@@ -98,7 +102,7 @@ std::optional<Fetch> resumed_at(const Model& model) {
   return std::nullopt;
 }
 
-std::vector<std::string> cue(const Model& model) {
+std::vector<Action> cue(const Model& model) {
   const auto is_seen = [&](const char* list) {
     return is_written(model, {.topic = seen_topic, .may_lose = true}, list);
   };
@@ -109,32 +113,33 @@ std::vector<std::string> cue(const Model& model) {
       return {};
     }
   }
-  std::vector<std::string> deeds = {fmt::format("keep groups on {}", follower_id),
-                                    fmt::format("cut {} {}", leader_id, follower_id), "act 2"};
+  std::vector<Action> deeds = {action::KeepGroupsOn{follower_id},
+                               action::CutLink{leader_id, follower_id}, action::StartProgram{2}};
   for (const SteppedTopic& one : {ledger(model), clicks(model)}) {
     if (!is_written(model, one, one.steps[1].list) ||
-        (!is_leader_alone(model, one.topic) && find_deed(model, "kill ") == nullptr)) {
+        (!is_leader_alone(model, one.topic) && find_deed<action::KillNode>(model) == nullptr)) {
       return deeds;
     }
   }
-  deeds.emplace_back("act 3");
+  deeds.emplace_back(action::StartProgram{3});
   if (!is_seen("clicks-morning") || !is_seen("clicks-noon") || !is_noon_delivered(model)) {
     return deeds;
   }
-  deeds.push_back(fmt::format("suspend program {}", reader_act));
-  deeds.push_back(fmt::format("kill {}", leader_id));
+  deeds.emplace_back(action::SuspendProgram{reader_act});
+  deeds.emplace_back(action::KillNode{leader_id});
   const auto election = election_of(model, clicks_topic);
   if (!election || election->leader != follower_id) {
     return deeds;
   }
   deeds.push_back(early_clicks_deed(model.run.seed));
-  deeds.push_back(fmt::format("resume program {}", reader_act));
+  deeds.emplace_back(action::ResumeProgram{reader_act});
   if (!resumed_at(model)) {
     return deeds;
   }
-  deeds.emplace_back("act 4");
+  deeds.emplace_back(action::StartProgram{4});
   if (is_seen("clicks-afternoon")) {
-    deeds.insert(deeds.end(), {"heal", fmt::format("restart {}", leader_id), "act 5"});
+    deeds.insert(deeds.end(),
+                 {action::HealAll{}, action::RestartNode{leader_id}, action::StartProgram{5}});
   }
   return deeds;
 }
@@ -142,8 +147,8 @@ std::vector<std::string> cue(const Model& model) {
 std::optional<Frame> led_too_early(const Model& model) {
   const auto last =
       std::ranges::find_if(model.requests.rbegin(), model.requests.rend(), &Fact::by_program);
-  const int64_t until_us =
-      std::min(deed_time_us(model, "kill "), last != model.requests.rend() ? last->arrived_us : 0);
+  const int64_t until_us = std::min(deed_time_us<action::KillNode>(model),
+                                    last != model.requests.rend() ? last->arrived_us : 0);
   for (const char* topic : {ledger_topic, clicks_topic}) {
     for (const Leadership& now : leaderships(model, topic)) {
       if (now.leader == follower_id && now.time_us < until_us) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "labs/grader/language/message.h"
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/model.h"
 #include "labs/grader/model/replica_view.h"
 #include "labs/grader/verdict/cluster_checks.h"
@@ -47,7 +48,7 @@ std::optional<Fetch> resumed_at(const Model& model);
 // 4. The other broker leads: it gets the early clicks, and the reader is resumed.
 // 5. The reader goes on at the other broker: the afternoon's clicks are written.
 // 6. The reader has seen those, too: the dead broker is restarted, and the evening's bookings come.
-std::vector<std::string> cue(const Model& model);
+std::vector<Action> cue(const Model& model);
 
 // Broker 2 led while nobody had done anything to broker 1: on a machine that is too busy for the
 // heartbeats. The leaders also move when the cluster stops, after the programs' last request.

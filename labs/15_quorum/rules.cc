@@ -54,25 +54,24 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
-Message deed_message(const std::string& deed) {
-  const std::string node = deed.substr(deed.find(' ') + 1);
-  if (deed.starts_with("cut ")) {
-    return msg("cut {}", node);
+Message deed_message(const Deed& deed) {
+  if (const auto cut = action_in<action::CutNode>(deed)) {
+    return msg("cut {}", cut->node);
   }
-  if (deed.starts_with("kill ")) {
-    return msg("kill {}", node);
+  if (const auto kill = action_in<action::KillNode>(deed)) {
+    return msg("kill {}", kill->node);
   }
-  if (deed.starts_with("restart ")) {
-    return msg("restart {}", node);
+  if (const auto restart = action_in<action::RestartNode>(deed)) {
+    return msg("restart {}", restart->node);
   }
-  return deed == "heal" ? msg("heal") : verbatim(deed);
+  return action_in<action::HealAll>(deed) ? msg("heal") : verbatim(deed.text);
 }
 
 Message trouble_line(const Model& model) {
   std::vector<Message> deeds;
   for (const Deed& deed : model.deeds) {
-    if (!deed.text.starts_with("answer ") && !deed.text.starts_with("setting ")) {
-      deeds.push_back(msg("{} (after frame {})", deed_message(deed.text), Frame{deed.after_frame}));
+    if (!is_one_of<action::Answer, action::Setting>(parse_action(deed.text))) {
+      deeds.push_back(msg("{} (after frame {})", deed_message(deed), Frame{deed.after_frame}));
     }
   }
   return joined(deeds, ", ");

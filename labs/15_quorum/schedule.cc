@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/history.h"
 #include "labs/grader/model/model.h"
 #include "labs/grader/model/quorum_view.h"
@@ -66,7 +67,7 @@ std::vector<Record> reports_of(const Model& model) {
   return reports;
 }
 
-std::vector<std::string> cue(const Model& model) {
+std::vector<Action> cue(const Model& model) {
   const std::vector<Record> reports = reports_of(model);
   const auto epoch_in = [&](size_t step) {
     return step < reports.size() ? quorum_epoch_at(model, reports[step].arrived_us) : QuorumEpoch{};
@@ -75,34 +76,34 @@ std::vector<std::string> cue(const Model& model) {
   if (first.leader == 0) {
     return {};
   }
-  std::vector<std::string> deeds = {fmt::format("cut {}", first.leader)};
+  std::vector<Action> deeds = {action::CutNode{first.leader}};
   if (!has_successor(model, first)) {
     return deeds;
   }
-  deeds.emplace_back("act 2");
+  deeds.emplace_back(action::StartProgram{2});
   const QuorumEpoch second = epoch_in(leader_isolated);
   if (second.leader == 0) {
     return deeds;
   }
-  deeds.insert(deeds.end(), {"heal", fmt::format("kill {}", second.leader)});
+  deeds.insert(deeds.end(), {action::HealAll{}, action::KillNode{second.leader}});
   if (!has_successor(model, second)) {
     return deeds;
   }
-  deeds.emplace_back("act 3");
+  deeds.emplace_back(action::StartProgram{3});
   const QuorumEpoch third = epoch_in(one_dead);
   if (third.leader == 0) {
     return deeds;
   }
-  const std::string last_death = fmt::format("kill {}", third.leader);
-  deeds.insert(deeds.end(), {last_death, "act 4"});
+  const Action last_death = action::KillNode{third.leader};
+  deeds.insert(deeds.end(), {last_death, action::StartProgram{4}});
   if (reports.size() <= two_dead) {
     return deeds;
   }
-  deeds.push_back(fmt::format("restart {}", second.leader));
-  deeds.push_back(fmt::format("restart {}", third.leader));
+  deeds.emplace_back(action::RestartNode{second.leader});
+  deeds.emplace_back(action::RestartNode{third.leader});
   const QuorumEpoch last = quorum_epoch_at(model, INT64_MAX);
   if (last.arrived_us > deed_time_us(model, last_death) && broker_follows(model, broker_id, last)) {
-    deeds.emplace_back("act 5");
+    deeds.emplace_back(action::StartProgram{5});
   }
   return deeds;
 }

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/fact.h"
 #include "labs/grader/model/model.h"
 
@@ -43,6 +44,6 @@ std::vector<Record> reports_of(const Model& model);
 // 2. Another leads: act 2. It is reported: the network is restored and the leader killed.
 // 3. Another leads: act 3. It is reported: that leader is killed, too, and act 4 begins.
 // 4. It is reported: both are restarted. One of the three leads: act 5.
-std::vector<std::string> cue(const Model& model);
+std::vector<Action> cue(const Model& model);
 
 }  // namespace kraftlab::quorum_runbook

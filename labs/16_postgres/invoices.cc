@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "labs/16_postgres/tables.h"
+#include "labs/grader/model/action.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/terms.h"
@@ -19,7 +20,8 @@ bool is_handled(const Model& model, const std::string& order) {
 }
 
 bool commits_handled_alone(const Model& model) {
-  return std::ranges::count(commit_crashes(model), "handled", &CommitCrash::tables) > 0;
+  return std::ranges::count(actions_of<action::CrashAtCommit>(model), "handled",
+                            &action::CrashAtCommit::tables) > 0;
 }
 
 Message one_transaction_advice() {
@@ -133,13 +135,9 @@ std::optional<Finding> early_offset(const Model& model, const Message& expected)
   const auto first =
       std::ranges::find_if(commits, [](const Commit& one) { return one.offset > 0; });
   const auto is_before_commit = [&](const Deed& deed) {
-    return deed.time_us < first->arrived_us && std::ranges::any_of(
-                                                   commit_crashes(model),
-                                                   [&](const CommitCrash& crash) {
-                                                     return crash.is_after &&
-                                                            crash.tables.contains("invoices") &&
-                                                            crash_deed(crash) == deed.text;
-                                                   });
+    const auto crash = action_in<action::CrashAtCommit>(deed);
+    return deed.time_us < first->arrived_us && crash && crash->is_after() &&
+           crash->tables.contains("invoices");
   };
   const bool is_untraced = commit_crash_line(model, sink_program, "invoices", true).empty() &&
                            !latest_table(model, "invoices").rows.empty();

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <sstream>
 
-#include "labs/grader/model/commit_crash.h"
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/check.h"
 
@@ -107,18 +107,18 @@ std::string begin_order(const std::string& order) {
 }
 
 // One deed commits the late order and the next one.
-std::string commit_deed(const RunData& run, const std::string& order) {
+action::RunSql commit_deed(const RunData& run, const std::string& order) {
   const std::string& next = run.list(".others").at(late_index + 1);
-  return order == late_order(run) || order == next
-             ? fmt::format("sql commit prepared 'late'; {}{}commit", begin_order(next),
-                           await_marking)
-             : fmt::format("sql {} commit", begin_order(order));
+  return {order == late_order(run) || order == next
+              ? fmt::format("commit prepared 'late'; {}{}commit", begin_order(next), await_marking)
+              : fmt::format("{} commit", begin_order(order))};
 }
 
 bool has_first_invoice_crash(const Model& model) {
-  return std::ranges::any_of(commit_crashes(model), [](const CommitCrash& crash) {
-    return crash.is_after && crash.tables.contains("invoices");
-  });
+  return std::ranges::any_of(actions_of<action::CrashAtCommit>(model),
+                             [](const action::CrashAtCommit& crash) {
+                               return crash.is_after() && crash.tables.contains("invoices");
+                             });
 }
 
 }  // namespace
@@ -182,10 +182,10 @@ RunData make_data(uint64_t seed) {
   add("branch", make.number(3, 4));
   add(".others", late_index + 3);
   data.lists[".repeated"] = {data.list("branch").front()};
-  data.lists[".database"] = {tables, second_invoices,
-                             fmt::format(crashes_due, accepted_orders(data).size()), slow_commit,
-                             begin_order(late_order(data)) + " prepare transaction 'late';"};
-  data.lists[".consumer"] = {std::to_string(sink_program)};
+  data.database.schema = {tables, second_invoices,
+                          fmt::format(crashes_due, accepted_orders(data).size()), slow_commit,
+                          begin_order(late_order(data)) + " prepare transaction 'late';"};
+  data.database.consumers = {sink_program};
   data.topics = {{.name = events_topic, .fill = "branch", .secret = true}};
   data.faults = {fmt::format("crash ROLE=relay writing events from record {} of events",
                              data.list("branch").size() + 1),
@@ -198,10 +198,10 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
-std::vector<std::string> cue(const Model& model) {
-  std::vector<std::string> deeds = {"act 2", "act 3"};
-  for (const CommitCrash& crash : commit_crashes(model)) {
-    deeds.push_back(crash_deed(crash));
+std::vector<Action> cue(const Model& model) {
+  std::vector<Action> deeds = {action::StartProgram{2}, action::StartProgram{3}};
+  for (const action::CrashAtCommit& crash : actions_of<action::CrashAtCommit>(model)) {
+    deeds.emplace_back(crash);
   }
   bool has_repeats = false;
   for (const std::string& order : accepted_orders(model.run)) {
@@ -216,14 +216,14 @@ std::vector<std::string> cue(const Model& model) {
       if (has_repeats && !has_first_invoice_crash(model)) {
         break;  // or one batch could have the branch's event and its repeat
       }
-      deeds.emplace_back("crash program 2: it has published every order");
+      deeds.emplace_back(action::CrashProgram{2, "it has published every order"});
       // The relay's repeats follow their originals at once, so a sink's memory is enough for them.
       // Behind a relay that never repeats an event, a sink need not recognize one.
       if (has_repeats) {
-        deeds.emplace_back("send .repeated to events");
+        deeds.emplace_back(action::SendList{".repeated", "events"});
       }
     }
-    deeds.push_back(commit_deed(model.run, order));
+    deeds.emplace_back(commit_deed(model.run, order));
     if (events_of(model, order).empty()) {
       break;
     }

@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/model.h"
 
 namespace kraftlab::postgres {
@@ -39,6 +40,6 @@ const std::string& last_order(const RunData& run);
 std::vector<const Record*> events_of(const Model& model, const std::string& order);
 
 RunData make_data(uint64_t seed);
-std::vector<std::string> cue(const Model& model);
+std::vector<Action> cue(const Model& model);
 
 }  // namespace kraftlab::postgres

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "labs/16_postgres/scenario.h"
-#include "labs/grader/model/commit_crash.h"
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/table_view.h"
 
 namespace kraftlab::postgres {
@@ -26,8 +26,8 @@ inline Orders orders_in(const TableSnapshot& table) {
 // The program's first crash before or after a commit that wrote this table; empty: it had none.
 inline Message commit_crash_line(const Model& model, int program, const char* table,
                                  bool is_after) {
-  for (const CommitCrash& crash : commit_crashes(model)) {
-    if (crash.program == program && crash.is_after == is_after && crash.tables.contains(table)) {
+  for (const action::CrashAtCommit& crash : actions_of<action::CrashAtCommit>(model)) {
+    if (crash.program == program && crash.is_after() == is_after && crash.tables.contains(table)) {
       const std::string& role = model.run.acts.at(static_cast<size_t>(program - 1)).at("ROLE");
       return is_after ? msg("the {} was killed after its commit to {}", role, crash.tables)
                       : msg("the {} was killed before its commit to {}", role, crash.tables);

@@ -41,7 +41,7 @@ RunData make_data(uint64_t seed) {
                  {.name = "bills"},
                  {.name = "rejected"},
                  {.name = "report"}};
-  data.lists[".quotas"] = {"consumer_byte_rate=3000"};
+  data.quotas = {"consumer_byte_rate=3000"};
   data.together = true;
   data.acts = {{{"GROUP", billing_group}}};
   return data;

@@ -428,14 +428,14 @@ RunData make_data(uint64_t seed) {
         fmt::format("{}{}:{}", topics.empty() ? "" : ",", data.topics.back().name, partitions);
   }
   data.acts = {{{"TOPICS", topics}}};
-  data.lists[program_is_broker_list] = {topics};  // which it serves
+  data.served_topics = {topics};
   return data;
 }
 
 Result<RunEnd> run_stages(const RunPlan& plan, const RunData& data,
                           const std::filesystem::path& folder) {
   if (!on_path("kcat")) {
-    TRY(add_deed(folder, std::string(missing_deed) + "kcat: apt-get install kcat"));
+    TRY(add_deed(folder, action::Missing{"kcat", "apt-get install kcat"}));
     return RunEnd{};
   }
   Exam exam(plan, data, folder);

@@ -11,6 +11,7 @@
 
 #include "labs/19_queue/orders.h"
 #include "labs/19_queue/releases.h"
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
@@ -36,7 +37,7 @@ constexpr Term max_records{.usual = "max.poll.records",
 RunData make_data(uint64_t seed) {
   RunData data{.lab = "19", .seed = seed, .lab_version = 2};
   data.lists = make_queued_orders(seed);
-  data.lists[".share-groups"] = {group_name};
+  data.share_groups = {group_name};
   data.topics = {{.name = "orders", .fill = "orders", .secret = true, .unbatched = true},
                  {.name = "done"},
                  {.name = "rejected"}};
@@ -59,12 +60,12 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
-std::vector<std::string> cue(const Model& model) {
-  std::vector<std::string> deeds = {"act 2", "act 3"};
+std::vector<Action> cue(const Model& model) {
+  std::vector<Action> deeds = {action::StartProgram{2}, action::StartProgram{3}};
   std::vector<QueuedOrder> orders = queued_orders(model);
   orders.resize(model.run.list("orders").size());
   if (std::ranges::count(orders, nullptr, &QueuedOrder::settlement) == 0) {
-    deeds.emplace_back("send .later to orders");
+    deeds.emplace_back(action::SendList{".later", "orders"});
   }
   return deeds;
 }

@@ -277,7 +277,7 @@ Finding services_are_their_own_users(const Model& model) {
 
 Finding new_password_is_used(const Model& model) {
   const Message expected = msg("shop logs in with its new password");
-  const Deed* change = password_change(model);
+  const Deed* change = find_deed<action::ChangePassword>(model);
   if (change == nullptr) {
     return not_reached(expected);
   }

@@ -31,7 +31,7 @@ bool diagnose_denial(const Model& model, Finding& finding) {
 // Only the broken connection excuses a repeat. Earlier repeats would also set off that fault too soon.
 Finding orders_are_stored(const Model& model, const Message& expected) {
   ExpectedTopic wanted{.topic = orders_topic, .records = with_values(orders_so_far(model))};
-  const Deed* change = password_change(model);
+  const Deed* change = find_deed<action::ChangePassword>(model);
   const bool repeats_early =
       std::ranges::any_of(differences(model, wanted), [&](const Difference& one) {
         return one.kind == Difference::Kind::Repeated &&

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "labs/grader/model/action.h"
 #include "labs/grader/verdict/check.h"
 
 namespace kraftlab::security {
@@ -16,8 +17,8 @@ Environment act_of(const Role& role) {
   return {{"ROLE", role.user}, {"CLIENT_ID", role.user}};
 }
 
-std::string start_deed(const Role& role) {
-  return fmt::format("act {}", role.program);
+Action start_deed(const Role& role) {
+  return action::StartProgram{role.program};
 }
 
 bool are_first_orders_billed(const Model& model) {
@@ -39,14 +40,15 @@ RunData make_data(uint64_t seed) {
     }
   }
   data.topics = {{.name = orders_topic}, {.name = invoices_topic}};
-  data.lists[".users"] = {admin.user, shop.user, billing.user};
-  data.lists[".observers"] = {"monitoring"};
+  data.security.users = {admin.user, shop.user, billing.user};
+  data.security.observers = {"monitoring"};
   data.acts = {act_of(admin), act_of(shop), act_of(billing)};
   for (const Impostor& impostor : impostors) {
-    const std::string program = std::to_string(impostor.victim.program);
+    const int program = impostor.victim.program;
     data.acts.push_back(act_of(impostor.victim));
-    data.lists[impostor.has_foreign_ca ? ".foreign-ca" : ".wrong-host"].push_back(program);
-    data.lists[".expected-errors"].push_back(program);
+    (impostor.has_foreign_ca ? data.security.foreign_ca : data.security.wrong_host)
+        .push_back(program);
+    data.expected_errors.push_back(program);
   }
   data.together = true;
   data.broker = {{"allow.everyone.if.no.acl.found", "true"},
@@ -57,19 +59,19 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
-std::vector<std::string> cue(const Model& model) {
-  std::vector<std::string> due;
+std::vector<Action> cue(const Model& model) {
+  std::vector<Action> due;
   if (!has_ended(model, admin)) {
     return due;
   }
-  due.emplace_back("note Programs 4 to 7 get the addresses of impostors");
+  due.emplace_back(action::Note{"Programs 4 to 7 get the addresses of impostors"});
   bool have_all_tried = true;
   for (const Impostor& impostor : impostors) {
     due.push_back(start_deed(impostor.victim));
     if (has_refused(model, impostor)) {
-      due.push_back(fmt::format("note {}-{} gives up a handshake with its impostor ({})",
-                                impostor.victim.user, impostor.victim.program,
-                                impostor.has_foreign_ca ? "another CA" : "another host"));
+      due.emplace_back(action::Note{fmt::format(
+          "{}-{} gives up a handshake with its impostor ({})", impostor.victim.user,
+          impostor.victim.program, impostor.has_foreign_ca ? "another CA" : "another host")});
     } else if (!has_ended(model, impostor.victim)) {
       have_all_tried = false;
     }
@@ -82,13 +84,12 @@ std::vector<std::string> cue(const Model& model) {
     due.insert(due.end(), {start_deed(shop), start_deed(billing)});
   }
   if (have_all_tried && are_first_orders_billed(model)) {
-    due.insert(due.end(),
-               {fmt::format("note {}", intruder_note), fmt::format("intrude {}", billing_group)});
+    due.insert(due.end(), {action::Note{intruder_note}, action::Intrude{billing_group}});
   }
   // Only at the next look, so that a run that the intruder has decided ends here.
   if (std::ranges::count(model.deeds, intruder_note, &Deed::text) > 0) {
-    due.insert(due.end(), {fmt::format("{}{}", new_password_deed, shop.user),
-                           fmt::format("send {} to orders.txt", later_orders)});
+    due.insert(due.end(),
+               {action::ChangePassword{shop.user}, action::AppendList{later_orders, "orders.txt"}});
   }
   return due;
 }
@@ -108,12 +109,6 @@ bool has_refused(const Model& model, const Impostor& impostor) {
     return entry.second.listener == listener && entry.second.is_closed &&
            std::ranges::count(model.exchanges, entry.first, &Exchange::connection) == 0;
   });
-}
-
-const Deed* password_change(const Model& model) {
-  const auto found = std::ranges::find_if(
-      model.deeds, [](const Deed& deed) { return deed.text.starts_with(new_password_deed); });
-  return found != model.deeds.end() ? &*found : nullptr;
 }
 
 std::vector<std::string> orders_so_far(const Model& model) {

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "labs/grader/model/access_view.h"
+#include "labs/grader/model/action.h"
 
 namespace kraftlab::security {
 
@@ -41,15 +42,13 @@ inline constexpr std::array impostors = {
     Impostor{{6, shop.user}, false}, Impostor{{7, billing.user}, false}};
 
 RunData make_data(uint64_t seed);
-std::vector<std::string> cue(const Model& model);
+std::vector<Action> cue(const Model& model);
 
 // Null if the grader has not started it.
 const Incarnation* start_of(const Model& model, const Role& role);
 bool has_ended(const Model& model, const Role& role);
 // A connection to the impostor has ended without a request.
 bool has_refused(const Model& model, const Impostor& impostor);
-// Null if it has not happened.
-const Deed* password_change(const Model& model);
 
 // Those that orders.txt has had so far.
 std::vector<std::string> orders_so_far(const Model& model);

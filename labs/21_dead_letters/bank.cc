@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 
+#include "labs/grader/model/action.h"
 #include "labs/grader/verdict/check.h"
 
 namespace kraftlab {
@@ -71,10 +72,10 @@ std::vector<OrderPlan> order_plans(const RunData& run) {
   return plans;
 }
 
-std::vector<std::string> bank_answers(const Model& model) {
+std::vector<Action> bank_answers(const Model& model) {
   const std::vector<OrderPlan> plans = order_plans(model.run);
   std::map<int64_t, int64_t> first_charged_us;  // by order
-  std::vector<std::string> deeds;
+  std::vector<Action> deeds;
   for (const Record& charge : model.output("charges")) {
     const auto order = std::ranges::find(plans, charge.value, &OrderPlan::value);
     if (order == plans.end() || charge.error != 0) {  // without an answer, its offset is a guess
@@ -84,8 +85,8 @@ std::vector<std::string> bank_answers(const Model& model) {
         first_charged_us.try_emplace(order->offset, charge.arrived_us).first->second;
     const bool is_paid =
         !order->receipt.empty() && charge.arrived_us - first_us >= order->busy_ms * 1000;
-    deeds.push_back(fmt::format("send to answers {}:{}", charge.offset,
-                                is_paid ? order->receipt : order->refusal));
+    deeds.emplace_back(action::SendLines{
+        "answers", fmt::format("{}:{}", charge.offset, is_paid ? order->receipt : order->refusal)});
   }
   return deeds;
 }

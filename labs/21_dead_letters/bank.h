@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/model.h"
 
 namespace kraftlab {
@@ -35,6 +36,6 @@ std::map<std::string, std::vector<std::string>> make_order_lists(uint64_t seed);
 std::vector<OrderPlan> order_plans(const RunData& run);  // of both lists
 
 // The deeds that answer each charge so far.
-std::vector<std::string> bank_answers(const Model& model);
+std::vector<Action> bank_answers(const Model& model);
 
 }  // namespace kraftlab

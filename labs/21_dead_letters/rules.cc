@@ -14,6 +14,7 @@
 #include "labs/21_dead_letters/attempts.h"
 #include "labs/21_dead_letters/commits.h"
 #include "labs/21_dead_letters/orders.h"
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
@@ -47,13 +48,13 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
-std::vector<std::string> cue(const Model& model) {
-  std::vector<std::string> deeds = bank_answers(model);
-  deeds.emplace_back("act 2");
+std::vector<Action> cue(const Model& model) {
+  std::vector<Action> deeds = bank_answers(model);
+  deeds.emplace_back(action::StartProgram{2});
   const auto orders = charged_orders(model);
   const auto jobs = jobs_of(model, orders);
   if (!jobs.empty() && std::ranges::count(jobs, nullptr, &Job::commit) == 0) {
-    deeds.emplace_back("send .later to orders");
+    deeds.emplace_back(action::SendList{".later", "orders"});
   }
   return deeds;
 }

@@ -108,14 +108,15 @@ std::vector<ContainerNet::Relay> ContainerNet::relays() const {
   return relays;
 }
 
-std::vector<std::string> ContainerNet::deeds() const {
+std::vector<Action> ContainerNet::deeds() const {
   kafka::ConfigMap written = kafka::properties_from_environment(broker_.environment);
-  std::vector<std::string> lines;
+  std::vector<Action> lines;
   for (const std::string& listener : split_at(',', written["listeners"])) {
-    lines.push_back(fmt::format("the broker listens on {}", kafka::trim(listener)));
+    lines.emplace_back(action::Listens{std::string(kafka::trim(listener))});
   }
   for (const PublishedPort& port : broker_.ports) {
-    lines.push_back(fmt::format("compose publishes {}:{}", port.host, port.container));
+    lines.emplace_back(
+        action::Publishes{std::to_string(port.host), std::to_string(port.container)});
   }
   return lines;
 }

@@ -19,6 +19,7 @@
 
 #include "broker/config/properties.h"
 #include "labs/grader/compose/compose_file.h"
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/run_data.h"
 
 namespace kraftlab {
@@ -45,7 +46,7 @@ class ContainerNet {
   std::vector<Relay> relays() const;
 
   // The listeners and published ports, for the evidence.
-  std::vector<std::string> deeds() const;
+  std::vector<Action> deeds() const;
 
   // What names.cc reads in a program in that place.
   Environment environment(const std::string& place) const;

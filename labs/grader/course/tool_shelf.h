@@ -18,9 +18,6 @@ using kafka::Result;
 
 inline constexpr const char* shelf_folder = "tools";  // in the run's folder
 
-// The deed in the evidence that says which hidden tool a program called.
-inline constexpr const char* hidden_tool_deed = "the program called the hidden tool ";
-
 // The folder `shelf` gets a link to each tool of the distribution, and a refusal for each hidden one.
 Result<> fill_shelf(const std::filesystem::path& shelf, const std::filesystem::path& dist,
                     const std::vector<std::string>& hidden);

@@ -1,5 +1,7 @@
 #include "labs/grader/language/recorded_text.h"
 
+#include "labs/local/os/words.h"
+
 namespace kraftlab {
 namespace {
 
@@ -9,30 +11,10 @@ constexpr const char* recorded_sentences[] = {
     setting_not_allowed,  setting_invalid,      at_line_and_column, variable_not_set,
     port_is_base_60,      host_port_not_chosen, no_such_name,       broker_did_not_format};
 
-// What the text has in place of each {} of the id; nullopt if it is another sentence.
-std::optional<std::vector<std::string_view>> arguments_of(std::string_view id,
-                                                          std::string_view text) {
-  std::vector<std::string_view> arguments;
-  for (size_t at = id.find("{}"); at != id.npos; at = id.find("{}")) {
-    if (!text.starts_with(id.substr(0, at))) {
-      return std::nullopt;
-    }
-    id.remove_prefix(at + 2);
-    text.remove_prefix(at);
-    const size_t end = id.empty() ? text.size() : text.find(id.substr(0, id.find("{}")));
-    if (end == text.npos) {
-      return std::nullopt;
-    }
-    arguments.push_back(text.substr(0, end));
-    text.remove_prefix(end);
-  }
-  return text == id ? std::optional(arguments) : std::nullopt;
-}
-
 Message nested_message_in(std::string_view text, int depth) {
   constexpr int depth_max = 3;  // a learner may have written the file
   for (const char* id : recorded_sentences) {
-    if (const auto parts = depth < depth_max ? arguments_of(id, text) : std::nullopt) {
+    if (const auto parts = depth < depth_max ? arguments_in(id, text) : std::nullopt) {
       std::vector<Message> arguments;
       for (const std::string_view part : *parts) {
         arguments.push_back(nested_message_in(part, depth + 1));

@@ -53,7 +53,7 @@ std::string impostor_listener(int program) {
 }
 
 bool is_secured(const RunData& data) {
-  return !data.list(".users").empty();
+  return !data.security.users.empty();
 }
 
 std::vector<UserLogin> logins_of(const Model& model) {

@@ -18,8 +18,6 @@ inline constexpr std::string_view no_tls_listener = "SASL_PLAINTEXT";
 // Only this program (its act, from 1) knows the listener's address.
 std::string impostor_listener(int program);
 
-inline constexpr std::string_view new_password_deed = "change the password of ";
-
 bool is_secured(const RunData& data);
 
 // The request that completed a login.

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <variant>
 
-#include "broker/evidence/format.h"
 #include "broker/evidence/crashes.h"
+#include "broker/evidence/format.h"
 #include "labs/grader/model/seal.h"
 
 namespace kraftlab {
@@ -102,7 +102,7 @@ Result<History> read_history(const std::vector<evidence::Entry>& entries) {
       history.connections[entry.connection].is_closed = true;
     }
   }
-  if (!history.run.list(program_is_broker_list).empty()) {
+  if (history.run.is_program_the_broker()) {
     history.entries = entries;
   }
   return history;

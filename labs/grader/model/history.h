@@ -28,8 +28,6 @@ struct AcceptedConnection {
   bool is_closed = false;
 };
 
-// A run with this list has the learner's program as its broker.
-inline constexpr const char* program_is_broker_list = ".program-is-broker";
 // In a deed, what follows this is bytes in hex, for the rules and not for the story.
 inline constexpr std::string_view deed_bytes_mark = "; bytes: ";
 

@@ -56,18 +56,4 @@ bool lacked_replicas(const Record& record) {
          error == kafka::ErrorCode::NotEnoughReplicasAfterAppend;
 }
 
-const Deed* find_deed(const History& history, std::string_view words) {
-  for (const Deed& deed : history.deeds) {
-    if (deed.text.starts_with(words)) {
-      return &deed;
-    }
-  }
-  return nullptr;
-}
-
-int64_t deed_time_us(const History& history, std::string_view words) {
-  const Deed* deed = find_deed(history, words);
-  return deed != nullptr ? deed->time_us : INT64_MAX;
-}
-
 }  // namespace kraftlab

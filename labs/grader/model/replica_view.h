@@ -43,8 +43,4 @@ bool is_leader_alone(const Model& model, std::string_view topic);
 // The leader refused it because of min.insync.replicas.
 bool lacked_replicas(const Record& record);
 
-// The deed with these words, or that begins with them; nullptr if it was not done.
-const Deed* find_deed(const History& history, std::string_view words);
-int64_t deed_time_us(const History& history, std::string_view words);  // INT64_MAX: not done
-
 }  // namespace kraftlab

@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <climits>
 
 #include "labs/grader/model/json_text.h"
+#include "labs/local/os/words.h"
 
 namespace kraftlab {
 namespace {
@@ -24,6 +26,20 @@ Result<T> read_json(std::string_view text, const char* what, Read read) {
                      std::string(what) + " in the evidence cannot be read: " + reason);
 }
 
+// The evidence has these members among its lists, a value in each line.
+void for_each_listed_member(auto& data, const auto& visit) {
+  visit(".database", data.database.schema);
+  visit(".consumer", data.database.consumers);
+  visit(".users", data.security.users);
+  visit(".observers", data.security.observers);
+  visit(".foreign-ca", data.security.foreign_ca);
+  visit(".wrong-host", data.security.wrong_host);
+  visit(".quotas", data.quotas);
+  visit(".share-groups", data.share_groups);
+  visit(".expected-errors", data.expected_errors);
+  visit(".program-is-broker", data.served_topics);
+}
+
 }  // namespace
 
 const std::vector<std::string>& RunData::list(const std::string& name) const {
@@ -33,7 +49,7 @@ const std::vector<std::string>& RunData::list(const std::string& name) const {
 }
 
 bool RunData::expects_errors_of(int act) const {
-  return std::ranges::count(list(".expected-errors"), std::to_string(act + 1)) > 0;
+  return std::ranges::count(expected_errors, act + 1) > 0;
 }
 
 std::string to_json(const RunData& data) {
@@ -47,8 +63,14 @@ std::string to_json(const RunData& data) {
                       {"replicas", topic.replicas},
                       {"unbatched", topic.unbatched}});
   }
+  auto lists = data.lists;
+  for_each_listed_member(data, [&](const char* name, const auto& values) {
+    for (const auto& value : values) {
+      lists[name].push_back(fmt::to_string(value));
+    }
+  });
   return nlohmann::json{{"version", 2},          {"lab", data.lab},
-                        {"seed", data.seed},     {"lists", data.lists},
+                        {"seed", data.seed},     {"lists", lists},
                         {"topics", topics},      {"faults", data.faults},
                         {"acts", data.acts},     {"together", data.together},
                         {"broker", data.broker}, {"compose", data.compose},
@@ -87,6 +109,16 @@ Result<RunData> parse_run_data(std::string_view json) {
     data.seed = object.at("seed").get<uint64_t>();
     data.lab_version = object.value("lab_version", 0);
     data.lists = object.at("lists").get<decltype(data.lists)>();
+    for_each_listed_member(data, [&]<class Value>(const char* name, std::vector<Value>& values) {
+      for (const std::string& line : data.list(name)) {
+        if constexpr (std::is_same_v<Value, int>) {
+          values.push_back(number_in(line, 1, INT_MAX).value_or(0));
+        } else {
+          values.push_back(line);
+        }
+      }
+      data.lists.erase(name);
+    });
     for (const auto& topic : object.value("topics", nlohmann::json::array())) {
       data.topics.push_back({topic.at("name").get<std::string>(), topic.at("partitions").get<int>(),
                              topic.at("fill").get<std::string>(), topic.value("keyed", false),

@@ -34,6 +34,26 @@ inline constexpr const char* grader_client_id = "kraftlab-grader";
 
 using Environment = std::map<std::string, std::string>;
 
+// A PostgreSQL beside the broker (labs/grader/run/database.h).
+struct DatabasePlan {
+  std::vector<std::string> schema;  // statements; none: the run has no database
+  std::vector<int> consumers;       // the program that joins groups, if no other does
+
+  bool operator==(const DatabasePlan&) const = default;
+};
+
+// TLS, logins and ACLs (labs/grader/run/run_security.h).
+struct SecurityPlan {
+  // LAB_DATA has USER.password for each. The first is a super user, and also has USER.properties
+  // for the tools. None: the run is not secured.
+  std::vector<std::string> users;
+  std::vector<std::string> observers;  // may describe the cluster, groups and transactional ids
+  std::vector<int> foreign_ca;         // programs whose impostor has a certificate from another CA
+  std::vector<int> wrong_host;         // the same, from the run's CA, for another host
+
+  bool operator==(const SecurityPlan&) const = default;
+};
+
 struct RunData {
   std::string lab;  // "01"
   uint64_t seed = 0;
@@ -50,11 +70,17 @@ struct RunData {
   std::string engine;               // "kafka": it ran on Apache Kafka; empty: on ours
   std::string compose;              // the service of the learner's compose.yml that is the broker
   std::map<std::string, std::string> broker;  // properties of the run's brokers besides the usual
+  DatabasePlan database;
+  SecurityPlan security;
+  std::vector<std::string> quotas;         // of every client: "consumer_byte_rate=3000"
+  std::vector<std::string> share_groups;   // that begin at the earliest record
+  std::vector<int> expected_errors;        // programs whose output and status are not shown
+  std::vector<std::string> served_topics;  // by a program that is the broker
 
   // An empty list where there is none of that name.
   const std::vector<std::string>& list(const std::string& name) const;
-  // The list `.expected-errors` has this act's program: neither its output nor its status is shown.
   bool expects_errors_of(int act) const;
+  bool is_program_the_broker() const { return !served_topics.empty(); }
 
   bool operator==(const RunData&) const = default;
 };

@@ -5,6 +5,7 @@
 #include <sstream>
 #include <utility>
 
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/json_text.h"
 
 namespace kraftlab {
@@ -63,10 +64,8 @@ std::optional<TableSnapshot> snapshot_named(const Deed& deed, std::string_view n
 }  // namespace
 
 std::optional<TableSnapshot> table_snapshot_in(const Deed& deed) {
-  const std::string_view text = deed.text;
-  auto table = text.starts_with(table_deed_prefix)
-                   ? table_in_json(text.substr(table_deed_prefix.size()))
-                   : table_in_words(deed.text);
+  const auto recorded = action_in<action::Table>(deed);
+  auto table = recorded ? table_in_json(recorded->json) : table_in_words(deed.text);
   if (table) {
     table->time_us = deed.time_us;
     table->after_frame = deed.after_frame;

@@ -15,8 +15,6 @@
 
 namespace kraftlab {
 
-inline constexpr std::string_view table_deed_prefix = "table ";
-
 struct TableSnapshot {
   using Row =
       std::vector<std::string>;  // one value for each column; a boolean is "true" or "false"

@@ -6,6 +6,7 @@
 #include <array>
 #include <sstream>
 
+#include "broker/base/text.h"
 #include "broker/config/config_table.h"
 #include "labs/grader/language/recorded_text.h"
 #include "labs/grader/run/crew.h"
@@ -14,7 +15,6 @@
 #include "labs/local/cluster/cluster.h"
 #include "labs/local/os/learner_file.h"
 #include "labs/local/os/text_file.h"
-#include "labs/local/os/words.h"
 #include "labs/local/services/broker_process.h"
 
 namespace kraftlab {
@@ -23,8 +23,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::chrono::seconds patience{3};  // no verdict depends on how a broker ends
-constexpr std::string_view send_deed = "send to ";
-constexpr std::string_view groups_deed = "keep groups on ";
 constexpr std::array allowed_settings = {
     "default.replication.factor",
     "min.insync.replicas",
@@ -83,35 +81,11 @@ Result<std::vector<Setting>> cluster_settings(const fs::path& file) {
   return settings;
 }
 
-// Each stands in the evidence: "answer NAME=VALUE".
-Result<> note(const fs::path& folder, const char* word, const std::vector<Setting>& settings) {
-  for (const auto& [line, name, value] : settings) {
-    TRY(add_deed(folder, fmt::format("{} {}={}", word, name, value)));
-  }
-  return {};
-}
-
-std::string lower(std::string text) {
-  std::ranges::transform(text, text.begin(), [](unsigned char c) { return std::tolower(c); });
-  return text;
-}
-
-// "send to TOPIC:", and then one value a line.
-Result<> send_values(const std::string& bootstrap, const std::string& deed) {
-  const std::string topic = deed.substr(send_deed.size(), deed.find(':') - send_deed.size());
-  return produce_lines(bootstrap, {.name = topic},
-                       split_at('\n', deed.substr(deed.find('\n') + 1)));
-}
-
-// Reads what note() wrote.
-std::map<std::string, std::string> noted_values(const History& history, std::string_view word) {
+template <class Kind>
+std::map<std::string, std::string> noted_values(const History& history) {
   std::map<std::string, std::string> values;
-  for (const Deed& deed : history.deeds) {
-    const size_t mark = deed.text.find('=');
-    if (deed.text.starts_with(word) && mark != std::string::npos) {
-      values[lower(deed.text.substr(word.size(), mark - word.size()))] =
-          lower(deed.text.substr(mark + 1));
-    }
+  for (const auto& [name, value] : actions_of<Kind>(history)) {
+    values[kafka::lower_case(name)] = kafka::lower_case(value);
   }
   return values;
 }
@@ -119,27 +93,26 @@ std::map<std::string, std::string> noted_values(const History& history, std::str
 }  // namespace
 
 std::map<std::string, std::string> answers_of(const History& history) {
-  return noted_values(history, "answer ");
+  return noted_values<action::Answer>(history);
 }
 
 std::string cluster_setting(const History& history, const std::string& name) {
-  return noted_values(history, "setting ")[name];
+  return noted_values<action::Setting>(history)[name];
 }
 
 Result<RunEnd> run_beside_cluster(const RunPlan& plan, const LabCode& lab, const RunData& data,
                                   const fs::path& folder) {
   auto settings = cluster_settings(plan.solution / "cluster.properties");
   if (!settings) {
-    const auto noted = add_deed(folder, fmt::format(settings_refused, settings.error().message));
+    const auto noted = add_deed(folder, action::SettingsRefused{settings.error().message});
     return noted ? Result<RunEnd>{RunEnd{}} : std::unexpected(noted.error());
   }
   const std::string answers = TRY(learner_text(plan.solution / "answers.txt"));
-  auto noted = note(folder, "setting", *settings);
-  if (noted) {
-    noted = note(folder, "answer", settings_in(answers));
+  for (const auto& [line, name, value] : *settings) {
+    TRY(add_deed(folder, action::Setting{name, value}));
   }
-  if (!noted) {
-    return std::unexpected(noted.error());
+  for (const auto& [line, name, value] : settings_in(answers)) {
+    TRY(add_deed(folder, action::Answer{name, value}));
   }
   std::string all;
   for (const auto& [name, value] : data.broker) {
@@ -153,26 +126,29 @@ Result<RunEnd> run_beside_cluster(const RunPlan& plan, const LabCode& lab, const
                                      .settings = all,
                                      .cluster_id = std::string(run_cluster_id),
                                      .recording = true}));
-  const auto do_deed = [&](const std::string& deed) -> Result<> {
-    if (deed.starts_with(send_deed)) {
-      return send_values(cluster->bootstrap(), deed);
+  const auto carry_out = [&](const Action& due) -> Result<> {
+    using namespace action;
+    if (const auto* groups = std::get_if<KeepGroupsOn>(&due)) {
+      return keep_groups_on(cluster->bootstrap(), groups->node);
     }
-    if (deed.starts_with(groups_deed)) {
-      return keep_groups_on(cluster->bootstrap(), std::stoi(deed.substr(groups_deed.size())));
+    if (is_one_of<KillNode>(due)) {  // the others may elect a new leader before obey() returns
+      TRY(add_deed(folder, due));
+      return cluster->obey(to_text(due));
     }
-    if (deed.starts_with("kill ")) {  // the others may elect a new leader before obey() returns
-      TRY(add_deed(folder, deed));
-      TRY(cluster->obey(deed));
-      return {};
+    if (is_one_of<PauseNode, CutLink, CutNode, HealNode, HealAll, RestartNode>(due)) {
+      TRY(cluster->obey(to_text(due)));
+      return add_deed(folder, due);
     }
-    TRY(cluster->obey(deed));
-    return add_deed(folder, deed);
+    return send_input(cluster->bootstrap(), data, due);
   };
   TRY(prepare_topics(data, cluster->bootstrap()));
   const int64_t began_us = realtime_us();
   const ProgramPlan program = program_plan(plan, folder, cluster->bootstrap());
-  auto end = run_crew(
-      {.program = program, .deed = do_deed, .cue = lab.cue, .idle_limit_s = lab.idle_limit_s}, data);
+  auto end = run_crew({.program = program,
+                       .carry_out = carry_out,
+                       .cue = lab.cue,
+                       .idle_limit_s = lab.idle_limit_s},
+                      data);
   if (end) {
     end->began_us = began_us;
   }

@@ -37,7 +37,7 @@ Result<ComposeService> read_service(const fs::path& solution, const std::string&
   const Variables variables = TRY(with_env_file(env_file, inherited));
   const auto service = TRY(read_compose(compose_file, name, variables));
   for (const std::string& remark : service.remarks) {
-    TRY(add_deed(folder, "compose remark: " + remark));
+    TRY(add_deed(folder, action::ComposeRemark{remark}));
   }
   return service;
 }
@@ -127,7 +127,7 @@ Result<RunEnd> run_composed(const RunPlan& plan, RunData data, const fs::path& f
   const NamesLibrary library = TRY(open_names_library());
   auto service = read_service(plan.solution, data.compose, folder);
   if (!service) {
-    const auto noted = add_deed(folder, "compose refused: " + service.error().message);
+    const auto noted = add_deed(folder, action::ComposeRefused{service.error().message});
     return noted ? Result<RunEnd>{RunEnd{}} : std::unexpected(noted.error());
   }
   const ContainerNet net(std::move(*service), free_port(), seen, plan.kafka.has_value());
@@ -137,10 +137,10 @@ Result<RunEnd> run_composed(const RunPlan& plan, RunData data, const fs::path& f
   }
   if (!broker) {
     const auto noted =
-        add_deed(folder, "broker refused: " + net.as_written(broker.error().message));
+        add_deed(folder, action::BrokerRefused{net.as_written(broker.error().message)});
     return noted ? Result<RunEnd>{RunEnd{}} : std::unexpected(noted.error());
   }
-  for (const std::string& deed : net.deeds()) {
+  for (const Action& deed : net.deeds()) {
     TRY(add_deed(folder, deed));
   }
   for (Environment& act : data.acts) {

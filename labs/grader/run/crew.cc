@@ -3,9 +3,10 @@
 #include <poll.h>
 
 #include <algorithm>
-#include <charconv>
+#include <climits>
 #include <map>
 #include <optional>
+#include <set>
 #include <thread>
 #include <utility>
 
@@ -15,6 +16,7 @@
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/run_monitor.h"
 #include "labs/grader/verdict/rule.h"
+#include "labs/local/os/words.h"
 
 namespace kraftlab {
 namespace {
@@ -29,21 +31,11 @@ constexpr seconds cue_max{10};       // and before the next
 constexpr milliseconds pass_margin{200};
 constexpr milliseconds own_end_max{2000};
 
-// What a fault's text says is to be done; empty if the broker has done all of it.
-std::string deed_of(const std::string& fault) {
-  const size_t then = fault.find(" then ");
-  return fault.starts_with("mark ") && then != std::string::npos ? fault.substr(then + 6) : "";
-}
-
-// The act, from 0, that "WORD N" names; nothing if the deed has another word.
-std::optional<size_t> act_named(const std::string& deed, std::string_view word) {
-  size_t act = 0;
-  if (!deed.starts_with(word)) {
-    return std::nullopt;
-  }
-  const char* const last = deed.data() + deed.size();
-  const auto [end, error] = std::from_chars(deed.data() + word.size(), last, act);
-  return error == std::errc{} && end == last && act > 0 ? std::optional(act - 1) : std::nullopt;
+// The act, from 0, that a fault "mark ... then start N" starts.
+std::optional<size_t> act_started_by(const std::string& fault) {
+  const auto parts = arguments_in("mark {} then start {}", fault);
+  const auto number = parts ? number_in(parts->back(), 1, INT_MAX) : std::nullopt;
+  return number ? std::optional(static_cast<size_t>(*number - 1)) : std::nullopt;
 }
 
 // When the last session ends of the members that were killed and stay dead; 0: there is none.
@@ -72,7 +64,7 @@ class Crew {
         watch_(plan.program.evidence),
         monitor_(plan.program.time_limit_s) {
     for (const std::string& fault : data.faults) {
-      if (const auto act = act_named(deed_of(fault), "start ")) {
+      if (const auto act = act_started_by(fault)) {
         awaited_.push_back(*act);
       }
     }
@@ -116,8 +108,8 @@ class Crew {
     return found;
   }
 
-  Members running_act(size_t act) const {
-    return running([&](const Member& one) { return static_cast<size_t>(one.start.act) == act; });
+  Members running_program(int program) const {
+    return running([&](const Member& one) { return one.start.act + 1 == program; });
   }
 
   Members running_with(const std::string& variable) const {
@@ -167,33 +159,37 @@ class Crew {
       const Members meant = running_with("CLIENT_ID=" + fired.client_id);
       return plan_.in_turn ? crash(meant) : each_of(meant, &Programs::kill);
     }
-    const auto act = act_named(deed_of(fired.fault), "start ");
+    const auto act = act_started_by(fired.fault);
     return act ? programs_.start(*act) : Result<>{};
   }
 
-  Result<> carry_out(const std::string& deed) {
-    if (const auto act = act_named(deed, "act ")) {
-      return programs_.start(*act);
+  Result<> carry_out(const Action& due) {
+    using namespace action;
+    if (const auto* start = std::get_if<StartProgram>(&due)) {
+      return programs_.start(static_cast<size_t>(start->program - 1));
     }
-    if (constexpr std::string_view note = "note "; deed.starts_with(note)) {
-      return add_deed(plan_.program.evidence.parent_path(), deed.substr(note.size()));
+    if (is_one_of<Note>(due)) {
+      return add_deed(plan_.program.evidence.parent_path(), due);
     }
-    if (!deed.starts_with("sql ") && !deed.starts_with("send ") && !deed.starts_with("intrude ")) {
-      announce(msg("planned step: {}. Errors from your client are expected now", deed));
+    if (!is_one_of<RunSql, SendLines, SendList, AppendList, Intrude>(due)) {
+      announce(msg("planned step: {}. Errors from your client are expected now", to_text(due)));
     }
-    if (const auto act = act_named(deed, "kill program ")) {
-      return each_of(running_act(*act), &Programs::kill);
+    if (const auto* kill = std::get_if<KillProgram>(&due)) {
+      return each_of(running_program(kill->program), &Programs::kill);
     }
-    if (const auto act = act_named(deed.substr(0, deed.find(':')), "crash program ")) {
-      return crash(running_act(*act));
+    if (const auto* once = std::get_if<CrashProgram>(&due)) {
+      return crash(running_program(once->program));
     }
-    if (const auto act = act_named(deed, "suspend program ")) {
-      return each_of(running_act(*act), &Programs::suspend);
+    if (const auto* commit = std::get_if<CrashAtCommit>(&due)) {
+      return crash(running_program(commit->program));
     }
-    if (const auto act = act_named(deed, "resume program ")) {
-      return each_of(running_act(*act), &Programs::resume);
+    if (const auto* suspend = std::get_if<SuspendProgram>(&due)) {
+      return each_of(running_program(suspend->program), &Programs::suspend);
     }
-    return plan_.deed(deed);
+    if (const auto* resume = std::get_if<ResumeProgram>(&due)) {
+      return each_of(running_program(resume->program), &Programs::resume);
+    }
+    return plan_.carry_out(due);
   }
 
   void announce(const Message& line) const {
@@ -204,13 +200,11 @@ class Crew {
 
   // Everything that is due and not done.
   Result<> follow_cue(const Model& model) {
-    for (const std::string& deed : plan_.cue(model)) {
-      if (std::ranges::find(done_, deed) != done_.end()) {
-        continue;
+    for (const Action& due : plan_.cue(model)) {
+      if (done_.insert(to_text(due)).second) {
+        last_sign_ = steady_clock::now();
+        TRY(carry_out(due));
       }
-      done_.push_back(deed);
-      last_sign_ = steady_clock::now();
-      TRY(carry_out(deed));
     }
     return {};
   }
@@ -327,7 +321,7 @@ class Crew {
   steady_clock::time_point began_ = steady_clock::now();
   steady_clock::time_point next_look_ = began_;
   steady_clock::time_point last_sign_ = began_;  // when a program ran, or a cue came
-  std::vector<std::string> done_;                // cues
+  std::set<std::string> done_;                   // actions
   Outcome outcome_ = Outcome::Inconclusive;
   steady_clock::time_point outcome_since_ = began_;
   bool Start::* why_over_ = nullptr;  // null: the run goes on

@@ -14,20 +14,8 @@
 // In both ways, the fault `crash` (broker/evidence/crashes.h) kills a program at each boundary of its
 // cycle, and its act starts again.
 //
-// With a `cue` only the first act is started at once; what the cue says has to be done is done, in
-// its order, each once:
-//
-//   act N                     starts act N
-//   kill program N            kills the program of act N, which stays dead
-//   crash program N: WHY      kills it, and starts it again; WHY tells one such deed from another
-//   suspend program N         stops it (SIGSTOP), as a suspended machine does
-//   resume program N          lets it continue (SIGCONT)
-//   send LIST to TOPIC        the grader writes the lines of that list
-//   send to TOPIC LINE        the grader writes this line
-//   sql STATEMENT             is run in the run's database (labs/grader/run/database.h)
-//   note TEXT                 only goes into the evidence, for the story
-//   others                    are done to a cluster's nodes (labs/local/cluster/cluster.h), or to a
-//                             secured broker (labs/grader/run/run_security.h)
+// With a `cue` only the first act is started at once. The actions that the cue names
+// (labs/grader/model/action.h) are done in their order, each once.
 //
 // The run ends when every program has ended (and no cue came for a while), when the verdict is
 // certain, when the programs have made no progress for `idle_limit_s`, or at the time limit.
@@ -36,6 +24,7 @@
 #include <chrono>
 #include <functional>
 
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/model.h"
 #include "labs/grader/run/programs.h"
 
@@ -46,8 +35,8 @@ struct CrewPlan {
   bool in_turn = false;
   std::function<Result<>(size_t act)> before = nullptr;  // in turn: between two acts
   std::function<Result<>()> before_look = nullptr;       // at the evidence: what adds to it
-  std::function<Result<>(const std::string& deed)> deed = nullptr;  // what is not done to a program
-  std::vector<std::string> (*cue)(const Model& model) = nullptr;
+  std::function<Result<>(const Action& due)> carry_out = nullptr;  // what is not done to a program
+  std::vector<Action> (*cue)(const Model& model) = nullptr;
   int idle_limit_s = 0;  // 0: none
   std::function<Result<>(size_t act)> before_restart = nullptr;  // after a crash
   std::chrono::milliseconds run_ahead{50};  // a program lives so long after its request was lost

@@ -192,8 +192,7 @@ Result<std::unique_ptr<Database>> Database::start(const RunData& data, const fs:
     return trouble("PostgreSQL did not start: " + last_lines(log));
   }
   database->users_ = std::move(users);
-  TRY(database->change(
-      fmt::format("{}{}", grader_schema, fmt::join(data.list(".database"), "\n"))));
+  TRY(database->change(fmt::format("{}{}", grader_schema, fmt::join(data.database.schema, "\n"))));
   return database;
 }
 
@@ -236,7 +235,7 @@ Result<> Database::change(const std::string& sql) {
     if (line.starts_with("held ")) {
       TRY(note_held(line));
     } else if (line.starts_with('{')) {
-      TRY(add_deed(run_folder_, std::string(table_deed_prefix) + line));
+      TRY(add_deed(run_folder_, action::Table{line}));
     }
   }
   return {};
@@ -244,14 +243,14 @@ Result<> Database::change(const std::string& sql) {
 
 Result<> Database::note_held(const std::string& line) {
   HeldCommit held;
-  std::string word, user, moment;
+  std::string word, user;
   std::istringstream words(line);
-  std::getline(words >> word >> user >> held.backend >> moment >> std::ws, held.crash.tables);
+  std::getline(words >> word >> user >> held.backend >> held.crash.moment >> std::ws,
+               held.crash.tables);
   const auto act = static_cast<size_t>(std::ranges::find(users_, user) - users_.begin());
   held.crash.program = static_cast<int>(act) + 1;
-  held.crash.is_after = moment == "after";
   const bool is_new = act < users_.size() && held_.try_emplace(act, held).second;
-  return is_new ? add_deed(run_folder_, crash_deed(held.crash)) : Result<>{};
+  return is_new ? add_deed(run_folder_, held.crash) : Result<>{};
 }
 
 Result<> Database::look() {
@@ -268,7 +267,7 @@ Result<> Database::settle_crash(size_t act) {
   const auto held = held_.extract(act);
   std::string sql = fmt::format("insert into grader.crashes values ('{}', nullif('{}', ''));",
                                 users_.at(act), held ? held.mapped().crash.tables : "");
-  if (held && held.mapped().crash.is_after) {
+  if (held && held.mapped().crash.is_after()) {
     sql += fmt::format("call grader.let_commit({});", held.mapped().backend);
   }
   return change(sql + fmt::format("call grader.end_sessions('{}')", users_.at(act)));

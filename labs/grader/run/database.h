@@ -1,11 +1,11 @@
-// Database: a PostgreSQL of the run's own, for labs whose data have a list named `.database`.
+// Database: a PostgreSQL of the run's own, for labs whose data have a DatabasePlan.
 //
-//   the list      is SQL that makes the tables, and says which are watched (database_schema.h)
+//   its schema    is SQL that makes the tables, and says which are watched (database_schema.h)
 //   the programs  find it by PGHOST, PGUSER and PGDATABASE, which every client of PostgreSQL reads.
 //                 Each act names its own PGUSER. All act as the role `lab`, which owns the database
 //                 `shop` and nothing else: nobody can connect as superuser
 //   the evidence  gets the watched rows whenever they change (labs/grader/model/table_view.h), and
-//                 each commit that waits for its program's crash (labs/grader/model/commit_crash.h)
+//                 each commit that waits for its program's crash (action::CrashAtCommit)
 //
 // PostgreSQL refuses to run as root. If the grader is root, the user of Debian's package runs it.
 #pragma once
@@ -17,7 +17,7 @@
 #include <string>
 #include <vector>
 
-#include "labs/grader/model/commit_crash.h"
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/run_data.h"
 #include "labs/local/os/process.h"
 
@@ -56,7 +56,7 @@ class Database {
 
  private:
   struct HeldCommit {
-    CommitCrash crash;
+    action::CrashAtCommit crash;
     int backend = 0;  // PostgreSQL's process
   };
 

@@ -10,6 +10,7 @@
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/sandbox/sandbox.h"
 #include "labs/local/os/user_settings.h"
+#include "labs/local/os/words.h"
 
 namespace kraftlab {
 namespace {
@@ -146,12 +147,16 @@ Result<> Programs::note_what_is_missing() const {
   }
   const auto [status, said] =
       TRY(output_of(command_of(arguments, {}), steady_clock::now() + inquiry_max));
-  const auto line_at = [&](size_t at) { return said.substr(at, said.find('\n', at) - at); };
+  const std::vector<std::string> lines = split_at('\n', said);
   if (is_error(status) && needs_sandbox(fs::absolute(plan_.solution))) {
-    return add_deed(plan_.evidence.parent_path(), std::string(no_sandbox_deed) + line_at(0));
+    return add_deed(plan_.evidence.parent_path(), action::NoSandbox{lines.front()});
   }
-  const size_t found = ("\n" + said).find("\n" + std::string(missing_deed));
-  return found == said.npos ? Result<>{} : add_deed(plan_.evidence.parent_path(), line_at(found));
+  for (const std::string& line : lines) {
+    if (const Action told = parse_action(line); is_one_of<action::Missing>(told)) {
+      return add_deed(plan_.evidence.parent_path(), told);
+    }
+  }
+  return {};
 }
 
 Result<> Programs::note(const Member& member, ProgramState::Is is, int status) const {

@@ -5,7 +5,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <sstream>
 
 #include "labs/grader/course/solution_client.h"
 #include "labs/grader/course/startable.h"
@@ -191,7 +190,6 @@ Result<> finish_evidence(const fs::path& folder, const RunEnd& end) {
   return write_run_file(folder / "evidence", whole + sealed_end(whole, end));
 }
 
-// A list named `.consumer` has the number of the only program that joins groups.
 void add_database(CrewPlan& crew, Database& database, const RunData& data,
                   const std::string& bootstrap) {
   database.announce_in(crew.program.environment);
@@ -199,24 +197,10 @@ void add_database(CrewPlan& crew, Database& database, const RunData& data,
   crew.before_look = [&] { return database.look(); };
   crew.before_restart = [&](size_t act) -> Result<> {
     TRY(database.settle_crash(act));
-    const bool is_consumer = data.list(".consumer") == std::vector{std::to_string(act + 1)};
+    const bool is_consumer =
+        std::ranges::count(data.database.consumers, static_cast<int>(act) + 1) > 0;
     return is_consumer ? remove_group_members(bootstrap) : Result<>{};
   };
-}
-
-// "send LIST to TOPIC" or "send to TOPIC LINE"
-Result<> send_list(const RunData& data, const std::string& bootstrap, const std::string& deed) {
-  std::string word, list, topic, line;
-  std::istringstream words(deed);
-  words >> word >> list;
-  if (list == "to") {
-    std::getline(words >> topic >> std::ws, line);
-  } else {
-    words >> word >> topic;
-  }
-  const auto planned = std::ranges::find(data.topics, topic, &TopicPlan::name);
-  return produce_lines(bootstrap, planned != data.topics.end() ? *planned : TopicPlan{topic},
-                       list == "to" ? std::vector{line} : data.list(list));
 }
 
 // One broker, and the program beside it.
@@ -239,7 +223,7 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
   const int64_t began_us = realtime_us();
   ProgramPlan program = program_plan(plan, folder, broker.bootstrap);
   std::unique_ptr<Database> database;
-  if (!data.list(".database").empty()) {
+  if (!data.database.schema.empty()) {
     const int niceness = needs_sandbox(fs::absolute(plan.solution)) ? sandbox_niceness : 0;
     database = TRY(Database::start(data, folder, niceness));
   }
@@ -257,12 +241,14 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
   if (database) {
     add_database(crew, *database, data, broker.bootstrap);
   }
-  crew.deed = [&](const std::string& deed) {
-    if (security) {
-      return security->carry_out(deed);
+  crew.carry_out = [&](const Action& due) {
+    if (const auto* sql = std::get_if<action::RunSql>(&due); sql != nullptr && database) {
+      return database->change(sql->statement);
     }
-    return deed.starts_with("send ") ? send_list(data, broker.bootstrap, deed)
-                                     : database->change(deed.substr(deed.find(' ') + 1));
+    const bool is_of_security =
+        is_one_of<action::ChangePassword, action::Intrude, action::AppendList>(due);
+    return security && is_of_security ? security->carry_out(due)
+                                      : send_input(broker.bootstrap, data, due);
   };
   auto end = run_crew(crew, security ? security->with_addresses() : data);
   if (database) {
@@ -272,7 +258,7 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
     end->began_us = began_us;
   }
   for (const std::string& tool : called_in_vain(folder / shelf_folder)) {
-    TRY(add_deed(folder, std::string(hidden_tool_deed) + tool));
+    TRY(add_deed(folder, action::HiddenToolCalled{tool}));
   }
   TRY(stop_broker(broker.process));
   return end;

@@ -48,8 +48,8 @@ std::string entry_text(kafka::evidence::Type type, std::string json) {
   return kafka::evidence::encode(entry);
 }
 
-Result<> add_deed(const fs::path& folder, const std::string& text) {
-  return write_run_file(folder / "evidence", deed_now(text), true);
+Result<> add_deed(const fs::path& folder, const Action& action) {
+  return write_run_file(folder / "evidence", deed_now(to_text(action)), true);
 }
 
 Result<> add_event(const fs::path& folder, const kafka::evidence::State& state) {

@@ -8,6 +8,7 @@
 
 #include "broker/evidence/format.h"
 #include "broker/evidence/state.h"
+#include "labs/grader/model/action.h"
 #include "labs/grader/run/crew.h"
 #include "labs/grader/run/run.h"
 
@@ -17,7 +18,7 @@ int64_t realtime_us();
 std::string entry_text(kafka::evidence::Type type, std::string json);
 
 // Writes down in the run's evidence what the grader did or found.
-Result<> add_deed(const std::filesystem::path& folder, const std::string& text);
+Result<> add_deed(const std::filesystem::path& folder, const Action& action);
 
 // The same for a structure of broker/evidence/state.h.
 Result<> add_event(const std::filesystem::path& folder, const kafka::evidence::State& state);

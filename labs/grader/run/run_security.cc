@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <ranges>
-#include <sstream>
 #include <utility>
 
 #include "broker/base/text.h"
@@ -55,12 +54,8 @@ std::string jaas_login(std::string_view module, std::string_view user, std::stri
 }
 
 std::vector<int> programs_at_impostors(const RunData& data) {
-  std::vector<int> programs;
-  for (const char* list : {".foreign-ca", ".wrong-host"}) {
-    for (const std::string& program : data.list(list)) {
-      programs.push_back(std::stoi(program));
-    }
-  }
+  std::vector<int> programs = data.security.foreign_ca;
+  programs.insert(programs.end(), data.security.wrong_host.begin(), data.security.wrong_host.end());
   return programs;
 }
 
@@ -114,11 +109,11 @@ Result<RunSecurity> RunSecurity::make(const RunData& data, const fs::path& folde
   for (const char* user : {graders_user, intruders_user}) {
     security.passwords_[user] = TRY(random_password());
   }
-  for (const std::string& user : data.list(".users")) {
+  for (const std::string& user : data.security.users) {
     security.passwords_[user] = TRY(random_password());
     TRY(security.hand_out_password(user));
   }
-  const std::string& super_user = data.list(".users").front();
+  const std::string& super_user = data.security.users.front();
   std::string text;
   for (const auto& [name, value] : security.login_of(super_user)) {
     text += fmt::format("{}={}\n", name, value);
@@ -135,11 +130,11 @@ Result<> RunSecurity::write_certificates() const {
   const KeyAndCertificate own = TRY(make_certificate_authority("the lab's CA"));
   const KeyAndCertificate foreign = TRY(make_certificate_authority("another CA"));
   TRY(write_run_file(folder_ / "lab-data/ca.crt", own.certificate));
-  for (const std::string& program : data_->list(".foreign-ca")) {
-    TRY(write_key_store(keys / (program + ".pem"), foreign, this_host));
+  for (const int program : data_->security.foreign_ca) {
+    TRY(write_key_store(keys / fmt::format("{}.pem", program), foreign, this_host));
   }
-  for (const std::string& program : data_->list(".wrong-host")) {
-    TRY(write_key_store(keys / (program + ".pem"), own, {"wiki.example"}));
+  for (const int program : data_->security.wrong_host) {
+    TRY(write_key_store(keys / fmt::format("{}.pem", program), own, {"wiki.example"}));
   }
   return write_key_store(keys / "broker.pem", own, this_host);
 }
@@ -187,7 +182,7 @@ std::string RunSecurity::listen(uint16_t port, uint16_t controller_port) {
     }
   }
   std::string users;
-  for (const std::string& user : data_->list(".users")) {
+  for (const std::string& user : data_->security.users) {
     users += fmt::format(R"( user_{}="{}")", user, passwords_.at(user));
   }
   const std::string& password = passwords_.at(graders_user);
@@ -197,7 +192,7 @@ std::string RunSecurity::listen(uint16_t port, uint16_t controller_port) {
                             fmt::arg("grader", jaas_login(plain_module, graders_user, password)),
                             fmt::arg("password", password), fmt::arg("plain", plain_module),
                             fmt::arg("users", users),
-                            fmt::arg("super_user", data_->list(".users").front()));
+                            fmt::arg("super_user", data_->security.users.front()));
 }
 
 std::string RunSecurity::address_of(std::string_view listener) const {
@@ -278,10 +273,10 @@ kafka::ToolResult<> RunSecurity::set_up_broker() const {
     TRY(kafka::create_topic(
         grader, {.name = topic.name, .num_partitions = topic.partitions, .replication_factor = 1}));
   }
-  for (const std::string& user : data_->list(".observers")) {
+  for (const std::string& user : data_->security.observers) {
     TRY(allow_observer(grader, user));
   }
-  for (const std::string& user : data_->list(".users")) {
+  for (const std::string& user : data_->security.users) {
     TRY(store_password(grader, user));
   }
   TRY(store_password(grader, intruders_user));
@@ -302,24 +297,23 @@ Result<> RunSecurity::change_password(const std::string& user) {
     return await_login(user);
   };
   TRY(as_step(store(), "change a password"));
-  return add_deed(folder_, std::string(new_password_deed) + user);
+  return add_deed(folder_, action::ChangePassword{user});
 }
 
-Result<> RunSecurity::carry_out(const std::string& deed) {
-  if (deed.starts_with(new_password_deed)) {
-    return change_password(deed.substr(new_password_deed.size()));
+Result<> RunSecurity::carry_out(const Action& due) {
+  if (const auto* change = std::get_if<action::ChangePassword>(&due)) {
+    return change_password(change->user);
   }
-  std::string verb, object, word, file;
-  std::istringstream(deed) >> verb >> object >> word >> file;
-  if (verb == "intrude") {
+  if (const auto* intrusion = std::get_if<action::Intrude>(&due)) {
     const auto attempt = [&]() -> kafka::ToolResult<> {
       auto client = TRY(client_of(intruders_user));
-      return intrude(client, data_->topics, object);
+      return intrude(client, data_->topics, intrusion->group);
     };
     return as_step(attempt(), "act as the intruder");
   }
+  const auto& [list, file] = std::get<action::AppendList>(due);
   return write_run_file(folder_ / "lab-data" / file,
-                        fmt::format("{}\n", fmt::join(data_->list(object), "\n")), true);
+                        fmt::format("{}\n", fmt::join(data_->list(list), "\n")), true);
 }
 
 }  // namespace kraftlab

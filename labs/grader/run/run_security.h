@@ -6,20 +6,6 @@
 //   SASL_PLAINTEXT   PLAIN, SCRAM   the programs, in BOOTSTRAP_NO_TLS
 //   IMPOSTORn        SCRAM          only program n, in BOOTSTRAP. A client must refuse its certificate
 //   GRADER           PLAIN          the grader, which is a super user
-//
-// The run's lists say the rest:
-//
-//   .users        LAB_DATA has USER.password for each. The first is a super user, and also has
-//                 USER.properties for the tools
-//   .observers    users of other teams, who may describe the cluster, all groups and transactional ids
-//   .foreign-ca   programs whose impostor has a certificate from another CA
-//   .wrong-host   programs whose impostor has a certificate from the run's CA, for another host
-//
-// Its deeds (crew.h):
-//
-//   change the password of USER   at the broker and in LAB_DATA. Open connections stay
-//   intrude GROUP                 intruder.h
-//   send LIST to FILE             appends the lines to that file in LAB_DATA
 #pragma once
 
 #include <cstdint>
@@ -28,6 +14,7 @@
 #include <string>
 
 #include "broker/client/admin/admin_client.h"
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/run_data.h"
 
 namespace kraftlab {
@@ -43,7 +30,7 @@ class RunSecurity {
   Result<> prepare();
   // The run's data, with the addresses in its acts.
   [[nodiscard]] RunData with_addresses() const;
-  Result<> carry_out(const std::string& deed);
+  Result<> carry_out(const Action& due);  // ChangePassword, Intrude or AppendList
 
  private:
   RunSecurity(const RunData& data, std::filesystem::path folder);

@@ -207,15 +207,16 @@ std::vector<int> TestCluster::awake_nodes() const {
 Result<> TestCluster::act(const std::string& order) {
   TRY(Cluster::check_order(order, cluster_->size()));
   TRY(flush_recordings());
-  if (order.starts_with("kill ")) {  // the others may elect a new leader before obey() returns
-    TRY(add_deed(folder_->path(), order));
+  const Action due = parse_action(order);
+  if (is_one_of<action::KillNode>(due)) {  // the others may elect a leader before obey() returns
+    TRY(add_deed(folder_->path(), due));
     return cluster_->obey(order);
   }
   TRY(cluster_->obey(order));
-  if (order.starts_with("pause ")) {
-    await_pause(cluster_->pid(std::stoi(order.substr(order.find(' ')))));
+  if (const auto* pause = std::get_if<action::PauseNode>(&due)) {
+    await_pause(cluster_->pid(pause->node));
   }
-  return add_deed(folder_->path(), order);
+  return add_deed(folder_->path(), due);
 }
 
 // A node is ready only once it reaches a quorum. Without one, the test has more to do first.

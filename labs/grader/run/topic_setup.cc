@@ -209,11 +209,11 @@ ToolResult<> set_up_run(const RunData& data, const std::string& bootstrap,
       after_step();
     }
   }
-  for (const std::string& quota : data.list(".quotas")) {
+  for (const std::string& quota : data.quotas) {
     TRY(set_default_quota(bootstrap, quota));
     after_step();
   }
-  for (const std::string& group : data.list(".share-groups")) {
+  for (const std::string& group : data.share_groups) {
     TRY(start_from_earliest(bootstrap, group));
     after_step();
   }
@@ -268,6 +268,23 @@ Result<> create_topics(const std::string& bootstrap, const std::vector<std::stri
 Result<> produce_lines(const std::string& bootstrap, const TopicPlan& topic,
                        const std::vector<std::string>& lines) {
   return with_reason(send_records(bootstrap, topic, lines, grader_client_id), not_prepared);
+}
+
+Result<> send_input(const std::string& bootstrap, const RunData& data, const Action& due) {
+  const auto send = [&](const std::string& topic, const std::vector<std::string>& lines) {
+    const auto planned = std::ranges::find(data.topics, topic, &TopicPlan::name);
+    return produce_lines(bootstrap, planned != data.topics.end() ? *planned : TopicPlan{topic},
+                         lines);
+  };
+  if (const auto* given = std::get_if<action::SendLines>(&due)) {
+    return send(given->topic, split_at('\n', given->lines));
+  }
+  if (const auto* listed = std::get_if<action::SendList>(&due)) {
+    return send(listed->topic, data.list(listed->list));
+  }
+  return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                     fmt::format("lab {} asks for '{}', but its runs have no means to do that",
+                                 data.lab, to_text(due)));
 }
 
 Result<> keep_groups_on(const std::string& bootstrap, int broker) {

@@ -1,4 +1,4 @@
-// What the grader itself asks of a run's brokers, with the tools' client (broker/tools).
+// What the grader itself asks of a run's brokers, with the tools' client (broker/client).
 //
 // The evidence shows these requests under the client ids of the Kafka tools: adminclient-1 and
 // console-producer. Each step has connections of its own, which are closed when it returns.
@@ -8,12 +8,12 @@
 #include <string>
 #include <vector>
 
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/run_data.h"
 
 namespace kraftlab {
 
-// Creates and fills the run's topics. A list named `.quotas` (consumer_byte_rate=3000) applies to
-// every user. The groups in `.share-groups` start from the earliest offset.
+// Creates and fills the run's topics, and sets its quotas and its share groups' start.
 Result<> prepare_topics(
     const RunData& data, const std::string& bootstrap,
     const std::function<void()>& after_step = [] {});
@@ -26,6 +26,8 @@ Result<> create_topics(const std::string& bootstrap, const std::vector<std::stri
 // During a run, as grader_client_id: writes each line as a record, and waits for the acknowledgments.
 Result<> produce_lines(const std::string& bootstrap, const TopicPlan& topic,
                        const std::vector<std::string>& lines);
+// SendLines and SendList. Every run can do these, so any other action that gets here is refused.
+Result<> send_input(const std::string& bootstrap, const RunData& data, const Action& due);
 
 // During a run: makes this broker the coordinator of all groups, unless a program has used one already.
 Result<> keep_groups_on(const std::string& bootstrap, int broker);

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "broker/evidence/crashes.h"
+#include "labs/grader/model/action.h"
 
 namespace kraftlab {
 namespace {
@@ -59,7 +60,7 @@ CallFaults::CallFaults(const Model& model) : model_(model) {
     }
     uint64_t earliest = 0;
     for (const Deed& deed : model.deeds) {
-      if (deed.time_us < event.time_us && deed.text == "restart " + std::to_string(event.node)) {
+      if (deed.time_us < event.time_us && deed.text == to_text(action::RestartNode{event.node})) {
         earliest = deed.after_frame;
       }
     }

@@ -8,12 +8,11 @@
 #include <map>
 #include <optional>
 #include <set>
-#include <sstream>
 #include <utility>
 #include <variant>
 
 #include "broker/evidence/faults.h"
-#include "labs/grader/model/commit_crash.h"
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/table_view.h"
 #include "labs/grader/story/access_marks.h"
 #include "labs/grader/story/group_marks.h"
@@ -31,57 +30,61 @@ using kafka::evidence::QuorumState;
 using kafka::evidence::Truncation;
 using kafka::evidence::UnansweredCall;
 
-constexpr std::string_view lookup_words = " looks up ";
-
 std::string marked_place(const kafka::TopicPartition& partition) {
   return shown_place(partition.topic, partition.partition);
 }
 
-Mark mark_of(const Deed& deed) {
-  std::istringstream text(deed.text);
-  std::vector<std::string> words{std::istream_iterator<std::string>(text), {}};
-  words.resize(std::max<size_t>(words.size(), 3));
-  const auto& [order, node, other] = std::tie(words[0], words[1], words[2]);
-  Mark mark{.time_us = deed.time_us, .icon = order == "kill" ? "dead" : "cut", .is_bad = true};
-  if (order == "kill") {
-    mark.text = fmt::format("Node {} is killed", node);
-  } else if (order == "pause") {
-    mark.text = fmt::format("Node {} is paused", node);
-  } else if (order == "cut" && other.empty()) {
-    mark.text = fmt::format("Node {} is cut off from the network", node);
-  } else if (order == "cut") {
-    mark.text = fmt::format("The network is cut between node {} and node {}", node, other);
-  } else {
-    mark.is_bad = false;
-    mark.icon = "start";
-    mark.text = order == "restart" ? fmt::format("Node {} restarts", node)
-                : order == "heal"  ? (node.empty() ? "The network is restored"
-                                                   : fmt::format("Node {} is back", node))
-                                   : deed.text.substr(0, deed.text.find(deed_bytes_mark));
-  }
-  return mark;
-}
+// The mark of each action that has words of its own, without its time.
+struct ActionMark {
+  const RunData& run;
+  const std::string& recorded;
 
-// What kept the run from starting, or a program from its broker. The verdict gives the reason.
-std::optional<Mark> failure_mark(const Deed& deed) {
-  const std::string& text = deed.text;
-  const auto failure = [&](std::string words) {
-    return Mark{.time_us = deed.time_us, .text = std::move(words), .is_bad = true};
-  };
-  for (const auto& [start, words] : {std::pair{"broker refused: ", "The broker does not start"},
-                                     std::pair{"compose refused: ", "compose.yml is refused"},
-                                     std::pair{"settings refused: ", "The settings are refused"}}) {
-    if (text.starts_with(start)) {
-      return failure(words);
-    }
+  static Mark failure(std::string text, const char* icon = "note") {
+    return {.text = std::move(text), .icon = icon, .is_bad = true};
   }
-  if (const size_t verb = text.find(lookup_words); verb != std::string::npos) {
-    const size_t name = verb + lookup_words.size();
-    return failure(fmt::format("{} finds no host named {}", text.substr(0, verb),
-                               text.substr(name, text.rfind(": ") - name)));
+  static Mark step(std::string text) { return {.text = std::move(text), .icon = "start"}; }
+
+  Mark operator()(const action::KillNode& kill) const {
+    return failure(fmt::format("Node {} is killed", kill.node), "dead");
   }
-  return std::nullopt;
-}
+  Mark operator()(const action::PauseNode& pause) const {
+    return failure(fmt::format("Node {} is paused", pause.node), "cut");
+  }
+  Mark operator()(const action::CutNode& cut) const {
+    return failure(fmt::format("Node {} is cut off from the network", cut.node), "cut");
+  }
+  Mark operator()(const action::CutLink& cut) const {
+    return failure(
+        fmt::format("The network is cut between node {} and node {}", cut.node, cut.other), "cut");
+  }
+  Mark operator()(const action::RestartNode& restart) const {
+    return step(fmt::format("Node {} restarts", restart.node));
+  }
+  Mark operator()(const action::HealNode& heal) const {
+    return step(fmt::format("Node {} is back", heal.node));
+  }
+  Mark operator()(const action::HealAll&) const { return step("The network is restored"); }
+  Mark operator()(const action::CrashAtCommit& crash) const {
+    Mark mark = failure(fmt::format("{} crashes {} its database commit",
+                                    name_of_act(run.acts, crash.program), crash.moment));
+    mark.more = "to " + crash.tables;
+    return mark;
+  }
+  // What kept the run from starting, or a program from its broker. The verdict gives the reason.
+  Mark operator()(const action::BrokerRefused&) const {
+    return failure("The broker does not start");
+  }
+  Mark operator()(const action::ComposeRefused&) const { return failure("compose.yml is refused"); }
+  Mark operator()(const action::SettingsRefused&) const {
+    return failure("The settings are refused");
+  }
+  Mark operator()(const action::LookupFailed& lookup) const {
+    return failure(fmt::format("{} finds no host named {}", lookup.place, lookup.host));
+  }
+  Mark operator()(const auto&) const {
+    return step(recorded.substr(0, recorded.find(deed_bytes_mark)));
+  }
+};
 
 // "3 days", in the largest unit that leaves no rest.
 std::string shown_jump(int64_t ms) {
@@ -111,15 +114,15 @@ void add_clock_marks(const Model& piece, std::vector<Mark>& marks) {
 
 void add_deed_marks(const Model& piece, std::vector<Mark>& marks) {
   std::map<std::string, std::vector<TableSnapshot::Row>> tables;
-  const std::vector<CommitCrash> crashes = commit_crashes(piece);
   Mark handed_in{.text = "Handed in"};
   std::set<std::string_view> attempts;  // a client retries each of them
   for (const Deed& deed : piece.deeds) {
-    const bool is_attempt = deed.text.contains(lookup_words) || deed.text.contains(" dials ");
+    const Action done = parse_action(deed.text);
+    const bool is_attempt = is_one_of<action::LookupFailed, action::Dialled>(done);
     if (is_attempt && !attempts.insert(deed.text).second) {
       continue;
     }
-    if (deed.text.starts_with("setting ") || deed.text.starts_with("answer ")) {
+    if (is_one_of<action::Setting, action::Answer>(done)) {
       handed_in.time_us = handed_in.list.empty() ? deed.time_us : handed_in.time_us;
       handed_in.list.push_back(deed.text.substr(deed.text.find(' ') + 1));
     } else if (const auto table = table_snapshot_in(deed)) {
@@ -133,18 +136,9 @@ void add_deed_marks(const Model& piece, std::vector<Mark>& marks) {
                                                          : fmt::format("before: {}", before.size()),
              .is_minor = true});
       }
-    } else if (const auto crash = std::ranges::find(crashes, deed.text, crash_deed);
-               crash != crashes.end()) {
-      marks.push_back({.time_us = deed.time_us,
-                       .text = fmt::format("{} crashes {} its database commit",
-                                           name_of_act(piece.run.acts, crash->program),
-                                           crash->is_after ? "after" : "before"),
-                       .more = "to " + crash->tables,
-                       .is_bad = true});
-    } else if (auto failure = failure_mark(deed)) {
-      marks.push_back(std::move(*failure));
     } else {
-      marks.push_back(mark_of(deed));
+      marks.push_back(std::visit(ActionMark{piece.run, deed.text}, done));
+      marks.back().time_us = deed.time_us;
     }
   }
   if (!handed_in.list.empty()) {
@@ -362,7 +356,7 @@ std::vector<Mark> MarkReader::take(const Model& piece, std::span<const std::stri
         std::visit([&](const auto& state) { return known_->states(event, state); }, event.state);
     const auto* program = std::get_if<ProgramState>(&event.state);
     if (mark && program != nullptr && program->is == ProgramState::Is::Killed &&
-        piece.run.list(program_is_broker_list).empty()) {  // a broker's clients outlive it
+        !piece.run.is_program_the_broker()) {  // a broker's clients outlive it
       explain_kill(*mark, piece, speakers, *program);
     }
     if (mark) {

@@ -151,7 +151,7 @@ std::string drawn_call(const Story& story, const Call& call, double seconds) {
 std::string tell_run(const History& history, const Verdict& verdict) {
   const Model model = model_of(history);
   Story story = story_of(model, verdict.findings);
-  const bool is_silent = story.clients.empty() && history.run.list(program_is_broker_list).empty();
+  const bool is_silent = story.clients.empty() && !history.run.is_program_the_broker();
   std::string text = is_silent ? "  The program sent no requests to the broker.\n" : "";
   text += legend_of(story, model);
   std::vector<StoryRow>& rows = story.rows;

@@ -10,6 +10,7 @@
 
 #include "labs/grader/language/message.h"
 #include "labs/grader/language/recorded_text.h"
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/fact.h"
 #include "labs/grader/model/history.h"
 #include "labs/grader/model/model.h"
@@ -86,7 +87,7 @@ std::optional<Finding> unfinished_step(const Model& model, const SteppedTopic& w
 }  // namespace
 
 std::optional<Finding> refused_settings(const Model& model, const Message& expected) {
-  const Deed* refused = find_deed(model, "settings refused: ");
+  const Deed* refused = find_deed<action::SettingsRefused>(model);
   if (refused == nullptr) {
     return std::nullopt;
   }

@@ -58,18 +58,14 @@ void note_cut_request(const History& history, Verdict& verdict) {
 // A program that the machine could not start has broken no rule.
 void note_failed_start(const History& history, Verdict& verdict) {
   for (const Deed& deed : history.deeds) {
-    const std::string& text = deed.text;
-    const size_t colon = text.find(": ");
-    if (verdict.outcome == Outcome::Pass || colon == text.npos ||
-        !(text.starts_with(missing_deed) || text.starts_with(no_sandbox_deed))) {
+    const auto missing = action_in<action::Missing>(deed);
+    const auto no_sandbox = action_in<action::NoSandbox>(deed);
+    if (verdict.outcome == Outcome::Pass || !(missing || no_sandbox)) {
       continue;
     }
-    const std::string detail = text.substr(colon + 2);
-    verdict.trouble =
-        text.starts_with(missing_deed)
-            ? msg("the program needs {}, which is not installed. Run: {}",
-                  text.substr(missing_deed.size(), colon - missing_deed.size()), detail)
-            : msg("the sandbox did not start: {}", detail);
+    verdict.trouble = missing ? msg("the program needs {}, which is not installed. Run: {}",
+                                    missing->what, missing->remedy)
+                              : msg("the sandbox did not start: {}", no_sandbox->why);
     verdict.outcome = Outcome::Inconclusive;
     verdict.is_of_machine = true;
     verdict.findings.clear();

@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/model.h"
 #include "labs/grader/model/run_data.h"
 #include "labs/grader/verdict/verdict.h"
@@ -34,9 +35,8 @@ struct LabCode {
   std::span<const Rule> rules;
   BinaryFiles (*make_files)(uint64_t seed) = nullptr;  // null: none
 
-  // Of a cluster's run: what has to have been done, given what was seen so far; each deed is done
-  // once. "act N" starts the lab's N-th act, the others are words of labs/local/cluster/cluster.h.
-  std::vector<std::string> (*cue)(const Model& model) = nullptr;
+  // What has to have been done, given what was seen so far. Each action is done once.
+  std::vector<Action> (*cue)(const Model& model) = nullptr;
 
   // A program is stopped when no record has been written, delivered or committed for this long.
   // 0: only the time limit ends it.

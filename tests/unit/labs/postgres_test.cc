@@ -2,7 +2,7 @@
 #include <fmt/format.h>
 
 #include "labs/16_postgres/scenario.h"
-#include "labs/grader/model/commit_crash.h"
+#include "labs/grader/model/action.h"
 #include "labs/grader/model/table_view.h"
 #include "tests/unit/labs/history_fixture.h"
 
@@ -35,7 +35,7 @@ class PostgresLab : public HandMadeHistory {
 
   bool is_cued(std::string_view start) const {
     return std::ranges::any_of(lab_.cue(model_of(history_)),
-                               [&](const std::string& one) { return one.starts_with(start); });
+                               [&](const Action& one) { return to_text(one).starts_with(start); });
   }
 };
 
@@ -51,7 +51,7 @@ TEST_F(PostgresLab, ReadsTablesInBothFormats) {
 }
 
 TEST_F(PostgresLab, AHeldCommitCuesItsCrash) {
-  deed(crash_deed({.program = 3, .is_after = true, .tables = "handled, invoices"}));
+  deed(to_text(action::CrashAtCommit{3, "after", "handled, invoices"}));
   EXPECT_TRUE(is_cued("crash program 3: after its database commit to handled, invoices"));
 }
 
@@ -62,7 +62,7 @@ TEST_F(PostgresLab, TheBranchRepeatsAnEventOnlyIfTheRelayDoes) {
   EXPECT_FALSE(is_cued("send "));
   produce("relay", "events", {all_orders().front()});
   EXPECT_FALSE(is_cued("send ")) << "the sink has not had its first invoice";
-  deed(crash_deed({.program = 3, .is_after = true, .tables = "invoices"}));
+  deed(to_text(action::CrashAtCommit{3, "after", "invoices"}));
   EXPECT_TRUE(is_cued("send "));
 }
 
@@ -70,7 +70,7 @@ TEST_F(PostgresLab, ASinkThatNeverCrashedHasNotPassed) {
   produce("relay", "events", all_orders());
   invoices(all_orders());
   EXPECT_TRUE(found_by("16.5").is_unreached);
-  deed(crash_deed({.program = 3, .is_after = true, .tables = "invoices"}));
+  deed(to_text(action::CrashAtCommit{3, "after", "invoices"}));
   EXPECT_EQ(found_by("16.5").outcome, Outcome::Pass);
 }
 

@@ -13,7 +13,8 @@ TEST(RunDataOfEveryLab, ComesFromTheSeedAloneAndCanBeReadBack) {
   for (const LabCode& lab : all_labs()) {
     const RunData data = lab.make_data(7);
     EXPECT_EQ(data, lab.make_data(7)) << lab.id;
-    EXPECT_NE(data.lists, lab.make_data(8).lists) << lab.id;
+    const RunData other = lab.make_data(8);
+    EXPECT_TRUE(data.lists != other.lists || data.served_topics != other.served_topics) << lab.id;
     const auto again = parse_run_data(to_json(data));
     ASSERT_TRUE(again.has_value()) << again.error().message;
     EXPECT_EQ(*again, data) << lab.id;

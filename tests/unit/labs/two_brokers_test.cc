@@ -31,7 +31,13 @@ class TwoBrokers : public testing::Test {
     history_.run = lab_.make_data(42);
   }
 
-  std::vector<std::string> deeds_due() { return lab_.cue(model_of(history_)); }
+  std::vector<std::string> deeds_due() {
+    std::vector<std::string> texts;
+    for (const Action& due : lab_.cue(model_of(history_))) {
+      texts.push_back(to_text(due));
+    }
+    return texts;
+  }
 
   void deed(const std::string& text) {
     history_.deeds.push_back({now_us_++, 0, text, history_.exchanges.size()});

@@ -93,7 +93,7 @@ void add_fetches(Json& picture, const std::vector<Fetch>& fetches) {
 }  // namespace
 
 void add_lag(Json& pictures, const Model& model) {
-  const bool has_quota = !model.run.list(".quotas").empty();
+  const bool has_quota = !model.run.quotas.empty();
   std::set<std::string> topics;
   for (const TopicPlan& topic : model.run.topics) {
     if (has_quota && !topic.fill.empty()) {

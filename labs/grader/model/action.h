@@ -1,0 +1,245 @@
+// Action: one step of the grader in a run. A lab's cue asks for actions, and the evidence records
+// some of them as deeds. A deed's text is the action's `format` with its fields in order.
+// Released evidence has these words, so a new wording is a new action.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "labs/grader/model/history.h"
+
+namespace kraftlab {
+namespace action {
+
+// --- To the program of an act, counted from 1.
+
+struct StartProgram {
+  static constexpr const char* format = "act {}";
+  int program = 0;
+};
+struct KillProgram {  // it stays dead
+  static constexpr const char* format = "kill program {}";
+  int program = 0;
+};
+struct SuspendProgram {  // SIGSTOP, as on a suspended machine
+  static constexpr const char* format = "suspend program {}";
+  int program = 0;
+};
+struct ResumeProgram {
+  static constexpr const char* format = "resume program {}";
+  int program = 0;
+};
+struct CrashAtCommit {  // labs/grader/run/database.h
+  static constexpr const char* format = "crash program {}: {} its database commit to {}";
+  int program = 0;
+  std::string moment;  // "after", or "before": the transaction was rolled back
+  std::string tables;  // that it wrote: "handled, invoices"
+  [[nodiscard]] bool is_after() const { return moment == "after"; }
+};
+struct CrashProgram {  // it is killed, and started again
+  static constexpr const char* format = "crash program {}: {}";
+  int program = 0;
+  std::string why;  // tells one crash from another
+};
+
+// --- Input for the programs.
+
+struct SendLines {
+  static constexpr const char* format = "send to {} {}";
+  std::string topic;
+  std::string lines;  // a record each, with \n between them
+};
+struct SendList {
+  static constexpr const char* format = "send {} to {}";
+  std::string list;
+  std::string topic;
+};
+struct AppendList {  // to a file in LAB_DATA of a secured run
+  static constexpr const char* format = "append {} to {}";
+  std::string list;
+  std::string file;
+};
+struct RunSql {
+  static constexpr const char* format = "sql {}";
+  std::string statement;
+};
+
+// --- To a cluster's nodes, in the words of labs/local/cluster/cluster.h.
+
+struct KillNode {
+  static constexpr const char* format = "kill {}";
+  int node = 0;
+};
+struct PauseNode {
+  static constexpr const char* format = "pause {}";
+  int node = 0;
+};
+struct CutLink {
+  static constexpr const char* format = "cut {} {}";
+  int node = 0;
+  int other = 0;
+};
+struct CutNode {
+  static constexpr const char* format = "cut {}";
+  int node = 0;
+};
+struct HealNode {
+  static constexpr const char* format = "heal {}";
+  int node = 0;
+};
+struct HealAll {
+  static constexpr const char* format = "heal";
+};
+struct RestartNode {
+  static constexpr const char* format = "restart {}";
+  int node = 0;
+};
+struct KeepGroupsOn {  // puts their coordinator there
+  static constexpr const char* format = "keep groups on {}";
+  int node = 0;
+};
+
+// --- To a secured broker (labs/grader/run/run_security.h).
+
+struct ChangePassword {  // at the broker and in LAB_DATA. Open connections stay
+  static constexpr const char* format = "change the password of {}";
+  std::string user;
+};
+struct Intrude {  // labs/grader/run/intruder.h
+  static constexpr const char* format = "intrude {}";
+  std::string group;
+};
+
+// --- What the grader only records.
+
+struct Setting {  // of the learner's cluster.properties
+  static constexpr const char* format = "setting {}={}";
+  std::string name;
+  std::string value;
+};
+struct Answer {  // of answers.txt
+  static constexpr const char* format = "answer {}={}";
+  std::string name;
+  std::string value;
+};
+struct Table {  // table_view.h
+  static constexpr const char* format = "table {}";
+  std::string json;
+};
+struct SettingsRefused {
+  static constexpr const char* format = "settings refused: {}";
+  std::string why;
+};
+struct ComposeRefused {
+  static constexpr const char* format = "compose refused: {}";
+  std::string why;
+};
+struct BrokerRefused {
+  static constexpr const char* format = "broker refused: {}";
+  std::string why;
+};
+struct ComposeRemark {
+  static constexpr const char* format = "compose remark: {}";
+  std::string text;
+};
+struct Listens {
+  static constexpr const char* format = "the broker listens on {}";
+  std::string listener;
+};
+struct Publishes {
+  static constexpr const char* format = "compose publishes {}:{}";
+  std::string host_port;
+  std::string container_port;
+};
+struct HiddenToolCalled {
+  static constexpr const char* format = "the program called the hidden tool {}";
+  std::string tool;
+};
+struct Missing {  // as lab-missing prints it
+  static constexpr const char* format = "missing {}: {}";
+  std::string what;
+  std::string remedy;
+};
+struct NoSandbox {
+  static constexpr const char* format = "the sandbox did not start: {}";
+  std::string why;
+};
+struct LookupFailed {  // labs/grader/compose/preload/names.cc writes this and the next
+  static constexpr const char* format = "{} looks up {}: there is no such name";
+  std::string place;
+  std::string host;
+};
+struct Dialled {
+  static constexpr const char* format = "{} dials {}";
+  std::string place;
+  std::string address;
+};
+struct Note {  // for the story, and any other sentence
+  static constexpr const char* format = "{}";
+  std::string text;
+};
+
+// A text is the first of these whose format fits it.
+using Any = std::variant<StartProgram, KillProgram, SuspendProgram, ResumeProgram, CrashAtCommit,
+                         CrashProgram, SendLines, SendList, AppendList, RunSql, KillNode, PauseNode,
+                         CutLink, CutNode, HealNode, HealAll, RestartNode, KeepGroupsOn,
+                         ChangePassword, Intrude, Setting, Answer, Table, SettingsRefused,
+                         ComposeRefused, BrokerRefused, ComposeRemark, Listens, Publishes,
+                         HiddenToolCalled, Missing, NoSandbox, LookupFailed, Dialled, Note>;
+
+}  // namespace action
+
+using Action = action::Any;
+
+std::string to_text(const Action& action);
+Action parse_action(std::string_view text);
+
+template <class... Kinds>
+bool is_one_of(const Action& action) {
+  return (std::holds_alternative<Kinds>(action) || ...);
+}
+
+template <class Kind>
+std::optional<Kind> action_in(const Deed& deed) {
+  Action parsed = parse_action(deed.text);
+  Kind* found = std::get_if<Kind>(&parsed);
+  return found != nullptr ? std::optional(std::move(*found)) : std::nullopt;
+}
+
+// Oldest first.
+template <class Kind>
+std::vector<Kind> actions_of(const History& history) {
+  std::vector<Kind> all;
+  for (const Deed& deed : history.deeds) {
+    if (auto found = action_in<Kind>(deed)) {
+      all.push_back(std::move(*found));
+    }
+  }
+  return all;
+}
+
+// The first deed of this kind; nullptr if there is none.
+template <class Kind>
+const Deed* find_deed(const History& history) {
+  for (const Deed& deed : history.deeds) {
+    if (action_in<Kind>(deed)) {
+      return &deed;
+    }
+  }
+  return nullptr;
+}
+
+// When it was first done; INT64_MAX if it was not.
+template <class Kind>
+int64_t deed_time_us(const History& history) {
+  const Deed* deed = find_deed<Kind>(history);
+  return deed != nullptr ? deed->time_us : INT64_MAX;
+}
+int64_t deed_time_us(const History& history, const Action& action);
+
+}  // namespace kraftlab
