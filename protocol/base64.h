@@ -1,4 +1,4 @@
-// Base64 with padding (RFC 4648). A Uuid has a text form of its own (uuid.h).
+// Base64 with padding (RFC 4648).
 #pragma once
 
 #include <cstdint>

@@ -1,25 +1,25 @@
 #include "protocol/uuid.h"
 
+#include <algorithm>
+#include <array>
+
+#include "protocol/base64.h"
+
 namespace kafka {
 namespace {
 
-constexpr std::string_view alphabet =
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-
-// 22 characters hold 132 bits: the last character carries 2 bits of the id and 4 zeros.
-constexpr int text_size = 22;
+constexpr size_t text_size = 22;  // base64 for URLs, without its padding
 
 }  // namespace
 
 std::string Uuid::to_string() const {
-  std::string text(text_size, 'A');
-  uint64_t top = high;
-  uint64_t bottom = low;
-  for (char& c : text) {
-    c = alphabet[top >> 58];
-    top = top << 6 | bottom >> 58;
-    bottom <<= 6;
+  std::array<uint8_t, 16> bytes{};
+  for (size_t i = 0; i < bytes.size(); ++i) {
+    bytes[i] = static_cast<uint8_t>((i < 8 ? high : low) >> (56 - i % 8 * 8));
   }
+  std::string text = to_base64(bytes).substr(0, text_size);
+  std::ranges::replace(text, '+', '-');
+  std::ranges::replace(text, '/', '_');
   return text;
 }
 
@@ -27,21 +27,20 @@ std::optional<Uuid> Uuid::parse(std::string_view text) {
   if (text.ends_with("==")) {
     text.remove_suffix(2);
   }
-  if (text.size() != text_size) {
+  if (text.size() != text_size || text.find_first_of("+/") != text.npos) {
     return std::nullopt;
   }
-  Uuid id;
-  for (int i = 0; i < text_size; ++i) {
-    const auto six = alphabet.find(text[static_cast<size_t>(i)]);
-    if (six == std::string_view::npos) {
-      return std::nullopt;
+  std::string padded = std::string(text) + "==";
+  std::ranges::replace(padded, '-', '+');
+  std::ranges::replace(padded, '_', '/');
+  return from_base64(padded).transform([](const std::string& bytes) {
+    Uuid id;
+    for (size_t i = 0; i < bytes.size(); ++i) {
+      uint64_t& half = i < 8 ? id.high : id.low;
+      half = half << 8 | static_cast<uint8_t>(bytes[i]);
     }
-    const bool last = i == text_size - 1;
-    const int width = last ? 2 : 6;
-    id.high = id.high << width | id.low >> (64 - width);
-    id.low = id.low << width | (last ? six >> 4 : six);
-  }
-  return id;
+    return id;
+  });
 }
 
 }  // namespace kafka

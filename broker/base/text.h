@@ -1,6 +1,8 @@
 // Text as files, configurations and command lines hold it. Pure.
 #pragma once
 
+#include <charconv>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -25,6 +27,17 @@ namespace kafka {
     --bytes_max;
   }
   return text.substr(0, bytes_max);
+}
+
+// The whole text, as a decimal number that fits T.
+template <class T>
+[[nodiscard]] std::optional<T> parse_number(std::string_view text) {
+  T value{};
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+  if (error != std::errc{} || end != text.data() + text.size()) {
+    return std::nullopt;
+  }
+  return value;
 }
 
 // Changes only ASCII letters.

@@ -3,8 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
+
+#include "broker/base/text.h"
 
 namespace kafka {
 namespace {
@@ -13,15 +14,6 @@ std::string upper(std::string_view text) {
   std::string out(text);
   std::ranges::transform(out, out.begin(), [](unsigned char c) { return std::toupper(c); });
   return out;
-}
-
-std::optional<int32_t> parse_number(std::string_view text) {
-  int32_t number = 0;
-  auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size()) {
-    return std::nullopt;
-  }
-  return number;
 }
 
 bool is_host(std::string_view host) {
@@ -37,7 +29,7 @@ std::optional<HostPort> parse_host_port(std::string_view text) {
   if (colon == std::string_view::npos) {
     return std::nullopt;
   }
-  std::optional<int32_t> port = parse_number(text.substr(colon + 1));
+  std::optional<int32_t> port = parse_number<int32_t>(text.substr(colon + 1));
   std::string_view host = text.substr(0, colon);
   if (host.starts_with('[') && host.ends_with(']')) {
     host = host.substr(1, host.size() - 2);
@@ -135,7 +127,7 @@ Result<std::vector<QuorumVoter>> parse_voters(std::string_view value) {
   std::vector<QuorumVoter> voters;
   for (const std::string& entry : split_list(value)) {
     size_t at = entry.find('@');
-    std::optional<int32_t> id = parse_number(entry.substr(0, at));
+    std::optional<int32_t> id = parse_number<int32_t>(entry.substr(0, at));
     std::optional<HostPort> address =
         at == std::string::npos ? std::nullopt : parse_host_port(entry.substr(at + 1));
     if (!id || *id < 0 || !address || address->host.empty()) {

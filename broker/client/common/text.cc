@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <charconv>
 #include <fstream>
 #include <numeric>
 #include <random>
 #include <sstream>
 
+#include "broker/base/text.h"
 #include "protocol/uuid.h"
 
 namespace kafka {
@@ -22,12 +22,8 @@ std::optional<int64_t> parse_number(std::string_view text, int64_t low, int64_t 
       return std::nullopt;
     }
   }
-  int64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc{} || end != text.data() + text.size() || value < low || value > high) {
-    return std::nullopt;
-  }
-  return value;
+  const auto value = parse_number<int64_t>(text);
+  return value && *value >= low && *value <= high ? value : std::nullopt;
 }
 
 std::vector<std::string> split(std::string_view text, char separator) {

@@ -128,7 +128,6 @@ class Kraft {
   int64_t broker_epoch() const { return broker_epoch_; }
   // The first offset that the log skipped when it was opened.
   std::optional<int64_t> first_gap() const { return first_gap_; }
-  Uuid broker_incarnation_id() const { return broker_incarnation_id_; }
   Uuid controller_incarnation_id() const { return controller_incarnation_id_; }
   // The advertised listeners of one role, for registrations.
   std::vector<Endpoint> endpoints(bool of_controller) const;

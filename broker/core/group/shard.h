@@ -196,7 +196,6 @@ class GroupShard : public CoordinatorShard<GroupOutput, GroupPurpose> {
     return group->as<Kind>();
   }
   const OffsetStore& offsets() const { return offsets_; }
-  size_t group_count() const { return groups_.size(); }
 
  private:
   struct Entry {

@@ -3,22 +3,17 @@
 #include <utility>
 
 #include "broker/base/check.h"
+#include "broker/base/text.h"
 #include "broker/core/group/shard.h"
 
 namespace kafka {
 
 namespace {
 
-std::string lower(std::string_view text) {
-  std::string result(text);
-  std::ranges::transform(result, result.begin(),
-                         [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return result;
-}
-
 // Apache Kafka finds NotReady only as "not_ready", although its own admin client sends "NotReady".
 bool is_among(std::string_view state, const std::set<std::string>& states) {
-  return states.contains(lower(state)) || (state == "NotReady" && states.contains("not_ready"));
+  return states.contains(lower_case(state)) ||
+         (state == "NotReady" && states.contains("not_ready"));
 }
 
 void set_missing(int16_t& code, ErrorCode error) {

@@ -64,7 +64,6 @@ class LogHistory {
   int32_t epoch_of(int64_t offset) const;  // of the record at `offset`; below the start: start's
 
   const Voters& voters() const { return voters_.back(); }
-  bool voters_in_log() const { return voters_.size() > 1; }
   // As of the record before `end_offset`.
   const Voters& voters_before(int64_t end_offset) const;
 

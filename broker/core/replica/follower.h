@@ -81,7 +81,6 @@ class Follower {
   // for next_deadline_ms().
   using Outgoing = std::variant<FetchRequest, ListOffsetsRequest, OffsetForLeaderEpochRequest>;
   std::optional<Outgoing> next(int64_t now_ms);
-  bool waits_for_answer() const { return under_way_; }
   int64_t next_deadline_ms() const;  // INT64_MAX: none
 
   void on_response(const FetchResponse& response, int64_t now_ms);

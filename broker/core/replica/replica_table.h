@@ -57,7 +57,6 @@ class ReplicaTable {
   bool any_moved() const { return !context_.moved.empty(); }
   // Partitions where a follower may have become ready for the ISR since the last call.
   std::vector<Partition*> take_isr_waiting();
-  bool any_isr_waiting() const { return !context_.isr_waiting.empty(); }
 
   size_t size() const { return size_; }
 

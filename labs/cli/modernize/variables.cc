@@ -1,15 +1,12 @@
 #include "labs/cli/modernize/variables.h"
 
 #include <algorithm>
-#include <cctype>
 
 #include "broker/base/text.h"
 #include "labs/cli/modernize/text_changes.h"
 
 namespace kraftlab {
 namespace {
-
-constexpr int defaults_nested_max = 8;
 
 // The length of the ${...} at the front; 0: there is none.
 size_t braces_at(std::string_view text) {
@@ -24,39 +21,6 @@ size_t braces_at(std::string_view text) {
     }
   }
   return text.size();
-}
-
-size_t name_size(std::string_view text) {
-  const auto end =
-      std::ranges::find_if(text, [](unsigned char c) { return std::isalnum(c) == 0 && c != '_'; });
-  return static_cast<size_t>(end - text.begin());
-}
-
-std::string with_values(std::string_view text, const Variables& known, int depth) {
-  std::string made;
-  while (!text.empty()) {
-    if (!text.starts_with('$') || text.starts_with("$$")) {
-      const size_t size = text.starts_with("$$") ? 2 : 1;
-      made += text.substr(0, size);
-      text.remove_prefix(size);
-      continue;
-    }
-    const size_t braces = braces_at(text);
-    const std::string_view whole =
-        text.substr(0, braces > 0 ? braces : 1 + name_size(text.substr(1)));
-    const std::string_view inner = braces > 2 ? whole.substr(2, braces - 3) : whole.substr(1);
-    const std::string_view rest = inner.substr(name_size(inner));
-    const auto found = known.find(std::string(inner.substr(0, name_size(inner))));
-    if (found != known.end()) {
-      made += found->second;
-    } else if ((rest.starts_with('-') || rest.starts_with(":-")) && depth < defaults_nested_max) {
-      made += with_values(rest.substr(rest.find('-') + 1), known, depth + 1);
-    } else {
-      made += whole;
-    }
-    text.remove_prefix(whole.size());
-  }
-  return made;
 }
 
 }  // namespace
@@ -81,10 +45,6 @@ Variables read_variables(std::string_view text) {
     }
   }
   return variables;
-}
-
-std::string interpolated(std::string_view text, const Variables& known) {
-  return with_values(text, known, 0);
 }
 
 std::vector<std::string> split_at(std::string_view text, std::string_view separator) {

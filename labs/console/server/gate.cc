@@ -4,6 +4,9 @@
 
 #include <algorithm>
 
+#include "broker/core/security/sha2.h"
+#include "protocol/wire.h"
+
 namespace kraftlab::console {
 namespace {
 
@@ -28,12 +31,8 @@ std::string path_text(const Request& request) {
 
 }  // namespace
 
-bool same_secret(std::string_view a, std::string_view b) {
-  unsigned difference = a.size() == b.size() ? 0 : 1;
-  for (size_t i = 0; i < std::min(a.size(), b.size()); ++i) {
-    difference |= static_cast<unsigned char>(a[i]) ^ static_cast<unsigned char>(b[i]);
-  }
-  return difference == 0;
+bool Gate::is_token(std::string_view text) const {
+  return kafka::same_secret(kafka::bytes_of(text), kafka::bytes_of(plan_.token));
 }
 
 bool Gate::is_ours(std::string_view host) const {
@@ -50,8 +49,7 @@ bool Gate::has_token(std::string_view cookies) const {
     const size_t end = std::min(cookies.find(';'), cookies.size());
     std::string_view cookie = cookies.substr(0, end);
     cookie.remove_prefix(std::min(cookie.find_first_not_of(' '), cookie.size()));
-    if (cookie.starts_with(cookie_name) &&
-        same_secret(cookie.substr(cookie_name.size()), plan_.token)) {
+    if (cookie.starts_with(cookie_name) && is_token(cookie.substr(cookie_name.size()))) {
       return true;
     }
     cookies.remove_prefix(std::min(end + 1, cookies.size()));
@@ -80,7 +78,7 @@ std::optional<Answer> Gate::check(const Request& request, const Caller& caller) 
     throw Refusal(415, "the body has to be JSON", "send Content-Type: application/json");
   }
   if (!plan_.token.empty() && !has_token(caller.cookie)) {
-    if (writes || !same_secret(request.parameter("token"), plan_.token)) {
+    if (writes || !is_token(request.parameter("token"))) {
       throw Refusal(401, "this console needs its token",
                     "open the address that it printed when it started");
     }

@@ -45,11 +45,9 @@ class Gate {
  private:
   bool is_ours(std::string_view host) const;
   bool has_token(std::string_view cookies) const;
+  bool is_token(std::string_view text) const;
 
   Plan plan_;
 };
-
-// True if both are the same; takes as long for every text of the same length.
-bool same_secret(std::string_view a, std::string_view b);
 
 }  // namespace kraftlab::console

@@ -9,6 +9,8 @@
 namespace kraftlab {
 namespace {
 
+constexpr int defaults_nested_max = 32;
+
 Result<std::string> refuse_template(std::string message) {
   return kafka::fail(kafka::ErrorCode::InvalidConfig, std::move(message));
 }
@@ -20,7 +22,8 @@ bool is_name_character(char c, bool first) {
 
 class Template {
  public:
-  Template(std::string_view text, const Variables& variables, std::set<std::string>& unset)
+  // Without `unset`, whatever cannot be read or is not set stays as it is written.
+  Template(std::string_view text, const Variables& variables, std::set<std::string>* unset)
       : text_(text), variables_(variables), unset_(unset) {}
 
   // Up to the end of the text, or to the brace that closes the variable around it.
@@ -28,8 +31,12 @@ class Template {
     std::string out;
     while (at_ < text_.size() && !(in_braces && text_[at_] == '}')) {
       if (text_[at_] == '$') {
-        const std::string value = TRY(read_variable());
-        out += value;
+        const size_t begin = at_;
+        const auto value = read_variable();
+        if (!value && unset_ != nullptr) {
+          return value;
+        }
+        out += value ? std::string_view(*value) : text_.substr(begin, at_ - begin);
       } else {
         out += text_[at_++];
       }
@@ -55,7 +62,7 @@ class Template {
   Result<std::string> read_variable() {
     ++at_;
     if (take('$')) {
-      return "$";
+      return unset_ != nullptr ? "$" : "$$";
     }
     const bool braced = take('{');
     const std::string name = take_name();
@@ -72,7 +79,12 @@ class Template {
     }
     const bool empty_is_unset = take(':');
     const char mark = at_ < text_.size() ? text_[at_++] : '\0';
+    if (depth_ == defaults_nested_max) {
+      return refuse_template("the defaults of variables are nested too deeply");
+    }
+    ++depth_;
     const std::string text = TRY(read(true));
+    --depth_;
     if (!take('}') || std::string_view("-?+").find(mark) == std::string_view::npos) {
       return refuse_template(
           fmt::format("${{{} must be followed by }}, or by :-text}}, :?text}} or :+text}}", name));
@@ -80,7 +92,7 @@ class Template {
     const auto found = variables_.find(name);
     const bool is_set = found != variables_.end() && !(empty_is_unset && found->second.empty());
     if (mark == '+') {
-      return is_set ? text : "";
+      return is_set ? text : unset_ != nullptr ? "" : value_or_blank(name);
     }
     if (!is_set && mark == '?') {
       return refuse_template(
@@ -89,10 +101,13 @@ class Template {
     return is_set ? found->second : text;
   }
 
-  std::string value_or_blank(const std::string& name) {
+  Result<std::string> value_or_blank(const std::string& name) {
     const auto found = variables_.find(name);
     if (found == variables_.end()) {
-      unset_.insert(name);
+      if (unset_ == nullptr) {
+        return refuse_template(name + " is not known");
+      }
+      unset_->insert(name);
       return "";
     }
     return found->second;
@@ -100,8 +115,9 @@ class Template {
 
   std::string_view text_;
   const Variables& variables_;
-  std::set<std::string>& unset_;
+  std::set<std::string>* unset_;
   size_t at_ = 0;
+  int depth_ = 0;
 };
 
 // The value of a line of a .env file: quoted, or up to a comment.
@@ -120,7 +136,11 @@ Result<std::string> env_value(std::string_view text, const Variables& variables)
 
 Result<std::string> put_in_variables(std::string_view text, const Variables& variables,
                                      std::set<std::string>& unset) {
-  return Template(text, variables, unset).read(false);
+  return Template(text, variables, &unset).read(false);
+}
+
+std::string interpolated(std::string_view text, const Variables& known) {
+  return Template(text, known, nullptr).read(false).value();
 }
 
 Result<Variables> with_env_file(std::string_view text, Variables environment) {

@@ -26,6 +26,10 @@ using Variables = std::map<std::string, std::string>;
 Result<std::string> put_in_variables(std::string_view text, const Variables& variables,
                                      std::set<std::string>& unset);
 
+// For who does not know the shell's variables: what the known ones and the defaults leave open
+// stays as it is written. So does $$.
+std::string interpolated(std::string_view text, const Variables& known);
+
 // The variables of a .env file (NAME=value lines) beside those of the environment, which win.
 Result<Variables> with_env_file(std::string_view text, Variables environment);
 

@@ -127,14 +127,4 @@ std::vector<AcknowledgedRange> acknowledgements_of(const Model& model) {
   return all;
 }
 
-std::vector<ShareFact> failed_share_fetches(const Model& model) {
-  std::vector<ShareFact> all;
-  for_share_fetches(model, [&](const ShareFact& fact, const auto&, const auto&) {
-    if (fact.error != 0) {
-      all.push_back(fact);
-    }
-  });
-  return all;
-}
-
 }  // namespace kraftlab

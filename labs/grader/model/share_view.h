@@ -45,6 +45,5 @@ struct AcknowledgedRange : ShareRange {
 // All three are by frame. In one ShareFetch, the acknowledgements come before the acquisitions.
 std::vector<AcquiredRange> acquisitions_of(const Model& model);
 std::vector<AcknowledgedRange> acknowledgements_of(const Model& model);
-std::vector<ShareFact> failed_share_fetches(const Model& model);
 
 }  // namespace kraftlab

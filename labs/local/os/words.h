@@ -1,11 +1,12 @@
 // Words and numbers of a line.
 #pragma once
 
-#include <charconv>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "broker/base/text.h"
 
 namespace kraftlab {
 
@@ -21,10 +22,8 @@ inline std::vector<std::string> split_at(char separator, std::string_view text) 
 
 // The whole text, as a number from low to high.
 inline std::optional<int> number_in(std::string_view text, int low, int high) {
-  int value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  const bool whole = error == std::errc{} && end == text.data() + text.size();
-  return whole && value >= low && value <= high ? std::optional(value) : std::nullopt;
+  const auto value = kafka::parse_number<int>(text);
+  return value && *value >= low && *value <= high ? value : std::nullopt;
 }
 
 // What the text has in place of each {} of the format; nullopt if it is another sentence.

@@ -256,5 +256,11 @@ TEST(ContainerNet, ProxiesStandWhereTheBrokerIsDialled) {
   }
 }
 
+TEST(ComposeVariables, WhatIsNotKnownMayStayAsItIsWritten) {
+  EXPECT_EQ(interpolated("$A ${B} $$A $(x) ${B:-${C}d} ${B:?no} ${B:+x} ${EMPTY:-d} ${A:+x}",
+                         {{"A", "a"}, {"EMPTY", ""}}),
+            "a ${B} $$A $(x) ${C}d ${B:?no} ${B:+x} d x");
+}
+
 }  // namespace
 }  // namespace kraftlab

@@ -99,8 +99,6 @@ struct Joiner {
   // From v4 on a new dynamic member first gets its id and must rejoin with it (KIP-394). So a
   // client that gives up leaves no unused member in the group.
   bool must_know_its_id() const { return reply_to.api_version >= 4; }
-  // From v9 on a static leader that rejoins a stable group learns that it need not assign.
-  bool may_skip_assignment() const { return reply_to.api_version >= 9; }
 };
 
 // A value of this group that must be stored, and what it was for.

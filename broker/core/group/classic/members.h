@@ -70,7 +70,6 @@ class MemberTable {
   bool empty() const { return members_.empty(); }
   size_t awaiting_join() const { return awaiting_join_; }
   size_t bytes() const { return bytes_; }
-  size_t static_count() const { return instances_.size(); }
   int32_t max_rebalance_timeout_ms() const;
 
   // Does every member offer one of these?
