@@ -2,81 +2,89 @@
 
 #include <dlfcn.h>
 #include <fmt/core.h>
+#include <gssapi/gssapi.h>
 
 #include <cstdlib>
-#include <memory>
 
 namespace kafka {
 
 namespace {
-namespace gss {  // the C binding of RFC 2744
-
-using Handle = void*;
-struct Buffer {
-  size_t length = 0;
-  const char* value = nullptr;
-};
-
-constexpr uint32_t continue_needed = 1;
-constexpr uint32_t mutual_and_integrity = 2 | 32;
-constexpr int initiate_only = 1;
-constexpr int mechanism_status = 2;
+namespace gss {
 
 void* library() {
   static void* const loaded = ::dlopen("libgssapi_krb5.so.2", RTLD_NOW);
   return loaded;
 }
 
-// Every function takes a minor status first and returns a major one. Returns whether the exchange
-// has to continue.
-template <class... Arguments>
-Result<bool> call(const char* name, Arguments... arguments);
-
-std::string take(Buffer& buffer) {
-  std::string text(buffer.value, buffer.length);
-  (void)call("gss_release_buffer", &buffer);
-  return text;
+template <class Symbol>
+Symbol* find(const char* name) {
+  return reinterpret_cast<Symbol*>(::dlsym(library(), name));
 }
 
-template <class... Arguments>
-uint32_t invoke(const char* name, uint32_t& minor, Arguments... arguments) {
-  using Function = uint32_t (*)(uint32_t*, Arguments...);
-  return reinterpret_cast<Function>(::dlsym(library(), name))(&minor, arguments...);
-}
-
-template <class... Arguments>
-Result<bool> call(const char* name, Arguments... arguments) {
-  uint32_t minor = 0;
-  const uint32_t major = invoke(name, minor, arguments...);
-  if (major <= continue_needed) {
-    return major == continue_needed;
-  }
-  uint32_t more = 0;
-  Buffer reason;
-  invoke("gss_display_status", minor, minor, mechanism_status, Handle{}, &more, &reason);
-  return fail(ErrorCode::SaslAuthenticationFailed, "Kerberos: " + take(reason));
-}
-
-Result<> import_name(const std::string& text, const char* type, Handle& name) {
-  Buffer buffer{text.size(), text.data()};
-  TRY(call("gss_import_name", &buffer, *static_cast<Handle*>(::dlsym(library(), type)), &name));
-  return {};
-}
-
-struct Session {
-  Handle client = nullptr;
-  Handle service = nullptr;
-  Handle credentials = nullptr;
-  Handle context = nullptr;
+// What is used of the library, with the types that its header declares.
+struct Symbols {
+  decltype(&gss_acquire_cred) acquire_cred = find<decltype(gss_acquire_cred)>("gss_acquire_cred");
+  decltype(&gss_delete_sec_context) delete_sec_context =
+      find<decltype(gss_delete_sec_context)>("gss_delete_sec_context");
+  decltype(&gss_display_status) display_status =
+      find<decltype(gss_display_status)>("gss_display_status");
+  decltype(&gss_import_name) import_name = find<decltype(gss_import_name)>("gss_import_name");
+  decltype(&gss_init_sec_context) init_sec_context =
+      find<decltype(gss_init_sec_context)>("gss_init_sec_context");
+  decltype(&gss_release_buffer) release_buffer =
+      find<decltype(gss_release_buffer)>("gss_release_buffer");
+  decltype(&gss_release_cred) release_cred = find<decltype(gss_release_cred)>("gss_release_cred");
+  decltype(&gss_release_name) release_name = find<decltype(gss_release_name)>("gss_release_name");
+  decltype(&gss_unwrap) unwrap = find<decltype(gss_unwrap)>("gss_unwrap");
+  decltype(&gss_wrap) wrap = find<decltype(gss_wrap)>("gss_wrap");
+  gss_OID service_name = *find<gss_OID>("GSS_C_NT_HOSTBASED_SERVICE");
+  gss_OID user_name = *find<gss_OID>("GSS_C_NT_USER_NAME");
 };
 
-void release(Session* session) {
-  uint32_t minor = 0;  // a handle that was never set is no error worth reporting
-  invoke("gss_delete_sec_context", minor, &session->context, Handle{});
-  invoke("gss_release_cred", minor, &session->credentials);
-  invoke("gss_release_name", minor, &session->service);
-  invoke("gss_release_name", minor, &session->client);
+gss_buffer_desc buffer_of(std::string& text) {
+  return {text.size(), text.data()};
 }
+
+// The handles of one login.
+struct Session : Symbols {
+  gss_name_t client = GSS_C_NO_NAME;
+  gss_name_t service = GSS_C_NO_NAME;
+  gss_cred_id_t credentials = GSS_C_NO_CREDENTIAL;
+  gss_ctx_id_t context = GSS_C_NO_CONTEXT;
+  OM_uint32 minor = 0;  // every function leaves the mechanism's status here
+
+  Session() = default;
+  Session(const Session&) = delete;
+  Session& operator=(const Session&) = delete;
+  ~Session() {  // a handle that was never set is no error worth reporting
+    delete_sec_context(&minor, &context, GSS_C_NO_BUFFER);
+    release_cred(&minor, &credentials);
+    release_name(&minor, &service);
+    release_name(&minor, &client);
+  }
+
+  std::string take(gss_buffer_desc& buffer) {
+    std::string text(static_cast<const char*>(buffer.value), buffer.length);
+    release_buffer(&minor, &buffer);
+    return text;
+  }
+
+  // Of a function's result: whether the exchange has to continue.
+  Result<bool> check(OM_uint32 major) {
+    if (GSS_ERROR(major) == 0) {
+      return (major & GSS_S_CONTINUE_NEEDED) != 0;
+    }
+    OM_uint32 more = 0;
+    gss_buffer_desc reason{};
+    display_status(&minor, minor, GSS_C_MECH_CODE, GSS_C_NO_OID, &more, &reason);
+    return fail(ErrorCode::SaslAuthenticationFailed, "Kerberos: " + take(reason));
+  }
+
+  Result<bool> import(std::string text, gss_OID type, gss_name_t& name) {
+    gss_buffer_desc buffer = buffer_of(text);
+    return check(import_name(&minor, &buffer, type, &name));
+  }
+};
 
 }  // namespace gss
 }  // namespace
@@ -99,33 +107,35 @@ ToolResult<> prepare_kerberos(const SaslLogin& login) {
 Result<> authenticate_kerberos(const SaslLogin& login, const std::string& host,
                                const SaslExchange& exchange) {
   gss::Session session;
-  const std::unique_ptr<gss::Session, void (*)(gss::Session*)> owner(&session, gss::release);
-  const gss::Handle none = nullptr;
   const std::string service = login.option("serviceName");
-  TRY(gss::import_name(fmt::format("{}@{}", service.empty() ? "kafka" : service, host),
-                       "GSS_C_NT_HOSTBASED_SERVICE", session.service));
+  TRY(session.import(fmt::format("{}@{}", service.empty() ? "kafka" : service, host),
+                     session.service_name, session.service));
   if (!login.option("keyTab").empty() && !login.option("principal").empty()) {
-    TRY(gss::import_name(login.option("principal"), "GSS_C_NT_USER_NAME", session.client));
-    TRY(gss::call("gss_acquire_cred", session.client, 0U, none, gss::initiate_only,
-                  &session.credentials, none, none));
+    TRY(session.import(login.option("principal"), session.user_name, session.client));
+    TRY(session.check(session.acquire_cred(&session.minor, session.client, 0, GSS_C_NO_OID_SET,
+                                           GSS_C_INITIATE, &session.credentials, nullptr,
+                                           nullptr)));
   }
   std::string answer;
+  gss_buffer_desc output{};
   for (bool continues = true; continues;) {
-    gss::Buffer input{answer.size(), answer.data()};
-    gss::Buffer token;
-    continues = TRY(gss::call("gss_init_sec_context", session.credentials, &session.context,
-                              session.service, none, gss::mutual_and_integrity, 0U, none, &input,
-                              none, &token, none, none));
-    answer = TRY(exchange(gss::take(token)));
+    gss_buffer_desc input = gss::buffer_of(answer);
+    continues = TRY(session.check(session.init_sec_context(
+        &session.minor, session.credentials, &session.context, session.service, GSS_C_NO_OID,
+        GSS_C_MUTUAL_FLAG | GSS_C_INTEG_FLAG, 0, GSS_C_NO_CHANNEL_BINDINGS, &input, nullptr,
+        &output, nullptr, nullptr)));
+    answer = TRY(exchange(session.take(output)));
   }
   // The broker offers security layers. Kafka uses none.
-  gss::Buffer offer{answer.size(), answer.data()};
-  gss::Buffer output;
-  TRY(gss::call("gss_unwrap", session.context, &offer, &output, none, none));
-  (void)gss::take(output);
-  gss::Buffer no_layer{4, "\1\0\0\0"};
-  TRY(gss::call("gss_wrap", session.context, 0, 0U, &no_layer, none, &output));
-  TRY(exchange(gss::take(output)));
+  gss_buffer_desc offer = gss::buffer_of(answer);
+  TRY(session.check(
+      session.unwrap(&session.minor, session.context, &offer, &output, nullptr, nullptr)));
+  session.take(output);
+  std::string no_layer("\1\0\0\0", 4);
+  gss_buffer_desc choice = gss::buffer_of(no_layer);
+  TRY(session.check(session.wrap(&session.minor, session.context, 0, GSS_C_QOP_DEFAULT, &choice,
+                                 nullptr, &output)));
+  TRY(exchange(session.take(output)));
   return {};
 }
 

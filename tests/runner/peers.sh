@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154  # tests/run sets $root, $build and $state
-# Apache Kafka's jars, the Python clients and Prometheus.
+# Apache Kafka's jars, the Python clients, Prometheus and MIT Kerberos.
 
 source "$root/tests/support/install.sh"
 
@@ -18,9 +18,21 @@ fetch_python_clients() {
   install_python_packages "$root/tests/clients/requirements.txt" "$state/venv"
 }
 
-fetch_prometheus() {
-  command -v prometheus >/dev/null && return
-  unpack_debian_package prometheus "$state/peers/prometheus" && export PATH=$PATH:$state/peers/prometheus/usr/bin
+# fetch_server COMMAND DEBIAN_PACKAGE...: puts the command on the PATH, and installs nothing.
+fetch_server() {
+  local package folder=$state/peers/$1
+  command -v "$1" >/dev/null && return
+  for package in "${@:2}"; do
+    unpack_debian_package "$package" "$folder" || return
+  done
+  export PATH=$PATH:$folder/usr/bin:$folder/usr/sbin
+}
+
+fetch_servers() {
+  local status=0
+  fetch_server prometheus prometheus || status=1
+  fetch_server krb5kdc krb5-kdc krb5-admin-server krb5-user || status=1
+  return $status
 }
 
 # Where the tests in Python find the programs.

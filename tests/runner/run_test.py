@@ -25,8 +25,8 @@ class Project:
         for name in ("run", "pytest.ini", "conftest.py"):
             shutil.copy(TESTS / name, root / "tests")
         self.script("lab", 'echo "$*" >>lab-calls; echo 1')
-        self.script("bin/ninja", "")
         self.script("bin/prometheus", "")
+        self.script("bin/krb5kdc", "")
         self.script("tests/fuzz/run", "")
         self.script("bin/mvn", 'for last; do :; done; touch "${last#*=}/kafka.jar" "${last#*=}/classes.jsa"')
         # One process: starting four workers takes longer than all the rest.

@@ -51,7 +51,9 @@ fetch_peers() {
   export_folders
   # Outside CI, each test that needs the jars skips itself.
   if ! fetch_apache_kafka && [[ ${CI:-} == true ]]; then record failed "Apache Kafka's jars could not be fetched"; fi
-  if ! fetch_prometheus && [[ ${CI:-} == true ]]; then record failed "Prometheus could not be fetched"; fi
+  if [[ -z $lab ]] && ! fetch_servers && [[ ${CI:-} == true ]]; then
+    record failed "Prometheus or Kerberos could not be fetched"
+  fi
   if fetch_python_clients; then
     if [[ -n ${KRAFTLAB_KAFKA_LIBS:-} ]]; then archive_classes "$root/tests" "$state/venv"; fi
     return

@@ -42,9 +42,9 @@ install_jars() {
 
 # unpack_debian_package NAME FOLDER: for a program whose installation would start a server.
 unpack_debian_package() {
-  [[ -e $2/unpacked ]] && return
+  [[ -e $2/$1.unpacked ]] && return
   mkdir -p "$2" &&
-    (cd "$2" && with_retry "$2.log" apt-get download "$1" && dpkg-deb -x "$1"_*.deb . && rm "$1"_*.deb && touch unpacked)
+    (cd "$2" && with_retry "$2.log" apt-get download "$1" && dpkg-deb -x "$1"_*.deb . && rm "$1"_*.deb && touch "$1.unpacked")
 }
 
 # archive_classes TESTS VENV: of the jars in KRAFTLAB_KAFKA_LIBS.
