@@ -8,11 +8,18 @@ from support import nodes
 from support.java_tools import JavaTools
 
 
-def pytest_collection_modifyitems(items):
+def pytest_addoption(parser):
+    parser.addoption("--lab", help="of the tests that name a lab, only those of this one; `all`: of every lab")
+
+
+def pytest_collection_modifyitems(config, items):
+    lab = config.getoption("--lab")
+    if lab not in (None, "all"):
+        items[:] = [item for item in items if item.callspec.params["lab"] == lab]
     for item in items:
         if item.get_closest_marker("timeout") is None:
             item.add_marker(pytest.mark.timeout(300))
-        if item.get_closest_marker("long") and not os.environ.get("KRAFTLAB_LONG"):
+        if item.get_closest_marker("long") and not (lab or os.environ.get("KRAFTLAB_LONG")):
             item.add_marker(pytest.mark.skip(reason="too slow for CI: ./lab test --long runs it"))
 
 

@@ -93,18 +93,16 @@ Result<std::vector<ReferenceSolution>> references_of(const Places& places, const
         adapted("the solutions of lab {0} unlock when you pass it; until then, try ./lab hint {0}",
                 lab.id));
   }
-  if (lab.solutions.empty()) {
+  const std::vector<fs::path> folders = reference_folders(lab);
+  if (folders.empty()) {
     return kafka::fail(
         kafka::ErrorCode::InvalidRequest,
         fmt::format("this copy of the labs has no solutions for lab {}; ask your teacher", lab.id));
   }
   const fs::path work = places.work() / lab.work_name();
   std::vector<ReferenceSolution> references;
-  for (const Solution& solution : lab.solutions) {
-    if (solution.folder.filename().string().starts_with("reference") &&
-        fs::is_directory(solution.folder)) {
-      references.push_back(read_reference(solution.folder, work));
-    }
+  for (const fs::path& folder : folders) {
+    references.push_back(read_reference(folder, work));
   }
   const auto best = std::ranges::max_element(
       references, {}, [&](const ReferenceSolution& one) { return likeness(one.folder, work); });

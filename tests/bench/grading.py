@@ -13,12 +13,10 @@ import subprocess
 import sys
 import tempfile
 import time
-import tomllib
 from pathlib import Path
 from statistics import median
 
 ROOT = Path(__file__).resolve().parents[2]
-TARGET_S = 20
 
 
 @dataclasses.dataclass
@@ -45,18 +43,14 @@ class Reference:
 
 
 def references_in(checkout, state):
-    for file in sorted(checkout.glob("labs/[0-9]*/lab.toml")):
-        lab = tomllib.loads(file.read_text())
-        for solution in lab["solutions"]:
-            if solution["path"].startswith("author/reference"):
-                yield Reference(checkout, lab["id"], file.parent / solution["path"], state)
+    for folder in sorted(checkout.glob("labs/[0-9]*/author/reference_*")):
+        yield Reference(checkout, folder.parents[1].name[:2], folder, state)
 
 
 def summary(references):
     times = {one.folder.name: median(one.seconds) for one in references}
     slowest = max(times, key=times.get)
-    miss = f", over {TARGET_S} s" if times[slowest] > TARGET_S else ""
-    return f"{median(times.values()):5.1f} s; slowest {times[slowest]:5.1f} s ({slowest}{miss})"
+    return f"{median(times.values()):5.1f} s; slowest {times[slowest]:5.1f} s ({slowest})"
 
 
 def main():

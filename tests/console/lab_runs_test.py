@@ -10,6 +10,7 @@ from playwright.sync_api import expect
 
 from support.folders import ROOT
 from support.grading import LABS, grade
+from support.solutions import folder_of
 from support.learner import environment_of
 from real_console import LABS as PROGRAM, RealConsole
 
@@ -32,7 +33,7 @@ def solutions():
         for expected in ("pass", "fail"):
             judged = [each for each in lab["solutions"] if each["expect"] == expected and
                       each["path"].startswith("author/") and each.get("needs") != "go"]
-            judged.sort(key=lambda each: not each.get("needs", "").startswith("python:"))
+            judged.sort(key=lambda each: not (folder_of(folder / each["path"]) / "main.py").exists())
             yield pytest.param(lab["id"], folder / judged[0]["path"], expected,
                                id=f"{lab['id']}-{expected}",
                                marks=[] if lab["id"] == "08" else [pytest.mark.long])

@@ -50,7 +50,6 @@ def test_references_use_three_libraries_and_old_protocol_versions(folder, lab):
 
 @each_lab
 def test_each_beginners_mistake_has_the_words_that_name_it(folder, lab):
-    assert {f"author/{path.name}" for path in (folder / "author").iterdir()} <= {s["path"] for s in lab["solutions"]}
     mistakes = [solution for solution in lab["solutions"] if "/mistake_" in solution["path"]]
     assert len(mistakes) >= (10 if lab["id"] <= "04" else 5)
     assert all(mistake.get("says") for mistake in mistakes)

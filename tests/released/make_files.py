@@ -15,13 +15,13 @@ import shutil
 import sys
 import tarfile
 import tempfile
-import tomllib
 from pathlib import Path
 
 from confluent_kafka import Consumer, Producer, TopicPartition
 
 from released.interface import Checkout, has_console, interface
 from support import nodes
+from support.solutions import labs_in
 from support.traffic import QUIET, create_topic
 
 RECORDS = [(f"key {number}".encode(), f"value {number}".encode()) for number in range(20)]
@@ -67,11 +67,10 @@ def fill_with_transactions(node):
 def grade_labs(checkout):
     """A solution that passes is graded as the learner's own, so that the progress has it."""
     verdicts = {}
-    for toml in sorted(checkout.root.glob("labs/[0-9]*/lab.toml")):
-        lab = tomllib.loads(toml.read_text())
+    for folder, lab in labs_in(checkout.root):
         solutions = [each for each in lab["solutions"] if each["path"].startswith("author/")]
         passes, fails = (
-            toml.parent / next(each["path"] for each in solutions if each["expect"] == expected)
+            folder / next(each["path"] for each in solutions if each["expect"] == expected)
             for expected in ("pass", "fail")
         )
         shutil.copytree(passes, checkout.state / "work" / f"{lab['id']}-{lab['name']}")

@@ -8,7 +8,6 @@ import os
 import re
 import shutil
 import subprocess
-import tomllib
 
 import pytest
 
@@ -16,12 +15,14 @@ from support import nodes, postgres
 from support.fixed_ports import fixed_ports
 from support.folders import BUILD, ROOT
 from support.learner import environment_of
+from support.solutions import graded_in_ci, labs_in
 
-LABS = [(toml.parent, tomllib.loads(toml.read_text())) for toml in sorted((ROOT / "labs").glob("[0-9]*/lab.toml"))]
+LABS = labs_in(ROOT)
 
 
 def solutions():
     for folder, lab in LABS:
+        in_ci = graded_in_ci(lab)
         for solution in lab["solutions"]:
             name = solution["path"].removeprefix("author/").removesuffix(".patch").replace("/", "_")
             yield pytest.param(
@@ -29,7 +30,7 @@ def solutions():
                 folder,
                 solution,
                 id=f"{lab['id']}-{name}",
-                marks=[pytest.mark.long] if solution.get("long") else [],
+                marks=[] if solution["path"] in in_ci else [pytest.mark.long],
             )
 
 

@@ -33,9 +33,7 @@ Result<LabFiles> load_lab(const fs::path& folder) {
     }
     if (const toml::array* solutions = table["solutions"].as_array()) {
       for (const toml::node& node : *solutions) {
-        const toml::table& row = *node.as_table();
-        lab.solutions.push_back({folder / text_of(row, "path"), text_of(row, "expect"),
-                                 text_of(row, "rule"), text_of(row, "needs")});
+        lab.listed_solutions.push_back(folder / toml::node_view(node)["path"].value_or(""));
       }
     }
     if (lab.id.empty() || lab.name.empty() || lab.goal.empty()) {
@@ -72,6 +70,26 @@ Result<std::vector<LabFiles>> load_catalog(const fs::path& labs_folder) {
     catalog.push_back(std::move(lab));
   }
   return catalog;
+}
+
+std::vector<fs::path> reference_folders(const LabFiles& lab) {
+  std::error_code error;  // a class's copy has no author/
+  std::vector<fs::path> found(fs::directory_iterator(lab.folder / "author", error), {});
+  std::ranges::sort(found);
+  std::ranges::stable_partition(
+      found, [&](const fs::path& one) {  // reference_python: as app/python
+        const std::string name = one.filename().string();
+        return fs::exists(lab.folder / "app" / name.substr(name.find('_') + 1), error);
+      });
+  found.insert(found.begin(), lab.listed_solutions.begin(), lab.listed_solutions.end());
+  std::vector<fs::path> references;
+  for (const fs::path& one : found) {
+    if (one.filename().string().starts_with("reference") && fs::is_directory(one, error) &&
+        std::ranges::count(references, one) == 0) {
+      references.push_back(one);
+    }
+  }
+  return references;
 }
 
 const LabFiles* find_by_name(const std::vector<LabFiles>& catalog, const std::string& wanted) {

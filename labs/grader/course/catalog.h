@@ -12,14 +12,6 @@ namespace kraftlab {
 
 using kafka::Result;
 
-// A program that stands beside a lab: its starter, a reference, or a wrong solution.
-struct Solution {
-  std::filesystem::path folder;
-  std::string expect;  // "pass" or "fail"
-  std::string rule;    // the rule on which a failing one fails
-  std::string needs;   // a command that must be on the PATH; empty: none
-};
-
 struct LabFiles {
   std::string id;    // "01"
   std::string name;  // "first-message"
@@ -30,13 +22,17 @@ struct LabFiles {
   std::vector<std::string> hides;  // Kafka tools that its programs do not find
   std::string notice;  // said before a run: which frightening lines of the client belong to it
   std::filesystem::path folder;  // labs/01_first_message
-  std::vector<Solution> solutions;
+  std::vector<std::filesystem::path> listed_solutions;  // of [[solutions]], which few labs have
 
   std::string work_name() const { return id + "-" + name; }
 };
 
 // Every labs/NN_*/lab.toml, in order. Fails with the file and the reason.
 Result<std::vector<LabFiles>> load_catalog(const std::filesystem::path& labs_folder);
+
+// The folders `reference*` in author/ or among the listed solutions. Where two have the same client,
+// the one that comes first is shown.
+std::vector<std::filesystem::path> reference_folders(const LabFiles& lab);
 
 // "1", "01" and "first-message" all name lab 01.
 const LabFiles* find_by_name(const std::vector<LabFiles>& catalog, const std::string& wanted);

@@ -3,6 +3,7 @@
 //
 //   labs/NN_name/author/wrong_acks_1.patch
 //     Believes that the leader's word is enough.        what is wrong, in a sentence
+//     Rule: 07.2                                        the rule that it must fail
 //     --- reference_cpp/main.cc                         the reference that it is made from
 //     +++ wrong_acks_1/main.cc
 //     ...

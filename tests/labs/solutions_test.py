@@ -1,0 +1,82 @@
+"""Every solution of every lab, graded for real: starters fail, references pass, and each wrong solution
+fails on its own rule (support/solutions.py). Each verdict is then given again by replay."""
+
+import gettext
+import json
+import os
+import subprocess
+
+import pytest
+
+from support.folders import BUILD
+from support.grading import LABS, check_verdict, kraftlab, languages_of, skip_without, solutions, verdicts_in
+
+RUNS = int(os.environ.get("KRAFTLAB_RUNS") or 1)
+NEEDS = {lab["id"]: lab.get("needs", "") for _, lab in LABS}
+
+
+@pytest.mark.timeout(300 + 20 * RUNS)
+@pytest.mark.parametrize("lab, folder, solution", list(solutions()))
+def test_solution_is_judged_as_its_lab_says(lab, folder, solution, tmp_path, compiled):
+    skip_without(NEEDS[lab])
+    skip_without(solution.get("needs", ""))
+    runs = RUNS if solution["expect"] == "pass" else max(min(RUNS, 5), RUNS // 5)
+    (tmp_path / "compiled").symlink_to(compiled)
+    done = kraftlab(
+        tmp_path,
+        "grade",
+        lab,
+        "--json",
+        "--runs",
+        str(runs),
+        "--solution",
+        str(folder / solution["path"]),
+        timeout=240 + 20 * runs,
+    )
+    verdicts = list(verdicts_in(done.stdout))
+    assert len(verdicts) == runs, done.stderr
+    for verdict in verdicts:
+        check_verdict(verdict, solution)
+    assert done.returncode == (0 if solution["expect"] == "pass" else 1)
+    for verdict in verdicts:
+        again = kraftlab(tmp_path, "replay", verdict["run"], "--json")
+        assert again.returncode == done.returncode
+        assert json.loads(again.stdout) == verdict
+    check_fits(tmp_path, verdicts[-1])
+    if solution["expect"] == "pass":
+        check_mutants(tmp_path, verdicts[-1])
+    for language in languages_of(folder):
+        check_translation(tmp_path, verdicts[-1], language)
+
+
+def check_mutants(state, verdict):
+    """The same run fails with a wrong, surplus or missing output."""
+    evidence = state / "runs" / verdict["run"] / "evidence"
+    judged = subprocess.check_output([BUILD / "model-probe", "mutants", evidence], text=True)
+    assert "caught" in judged and "missed" not in judged, judged
+
+
+def check_fits(state, verdict):
+    """A verdict fits a terminal of 80 by 24, and the last line of a PASS says so."""
+    shown = kraftlab(state, "replay", verdict["run"]).stdout.rpartition("\n\n")[2].splitlines()
+    assert len(shown) <= 23 and max(map(len, shown)) <= 80, "\n".join(shown)
+    assert shown[-1 if verdict["outcome"] == "PASS" else 0].startswith(verdict["outcome"])
+
+
+def check_translation(state, verdict, language):
+    """Not one sentence of the verdict is left in English."""
+    shown = kraftlab(state, "replay", verdict["run"], "--lang", language).stdout
+    english = kraftlab(state, "replay", verdict["run"], "--lang", "en").stdout
+    assert verdict["outcome"] in shown and shown != english, shown
+    [folder] = [folder for folder, lab in LABS if lab["id"] == verdict["lab"]]
+    catalog = gettext.translation(folder.name, BUILD / "locale", [language])
+    catalog.add_fallback(gettext.translation("language", BUILD / "locale", [language]))
+    failed_rules = [f for f in verdict["findings"] if f["outcome"] == "FAIL"]
+    for finding in failed_rules[:1] or verdict["findings"]:
+        assert "".join(catalog.gettext(finding["sentence"]).split()) in "".join(shown.split()), shown
+    for finding in verdict["findings"]:
+        assert finding["sentence"] not in " ".join(shown.split())
+    if verdict["outcome"] == "FAIL":
+        failed = next(f for f in verdict["findings"] if f["outcome"] == "FAIL")
+        for text in ("expected", "saw", "advice"):
+            assert failed[text] not in " ".join(shown.split()), f"not translated: {failed[text]}"
