@@ -113,7 +113,7 @@ bool has_refused(const Model& model, const Impostor& impostor) {
 
 std::vector<std::string> orders_so_far(const Model& model) {
   std::vector<std::string> orders = model.run.list(orders_topic);
-  if (password_change(model) != nullptr) {
+  if (find_deed<action::ChangePassword>(model) != nullptr) {
     std::ranges::copy(model.run.list(later_orders), std::back_inserter(orders));
   }
   return orders;

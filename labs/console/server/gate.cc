@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "broker/core/security/sha2.h"
-#include "protocol/wire.h"
+#include "protocol/record_batch.h"
 
 namespace kraftlab::console {
 namespace {
