@@ -17,6 +17,7 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/base/versions.h"
 #include "broker/config/broker_config.h"
 #include "broker/config/properties.h"
 #include "broker/io/log_format.h"
@@ -62,7 +63,7 @@ std::optional<Arguments> parse_arguments(int count, char** values, int& exit_cod
       return std::nullopt;
     }
     if (argument == "--version") {
-      fmt::print("4.3.0 (kraftlab 0.1.0)\n");
+      fmt::print("{} (kraftlab {})\n", kafka_level, kraftlab_version);
       exit_code = EXIT_SUCCESS;
       return std::nullopt;
     }

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/base/versions.h"
 #include "labs/cli/command_kit.h"
 #include "labs/cli/commands.h"
 #include "labs/cli/page_commands.h"
@@ -44,6 +45,7 @@ class CommandLine {
   // `command`: what follows `--` in ./lab run.
   explicit CommandLine(std::vector<std::string> command) : run_{.command = std::move(command)} {
     app.require_subcommand(1);
+    app.set_version_flag("--version", fmt::format("kraftlab {}", kafka::kraftlab_version));
     app.fallthrough();  // --lang may stand behind the command
     app.add_option("--lang", places_.language, "language: en, ru (default: from LC_ALL, LANG)")
         ->check(refuse_language);

@@ -10,10 +10,6 @@ file(CONFIGURE OUTPUT empty.cc CONTENT "")
 # The target's files are one unit, whatever their folders.
 function(one_unit target)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE BATCH UNITY_BUILD_BATCH_SIZE 0)
-  foreach(file ${KRAFTLAB_ALONE})
-    set_source_files_properties(${CMAKE_SOURCE_DIR}/${file} TARGET_DIRECTORY ${target}
-                                PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-  endforeach()
 endfunction()
 
 # merge(LIBRARY ROOM...): the rooms' files move into the library's unit.

@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154  # tests/run sets the folders, $only and $pattern
 # ./lab test --long: what is too slow for CI. Each part has a function long_PART.
 
-long_parts=(forms bugs warnings sanitizers)
+long_parts=(forms solutions bugs warnings sanitizers)
 
 run_long() {
   local part
@@ -10,9 +10,17 @@ run_long() {
   done
 }
 
-# Everything that --all runs, with the tests that it skips and the long form of the others.
+# Everything that --all runs, with the tests that it skips and the long form of the others. The labs'
+# solutions have a part of their own.
 long_forms() {
-  KRAFTLAB_LONG=1 KRAFTLAB_SIM_SEEDS=${KRAFTLAB_SIM_SEEDS:-1000} KRAFTLAB_FAILOVERS=${KRAFTLAB_FAILOVERS:-100} run_suites
+  KRAFTLAB_LONG=1 KRAFTLAB_SIM_SEEDS=${KRAFTLAB_SIM_SEEDS:-1000} KRAFTLAB_FAILOVERS=${KRAFTLAB_FAILOVERS:-100} \
+    PYTEST_ADDOPTS=--deselect=labs/solutions_test.py run_suites
+}
+
+# Each solution on several seeds.
+long_solutions() {
+  local -x KRAFTLAB_RUNS=${KRAFTLAB_RUNS:-3}
+  lab=all run_solutions
 }
 
 long_bugs() {
@@ -30,7 +38,7 @@ long_warnings() {
 
 long_sanitizers() {
   local folder=$state/long/sanitizers findings=$reports/sanitizers
-  build_everything
+  build_or_stop all
   heading "the broker under AddressSanitizer and UBSan"
   if ! build_in "$folder" "kafka-server unit_node kraftlab-sim" -DKRAFTLAB_SANITIZE=ON -DKRAFTLAB_WERROR=OFF; then
     record failed "the build with sanitizers"

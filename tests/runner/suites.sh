@@ -1,21 +1,19 @@
-# shellcheck shell=bash disable=SC2154  # tests/run sets the folders, $all and $pattern
+# shellcheck shell=bash disable=SC2154  # tests/run sets the folders, $all, $lab and $pattern
 # Builds the programs and runs the suites: ctest, the fuzzers, pytest.
 
 # build_in FOLDER TARGETS [CMAKE_OPTION...]
 build_in() {
-  local folder=$1 targets jobs log=$state/build.log
+  local -x KRAFTLAB_BUILD=$1
+  local targets
   read -ra targets <<<"$2"
-  KRAFTLAB_BUILD=$folder "$root/lab" _configure -DKRAFTLAB_TESTS=ON -DKRAFTLAB_BENCH=ON "${@:3}" || return
-  jobs=$("$root/lab" _jobs)
-  if [[ -t 1 ]]; then ninja -C "$folder" -j "$jobs" "${targets[@]}"; return; fi
-  NINJA_STATUS="[%f/%t %es] " ninja -C "$folder" -j "$jobs" "${targets[@]}" >"$log" 2>&1 && return
-  tail -40 "$log"
-  return 1
+  "$root/lab" _configure -DKRAFTLAB_TESTS=ON -DKRAFTLAB_BENCH=ON "${@:3}" || return
+  if ((${#targets[@]})); then "$root/lab" _build "${targets[@]}"; fi
 }
 
-build_everything() {
-  heading "build"
-  build_in "$build" all || stop "the build failed"
+# build_or_stop TARGETS
+build_or_stop() {
+  heading "build: ${1:-nothing}"
+  build_in "$build" "$1" || stop "the build failed"
   echo "built in $SECONDS s"
 }
 
@@ -55,7 +53,7 @@ fetch_peers() {
     record failed "Prometheus or Kerberos could not be fetched"
   fi
   if fetch_python_clients; then
-    if [[ -n ${KRAFTLAB_KAFKA_LIBS:-} ]]; then archive_classes "$root/tests" "$state/venv"; fi
+    if [[ -n ${KRAFTLAB_KAFKA_LIBS:-} && -z $lab ]]; then archive_classes "$root/tests" "$state/venv"; fi
     return
   fi
   if [[ ${CI:-} == true ]]; then
@@ -102,9 +100,22 @@ run_timing_tests() {
   record_two_tries "$status" "$first" $? "$second"
 }
 
+# grade_solutions REPORT_NAME LAB: each solution of the lab, or of `all`.
+grade_solutions() {
+  local report=$reports/$1.xml
+  heading "the solutions of lab $2"
+  pytest_to "$report" --durations=5 -n 4 --lab "$2" labs/solutions_test.py
+  record_report $? "$report"
+}
+
+run_solutions() {
+  build_or_stop "distribution kraftlab model-probe"
+  if fetch_peers; then grade_solutions solutions "$lab"; fi
+}
+
 run_suites() {
   local suites fuzzers='' has_peers=0
-  build_everything
+  build_or_stop "$(needed_targets)"
   heading "unit, golden, socket and simulation tests"
   run_ctest ctest "$build" ${pattern:+-R "$pattern"}
   ((all)) || return 0

@@ -1,0 +1,31 @@
+# awk -v jobs=N -v elapsed=SECONDS -f build_progress.awk build_seconds.txt plan.txt .ninja_log
+#
+# Prints the seconds that a build still needs, and a line for its user. A few large units take most of the
+# time, so each step counts with its usual seconds. The steps that have ended show how fast this machine is.
+function usual_seconds(step,    part) {
+  for (part in table) if (index(step, part)) return table[part]
+  return step ~ /\.o$/ ? 4 : 0.2
+}
+
+FILENAME == ARGV[1] && /^[0-9]/ { table[$2] = $1 }
+FILENAME == ARGV[2] && FNR == 1 { earlier = $1 }
+FILENAME == ARGV[2] && /^\[/ { open[$NF] = usual_seconds($NF) }
+FILENAME == ARGV[3] && FNR > earlier && $4 in open {
+  took = ($2 - $1) / 1000
+  spent += took
+  if (took > open[$4] / 10) { measured += took; expected += open[$4] }  # else the compiler's cache had it
+  delete open[$4]
+}
+
+END {
+  pace = (measured + 60) / (expected + 60)  # the first small steps say little
+  for (step in open) {
+    work += open[step] * pace
+    if (open[step] * pace > longest) longest = open[step] * pace
+  }
+  running = elapsed - spent / jobs  # what the open steps have had already
+  left = (work / jobs > longest ? work / jobs : longest) - running
+  if (left < elapsed / 50 + 1) left = elapsed / 50 + 1
+  printf "%d %d %% built, about %s left\n", left, 100 * elapsed / (elapsed + left),
+         (left < 55 ? 5 * int(left / 5 + 1) " s" : int(left / 60 + 0.5) " min")
+}
