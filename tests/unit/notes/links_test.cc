@@ -16,6 +16,7 @@
 #include <functional>
 #include <iterator>
 #include <regex>
+#include <sstream>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -157,6 +158,21 @@ TEST(Documents, EveryNoteThatASourceNamesIsThere) {
     }
   }
   EXPECT_GT(named, 10u);
+}
+
+TEST(Documents, EveryDifferenceHasItsReasonAndItsTest) {
+  const std::string page = read(source_root / "notes/manual/compatibility.md");
+  const size_t begin = page.find("\n## Differences");
+  std::istringstream section(page.substr(begin, page.find("\n## ", begin + 1) - begin));
+  const std::regex explained(R"(.* \| [^ |][^|]* \| [^|]*\]\(\.\./\.\./tests/[^|]* \|)");
+  size_t rows = 0;
+  for (std::string line; std::getline(section, line);) {
+    if (line.starts_with("| ") && !line.starts_with("| ---") && !line.ends_with("| why | test |")) {
+      ++rows;
+      EXPECT_TRUE(std::regex_match(line, explained)) << line;
+    }
+  }
+  EXPECT_GT(rows, 60u);
 }
 
 TEST(Notes, AllAreInTheIndex) {

@@ -151,6 +151,8 @@ TEST(TopicPattern, MatchesWholeNames) {
   EXPECT_EQ(topics_matching("order", image), std::vector<std::string>());
   EXPECT_TRUE(check_pattern("(?i)ORDERS|pay.+").has_value());
   EXPECT_EQ(check_pattern("orders(").error().code, ErrorCode::InvalidRegularExpression);
+  EXPECT_TRUE(check_pattern("(a{10}){100}").has_value());
+  EXPECT_EQ(check_pattern("(a{11}){100}").error().code, ErrorCode::InvalidRegularExpression);
   EXPECT_EQ(check_pattern("(?=orders)").error().code, ErrorCode::InvalidRegularExpression);
 }
 
