@@ -8,7 +8,7 @@
 // The protected listener is the one between brokers. Only its own limits hold for it, so clients
 // cannot keep replicas out. A broker's listeners and a controller's are counted apart.
 //
-// Pure: the caller passes the time. Note: notes/limits.md
+// Pure: the caller passes the time. Note: notes/manual/limits.md
 #pragma once
 
 #include <cstdint>

@@ -180,7 +180,8 @@ TEST(Notes, AllAreInTheIndex) {
   for (const auto& entry : fs::directory_iterator(source_root / "notes")) {
     const std::string name = entry.path().filename().string();
     const bool translated = entry.path().stem().has_extension();  // README.ru.md
-    if (entry.path().extension() == ".md" && name != "README.md" && !translated) {
+    const bool has_moved = name == "limits.md";  // it only leads to the manual
+    if (entry.path().extension() == ".md" && name != "README.md" && !translated && !has_moved) {
       EXPECT_NE(index.find("](" + name + ")"), std::string::npos) << name;
     }
   }
