@@ -73,6 +73,7 @@ set_property(TARGET kafka-server PROPERTY LINK_LIBRARIES
 # The tools run for milliseconds, and the labs wait for a learner's program.
 one_unit(kafka_client)
 one_unit(kafka_first_tools)
+one_unit(kraftlab_console)
 merge(kraftlab_story kraftlab_course kraftlab_model kraftlab_verdict kraftlab_language)
 merge(kraftlab_cli kraftlab_compose kraftlab_run)
 add_options(-O1 kraftlab_story kraftlab_proxy)  # each request that the console shows passes through them

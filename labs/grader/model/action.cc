@@ -40,7 +40,7 @@ bool read_field(std::string_view text, int& field) {
 }
 
 template <class Kind>
-bool parse_as(std::string_view text, Action& parsed) {
+bool parse_as(std::string_view text, action::Any& parsed) {
   const auto parts = arguments_in(Kind::format, text);
   Kind one;
   size_t next = 0;
@@ -61,6 +61,12 @@ void parse_into(std::string_view text, std::variant<Kinds...>& parsed) {
 
 }  // namespace
 
+Action::Action(const Action&) = default;
+Action::Action(Action&&) noexcept = default;
+Action& Action::operator=(const Action&) = default;
+Action& Action::operator=(Action&&) noexcept = default;
+Action::~Action() = default;
+
 std::string to_text(const Action& action) {
   const auto print = []<class Kind>(const Kind& one) {
     const auto print_all = [](const auto&... field) {
@@ -72,7 +78,7 @@ std::string to_text(const Action& action) {
 }
 
 Action parse_action(std::string_view text) {
-  Action parsed;
+  Action parsed = action::Note{};
   parse_into(text, parsed);
   return parsed;
 }

@@ -194,7 +194,15 @@ using Any = std::variant<StartProgram, KillProgram, SuspendProgram, ResumeProgra
 
 }  // namespace action
 
-using Action = action::Any;
+// A class of its own only so that its copies are compiled once: they would cost each lab seconds.
+struct Action : action::Any {
+  using action::Any::Any;
+  Action(const Action&);
+  Action(Action&&) noexcept;
+  Action& operator=(const Action&);
+  Action& operator=(Action&&) noexcept;
+  ~Action();
+};
 
 std::string to_text(const Action& action);
 Action parse_action(std::string_view text);
