@@ -8,10 +8,12 @@ import zlib
 
 import pytest
 
-from support import nodes
+from support import clusters, nodes
 from support.clusters import wait_until
 from support.producers import RawProducer, batch, error_codes
 from support.share_groups import ACCEPT, QUICK, Queue
+
+COORDINATOR_NOT_AVAILABLE = 15
 
 
 @pytest.fixture(scope="module", params=[nodes.Kraftlab, nodes.ApacheKafka], ids=["kraftlab", "kafka"])
@@ -71,20 +73,24 @@ def test_a_member_of_a_share_group_above_its_quota_gets_its_records(node, kafka_
     assert partition["AcquiredRecords"] and partition["Records"].count(b"order") == 3
 
 
-def test_an_acknowledgement_that_cannot_be_written_stays(node, kafka_libs):
-    def limit_state_to(size):
+def test_an_acknowledgement_stays_while_the_share_coordinator_cannot_write(tmp_path, kafka_libs):
+    def demand_replicas(count):
         entity = ["--entity-type", "topics", "--entity-name", "__share_group_state"]
-        change = ["--alter", "--add-config", f"max.message.bytes={size}"]
+        change = ["--alter", "--add-config", f"min.insync.replicas={count}"]
         nodes.tool("kafka-configs.sh", "--bootstrap-server", node.bootstrap, *entity, *change, check=True)
 
-    queue = Queue(node)
-    queue.write(2)
-    worker = queue.worker("a")
-    assert worker.take() == [(0, 1, 1)]
-    limit_state_to(1)
-    assert worker.acknowledge((0, 1, ACCEPT)) != 0
-    limit_state_to(1 << 20)
-    wait_until(lambda: queue.offsets()[0][1] == 0, "the acknowledgement is written")
+    parts = {1: clusters.combined(nodes.Kraftlab), 2: clusters.broker(nodes.Kraftlab)}
+    with clusters.Cluster(tmp_path, parts, properties=QUICK) as cluster:
+        node = cluster[1]
+        cluster[2].stop()  # it still counts as a replica of the internal topics
+        queue = Queue(node)
+        queue.write(2)
+        worker = queue.worker("a")
+        assert worker.take() == [(0, 1, 1)]
+        demand_replicas(2)
+        assert worker.acknowledge((0, 1, ACCEPT)) == COORDINATOR_NOT_AVAILABLE
+        demand_replicas(1)
+        wait_until(lambda: queue.offsets()[0][1] == 0, "the acknowledgement is written")
 
 
 def test_a_new_topic_takes_a_record_at_once(node, kafka_libs):

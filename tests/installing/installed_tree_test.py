@@ -125,6 +125,7 @@ def test_lab_01_is_passed_in_the_console(shell):
 def test_messages_name_the_command_as_it_was_typed(shell, tree):
     assert shell("kraftlab hint 99", status=1) == "kraftlab: there is no lab '99'; kraftlab list shows them\n"
     assert shell("kraftlab up --port x", status=1).startswith("kraftlab: --port takes")
+    assert shell("kraftlab --version") == shell(f"{ROOT}/lab --version")
     (shell.home / "k").symlink_to(tree / "bin/kraftlab")
     assert shell("./k status", status=3) == "The broker is not running. Start it: ./k up\n"
 

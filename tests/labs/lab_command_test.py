@@ -353,7 +353,7 @@ def test_what_a_build_says_is_not_in_the_json(tmp_path):
     assert built_by_the_way.stdout == "{}\n", built_by_the_way.stderr
     assert "building" in built_by_the_way.stderr
     (build / ".built-kraftlab").unlink()
-    assert "some work" in lab("build").stdout
+    assert "built: " in lab("build").stdout and "some work" in (tmp_path / "build.log").read_text()
     assert lab("list", "--json").stderr == ""  # nothing is left to build
 
 

@@ -52,6 +52,12 @@ class Project:
     def python_tests(self, text):
         self.write("tests/clients/some_test.py", f"import os, pytest\nfrom pathlib import Path\n{text}\n")
 
+    def with_solutions(self):
+        self.write("labs/08_idempotence/lab.toml", "")
+        self.write("labs/packaging/packages.txt", "kcat lab-18\n")
+        marks = "@pytest.mark.long\n@pytest.mark.parametrize('lab', ['08', '09'])"
+        self.write("tests/labs/solutions_test.py", f"import pytest\n{marks}\ndef test_solution(lab): pass\n")
+
     def run(self, *arguments, **variables):
         """The exit status, and the summary."""
         environment = {"PATH": f"{self.root}/bin:{os.environ['PATH']}", "KRAFTLAB_RETRY_SECONDS": "0", **variables}
@@ -128,18 +134,43 @@ def test_without_the_python_clients_ci_fails_and_others_count_each_skip(project)
     assert status == 0 and "some_test.py::test_two\n" in summary and summary.endswith(" 2 skipped\n")
 
 
-def test_a_long_test_is_skipped_by_name_and_runs_with_long(project):
+def test_a_long_test_is_counted_and_runs_with_long(project):
     project.python_tests("@pytest.mark.long\ndef test_slow(): assert False")
     status, summary = project.run("--all")
-    assert status == 0 and "./lab test --long runs it\n  clients.some_test::test_slow\n" in summary
+    assert status == 0 and "SKIPPED 1: too slow for CI: ./lab test --long runs them\n" in summary
+    assert "test_slow" not in summary
     status, summary = project.run("--long", "--only", "forms")
     assert status == 1 and "FAILED: clients.some_test::test_slow" in summary
 
 
 def test_a_name_must_select_a_test_of_some_suite(project):
     assert project.run("--all", "-k", "fine")[1].endswith("\n1 passed, 0 failed, 0 skipped\n")
-    status, summary = project.run("-k", "fine")
+    assert project.run("-k", "fine")[1].endswith("\n1 passed, 0 failed, 0 skipped\n")
+    status, summary = project.run("-k", "nowhere")
     assert status == 1 and "no test ran" in summary
+
+
+def test_a_name_builds_only_the_programs_of_its_tests(project):
+    project.write("tests/unit/core/group/a_test.cc", "TEST_F(Groups, Rebalance) {}\nTEST(Log, Append) {}\n")
+    project.write("tests/unit/core/group/transcripts/a_member_leaves.txt", "")
+    project.write("tests/unit/labs/b_test.cc", "TEST(Model, Append) {}\n")
+    project.write("tests/sim/simulation_test.cc", "TEST(Simulation, Seeds) {}\n")
+    for name, built in [
+        ("Groups.Rebalance", {"unit_core"}),
+        ("member_leaves", {"unit_core"}),
+        ("Append", {"unit_core", "unit_labs"}),
+        ("Seeds", {"simulation_test"}),
+    ]:
+        project.run("-k", name)
+        assert set((project.root / "lab-calls").read_text().splitlines()[-1].split()) == {"_build", *built}
+
+
+def test_a_lab_grades_all_of_its_solutions_and_installs_no_more_than_they_need(project):
+    project.with_solutions()
+    assert project.run("--lab", "8")[1].endswith("\n1 passed, 0 failed, 0 skipped\n")
+    assert "_install solutions lab-08\n" in (project.root / "lab-calls").read_text()
+    assert project.run("--lab", "all")[1].endswith("\n2 passed, 0 failed, 0 skipped\n")
+    assert project.run("--lab", "99")[0] == 2
 
 
 def test_the_long_run_has_every_part_and_a_sanitizers_report_fails_it(project):
@@ -155,9 +186,10 @@ def test_the_long_run_has_every_part_and_a_sanitizers_report_fails_it(project):
     )
     for folder in ("faults", "labs"):
         project.write(f"tests/{folder}/{folder}_test.py", (project.root / "tests/clients/some_test.py").read_text())
+    project.with_solutions()
     status, summary = project.run("--long")
     assert status == 1 and "FAILED: the sanitizers' reports" in summary
-    assert summary.endswith("\n12 passed, 1 failed, 0 skipped\n")
+    assert summary.endswith("\n14 passed, 1 failed, 2 skipped\n")
     calls = (project.root / "lab-calls").read_text()
     for call in ("sim --bugs", "-DKRAFTLAB_JUMBO=OFF -DKRAFTLAB_WERROR=ON", "-DKRAFTLAB_SANITIZE=ON"):
         assert call in calls

@@ -21,7 +21,7 @@ NOT_MESSAGES = {
     "RequestHeader", "ResponseHeader",  # protocol/frame.h reads and writes them by hand
     "ControlRecordTypeSchema",  # two numbers, see protocol/control_records.h
 }
-NUMBERS = {"bool": "?", "int8": "b", "int16": "h", "int32": "i", "int64": "q"}
+NUMBERS = {"bool": "?", "int8": "b", "int16": "h", "int32": "i", "int64": "q", "float64": "d"}
 
 
 @functools.cache

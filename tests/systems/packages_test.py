@@ -9,7 +9,7 @@ import pytest
 from support.folders import ROOT
 
 TOOLS = (
-    "bash sh env readlink dirname awk sed grep tail id mkdir rm nproc g++ cmake ninja pkg-config msgfmt patch ccache"
+    "bash sh env readlink dirname awk sed grep tail id mkdir rm mv nproc g++ cmake ninja pkg-config msgfmt patch ccache"
 )
 
 

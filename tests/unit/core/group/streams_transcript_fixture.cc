@@ -3,6 +3,7 @@
 //
 //   stream A join    [process=A endpoint= source=t topology=0]     topology: its epoch
 //   stream A beat    [epoch=current] [silent] [shutdown]           silent: it does not report its tasks
+//                    [idle]                                        it reports no active task
 //   stream A leave   [shutdown]
 //   refuse-topic words      the controller does not create it
 //   group-config streams.num.standby.replicas=1
@@ -59,6 +60,9 @@ void GroupTranscript::stream(const Command& command) {
   }
   if (says("silent")) {
     request.active_tasks = request.standby_tasks = request.warmup_tasks = std::nullopt;
+  }
+  if (says("idle")) {
+    request.active_tasks.emplace();
   }
   if (command.options.contains("endpoint")) {
     request.user_endpoint = {command.option("endpoint", ""), 80};

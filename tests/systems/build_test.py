@@ -1,0 +1,99 @@
+"""The builder of ./lab on a small project of its own, with the real CMake, ninja and compiler."""
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import time
+
+import pytest
+
+from support.folders import BUILD, ROOT
+
+FILES = [f"broker/core/part_{number}.cc" for number in range(12)]
+
+
+class Project:
+    def __init__(self, root):
+        self.root = root
+        shutil.copy(ROOT / "lab", root)
+        for folder in ("labs/cli", "labs/packaging"):
+            shutil.copytree(ROOT / folder, root / folder, ignore=shutil.ignore_patterns("*.cc"))
+        for name in ("protocol", "tests", "broker/core"):
+            (root / name).mkdir(parents=True)
+        for name in FILES:
+            self.edit(name)
+        # Its options, its warnings, its rooms and the files that compile alone are the real ones.
+        real = (ROOT / "CMakeLists.txt").read_text()
+        head = real[: real.index("find_package(Threads")]
+        rooms = real[real.index("function(compile_together") : real.index("set(CMAKE_RUNTIME_OUTPUT_DIRECTORY")]
+        alone = real[real.index("function(compile_alone") :]
+        (root / "CMakeLists.txt").write_text(f"{head}{rooms}add_subdirectory(broker/core)\n{alone}")
+        (root / "broker/core/CMakeLists.txt").write_text("add_room(core)\n")
+
+    def edit(self, name, text=""):
+        time.sleep(0.02)  # longer than a tick of the file system's clock
+        (self.root / name).write_text(f"// {time.time_ns()}\n{text}\n")
+
+    def lab(self, *words):
+        variables = {name: value for name, value in os.environ.items() if not name.startswith("KRAFTLAB_")}
+        done = subprocess.run([self.root / "lab", *words], env=variables, text=True, capture_output=True, check=False)
+        assert done.returncode == 0, done
+        return done
+
+    def build(self):
+        """The sources that were compiled, and what the build complained of."""
+        self.lab("_configure")
+        said = self.lab("_build", "core").stderr
+        return re.findall(r"Building CXX object \S*/(\w+)\.", (self.root / ".lab/build.log").read_text()), said
+
+
+@pytest.fixture
+def project(tmp_path):
+    return Project(tmp_path)
+
+
+def test_an_edited_file_compiles_alone_with_warnings_and_an_update_in_its_unit(project):
+    unit, unused = "unity_broker_core_cxx", "void work() { int unused = 0; }"
+    project.edit(FILES[0], unused)
+    assert project.build() == ([unit], "")
+    project.edit(FILES[1])
+    assert sorted(project.build()[0]) == ["part_1", unit]
+    project.edit(FILES[1], unused)
+    compiled, said = project.build()
+    assert compiled == ["part_1"] and "unused variable" in said
+    for name in FILES:
+        project.edit(name)
+    assert sorted(project.build()[0]) == ["part_1", unit]
+
+
+def test_a_long_build_says_how_far_it_is_and_names_a_note(project):
+    (project.root / "labs/cli/build_seconds.txt").write_text("300 slow_step\n")
+    with open(project.root / "CMakeLists.txt", "a") as file:
+        file.write("add_custom_command(OUTPUT slow_step COMMAND sleep 5)\nadd_custom_target(slow DEPENDS slow_step)\n")
+    project.lab("_configure")
+    said = project.lab("_build", "slow").stdout
+    assert re.search(r"(?m)^\d % built, about 5 min left$", said), said
+    assert (ROOT / re.search(r"read (notes/\S+\.md)", said)[1]).exists()
+
+
+def test_the_estimate_follows_the_pace_of_the_machine(tmp_path):
+    (tmp_path / "table").write_text("240 first\n240 second\n")
+    (tmp_path / "plan").write_text("1\n[1/2] Building first.o\n[2/2] Building second.o\n")
+    (tmp_path / "log").write_text("0\t9000\t0\tsecond.o\t0\n0\t540000\t0\tfirst.o\t0\n")
+    command = ["awk", "-v", "jobs=1", "-v", "elapsed=540", "-f", ROOT / "labs/cli/build_progress.awk"]
+    said = subprocess.check_output([*command, "table", "plan", "log"], cwd=tmp_path, text=True)
+    assert said == "480 52 % built, about 8 min left\n"
+
+
+def test_each_unit_of_the_table_is_one_of_the_build():
+    commands = json.loads((BUILD / "compile_commands.json").read_text())
+    rows = [line.split() for line in (ROOT / "labs/cli/build_seconds.txt").read_text().splitlines() if line[0] != "#"]
+    assert [unit for _, unit in rows if not any(unit in one["command"] for one in commands)] == []
+
+
+def test_script_program_broker_and_module_have_one_version():
+    [version] = re.findall(r'__version__ = "(.*?)"', (ROOT / "labs/python/kraftlab/__init__.py").read_text())
+    for program in (ROOT / "lab", BUILD / "kraftlab", BUILD / "kafka/libs/kafka-server"):
+        assert f"kraftlab {version}" in subprocess.check_output([program, "--version"], text=True)
