@@ -107,8 +107,8 @@ plan_build() {  # plan_build TARGET...
 run_ninja() {  # run_ninja TARGET...
   local log=$state/build.log jobs
   jobs=$(build_jobs)
-  # The pipe carries nothing: its end tells that ninja has ended.
-  if ! plan_build "$@" >"$log" 2>&1 || ! { ninja -C "$build" -j "$jobs" "$@" >"$log" 2>&1; } | show_progress "$jobs"; then
+  # The pipe, on descriptor 3, carries nothing: its end tells that ninja has ended.
+  if ! plan_build "$@" >"$log" 2>&1 || ! ninja -C "$build" -j "$jobs" "$@" 3>&1 >"$log" 2>&1 | show_progress "$jobs"; then
     tail -40 "$log" >&2
     die "the build failed" "see $log"
   fi

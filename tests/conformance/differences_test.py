@@ -32,10 +32,9 @@ def values_in(client, topic):
     return [record.value for found in client.batches(topic) for record in found]
 
 
-def set_quotas(client, client_ids, name, limit):
+def set_quotas(client, users, name, limit):
     entries = [
-        {"Entity": [{"EntityType": "client-id", "EntityName": one}], "Ops": [{"Key": name, "Value": limit}]}
-        for one in client_ids
+        {"Entity": [{"EntityType": "user", "EntityName": one}], "Ops": [{"Key": name, "Value": limit}]} for one in users
     ]
     return client.ask("AlterClientQuotas", 1, Entries=entries)["Entries"]
 
@@ -67,7 +66,7 @@ def test_a_member_of_a_share_group_above_its_quota_gets_its_records(node, kafka_
     queue = Queue(node)
     queue.write(3)
     worker = queue.worker("a")
-    assert error_codes(set_quotas(RawProducer(node), [None], "consumer_byte_rate", 1.0)) == [0]
+    assert error_codes(set_quotas(RawProducer(node), ["ANONYMOUS"], "consumer_byte_rate", 1.0)) == [0]
     answer = wait_until(lambda: (one := worker.fetch())["ThrottleTimeMs"] and one, "it has to wait")
     [partition] = answer["Responses"][0]["Partitions"]
     assert partition["AcquiredRecords"] and partition["Records"].count(b"order") == 3

@@ -13,8 +13,7 @@ run_long() {
 # Everything that --all runs, with the tests that it skips and the long form of the others. The labs'
 # solutions have a part of their own.
 long_forms() {
-  KRAFTLAB_LONG=1 KRAFTLAB_SIM_SEEDS=${KRAFTLAB_SIM_SEEDS:-1000} KRAFTLAB_FAILOVERS=${KRAFTLAB_FAILOVERS:-100} \
-    PYTEST_ADDOPTS=--deselect=labs/solutions_test.py run_suites
+  KRAFTLAB_LONG=1 KRAFTLAB_SIM_SEEDS=${KRAFTLAB_SIM_SEEDS:-1000} KRAFTLAB_FAILOVERS=${KRAFTLAB_FAILOVERS:-100} run_suites
 }
 
 # Each solution on several seeds.

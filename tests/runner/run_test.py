@@ -34,6 +34,7 @@ class Project:
         for name in ("tests/conformance/pom.xml", "tests/clients/requirements.txt", ".lab/venv/requirements.txt"):
             self.write(name, "")
         self.write("tests/zookeeper/pom.xml", "")
+        self.write("tests/labs/solutions_test.py", "")
         self.unit_test("true")
         self.python_tests("def test_fine(): pass")
 

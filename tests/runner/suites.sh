@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154  # tests/run sets the folders, $all, $lab and $pattern
+# shellcheck shell=bash disable=SC2154  # tests/run sets the folders, $all, $long, $lab and $pattern
 # Builds the programs and runs the suites: ctest, the fuzzers, pytest.
 
 # build_in FOLDER TARGETS [CMAKE_OPTION...]
@@ -100,17 +100,17 @@ run_timing_tests() {
   record_two_tries "$status" "$first" $? "$second"
 }
 
-# grade_solutions REPORT_NAME LAB: each solution of the lab, or of `all`.
+# Those of $lab; without one, those that CI grades. The workers share this one file.
 grade_solutions() {
-  local report=$reports/$1.xml
-  heading "the solutions of lab $2"
-  pytest_to "$report" --durations=5 -n 4 --lab "$2" labs/solutions_test.py
+  local report=$reports/solutions.xml
+  heading "the labs' solutions"
+  pytest_to "$report" --durations=5 -n 4 ${lab:+--lab "$lab"} labs/solutions_test.py
   record_report $? "$report"
 }
 
 run_solutions() {
   build_or_stop "distribution kraftlab model-probe"
-  if fetch_peers; then grade_solutions solutions "$lab"; fi
+  if fetch_peers; then grade_solutions; fi
 }
 
 run_suites() {
@@ -124,7 +124,8 @@ run_suites() {
   mapfile -t suites < <(python_suites)
   if ((has_peers)); then
     heading "the suites in Python: ${suites[*]}"
-    run_parallel_tests pytest "${suites[@]}"
+    run_parallel_tests pytest "${suites[@]}" --ignore=labs/solutions_test.py
+    if ((!long)); then grade_solutions; fi
   fi
   if [[ -n $fuzzers ]]; then await_fuzzers; fi
   if ((has_peers)); then run_timing_tests "${suites[@]}"; fi
