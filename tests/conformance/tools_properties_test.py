@@ -29,7 +29,8 @@ def test_the_table_is_apache_kafkas(kafka_libs, tmp_path):
 
 
 def test_every_honored_property_is_read():
-    sources = [file for file in (ROOT / "broker/tools").rglob("*.[ch]*") if file not in (TABLE, LIBRDKAFKA_TABLE)]
+    files = [file for room in ("broker/client", "broker/tools") for file in (ROOT / room).rglob("*.[ch]*")]
+    sources = [file for file in files if file not in (TABLE, LIBRDKAFKA_TABLE)]
     code = "".join(file.read_text() for file in sources)
     read = set(re.findall(r'"([\w.]+)"', code))
     stores = re.findall(r'read_store\(config, "([\w.]+)"', code)

@@ -37,7 +37,12 @@ def entries_from(*command):
 @functools.cache
 def messages_of(folder):
     if folder == GRADER:
-        sources = [*GRADER.parent.rglob("*.cc"), *GRADER.parent.rglob("*.h")]
+        sources = [
+            file
+            for room in ("grader", "cli", "local")
+            for ending in ("*.cc", "*.h")
+            for file in (ROOT / "labs" / room).rglob(ending)
+        ]
         chapters = tomllib.loads((ROOT / "labs/chapters.toml").read_text())["chapters"]
         texts = [(chapter["title"], None) for chapter in chapters]
     else:
