@@ -140,6 +140,7 @@ def test_a_recording_is_private_and_has_no_password(padding, tapped):
     def recorded():
         return b"".join(part.read_bytes() for part in tap.live.iterdir())
 
-    clusters.wait_until(lambda: re.search(client.encode() + rb"(?s:.{1,20})listener\.name", recorded()), "the change", 60)
+    body = rb"\x00{100}" if padding else rb"(?s:.{1,20})listener\.name"  # of a long list, only the header is kept
+    clusters.wait_until(lambda: re.search(client.encode() + body, recorded()), "the change", 60)
     assert b"open-sesame" not in recorded()
     assert {part.stat().st_mode & 0o777 for part in tap.live.iterdir()} == {0o600}
