@@ -233,12 +233,24 @@ int show_node_log(const Cluster& cluster, const std::string& node, bool follow) 
 // kill, pause, cut, heal, restart.
 int do_to_nodes(Cluster& cluster, const std::vector<std::string>& words) {
   const std::string order = fmt::format("{}", fmt::join(words, " "));
+  const auto show_in_console = [&] {
+    if (const auto noted = add_live_deed(cluster.live_folder(), order); !noted) {
+      print_error(fmt::format("the console will not show this command: {}", noted.error().message));
+    }
+  };
+  const Action due = parse_action(order);
+  const auto* kill = std::get_if<action::KillNode>(&due);
+  const bool kills =
+      kill != nullptr && kill->node <= cluster.size() && cluster.pid(kill->node) != 0;
+  if (kills) {  // the others may elect a new leader before obey() returns
+    show_in_console();
+  }
   if (const auto done = cluster.obey(order); !done) {
     return refuse(done.error().message +
                   adapted("\n     for the commands, see ./lab cluster --help"));
   }
-  if (const auto noted = add_live_deed(cluster.live_folder(), order); !noted) {
-    print_error(fmt::format("the console will not show this command: {}", noted.error().message));
+  if (!kills) {
+    show_in_console();
   }
   if (words[0] == "restart") {
     const int node = std::atoi(words[1].c_str());
