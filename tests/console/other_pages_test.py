@@ -94,6 +94,13 @@ def test_page_recovers_when_the_cluster_answers_again(console):
     expect(console.page.get_by_role("alert")).to_have_count(0)
 
 
+def test_a_part_of_the_page_that_does_not_arrive_is_reported(console):
+    console.page.route("**/places/wire.mjs", lambda route: route.abort())
+    console.open("/")
+    expect(console.page.get_by_role("alert")).to_contain_text("Reload the page")
+    assert console.trouble.pop() == "Failed to load resource: net::ERR_FAILED"
+
+
 def test_a_run_leads_to_its_page_and_to_its_lab(console):
     console.answers["/api/runs"] = {
         "labs": [], "runs": [{"id": "01-a", "lab": "01", "outcome": "PASS", "time_ms": 1_790_000_000_000,

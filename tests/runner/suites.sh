@@ -124,7 +124,10 @@ run_suites() {
   mapfile -t suites < <(python_suites)
   if ((has_peers)); then
     heading "the suites in Python: ${suites[*]}"
-    run_parallel_tests pytest "${suites[@]}" --ignore=labs/solutions_test.py
+    run_parallel_tests pytest "${suites[@]}" --ignore=labs/solutions_test.py --ignore-glob='console/*'
+    # Not beside Docker: Chromium drops its requests whenever the machine gains or loses a network.
+    heading "the console in a browser"
+    run_parallel_tests console console
     if ((!long)); then grade_solutions; fi
   fi
   if [[ -n $fuzzers ]]; then await_fuzzers; fi

@@ -13,7 +13,7 @@
 //
 // A place is made with (app, parts of the path). It has view(), and may have title, key(name), which
 // is true if it used the key, moved(), for a new #hash, and close().
-import { askEarly, get } from './api.mjs';
+import { ApiError, askEarly, get } from './api.mjs';
 import { draw, h, styled, whenSizesChange } from './view.mjs';
 
 const places = {
@@ -31,6 +31,9 @@ const places = {
   notes: () => styled(import('./places/note.mjs')),
 };
 const missing = () => styled(import('./places/missing.mjs'));
+// Chromium drops its requests when the machine gets a new network, as from `docker compose up`.
+const notArrived = (error) => ({
+  error: new ApiError(error.message, 'Reload the page. If the console has ended, start it with ./lab console', 0) });
 const tabOf = { '/run': '/runs', '/lab': '/labs', '/notes': '/labs' };
 const tabs = [['/labs', 'Labs'], ['/', 'Wire'], ['/t', 'Topics'], ['/groups', 'Groups'],
               ['/cluster', 'Cluster'], ['/runs', 'Runs'], ['/acls', 'ACLs']];
@@ -100,9 +103,11 @@ class App {
     const [kind, ...parts] = location.pathname.split('/').slice(1).map(decodeURIComponent);
     const turn = ++this.opened;
     askEarly();
-    const module = await (Object.hasOwn(places, kind) ? places[kind] : missing)(parts.filter(Boolean));
+    const module = await (Object.hasOwn(places, kind) ? places[kind] : missing)(parts.filter(Boolean))
+      .catch(notArrived);
     if (turn !== this.opened) return;  // the reader is elsewhere already
-    this.fail(null);
+    this.fail(module.error ?? null);
+    if (module.error) return;
     const place = new module.default(this, parts.filter(Boolean));
     await Promise.race([place.ready, pause(this.place ? patience_ms : 0)]);
     if (turn !== this.opened) {
