@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cctype>
 
 #include "broker/base/text.h"
@@ -67,7 +68,9 @@ class Template {
     const bool braced = take('{');
     const std::string name = take_name();
     if (name.empty()) {
-      return refuse_template("$ begins the name of a variable; write $$ for a dollar sign");
+      return braced
+                 ? refuse_template("${ begins the name of a variable; write $$ for a dollar sign")
+                 : "$";
     }
     return braced ? read_braced(name) : value_or_blank(name);
   }
@@ -120,16 +123,68 @@ class Template {
   int depth_ = 0;
 };
 
-// The value of a line of a .env file: quoted, or up to a comment.
-Result<std::string> env_value(std::string_view text, const Variables& variables) {
-  const char quote = text.empty() ? '\0' : text.front();
-  if (quote == '\'' || quote == '"') {
-    text = text.substr(1, text.find(quote, 1) - 1);
+std::string_view take_line(std::string_view& text) {
+  const std::string_view line = text.substr(0, text.find('\n'));
+  text.remove_prefix(line.size());
+  return line;
+}
+
+// Takes a quoted value, which may have several lines. Only double quotes know escapes, besides that
+// of the quote itself. The result is a template.
+Result<std::string> take_quoted(std::string_view& text) {
+  constexpr std::string_view escapes = "abfnrtv\\\"";
+  constexpr std::string_view meanings = "\a\b\f\n\r\t\v\\\"";
+  const char quote = text.front();
+  std::string value;
+  for (size_t at = 1; at < text.size(); ++at) {
+    if (text[at] == quote) {
+      text.remove_prefix(at + 1);
+      return value;
+    }
+    const char escaped = text[at] == '\\' && at + 1 < text.size() ? text[++at] : '\0';
+    if (escaped == '\0') {
+      value.append(quote == '\'' && text[at] == '$' ? 2 : 1, text[at]);
+    } else if (escaped == quote) {
+      value += quote;
+    } else if (quote == '"' && escapes.contains(escaped)) {
+      value += meanings[escapes.find(escaped)];
+    } else {
+      value += quote == '"' && escaped == '$' ? "" : "\\";
+      value.append(escaped == '$' ? 2 : 1, escaped);
+    }
+  }
+  return refuse_template(fmt::format("the value lacks its closing {}", quote));
+}
+
+// Takes NAME=value or NAME: value. A name alone sets nothing.
+Result<> take_variable(std::string_view& text, const Variables& environment, Variables& variables) {
+  text.remove_prefix(text.starts_with("export ") || text.starts_with("export\t") ? 7 : 0);
+  const size_t mark = std::min(text.find_first_of("=:\n"), text.size());
+  const std::string name(kafka::trim(text.substr(0, mark)));
+  if (!std::ranges::all_of(name, [](char c) {
+        return is_name_character(c, false) || std::string_view(".-[]").contains(c) ||
+               static_cast<unsigned char>(c) > 127;
+      })) {
+    return kafka::fail(kafka::ErrorCode::InvalidConfig, "expected NAME=value");
+  }
+  text.remove_prefix(mark);
+  if (text.empty() || text.starts_with('\n')) {
+    return {};
+  }
+  text.remove_prefix(std::min(text.find_first_not_of(" \t", 1), text.size()));
+  std::string value;
+  if (text.starts_with('"') || text.starts_with('\'')) {
+    value = TRY(take_quoted(text));
   } else {
-    text = kafka::trim(text.substr(0, text.find(" #")));
+    const std::string_view line = take_line(text);
+    value = kafka::trim(line.substr(0, line.find(" #")));
   }
   std::set<std::string> unset;
-  return quote == '\'' ? std::string(text) : put_in_variables(text, variables, unset);
+  value = TRY(put_in_variables(value, variables, unset));
+  if (!environment.contains(name)) {
+    variables[name] = value;
+  }
+  return {};
 }
 
 }  // namespace
@@ -143,24 +198,19 @@ std::string interpolated(std::string_view text, const Variables& known) {
   return Template(text, known, nullptr).read(false).value();
 }
 
-Result<Variables> with_env_file(std::string_view text, Variables environment) {
-  for (size_t number = 1; !text.empty(); ++number) {
-    const size_t end = std::min(text.find('\n'), text.size());
-    std::string_view line = kafka::trim(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-    line.remove_prefix(line.starts_with("export ") ? 7 : 0);
-    const size_t mark = line.find('=');
-    if (line.empty() || line.starts_with('#')) {
-      continue;
-    }
-    if (mark == std::string_view::npos) {
+Result<Variables> with_env_file(std::string_view text, const Variables& environment) {
+  Variables variables = environment;
+  for (std::string_view rest = kafka::trim(text); !rest.empty(); rest = kafka::trim(rest)) {
+    const char* const begin = rest.data();
+    if (rest.starts_with('#')) {
+      take_line(rest);
+    } else if (const auto taken = take_variable(rest, environment, variables); !taken) {
       return kafka::fail(kafka::ErrorCode::InvalidConfig,
-                         fmt::format(".env, line {}: expected NAME=value", number));
+                         fmt::format(".env, line {}: {}", std::count(text.data(), begin, '\n') + 1,
+                                     taken.error().message));
     }
-    const std::string value = TRY(env_value(kafka::trim(line.substr(mark + 1)), environment));
-    environment.emplace(kafka::trim(line.substr(0, mark)), value);
   }
-  return environment;
+  return variables;
 }
 
 }  // namespace kraftlab

@@ -5,7 +5,7 @@
 //   ${NAME:-text}     text when it is not set or empty
 //   ${NAME:?text}     an error with that text when it is not set or empty
 //   ${NAME:+text}     text when it is set and not empty, else blank
-//   $$                a dollar sign
+//   $$                a dollar sign; so is a $ before no name
 //
 // Without the colon, an empty variable counts as set. `text` may hold variables, too.
 #pragma once
@@ -31,6 +31,6 @@ Result<std::string> put_in_variables(std::string_view text, const Variables& var
 std::string interpolated(std::string_view text, const Variables& known);
 
 // The variables of a .env file (NAME=value lines) beside those of the environment, which win.
-Result<Variables> with_env_file(std::string_view text, Variables environment);
+Result<Variables> with_env_file(std::string_view text, const Variables& environment);
 
 }  // namespace kraftlab

@@ -168,7 +168,7 @@ TEST(ComposeFile, RefusesVariablesThatAreMissingOrMalformed) {
   };
   EXPECT_EQ(refused("${ID:?run uuidgen}"),
             "compose.yml, line 4, column 10: the variable ID is not set: run uuidgen");
-  for (const char* text : {"$", "$1", "${", "${A", "${A:-b", "${A:b}", "${A*}", "${}"}) {
+  for (const char* text : {"${", "${A", "${A:-b", "${A:b}", "${A*}", "${}"}) {
     EXPECT_NE(refused(text).find("line 4, column 10"), std::string::npos) << text;
   }
 }
@@ -182,9 +182,26 @@ TEST(ComposeFile, VariablesOfTheEnvironmentWinOverTheEnvFile) {
       *variables,
       (Variables{
           {"A", "a # 9094"}, {"B", "$PORT"}, {"C", ""}, {"HOST", "localhost"}, {"PORT", "9094"}}));
-  const auto refused = with_env_file("A=1\nB\n", {});
+  const auto refused = with_env_file("A=1\nB C\n", {});
   ASSERT_FALSE(refused.has_value());
   EXPECT_EQ(refused.error().message, ".env, line 2: expected NAME=value");
+}
+
+TEST(ComposeFile, TheEnvFileMayHaveEveryLineThatComposeAllows) {
+  const auto variables = with_env_file(
+      "DEBUG\nPRICE=5$\nFIRST=$1\nYAML: 1\nTWICE=1\nTWICE=2$TWICE\nLINES=\"a\nb\\tc\" # two\n"
+      "ESCAPED=\"\\\"\\$YAML\\q\"\nRAW='it\\'s $YAML\\n'",
+      {});
+  ASSERT_TRUE(variables.has_value()) << variables.error().message;
+  EXPECT_EQ(*variables, (Variables{{"PRICE", "5$"},
+                                   {"FIRST", "$1"},
+                                   {"YAML", "1"},
+                                   {"TWICE", "21"},
+                                   {"LINES", "a\nb\tc"},
+                                   {"ESCAPED", "\"$YAML\\q"},
+                                   {"RAW", "it's $YAML\\n"}}));
+  EXPECT_EQ(with_env_file("\nA=\"1\nB=2\n", {}).error().message,
+            ".env, line 2: the value lacks its closing \"");
 }
 
 TEST(ComposeFile, RefusesWhatNamesOtherFiles) {
