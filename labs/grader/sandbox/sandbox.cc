@@ -207,10 +207,13 @@ Result<> sandbox_works() {
   return works ? Result<>{}
                : kafka::fail(
                      kafka::ErrorCode::InvalidRequest,
-                     fmt::format("a learner's program only runs in a sandbox, and bwrap cannot "
-                                 "create one on this machine: {}Allow user namespaces, or run this "
-                                 "command as root; the program still runs as an unprivileged user",
-                                 said));
+                     fmt::format(
+                         "a learner's program only runs in a sandbox, and bwrap cannot "
+                         "create one on this machine: {}Allow user namespaces, or run this "
+                         "command as root; the program still runs as an unprivileged user. On "
+                         "Ubuntu 24.04 and later, AppArmor forbids them; allow them with "
+                         "sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0",
+                         said));
 }
 
 Result<ScratchHome> ScratchHome::make(const fs::path& solution, const fs::path& home,
