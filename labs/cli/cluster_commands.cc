@@ -110,10 +110,12 @@ int start_cluster(const Places& places, const std::string& size, const std::stri
           "\n{0}a cluster of {2} is up{1}: {3}\n\n"
           "  {4}/kafka-topics.sh --bootstrap-server {5} --create --topic orders --partitions 3\n"
           "  {4}/kafka-topics.sh --bootstrap-server {5} --describe --topic orders\n"
+          "  {4}/kafka-metadata-quorum.sh --bootstrap-controller {6} describe --status\n"
           "  ./lab cluster watch         shows leaders, replicas and the quorum as they change\n"
           "  ./lab cluster kill 1        in another terminal\n",
           colour ? "\x1b[1;32m" : "", colour ? "\x1b[0m" : "", nodes, (*cluster)->bootstrap(),
-          short_path(places, places.dist / "bin"), (*cluster)->address(1)));
+          short_path(places, places.dist / "bin"), (*cluster)->address(1),
+          (*cluster)->controller_address(1)));
   return 0;
 }
 

@@ -24,7 +24,7 @@ class LabCluster:
         if cluster_id:
             (folder / "cluster/cluster.id").write_text(cluster_id + "\n")
         self.port = nodes.free_block(size)
-        self.lab(size, "--port", self.port)
+        self.greeting = self.lab(size, "--port", self.port)
         self.bootstrap = ",".join(f"127.0.0.1:{self.port + i}" for i in range(size))
 
     def lab(self, *words, code=0):
@@ -175,6 +175,16 @@ def test_status_says_what_is_cut(whole):
     assert "cut: 1-2 1-3 2-3\n" in whole.lab("status")
     whole.lab("heal", 1)
     assert "cut: 2-3\n" in whole.lab("status")
+
+
+def test_who_takes_a_broker_for_a_controller_is_told_an_address_that_works(whole):
+    def describe(address):
+        return nodes.tool("kafka-metadata-quorum.sh", "--bootstrap-controller", address, "describe", "--status")
+
+    refused = describe(f"127.0.0.1:{whole.port + 1}")
+    told = re.search(r"a controller's address: (\S+)", refused.stdout + refused.stderr)[1]
+    greeted = re.search(r"--bootstrap-controller (\S+)", whole.greeting)[1]
+    assert [ended.returncode for ended in (refused, describe(told), describe(greeted))] == [1, 0, 0]
 
 
 def test_wrong_words_are_answered(whole):

@@ -10,6 +10,7 @@
 #include "broker/client/common/console.h"
 #include "protocol/api/03_metadata.h"
 #include "protocol/api/10_find_coordinator.h"
+#include "protocol/api/55_describe_quorum.h"
 #include "protocol/api/60_describe_cluster.h"
 
 namespace kafka {
@@ -18,6 +19,23 @@ namespace {
 
 constexpr int64_t election_ms_max = 5'000;  // what the controllers need to elect a leader, at most
 constexpr int8_t controller_endpoints = 2;
+
+// The next step for who has given a broker's address for a controller's.
+std::string where_controllers_are(auto& broker, int32_t timeout_ms) {
+  DescribeQuorumRequest request;
+  request.topics = {{"__cluster_metadata", {{0}}}};
+  const auto quorum = broker.template ask<DescribeQuorumResponse>(request, timeout_ms);
+  std::vector<std::string> addresses;
+  for (const auto& node : quorum.value_or(DescribeQuorumResponse{}).nodes) {
+    if (!node.listeners.empty()) {
+      addresses.push_back(fmt::format("{}:{}", node.listeners[0].host, node.listeners[0].port));
+    }
+  }
+  return fmt::format("\n{} is a broker. Use --bootstrap-server, or a controller's address: {}",
+                     to_string(broker.connection().address()),
+                     addresses.empty() ? "controller.listener.names names its listener"
+                                       : fmt::format("{}", fmt::join(addresses, ",")));
+}
 
 Error from(const ToolError& error) {
   return {error.code.value_or(ErrorCode::UnknownServerError), error.message};
@@ -282,7 +300,11 @@ Result<> AdminClient::learn_controllers(Link& link) {
   request.endpoint_type = controller_endpoints;
   auto response = TRY(link.ask<DescribeClusterResponse>(request, request_timeout_ms()));
   if (response.error_code != 0) {
-    return std::unexpected(from(server_error(response.error_code, response.error_message)));
+    Error error = from(server_error(response.error_code, response.error_message));
+    if (error.code == ErrorCode::MismatchedEndpointType) {
+      error.message += where_controllers_are(link, request_timeout_ms());
+    }
+    return std::unexpected(error);
   }
   nodes_.clear();
   for (auto& node : response.brokers) {

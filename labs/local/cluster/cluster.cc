@@ -160,6 +160,10 @@ std::string Cluster::address(int node) const {
   return fmt::format("127.0.0.1:{}", port_at(plan_.base_port, node, clients));
 }
 
+std::string Cluster::controller_address(int node) const {
+  return fmt::format("127.0.0.1:{}", port_at(plan_.base_port, node, controller));
+}
+
 std::string Cluster::bootstrap() const {
   std::string all;
   for (const auto& [id, node] : nodes_) {
@@ -253,6 +257,7 @@ Result<> Cluster::launch(int id) {
     arguments.insert(arguments.end(), {"--override", "kraftlab.faults=" + plan_.faults.at(id)});
   }
   auto process = TRY(start_daemon({.arguments = arguments,
+                                   .environment = {{"KRAFTLAB_LOG_FILE", ""}},
                                    .output = folder_of(id) / "server.log",
                                    .lasting = plan_.lasting,
                                    .drops = points_elsewhere},

@@ -61,6 +61,7 @@ class Cluster {
   // Every broker's address, with commas.
   std::string bootstrap() const;
   std::string address(int node) const;
+  std::string controller_address(int node) const;
   std::filesystem::path live_folder() const { return folder_ / "live"; }  // evidence/live.h
   std::filesystem::path folder_of(int node) const { return folder_ / std::to_string(node); }
   int size() const { return static_cast<int>(nodes_.size()); }
