@@ -1,5 +1,5 @@
 # Each room links only those before it; node and handlers call each other.
-foreach(room base config core zookeeper evidence io node handlers client tools)
+foreach(room base config core zookeeper evidence credentials io node handlers client tools)
   add_subdirectory(${room})
 endforeach()
 

@@ -96,6 +96,10 @@ std::optional<Arguments> parse_arguments(int count, char** values, int& exit_cod
   return arguments;
 }
 
+void warn_of_setting(const std::string& sentence) {
+  log_warn("org.apache.kafka.common.config.AbstractConfig", "{}", sentence);
+}
+
 Result<ConfigMap> read_properties(const Arguments& arguments) {
   const std::optional<UserText> file = TRY(read_user_file(arguments.file));
   if (!file) {
@@ -103,7 +107,7 @@ Result<ConfigMap> read_properties(const Arguments& arguments) {
                 fmt::format("Cannot read {}: give the path of a {}.properties", arguments.file,
                             arguments.is_zookeeper ? "zookeeper" : "server"));
   }
-  const Result<std::vector<Property>> parsed = parse_properties(file->text);
+  const Result<std::vector<Property>> parsed = decode_properties(*file, warn_of_setting);
   if (!parsed) {
     return fail(ErrorCode::InvalidConfig,
                 fmt::format("{}: {}", arguments.file, parsed.error().message));
@@ -134,7 +138,7 @@ Result<std::unique_ptr<Node>> start_node(const ConfigMap& given) {
   const ConfigMap properties = TRY(join_zookeeper(given, from_variables));
   ParsedBrokerConfig parsed = TRY(parse_broker_config(properties, from_variables));
   for (const std::string& warning : parsed.warnings) {
-    log_warn("org.apache.kafka.common.config.AbstractConfig", "{}", warning);
+    warn_of_setting(warning);
   }
   Result<std::unique_ptr<Node>> node = Node::start(std::move(parsed.config));
   if (!node) {
@@ -145,6 +149,9 @@ Result<std::unique_ptr<Node>> start_node(const ConfigMap& given) {
 
 int serve(const Arguments& arguments) {
   end_at_signals();
+  if (const char* file = std::getenv("KRAFTLAB_LOG_FILE"); file != nullptr && *file != '\0') {
+    copy_log_to(file);
+  }
   const Result<ConfigMap> properties = read_properties(arguments);
   if (!properties) {
     return complain(properties.error().message);

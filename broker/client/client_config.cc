@@ -5,6 +5,7 @@
 #include "broker/base/check.h"
 #include "broker/client/common/text.h"
 #include "broker/client/librdkafka_names.h"
+#include "broker/config/config_def.h"
 
 namespace kafka {
 
@@ -76,6 +77,9 @@ ToolResult<> ClientConfig::take(const ClientProperty& property) {
   if (property.type == PropertyType::Short || property.type == PropertyType::Int ||
       property.type == PropertyType::Long) {
     return is_given(property.name) ? check_number(property) : ToolResult<>();
+  }
+  if (property.type == PropertyType::Double && !check_value({.type = ConfigType::Double}, value)) {
+    return invalid(property.name, "Not a number of type DOUBLE");
   }
   if (property.allowed.empty()) {
     return {};
@@ -165,6 +169,13 @@ std::vector<std::string> ClientConfig::list(std::string_view name) const {
     }
   }
   return items;
+}
+
+Settings ClientConfig::settings() const {
+  const auto find = [this](std::string_view name) {
+    return is_given(name) || !text(name).empty() ? std::optional(text(name)) : std::nullopt;
+  };
+  return {find, warn_about_config};
 }
 
 std::unexpected<ToolError> ClientConfig::invalid(std::string_view name,

@@ -13,6 +13,7 @@
 #include "broker/client/common/addresses.h"
 #include "broker/client/common/tool_error.h"
 #include "broker/client/property_table.h"
+#include "broker/credentials/settings.h"
 
 namespace kafka {
 
@@ -32,6 +33,9 @@ class ClientConfig {
 
   [[nodiscard]] bool uses_tls() const { return text("security.protocol").ends_with("ssl"); }
   [[nodiscard]] bool uses_sasl() const { return text("security.protocol").starts_with("sasl"); }
+
+  // It refers to this. A name that is neither given nor has a default is not set.
+  [[nodiscard]] Settings settings() const;
 
   // "Invalid value <value> for configuration <name>: <why>"
   [[nodiscard]] std::unexpected<ToolError> invalid(std::string_view name,

@@ -8,7 +8,8 @@
 #include "broker/client/kerberos.h"
 #include "broker/core/security/jaas.h"
 #include "broker/core/security/sasl_mechanisms.h"
-#include "broker/io/login_files.h"
+#include "broker/credentials/identity_provider.h"
+#include "broker/credentials/system_properties.h"
 
 namespace kafka {
 
@@ -17,9 +18,10 @@ namespace {
 // The last semicolon may be missing.
 ToolResult<std::map<std::string, std::string>> jaas_options(std::string_view text) {
   text = trim(text);
-  auto module = text.empty()
-                    ? JaasModule{}
-                    : parse_jaas_module(fmt::format("{}{}", text, text.ends_with(';') ? "" : ";"));
+  const Warn warn = [](const std::string& what) { warn_about_config("sasl.jaas.config: " + what); };
+  auto module = text.empty() ? JaasModule{}
+                             : parse_jaas_module(
+                                   fmt::format("{}{}", text, text.ends_with(';') ? "" : ";"), warn);
   if (!module) {
     return tool_failure(config_exception, "sasl.jaas.config, " + module.error().message);
   }
@@ -32,7 +34,7 @@ ToolResult<std::map<std::string, std::string>> jaas_file_options(const ClientCon
   if (path.empty()) {
     return {};
   }
-  auto sections = read_jaas_file(path);
+  auto sections = read_jaas_file(path, warn_about_config);
   if (!sections) {
     return tool_failure(config_exception, sections.error().message);
   }
@@ -76,7 +78,8 @@ std::string SaslLogin::option(const std::string& name) const {
 
 ToolResult<SaslLogin> make_sasl_login(const ClientConfig& config) {
   const std::string& jaas = config.text("sasl.jaas.config");
-  const std::string& handler = config.text("sasl.login.callback.handler.class");
+  const std::string& named = config.text("sasl.login.callback.handler.class");
+  const std::string handler = is_default_sasl_class(named) ? "" : named;
   const bool has_login = !jaas.empty() || config.is_given("sasl.username") ||
                          config.is_given("sasl.kerberos.keytab") ||
                          config.is_given("sasl.oauthbearer.config");
@@ -103,8 +106,7 @@ ToolResult<SaslLogin> make_sasl_login(const ClientConfig& config) {
     if (config.flag("enable.sasl.oauthbearer.unsecure.jwt")) {
       add_token_options(config.text("sasl.oauthbearer.config"), login);
     }
-    auto bearer =
-        bearer_login(handler, config.text("sasl.oauthbearer.token.endpoint.url"), login.options);
+    auto bearer = IdentityProviders().open_login(handler, config.settings(), login.options);
     if (!bearer) {
       return tool_failure(config_exception, bearer.error().message);
     }

@@ -8,6 +8,7 @@
 #include "broker/base/user_text.h"
 #include "broker/client/common/text.h"
 #include "broker/core/security/tls_settings.h"
+#include "broker/credentials/tls_context.h"
 
 namespace kafka {
 
@@ -19,55 +20,33 @@ std::string as_pem_text(const std::string& bytes) {
   return decoded ? decoded->text : bytes;
 }
 
-// `store` is ssl.keystore or ssl.truststore.
-ToolResult<KeyStore> read_store(const ClientConfig& config, const std::string& store) {
-  const std::string type = lower_case(config.text(store + ".type"));
-  if (type != "pem" && type != "pkcs12" && type != "jks") {
-    return config.invalid(store + ".type", "kraftlab's tools read PEM, PKCS12 and JKS files");
+template <class T>
+ToolResult<T> as_config_result(Result<T> result) {
+  if (!result) {
+    return tool_failure(config_exception, result.error().message);
   }
-  const std::string location = store + ".location";
-  const auto bytes = read_text_file(config.text(location));
-  if (!bytes) {
-    return config.invalid(location, "The file cannot be read");
-  }
-  const std::string& password = config.text(store + ".password");
-  const std::string& own = config.text("ssl.key.password");
-  auto read = read_key_store(*bytes, password,
-                             store == "ssl.truststore" ? ""
-                             : own.empty()             ? password
-                                                       : own);
-  if (!read) {
-    return config.invalid(location, fmt::format("Cannot open it: {}. Check {}.password",
-                                                read.error().message, store));
-  }
-  return std::move(*read);
-}
-
-ToolResult<> load_trust(SSL_CTX* context, const ClientConfig& config) {
-  const std::string& path = config.text("ssl.ca.location");
-  const std::string& pem = config.text("ssl.truststore.certificates");
-  if (!path.empty() && path != "probe") {
-    struct stat found{};
-    const bool is_folder = ::stat(path.c_str(), &found) == 0 && S_ISDIR(found.st_mode);
-    const auto load = is_folder ? SSL_CTX_load_verify_dir : SSL_CTX_load_verify_file;
-    return load(context, path.c_str()) == 1 ? ToolResult<>()
-                                            : config.invalid("ssl.ca.location", openssl_reason());
-  }
-  if (pem.empty() && config.text("ssl.truststore.location").empty()) {
-    SSL_CTX_set_default_verify_paths(context);
+  if constexpr (std::is_void_v<T>) {
     return {};
+  } else {
+    return std::move(*result);
   }
-  const auto store = TRY(pem.empty() ? read_store(config, "ssl.truststore")
-                                     : ToolResult<KeyStore>(read_pem(pem, "")));
-  if (!use_trust(*context, store)) {
-    return tool_failure(config_exception, fmt::format("ssl.truststore.{} holds no certificate.",
-                                                      pem.empty() ? "location" : "certificates"));
-  }
-  return {};
 }
 
-ToolResult<> load_identity(SSL_CTX* context, const ClientConfig& config) {
-  std::string pem = config.text("ssl.keystore.certificate.chain") + config.text("ssl.keystore.key");
+ToolResult<> load_authorities(SSL_CTX* context, const ClientConfig& config) {
+  const std::string& path = config.text("ssl.ca.location");
+  if (path.empty() || path == "probe") {
+    return as_config_result(load_trust(*context, config.settings(), TlsSide::Client));
+  }
+  struct stat found{};
+  const bool is_folder = ::stat(path.c_str(), &found) == 0 && S_ISDIR(found.st_mode);
+  const auto load = is_folder ? SSL_CTX_load_verify_dir : SSL_CTX_load_verify_file;
+  return load(context, path.c_str()) == 1 ? ToolResult<>()
+                                          : config.invalid("ssl.ca.location", openssl_reason());
+}
+
+// librdkafka's two files count as the text of ssl.keystore.key.
+ToolResult<Settings> with_key_files(const ClientConfig& config) {
+  std::string pem = config.text("ssl.keystore.key");
   for (const char* name : {"ssl.certificate.location", "ssl.key.location"}) {
     const auto bytes = read_text_file(config.text(name));
     if (!bytes && !config.text(name).empty()) {
@@ -75,36 +54,28 @@ ToolResult<> load_identity(SSL_CTX* context, const ClientConfig& config) {
     }
     pem += as_pem_text(bytes.value_or(""));
   }
-  if (pem.empty() && config.text("ssl.keystore.location").empty()) {
-    return {};
-  }
-  const auto store =
-      TRY(pem.empty() ? read_store(config, "ssl.keystore")
-                      : ToolResult<KeyStore>(read_pem(pem, config.text("ssl.key.password"))));
-  if (!use_identity(*context, store)) {
-    return tool_failure(config_exception,
-                        "The SSL keystore needs a certificate and its private key. Check "
-                        "ssl.keystore.* and ssl.key.password.");
-  }
-  return {};
+  Settings settings = config.settings();
+  settings.find = [pem, find = settings.find](std::string_view name) {
+    return name == "ssl.keystore.key" ? pem : find(name);
+  };
+  return settings;
 }
 
-ToolResult<> choose_protocols(SSL_CTX* context, const ClientConfig& config) {
+ToolResult<> check_names(const ClientConfig& config) {
   const std::string& highest = config.text("ssl.protocol");
-  if (highest != "TLS" && highest != "TLSv1.2" && highest != "TLSv1.3") {
+  if (highest != "SSL" && highest != "TLS" && highest != "TLSv1.2" && highest != "TLSv1.3") {
     return config.invalid("ssl.protocol", "kraftlab's tools speak TLSv1.2 and TLSv1.3");
   }
-  if (!choose_tls_versions(*context, config.text("ssl.enabled.protocols"), highest != "TLSv1.2")) {
-    return config.invalid("ssl.enabled.protocols", "kraftlab's tools speak TLSv1.2 and TLSv1.3");
+  for (const char* name : {"ssl.keystore.type", "ssl.truststore.type"}) {
+    const std::string type = lower_case(config.text(name));
+    if (type != "pem" && type != "pkcs12" && type != "jks" && type != "jceks" && !type.empty()) {
+      return config.invalid(name, "kraftlab's tools read PEM, PKCS12, JKS and JCEKS files");
+    }
   }
   return {};
 }
 
-ToolResult<> choose_ciphers(SSL_CTX* context, const ClientConfig& config) {
-  if (const auto chosen = choose_cipher_suites(*context, config.list("ssl.cipher.suites"));
-      !chosen) {
-    return config.invalid("ssl.cipher.suites", chosen.error().message);
-  }
+ToolResult<> choose_curves_and_signatures(SSL_CTX* context, const ClientConfig& config) {
   for (const auto& [name, command] : {std::pair{"ssl.curves.list", SSL_CTRL_SET_GROUPS_LIST},
                                       {"ssl.sigalgs.list", SSL_CTRL_SET_SIGALGS_LIST}}) {
     std::string list = config.text(name);
@@ -122,12 +93,13 @@ ToolResult<TlsContext> make_tls_context(const ClientConfig& config) {
   if (algorithm != "https" && algorithm != "none" && !algorithm.empty()) {
     return config.invalid("ssl.endpoint.identification.algorithm", "Use https, or no value");
   }
-  const TlsContext made{{SSL_CTX_new(TLS_client_method()), SSL_CTX_free}, algorithm == "https"};
+  TRY(check_names(config));
+  const Settings settings = TRY(with_key_files(config));
+  TlsContext made{.checks_host = algorithm == "https"};
+  made.context = TRY(as_config_result(make_tls_context(settings, TlsSide::Client)));
   SSL_CTX* context = made.context.get();
-  TRY(choose_protocols(context, config));
-  TRY(choose_ciphers(context, config));
-  TRY(load_trust(context, config));
-  TRY(load_identity(context, config));
+  TRY(choose_curves_and_signatures(context, config));
+  TRY(load_authorities(context, config));
   if (const std::string& revoked = config.text("ssl.crl.location"); !revoked.empty()) {
     if (X509_STORE_load_file(SSL_CTX_get_cert_store(context), revoked.c_str()) != 1) {
       return config.invalid("ssl.crl.location", openssl_reason());

@@ -245,7 +245,7 @@ const Listener* BrokerConfig::advertised(std::string_view listener) const {
 
 std::optional<std::string> BrokerConfig::text(std::string_view name) const {
   if (const std::string* value = layers_.find(name).value) {
-    return *value;
+    return std::string(trim(*value));
   }
   const ConfigDef* def = find_broker_config(name);
   if (def == nullptr || !def->default_value) {

@@ -178,16 +178,16 @@ bool is_offset_reset_policy(std::string_view text) {
   return text == "latest" || text == "earliest" || reset_duration_ms(text).has_value();
 }
 
-Objection check_rule(const ConfigDef& def, std::string_view value, std::string_view trimmed) {
+Objection check_rule(const ConfigDef& def, std::string_view value) {
   const ConfigRule& rule = def.rule;
   using Kind = ConfigRule::Kind;
   switch (rule.kind) {
     case Kind::Any:
       return {};
     case Kind::Range:
-      return check_range(rule, to_double(trimmed));
+      return check_range(rule, to_double(value));
     case Kind::GzipLevel: {
-      int64_t level = to_int(trimmed);
+      int64_t level = to_int(value);
       bool valid = level == -1 || (level >= 1 && level <= 9);
       return valid ? Objection() : "Value must be between 1 and 9 or equal to -1";
     }
@@ -205,9 +205,9 @@ Objection check_rule(const ConfigDef& def, std::string_view value, std::string_v
     case Kind::NotEmpty:
       return value.empty() ? Objection("String must be non-empty") : Objection();
     case Kind::ReplicaList:
-      return is_replica_list(trimmed) ? Objection()
-                                      : "Value must be * or a list of replicas: "
-                                        "[partitionId]:[brokerId],[partitionId]:[brokerId],...";
+      return is_replica_list(value) ? Objection()
+                                    : "Value must be * or a list of replicas: "
+                                      "[partitionId]:[brokerId],[partitionId]:[brokerId],...";
     case Kind::OffsetResetPolicy:
       return is_offset_reset_policy(value)
                  ? Objection()
@@ -249,7 +249,7 @@ Result<> check_value(const ConfigDef& def, std::string_view value) {
     objection = check_type(def.type, trimmed);
   }
   if (!objection) {
-    objection = check_rule(def, value, trimmed);
+    objection = check_rule(def, trimmed);
   }
   if (!objection) {
     return {};

@@ -49,7 +49,7 @@ std::string normalized(const ConfigDef& def, const std::string& text) {
       return join_with(",", items);
     }
     default:
-      return text;
+      return std::string(trim(text));
   }
 }
 

@@ -5,6 +5,9 @@
 #include <algorithm>
 #include <optional>
 
+#include "broker/base/text.h"
+#include "protocol/wire.h"
+
 namespace kafka {
 namespace {
 
@@ -89,19 +92,6 @@ std::string_view value_part(std::string_view rest) {
   return rest;
 }
 
-void append_utf8(std::string& out, uint32_t code) {
-  if (code < 0x80) {
-    out += static_cast<char>(code);
-  } else if (code < 0x800) {
-    out += static_cast<char>(0xC0 | code >> 6);
-    out += static_cast<char>(0x80 | (code & 0x3F));
-  } else {
-    out += static_cast<char>(0xE0 | code >> 12);
-    out += static_cast<char>(0x80 | (code >> 6 & 0x3F));
-    out += static_cast<char>(0x80 | (code & 0x3F));
-  }
-}
-
 std::optional<uint32_t> parse_hex4(std::string_view digits) {
   if (digits.size() < 4) {
     return std::nullopt;
@@ -143,8 +133,14 @@ std::optional<std::string> unescape(std::string_view text) {
         if (!code) {
           return std::nullopt;
         }
-        append_utf8(out, *code);
         i += 4;
+        const auto low =
+            text.substr(i + 1).starts_with("\\u") ? parse_hex4(text.substr(i + 3)) : std::nullopt;
+        if ((*code & 0xFC00U) == 0xD800 && low && (*low & 0xFC00U) == 0xDC00) {  // one character
+          code = 0x10000 + ((*code & 0x3FFU) << 10U | (*low & 0x3FFU));
+          i += 6;
+        }
+        user_text_detail::append_utf8(out, *code);
         break;
       }
       default:
@@ -152,6 +148,11 @@ std::optional<std::string> unescape(std::string_view text) {
     }
   }
   return out;
+}
+
+bool decides_logins(std::string_view key) {
+  return key.ends_with("sasl.jaas.config") || key.ends_with("ssl.principal.mapping.rules") ||
+         key == "super.users" || key == "delegation.token.secret.key";
 }
 
 // Settings of the image's scripts and of the Java machine, not of the broker.
@@ -184,10 +185,35 @@ Result<std::vector<Property>> parse_properties(std::string_view text) {
   return properties;
 }
 
+Result<std::vector<Property>> decode_properties(const UserText& file, const Warn& warn) {
+  std::vector<Property> properties = TRY(parse_properties(file.text));
+  if (file.format.encoding != TextEncoding::Utf8) {
+    return properties;
+  }
+  std::string widened;
+  for (const char byte : file.text) {
+    user_text_detail::append_utf8(widened, static_cast<uint8_t>(byte));
+  }
+  const std::vector<Property> javas = TRY(parse_properties(widened));
+  for (size_t at = 0; at < properties.size(); ++at) {
+    Property& own = properties[at];
+    if (!is_utf8(own.value) && !own.key.contains("log.dir")) {  // a folder's name is bytes
+      own = javas.at(at);
+    } else if (decides_logins(own.key) && own != javas.at(at)) {
+      warn(fmt::format(
+          "{} in line {} has letters in UTF-8. As in Apache Kafka, each of their bytes counts as a "
+          "letter of ISO 8859-1. Write them as \\uXXXX",
+          own.key, own.line));
+      own = javas.at(at);
+    }
+  }
+  return properties;
+}
+
 ConfigMap to_config_map(const std::vector<Property>& properties) {
   ConfigMap map;
   for (const Property& property : properties) {
-    map.insert_or_assign(property.key, property.value);
+    map.insert_or_assign(property.key, trim(property.value));
   }
   return map;
 }
@@ -198,7 +224,7 @@ Result<Property> parse_override(std::string_view text) {
     return fail(ErrorCode::InvalidConfig,
                 fmt::format("--override {} is not of the form key=value", text));
   }
-  return Property{std::string(text.substr(0, equals)), std::string(text.substr(equals + 1))};
+  return Property{std::string(text.substr(0, equals)), std::string(trim(text.substr(equals + 1)))};
 }
 
 std::map<std::string, std::string> variables_of(const char* const* environment) {
@@ -232,7 +258,7 @@ ConfigMap properties_from_environment(const std::map<std::string, std::string>& 
         rest.remove_prefix(underscores);
       }
     }
-    properties.insert_or_assign(std::move(key), value);
+    properties.insert_or_assign(std::move(key), trim(value));
   }
   return properties;
 }

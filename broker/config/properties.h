@@ -11,6 +11,8 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/base/user_text.h"
+#include "broker/base/warn.h"
 #include "broker/config/config_def.h"
 #include "protocol/result.h"
 
@@ -27,7 +29,11 @@ struct Property {
 // The properties in the order of the file. A malformed \uXXXX is INVALID_CONFIG with its line.
 Result<std::vector<Property>> parse_properties(std::string_view text);
 
-// Last one wins, as in Kafka.
+// The same in UTF-8. Java reads a file's bytes as ISO 8859-1. A value in valid UTF-8 stays as it is
+// here, unless it decides who logs in with which rights: then it is Java's, with a warning.
+Result<std::vector<Property>> decode_properties(const UserText& file, const Warn& warn);
+
+// Last one wins, and blanks around a value do not count, as in Kafka.
 ConfigMap to_config_map(const std::vector<Property>& properties);
 
 // key=value of --override; INVALID_CONFIG without a '='.

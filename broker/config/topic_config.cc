@@ -6,6 +6,7 @@
 
 #include "broker/base/check.h"
 #include "broker/base/saturating.h"
+#include "broker/base/text.h"
 #include "broker/config/binding.h"
 #include "broker/config/config_table.h"
 
@@ -48,7 +49,7 @@ std::optional<std::string> resolve_text(std::string_view name, const ConfigMap& 
                                         const BrokerConfig& broker) {
   auto own = overrides.find(name);
   if (own != overrides.end() && check_value(*find_topic_config(name), own->second)) {
-    return own->second;
+    return std::string(trim(own->second));
   }
   return topic_config_fallback(name, broker);
 }

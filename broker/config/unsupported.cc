@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "broker/base/text.h"
 #include "broker/config/broker_config_checks.h"
 #include "broker/config/config_table.h"
 #include "broker/config/support.h"
@@ -49,12 +50,13 @@ constexpr Unsupported unsupported_settings[] = {
      "org.apache.kafka.common.replica.RackAwareReplicaSelector",
      java_class, a_choice},
     {"security.providers", "", java_class},
-    {"ssl.engine.factory.class", "", java_class},
+    {"ssl.engine.factory.class", "org.apache.kafka.common.security.ssl.DefaultSslEngineFactory",
+     java_class},
 };
 
 bool is_harmless(const Unsupported& row, std::string_view value) {
   const ConfigDef* def = find_broker_config(row.name);
-  if (value.empty() || (def->type == ConfigType::Boolean && !to_bool(value))) {
+  if (trim(value).empty() || (def->type == ConfigType::Boolean && !to_bool(value))) {
     return true;
   }
   std::vector<std::string> harmless = split_list(row.harmless);
@@ -79,12 +81,18 @@ std::optional<std::string_view> refusal_reason(std::string_view name) {
 }
 
 Result<> check_supported(const BrokerConfig& config) {
-  for (const Unsupported& row : unsupported_settings) {
-    const std::string* value = config.layers().find(row.name).value;
-    if (value != nullptr && !is_harmless(row, *value)) {
-      bool secret = find_broker_config(row.name)->is_sensitive();
-      return fail(ErrorCode::InvalidConfig, fmt::format("{}={} is not supported: {}.", row.name,
-                                                        secret ? "[hidden]" : *value, row.why));
+  const ConfigLayers& layers = config.layers();
+  for (const ConfigMap* layer :
+       {&layers.static_values, &layers.cluster_dynamic, &layers.broker_dynamic}) {
+    for (const auto& [name, value] : *layer) {
+      const ConfigDef* def = find_broker_config(name);  // also with a listener's prefix
+      const auto* row =
+          std::ranges::find(unsupported_settings, def ? def->name : "", &Unsupported::name);
+      if (row != std::end(unsupported_settings) && !is_harmless(*row, value)) {
+        return fail(ErrorCode::InvalidConfig,
+                    fmt::format("{}={} is not supported: {}.", name,
+                                def->is_sensitive() ? "[hidden]" : value, row->why));
+      }
     }
   }
   return {};

@@ -36,12 +36,10 @@ constexpr WithoutMeaning rows_without_meaning[] = {
     {"sasl.client.callback.handler.class, sasl.login.class",
      "it names a Java class, so a node that uses SASL refuses it"},
     {"sasl.kerberos.*", "the mechanism GSSAPI is refused"},
-    {"sasl.login.connect.timeout.ms, sasl.login.read.timeout.ms, sasl.login.retry.*, "
-     "sasl.oauthbearer.assertion.*, sasl.oauthbearer.client.credentials.*, "
-     "sasl.oauthbearer.jwks.endpoint.refresh.ms, sasl.oauthbearer.jwks.endpoint.retry.*, "
-     "sasl.oauthbearer.scope",
-     "tokens and keys come from files, and no identity provider is asked"},
-    {"sasl.login.refresh.*", "a node takes a fresh token for each login"},
+    {"sasl.oauthbearer.assertion.*", "a node asks for its token with a client id and a secret"},
+    {"sasl.login.refresh.buffer.seconds, sasl.login.refresh.min.period.seconds, "
+     "sasl.login.refresh.window.jitter",
+     "sasl.login.refresh.window.factor alone says when a node asks for its next token"},
     {"early.start.listeners",
      "the controllers' listeners always start before the ACLs are loaded, and no others do"},
     {"follower.fetch.last.tiered.offset.enable, local.retention.*, log.local.retention.*, remote.*",

@@ -1,8 +1,10 @@
 #include "broker/io/log_format.h"
 
+#include <spdlog/sinks/rotating_file_sink.h>
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 
+#include <filesystem>
 #include <memory>
 
 #include "broker/base/printable.h"
@@ -11,13 +13,17 @@ namespace kafka {
 
 namespace {
 
+constexpr const char* line_pattern = "[%Y-%m-%d %H:%M:%S,%e] %v";
+constexpr size_t log_file_bytes_max = size_t{50} << 20;
+constexpr size_t older_log_files = 4;
+
 LogLevel lowest = LogLevel::Info;
 LogSink log_sink = nullptr;
 
 spdlog::logger& output() {
   static const std::shared_ptr<spdlog::logger> logger = [] {
     auto made = spdlog::stdout_logger_mt("kafka");
-    made->set_pattern("[%Y-%m-%d %H:%M:%S,%e] %v");
+    made->set_pattern(line_pattern);
     made->set_level(spdlog::level::trace);
     made->flush_on(spdlog::level::trace);  // whoever waits for a line must see it
     return made;
@@ -63,6 +69,21 @@ std::optional<LogLevel> parse_log_level(std::string_view text) {
 
 bool logs(LogLevel level) {
   return level >= lowest;
+}
+
+void copy_log_to(const std::string& file) {
+  std::error_code absent;
+  if (std::filesystem::equivalent(file, "/dev/stdout", absent)) {
+    return;
+  }
+  try {
+    output().sinks().push_back(std::make_shared<spdlog::sinks::rotating_file_sink_mt>(
+        file, log_file_bytes_max, older_log_files));
+    output().set_pattern(line_pattern);
+  } catch (const spdlog::spdlog_ex& error) {
+    log_warn("kafka.Kafka$",
+             "The log goes to the output only. {}. Set LOG_DIR to a folder of yours", error.what());
+  }
 }
 
 void set_log_sink(LogSink sink) {

@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 
 #include <optional>
+#include <string>
 #include <string_view>
 #include <utility>
 
@@ -26,6 +27,9 @@ LogLevel log_level();
 std::string_view level_name(LogLevel level);  // as Kafka prints it: INFO
 std::optional<LogLevel> parse_log_level(std::string_view text);
 bool logs(LogLevel level);
+
+// Copies the lines to this file too, or warns that it cannot. Call it before a second thread starts.
+void copy_log_to(const std::string& file);
 
 // Lines go to this function instead of stdout: a simulation adds them to its trace.
 using LogSink = void (*)(LogLevel level, std::string_view logger, std::string_view message);

@@ -24,18 +24,20 @@ TlsRole Server::tls_role(const Caller& info) {
   if (security == nullptr) {
     return {};
   }
-  const auto on_established = [this, security, id = info.id](const std::string& subject,
-                                                             std::string_view version) -> Result<> {
+  const auto on_established = [this, security, id = info.id](
+                                  const std::optional<std::string>& subject,
+                                  std::string_view version) -> Result<> {
     if (Connection* connection = find(id)) {
       connection->info().tls_version = version;
     }
     if (security->uses_sasl()) {
       return {};  // which names the principal
     }
-    const auto name = subject.empty() ? "ANONYMOUS" : security->principals.name_for(subject);
+    const auto name = subject ? security->principals.name_for(*subject) : "ANONYMOUS";
     if (!name) {
       return fail(ErrorCode::SaslAuthenticationFailed,
-                  fmt::format("no rule of ssl.principal.mapping.rules matches {}", subject));
+                  fmt::format("no rule of ssl.principal.mapping.rules matches {}",
+                              subject == "" ? "the empty subject" : *subject));
     }
     admit(id, *name);
     return {};

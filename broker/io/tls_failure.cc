@@ -5,7 +5,7 @@
 #include <openssl/ssl.h>
 
 #include "broker/base/text.h"
-#include "broker/core/security/key_store.h"
+#include "broker/core/security/certificate.h"
 
 namespace kafka {
 namespace {

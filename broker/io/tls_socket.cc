@@ -10,7 +10,7 @@
 #include <cstring>
 #include <utility>
 
-#include "broker/core/security/key_store.h"
+#include "broker/core/security/certificate.h"
 #include "broker/core/security/tls_settings.h"
 #include "broker/io/network.h"
 #include "broker/io/tls_failure.h"
@@ -294,7 +294,8 @@ class TlsSocket final : public ReadyHandler, public std::enable_shared_from_this
 
   void establish() {
     const X509* certificate = SSL_get0_peer_certificate(session_.get());
-    const std::string subject = certificate != nullptr ? subject_of(*certificate) : "";
+    const auto subject =
+        certificate != nullptr ? std::optional(subject_of(*certificate)) : std::nullopt;
     state_ = State::Open;
     has_input_ = true;  // the first request may have come with the handshake's last message
     const Result<> accepted = role_.on_established

@@ -11,6 +11,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "broker/io/event_loop.h"
@@ -28,9 +29,10 @@ struct TlsRole {
   std::string address;  // of the peer, whose handshakes share a turn
   std::string host;     // that a client has dialed; empty: this is the server
   bool checks_host = true;
-  // Gets the subject of the peer's certificate, or an empty text, and the version of TLS.
+  // Gets the subject of the peer's certificate, if it has one, and the version of TLS.
   // An error ends the connection.
-  std::function<Result<>(const std::string& subject, std::string_view version)> on_established;
+  std::function<Result<>(const std::optional<std::string>& subject, std::string_view version)>
+      on_established;
   // The handshake now keeps up to so many bytes for the peer. It may close the socket.
   std::function<void(size_t bytes)> reserve;
 };

@@ -18,6 +18,7 @@
 #include <utility>
 
 #include "broker/base/loggers.h"
+#include "broker/config/broker_config_checks.h"
 #include "broker/config/topic_config.h"
 #include "broker/core/group/coordinator.h"
 #include "broker/io/log_format.h"
@@ -283,6 +284,10 @@ void NodeParts::reload_configs(const MetadataDelta& delta) {
 
 void NodeParts::reconfigure(BrokerConfig changed) {
   const BrokerConfig before = std::exchange(config, std::move(changed));
+  if (const Result<> supported = check_supported(config); !supported) {  // another node took it
+    log_error(publisher_logger, "{} It has no effect. Delete it with kafka-configs.sh",
+              supported.error().message);
+  }
   apply_limits();
   set_replication_quotas();
   // A store may have been replaced under its old name, so an unchanged value counts, too.

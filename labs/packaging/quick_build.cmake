@@ -82,7 +82,7 @@ add_options(-Og kafka_client kafka_first_tools kafka_tools kafka-first-tools kaf
             kraftlab_cluster kraftlab_sandbox kraftlab_cli kraftlab_classroom kraftlab_modernize kraftlab_labs
             kraftlab_console kraftlab kraftlab-links kraftlab-proxy kraftlab-console)
 add_options(-O0 kafka_inspect)
-add_options(-Og kafka_zookeeper)
+add_options(-Og kafka_credentials kafka_zookeeper)
 
 if(KRAFTLAB_SANITIZE)  # instrumented and optimized, a large unit takes more than ten minutes
   add_options(-O0 kafka_core_cold kafka_node kafka_node_cold simulation)

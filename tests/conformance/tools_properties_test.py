@@ -29,12 +29,11 @@ def test_the_table_is_apache_kafkas(kafka_libs, tmp_path):
 
 
 def test_every_honored_property_is_read():
-    files = [file for room in ("broker/client", "broker/tools") for file in (ROOT / room).rglob("*.[ch]*")]
+    rooms = ("broker/client", "broker/credentials", "broker/tools")
+    files = [file for room in rooms for file in (ROOT / room).rglob("*.[ch]*")]
     sources = [file for file in files if file not in (TABLE, LIBRDKAFKA_TABLE)]
     code = "".join(file.read_text() for file in sources)
     read = set(re.findall(r'"([\w.]+)"', code))
-    stores = re.findall(r'read_store\(config, "([\w.]+)"', code)
-    read |= {store + ending for store in stores for ending in re.findall(r'store \+ "(\.\w+)"', code)}
     honored = {name for name, *_, support in rows(TABLE, LIBRDKAFKA_TABLE) if support == "Honored"}
     assert len(honored) > 80
     assert honored - read == set()

@@ -68,6 +68,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     return 0;
   }
   const std::string_view input(reinterpret_cast<const char*>(data) + 1, size - 1);
+  const Warn ignore = [](const std::string&) {};
   switch (data[0] % 7) {
     case 0:
       log_in_with("PLAIN", input);
@@ -76,10 +77,12 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
       log_in_with("SCRAM-SHA-256", input);
       break;
     case 2:
-      if (const auto module = parse_jaas_module(input)) {
-        require(!parse_jaas_file(input), "a module alone is taken for a file", "JAAS");
-      } else if (const auto file = parse_jaas_file(input); !file) {
-        require(file.error().message.starts_with("line "), "an error has no line", "JAAS");
+      if (const auto module = parse_jaas_module(input, ignore)) {
+        require(!parse_jaas_file(input, {}, ignore), "a module alone is taken for a file", "JAAS");
+      } else if (const auto file = parse_jaas_file(input, {{"a", "b"}}, ignore); !file) {
+        const std::string& why = file.error().message;
+        require(why.starts_with("line ") || why.starts_with("option "), "an error has no place",
+                "JAAS");
       }
       break;
     case 4:
@@ -96,7 +99,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
       break;
     default:
       if (const auto store = read_jks(input, "", "password")) {
-        require(store->certificates.size() < size, "more certificates than bytes", "JKS");
+        require(store->size() < size, "more entries than bytes", "JKS");
       }
   }
   return 0;

@@ -8,6 +8,7 @@ import pytest
 
 from support import nodes
 from support.clusters import wait_until
+from support.security import jaas_properties
 from support.zookeeper import OldBroker, RealZooKeeper, ZooKeeper
 
 
@@ -209,3 +210,16 @@ def test_apache_kafka_4_continues_with_the_same_directories(zookeeper, tmp_path,
     own = {**quorum, "process.roles": "broker", "node.id": 0, "listeners": f"PLAINTEXT://{broker.bootstrap}"}
     with controller, nodes.ApacheKafka(broker.folder, own, (broker.port, broker.controller_port)):
         assert read_in_a_group(broker, "t", 1) == ["one"]
+
+
+@pytest.mark.parametrize("protocol", ["PLAINTEXT", "SASL_PLAINTEXT"])
+def test_a_broker_with_logins_warns_of_zookeepers_open_port(zookeeper, tmp_path, protocol):
+    login = jaas_properties("PLAINTEXT", 'username=anna password="a b"')
+    properties = login | {
+        "listener.security.protocol.map": f"PLAINTEXT:{protocol}",
+        "inter.broker.listener.name": "PLAINTEXT",
+        "sasl.enabled.mechanisms": "PLAIN",
+        "sasl.mechanism.inter.broker.protocol": "PLAIN",
+    }
+    with OldBroker(tmp_path / "broker", zookeeper.address, properties) as broker:
+        assert ("Anybody there can add a SCRAM user" in broker.log_text()) == (protocol != "PLAINTEXT")

@@ -2,14 +2,13 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+
 #include "broker/client/common/console.h"
 #include "broker/client/common/given_file.h"
 #include "broker/client/common/text.h"
 #include "broker/config/properties.h"
 #include "broker/config/quotes.h"
-#include "protocol/wire.h"
-
-#include <algorithm>
 
 namespace kafka {
 
@@ -34,30 +33,13 @@ std::optional<HostPort> parse_address(std::string_view text) {
   return HostPort{std::string(host), static_cast<int32_t>(*port)};
 }
 
-// Java reads properties as ISO 8859-1. A file that is valid UTF-8 was surely not meant that way.
-std::string decode_properties(const std::string& path, const UserText& file) {
+void warn_about_encoding(const std::string& path, const UserText& file) {
   if (file.format.encoding != TextEncoding::Utf8) {
     warn_about_config(path + " is in UTF-16. Apache Kafka's tools would not read it.");
   } else if (file.format.has_byte_order_mark) {
     warn_about_config(path + " begins with a byte order mark. Apache Kafka's tools would take it "
                              "for a part of the first line.");
   }
-  return is_utf8(file.text) ? file.text : to_utf8(file.text, "ISO-8859-1").value_or(file.text);
-}
-
-// \uD83D\uDE00 is one character. parse_properties() encodes each half on its own.
-std::string join_surrogates(std::string text) {
-  const auto bits = [&](size_t at, unsigned mask) { return static_cast<uint8_t>(text[at]) & mask; };
-  for (size_t at = 0; at + 6 <= text.size(); ++at) {
-    if (text[at] == '\xED' && bits(at + 1, 0xF0) == 0xA0 && text[at + 3] == '\xED') {
-      const unsigned code = 0x10000 + (bits(at + 1, 0x0F) << 16 | bits(at + 2, 0x3F) << 10 |
-                                       bits(at + 4, 0x0F) << 6 | bits(at + 5, 0x3F));
-      const std::string utf32 = {0, static_cast<char>(code >> 16), static_cast<char>(code >> 8),
-                                 static_cast<char>(code)};
-      text.replace(at, 6, to_utf8(utf32, "UTF-32BE").value_or(""));
-    }
-  }
-  return text;
 }
 
 }  // namespace
@@ -85,7 +67,8 @@ ToolResult<std::vector<HostPort>> parse_bootstrap(std::string_view text) {
 
 ToolResult<ClientProperties> read_client_properties(const std::string& path) {
   const UserText file = TRY(read_given_file(path, {"java.nio.file.NoSuchFileException", path, {}}));
-  auto parsed = parse_properties(decode_properties(path, file));
+  warn_about_encoding(path, file);
+  auto parsed = decode_properties(file, warn_about_config);
   if (!parsed) {
     return tool_failure(illegal_argument, path + ": " + parsed.error().message);
   }
@@ -98,7 +81,7 @@ ToolResult<ClientProperties> read_client_properties(const std::string& path) {
                            property.key, property.key, *without_quotes(property.value)),
                "org.apache.kafka.common.config.AbstractConfig");
     }
-    properties[property.key] = join_surrogates(std::move(property.value));
+    properties[property.key] = std::move(property.value);
   }
   return properties;
 }

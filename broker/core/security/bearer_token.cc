@@ -83,11 +83,19 @@ Checked<> check_signature(std::string_view token, const Json& header, const Bear
     return refused(keys.error().message);
   }
   const std::string* id = text_member(header, "kid");
-  const bool is_signed = std::ranges::any_of(*keys, [&](const JsonWebKey& key) {
-    return (id == nullptr || *id == key.id) &&
-           has_signed(key, *algorithm, token.substr(0, token.rfind('.')), signature);
+  // Only the first key that fits is tried, as in Apache Kafka.
+  const auto key = std::ranges::find_if(*keys, [&](const JsonWebKey& one) {
+    return (id == nullptr || *id == one.id) && std::ranges::count(one.algorithms, *algorithm) > 0;
   });
-  return is_signed ? Checked<>() : refused("no key of the JWKS file has signed the token");
+  if (key == keys->end()) {
+    if (rules.on_unknown_key) {
+      rules.on_unknown_key();
+    }
+    return refused("the provider has no key for signatures with the token's kid and alg");
+  }
+  return has_signed(*key, *algorithm, token.substr(0, token.rfind('.')), signature)
+             ? Checked<>()
+             : refused("the provider's key has not signed the token");
 }
 
 // Returns when it expires.
@@ -189,6 +197,12 @@ std::expected<Bearer, BearerRefusal> check_bearer_token(std::string_view token,
   }
   TRY(web_token::check_scope(claims, rules));
   return Bearer{rules.keys ? std::string(trim(*user)) : *user, expires_ms};
+}
+
+std::optional<int64_t> expiry_of_bearer_token(std::string_view token) {
+  const size_t begin = token.find('.') + 1;
+  const auto claims = web_token::parse_part(token.substr(begin, token.rfind('.') - begin));
+  return web_token::time_claim_ms(claims, "exp").value_or(std::nullopt);
 }
 
 Result<std::string> make_unsigned_token(const std::map<std::string, std::string>& options,

@@ -11,6 +11,7 @@
 #include <expected>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -25,6 +26,7 @@ inline constexpr size_t bearer_user_bytes_max = 4096;
 struct BearerRules {
   // The provider's keys of this moment. Without the function, tokens are unsigned.
   std::function<Result<std::vector<JsonWebKey>>()> keys;
+  std::function<void()> on_unknown_key;  // the provider may have a new one
   std::string user_claim = "sub";
   std::string scope_claim = "scope";
   int64_t clock_skew_ms = 0;
@@ -45,6 +47,9 @@ struct BearerRefusal {
 
 std::expected<Bearer, BearerRefusal> check_bearer_token(std::string_view token,
                                                         const BearerRules& rules, int64_t wall_ms);
+
+// What a token says of itself, unchecked. Nothing if it is no JSON Web Token with that claim.
+std::optional<int64_t> expiry_of_bearer_token(std::string_view token);
 
 // From the JAAS options unsecuredLoginStringClaim_NAME, ...NumberClaim_NAME, ...ListClaim_NAME and
 // ...LifetimeSeconds.

@@ -4,17 +4,55 @@
 
 #include <algorithm>
 #include <cctype>
+#include <optional>
 #include <utility>
 
 #include "broker/base/text.h"
+#include "broker/base/user_text.h"
+#include "broker/config/config_def.h"
 
 namespace kafka {
 namespace {
 
+// Lenient is what a writer means who leaves out quotes: a word is anything up to a blank or a sign.
+enum class JaasSyntax : uint8_t { Inline, File, Lenient };
+
 class JaasParser {
  public:
-  explicit JaasParser(std::string_view text) : whole_(text), rest_(text) {}
+  JaasParser(std::string_view text, JaasSyntax syntax)
+      : whole_(text), rest_(text), syntax_(syntax) {}
 
+  Result<JaasModule> only_module() {
+    JaasModule parsed = TRY(module());
+    if (!at_end()) {
+      return expected("only one login module");
+    }
+    return parsed;
+  }
+
+  Result<JaasSections> sections() {
+    JaasSections parsed;
+    while (!at_end()) {
+      const std::string name = TRY(value("the name of a section, such as KafkaServer"));
+      if (parsed.contains(name)) {
+        return expected("each section only once");
+      }
+      if (!accept('{')) {
+        return expected("{ after the name of a section");
+      }
+      std::vector<JaasModule>& modules = parsed[name];
+      while (!accept('}')) {
+        JaasModule next = TRY(module());
+        modules.push_back(std::move(next));
+      }
+      if (!accept(';')) {
+        return expected("; after }");
+      }
+    }
+    return parsed;
+  }
+
+ private:
   bool at_end() {
     skip_blanks();
     return rest_.empty();
@@ -29,10 +67,10 @@ class JaasParser {
 
   Result<std::string> value(std::string_view what) {
     skip_blanks();
-    if (rest_.starts_with('"') || rest_.starts_with('\'')) {
+    if (rest_.starts_with('"') || (rest_.starts_with('\'') && syntax_ != JaasSyntax::File)) {
       return quoted();
     }
-    const std::string_view word = rest_.substr(0, rest_.find_first_of(" \t\r\n=;{}\"'"));
+    const std::string_view word = rest_.substr(0, word_length());
     if (word.empty()) {
       return expected(what);
     }
@@ -64,19 +102,36 @@ class JaasParser {
     return fail(ErrorCode::InvalidConfig, fmt::format("line {}: expected {}", line, what));
   }
 
- private:
+  size_t word_length() const {
+    if (syntax_ == JaasSyntax::Lenient) {
+      return rest_.find_first_of(" \t\r\n=;{}\"'");
+    }
+    const auto is_letter = [this](unsigned char c) {
+      return std::isalpha(c) != 0 || c >= 0x80 || c == '_' || c == '$' ||
+             (c == '*' && syntax_ == JaasSyntax::File);
+    };
+    size_t length = 0;
+    for (const unsigned char c : rest_) {
+      if (!is_letter(c) && (length == 0 || (std::isdigit(c) == 0 && c != '.' && c != '-'))) {
+        break;
+      }
+      ++length;
+    }
+    return length;
+  }
+
   void skip_past(std::string_view end) {
-    const size_t at = rest_.find(end, 2);
+    const size_t at = rest_.find(end, end.size());
     rest_.remove_prefix(at == std::string_view::npos ? rest_.size() : at + end.size());
   }
 
   void skip_blanks() {
     while (!rest_.empty()) {
-      if (rest_.starts_with("//")) {
-        skip_past("\n");
-      } else if (rest_.starts_with("/*")) {
+      if (rest_.starts_with("/*")) {
         skip_past("*/");
-      } else if (std::isspace(static_cast<unsigned char>(rest_.front())) != 0) {
+      } else if (rest_.starts_with(syntax_ == JaasSyntax::Lenient ? "//" : "/")) {
+        skip_past("\n");
+      } else if (static_cast<unsigned char>(rest_.front()) <= ' ') {
         rest_.remove_prefix(1);
       } else {
         return;
@@ -85,54 +140,115 @@ class JaasParser {
   }
 
   Result<std::string> quoted() {
-    constexpr std::string_view escapes = "abfnrtv";
-    constexpr std::string_view escaped = "\a\b\f\n\r\t\v";
+    const char quote = take();
     std::string text;
-    for (size_t at = 1; at < rest_.size() && rest_[at] != '\n'; ++at) {
-      if (rest_[at] == rest_.front()) {
-        rest_.remove_prefix(at + 1);
+    while (!rest_.empty() && rest_.front() != '\n' && rest_.front() != '\r') {
+      const char next = take();
+      if (next == quote) {
         return text;
       }
-      if (rest_[at] == '\\' && at + 1 < rest_.size()) {
-        const size_t known = escapes.find(rest_[++at]);
-        text += known == std::string_view::npos ? rest_[at] : escaped[known];
+      if (next == '\\' && !rest_.empty()) {
+        unescape_onto(text);
       } else {
-        text += rest_[at];
+        text += next;
       }
     }
-    return expected("a closing quote");
+    if (syntax_ == JaasSyntax::Lenient) {
+      return expected("a closing quote");
+    }
+    return text;
+  }
+
+  void unescape_onto(std::string& text) {
+    constexpr std::string_view escapes = "abfnrtv";
+    constexpr std::string_view escaped = "\a\b\f\n\r\t\v";
+    const size_t digits = std::min({rest_.find_first_not_of("01234567"), rest_.size(),
+                                    size_t{rest_.front() <= '3' ? 3U : 2U}});
+    if (digits > 0) {
+      uint32_t point = 0;
+      for (size_t digit = 0; digit < digits; ++digit) {
+        point = 8 * point + static_cast<uint32_t>(take() - '0');
+      }
+      user_text_detail::append_utf8(text, point);
+      return;
+    }
+    const char letter = take();
+    text += escapes.contains(letter) ? escaped[escapes.find(letter)] : letter;
+  }
+
+  char take() {
+    const char first = rest_.front();
+    rest_.remove_prefix(1);
+    return first;
   }
 
   std::string_view whole_;
   std::string_view rest_;
+  JaasSyntax syntax_;
 };
+
+// Java's reading, if it has one.
+template <class Parsed>
+Result<Parsed> read_jaas(std::string_view text, JaasSyntax syntax,
+                         Result<Parsed> (JaasParser::*part)(), const Warn& warn) {
+  Result<Parsed> javas = (JaasParser(text, syntax).*part)();
+  Result<Parsed> meant = (JaasParser(text, JaasSyntax::Lenient).*part)();
+  if (javas && (!meant || *javas != *meant)) {
+    warn(
+        "as in Java, a / outside quotes begins a comment, and a line's end closes a quote. Put "
+        "each value in double quotes");
+  } else if (!javas && meant) {
+    warn(fmt::format("Apache Kafka would refuse this ({}). Put each value in double quotes",
+                     javas.error().message));
+  }
+  return javas ? javas : meant;
+}
+
+// ${{...}} and a ${ without its end stay as they are. Nothing: a property is not set.
+std::optional<std::string> with_properties(std::string_view value,
+                                           const SystemProperties& properties) {
+  std::string expanded;
+  for (size_t begin = value.find("${"); begin != std::string_view::npos; begin = value.find("${")) {
+    const bool is_literal = value.substr(begin).starts_with("${{");
+    const size_t end = value.find(is_literal ? "}}" : "}", begin);
+    if (end == std::string_view::npos) {
+      break;
+    }
+    const std::string_view name = value.substr(begin + 2, end - begin - 2);
+    expanded += value.substr(0, is_literal ? end + 1 : begin);
+    if (const auto found = properties.find(name); found != properties.end()) {
+      expanded += found->second;
+    } else if (name == "/") {
+      expanded += '/';
+    } else if (!is_literal) {
+      return std::nullopt;
+    }
+    value.remove_prefix(end + 1);
+  }
+  return expanded.append(value);
+}
 
 }  // namespace
 
-Result<JaasModule> parse_jaas_module(std::string_view text) {
-  JaasParser parser(text);
-  JaasModule parsed = TRY(parser.module());
-  if (!parser.at_end()) {
-    return parser.expected("only one login module");
-  }
-  return parsed;
+Result<JaasModule> parse_jaas_module(std::string_view text, const Warn& warn) {
+  return read_jaas(text, JaasSyntax::Inline, &JaasParser::only_module, warn);
 }
 
-Result<JaasSections> parse_jaas_file(std::string_view text) {
-  JaasParser parser(text);
-  JaasSections sections;
-  while (!parser.at_end()) {
-    const std::string name = TRY(parser.value("the name of a section, such as KafkaServer"));
-    if (!parser.accept('{')) {
-      return parser.expected("{ after the name of a section");
-    }
-    std::vector<JaasModule>& modules = sections[name];
-    while (!parser.accept('}')) {
-      JaasModule parsed = TRY(parser.module());
-      modules.push_back(std::move(parsed));
-    }
-    if (!parser.accept(';')) {
-      return parser.expected("; after }");
+Result<JaasSections> parse_jaas_file(std::string_view text, const SystemProperties& properties,
+                                     const Warn& warn) {
+  JaasSections sections = TRY(read_jaas(text, JaasSyntax::File, &JaasParser::sections, warn));
+  std::erase_if(sections, [](const auto& section) { return section.second.empty(); });
+  for (auto& [section, modules] : sections) {
+    for (JaasModule& module : modules) {
+      for (auto& [name, value] : module.options) {
+        const std::optional<std::string> expanded = with_properties(value, properties);
+        if (!expanded || expanded->empty() != value.empty()) {
+          return invalid_config(fmt::format(
+              "option {} of {}: its ${{NAME}} has no value. Add -DNAME=VALUE to KAFKA_OPTS", name,
+              section));
+        }
+        value = *expanded;
+      }
     }
   }
   return sections;

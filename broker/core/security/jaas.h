@@ -3,8 +3,12 @@
 //   module := CLASS (required | requisite | sufficient | optional) (NAME=VALUE)* ;
 //   file   := (SECTION { module* } ;)*
 //
-// A value is a word, or text in double or single quotes with backslash escapes. Comments are Java's.
-// An error names its line and never quotes the text, which holds passwords.
+// A value is a word, or text in quotes with backslash escapes, which ends with its line at the
+// latest. Comments are Java's, and a single / also begins one. In a file, ${NAME} in a value stands
+// for a system property.
+//
+// Where Java refuses a text because a number or a path lacks its quotes, it is read with a warning.
+// An error names its line or option and never quotes a value, which may be a password.
 #pragma once
 
 #include <map>
@@ -12,13 +16,17 @@
 #include <string_view>
 #include <vector>
 
+#include "broker/base/warn.h"
 #include "protocol/result.h"
 
 namespace kafka {
 
+using JaasOptions = std::map<std::string, std::string>;
+using SystemProperties = std::map<std::string, std::string, std::less<>>;
+
 struct JaasModule {
   std::string class_name;
-  std::map<std::string, std::string> options;
+  JaasOptions options;
 
   bool operator==(const JaasModule&) const = default;
 };
@@ -26,8 +34,10 @@ struct JaasModule {
 using JaasSections = std::map<std::string, std::vector<JaasModule>>;
 
 // The value of sasl.jaas.config: exactly one module.
-Result<JaasModule> parse_jaas_module(std::string_view text);
+Result<JaasModule> parse_jaas_module(std::string_view text, const Warn& warn);
 
-Result<JaasSections> parse_jaas_file(std::string_view text);
+// A section without modules is left out.
+Result<JaasSections> parse_jaas_file(std::string_view text, const SystemProperties& properties,
+                                     const Warn& warn);
 
 }  // namespace kafka

@@ -8,6 +8,9 @@
 //
 // Strings have 16-bit lengths and blobs 32-bit. Passwords are hashed as UTF-16. Each 20 bytes of the
 // stream are SHA-1(password, the 20 before), beginning with the salt.
+//
+// JCEKS begins with CECECECE, and encrypts keys with triple DES. Each half of an 8-byte salt gives
+// 16 bytes of the cipher's key and vector: h = MD5(h, password in ASCII), repeated.
 #pragma once
 
 #include <string>
@@ -18,16 +21,17 @@
 
 namespace kafka {
 
-struct JksContent {
-  std::string key;                        // PKCS#8 of the first key entry; empty: there is none
-  std::vector<std::string> certificates;  // DER; the chain of that key comes first
+struct JksEntry {
+  std::string alias;
+  std::string key;                 // PKCS#8; empty: it has none, or it was not read
+  std::vector<std::string> chain;  // DER
 };
 
 bool is_jks(std::string_view bytes);
 
 // As in Java, an empty store password leaves the checksum unchecked. Without a key password, as for
 // a trust store, no key is read.
-Result<JksContent> read_jks(std::string_view bytes, std::string_view store_password,
-                            std::string_view key_password);
+Result<std::vector<JksEntry>> read_jks(std::string_view bytes, std::string_view store_password,
+                                       std::string_view key_password);
 
 }  // namespace kafka

@@ -104,7 +104,10 @@ std::optional<JsonWebKey> usable_key(const nlohmann::json& entry) {
   const std::string type = member(entry, "kty");
   const std::string use = member(entry, "use");
   const std::string curve = type == "EC" ? member(entry, "crv") : "";
-  if ((type != "RSA" && curve.empty()) || (!use.empty() && use != "sig")) {
+  const auto operations = entry.find("key_ops");
+  if ((type != "RSA" && curve.empty()) || (entry.contains("use") && use != "sig") ||
+      (operations != entry.end() &&
+       std::count(operations->begin(), operations->end(), "verify") == 0)) {
     return std::nullopt;
   }
   JsonWebKey key{.id = member(entry, "kid")};
@@ -135,11 +138,6 @@ Result<std::vector<JsonWebKey>> parse_json_web_keys(std::string_view text) {
     if (auto key = web_keys::usable_key(entry)) {
       keys.push_back(std::move(*key));
     }
-  }
-  if (keys.empty()) {
-    return fail(ErrorCode::InvalidConfig,
-                "expected a key for RS256, RS384 or RS512 with at least 2048 bits, or for ES256, "
-                "ES384 or ES512");
   }
   return keys;
 }

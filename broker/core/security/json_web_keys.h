@@ -18,7 +18,6 @@ struct JsonWebKey {
 };
 
 // Keeps the keys for signatures that are RSA of 2048 bits or more, or on P-256, P-384 or P-521.
-// It is an error if there is none.
 Result<std::vector<JsonWebKey>> parse_json_web_keys(std::string_view text);
 
 // `signature` is in base64url. False also for an algorithm that is not the key's.

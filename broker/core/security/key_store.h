@@ -1,40 +1,45 @@
-// KeyStore: certificates and a private key, from a file in PEM, PKCS12 or JKS.
+// KeyStore: private keys and trusted certificates, from a file in PEM, PKCS12, JKS or JCEKS.
 //
 // The content tells the format, not ssl.keystore.type: keytool writes PKCS12 into files named .jks.
-// Pure: bytes in, OpenSSL's objects out.
+// Pure: bytes in, OpenSSL's objects out. Each error and warning is the end of a sentence.
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "broker/base/warn.h"
+#include "broker/core/security/certificate.h"
 #include "protocol/result.h"
 
 struct evp_pkey_st;
-struct x509_st;
 
 namespace kafka {
 
 struct KeyStore {
-  std::vector<std::shared_ptr<x509_st>> certificates;  // the one that belongs to the key is first
-  std::shared_ptr<evp_pkey_st> key;                    // null: there is none, or it stayed locked
+  struct Identity {
+    std::string alias;
+    std::shared_ptr<evp_pkey_st> key;
+    std::vector<Certificate> chain;  // the one that belongs to the key is first
+  };
+
+  std::vector<Identity> identities;  // none without a key password
+  // Whom Java trusts if this is a trust store. Of a key's chain that is only the first certificate,
+  // except in PEM.
+  std::vector<Certificate> trusted;
 };
 
-// `key_password` is empty for a trust store. The error is the end of a sentence.
-Result<KeyStore> read_key_store(std::string_view bytes, const std::string& store_password,
-                                const std::string& key_password);
+struct StorePasswords {
+  std::optional<std::string> store;  // none: what is not encrypted is read, and nothing is checked
+  std::optional<std::string> key;    // none, as for a trust store: no key is read
+};
+
+Result<KeyStore> read_key_store(std::string_view bytes, const StorePasswords& passwords,
+                                const Warn& warn);
 
 // The text may have lost its line ends, as a value in a properties file has.
-KeyStore read_pem(std::string_view text, std::string key_password);
-
-// The subject in the form of RFC 2253, as Java writes it: "CN=alice,O=Shop\, Inc".
-std::string subject_of(const x509_st& certificate);
-
-// "DNS:localhost", "IP Address:127.0.0.1"
-std::vector<std::string> alternative_names_of(const x509_st& certificate);
-
-// Of OpenSSL's oldest error on this thread. It forgets all of them.
-std::string openssl_reason();
+Result<KeyStore> read_pem(std::string_view text, const StorePasswords& passwords, const Warn& warn);
 
 }  // namespace kafka

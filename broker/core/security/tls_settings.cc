@@ -3,11 +3,29 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
+#include <algorithm>
+#include <ranges>
 #include <span>
 
+#include "broker/base/java_text.h"
 #include "broker/base/text.h"
+#include "broker/config/config_def.h"
 
 namespace kafka {
+namespace {
+
+// Java refuses these, whatever a list says.
+constexpr std::string_view no_broken_suites = ":!aNULL:!eNULL:!RC4:!DES:!3DES";
+
+}  // namespace
+
+std::shared_ptr<ssl_ctx_st> new_tls_context(bool is_client) {
+  std::shared_ptr<SSL_CTX> context(
+      SSL_CTX_new(is_client ? TLS_client_method() : TLS_server_method()), SSL_CTX_free);
+  SSL_CTX_set_security_level(context.get(), 0);
+  X509_VERIFY_PARAM_set_auth_level(SSL_CTX_get0_param(context.get()), 2);
+  return context;
+}
 
 Result<> choose_tls_versions(ssl_ctx_st& context, std::string_view enabled, bool allows_newest) {
   const bool older = enabled.empty() || enabled.contains("TLSv1.2");
@@ -21,62 +39,56 @@ Result<> choose_tls_versions(ssl_ctx_st& context, std::string_view enabled, bool
 }
 
 Result<> choose_cipher_suites(ssl_ctx_st& context, const std::vector<std::string>& names) {
+  const auto is_javas = [](const std::string& name) {
+    return name.starts_with("TLS_") || name.starts_with("SSL_");
+  };
   std::vector<std::string> older;
   std::vector<std::string> newer;  // of TLS 1.3
   for (const std::string& name : names) {
-    if (!name.starts_with("TLS_")) {
-      older.push_back(name);
-    } else if (name.contains("_WITH_")) {
-      older.emplace_back(OPENSSL_cipher_name(name.c_str()));
-    } else {
-      newer.push_back(name);
+    // Of Java's names, OpenSSL lacks the broken suites and TLS_EMPTY_RENEGOTIATION_INFO_SCSV.
+    const std::string own = is_javas(name) ? OPENSSL_cipher_name(name.c_str()) : name;
+    if (own != "(NONE)" && !name.ends_with("_SCSV")) {
+      (own.starts_with("TLS_") ? newer : older).push_back(own);
     }
   }
-  if ((!older.empty() && SSL_CTX_set_cipher_list(&context, join_with(":", older).c_str()) != 1) ||
-      (!newer.empty() && SSL_CTX_set_ciphersuites(&context, join_with(":", newer).c_str()) != 1)) {
-    return fail(ErrorCode::InvalidConfig, openssl_reason());
+  const std::string list = join_with(":", older).append(no_broken_suites);
+  const bool has_older = !older.empty() && SSL_CTX_set_cipher_list(&context, list.c_str()) == 1;
+  const bool has_newer =
+      !newer.empty() && SSL_CTX_set_ciphersuites(&context, join_with(":", newer).c_str()) == 1;
+  ERR_clear_error();
+  if (!names.empty() && !has_older && !has_newer) {
+    return invalid_config("it names no cipher suite that is known and safe");
   }
-  if (!names.empty() && names.front().starts_with("TLS_")) {  // Java's list covers all versions
-    SSL_CTX_set_options(&context, (newer.empty() ? SSL_OP_NO_TLSv1_3 : 0) |
-                                      (older.empty() ? SSL_OP_NO_TLSv1_2 : 0));
+  if (!names.empty() && is_javas(names.front())) {  // Java's list covers all versions
+    SSL_CTX_set_options(&context,
+                        (has_newer ? 0 : SSL_OP_NO_TLSv1_3) | (has_older ? 0 : SSL_OP_NO_TLSv1_2));
   }
+  // Such a handshake is slow, so it is only for who asks.
+  SSL_CTX_set_dh_auto(&context, (":" + list).contains(":DHE-") ? 1 : 0);
   return {};
 }
 
-Result<> use_identity(ssl_ctx_st& context, const KeyStore& store) {
-  if (store.certificates.empty() || store.key == nullptr) {
-    return fail(ErrorCode::InvalidConfig,
-                "it needs a certificate and its private key. If the key is encrypted, check "
-                "ssl.key.password");
+Result<> use_identities(ssl_ctx_st& context, std::vector<KeyStore::Identity> identities) {
+  std::erase_if(identities, [](const auto& identity) { return identity.chain.empty(); });
+  if (identities.empty()) {
+    return invalid_config("it needs a certificate and its private key");
   }
-  if (SSL_CTX_use_certificate(&context, store.certificates.front().get()) != 1 ||
-      SSL_CTX_use_PrivateKey(&context, store.key.get()) != 1 ||
-      SSL_CTX_check_private_key(&context) != 1) {
-    return fail(ErrorCode::InvalidConfig, "its key cannot be used: " + openssl_reason());
+  // Java takes the first in a hash table of 16 places, and OpenSSL the last that it is given.
+  std::ranges::stable_sort(identities, {}, [](const KeyStore::Identity& identity) {
+    const auto hash = static_cast<uint32_t>(java_hash(lower_case(identity.alias)));
+    return (hash ^ hash >> 16U) % 16;
+  });
+  for (const KeyStore::Identity& identity : std::views::reverse(identities)) {
+    if (SSL_CTX_use_certificate(&context, identity.chain.front().get()) != 1 ||
+        SSL_CTX_use_PrivateKey(&context, identity.key.get()) != 1 ||
+        SSL_CTX_check_private_key(&context) != 1) {
+      return invalid_config("its key does not fit its first certificate: " + openssl_reason());
+    }
+    SSL_CTX_clear_chain_certs(&context);
+    for (const Certificate& issuer : std::span(identity.chain).subspan(1)) {
+      SSL_CTX_add1_chain_cert(&context, issuer.get());
+    }
   }
-  for (const auto& issuer : std::span(store.certificates).subspan(1)) {
-    SSL_CTX_add1_chain_cert(&context, issuer.get());
-  }
-  return {};
-}
-
-Result<> use_trust(ssl_ctx_st& context, const KeyStore& store) {
-  if (store.certificates.empty()) {
-    return fail(ErrorCode::InvalidConfig, "it holds no certificate");
-  }
-  X509_STORE* trusted = SSL_CTX_get_cert_store(&context);
-  // A server names whom it trusts, so that a client can choose its certificate, or send none.
-  constexpr int names_bytes_max = 30'000;  // Java's clients read no longer list
-  int names_bytes = 0;
-  for (const auto& certificate : store.certificates) {
-    X509_STORE_add_cert(trusted, certificate.get());
-    SSL_CTX_add_client_CA(&context, certificate.get());
-    names_bytes += 2 + i2d_X509_NAME(X509_get_subject_name(certificate.get()), nullptr);
-  }
-  if (names_bytes > names_bytes_max) {
-    SSL_CTX_set_client_CA_list(&context, nullptr);
-  }
-  X509_STORE_set_flags(trusted, X509_V_FLAG_PARTIAL_CHAIN);  // Java trusts any of them, root or not
   return {};
 }
 

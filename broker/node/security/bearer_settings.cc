@@ -4,57 +4,29 @@
 
 #include <algorithm>
 #include <charconv>
-#include <memory>
 #include <sstream>
-#include <utility>
-#include <vector>
 
 #include "broker/base/text.h"
 #include "broker/io/log_format.h"
-#include "broker/io/login_files.h"
+#include "broker/node/security/listener_settings.h"
 
 namespace kafka {
 namespace {
 namespace bearer_settings {
 
-using JaasOptions = std::map<std::string, std::string>;
-
-constexpr std::string_view java_package = "org.apache.kafka.common.security.oauthbearer.";
 constexpr std::string_view server_handler = "sasl.server.callback.handler.class";
 constexpr std::string_view login_handler = "sasl.login.callback.handler.class";
-constexpr const char* keys_url = "sasl.oauthbearer.jwks.endpoint.url";
 
 std::string full_name(const std::string& listener, std::string_view name) {
-  return listener_property(listener, fmt::format("oauthbearer.{}", name));
+  return mechanism_property(listener, bearer_mechanism, name);
 }
 
-struct Source {
-  const BrokerConfig& config;
-  const std::string& listener;
-
-  std::string handler(std::string_view name) const {
-    const std::string own = full_name(listener, name);
-    return config.is_set(own) ? config.text(own).value_or("") : "";
-  }
-
-  std::string text(std::string_view name) const {
-    const std::string own = full_name(listener, name);
-    return (config.is_set(own) ? config.text(own) : config.text_for(listener, name)).value_or("");
-  }
-
-  // `usual` is the one class whose work is built in; the default leads to it.
-  Result<> check_class(std::string_view name, std::string_view usual,
-                       std::string_view by_default) const {
-    const std::string value = text(name);
-    if (value == fmt::format("{}{}", java_package, usual) ||
-        value == fmt::format("{}{}", java_package, by_default)) {
-      return {};
-    }
-    return invalid_config(
-        fmt::format("{}={} is not supported: this broker cannot load Java classes. Use {}{}", name,
-                    value, java_package, usual));
-  }
-};
+// Empty for the one that takes or makes unsigned tokens.
+std::string handler_of(const BrokerConfig& config, const std::string& listener,
+                       std::string_view name) {
+  const std::string handler = config.text(full_name(listener, name)).value_or("");
+  return is_default_sasl_class(handler) ? "" : handler;
+}
 
 std::string option_or(const JaasOptions& options, const std::string& name,
                       std::string_view otherwise) {
@@ -85,44 +57,26 @@ Result<BearerRules> unsigned_rules(const JaasOptions& options) {
   return rules;
 }
 
-// Read for each login, so that keys can be replaced, and parsed only after a change.
-class KeyFile {
- public:
-  explicit KeyFile(std::string path) : path_(std::move(path)) {}
-
-  Result<std::vector<JsonWebKey>> keys() {
-    std::string text = TRY(read_oauth_file(keys_url, path_));
-    if (text != text_) {
-      keys_ = parse_json_web_keys(text);
-      text_ = std::move(text);
-    }
-    if (!keys_) {
-      return invalid_config(fmt::format("The JWKS file {}: {}", path_, keys_.error().message));
-    }
-    return keys_;
-  }
-
- private:
-  std::string path_;
-  std::string text_;
-  Result<std::vector<JsonWebKey>> keys_;
-};
-
-Result<BearerRules> signed_rules(const Source& source) {
+Result<BearerRules> signed_rules(const Settings& settings, const JaasOptions& options,
+                                 IdentityProviders& providers) {
   constexpr int64_t ms_per_second = 1000;
   constexpr std::string_view skew = "sasl.oauthbearer.clock.skew.seconds";
-  TRY(source.check_class("sasl.oauthbearer.jwt.validator.class", "BrokerJwtValidator",
-                         "DefaultJwtValidator"));
-  std::string path = TRY(oauth_file_path(keys_url, source.text(keys_url)));
-  const auto file = std::make_shared<KeyFile>(std::move(path));
-  TRY(file->keys());
-  const int64_t skew_s = TRY(skew_of(skew, source.text(skew)));
-  return BearerRules{.keys = [file] { return file->keys(); },
-                     .user_claim = source.text("sasl.oauthbearer.sub.claim.name"),
-                     .scope_claim = source.text("sasl.oauthbearer.scope.claim.name"),
-                     .clock_skew_ms = skew_s * ms_per_second,
-                     .audiences = split_list(source.text("sasl.oauthbearer.expected.audience")),
-                     .issuer = source.text("sasl.oauthbearer.expected.issuer")};
+  constexpr std::string_view validator = "sasl.oauthbearer.jwt.validator.class";
+  const std::string usual = fmt::format("{}BrokerJwtValidator", bearer_package);
+  const std::string named = settings.text(validator);
+  if (named != usual && named != fmt::format("{}DefaultJwtValidator", bearer_package)) {
+    return invalid_config(
+        fmt::format("{}={} is not supported: this broker cannot load Java classes. Use {}",
+                    validator, named, usual));
+  }
+  const int64_t skew_s = TRY(skew_of(skew, settings.text(skew)));
+  BearerRules rules{.user_claim = settings.text("sasl.oauthbearer.sub.claim.name"),
+                    .scope_claim = settings.text("sasl.oauthbearer.scope.claim.name"),
+                    .clock_skew_ms = skew_s * ms_per_second,
+                    .audiences = split_list(settings.text("sasl.oauthbearer.expected.audience")),
+                    .issuer = settings.text("sasl.oauthbearer.expected.issuer")};
+  TRY(providers.open_keys(settings, options, rules));
+  return rules;
 }
 
 }  // namespace bearer_settings
@@ -137,13 +91,13 @@ bool is_bearer_handler_property(const BrokerConfig& config, std::string_view nam
 }
 
 Result<BearerRules> read_bearer_rules(const BrokerConfig& config, const std::string& listener,
-                                      const std::map<std::string, std::string>& options) {
+                                      const JaasOptions& options, IdentityProviders& providers) {
   using namespace bearer_settings;
-  const Source source{config, listener};
-  const std::string validator = fmt::format("{}OAuthBearerValidatorCallbackHandler", java_package);
-  const std::string handler = source.handler(server_handler);
+  const std::string validator =
+      fmt::format("{}OAuthBearerValidatorCallbackHandler", bearer_package);
+  const std::string handler = handler_of(config, listener, server_handler);
   if (handler == validator) {
-    return signed_rules(source);
+    return signed_rules(listener_settings(config, listener, bearer_mechanism), options, providers);
   }
   if (!handler.empty()) {
     return invalid_config(
@@ -158,10 +112,10 @@ Result<BearerRules> read_bearer_rules(const BrokerConfig& config, const std::str
 }
 
 Result<SaslClient::Login> read_bearer_login(const BrokerConfig& config, const std::string& listener,
-                                            const std::map<std::string, std::string>& options) {
+                                            const JaasOptions& options,
+                                            IdentityProviders& providers) {
   using namespace bearer_settings;
-  const Source source{config, listener};
-  const std::string handler = source.handler(login_handler);
+  const std::string handler = handler_of(config, listener, login_handler);
   const std::string user =
       "unsecuredLoginStringClaim_" + option_or(options, "unsecuredLoginPrincipalClaimName", "sub");
   if (handler.empty() && !options.contains(user)) {
@@ -170,9 +124,8 @@ Result<SaslClient::Login> read_bearer_login(const BrokerConfig& config, const st
                     "configuration, or set {}",
                     listener, user, full_name(listener, login_handler)));
   }
-  TRY(source.check_class("sasl.oauthbearer.jwt.retriever.class", "FileJwtRetriever",
-                         "DefaultJwtRetriever"));
-  return bearer_login(handler, source.text("sasl.oauthbearer.token.endpoint.url"), options);
+  return providers.open_login(handler, listener_settings(config, listener, bearer_mechanism),
+                              options);
 }
 
 }  // namespace kafka

@@ -3,13 +3,13 @@
 // The two callback handlers count only in the last form. `options` are those of its JAAS module.
 #pragma once
 
-#include <map>
 #include <string>
 #include <string_view>
 
 #include "broker/config/broker_config.h"
 #include "broker/core/security/bearer_token.h"
 #include "broker/core/security/sasl_mechanisms.h"
+#include "broker/credentials/identity_provider.h"
 #include "protocol/result.h"
 
 namespace kafka {
@@ -19,10 +19,11 @@ bool is_bearer_handler_property(const BrokerConfig& config, std::string_view nam
 
 // Which tokens the listener takes.
 Result<BearerRules> read_bearer_rules(const BrokerConfig& config, const std::string& listener,
-                                      const std::map<std::string, std::string>& options);
+                                      const JaasOptions& options, IdentityProviders& providers);
 
 // Where this node gets its own token for that listener of other nodes.
 Result<SaslClient::Login> read_bearer_login(const BrokerConfig& config, const std::string& listener,
-                                            const std::map<std::string, std::string>& options);
+                                            const JaasOptions& options,
+                                            IdentityProviders& providers);
 
 }  // namespace kafka

@@ -6,20 +6,16 @@
 
 #include "broker/base/text.h"
 #include "broker/core/security/jaas.h"
-#include "broker/io/login_files.h"
+#include "broker/credentials/system_properties.h"
 #include "broker/node/security/bearer_settings.h"
+#include "broker/node/security/listener_settings.h"
 
 namespace kafka {
 namespace {
 
-std::string mechanism_property(const std::string& listener, const std::string& mechanism,
-                               std::string_view name) {
-  return listener_property(listener, fmt::format("{}.{}", mechanism, name));
-}
-
 Result<std::vector<JaasModule>> modules_in_file(const std::string& path,
-                                                const std::string& listener) {
-  const JaasSections sections = TRY(read_jaas_file(path));
+                                                const std::string& listener, const Warn& warn) {
+  const JaasSections sections = TRY(read_jaas_file(path, warn));
   for (const std::string& name :
        {lower_case(listener) + ".KafkaServer", std::string("KafkaServer")}) {
     if (sections.contains(name)) {
@@ -34,8 +30,10 @@ Result<std::vector<JaasModule>> jaas_modules(const BrokerConfig& config,
                                              const std::string& listener,
                                              const std::string& mechanism) {
   const std::string name = mechanism_property(listener, mechanism, "sasl.jaas.config");
+  const Warn warn = listener_settings(config, listener).warn;
   if (const auto text = config.text(name)) {
-    auto module = parse_jaas_module(*text);
+    auto module =
+        parse_jaas_module(*text, [&](const std::string& what) { warn(name + ": " + what); });
     if (!module) {
       return invalid_config(fmt::format("{}, {}", name, module.error().message));
     }
@@ -45,10 +43,10 @@ Result<std::vector<JaasModule>> jaas_modules(const BrokerConfig& config,
   if (path.empty()) {
     return invalid_config(
         fmt::format("Listener {} has no JAAS configuration for {}. Set {}, or name a file in "
-                    "KAFKA_OPTS with {}",
-                    listener, mechanism, name, jaas_file_option));
+                    "KAFKA_OPTS with -D{}=",
+                    listener, mechanism, name, jaas_file_property));
   }
-  return modules_in_file(path, listener);
+  return modules_in_file(path, listener, warn);
 }
 
 // The options of the mechanism's own modules. Those of the first one win.
@@ -100,13 +98,18 @@ Result<> check_mechanism(const std::string& listener, std::string_view property,
 
 // A handler that were ignored could admit whom it should refuse.
 Result<> check_no_sasl_classes(const BrokerConfig& config) {
-  for (const auto& [name, value] : config.layers().static_values) {
-    if (name.contains("sasl.") && !is_bearer_handler_property(config, name) &&
-        (name.ends_with(".handler.class") || name.ends_with(".login.class")) && !value.empty()) {
-      return invalid_config(fmt::format(
-          "{}={} is not supported: this broker cannot load Java classes. Remove it. The handlers "
-          "of OAUTHBEARER need the prefix listener.name.LISTENER.oauthbearer.",
-          name, value));
+  const ConfigLayers& layers = config.layers();
+  for (const ConfigMap* layer :
+       {&layers.static_values, &layers.cluster_dynamic, &layers.broker_dynamic}) {
+    for (const auto& [name, value] : *layer) {
+      if (name.contains("sasl.") && !is_bearer_handler_property(config, name) &&
+          (name.ends_with(".handler.class") || name.ends_with(".login.class")) &&
+          !is_default_sasl_class(value)) {
+        return invalid_config(fmt::format(
+            "{}={} is not supported: this broker cannot load Java classes. Remove it. The handlers "
+            "of OAUTHBEARER need the prefix listener.name.LISTENER.oauthbearer.",
+            name, value));
+      }
     }
   }
   return {};
@@ -115,7 +118,7 @@ Result<> check_no_sasl_classes(const BrokerConfig& config) {
 }  // namespace
 
 Result<> read_sasl_listener(const BrokerConfig& config, const std::string& listener,
-                            ListenerSecurity& security) {
+                            IdentityProviders& providers, ListenerSecurity& security) {
   constexpr std::string_view enabled = "sasl.enabled.mechanisms";
   constexpr std::string_view lifetime = "connections.max.reauth.ms";
   TRY(check_no_sasl_classes(config));
@@ -132,11 +135,10 @@ Result<> read_sasl_listener(const BrokerConfig& config, const std::string& liste
       }
     }
     if (mechanism == bearer_mechanism) {
-      security.bearer = TRY(read_bearer_rules(config, listener, options));
+      security.bearer = TRY(read_bearer_rules(config, listener, options, providers));
     }
-    const std::string own = mechanism_property(listener, mechanism, lifetime);
-    security.session_lifetime_ms[mechanism] = to_int(
-        (config.is_set(own) ? config.text(own) : config.text_for(listener, lifetime)).value());
+    security.session_lifetime_ms[mechanism] =
+        to_int(listener_settings(config, listener, mechanism).text(lifetime));
   }
   const auto number = [&](std::string_view name) {
     return static_cast<int32_t>(to_int(config.text_for(listener, name).value()));
@@ -147,12 +149,12 @@ Result<> read_sasl_listener(const BrokerConfig& config, const std::string& liste
 }
 
 Result<SaslClient::Login> read_sasl_login(const BrokerConfig& config, const std::string& listener,
-                                          std::string_view property) {
+                                          std::string_view property, IdentityProviders& providers) {
   const std::string mechanism = config.text(property).value();
   TRY(check_mechanism(listener, property, mechanism));
   auto options = TRY(jaas_options_for(config, listener, mechanism));
   if (mechanism == bearer_mechanism) {
-    return read_bearer_login(config, listener, options);
+    return read_bearer_login(config, listener, options, providers);
   }
   if (!options.contains("username") || !options.contains("password")) {
     return invalid_config(fmt::format(

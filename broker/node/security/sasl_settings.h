@@ -8,6 +8,7 @@
 #include <string>
 
 #include "broker/config/broker_config.h"
+#include "broker/credentials/identity_provider.h"
 #include "broker/io/security.h"
 #include "protocol/result.h"
 
@@ -15,10 +16,10 @@ namespace kafka {
 
 // Fills the SASL part of `security`.
 Result<> read_sasl_listener(const BrokerConfig& config, const std::string& listener,
-                            ListenerSecurity& security);
+                            IdentityProviders& providers, ListenerSecurity& security);
 
 // How this node logs in on that listener of other nodes. `property` names the mechanism.
 Result<SaslClient::Login> read_sasl_login(const BrokerConfig& config, const std::string& listener,
-                                          std::string_view property);
+                                          std::string_view property, IdentityProviders& providers);
 
 }  // namespace kafka

@@ -18,8 +18,8 @@ bool has_sasl(SecurityProtocol protocol) {
   return protocol == SecurityProtocol::SaslPlaintext || protocol == SecurityProtocol::SaslSsl;
 }
 
-Result<ListenerSecurity> security_of_listener(const BrokerConfig& config,
-                                              const Listener& listener) {
+Result<ListenerSecurity> security_of_listener(const BrokerConfig& config, const Listener& listener,
+                                              IdentityProviders& providers) {
   ListenerSecurity security;
   if (has_tls(listener.protocol)) {
     security.tls = TRY(make_node_tls_context(config, listener.name, TlsSide::Server));
@@ -32,13 +32,14 @@ Result<ListenerSecurity> security_of_listener(const BrokerConfig& config,
     security.principals = std::move(*mapping);
   }
   if (has_sasl(listener.protocol)) {
-    TRY(read_sasl_listener(config, listener.name, security));
+    TRY(read_sasl_listener(config, listener.name, providers, security));
   }
   return security;
 }
 
 Result<PeerSecurity> security_of_peers(const BrokerConfig& config, const std::string& listener,
-                                       std::string_view mechanism_name) {
+                                       std::string_view mechanism_name,
+                                       IdentityProviders& providers) {
   const auto protocol = config.listener_security_protocol_map.find(listener);
   PeerSecurity security;
   if (protocol == config.listener_security_protocol_map.end()) {
@@ -50,7 +51,7 @@ Result<PeerSecurity> security_of_peers(const BrokerConfig& config, const std::st
         !config.text_for(listener, "ssl.endpoint.identification.algorithm").value_or("").empty();
   }
   if (has_sasl(protocol->second)) {
-    security.login = TRY(read_sasl_login(config, listener, mechanism_name));
+    security.login = TRY(read_sasl_login(config, listener, mechanism_name, providers));
   }
   return security;
 }
@@ -59,12 +60,14 @@ Result<PeerSecurity> security_of_peers(const BrokerConfig& config, const std::st
 
 Result<SecuritySettings> read_security_settings(const BrokerConfig& config,
                                                 const SecuritySettings& running) {
-  SecuritySettings settings;
+  SecuritySettings settings{.providers = running.providers ? running.providers
+                                                           : std::make_shared<IdentityProviders>()};
+  IdentityProviders& providers = *settings.providers;
   for (const Listener& listener : config.listeners) {
     if (listener.protocol == SecurityProtocol::Plaintext) {
       continue;
     }
-    ListenerSecurity security = TRY(security_of_listener(config, listener));
+    ListenerSecurity security = TRY(security_of_listener(config, listener, providers));
     if (security.tls && running.listeners.contains(listener.name)) {
       const auto& before = running.listeners.at(listener.name).tls;
       TRY(before ? check_replacement(config, *before, *security.tls) : Result<>());
@@ -72,17 +75,19 @@ Result<SecuritySettings> read_security_settings(const BrokerConfig& config,
     settings.listeners[listener.name] = std::move(security);
   }
   if (!config.controller_listener_names.empty()) {
-    settings.to_controllers = TRY(security_of_peers(config, config.controller_listener_names[0],
-                                                    "sasl.mechanism.controller.protocol"));
+    settings.to_controllers =
+        TRY(security_of_peers(config, config.controller_listener_names[0],
+                              "sasl.mechanism.controller.protocol", providers));
   }
   if (config.is_broker) {
     const std::string& name = config.inter_broker_listener_name;
     settings.to_brokers =
-        TRY(security_of_peers(config, name, "sasl.mechanism.inter.broker.protocol"));
+        TRY(security_of_peers(config, name, "sasl.mechanism.inter.broker.protocol", providers));
     if (settings.to_brokers.tls && settings.listeners.contains(name)) {
       TRY(check_handshake(*settings.to_brokers.tls, *settings.listeners.at(name).tls, name));
     }
   }
+  providers.end_waiting();
   return settings;
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <string>
 
 #include "broker/config/broker_config.h"
@@ -11,13 +12,17 @@
 
 namespace kafka {
 
+class IdentityProviders;
+
 struct SecuritySettings {
   std::map<std::string, ListenerSecurity> listeners;  // without those that are PLAINTEXT
   PeerSecurity to_brokers;
   PeerSecurity to_controllers;
+  std::shared_ptr<IdentityProviders> providers;  // outlives a change of the settings
 };
 
 // New certificates must be fit to replace those of `running`, which has none at the start.
+// Only then does it wait for an identity provider.
 Result<SecuritySettings> read_security_settings(const BrokerConfig& config,
                                                 const SecuritySettings& running);
 

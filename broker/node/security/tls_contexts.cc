@@ -7,115 +7,51 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/core/security/key_store.h"
-#include "broker/core/security/tls_settings.h"
+#include "broker/core/security/certificate.h"
 #include "broker/io/tls_failure.h"
-#include "broker/io/user_file.h"
+#include "broker/node/security/listener_settings.h"
 
 namespace kafka {
 namespace {
 
-class TlsProperties {
- public:
-  TlsProperties(const BrokerConfig& config, const std::string& listener)
-      : config_(config), listener_(listener) {}
-
-  std::string text(std::string_view name) const {
-    return config_.text_for(listener_, name).value_or("");
+// On a SASL_SSL listener, only the property with the listener's prefix counts.
+int verify_mode(const BrokerConfig& config, const std::string& listener) {
+  constexpr std::string_view name = "ssl.client.auth";
+  const bool has_sasl =
+      config.listener_security_protocol_map.at(listener) == SecurityProtocol::SaslSsl;
+  const bool is_ignored = has_sasl && !config.is_set(listener_property(listener, name));
+  const std::string wanted = is_ignored ? "none" : config.text_for(listener, name).value_or("");
+  if (wanted == "required") {
+    return SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT;
   }
+  return wanted == "requested" ? SSL_VERIFY_PEER : SSL_VERIFY_NONE;
+}
 
-  template <class T>
-  Result<T> of(std::string_view name, Result<T> result) const {
-    if (result) {
-      return result;
-    }
-    return invalid_config(
-        fmt::format("Listener {}: {} cannot be used: {}", listener_, name, result.error().message));
+Result<std::shared_ptr<SSL_CTX>> context_with_stores(const Settings& settings, TlsSide side,
+                                                     bool verifies) {
+  std::shared_ptr<SSL_CTX> context = TRY(make_tls_context(settings, side));
+  if (verifies || !settings.text("ssl.truststore.location").empty()) {
+    TRY(load_trust(*context, settings, side));
   }
-
-  Result<> load_identity(SSL_CTX& context, TlsSide side) const {
-    const std::string pem = text("ssl.keystore.certificate.chain") + text("ssl.keystore.key");
-    const std::string password = text("ssl.keystore.password");
-    const std::string key_password = text("ssl.key.password");
-    if (!pem.empty()) {
-      return of("ssl.keystore.key", use_identity(context, read_pem(pem, key_password)));
-    }
-    if (const std::string path = text("ssl.keystore.location"); !path.empty()) {
-      const auto store = read(path, password, key_password.empty() ? password : key_password);
-      return of(
-          fmt::format("The key store {} (ssl.keystore.location, ssl.keystore.password)", path),
-          store ? use_identity(context, *store) : std::unexpected(store.error()));
-    }
-    if (side == TlsSide::Client) {
-      return {};
-    }
-    return invalid_config(fmt::format(
-        "Listener {} uses TLS, and has no key. Set ssl.keystore.location and ssl.keystore.password",
-        listener_));
-  }
-
-  Result<> load_trust(SSL_CTX& context) const {
-    if (const std::string pem = text("ssl.truststore.certificates"); !pem.empty()) {
-      return of("ssl.truststore.certificates", use_trust(context, read_pem(pem, "")));
-    }
-    const std::string path = text("ssl.truststore.location");
-    if (path.empty()) {
-      SSL_CTX_set_default_verify_paths(&context);
-      return {};
-    }
-    const auto store = read(path, text("ssl.truststore.password"), "");
-    return of(
-        fmt::format("The trust store {} (ssl.truststore.location, ssl.truststore.password)", path),
-        store ? use_trust(context, *store) : std::unexpected(store.error()));
-  }
-
-  // On a SASL_SSL listener, only the property with the listener's prefix counts.
-  int verify_mode() const {
-    constexpr std::string_view name = "ssl.client.auth";
-    const std::string own = listener_property(listener_, name);
-    const bool has_sasl =
-        config_.listener_security_protocol_map.at(listener_) == SecurityProtocol::SaslSsl;
-    const std::string wanted = has_sasl && !config_.is_set(own) ? "none" : text(name);
-    if (wanted == "required") {
-      return SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT;
-    }
-    return wanted == "requested" ? SSL_VERIFY_PEER : SSL_VERIFY_NONE;
-  }
-
- private:
-  static Result<KeyStore> read(const std::string& path, const std::string& password,
-                               const std::string& key_password) {
-    const std::optional<std::string> bytes = TRY(read_user_bytes(path));
-    if (!bytes) {
-      return invalid_config("there is no such file");
-    }
-    return read_key_store(*bytes, password, key_password);
-  }
-
-  const BrokerConfig& config_;
-  const std::string& listener_;
-};
+  return context;
+}
 
 }  // namespace
 
 Result<std::shared_ptr<ssl_ctx_st>> make_node_tls_context(const BrokerConfig& config,
                                                           const std::string& listener,
                                                           TlsSide side) {
-  const TlsProperties properties(config, listener);
-  const bool is_client = side == TlsSide::Client;
-  std::shared_ptr<SSL_CTX> context(
-      SSL_CTX_new(is_client ? TLS_client_method() : TLS_server_method()), SSL_CTX_free);
-  const bool allows_newest = !is_client || properties.text("ssl.protocol") != "TLSv1.2";
-  TRY(properties.of(
-      "ssl.enabled.protocols",
-      choose_tls_versions(*context, properties.text("ssl.enabled.protocols"), allows_newest)));
-  TRY(properties.of(
-      "ssl.cipher.suites",
-      choose_cipher_suites(*context, split_list(properties.text("ssl.cipher.suites")))));
-  TRY(properties.load_identity(*context, side));
-  const int mode = is_client ? SSL_VERIFY_PEER : properties.verify_mode();
-  if (mode != SSL_VERIFY_NONE || !properties.text("ssl.truststore.location").empty()) {
-    TRY(properties.load_trust(*context));
+  const int mode = side == TlsSide::Client ? SSL_VERIFY_PEER : verify_mode(config, listener);
+  const auto made =
+      context_with_stores(listener_settings(config, listener), side, mode != SSL_VERIFY_NONE);
+  if (!made) {
+    return invalid_config(fmt::format("Listener {}: {}", listener, made.error().message));
+  }
+  const std::shared_ptr<SSL_CTX>& context = *made;
+  if (side == TlsSide::Server && SSL_CTX_get0_certificate(context.get()) == nullptr) {
+    return invalid_config(fmt::format(
+        "Listener {} uses TLS, and has no key. Set ssl.keystore.location and ssl.keystore.password",
+        listener));
   }
   SSL_CTX_set_verify(context.get(), mode, nullptr);
   // Connections last long, and a resumed session would outlive a changed trust store.

@@ -2,18 +2,16 @@
 // listener.name.NAME.ssl.X wins over ssl.X. Each error names the listener and the property.
 #pragma once
 
-#include <cstdint>
 #include <memory>
 #include <string>
 
 #include "broker/config/broker_config.h"
+#include "broker/credentials/tls_context.h"
 #include "protocol/result.h"
 
 struct ssl_ctx_st;
 
 namespace kafka {
-
-enum class TlsSide : uint8_t { Server, Client };
 
 Result<std::shared_ptr<ssl_ctx_st>> make_node_tls_context(const BrokerConfig& config,
                                                           const std::string& listener,

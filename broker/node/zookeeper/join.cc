@@ -225,6 +225,16 @@ class Joining {
       TRY(write_joined_marker(host_->files(), config));
     }
     TRY(format_if_empty(*host_, config, cluster_id_));
+    if (std::ranges::any_of(config.listeners, [](const Listener& listener) {
+          return listener.protocol != SecurityProtocol::Plaintext;
+        })) {
+      log_warn(join_logger,
+               "TLS and SASL do not protect this cluster from who can reach {}: ZooKeeper's port "
+               "also serves Kafka's protocol, without a login. Anybody there can add a SCRAM user, "
+               "and read stored passwords. Open it only to the brokers, or move to KRaft: "
+               "./lab modernize FILE",
+               to_string(client.server()));
+    }
     log_info(join_logger,
              "This is KRaft behind ZooKeeper's interface: broker {} joins the controller at {}, "
              "with its data in {}. ./lab modernize translates your files for Kafka 4",

@@ -201,7 +201,7 @@ SIGNED = "listener.name.signed.oauthbearer."
 @pytest.mark.parametrize(
     ("changes", "cause"),
     [
-        ({SIGNED + "sasl.oauthbearer.jwks.endpoint.url": "https://127.0.0.1/keys"}, "to file:PATH"),
+        ({SIGNED + "sasl.oauthbearer.jwks.endpoint.url": "https://127.0.0.1/keys"}, "the URL is not allowed"),
         ({SIGNED + "sasl.oauthbearer.jwks.endpoint.url": "file:/other"}, "allowed.urls=file:/other to KAFKA_OPTS"),
         ({SIGNED + "sasl.server.callback.handler.class": "my.Handler"}, "cannot load Java classes"),
         ({SIGNED + "sasl.oauthbearer.jwt.validator.class": "my.Validator"}, "cannot load Java classes"),

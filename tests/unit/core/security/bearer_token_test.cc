@@ -51,10 +51,12 @@ TEST(JsonWebKeys, OnlyStrongKeysForSignaturesAreKept) {
   };
   EXPECT_EQ(rsa(256, "").value().at(0).algorithms.size(), 3U);
   EXPECT_EQ(rsa(256, R"(,"alg":"RS384")").value().at(0).algorithms.at(0), "RS384");
-  EXPECT_FALSE(rsa(255, ""));
-  EXPECT_FALSE(rsa(256, R"(,"use":"enc")"));
-  EXPECT_FALSE(rsa(256, R"(,"alg":"PS256")"));
-  EXPECT_FALSE(parse_json_web_keys(R"({"keys":[{"kty":"EC","crv":"P-256","x":"AA","y":"AA"}]})"));
+  EXPECT_TRUE(rsa(255, "").value().empty());
+  for (const char* more : {R"(,"use":"enc")", R"(,"key_ops":["encrypt"])", R"(,"alg":"PS256")"}) {
+    EXPECT_TRUE(rsa(256, more).value().empty()) << more;
+  }
+  const char* off_the_curve = R"({"keys":[{"kty":"EC","crv":"P-256","x":"AA","y":"AA"}]})";
+  EXPECT_TRUE(parse_json_web_keys(off_the_curve).value().empty());
   EXPECT_FALSE(parse_json_web_keys("-----BEGIN PUBLIC KEY-----"));
 }
 

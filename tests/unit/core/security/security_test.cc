@@ -10,21 +10,41 @@
 namespace kafka {
 namespace {
 
+void no_warning(const std::string& sentence) {
+  ADD_FAILURE() << sentence;
+}
+
 TEST(Jaas, AModuleHasQuotedAndBareOptions) {
-  const auto module =
-      parse_jaas_module(R"(a.B Required name=x/y /* c */ pass = "a \"b\";" z='1';)");
+  const auto module = parse_jaas_module(
+      R"(a.B Required name=x.y /* c */ pass = "a \"b\";\101" z='${a}';)", no_warning);
   ASSERT_TRUE(module) << module.error().message;
-  EXPECT_EQ(*module, (JaasModule{"a.B", {{"name", "x/y"}, {"pass", "a \"b\";"}, {"z", "1"}}}));
+  EXPECT_EQ(*module, (JaasModule{"a.B", {{"name", "x.y"}, {"pass", "a \"b\";A"}, {"z", "${a}"}}}));
+}
+
+TEST(Jaas, APathWithoutQuotesIsReadWithAWarning) {
+  int warnings = 0;
+  const auto module = parse_jaas_module("a.B required name=x/y;", [&](auto&) { ++warnings; });
+  EXPECT_EQ(module.value().options.at("name"), "x/y");
+  EXPECT_EQ(warnings, 1);
+}
+
+TEST(Jaas, AFileHasSystemProperties) {
+  const auto read = [](const std::string& value) {
+    return parse_jaas_file("S { a.B required x=\"" + value + "\"; };", {{"a", "b"}}, no_warning);
+  };
+  EXPECT_EQ(read("${a}${/}c").value().at("S").at(0).options.at("x"), "b/c");
+  EXPECT_FALSE(read("${unset}"));
 }
 
 TEST(Jaas, AnErrorNamesItsLine) {
-  const auto why = [](std::string_view text) { return parse_jaas_file(text).error().message; };
-  EXPECT_EQ(why("S {\n a.B required\n x=\"open\n;};"), "line 3: expected a closing quote");
-  EXPECT_EQ(why("S {\n a.B required x=1\n};"),
+  const auto why = [](std::string_view text) {
+    return parse_jaas_file(text, {}, no_warning).error().message;
+  };
+  EXPECT_EQ(why("S {\n a.B required x=y\n};"),
             "line 3: expected an option, or ; after the last one");
   EXPECT_EQ(why("S { a.B required; }"), "line 1: expected ; after }");
   EXPECT_EQ(why("S { a.B x=1; };"), "line 1: expected the word required after the class");
-  EXPECT_FALSE(parse_jaas_module("a.B required; a.C required;"));
+  EXPECT_FALSE(parse_jaas_module("a.B required; a.C required;", no_warning));
 }
 
 TEST(PrincipalMappingRules, TheFirstWholeMatchDecides) {
@@ -38,8 +58,8 @@ TEST(PrincipalMappingRules, TheFirstWholeMatchDecides) {
 }
 
 TEST(KeyStores, OtherBytesAreRefused) {
-  EXPECT_FALSE(read_key_store("", "", ""));
-  EXPECT_FALSE(read_key_store("\xFE\xED\xFE\xED" + std::string(60, '\xFF'), "", "x"));
+  EXPECT_FALSE(read_key_store("", {"", ""}, no_warning));
+  EXPECT_FALSE(read_key_store("\xFE\xED\xFE\xED" + std::string(60, '\xFF'), {"", "x"}, no_warning));
 }
 
 // The example of RFC 7677, section 3.

@@ -1,0 +1,36 @@
+// One request by HTTP or HTTPS. It blocks, so it is not for the core thread.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <stop_token>
+#include <string>
+
+#include "protocol/result.h"
+
+struct ssl_ctx_st;
+
+namespace kafka {
+
+inline constexpr size_t http_answer_bytes_max = size_t{1} << 20U;
+
+struct HttpCall {
+  std::string url;
+  std::string headers;              // whole lines
+  std::string form;                 // to POST; empty: GET, which follows redirections
+  std::shared_ptr<ssl_ctx_st> tls;  // for https
+  int64_t connect_timeout_ms = 0;
+  int64_t read_timeout_ms = 0;  // for the whole answer
+};
+
+struct HttpAnswer {
+  unsigned status = 0;
+  std::string body;
+};
+
+// The error is the end of a sentence: NETWORK_EXCEPTION if another try may succeed.
+// The thread must block SIGPIPE.
+Result<HttpAnswer> call_http(const HttpCall& call, const std::stop_token& stop);
+
+}  // namespace kafka
