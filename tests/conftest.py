@@ -7,6 +7,8 @@ import pytest
 from support import nodes
 from support.java_tools import JavaTools
 
+os.environ["KRAFTLAB_LOG_FILE"] = ""  # all nodes share one tree, and each test keeps its nodes' output
+
 
 def pytest_addoption(parser):
     parser.addoption("--lab", help="of the tests that name a lab, only those of this one; `all`: of every lab")

@@ -185,7 +185,8 @@ def shell(command, cwd, stdin=None, path=None):
                           capture_output=True, timeout=60, env=environment)
 
 
-def test_the_commands_of_courses(moved_tree):
+def test_the_commands_of_courses(moved_tree, monkeypatch):
+    monkeypatch.delenv("KRAFTLAB_LOG_FILE")
     tree, port, controller = moved_tree
     command = f"bin/kafka-storage.sh format --standalone -t $(bin/kafka-storage.sh random-uuid) -c config/server.properties"
     assert shell(command, tree).returncode == 0
@@ -194,6 +195,7 @@ def test_the_commands_of_courses(moved_tree):
     try:
         wait_for_line(server.stdout, nodes.READY)
         run_course(tree, port, controller)
+        assert nodes.READY in (tree / "logs/server.log").read_text()
         stopped = shell("bin/kafka-server-stop.sh --node-id=1 --process-role=broker", tree)
         assert stopped.returncode == 0
         assert server.wait(30) == 0

@@ -1,7 +1,8 @@
 #!/bin/sh
 # Starts a broker or controller in the foreground:
 #   kafka-server-start.sh [-daemon] server.properties [--override property=value]*
-# -daemon starts it in the background; its output goes to logs/kafkaServer.out (or $LOG_DIR).
+# Its log also goes to logs/server.log (or $LOG_DIR), or to $KRAFTLAB_LOG_FILE; if that is empty, to no file.
+# -daemon starts it in the background; its output goes to kafkaServer.out in that folder.
 # As zookeeper-server-start.sh, it starts the controller that answers in ZooKeeper's place.
 self=$0
 case $self in */*) ;; *) [ -e "$self" ] || self=$(command -v -- "$self") ;; esac
@@ -41,9 +42,10 @@ case $1 in
 esac
 if [ "$kind" = zookeeper ]; then set -- --zookeeper "$@"; fi
 
+logs=${LOG_DIR:-$base/logs}
+export KRAFTLAB_LOG_FILE="${KRAFTLAB_LOG_FILE-$logs/server.log}"
 if [ -z "$daemon" ]; then
   exec "$base/libs/kafka-server" "$@"
 fi
-logs=${LOG_DIR:-$base/logs}
 mkdir -p "$logs" || exit 1
 nohup "$base/libs/kafka-server" "$@" >"$logs/$out" 2>&1 </dev/null &

@@ -166,6 +166,7 @@ Result<> start_broker(const Places& places) {
   const fs::path log = folder / "server.log";
   auto broker = TRY(start_daemon(
       {.arguments = {places.dist / "bin/kafka-server-start.sh", folder / "server.properties"},
+       .environment = {{"KRAFTLAB_LOG_FILE", ""}},
        .output = log,
        .lasting = true},
       folder / "pid"));

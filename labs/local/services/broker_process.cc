@@ -57,7 +57,7 @@ Result<Process> launch_broker(const fs::path& dist, const fs::path& properties,
   TRY(write_run_file(log, ""));
   return Process::start(
       {.arguments = {(dist / "bin/kafka-server-start.sh").string(), properties.string()},
-       .environment = {},
+       .environment = {{"KRAFTLAB_LOG_FILE", ""}},
        .folder = {},
        .output = log,
        .drops = points_elsewhere});
