@@ -26,6 +26,7 @@ RUN set -eu; \
     fi; \
     mkdir -p /image/opt /image/etc/kafka/secrets /image/var/lib/kafka/live /image/mnt/shared/config; \
     cp -r "$TREE" /image/opt/kafka; \
+    rm -rf /image/opt/kafka/logs; \
     cp -r compose/image /image/etc/kafka/docker; \
     chmod -R 755 /image/etc/kafka/docker
 
@@ -36,8 +37,8 @@ RUN set -eu; \
     DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
       $(awk '/^[^#]/ && $2 ~ /image/ { print $1 }' /tmp/packages.txt); \
     rm -rf /tmp/packages.txt /var/lib/apt/lists/* /var/cache/apt/* /var/log/apt /var/log/dpkg.log \
-      /var/cache/debconf/*-old /var/lib/dpkg/*-old; \
-    useradd --create-home --uid 1000 --shell /bin/bash appuser
+      /var/cache/debconf/* /var/lib/dpkg/*-old /var/lib/dpkg/info/*.symbols; \
+    useradd --create-home --uid 1000 --groups root --shell /bin/bash appuser
 COPY --from=build --chown=appuser:root /image/ /
 RUN /etc/kafka/docker/install
 
@@ -47,4 +48,5 @@ ENV KAFKA_HOME=/opt/kafka
 USER appuser
 WORKDIR /opt/kafka
 VOLUME ["/etc/kafka/secrets", "/var/lib/kafka/data", "/mnt/shared/config"]
+ENTRYPOINT ["/etc/kafka/docker/entrypoint"]
 CMD ["/etc/kafka/docker/run"]

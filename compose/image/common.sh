@@ -109,4 +109,11 @@ property() {
 # listener NAME KEY: HOST:PORT of that listener in the property KEY.
 listener() { property "$2" | tr -d ' ' | tr , '\n' | sed -n "s|^$1://||Ip"; }
 
+# The broker's, one a line.
+data_directories() {
+  directories=$(property log.dirs)
+  directories=${directories:-$(property log.dir)}
+  echo "${directories:-/tmp/kafka-logs}" | tr , '\n' | sed 's/^ *//; s/ *$//'
+}
+
 uses_zookeeper() { [ -z "$(property process.roles)" ] && [ -n "$(property zookeeper.connect)" ]; }

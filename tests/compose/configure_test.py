@@ -52,6 +52,7 @@ def configure(script, tmp_path):
         ("bitnami", {**ZOOKEEPER, "mounts": ["/bitnami"]}),
         ("wurstmeister", {**ZOOKEEPER, "KAFKA_ADVERTISED_HOST_NAME": "localhost"}),
         ("confluent", ZOOKEEPER),
+        ("obsidiandynamics", {"KAFKA_LISTENERS": "PLAINTEXT://:9092"}),
         ("confluent-zookeeper", {"ZOOKEEPER_CLIENT_PORT": "2181", "KAFKA_OPTS": "-Dx"}),
         ("bitnami-zookeeper", {"ALLOW_ANONYMOUS_LOGIN": "yes"}),
         ("wurstmeister-zookeeper", {"mounts": ["/opt/zookeeper-3.4.13/data"]}),

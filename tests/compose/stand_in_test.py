@@ -49,6 +49,10 @@ def assert_data_outlives_the_containers(stack, address):
     [
         "bitnami-defaults",
         "health-without-sh",
+        "workdir",
+        "sh-is-bash",
+        "zookeeper-with-kafka-variable",
+        pytest.param("broker-that-runs-a-tool", marks=long),
         pytest.param("bitnami-prefix", marks=long),
         pytest.param("health-nc", marks=long),
     ],
@@ -58,7 +62,7 @@ def test_a_group_reads_and_the_health_check_passes(stack, name):
 
 
 def test_the_commands_and_paths_of_the_vendors_exist(engine):
-    commands = "nc netstat ps pgrep wget cub dub zkServer.sh zkCli.sh kafka-topics kafka-topics.sh zookeeper-shell"
+    commands = "nc netstat ps pgrep wget cub dub ub zkServer.sh zkCli.sh kafka-topics kafka-topics.sh zookeeper-shell"
     paths = [arguments[0] for kind in ("entry", "link", "hook") for _, arguments in rows(kind)]
     volumes = [arguments[0] for _, arguments in rows("volume")]
     script = f"""for name in {commands}; do command -v $name >/dev/null || echo no $name; done
@@ -66,6 +70,27 @@ def test_the_commands_and_paths_of_the_vendors_exist(engine):
                  for path in {" ".join(volumes)}; do test -w $path || echo not writable: $path; done
                  nc -h 2>&1 | grep -q -- -z || echo nc has no -z"""
     assert engine.docker("run", "--rm", "--network", "none", "-u", "1001:1001", IMAGE, "sh", "-c", script).stdout == ""
+
+
+def test_relative_paths_of_every_image_lead_to_the_same_files(engine, tmp_path):
+    (tmp_path / "init.sh").write_text("echo mounted\n")
+    mounts = [f"--volume={tmp_path}/init.sh:{path}" for path in ("/my scripts/init.sh", "/home/appuser/own.sh")]
+    script = """ls bin/kafka-topics.sh config/server.properties opt/bitnami/kafka/bin/kafka-topics.sh >/dev/null &&
+                sh 'my scripts/init.sh' && sh ./own.sh"""
+    assert engine.docker("run", "--rm", "--network=none", *mounts, IMAGE, "sh", "-c", script).stdout == "mounted\n" * 2
+    engine.docker("run", "--rm", "--network=none", "--read-only", IMAGE, "./opt/kafka/bin/kafka-topics.sh", "--version")
+
+
+def test_an_image_that_bundles_zookeeper_keeps_its_data(stack):
+    assert_data_outlives_the_containers(working(stack("bundled-zookeeper")), "kafka:9092")
+
+
+def test_a_port_without_a_number_is_explained(stack):
+    running = stack("random-port")
+    running.up()
+    wait_until(lambda: "Kafka Server started" in running.logs("kafka"), "the broker starts", 60)
+    assert "Port 9092 is advertised" in running.logs("kafka")
+    assert "Kafka Server started" in running.run("kafka", "cat logs/server.log")
 
 
 def test_wurstmeister(stack):

@@ -319,3 +319,10 @@ def test_an_old_authorizer_is_replaced_so_that_the_cluster_does_not_open(tmp_pat
     made = translated(tmp_path, BASE + "      KAFKA_AUTHORIZER_CLASS_NAME: kafka.security.authorizer.AclAuthorizer\n")
     assert made.variables["KAFKA_AUTHORIZER_CLASS_NAME"] == "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
     assert "add them again with kafka-acls.sh" in made.remarks and "super.users" in made.remarks
+
+
+@pytest.mark.parametrize("name", ["broker-that-runs-a-tool", "bundled-zookeeper", "zookeeper-with-kafka-variable"])
+def test_the_broker_is_found(tmp_path, name):
+    made = translated(tmp_path, (ROOT / f"tests/compose/files/{name}.yml").read_text())
+    assert list(made.services) == ["kafka"]
+    assert (made.services["kafka"]["image"], made.variables["KAFKA_PROCESS_ROLES"]) == (IMAGE, "broker,controller")

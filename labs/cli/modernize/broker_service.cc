@@ -27,8 +27,7 @@ bool is_in_rows(std::string_view kind, std::string_view vendor, const std::strin
 
 // The broker's start in a script becomes that of apache/kafka.
 Rewritten with_todays_start(std::string_view script) {
-  std::string words(script);
-  std::ranges::replace_if(words, [](char c) { return c == '"' || c == '\''; }, ' ');
+  const std::string words = without_quotes(script);
   TextChanges changes;
   Rewritten made;
   for (const ShellWord& word : shell_words(words)) {

@@ -51,8 +51,8 @@ bool runs_broker(const Service& service, const ReadFile& read_file) {
   const Words programs = programs_in(script);
   const auto is_idle = [](const std::string& each) { return each == "sleep" || each == "tail"; };
   if (script.contains("docker/run") || script.contains("kafka-server-start") ||
-      std::ranges::any_of(shell_words(script), starts_old_broker, &ShellWord::text) ||
-      std::ranges::any_of(programs, starts_old_broker)) {
+      std::ranges::any_of(shell_words(without_quotes(script)), starts_old_broker,
+                          &ShellWord::text)) {
     return true;
   }
   return has_addresses(service) && !zookeeper_of(service).empty() &&
@@ -174,8 +174,7 @@ bool starts_old_broker(std::string_view program) {
 
 std::vector<std::pair<std::string, std::optional<std::string>>> mounted_scripts(
     const Service& service, const ReadFile& read_file) {
-  std::string script = service.script();
-  std::ranges::replace_if(script, [](char c) { return c == '"' || c == '\''; }, ' ');
+  const std::string script = without_quotes(service.script());
   const std::string folder = service.text("working_dir");
   std::vector<std::pair<std::string, std::optional<std::string>>> scripts;
   for (const ShellWord& word : shell_words(script)) {

@@ -111,6 +111,12 @@ std::string as_shell_word(const std::string& word) {
   return quoted + "'";
 }
 
+std::string without_quotes(std::string_view script) {
+  std::string words(script);
+  std::ranges::replace_if(words, [](char c) { return c == '"' || c == '\''; }, ' ');
+  return words;
+}
+
 std::vector<std::string> programs_in(std::string_view script) {
   constexpr std::array before_programs = {"if", "then", "else", "elif", "while", "until",
                                           "do", "!",    "{",    "exec", "time",  "timeout"};

@@ -25,4 +25,7 @@ std::string as_shell_word(const std::string& word);
 // The first word of each command, also of a script behind `sh -c`, without its folder.
 std::vector<std::string> programs_in(std::string_view script);
 
+// With a blank for each quote, so that the words of `bash -c "..."` are words, at their places.
+std::string without_quotes(std::string_view script);
+
 }  // namespace kraftlab

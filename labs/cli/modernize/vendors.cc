@@ -50,7 +50,7 @@ std::string last_part(const std::string& name) {
 std::vector<std::vector<std::string>> broker_rows(std::string_view kind, std::string_view vendor) {
   std::vector<std::vector<std::string>> found;
   for (const VendorRow& row : vendor_rows()) {
-    if (row.kind == kind && (row.role == "broker" || row.vendor == vendor)) {
+    if (row.kind == kind && ((row.role == "broker" && kind != "bundles") || row.vendor == vendor)) {
       found.push_back(row.arguments);
     }
   }

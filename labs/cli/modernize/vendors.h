@@ -11,7 +11,7 @@ namespace kraftlab {
 std::string_view vendor_table();
 
 // The arguments of the rows of that kind: of `vendor`, and of all vendors with the role broker,
-// because files mix their conventions.
+// because files mix their conventions. What an image bundles is its own.
 std::vector<std::vector<std::string>> broker_rows(std::string_view kind, std::string_view vendor);
 
 // "confluentinc/cp-kafka" of "docker.io/confluentinc/cp-kafka:7.5.0".
