@@ -146,8 +146,12 @@ class Session(schema_codec.Connection):
         return self.send(f"n,,\1auth=Bearer {token}\1\1", "OAUTHBEARER")
 
     def with_scram(self, user: str, password: str, bits: int = 256, extension: str = ",tokenauth=true") -> Answer:
+        assert self.call("SaslHandshake", 1, Mechanism=f"SCRAM-SHA-{bits}")["ErrorCode"] == 0
+        return self.prove(user, password, bits, extension)
+
+    def prove(self, user: str, password: str, bits: int = 256, extension: str = "") -> Answer:
         digest, first = f"sha{bits}", f"n={user},r=abc{extension}"
-        answer = self.send(f"n,,{first}", f"SCRAM-SHA-{bits}")
+        answer = self.send(f"n,,{first}")
         if answer["ErrorCode"]:
             return answer
         challenge = answer["AuthBytes"].decode()
