@@ -17,7 +17,7 @@ SEEDS = (0, 2, 7)
 
 @pytest.fixture(scope="module")
 def visitors(kafka_libs, tmp_path_factory):
-    return Visitors(Stores(tmp_path_factory.mktemp("stores")))
+    return Visitors(Stores(tmp_path_factory.mktemp("stores")), tmp_path_factory.mktemp("provider"))
 
 
 @pytest.fixture
@@ -129,7 +129,7 @@ def test_a_key_that_an_older_openssl_encrypted(admitted, stores, kind):
 
 
 def test_a_cipher_list_may_name_the_signal_for_renegotiation(admitted, stores):
-    assert admitted("SSL", usual(stores) | {"ssl.cipher.suites": SUITES[1]})["certificate anna"] == ANNA
+    assert admitted("SSL", usual(stores) | {"ssl.cipher.suites": SUITES[0]})["certificate anna"] == ANNA
 
 
 def test_javas_default_trust_store_counts(admitted, stores):

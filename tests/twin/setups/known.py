@@ -14,6 +14,7 @@ class Known(NamedTuple):
 
 JAVA_REFUSES = "^only Apache Kafka does not start: .*"
 KNOWN = (
+    Known("^another key: .*'own-broker'", "of two RSA keys in one store, Java shows either, depending on the listener"),
     Known(
         "^admits less: .*certificate md5 is 'refused' here",
         "Java says which signatures it accepts, so the client keeps an optional MD5 certificate to itself",

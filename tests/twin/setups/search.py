@@ -13,7 +13,7 @@ from twin.search import cannot_run, positive
 from twin.setups.generate import generate
 from twin.setups.known import entry_for
 from twin.setups.stores import Stores
-from twin.setups.visitors import REFUSED, Visitors
+from twin.setups.visitors import REFUSED, SERVED, Visitors
 
 
 def reference(visitors, setup, folder):
@@ -24,13 +24,19 @@ def reference(visitors, setup, folder):
     return json.loads(file.read_text())
 
 
+def kind_of(key, ours, theirs):
+    if key.endswith(SERVED) and REFUSED not in (ours, theirs):
+        return "another key"
+    return "admits less" if ours == REFUSED else "ADMITS MORE"
+
+
 def differences(ours, theirs):
     """A line for each."""
     if "failure" in ours or "failure" in theirs:
         both = (("kraftlab", ours, theirs), ("Apache Kafka", theirs, ours))
         return [f"only {name} does not start: {one['failure']}" for name, one, other in both if "failure" not in other]
     return [
-        f"{'ADMITS MORE' if ours.get(key, REFUSED) != REFUSED else 'admits less'}: {key} is {ours.get(key)!r} "
+        f"{kind_of(key, ours.get(key, REFUSED), theirs.get(key, REFUSED))}: {key} is {ours.get(key)!r} "
         f"here, and {theirs.get(key)!r} on Apache Kafka"
         for key in ours | theirs
         if ours.get(key) != theirs.get(key)
@@ -39,7 +45,7 @@ def differences(ours, theirs):
 
 def search(seeds, folder, kind=nodes.Kraftlab, kept=None):
     """Prints the differences that are not listed, and returns the seeds that have one."""
-    visitors = Visitors(Stores(kept or folder / "stores"))
+    visitors = Visitors(Stores(kept or folder / "stores"), folder)
     counts, failures = collections.Counter(), []
     for seed in seeds:
         setup = generate(seed, visitors.stores)

@@ -14,6 +14,7 @@ from twin.setups.certificates import CLIENTS
 from twin.setups.generate import SECRETS, SYSTEM_PROPERTY
 
 REFUSED = "refused"
+SERVED = "the broker's certificate"
 VERSIONS = (ssl.TLSVersion.TLSv1_2, ssl.TLSVersion.TLSv1_3)
 
 
@@ -65,12 +66,9 @@ def node_with(kind, setup, folder, provider):
 
 
 class Visitors:
-    def __init__(self, stores):
-        self.stores, self.schemas = stores, schema_codec.load(nodes.libs())
-
-    @functools.cached_property
-    def provider(self):
-        return Provider(self.stores.folder)
+    def __init__(self, stores, folder):
+        folder.mkdir(parents=True, exist_ok=True)
+        self.stores, self.provider, self.schemas = stores, Provider(folder), schema_codec.load(nodes.libs())
 
     @functools.cache  # noqa: B019  one lives as long as its search
     def context(self, client=None, version=None):
@@ -117,7 +115,7 @@ class Visitors:
             session.file.close()
             session.socket = self.context().wrap_socket(session.socket)
             return self.stores.name_of(session.socket.getpeercert(binary_form=True))
-        return None
+        return REFUSED
 
     def logins(self, setup):
         for user, spelling in setup.passwords.items():
@@ -142,7 +140,7 @@ class Visitors:
             for number, client in enumerate(CLIENTS):
                 version = VERSIONS[number % 2] if number % 3 else None
                 yield f"certificate {client}", self.visit(port, self.context(client, version), known)
-            yield "the broker's certificate", self.served(port)
+            yield SERVED, self.served(port)
 
     def observe(self, kind, setup, folder):
         """What each client is, by listener; or why the node does not start."""
