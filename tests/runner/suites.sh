@@ -126,8 +126,10 @@ run_suites() {
     heading "the suites in Python: ${suites[*]}"
     run_parallel_tests pytest "${suites[@]}" --ignore=labs/solutions_test.py --ignore-glob='console/*'
     # Not beside Docker: Chromium drops its requests whenever the machine gains or loses a network.
-    heading "the console in a browser"
-    run_parallel_tests console console
+    if [[ " ${suites[*]} " == *" console "* ]]; then
+      heading "the console in a browser"
+      run_parallel_tests console console
+    fi
     if ((!long)); then grade_solutions; fi
   fi
   if [[ -n $fuzzers ]]; then await_fuzzers; fi
