@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <optional>
 
-#include "broker/base/text.h"
 #include "protocol/wire.h"
 
 namespace kafka {
@@ -213,7 +212,7 @@ Result<std::vector<Property>> decode_properties(const UserText& file, const Warn
 ConfigMap to_config_map(const std::vector<Property>& properties) {
   ConfigMap map;
   for (const Property& property : properties) {
-    map.insert_or_assign(property.key, trim(property.value));
+    map.insert_or_assign(property.key, property.value);
   }
   return map;
 }
@@ -224,7 +223,7 @@ Result<Property> parse_override(std::string_view text) {
     return fail(ErrorCode::InvalidConfig,
                 fmt::format("--override {} is not of the form key=value", text));
   }
-  return Property{std::string(text.substr(0, equals)), std::string(trim(text.substr(equals + 1)))};
+  return Property{std::string(text.substr(0, equals)), std::string(text.substr(equals + 1))};
 }
 
 std::map<std::string, std::string> variables_of(const char* const* environment) {
@@ -258,7 +257,7 @@ ConfigMap properties_from_environment(const std::map<std::string, std::string>& 
         rest.remove_prefix(underscores);
       }
     }
-    properties.insert_or_assign(std::move(key), trim(value));
+    properties.insert_or_assign(std::move(key), value);
   }
   return properties;
 }

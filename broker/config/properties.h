@@ -33,7 +33,7 @@ Result<std::vector<Property>> parse_properties(std::string_view text);
 // here, unless it decides who logs in with which rights: then it is Java's, with a warning.
 Result<std::vector<Property>> decode_properties(const UserText& file, const Warn& warn);
 
-// Last one wins, and blanks around a value do not count, as in Kafka.
+// Last one wins. Blanks after a value stay: DescribeConfigs shows them, and its readers drop them.
 ConfigMap to_config_map(const std::vector<Property>& properties);
 
 // key=value of --override; INVALID_CONFIG without a '='.

@@ -19,6 +19,7 @@
 #include <iterator>
 #include <optional>
 
+#include "broker/base/text.h"
 #include "broker/client/common/text.h"
 #include "broker/config/properties.h"
 #include "broker/io/user_file.h"
@@ -89,7 +90,7 @@ std::optional<std::string> property_of(const Server& server, std::string_view ke
     if (const auto parsed = parse_properties((*file)->text)) {
       const ConfigMap map = to_config_map(*parsed);
       if (const auto found = map.find(key); found != map.end()) {
-        value = found->second;
+        value = std::string(trim(found->second));
       }
     }
   }

@@ -104,7 +104,7 @@ Result<> check_no_sasl_classes(const BrokerConfig& config) {
     for (const auto& [name, value] : *layer) {
       if (name.contains("sasl.") && !is_bearer_handler_property(config, name) &&
           (name.ends_with(".handler.class") || name.ends_with(".login.class")) &&
-          !is_default_sasl_class(value)) {
+          !is_default_sasl_class(trim(value))) {
         return invalid_config(fmt::format(
             "{}={} is not supported: this broker cannot load Java classes. Remove it. The handlers "
             "of OAUTHBEARER need the prefix listener.name.LISTENER.oauthbearer.",

@@ -99,6 +99,13 @@ std::unexpected<Error> in_zookeepers_terms(Error error) {
   return std::unexpected(std::move(error));
 }
 
+ConfigMap trimmed(ConfigMap properties) {
+  for (auto& [name, value] : properties) {
+    value = std::string(trim(value));
+  }
+  return properties;
+}
+
 class Joining {
  public:
   Joining(const ConfigMap& given, const ConfigMap& from_variables)
@@ -302,7 +309,8 @@ class Joining {
 
 }  // namespace
 
-Result<std::unique_ptr<Node>> start_zookeeper(const ConfigMap& zookeeper_properties) {
+Result<std::unique_ptr<Node>> start_zookeeper(const ConfigMap& as_written) {
+  const ConfigMap zookeeper_properties = trimmed(as_written);
   const auto server = TRY(zookeeper::read_server_properties(zookeeper_properties));
   auto parsed = TRY(parse_broker_config(server.controller));
   std::unique_ptr<Host> host = real_host();
@@ -327,7 +335,8 @@ Result<std::unique_ptr<Node>> start_zookeeper(const ConfigMap& zookeeper_propert
   return node;
 }
 
-Result<ConfigMap> join_zookeeper(const ConfigMap& properties, const ConfigMap& from_variables) {
+Result<ConfigMap> join_zookeeper(const ConfigMap& as_written, const ConfigMap& from_variables) {
+  const ConfigMap properties = trimmed(as_written);
   switch (zookeeper::use_of_zookeeper(properties)) {
     case zookeeper::Use::Required:
       return Joining(properties, from_variables).join();
@@ -336,7 +345,7 @@ Result<ConfigMap> join_zookeeper(const ConfigMap& properties, const ConfigMap& f
     case zookeeper::Use::None:
       break;
   }
-  return properties;
+  return as_written;
 }
 
 }  // namespace kafka

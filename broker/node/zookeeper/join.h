@@ -19,10 +19,10 @@ namespace kafka {
 
 class Node;
 
-Result<std::unique_ptr<Node>> start_zookeeper(const ConfigMap& zookeeper_properties);
+Result<std::unique_ptr<Node>> start_zookeeper(const ConfigMap& as_written);
 
 // The properties to start with: those of a broker that has joined, or the given ones.
 // `from_variables` is for messages, as in parse_broker_config().
-Result<ConfigMap> join_zookeeper(const ConfigMap& properties, const ConfigMap& from_variables);
+Result<ConfigMap> join_zookeeper(const ConfigMap& as_written, const ConfigMap& from_variables);
 
 }  // namespace kafka

@@ -44,8 +44,8 @@ TEST(Properties, EveryLineEndIsKnown) {
             (ConfigMap{{"a", "1"}, {"b", "2"}, {"c", "3"}, {"d", "4"}}));
 }
 
-TEST(Properties, BlanksAfterAValueDoNotCount) {
-  EXPECT_EQ(parsed("a=1  \n"), (ConfigMap{{"a", "1"}}));
+TEST(Properties, BlanksAfterAValueBelongToIt) {
+  EXPECT_EQ(parsed("a=1  \n"), (ConfigMap{{"a", "1  "}}));
 }
 
 TEST(Properties, TheLastOfTwoLinesWins) {
