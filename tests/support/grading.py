@@ -96,11 +96,11 @@ def kraftlab(state, *arguments, timeout=180):
         )
 
 
-def grade(state, lab, folder, seed=None, cache=None):
+def grade(state, lab, folder, seed=None, cache=None, timeout=180):
     if cache is not None and not (state / "compiled").exists():
         (state / "compiled").symlink_to(cache)
     extra = ["--seed", str(seed)] if seed is not None else []
-    done = kraftlab(state, "grade", lab, "--json", "--solution", str(folder), *extra)
+    done = kraftlab(state, "grade", lab, "--json", "--solution", str(folder), *extra, timeout=timeout)
     assert done.stdout, done.stderr
     return done.returncode, json.loads(done.stdout)
 

@@ -93,6 +93,7 @@ std::string to_json(const RunEnd& end) {
   return nlohmann::json{{"version", 2},
                         {"exit_code", end.exit_code},
                         {"timed_out", end.timed_out},
+                        {"was_advancing", end.was_advancing},
                         {"duration_ms", end.duration_ms},
                         {"began_us", end.began_us},
                         {"outcome", end.outcome},
@@ -143,6 +144,7 @@ Result<RunEnd> parse_run_end(std::string_view json) {
     end.timed_out = object.at("timed_out").get<bool>();
     end.duration_ms = object.at("duration_ms").get<int64_t>();
     end.began_us = object.value("began_us", end.began_us);
+    end.was_advancing = object.value("was_advancing", false);
     end.outcome = object.value("outcome", "");
     end.client = object.value("client", "");
     for (const auto& start : object.value("starts", nlohmann::json::array())) {

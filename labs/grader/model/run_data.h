@@ -106,6 +106,7 @@ struct RunEnd {
   std::vector<Start> starts;
   std::string outcome;  // of the verdict that the run got: "PASS"; empty: not recorded
   std::string client;   // that the program's files name (language/client.h); empty: none
+  bool was_advancing = false;  // when the time limit ended it, and no failure was certain
 };
 
 std::string to_json(const RunData& data);

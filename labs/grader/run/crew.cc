@@ -78,9 +78,8 @@ class Crew {
       }
       TRY(programs_.start(act));
     }
-    const Deadline deadline = began_ + seconds(plan_.program.time_limit_s);
     while (why_over_ == nullptr) {
-      wait(deadline);
+      wait();
       TRY(look());
       for (const Fired& fired : watch_.take_fired()) {
         TRY(obey(fired));
@@ -89,7 +88,7 @@ class Crew {
       if (!more) {
         break;
       }
-      why_over_ = steady_clock::now() >= deadline ? &Start::timed_out : why_over_;
+      why_over_ = steady_clock::now() >= deadline() ? &Start::timed_out : why_over_;
     }
     return finish();
   }
@@ -97,6 +96,10 @@ class Crew {
  private:
   using Member = Programs::Member;
   using Members = std::vector<size_t>;
+
+  Deadline deadline() const {
+    return began_ + seconds(plan_.program.time_limit_s) + milliseconds(monitor_.start_up_ms());
+  }
 
   Members running(const std::function<bool(const Member&)>& is_meant) const {
     Members found;
@@ -272,7 +275,7 @@ class Crew {
       return false;
     }
     const std::chrono::microseconds wait_left(dead_sessions_end_us(model) - realtime_us());
-    const auto time_left = began_ + seconds(plan_.program.time_limit_s) - steady_clock::now();
+    const auto time_left = deadline() - steady_clock::now();
     return wait_left < -limit || wait_left > time_left;
   }
 
@@ -288,14 +291,14 @@ class Crew {
     return outcome != Outcome::Inconclusive && now - outcome_since_ >= margin;
   }
 
-  void wait(Deadline deadline) {
+  void wait() {
     std::vector<pollfd> ready = {{.fd = watch_.fd(), .events = POLLIN, .revents = 0}};
     for (const Member& member : programs_.members()) {
       if (!member.ended) {
         ready.push_back({.fd = member.process.pidfd(), .events = POLLIN, .revents = 0});
       }
     }
-    const auto left = std::chrono::duration_cast<milliseconds>(deadline - steady_clock::now());
+    const auto left = std::chrono::duration_cast<milliseconds>(deadline() - steady_clock::now());
     poll(ready.data(), ready.size(),
          static_cast<int>(std::clamp(left, milliseconds(0), look_interval).count()));
   }
@@ -303,6 +306,8 @@ class Crew {
   Result<RunEnd> finish() {
     RunEnd end;
     end.duration_ms = milliseconds_since(began_);
+    end.was_advancing =
+        why_over_ == &Start::timed_out && outcome_ != Outcome::Fail && monitor_.advances();
     TRY(programs_.stop_all(why_over_ != nullptr ? why_over_ : &Start::stopped));
     for (const Member& member : programs_.members()) {
       end.starts.push_back(member.start);

@@ -19,6 +19,7 @@
 //
 // The run ends when every program has ended (and no cue came for a while), when the verdict is
 // certain, when the programs have made no progress for `idle_limit_s`, or at the time limit.
+// The time that a program takes to start counts for neither (run_monitor.h).
 #pragma once
 
 #include <chrono>

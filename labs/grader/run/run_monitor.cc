@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 #include "broker/evidence/crashes.h"
 
@@ -10,6 +11,17 @@ namespace {
 
 constexpr int64_t first_reminder_ms = 3'000;
 constexpr int64_t reminder_interval_ms = 10'000;
+constexpr int64_t start_up_ms_max = 30'000;  // of one start; the rest counts for the time limit
+constexpr int64_t recent_ms = 3'000;
+
+// A request whose process was not found may be that of any program that ran then.
+bool has_request(const Model& model, size_t incarnation) {
+  return std::ranges::any_of(model.requests, [&](const Fact& request) {
+    return request.by_program() &&
+           request.arrived_us > model.incarnations[incarnation].started_us &&
+           (request.incarnation < 0 || std::cmp_equal(request.incarnation, incarnation));
+  });
+}
 
 // A number that grows with each step forward. A repeated fetch or commit is none.
 size_t steps_of(const Model& model) {
@@ -23,9 +35,9 @@ size_t steps_of(const Model& model) {
   for (const Commit& commit : model.commits) {
     commits.emplace(commit.topic, commit.partition, commit.offset);
   }
-  std::set<int> connected;
-  for (const Fact& request : model.requests) {
-    connected.insert(request.incarnation);
+  size_t connected = 0;
+  for (size_t at = 0; at < model.incarnations.size(); ++at) {
+    connected += has_request(model, at) ? 1 : 0;
   }
   std::set<std::string_view> deeds;
   for (const Deed& deed : model.deeds) {
@@ -33,7 +45,7 @@ size_t steps_of(const Model& model) {
   }
   const auto appended =
       std::ranges::count_if(model.records, [](const Record& record) { return record.offset >= 0; });
-  return deliveries.size() + commits.size() + connected.size() + static_cast<size_t>(appended) +
+  return deliveries.size() + commits.size() + connected + static_cast<size_t>(appended) +
          model.changes.size() + deeds.size();
 }
 
@@ -44,17 +56,29 @@ Message crash_line(const kafka::CrashNote& crash) {
 
 }  // namespace
 
+bool RunMonitor::advances() const {
+  return has_request_ && looked_ms_ - progress_ms_ < recent_ms;
+}
+
 std::vector<Message> RunMonitor::look(const Model& model, const Message& awaited, int64_t now_ms) {
   if (const size_t steps = steps_of(model); steps != steps_) {
     steps_ = steps;
     progress_ms_ = now_ms;
     next_reminder_ms_ = now_ms + first_reminder_ms;
   }
-  const bool is_starting =
-      !model.incarnations.empty() && model.incarnations.back().ended_us == INT64_MAX &&
-      std::ranges::none_of(model.requests, [&](const Fact& request) {
-        return request.by_program() && request.arrived_us > model.incarnations.back().started_us;
-      });
+  started_ms_.resize(model.incarnations.size(), looked_ms_);
+  bool is_starting = false;
+  int64_t excused_until_ms = looked_ms_;
+  for (size_t at = 0; at < model.incarnations.size(); ++at) {
+    if (has_request(model, at)) {
+      has_request_ = true;
+    } else if (model.incarnations[at].ended_us == INT64_MAX) {
+      is_starting = true;
+      excused_until_ms = std::max(excused_until_ms, started_ms_[at] + start_up_ms_max);
+    }
+  }
+  start_up_ms_ += std::min(now_ms, excused_until_ms) - looked_ms_;
+  looked_ms_ = now_ms;
   idle_ms_ = is_starting ? 0 : now_ms - progress_ms_;
 
   std::vector<Message> lines;
@@ -72,7 +96,8 @@ std::vector<Message> RunMonitor::look(const Model& model, const Message& awaited
   }
   if (now_ms >= std::max(next_reminder_ms_, first_reminder_ms)) {
     next_reminder_ms_ = now_ms + reminder_interval_ms;
-    lines.push_back(msg("{} of {} s; waiting for: {}", now_ms / 1000, time_limit_s_,
+    lines.push_back(msg("{} of {} s; waiting for: {}", now_ms / 1000,
+                        time_limit_s_ + start_up_ms() / 1000,
                         is_starting       ? msg("the program's first request")
                         : awaited.empty() ? msg("the end of the program")
                                           : awaited));

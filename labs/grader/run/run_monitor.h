@@ -24,11 +24,22 @@ class RunMonitor {
   // 0 while a program that has just started may still be compiling.
   int64_t idle_ms() const { return idle_ms_; }
 
+  // What the programs' starts took, each up to its first request: the time limit is so much later.
+  // 0 until one of them has sent a request.
+  int64_t start_up_ms() const { return has_request_ ? start_up_ms_ : 0; }
+
+  // The programs have made a step a moment ago.
+  bool advances() const;
+
  private:
   int time_limit_s_;
   size_t steps_ = 0;
   int64_t progress_ms_ = 0;
   int64_t idle_ms_ = 0;
+  int64_t looked_ms_ = 0;
+  int64_t start_up_ms_ = 0;
+  bool has_request_ = false;
+  std::vector<int64_t> started_ms_;  // by incarnation
   int64_t next_reminder_ms_ = 0;
   std::set<std::string> announced_;  // faults
 };

@@ -55,6 +55,18 @@ void note_cut_request(const History& history, Verdict& verdict) {
   }
 }
 
+// What is missing might have come a moment later.
+void note_slow_run(const History& history, Verdict& verdict) {
+  if (verdict.outcome == Outcome::Fail && history.end->was_advancing) {
+    verdict.outcome = Outcome::Inconclusive;
+    verdict.trouble =
+        msg("the program was still making progress at the time limit. Either this machine is too "
+            "busy, or the program waits longer than it must");
+    verdict.is_of_time = true;
+    verdict.findings.clear();
+  }
+}
+
 // A program that the machine could not start has broken no rule.
 void note_failed_start(const History& history, Verdict& verdict) {
   for (const Deed& deed : history.deeds) {
@@ -193,6 +205,7 @@ Verdict judge(const History& history, std::string run_id) {
     verdict.program = odd.text;
     verdict.crashed = odd.is_crash;
     note_unfired_fault(history, verdict);
+    note_slow_run(history, verdict);
     note_cut_request(history, verdict);
     note_failed_start(history, verdict);
   }

@@ -127,6 +127,9 @@ Message next_after_inconclusive(const Verdict& verdict) {
     return msg("./lab grade {} makes a new run; a lab that you have passed stays passed",
                verdict.lab);
   }
+  if (verdict.is_of_time) {
+    return msg("close other programs, shorten your program's pauses, then grade again");
+  }
   if (verdict.is_of_machine) {
     return msg("this is a problem of this machine, not of your solution; fix it, then grade again");
   }

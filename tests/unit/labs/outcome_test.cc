@@ -107,8 +107,22 @@ TEST_F(ClosedOutcome, TheMonitorAnnouncesFaultsAndWhatItWaitsFor) {
   EXPECT_TRUE(look(5000).ends_with("Errors from your client are expected now"));
   commit("p", "in", 0, 5);
   EXPECT_EQ(look(6000), "");
-  EXPECT_EQ(look(8000), "8 of 60 s; waiting for: a record");
+  EXPECT_EQ(look(8000), "8 of 64 s; waiting for: a record");
   EXPECT_EQ(monitor.idle_ms(), 3000);
+}
+
+TEST_F(ClosedOutcome, OneProgramsRequestDoesNotEndTheStartOfAnother) {
+  RunMonitor monitor(60);
+  history_.run.acts = {{{"CLIENT_ID", "slow"}}, {{"CLIENT_ID", "quick"}}};
+  program(1, ProgramState::Is::Started);
+  program(2, ProgramState::Is::Started);
+  commit("quick", "in", 0, 5).sequence = 0;
+  for (const int64_t now_ms : {0, 20'000, 50'000}) {
+    monitor.look(model_of(history_), {}, now_ms);
+    EXPECT_EQ(monitor.idle_ms(), 0);
+    EXPECT_EQ(monitor.start_up_ms(), std::min<int64_t>(now_ms, 30'000));
+    EXPECT_EQ(monitor.advances(), now_ms == 0);
+  }
 }
 
 TEST(HelpForAClient, OnlyTermsAreSpelledAnew) {
