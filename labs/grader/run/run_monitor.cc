@@ -23,6 +23,13 @@ bool has_request(const Model& model, size_t incarnation) {
   });
 }
 
+// One that is meant to fail may never get to a request, so the next start ends the wait for it.
+bool is_awaited(const Model& model, size_t incarnation) {
+  const Incarnation& one = model.incarnations[incarnation];
+  return one.ended_us == INT64_MAX &&
+         (&one == &model.incarnations.back() || !model.run.expects_errors_of(one.program - 1));
+}
+
 // A number that grows with each step forward. A repeated fetch or commit is none.
 size_t steps_of(const Model& model) {
   std::set<std::tuple<int, std::string_view, int32_t, int64_t>> deliveries;
@@ -72,7 +79,7 @@ std::vector<Message> RunMonitor::look(const Model& model, const Message& awaited
   for (size_t at = 0; at < model.incarnations.size(); ++at) {
     if (has_request(model, at)) {
       has_request_ = true;
-    } else if (model.incarnations[at].ended_us == INT64_MAX) {
+    } else if (is_awaited(model, at)) {
       is_starting = true;
       excused_until_ms = std::max(excused_until_ms, started_ms_[at] + start_up_ms_max);
     }

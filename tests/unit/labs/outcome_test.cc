@@ -123,6 +123,9 @@ TEST_F(ClosedOutcome, OneProgramsRequestDoesNotEndTheStartOfAnother) {
     EXPECT_EQ(monitor.start_up_ms(), std::min<int64_t>(now_ms, 30'000));
     EXPECT_EQ(monitor.advances(), now_ms == 0);
   }
+  history_.run.expected_errors = {1};
+  monitor.look(model_of(history_), {}, 60'000);
+  EXPECT_EQ(monitor.idle_ms(), 60'000);
 }
 
 TEST(HelpForAClient, OnlyTermsAreSpelledAnew) {
