@@ -49,7 +49,7 @@ void forward_signal(int signal, siginfo_t* info, void* /*context*/) {
 }
 
 void forward_signals() {
-  for (const int signal : {SIGINT, SIGTERM, SIGHUP}) {
+  for (const int signal : ending_signals) {
     struct sigaction action{};
     sigaction(signal, nullptr, &action);
     if (action.sa_handler != SIG_IGN) {
@@ -70,8 +70,10 @@ Result<Process> start_in_foreground(std::vector<std::string> words) {
   }
   arguments.push_back(nullptr);
   const pid_t parent = getpid();
+  const HeldEndings held;  // the command may be running long before fork returns here
   const pid_t child = fork();
   if (child == 0) {
+    release_endings_in_child();
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     if (getppid() == parent) {
       execvp(arguments[0], arguments.data());

@@ -54,7 +54,6 @@ std::vector<char*> as_argv(std::vector<std::string>& strings) {
 
 // Ctrl-C reaches the terminal's foreground group only, and each program here is a group of its own:
 // who ends us ends them as well.
-constexpr std::array ending_signals = {SIGINT, SIGTERM, SIGHUP};
 constexpr size_t groups_max = 64;
 std::array<std::atomic<pid_t>, groups_max> groups;
 
@@ -68,13 +67,13 @@ void end_with_groups(int signal) {
   raise(signal);  // taken when this handler returns
 }
 
-sigset_t endings() {
+void mask_endings(int how) {
   sigset_t set;
   sigemptyset(&set);
   for (const int signal : ending_signals) {
     sigaddset(&set, signal);
   }
-  return set;
+  sigprocmask(how, &set, nullptr);
 }
 
 void handle_endings() {
@@ -106,15 +105,7 @@ void end_with(pid_t parent) {
 }
 
 void become(char* const* argv, char* const* envp, const Command& command, int output) {
-  for (const int signal : ending_signals) {
-    struct sigaction before{};
-    sigaction(signal, nullptr, &before);
-    if (before.sa_handler != SIG_IGN) {
-      ::signal(signal, SIG_DFL);
-    }
-  }
-  const sigset_t set = endings();
-  sigprocmask(SIG_UNBLOCK, &set, nullptr);
+  release_endings_in_child();
   if (output >= 0) {
     dup2(output, STDOUT_FILENO);
     dup2(command.shares_stderr ? STDERR_FILENO : output, STDERR_FILENO);
@@ -129,6 +120,21 @@ void become(char* const* argv, char* const* envp, const Command& command, int ou
 }
 
 }  // namespace
+
+HeldEndings::HeldEndings() { mask_endings(SIG_BLOCK); }
+
+HeldEndings::~HeldEndings() { mask_endings(SIG_UNBLOCK); }
+
+void release_endings_in_child() {
+  for (const int signal : ending_signals) {
+    struct sigaction before{};
+    sigaction(signal, nullptr, &before);
+    if (before.sa_handler != SIG_IGN) {
+      ::signal(signal, SIG_DFL);
+    }
+  }
+  mask_endings(SIG_UNBLOCK);
+}
 
 Result<Process> Process::start(const Command& command) {
   std::vector<std::string> arguments = command.arguments;
@@ -145,8 +151,7 @@ Result<Process> Process::start(const Command& command) {
     }
   }
   handle_endings();
-  const sigset_t set = endings();
-  sigprocmask(SIG_BLOCK, &set, nullptr);  // until the group is known
+  const HeldEndings held;  // until the group is known
   const pid_t parent = getpid();
   const pid_t pid = fork();
   if (pid == 0) {
@@ -157,7 +162,6 @@ Result<Process> Process::start(const Command& command) {
     setpgid(pid, pid);
     replace_group(0, pid);
   }
-  sigprocmask(SIG_UNBLOCK, &set, nullptr);
   if (output >= 0) {
     close(output);
   }

@@ -9,7 +9,9 @@
 
 #include <sys/types.h>
 
+#include <array>
 #include <chrono>
+#include <csignal>
 #include <cstdint>
 #include <filesystem>
 #include <map>
@@ -35,6 +37,20 @@ struct Command {
   int input = -1;                                  // the descriptor of its stdin; -1: empty
   bool (*drops)(std::string_view name) = nullptr;  // which of our variables it does not inherit
 };
+
+constexpr std::array ending_signals = {SIGINT, SIGTERM, SIGHUP};
+
+// Keeps those signals pending while it lives: from a fork until their handler knows the child.
+class HeldEndings {
+ public:
+  HeldEndings();
+  HeldEndings(const HeldEndings&) = delete;
+  HeldEndings& operator=(const HeldEndings&) = delete;
+  ~HeldEndings();
+};
+
+// Between that fork and exec: the signals have their default effect again, unless they are ignored.
+void release_endings_in_child();
 
 class Process {
  public:
