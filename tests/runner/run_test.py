@@ -95,6 +95,15 @@ def test_a_timing_test_runs_last_and_is_named_if_it_needs_a_second_try(project):
     assert summary.endswith("\n4 passed, 0 failed, 0 skipped\n")
 
 
+def test_a_timing_test_waits_for_the_linters(project):
+    project.python_tests("@pytest.mark.timing\ndef test_alone(): assert Path('../linted').exists()\n")
+    project.write("tests/clients/other_test.py", "def test_other(): open('../tested', 'w').close()")
+    linter = "until [ -e tested ]; do sleep 0.1; done; sleep 5; touch linted"
+    with subprocess.Popen(["flock", "--shared", ".lab/lint.running", "sh", "-c", linter], cwd=project.root):
+        status, summary = project.run("--all")
+    assert status == 0 and "SECOND TRY" not in summary
+
+
 @pytest.mark.parametrize("second_try", ["assert False", "pytest.skip('no')", "os._exit(0)"])
 def test_a_timing_test_must_pass_its_second_try(second_try, project):
     project.python_tests(f"@pytest.mark.timing{FAILS_ONCE}    {second_try}")

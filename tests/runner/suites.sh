@@ -89,6 +89,7 @@ run_parallel_tests() {
 
 # run_timing_tests SUITE...
 run_timing_tests() {
+  flock "$state/lint.running" true  # even at idle priority, a linter beside them causes pauses of 100 ms
   heading "alone: the tests that depend on the machine's speed"
   local first=$reports/timing.xml second=$reports/timing-again.xml status
   pytest_to "$first" --durations=5 -m timing "$@"
