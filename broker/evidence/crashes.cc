@@ -80,10 +80,18 @@ std::optional<CrashNote> crash_in(std::string_view recorded_fault) {
   return std::nullopt;
 }
 
+std::string to_string(const Rejection& rejection) {
+  return fmt::format("{}: {}", rejection.fault->text, rejection.step);
+}
+
+bool is_rejection(std::string_view recorded_fault) {
+  return recorded_fault.starts_with("reject ");
+}
+
 BoundaryCrashes::BoundaryCrashes(const FaultPlan& plan) : plan_(plan) {
   for (const Fault& fault : plan.faults()) {
-    if (fault.action == FaultAction::Crash) {
-      progress_.push_back({.fault = &fault});
+    if (fault.is_at_boundaries()) {
+      (fault.action == FaultAction::Crash ? progress_ : rejections_).push_back({.fault = &fault});
     }
   }
 }
@@ -106,6 +114,24 @@ void BoundaryCrashes::count_records(const RequestFrame& request) {
           record_count(partition.records.bytes);
     }
   }
+}
+
+std::set<std::pair<std::string, std::string>> BoundaryCrashes::values_in(
+    const RequestFrame& request) const {
+  std::set<std::pair<std::string, std::string>> values;
+  const auto produce = rejections_.empty() ? ProduceRequest{} : request_as<ProduceRequest>(request);
+  for (const auto& topic : produce.topic_data) {
+    for (const auto& partition : topic.partition_data) {
+      // What cannot be read has no values: the handler refuses it.
+      (void)for_each_record(partition.records.bytes, [&](const RecordView& record) {
+        if (!produce.transactional_id && record.value) {
+          values.emplace(plan_.topic_named(topic.name, topic.topic_id),
+                         std::string(record.value->begin(), record.value->end()));
+        }
+      });
+    }
+  }
+  return values;
 }
 
 bool BoundaryCrashes::has_begun(const Fault& fault) const {
@@ -181,6 +207,7 @@ std::optional<CrashNote> BoundaryCrashes::at_request(uint64_t connection, uint64
         return note;
       }
       unanswered_[{connection, sequence}] = note;
+      handled_.merge(values_in(request));
       return std::nullopt;
     }
   }
@@ -188,6 +215,33 @@ std::optional<CrashNote> BoundaryCrashes::at_request(uint64_t connection, uint64
   if (key == ApiKey::Fetch || key == ApiKey::ShareFetch) {
     fetches_[{connection, sequence}] = request.header;
   }
+  return std::nullopt;
+}
+
+std::optional<Rejection> BoundaryCrashes::rejection_of(uint64_t connection,
+                                                       const RequestFrame& request) {
+  const auto key = static_cast<ApiKey>(request.header.api_key);
+  if (has_crashed(connection) || key == ApiKey::ShareFetch || key == ApiKey::ShareAcknowledge) {
+    return std::nullopt;
+  }
+  auto values = values_in(request);
+  if (!values.empty() && std::ranges::includes(handled_, values)) {
+    return std::nullopt;
+  }
+  for (Progress& progress : rejections_) {
+    for (const std::string& step : steps_in(request, progress)) {
+      auto& [program, count] = progress.rejected[step];
+      if (count == 0 || crashed_.contains(program)) {
+        program = program_of(connection);
+        count = 0;
+      }
+      if (has_begun(*progress.fault) && program == program_of(connection) &&
+          count < progress.fault->times) {
+        return Rejection{progress.fault, step, ++count == 1};
+      }
+    }
+  }
+  handled_.merge(values);
   return std::nullopt;
 }
 

@@ -1,6 +1,8 @@
-// BoundaryCrashes: finds the moments at which a program must crash, for the fault `crash`.
+// BoundaryCrashes: finds the moments at which a program must crash or get an error, for the faults
+// `crash` and `reject`.
 //
 //   crash [NAME=VALUE] [reading TOPIC,...] [writing TOPIC,...] [from record N of TOPIC]
+//   reject THE SAME [times N] [after MS ms]
 //   crash WORKER=mail reading invoices writing mails from record 9 of orders
 //
 // A program's cycle consists of steps, and its requests show which steps it has:
@@ -20,6 +22,14 @@
 //
 // The broker kills nobody. It records "PLAN: before Produce mails", and the grader kills and restarts
 // the program (labs/grader/run/crew.h). NAME=VALUE is a variable that tells it which programs are meant.
+//
+// A crash shows a wrong order of steps. `reject` shows what a program does that stays alive: each
+// Produce, commit and EndTxn step is not handled once, and gets POLICY_VIOLATION. With `after`, that
+// answer is late, so a program that waits only for a while goes on without it. With `times`, the
+// program's next tries fail, too, and at once. The broker records "PLAN: Produce mails".
+//
+// A crash may undo what the program did after the error, so then the step is rejected again. A copy
+// in the topic would hide it, so outside a transaction only a Produce with a new value is rejected.
 //
 // Pure: requests in, decisions out.
 #pragma once
@@ -53,6 +63,15 @@ struct CrashNote {
 std::string to_string(const CrashNote& note);
 std::optional<CrashNote> crash_in(std::string_view recorded_fault);
 
+struct Rejection {
+  const Fault* fault = nullptr;
+  std::string step;
+  bool is_first = true;  // of its `times`
+};
+
+std::string to_string(const Rejection& rejection);
+bool is_rejection(std::string_view recorded_fault);
+
 class BoundaryCrashes {
  public:
   explicit BoundaryCrashes(const FaultPlan& plan);  // it must live longer
@@ -67,26 +86,34 @@ class BoundaryCrashes {
   std::optional<CrashNote> at_response(uint64_t connection, uint64_t sequence,
                                        const Writer* response);
 
+  // For a request without a note from at_request().
+  std::optional<Rejection> rejection_of(uint64_t connection, const RequestFrame& request);
+
   bool has_crashed(uint64_t connection) const { return crashed_.contains(program_of(connection)); }
 
  private:
   using Place = std::pair<uint64_t, uint64_t>;  // connection, sequence
   struct Progress {
     const Fault* fault = nullptr;
-    std::map<std::string, int> crashes;                         // by step
-    std::map<std::string, std::set<std::string>> transactions;  // the steps of each open one
+    std::map<std::string, int> crashes;                           // by step
+    std::map<std::string, std::set<std::string>> transactions;    // the steps of each open one
+    std::map<std::string, std::pair<int64_t, int64_t>> rejected;  // by step: whom, and how often
   };
 
   std::vector<std::string> steps_in(const RequestFrame& request, Progress& progress) const;
   std::vector<std::string> topics_delivered(const RequestHeader& header,
                                             const Writer& answer) const;
   void count_records(const RequestFrame& request);
+  // Those outside transactions, each with its topic. None if the plan has no reject.
+  std::set<std::pair<std::string, std::string>> values_in(const RequestFrame& request) const;
   bool has_begun(const Fault& fault) const;
   int64_t program_of(uint64_t connection) const;
 
   const FaultPlan& plan_;
-  std::vector<Progress> progress_;
-  std::map<std::string, int64_t> records_;  // by topic
+  std::vector<Progress> progress_;                         // of each crash
+  std::vector<Progress> rejections_;                       // of each reject
+  std::map<std::string, int64_t> records_;                 // by topic
+  std::set<std::pair<std::string, std::string>> handled_;  // of values_in()
   std::map<uint64_t, int32_t> process_groups_;
   std::map<int64_t, CrashNote> crashed_;  // by program
   std::set<uint64_t> blocked_;            // connections whose request was lost

@@ -11,7 +11,7 @@ FaultInjector::FaultInjector(FaultPlan plan, FaultEffects* effects, Fired fired)
     : plan_(std::move(plan)), effects_(effects), fired_(std::move(fired)) {
   CHECK(effects != nullptr || std::ranges::none_of(plan_.faults(), &Fault::needs_broker),
         "a plan that needs a broker, and none is here");
-  if (std::ranges::count(plan_.faults(), FaultAction::Crash, &Fault::action) > 0) {
+  if (std::ranges::any_of(plan_.faults(), &Fault::is_at_boundaries)) {
     crashes_ = std::make_unique<BoundaryCrashes>(plan_);
   }
 }
@@ -62,13 +62,17 @@ FaultInjector::AtRequest FaultInjector::at_request(uint64_t connection, uint64_t
   const auto key = static_cast<ApiKey>(request->header.api_key);
   const Fault* fault =
       crashes_ && crashes_->has_crashed(connection) ? nullptr : plan_.on_request(*request);
+  const auto rejection =
+      crashes_ && fault == nullptr ? crashes_->rejection_of(connection, *request) : std::nullopt;
+  fault = rejection ? rejection->fault : fault;
   if (fault != nullptr || key == ApiKey::Metadata || key == ApiKey::CreateTopics) {
-    open_[{connection, sequence}] = {key, request->header.api_version, fault};
+    open_[{connection, sequence}] = {key, request->header.api_version, fault,
+                                     rejection && !rejection->is_first};
   }
   if (fault == nullptr) {
     return {};
   }
-  fired_(connection, sequence, fault->text);
+  fired_(connection, sequence, rejection ? to_string(*rejection) : fault->text);
   begin(*fault);
   switch (fault->action) {
     case FaultAction::Lose:
@@ -88,12 +92,13 @@ FaultInjector::AtRequest FaultInjector::at_request(uint64_t connection, uint64_t
     case FaultAction::Stall:
       return {.what = AtRequest::Do::Ignore};
     case FaultAction::Error:
+    case FaultAction::Reject:
       break;
   }
   AtRequest decision{.what = AtRequest::Do::Answer};
   const Result<Bytes> answer = error_answer(*request, fault->error);
   if (!answer) {
-    return {.what = AtRequest::Do::Close};  // a request that cannot be read
+    return {.what = AtRequest::Do::Close};  // it cannot be read, or has acks=0
   }
   decision.answer.raw(*answer);
   return decision;
@@ -126,6 +131,7 @@ FaultInjector::AtResponse FaultInjector::at_response(uint64_t connection, uint64
       break;
     case FaultAction::Delay:
     case FaultAction::Error:
+    case FaultAction::Reject:
     case FaultAction::FailWrite:
     case FaultAction::FailSync:
     case FaultAction::SlowDisk:
@@ -137,7 +143,7 @@ FaultInjector::AtResponse FaultInjector::at_response(uint64_t connection, uint64
     case FaultAction::Stall:
       return {};  // as it is, or never answered
   }
-  return open.fault->after_ms > 0
+  return open.fault->after_ms > 0 && !open.is_prompt
              ? AtResponse{.what = AtResponse::Do::Delay, .delay_ms = open.fault->after_ms}
              : AtResponse{};
 }

@@ -65,6 +65,7 @@ class FaultInjector {
     ApiKey key;
     int16_t version;
     const Fault* fault;  // null: only its topic ids are wanted
+    bool is_prompt = false;  // despite the fault's `after`
   };
 
   void begin(const Fault& fault);

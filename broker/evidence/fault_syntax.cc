@@ -31,6 +31,7 @@ constexpr ActionName action_names[] = {
     {"rebalance", FaultAction::Rebalance},
     {"mark", FaultAction::Mark},
     {"crash", FaultAction::Crash},
+    {"reject", FaultAction::Reject},
 };
 
 // The words of one fault, taken from the front.
@@ -118,27 +119,14 @@ bool is_answered_late(FaultAction action) {
     case FaultAction::SlowDisk:
     case FaultAction::MoveClock:
     case FaultAction::Rebalance:
+    case FaultAction::Reject:
       return true;
   }
   return false;
 }
 
-// What follows `at`.
-Result<Fault> parse_occasion(std::string_view text, Words& words, Fault fault) {
-  if (words.take("record") && fault.api == ApiKey::Produce) {
-    fault.count = FaultCount::Records;
-  } else if (words.take("offset") && fault.api == ApiKey::OffsetCommit) {
-    fault.count = FaultCount::Offset;
-  } else if (!words.take("request")) {
-    return refuse_fault(text,
-                        "`request`, `record` (of Produce) or `offset` (of OffsetCommit) "
-                        "comes after `at`");
-  }
-  const auto nth = words.number();
-  if (!nth) {
-    return refuse_fault(text, "a positive number is missing");
-  }
-  fault.nth = *nth;
+// What ends a fault: `times`, `after`, `by` and `then`.
+Result<Fault> parse_options(std::string_view text, Words& words, Fault fault) {
   if (words.take("times")) {
     fault.times = words.number().value_or(0);
     if (fault.times == 0) {
@@ -174,6 +162,25 @@ Result<Fault> parse_occasion(std::string_view text, Words& words, Fault fault) {
   return fault;
 }
 
+// What follows `at`.
+Result<Fault> parse_occasion(std::string_view text, Words& words, Fault fault) {
+  if (words.take("record") && fault.api == ApiKey::Produce) {
+    fault.count = FaultCount::Records;
+  } else if (words.take("offset") && fault.api == ApiKey::OffsetCommit) {
+    fault.count = FaultCount::Offset;
+  } else if (!words.take("request")) {
+    return refuse_fault(text,
+                        "`request`, `record` (of Produce) or `offset` (of OffsetCommit) "
+                        "comes after `at`");
+  }
+  const auto nth = words.number();
+  if (!nth) {
+    return refuse_fault(text, "a positive number is missing");
+  }
+  fault.nth = *nth;
+  return parse_options(text, words, std::move(fault));
+}
+
 std::set<std::string> topics_after(std::string_view word, Words& words) {
   std::set<std::string> topics;
   for (const auto topic : std::views::split(words.take(word) ? words.next() : "", ',')) {
@@ -182,7 +189,7 @@ std::set<std::string> topics_after(std::string_view word, Words& words) {
   return topics;
 }
 
-// What follows `crash`.
+// What follows `crash` or `reject`.
 Result<Fault> parse_crash(std::string_view text, Words& words, Fault fault) {
   if (Words(words).next().contains('=')) {
     fault.programs = words.next();
@@ -190,7 +197,7 @@ Result<Fault> parse_crash(std::string_view text, Words& words, Fault fault) {
   fault.reading = topics_after("reading", words);
   fault.writing = topics_after("writing", words);
   if (fault.reading.empty() && fault.writing.empty()) {
-    return refuse_fault(text, "crash needs `reading TOPIC`, `writing TOPIC`, or both");
+    return refuse_fault(text, "crash and reject need `reading TOPIC`, `writing TOPIC`, or both");
   }
   if (words.take("from")) {
     fault.nth = words.take("record") ? words.number().value_or(0) : 0;
@@ -198,6 +205,10 @@ Result<Fault> parse_crash(std::string_view text, Words& words, Fault fault) {
     if (fault.nth == 0 || fault.topic.empty()) {
       return refuse_fault(text, "`from` takes a record, like `from record 5 of orders`");
     }
+  }
+  if (fault.action == FaultAction::Reject) {
+    fault.error = rejection_error;
+    return parse_options(text, words, std::move(fault));
   }
   return words.done() ? std::move(fault) : refuse_fault(text, "unexpected text after the fault");
 }
@@ -211,11 +222,11 @@ Result<Fault> parse_fault(std::string_view text) {
   if (named == std::end(action_names)) {
     return refuse_fault(text,
                         "lose, refuse, stall, mute, delay, twice, error NAME, fail-write, "
-                        "fail-sync, slow-disk, move-clock, rebalance, crash or mark comes "
-                        "first");
+                        "fail-sync, slow-disk, move-clock, rebalance, crash, reject or mark "
+                        "comes first");
   }
   fault.action = named->action;
-  if (fault.action == FaultAction::Crash) {
+  if (fault.is_at_boundaries()) {
     return parse_crash(text, words, std::move(fault));
   }
   if (fault.action == FaultAction::Error) {

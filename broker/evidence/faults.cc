@@ -9,6 +9,8 @@
 #include "protocol/api/03_metadata.h"
 #include "protocol/api/08_offset_commit.h"
 #include "protocol/api/19_create_topics.h"
+#include "protocol/api/26_end_txn.h"
+#include "protocol/api/28_txn_offset_commit.h"
 #include "protocol/record_batch.h"
 
 namespace kafka {
@@ -57,8 +59,7 @@ std::string FaultPlan::topic_named(const std::string& name, const Uuid& id) cons
 // How far this request brings the fault; 0 if it has nothing to do with it.
 int64_t FaultPlan::weight(const Fault& fault, const Progress& progress,
                           const RequestFrame& request) const {
-  if (fault.action == FaultAction::Crash ||
-      request.header.api_key != static_cast<int16_t>(fault.api)) {
+  if (fault.is_at_boundaries() || request.header.api_key != static_cast<int16_t>(fault.api)) {
     return 0;
   }
   if (fault.topic.empty() && fault.count == FaultCount::Requests) {
@@ -172,6 +173,21 @@ Result<Bytes> error_answer(const RequestFrame& request, ErrorCode error) {
       }
     }
     return frame_of(request.header, answer);
+  }
+  if (auto commit = body_of<TxnOffsetCommitRequest>(request);
+      commit && request.header.api_key == static_cast<int16_t>(ApiKey::TxnOffsetCommit)) {
+    TxnOffsetCommitResponse answer;
+    for (const auto& topic : commit->topics) {
+      auto& answered = answer.topics.emplace_back();
+      answered.name = topic.name;
+      for (const auto& partition : topic.partitions) {
+        answered.partitions.push_back({partition.partition_index, code});
+      }
+    }
+    return frame_of(request.header, answer);
+  }
+  if (request.header.api_key == static_cast<int16_t>(ApiKey::EndTxn)) {
+    return frame_of(request.header, EndTxnResponse{.error_code = code});
   }
   return fail(ErrorCode::InvalidRequest,
               fmt::format("no error can be injected for API {}", request.header.api_key));

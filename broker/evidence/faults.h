@@ -4,6 +4,7 @@
 //   fault  := action api [of TOPIC] at (request N | record N | offset N) [times N]
 //             [after MS ms] [by MS ms] [then DEED]
 //           | crash ...     at every boundary of a program's cycle: crashes.h
+//           | reject ...    each step of that cycle fails once: crashes.h
 //   action := lose          handled; the connection breaks before the answer
 //           | refuse        not handled; the connection breaks
 //           | stall         not handled and never answered; the connection stays open
@@ -68,8 +69,12 @@ enum class FaultAction {
   MoveClock,
   Rebalance,
   Mark,
-  Crash
+  Crash,
+  Reject
 };
+
+// Of `reject`. No client library retries after it.
+inline constexpr ErrorCode rejection_error = ErrorCode::PolicyViolation;
 
 struct Fault {
   std::string text;  // as it was planned
@@ -83,11 +88,12 @@ struct Fault {
   int64_t after_ms = 0;
   int64_t by_ms = 0;  // of slow-disk and move-clock
   std::string deed;   // of a mark
-  // Of a crash, whose `topic` and `nth` say when it begins:
+  // Of crash and reject, whose `topic` and `nth` say when it begins:
   std::string programs;  // NAME=VALUE; empty: all
   std::set<std::string> reading;
   std::set<std::string> writing;
 
+  bool is_at_boundaries() const { return action >= FaultAction::Crash; }
   bool needs_broker() const {
     return action >= FaultAction::FailWrite && action <= FaultAction::Rebalance;
   }

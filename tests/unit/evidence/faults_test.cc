@@ -257,6 +257,57 @@ TEST(Crashes, AProgramRunsAheadOfALostRequestButNotOfItsCrash) {
   EXPECT_EQ(crashes.at_response(3, 0, nullptr).value().when, CrashNote::When::After);
 }
 
+Sent transactional_output() {
+  ProduceRequest records = produce("out", 1);
+  records.transactional_id = "t";
+  return Sent(records, 7);
+}
+
+TEST(Rejections, EachStepFailsOnceAndAgainIfACrashUndoesIt) {
+  const FaultPlan plan = plan_of("reject reading in writing out after 5 ms; crash reading in");
+  BoundaryCrashes faults(plan);
+  const Sent output = transactional_output();
+  const Sent offset(commit("in", 1), 7);
+  EXPECT_FALSE(faults.rejection_of(1, Sent(produce("other", 1), 7)));
+  EXPECT_EQ(to_string(faults.rejection_of(1, output).value()),
+            "reject reading in writing out after 5 ms: Produce out");
+  EXPECT_FALSE(faults.rejection_of(1, output));
+  EXPECT_FALSE(faults.rejection_of(2, output));
+  EXPECT_TRUE(faults.at_request(1, 0, offset));
+  EXPECT_FALSE(faults.rejection_of(1, output));
+  EXPECT_TRUE(faults.rejection_of(2, output));
+  EXPECT_EQ(faults.rejection_of(2, offset).value().step, "OffsetCommit in");
+}
+
+TEST(Rejections, ACopyOfAStoredValueIsNotRejected) {
+  const FaultPlan plan = plan_of("reject writing out from record 2 of out");
+  BoundaryCrashes faults(plan);
+  const auto is_rejected = [&](std::string_view value) {
+    BatchBuilder builder;
+    builder.add(0, std::nullopt, bytes_of(value));
+    const Bytes batch = builder.build();
+    const Sent sent(ProduceRequest{.topic_data = {{.name = "out",
+                                                   .partition_data = {{0, Records::of(batch)}}}}},
+                    7);
+    faults.at_request(1, 0, sent);
+    return faults.rejection_of(1, sent).has_value();
+  };
+  EXPECT_FALSE(is_rejected("a"));
+  EXPECT_FALSE(is_rejected("a"));
+  EXPECT_TRUE(is_rejected("b"));
+}
+
+TEST(Rejections, TimesCountsTheTriesOfOneStart) {
+  const FaultPlan plan = plan_of("reject writing out times 2");
+  BoundaryCrashes faults(plan);
+  const Sent output = transactional_output();
+  EXPECT_TRUE(faults.rejection_of(1, output).value().is_first);
+  EXPECT_FALSE(faults.rejection_of(2, output));
+  EXPECT_FALSE(faults.rejection_of(1, output).value().is_first);
+  EXPECT_FALSE(faults.rejection_of(1, output));
+  EXPECT_FALSE(FaultPlan::parse("reject after 5 ms"));
+}
+
 TEST(Crashes, OnlyTheFirstAnswerWithRecordsIsADelivery) {
   const FaultPlan plan = plan_of("crash reading in");
   BoundaryCrashes crashes(plan);
