@@ -211,13 +211,21 @@ void Exam::ask(const std::vector<std::string>& requests) {
   }
   const uint64_t connection = recorder_.open();
   for (const std::string& request : requests) {
-    if (!is_over()) {
-      recorder_.announce(connection, request);
-      recorder_.send(connection, request);
-    }
-    wait_for("a request of the grader waits", [&] { return !recorder_.is_waiting(connection); });
+    post(connection, request);
+    await_answers(connection);
   }
   recorder_.close(connection);
+}
+
+void Exam::post(uint64_t connection, const std::string& request) {
+  if (!is_over()) {
+    recorder_.announce(connection, request);
+    recorder_.send(connection, request);
+  }
+}
+
+void Exam::await_answers(uint64_t connection) {
+  wait_for("a request of the grader waits", [&] { return !recorder_.is_waiting(connection); });
 }
 
 void Exam::wait_for(const std::string& what, const std::function<bool()>& is_done) {

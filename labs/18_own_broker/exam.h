@@ -46,6 +46,9 @@ class Exam {
 
   // Sends the grader's own requests on a new connection, and waits for their answers.
   void ask(const std::vector<std::string>& requests);
+  // The same in steps, on a connection from recorder().open().
+  void post(uint64_t connection, const std::string& request);
+  void await_answers(uint64_t connection);
   // `what` is for the evidence, if the wait is in vain.
   void wait_for(const std::string& what, const std::function<bool()>& is_done);
   void pause(std::chrono::milliseconds time);

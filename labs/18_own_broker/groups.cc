@@ -10,6 +10,8 @@ namespace {
 
 // How long a broker may take to notice what another connection or its clock has told it.
 constexpr int64_t notice_us = 3'000'000;
+// By how much a request may overtake that of another connection.
+constexpr int64_t overtaking_us = 150'000;
 
 const std::string& member_id_in(const Request& request) {
   return request.body["member_id"].text;
@@ -33,6 +35,12 @@ std::optional<std::string> metadata_for(const Field& protocols, const std::strin
   return std::nullopt;
 }
 
+Message alive_advice() {
+  return msg(
+      "this member is in the group. Its session begins anew with each answer to it, even an error, "
+      "and does not end while a request of its own waits");
+}
+
 Message no_rebalance_advice() {
   return msg(
       "no member has joined, left or timed out since the last rebalance ended. A closed "
@@ -49,7 +57,7 @@ const Request* Groups::Group::join_of(const std::string& id) const {
 
 bool Groups::Group::may_have_expired(const std::string& id, int64_t now_us) const {
   const Member& member = members.at(id);
-  return now_us >= member.asked_us + member.session_us;
+  return !member.is_held && now_us >= member.asked_us + member.session_us;
 }
 
 bool Groups::Group::may_rebalance(int64_t now_us) const {
@@ -64,7 +72,12 @@ void Groups::Group::remove(const std::string& id) {
 }
 
 void Groups::note_restart() {
-  groups_.clear();
+  for (Group& group : groups_ | std::views::values) {
+    for (const std::string& id : group.members | std::views::keys) {
+      group.former_ids.insert(id);
+    }
+    group = {.former_ids = group.former_ids};
+  }
   last_frame_before_restart_ = last_frame_;
 }
 
@@ -86,6 +99,9 @@ void Groups::take_request(const Request& request) {
   if (member == group.members.end() && (request.key != ApiKey::JoinGroup || !id.empty())) {
     return;
   }
+  if (member != group.members.end() && request.key != ApiKey::LeaveGroup) {
+    member->second.waits_since_us = request.time_us;
+  }
   if (request.key == ApiKey::JoinGroup) {
     group.joins[request.frame] = request;
   } else if (request.key == ApiKey::LeaveGroup) {
@@ -93,6 +109,7 @@ void Groups::take_request(const Request& request) {
   } else if (generation_in(request) == group.generation) {
     member->second.is_syncing = true;
     if (id == group.leader) {
+      group.released_us = request.time_us;
       group.assignments.emplace();
       for (const Field& one : request.body["assignments"].parts) {
         (*group.assignments)[one["member_id"].text] = one["assignment"].text;
@@ -113,7 +130,11 @@ bool Groups::check_membership(Answer& answer, Group& group, const Field& error) 
                   msg("the group has no member {}; check that first", shown(id)));
     return false;
   }
-  if (has_code(error, ErrorCode::UnknownMemberId) && group.may_have_expired(id, answer.time_us())) {
+  if (has_code(error, ErrorCode::UnknownMemberId)) {
+    const bool has_left = group.members.at(id).is_leaving && request.key != ApiKey::LeaveGroup;
+    if (!has_left && !group.may_have_expired(id, answer.time_us())) {
+      answer.reject(error, msg("another code"), alive_advice());
+    }
     group.remove(id);
     group.cause = group.cause.value_or(request);
     return false;
@@ -154,9 +175,11 @@ void Groups::begin_generation(Answer& answer, Group& group) {
   group.listed.reset();
   group.assignments.reset();
   group.cause.reset();
+  group.told_us = 0;
   group.joins_of_generation.clear();
-  for (const uint64_t frame : group.joins | std::views::keys) {
+  for (const auto& [frame, join] : group.joins) {
     group.joins_of_generation.insert(frame);
+    group.released_us = join.time_us;
   }
 }
 
@@ -191,9 +214,12 @@ void Groups::check_join(Answer& answer) {
   const std::string& asked_id = member_id_in(request);
   if (!asked_id.empty() && !check_membership(answer, group, answer["error_code"])) {
     group.joins.erase(request.frame);
+    answer.expect(answer["generation_id"], -1);
     return;
   }
-  if (!answer.expect(answer["error_code"], ErrorCode::None)) {
+  if (!answer.expect(answer["error_code"], ErrorCode::None,
+                     has_code(answer["error_code"], ErrorCode::UnknownMemberId) ? alive_advice()
+                                                                                : Message())) {
     return;
   }
   const Field& id = answer["member_id"];
@@ -210,16 +236,17 @@ void Groups::check_join(Answer& answer) {
   group.joins.erase(request.frame);
   group.joins_of_generation.erase(request.frame);
   group.members[id.text] = {.session_us = request.body["session_timeout_ms"].number * 1000,
-                            .asked_us = request.time_us,
+                            .asked_us = std::max(request.time_us, group.released_us),
                             .answered_us = answer.time_us(),
                             .protocols = request.body["protocols"]};
+  joined_[request.connection] = {static_cast<int32_t>(group.generation), id.text,
+                                 id.text == group.leader};
   const Message same =
       msg("all answers of one rebalance have the same generation, protocol and leader");
   answer.expect_text(answer["protocol_name"], group.protocol, same);
   answer.expect_text(answer["leader"], group.leader, same);
-  if (!metadata_for(request.body["protocols"], group.protocol)) {
-    answer.expect_text(answer["protocol_name"], request.body["protocols"].parts.at(0)["name"].text);
-  }
+  answer.expect_text(answer["protocol_name"], request.body["protocols"].parts.at(0)["name"].text,
+                     msg("protocol_name is the name of the leader's first protocol"));
   if (id.text == group.leader) {
     check_member_list(answer, group);
   } else if (group.joins_of_generation.empty() && !group.members.contains(group.leader)) {
@@ -240,13 +267,20 @@ void Groups::check_sync(Answer& answer) {
   }
   const std::string& id = member_id_in(answer.request());
   Member& member = group.members.at(id);
-  member.is_syncing = false;
+  member.is_syncing = member.is_held = false;
+  member.waits_since_us = 0;
   member.answered_us = answer.time_us();
+  member.asked_us = answer.request().time_us;
+  if (group.told_us != 0 && group.told_us < answer.request().time_us) {
+    answer.expect(error, ErrorCode::RebalanceInProgress,
+                  msg("a rebalance is in progress, so the old assignments do not count"));
+    return;
+  }
   if ((has_code(error, ErrorCode::RebalanceInProgress) && group.may_rebalance(answer.time_us())) ||
       !answer.expect(error, ErrorCode::None, no_rebalance_advice())) {
     return;
   }
-  member.asked_us = answer.request().time_us;
+  member.asked_us = std::max(member.asked_us, group.released_us);
   const Field& assignment = answer["assignment"];
   const Message expected = msg("assignment has the bytes that the leader sent for this member");
   if (!group.assignments) {
@@ -285,12 +319,18 @@ void Groups::check_heartbeat(Answer& answer) {
   Member& member = group.members.at(member_id_in(answer.request()));
   if (has_code(error, ErrorCode::RebalanceInProgress) && group.may_rebalance(answer.time_us())) {
     member.has_heartbeat = false;
+    group.told_us = group.told_us != 0 ? group.told_us : answer.time_us();
   } else if (answer.expect(error, ErrorCode::None, no_rebalance_advice())) {
     check_rebalance_is_told(answer, group);
-    member.asked_us = answer.request().time_us;
     member.has_heartbeat = true;
   }
+  member.asked_us = answer.request().time_us;
   member.answered_us = answer.time_us();
+  for (Member& other : group.members | std::views::values) {  // it has read what came well before
+    other.is_held |= other.waits_since_us != 0 &&
+                     other.waits_since_us + overtaking_us < answer.request().time_us &&
+                     answer.time_us() < other.asked_us + other.session_us;
+  }
 }
 
 void Groups::check_leave(Answer& answer) {
@@ -303,6 +343,7 @@ void Groups::check_leave(Answer& answer) {
   }
   if (group.members.empty() && group.joins.empty()) {
     group.cause.reset();
+    group.told_us = 0;
   }
 }
 
@@ -365,12 +406,22 @@ bool Groups::may_wait(const Request& request, int64_t now_us) const {
     return member != group.members.end() && member->second.is_syncing && !group.assignments &&
            !group.cause;
   }
-  return group.joins.contains(request.frame) &&
+  return group.joins.contains(request.frame) && !group.former_ids.contains(member_id_in(request)) &&
          !group.joins_of_generation.contains(request.frame) &&
          std::ranges::any_of(group.members, [&](const auto& one) {
            const auto& [id, member] = one;
            return group.join_of(id) == nullptr && now_us < member.answered_us + member.session_us;
          });
+}
+
+Groups::Joined Groups::joined_on(uint64_t connection) const {
+  const auto found = joined_.find(connection);
+  return found != joined_.end() ? found->second : Joined();
+}
+
+bool Groups::is_rebalancing(const std::string& group) const {
+  const auto found = groups_.find(group);
+  return found != groups_.end() && found->second.told_us != 0;
 }
 
 std::optional<Groups::Stable> Groups::stable(const std::string& group) const {

@@ -37,12 +37,24 @@ class Groups {
   // If each member has its assignment, has sent a heartbeat since, and no rebalance has begun.
   std::optional<Stable> stable(const std::string& group) const;
 
+  // What the last successful JoinGroup on a connection was told.
+  struct Joined {
+    int32_t generation = 0;
+    std::string member = {};
+    bool is_leader = false;
+  };
+  Joined joined_on(uint64_t connection) const;
+  // A member has been told so, and not all have joined again.
+  bool is_rebalancing(const std::string& group) const;
+
  private:
   struct Member {
     int64_t session_us = 0;
     int64_t asked_us = 0;  // its last request that counts as a sign of life
     int64_t answered_us = 0;
     Field protocols = {};
+    int64_t waits_since_us = 0;  // its JoinGroup or SyncGroup; 0: it has sent none
+    bool is_held = false;        // the broker had that request before the session was over
     bool is_leaving = false;
     bool is_syncing = false;
     bool has_heartbeat = false;
@@ -58,6 +70,8 @@ class Groups {
     std::optional<std::set<std::string>> listed;  // the members in the leader's answer
     std::optional<std::map<std::string, std::string>> assignments;
     std::optional<Request> cause;  // the JoinGroup or LeaveGroup that began a rebalance
+    int64_t told_us = 0;           // when a member first heard of that one; 0: none has
+    int64_t released_us = 0;       // of the last request that ended the others' wait
 
     const Request* join_of(const std::string& id) const;
     bool may_have_expired(const std::string& id, int64_t now_us) const;
@@ -78,6 +92,7 @@ class Groups {
 
   std::map<std::string, Group> groups_;
   std::map<OffsetKey, std::map<uint64_t, Commit>> commits_;  // by frame; without the rejected
+  std::map<uint64_t, Joined> joined_;                        // by connection
   uint64_t last_frame_ = 0;
   uint64_t last_frame_before_restart_ = 0;
 };

@@ -131,11 +131,10 @@ Logs::Append Logs::append(Log& log, Batch batch) {
     }
   }
   if (batch.producer_id >= 0 && batch.base_sequence != next_sequence) {
-    return {
-        ErrorCode::OutOfOrderSequenceNumber, -1,
-        msg("the batch has the base_sequence {}, but {} comes next. An earlier batch is missing, "
-            "so do not append this one",
-            batch.base_sequence, next_sequence)};
+    return {ErrorCode::OutOfOrderSequenceNumber, -1,
+            msg("the batch has the base_sequence {}, but {} comes next, and it is none of the last "
+                "five. Do not append it",
+                batch.base_sequence, next_sequence)};
   }
   Append result{ErrorCode::None, log.end, offset_advice(log)};
   if (batch.producer_id >= 0) {
@@ -183,8 +182,8 @@ void Logs::check_produce(Answer& answer) {
       [&](const Partition& partition, const Field& asked, const Field& got) {
         const Append& wanted = appends_.at({request.frame, partition});
         if (answer.expect(got["error_code"], wanted.error, wanted.advice) &&
+            answer.expect(got["base_offset"], wanted.base_offset, wanted.advice) &&
             wanted.error == ErrorCode::None) {
-          answer.expect(got["base_offset"], wanted.base_offset, wanted.advice);
           answer.expect(got["log_append_time_ms"], -1);
           int64_t& end = logs_.at(partition).acknowledged_end;
           end = std::max(
@@ -203,6 +202,7 @@ void Logs::check_list_offsets(Answer& answer) const {
         if (log == logs_.end()) {
           answer.expect(got["error_code"], ErrorCode::UnknownTopicOrPartition,
                         unknown_partition_advice());
+          answer.expect(got["offset"], -1);
           return;
         }
         answer.expect(got["error_code"], ErrorCode::None);
@@ -232,25 +232,32 @@ void Logs::check_records(Answer& answer, const Partition& partition, const Field
   const int64_t offset = asked["fetch_offset"].number;
   std::string wanted;
   size_t first_size = 0;
+  const auto limit = static_cast<size_t>(asked["partition_max_bytes"].number);
+  size_t fitting_size = 0;  // of the batches below the answer's high_watermark
   for (const Batch& one : logs_.at(partition).batches) {
     if (one.base_offset + one.count > offset) {
       first_size = wanted.empty() ? one.bytes.size() : first_size;
       wanted += one.bytes;
+      if (one.base_offset < got["high_watermark"].number && wanted.size() <= limit) {
+        fitting_size = wanted.size();
+      }
     }
   }
   const Message expected =
       msg("records has the batches of {}, from the one that contains offset {}", partition.name(),
           offset);
-  const auto limit = static_cast<size_t>(asked["partition_max_bytes"].number);
   const Message start_advice = msg(
       "begin with the batch whose last offset is at least fetch_offset, and send it as it is in "
       "the file");
+  const Message next_advice =
+      msg("add whole batches in their order while all of them together fit into "
+          "partition_max_bytes. Stop at the first one that does not fit");
   if (const size_t at = first_difference(records.text, wanted); at != std::string_view::npos) {
     const Difference difference = describe_difference(
         msg("The field records in your answer to {}:", answer.name()), records.text, wanted, at);
     Finding finding = fail_with({.expected = expected,
                                  .saw = joined({answer.name(), difference.saw}, ": "),
-                                 .advice = start_advice},
+                                 .advice = at < first_size ? start_advice : next_advice},
                                 true);
     finding.bytes = difference.dump;
     answer.object(std::move(finding));
@@ -265,6 +272,11 @@ void Logs::check_records(Answer& answer, const Partition& partition, const Field
     answer.object(records, msg("records has one batch, or at most {} bytes", limit),
                   msg("records has several batches, with {}", value_of(records)),
                   msg("after the first batch, add only those that fit into partition_max_bytes"));
+  } else if (fitting_size > 0 && records.text.size() != fitting_size) {
+    answer.object(
+        records, expected,
+        msg("records has {}, but the batches that fit have {}", value_of(records), fitting_size),
+        next_advice);
   }
 }
 
@@ -276,10 +288,15 @@ void Logs::check_fetch(Answer& answer, bool must_wait) const {
       request.body["topics"], answer["responses"],
       [&](const Partition& partition, const Field& asked, const Field& got) {
         is_empty &= got["error_code"].number == 0 && got["records"].text.empty();
+        const auto expect_no_log = [&] {
+          answer.expect(got["high_watermark"], -1);
+          answer.expect(got["last_stable_offset"], -1);
+        };
         const auto found = logs_.find(partition);
         if (found == logs_.end()) {
           answer.expect(got["error_code"], ErrorCode::UnknownTopicOrPartition,
                         unknown_partition_advice());
+          expect_no_log();
           return;
         }
         const Log& log = found->second;
@@ -291,6 +308,7 @@ void Logs::check_fetch(Answer& answer, bool must_wait) const {
                     "end offset",
                     offset, log.end)) ||
             !is_inside) {
+          expect_no_log();
           return;
         }
         const Field& watermark = got["high_watermark"];

@@ -143,7 +143,8 @@ void Recorder::announce(uint64_t connection, std::string_view request, const cha
   }
   if (is_answered(known)) {
     link.awaited.push_back({sequence, known.frame, known.key == ApiKey::Fetch,
-                            fault != nullptr && std::string_view(fault) == lose_fault});
+                            fault != nullptr && std::string_view(fault) == lose_fault,
+                            must_close(known)});
   }
 }
 
@@ -243,7 +244,9 @@ void Recorder::check_silence(Link& link) {
   if (link.awaited.empty() || link.is_over || referee_.objection()) {
     return;
   }
-  if (link.end) {
+  if (link.end && link.awaited.front().must_close) {
+    link.awaited.clear();
+  } else if (link.end) {
     report(link, *link.end);
   } else if (referee_.may_wait(link.awaited.front().frame, realtime_us())) {
     link.awaited_since = Clock::now();

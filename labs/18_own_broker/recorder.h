@@ -63,6 +63,7 @@ class Recorder {
     uint64_t frame = 0;
     bool is_fetch = false;
     bool is_lost = false;
+    bool must_close = false;
   };
   struct Link {
     uint64_t id = 0;

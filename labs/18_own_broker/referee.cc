@@ -20,6 +20,14 @@ constexpr int frames_stage = 1;
 constexpr int long_polling_stage = 8;
 constexpr int64_t node_id = 1;
 
+Message why_close(const Request& request) {
+  return request.is_known
+             ? msg("records is not 12 + batch_length bytes long, and would spoil the log. Close "
+                   "the connection")
+             : msg("your broker does not have this API in version {}. Close the connection",
+                   request.version);
+}
+
 void check_api_versions(Answer& answer) {
   const bool is_known = answer.request().is_known;
   const std::vector<Field>& fields = answer.fields().all.parts;
@@ -95,6 +103,18 @@ bool is_answered(const Request& request) {
   return !request.is_known || request.key != ApiKey::Produce || request.body["acks"].number != 0;
 }
 
+bool must_close(const Request& request) {
+  bool is_torn = false;
+  if (request.is_known && request.key == ApiKey::Produce) {
+    for_each_partition(request.body["topic_data"], [&](const Partition&, const Field& one) {
+      const std::string& bytes = one["records"].text;
+      is_torn |= !std::cmp_equal(bytes.size() - kafka::batch::bytes_before_length_counts,
+                                 number_at(bytes, kafka::batch::length, sizeof(int32_t)));
+    });
+  }
+  return is_torn || (!request.is_known && request.key != ApiKey::ApiVersions);
+}
+
 Frame Referee::witness(int stage) const {
   const auto found = witnesses_.find(stage);
   return found != witnesses_.end() ? found->second : Frame{};
@@ -162,6 +182,8 @@ void Referee::take_request(const evidence::Entry& entry) {
   if (request.version == lab_version(request.key)) {
     request.is_known = true;
     request.body = request_fields(request.key, kafka::text_of(frame->body)).all;
+  }
+  if (request.is_known && !must_close(request)) {
     logs_.take_request(request);
     groups_.take_request(request);
   }
@@ -174,6 +196,10 @@ void Referee::take_answer(const evidence::Entry& entry) {
   Answer answer(request,
                 number_bytes(std::ssize(entry.frame), kafka::frame_size_bytes) + entry.frame,
                 entry.time_us, has_layout(request));
+  if (must_close(request)) {
+    answer.object(answer["size"], msg("your broker closes the connection"), msg("it answered"),
+                  why_close(request));
+  }
   check_correlation_id(answer);
   if (has_layout(request) && !answer.objection()) {
     check(answer);
@@ -299,6 +325,9 @@ void Referee::check_metadata(Answer& answer) const {
 }
 
 Message Referee::why_late(const Request& request) const {
+  if (must_close(request)) {
+    return why_close(request);
+  }
   if (request.fault == glue_fault) {
     return msg(
         "one recv can return several frames. Read exactly the bytes of one frame, then the next");
@@ -309,7 +338,7 @@ Message Referee::why_late(const Request& request) const {
   if (request.key == ApiKey::Fetch) {
     return msg(
         "answer as soon as there are records or an error, and after max_wait_ms at the "
-        "latest. Wake waiting Fetches after each append");
+        "latest. Wake waiting Fetches after each append, and do not let them hold your lock");
   }
   if (request.key == ApiKey::JoinGroup || request.key == ApiKey::SyncGroup) {
     return msg(
@@ -352,7 +381,9 @@ Finding Referee::without_answer(const Request& request, const Note& note) const 
             : msg("answer this request, and keep the connection open. If your broker printed an "
                   "error, read that first");
   } else {
-    failure.saw = msg("no answer came");
+    failure.saw = must_close(request) ? msg("the connection stays open") : msg("no answer came");
+    failure.expected =
+        must_close(request) ? msg("your broker closes the connection") : failure.expected;
     failure.advice = why_late(request);
   }
   Finding finding = fail_with(std::move(failure), true);

@@ -15,7 +15,7 @@
 
 namespace kraftlab::own_broker {
 
-inline constexpr int listen_limit_s = 15;
+inline constexpr int listen_limit_s = 30;
 inline constexpr int answer_limit_s = 5;
 
 // The texts of the recorder's faults.
@@ -26,6 +26,8 @@ inline constexpr const char* lose_fault = "lose Produce";
 Topics topics_of(const RunData& data);
 std::string stage_text(int stage);  // "stages/04_produce.md"
 bool is_answered(const Request& request);
+// It has an API or a version that the broker lacks, or records that are no whole batch.
+bool must_close(const Request& request);
 
 class Referee {
  public:

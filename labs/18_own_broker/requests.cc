@@ -11,6 +11,7 @@
 #include "protocol/api/12_heartbeat.h"
 #include "protocol/api/13_leave_group.h"
 #include "protocol/api/14_sync_group.h"
+#include "protocol/api/16_list_groups.h"
 #include "protocol/api/18_api_versions.h"
 #include "protocol/api/22_init_producer_id.h"
 #include "protocol/frame.h"
@@ -37,12 +38,12 @@ int32_t index_of(const Partition& partition) {
 }  // namespace
 
 template <class Body>
-std::string Requests::frame_of(const Body& body) {
-  const kafka::RequestHeader header{std::to_underlying(Body::key), lab_version(Body::key),
+std::string Requests::frame_of(const Body& body, int16_t version) {
+  const kafka::RequestHeader header{std::to_underlying(Body::key), version,
                                     static_cast<int32_t>(make_.number(1000, INT32_MAX)),
                                     grader_client_id};
   kafka::Writer out;
-  kafka::encode_request_frame(header, body, out).value();  // each field exists in the lab's version
+  kafka::encode_request_frame(header, body, out).value();  // each field exists in that version
   return std::string(kafka::text_of(out.bytes()));
 }
 
@@ -56,6 +57,30 @@ std::string Requests::batch(int records, Sequenced sequenced) {
                 kafka::bytes_of(make_.word(make_.number(5, 9))));
   }
   return std::string(kafka::text_of(builder.build()));
+}
+
+std::string Requests::large_batch(size_t bytes) {
+  kafka::BatchBuilder builder({.producer_id = -1});
+  builder.add(realtime_us() / 1000, std::nullopt, kafka::bytes_of(make_.word(bytes)));
+  return std::string(kafka::text_of(builder.build()));
+}
+
+kafka::Bytes Requests::some_bytes() {
+  const std::string word = make_.word(make_.number(6, 12));
+  return {word.begin(), word.end()};
+}
+
+std::string Requests::newer_api_versions(int16_t version, size_t letters) {
+  const std::string name(letters, 'a');
+  return frame_of(kafka::ApiVersionsRequest{name, name}, version);
+}
+
+std::string Requests::unknown_api() {
+  return frame_of(kafka::ListGroupsRequest{}, 0);
+}
+
+std::string Requests::newer_metadata() {
+  return frame_of(kafka::MetadataRequest{.topics = std::nullopt}, 2);
 }
 
 std::string Requests::api_versions() {
@@ -107,8 +132,11 @@ std::string Requests::commit(const Membership& from, const ByPartition<int64_t>&
                                   .generation_id_or_member_epoch = from.generation,
                                   .member_id = from.member};
   for (const auto& [partition, offset] : offsets) {
+    const auto metadata = offset == 0 ? std::nullopt : std::optional<std::string>("");
     topic_in(body.topics, &kafka::OffsetCommitRequest::OffsetCommitRequestTopic::name, partition)
-        .partitions.push_back({.partition_index = index_of(partition), .committed_offset = offset});
+        .partitions.push_back({.partition_index = index_of(partition),
+                               .committed_offset = offset,
+                               .committed_metadata = metadata});
   }
   return frame_of(body);
 }
@@ -123,16 +151,21 @@ std::string Requests::offset_fetch(const std::string& group,
   return frame_of(kafka::OffsetFetchRequest{.group_id = group, .topics = topics});
 }
 
-std::string Requests::join(const Membership& from) {
-  return frame_of(kafka::JoinGroupRequest{.group_id = from.group,
-                                          .session_timeout_ms = timeout_ms,
-                                          .member_id = from.member,
-                                          .protocol_type = "consumer",
-                                          .protocols = {{.name = "range"}}});
+std::string Requests::join(const Membership& from, int32_t session_ms) {
+  return frame_of(
+      kafka::JoinGroupRequest{.group_id = from.group,
+                              .session_timeout_ms = session_ms,
+                              .member_id = from.member,
+                              .protocol_type = "consumer",
+                              .protocols = {{"sticky", some_bytes()}, {"range", some_bytes()}}});
 }
 
-std::string Requests::sync(const Membership& from) {
-  return frame_of(kafka::SyncGroupRequest{from.group, from.generation, from.member});
+std::string Requests::sync(const Membership& from, const std::vector<std::string>& assigned) {
+  kafka::SyncGroupRequest body{from.group, from.generation, from.member};
+  for (const std::string& member : assigned) {
+    body.assignments.push_back({member, some_bytes()});
+  }
+  return frame_of(body);
 }
 
 std::string Requests::heartbeat(const Membership& from) {

@@ -6,7 +6,9 @@
 #include <vector>
 
 #include "labs/18_own_broker/answer.h"
+#include "labs/18_own_broker/wire_fields.h"
 #include "labs/grader/verdict/check.h"
+#include "protocol/wire.h"
 
 namespace kraftlab::own_broker {
 
@@ -31,7 +33,13 @@ class Requests {
 
   std::string batch(int records, Sequenced sequenced = {});
 
+  std::string large_batch(size_t bytes);
+
   std::string api_versions();
+  // In a version that the broker does not have. From 3 on it has two names of so many letters.
+  std::string newer_api_versions(int16_t version, size_t letters = 0);
+  std::string unknown_api();
+  std::string newer_metadata();
   std::string metadata(const std::vector<std::string>& topics);
   std::string produce(const ByPartition<std::string>& batches, int16_t acks = -1);
   std::string list_offsets(const ByPartition<int64_t>& timestamps);
@@ -39,15 +47,17 @@ class Requests {
                     int32_t bytes_max = 1 << 20);
   std::string commit(const Membership& from, const ByPartition<int64_t>& offsets);
   std::string offset_fetch(const std::string& group, const std::vector<Partition>& partitions);
-  std::string join(const Membership& from);
-  std::string sync(const Membership& from);
+  std::string join(const Membership& from, int32_t session_ms = 30'000);
+  // With an assignment for each of these members.
+  std::string sync(const Membership& from, const std::vector<std::string>& assigned = {});
   std::string heartbeat(const Membership& from);
   std::string leave(const Membership& from);
   std::string init_producer_id();
 
  private:
   template <class Body>
-  std::string frame_of(const Body& body);
+  std::string frame_of(const Body& body, int16_t version = lab_version(Body::key));
+  kafka::Bytes some_bytes();
 
   WordMaker& make_;
 };

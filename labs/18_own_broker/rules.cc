@@ -128,6 +128,7 @@ LabCode own_broker_lab() {
   return {.id = "18",
           .make_data = own_broker::make_data,
           .rules = own_broker::lab_rules,
+          .make_earlier_data = own_broker::data_of,
           .run = own_broker::run_stages};
 }
 

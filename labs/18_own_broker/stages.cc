@@ -7,6 +7,7 @@
 #include <csignal>
 
 #include "labs/18_own_broker/exam.h"
+#include "labs/18_own_broker/members.h"
 #include "labs/18_own_broker/requests.h"
 #include "labs/grader/course/startable.h"
 #include "labs/grader/run/run_kit.h"
@@ -35,6 +36,7 @@ class Stages {
         beyond_{topic_, data.topics.at(0).partitions},
         other_{data.topics.at(1).name, 0},
         empty_{data.topics.at(2).name, 0},
+        large_{data.topics.at(3).name, 0},
         unknown_{make_.word(8), 0},
         readers_(make_.word(7)),
         members_(make_.word(7)) {}
@@ -131,11 +133,6 @@ class Stages {
                    [&] { return recorder().lost_answers() == count; });
   }
 
-  void await_answers(uint64_t connection) {
-    exam_.wait_for("a request of the grader waits",
-                   [&] { return !recorder().is_waiting(connection); });
-  }
-
   void frames() {
     exam_.start_broker();
     exam_.ask({requests_.api_versions(), requests_.api_versions()});
@@ -144,13 +141,13 @@ class Stages {
     }
     const uint64_t connection = recorder().open();
     std::string glued;
-    for (int i = 0; i < 3; ++i) {
+    for (int i = 0; i < 30; ++i) {
       const std::string request = requests_.api_versions();
       recorder().announce(connection, request, glue_fault);
       glued += request;
     }
     recorder().send(connection, glued);
-    await_answers(connection);
+    exam_.await_answers(connection);
     exam_.ask({requests_.api_versions()});  // while the other connection is open
     if (exam_.is_over()) {
       return;
@@ -163,17 +160,18 @@ class Stages {
       recorder().send(connection, split.substr(cuts.at(i - 1), cuts.at(i) - cuts.at(i - 1)));
       exam_.pause(milliseconds(50));
     }
-    await_answers(connection);
+    exam_.await_answers(connection);
     recorder().send(connection, split.substr(0, cuts[2]));  // a client dies within a frame
-    await_answers(connection);
+    exam_.await_answers(connection);
     recorder().close(connection);
     exam_.pause(milliseconds(50));
-    exam_.ask({requests_.api_versions()});
+    exam_.ask({requests_.newer_api_versions(3, INT16_MAX), requests_.api_versions()});
   }
 
   // kcat has accepted the versions when it asks for Metadata, which the broker need not know yet.
   void api_versions() {
-    exam_.ask({requests_.api_versions()});
+    exam_.ask({requests_.api_versions(), requests_.newer_api_versions(1), requests_.unknown_api()});
+    exam_.ask({requests_.newer_metadata()});
     bool has_asked = false;
     recorder().set_treatment([&](ApiKey key, const Field& /*body*/) {
       has_asked |= key == ApiKey::Metadata;
@@ -189,7 +187,8 @@ class Stages {
   void metadata() {
     exam_.run_kcat("lister", "-L -m 20");
     exam_.run_kcat("lister", "-L -m 20 -t " + topic_);
-    exam_.ask({requests_.metadata({}), requests_.metadata({other_.topic, unknown_.topic, topic_})});
+    exam_.ask({requests_.metadata({}), requests_.metadata({other_.topic, unknown_.topic, topic_}),
+               requests_.metadata({unknown_.topic})});
   }
 
   void produce() {
@@ -198,7 +197,15 @@ class Stages {
     exam_.ask({requests_.produce({{first_, requests_.batch(1)},
                                   {beyond_, requests_.batch(1)},
                                   {other_, requests_.batch(some(2, 5))},
+                                  {{topic_, -1}, requests_.batch(1)},
                                   {unknown_, requests_.batch(1)}})});
+    const std::array small = {requests_.batch(2), requests_.batch(3)};
+    two_batches_ = static_cast<int32_t>(small[0].size() + small[1].size());
+    exam_.ask({requests_.produce({{large_, small[0]}}), requests_.produce({{large_, small[1]}}),
+               requests_.produce({{large_, requests_.large_batch(make_.number(70'000, 90'000))}}),
+               requests_.produce({{large_, requests_.batch(1)}})});
+    exam_.ask({requests_.produce({{other_, small[0] + "x"}})});
+    exam_.ask({requests_.produce({{other_, small[0].substr(0, small[0].size() - 1)}})});
     if (exam_.is_over()) {
       return;
     }
@@ -208,7 +215,7 @@ class Stages {
       recorder().announce(connection, request);
       recorder().send(connection, request);
     }
-    await_answers(connection);
+    exam_.await_answers(connection);
     recorder().close(connection);
   }
 
@@ -243,11 +250,25 @@ class Stages {
                          0),
          requests_.fetch({{first_, 0}}, 0, about_two_batches), requests_.fetch({{first_, 0}}, 0, 1),
          requests_.fetch({{first_, end + 1}, {second_, -1}, {beyond_, 0}, {unknown_, 0}}, 0)});
+    exam_.ask({requests_.fetch({{large_, 0}, {first_, 0}}, 0, two_batches_),
+               requests_.fetch({{large_, 1}}, 0, two_batches_ - 1),
+               requests_.fetch({{large_, 2}}, 0, 1000), requests_.fetch({{large_, 5}}, 0, 1000)});
   }
 
   void long_polling() {
-    constexpr int32_t short_wait_ms = 200;
-    exam_.ask({requests_.fetch({{first_, end_of(first_)}}, short_wait_ms),
+    constexpr int32_t short_wait_ms = 1100;  // more than twice the usual 500
+    const uint64_t connection = recorder().open();
+    exam_.post(connection, requests_.fetch({{first_, end_of(first_)}}, short_wait_ms));
+    exam_.post(connection, requests_.api_versions());  // it must wait, too
+    exam_.pause(milliseconds(50));
+    exam_.ask({requests_.produce({{other_, requests_.batch(1)}})});  // that ends no wait
+    exam_.await_answers(connection);
+    exam_.post(connection, requests_.fetch({{first_, end_of(first_)}, {second_, end_of(second_)}},
+                                           long_wait_ms));
+    exam_.pause(milliseconds(50));
+    exam_.ask({requests_.produce({{second_, requests_.batch(1)}})});
+    exam_.await_answers(connection);
+    exam_.ask({requests_.fetch({{first_, end_of(first_) + 1}}, long_wait_ms),
                requests_.fetch({{first_, end_of(first_)}, {second_, 0}}, long_wait_ms),
                requests_.fetch({{first_, end_of(first_)}, {beyond_, 0}}, long_wait_ms)});
     bool has_fetched = false;
@@ -260,17 +281,12 @@ class Stages {
                                                  topic_, end_of(first_), long_wait_ms));
     exam_.wait_for("kcat does not fetch", [&] { return has_fetched; });
     recorder().set_treatment(nullptr);
-    if (exam_.is_over()) {
-      return;
-    }
-    const uint64_t connection = recorder().open();  // two Fetches wait for the same append
-    const std::string request =
-        requests_.fetch({{first_, end_of(first_)}, {second_, end_of(second_)}}, long_wait_ms);
-    recorder().announce(connection, request);
-    recorder().send(connection, request);
+    // Two Fetches wait for the same append.
+    exam_.post(connection, requests_.fetch({{first_, end_of(first_)}, {second_, end_of(second_)}},
+                                           long_wait_ms));
     exam_.pause(milliseconds(100));
     run_producer(first_, 1);
-    await_answers(connection);
+    exam_.await_answers(connection);
     recorder().close(connection);
     exam_.end_kcat(consumer);
   }
@@ -284,7 +300,7 @@ class Stages {
     exam_.ask(
         {requests_.offset_fetch(others, {first_}),
          requests_.commit({others}, {{first_, 4}, {second_, some(1, 4)}, {other_, some(5, 6)}}),
-         requests_.commit({others}, {{first_, some(1, 3)}}),
+         requests_.commit({others}, {{first_, some(1, 3)}, {second_, 0}}),
          requests_.offset_fetch(others, {first_, second_, other_, empty_}),
          requests_.offset_fetch(readers_, {first_, second_})});
   }
@@ -295,6 +311,7 @@ class Stages {
       await_members(1);
       exam_.end_kcat(member, SIGTERM);
     }
+    play_two_groups(exam_, requests_, members_);
   }
 
   void rebalancing() {
@@ -322,6 +339,7 @@ class Stages {
     exam_.end_kcat(older, SIGTERM);
     await_members(1);
     exam_.end_kcat(newer, SIGTERM);
+    play_rebalances(exam_, requests_, members_, other_);
   }
 
   void session_timeouts() {
@@ -335,6 +353,7 @@ class Stages {
     exam_.end_kcat(victim, SIGKILL);
     await_members(1);
     exam_.end_kcat(survivor, SIGTERM);
+    play_waits_beyond_a_session(exam_, requests_, members_);
   }
 
   void idempotence() {
@@ -357,6 +376,12 @@ class Stages {
                      requests_.produce({{other_, requests_.batch(2, {id, 0})}}),
                      requests_.produce({{second_, requests_.batch(1, {id, 2 * in_flight})}}),
                      requests_.produce({{other_, requests_.batch(2, {id, 0, 1})}})});
+    retries_ = {requests.at(1), requests.back()};
+    requests.insert(requests.end(),
+                    {requests_.produce({{second_, oldest}}),  // now it is the sixth
+                     requests_.produce({{second_, requests_.batch(1, {id, 2})}}),
+                     requests_.produce({{first_, requests_.batch(1, {id, 1})}}),
+                     requests_.produce({{first_, requests_.batch(1, {id + 1000, 0})}})});
     exam_.ask(requests);
     exam_.read_log(first_);
     exam_.read_log(second_);
@@ -377,6 +402,7 @@ class Stages {
       exam_.append_to_log(partition, torn);
     }
     exam_.start_broker();
+    exam_.ask({requests_.list_offsets({{first_, latest}, {second_, latest}, {large_, latest}})});
     for (const Partition& partition : {first_, second_, other_, empty_}) {
       exam_.ask({requests_.produce({{partition, requests_.batch(1)}})});
       exam_.read_log(partition);
@@ -386,7 +412,11 @@ class Stages {
 
   void state_recovery() {
     exam_.ask({requests_.offset_fetch(readers_, {first_}),
-               requests_.offset_fetch(members_, {first_, second_})});
+               requests_.offset_fetch(members_, {first_, second_, other_})});
+    exam_.ask(retries_);
+    play_two_groups(exam_, requests_, members_);
+    const std::string odd_group = readers_ + " \"1\",\n" + members_;
+    exam_.ask({requests_.commit({odd_group}, {{first_, some(1, 5)}, {second_, 0}})});
     lose_answer_of_batch(2);
     Kcat* producer = start_producer(second_, 3, idempotent());
     await_lost_answers(2);
@@ -398,7 +428,9 @@ class Stages {
     recorder().set_accepting(true);
     exam_.end_kcat(producer);
     exam_.read_log(second_);
-    exam_.ask({requests_.init_producer_id(), requests_.offset_fetch(readers_, {first_, second_})});
+    exam_.ask({requests_.init_producer_id(), requests_.offset_fetch(readers_, {first_, second_}),
+               requests_.offset_fetch(odd_group, {first_, second_})});
+    play_two_groups(exam_, requests_, members_);  // a counter would repeat its ids now
     run_consumer(first_, fmt::format("-o stored -X group.id={} -e", readers_));
   }
 
@@ -411,18 +443,27 @@ class Stages {
   Partition beyond_;  // one after the topic's last
   Partition other_;
   Partition empty_;  // until the broker has restarted
+  Partition large_;  // two small batches, a large one, and a small one
   Partition unknown_;
-  std::string readers_;  // a group that only commits
-  std::string members_;  // a group that kcat joins
+  std::string readers_;               // a group that only commits
+  std::string members_;               // a group that kcat joins
+  int32_t two_batches_ = 0;           // the size of the first two of large_
+  std::vector<std::string> retries_;  // that the broker must still recognize after a restart
 };
 
 }  // namespace
 
 RunData make_data(uint64_t seed) {
+  return data_of(seed, 2);
+}
+
+RunData data_of(uint64_t seed, int version) {
   WordMaker make(seed);
-  RunData data{.lab = "18", .seed = seed};
+  RunData data{.lab = "18", .seed = seed, .lab_version = std::max(version, 1)};
+  std::vector<uint64_t> partition_counts = {make.number(2, 4), 1, make.number(1, 2)};
+  partition_counts.resize(version >= 2 ? 4 : 3, 1);
   std::string topics;
-  for (const uint64_t partitions : {make.number(2, 4), uint64_t{1}, make.number(1, 2)}) {
+  for (const uint64_t partitions : partition_counts) {
     data.topics.push_back({.name = make.word(6), .partitions = static_cast<int>(partitions)});
     topics +=
         fmt::format("{}{}:{}", topics.empty() ? "" : ",", data.topics.back().name, partitions);

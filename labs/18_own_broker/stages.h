@@ -7,6 +7,7 @@
 
 namespace kraftlab::own_broker {
 
+RunData data_of(uint64_t seed, int version);
 RunData make_data(uint64_t seed);
 
 // Runs the stages in order, until the referee objects.

@@ -203,6 +203,9 @@ class Log {
 
   // The error, and the batch's base offset.
   std::pair<Error, int64_t> append(Batch batch) {
+    if (batch.at(8).int32() + int64_t{12} != std::ssize(batch.bytes)) {
+      throw std::runtime_error("the records are not one whole batch");
+    }
     if (batch.producer_id() >= 0) {
       int64_t next_sequence = 0;
       for (const size_t position : last_batches_[batch.producer()]) {

@@ -640,8 +640,10 @@ public class Main {
                 LOCK.notifyAll();
             }
             group.await(memberId, () -> group.assignments != null || group.check(memberId, generation) != NONE);
-            if (group.assignments == null || group.generation != generation) {
-                error = REBALANCE_IN_PROGRESS;
+            if (!group.members.containsKey(memberId)) {
+              error = UNKNOWN_MEMBER_ID;
+            } else if (group.assignments == null || group.generation != generation) {
+              error = REBALANCE_IN_PROGRESS;
             }
         }
         group.renewSession(memberId);

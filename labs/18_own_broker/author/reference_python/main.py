@@ -363,7 +363,9 @@ def sync_group(request: Reader) -> bytes:
             group.assignments = assignments
             changed.notify_all()
         group.wait(member_id, lambda: group.assignments is not None or group.check(member_id, generation) != NONE)
-        if group.assignments is not None and group.generation == generation:
+        if member_id not in group.members:
+            error = UNKNOWN_MEMBER_ID
+        elif group.assignments is not None and group.generation == generation:
             assignment = group.assignments.get(member_id, b"")
         else:
             error = REBALANCE_IN_PROGRESS

@@ -1,0 +1,179 @@
+#include "labs/18_own_broker/members.h"
+
+#include <chrono>
+#include <utility>
+#include <vector>
+
+namespace kraftlab::own_broker {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr milliseconds head_start{50};  // of a request that should be waiting when the next comes
+
+// It keeps one connection, because only stage 12 says that a closed one removes no member.
+class Puppet {
+ public:
+  Puppet(Exam& exam, Requests& requests, std::string group, int32_t session_ms = 30'000)
+      : exam_(exam),
+        requests_(requests),
+        session_ms_(session_ms),
+        connection_(exam.recorder().open()),
+        is_{std::move(group)} {}
+  Puppet(const Puppet&) = delete;
+  Puppet& operator=(const Puppet&) = delete;
+  ~Puppet() { exam_.recorder().close(connection_); }
+
+  [[nodiscard]] const Membership& is() const { return is_; }
+  [[nodiscard]] bool is_leader() const { return is_leader_; }
+
+  void ask(const std::string& request) {
+    exam_.post(connection_, request);
+    await();
+  }
+  void await() { exam_.await_answers(connection_); }
+  void begin_join() { exam_.post(connection_, requests_.join(is_, session_ms_)); }
+  void end_join() {
+    await();
+    if (const auto told = exam_.referee().groups().joined_on(connection_); !told.member.empty()) {
+      is_ = {is_.group, told.generation, told.member};
+      is_leader_ = told.is_leader;
+    }
+  }
+  void join_alone() {
+    begin_join();
+    end_join();
+    sync({is_.member});
+  }
+  // After the other's JoinGroup. Returns the leader, and then the follower.
+  std::pair<Puppet&, Puppet&> join_with(Puppet& other) {
+    begin_join();
+    end_join();
+    other.end_join();
+    return {is_leader_ ? *this : other, is_leader_ ? other : *this};
+  }
+  void begin_sync() {
+    exam_.post(connection_, requests_.sync(is_));
+    exam_.pause(head_start);
+  }
+  void sync(const std::vector<std::string>& assigned) { ask(requests_.sync(is_, assigned)); }
+  void heartbeat() { ask(requests_.heartbeat(is_)); }
+  void leave() { exam_.ask({requests_.leave(is_)}); }
+  void reconnect() { exam_.recorder().close(std::exchange(connection_, exam_.recorder().open())); }
+
+  // The referee objects before the last of these heartbeats.
+  void hear_of_rebalance() {
+    for (int left = 80; left > 0 && !exam_.referee().groups().is_rebalancing(is_.group); --left) {
+      exam_.pause(head_start);
+      heartbeat();
+    }
+  }
+  void outlast_a_session() {
+    constexpr int32_t interval_ms = 100;
+    for (int32_t ms = -2 * interval_ms; ms < session_ms_; ms += interval_ms) {
+      exam_.pause(milliseconds(interval_ms));
+      heartbeat();
+    }
+  }
+
+ private:
+  Exam& exam_;
+  Requests& requests_;
+  int32_t session_ms_;
+  uint64_t connection_;
+  Membership is_;
+  bool is_leader_ = false;
+};
+
+std::pair<Puppet&, Puppet&> rejoin(Puppet& first, Puppet& second) {
+  first.begin_join();
+  second.hear_of_rebalance();
+  return second.join_with(first);
+}
+
+}  // namespace
+
+void play_two_groups(Exam& exam, Requests& requests, const std::string& group) {
+  Puppet one(exam, requests, group + "-a");
+  Puppet other(exam, requests, group + "-b");
+  one.join_alone();
+  other.join_alone();
+  one.heartbeat();
+  one.leave();
+  other.heartbeat();
+  other.leave();
+}
+
+void play_rebalances(Exam& exam, Requests& requests, const std::string& group,
+                     const Partition& partition) {
+  Puppet bystander(exam, requests, group + "-c");
+  Puppet older(exam, requests, group + "-d");
+  Puppet newer(exam, requests, group + "-d");
+  bystander.join_alone();
+  older.join_alone();
+  newer.begin_join();
+  older.hear_of_rebalance();
+  bystander.heartbeat();
+  bystander.leave();
+  const Membership stale{older.is().group, older.is().generation + 1, older.is().member};
+  older.ask(requests.commit(older.is(), {{partition, 1}}));
+  older.sync({older.is().member});
+  older.ask(requests.heartbeat(stale));
+  older.ask(requests.heartbeat({stale.group, stale.generation, "stranger"}));
+  {
+    auto [leader, follower] = older.join_with(newer);
+    follower.heartbeat();
+    follower.begin_sync();
+    leader.sync({leader.is().member, follower.is().member});
+    follower.await();
+  }
+  {  // the leader's list lacks a member
+    auto [leader, follower] = rejoin(older, newer);
+    leader.sync({leader.is().member});
+    follower.sync({});
+  }
+  Puppet third(exam, requests, group + "-d");
+  auto [gone, left] = rejoin(older, newer);
+  left.begin_sync();  // a rebalance ends its wait
+  gone.begin_join();
+  left.await();
+  gone.leave();  // while its JoinGroup waits
+  gone.await();
+  third.begin_join();
+  exam.pause(head_start);
+  left.leave();  // that ends the wait
+  third.end_join();
+  third.sync({third.is().member});
+  Puppet fourth(exam, requests, group + "-d");
+  auto [leader, follower] = rejoin(fourth, third);
+  follower.begin_sync();
+  follower.leave();  // while its SyncGroup waits
+  follower.await();
+  leader.leave();
+}
+
+void play_waits_beyond_a_session(Exam& exam, Requests& requests, const std::string& group) {
+  constexpr int32_t session_ms = 700;
+  constexpr milliseconds next_check{150};  // of the sessions
+  Puppet older(exam, requests, group + "-e", session_ms);
+  Puppet newer(exam, requests, group + "-e", session_ms);
+  older.join_alone();
+  older.reconnect();
+  newer.begin_join();
+  older.outlast_a_session();
+  auto [leader, follower] = older.join_with(newer);
+  exam.pause(next_check);
+  follower.begin_sync();
+  leader.outlast_a_session();
+  leader.sync({leader.is().member, follower.is().member});
+  follower.await();
+  exam.pause(next_check);
+  follower.begin_join();
+  leader.outlast_a_session();
+  leader.join_with(follower);
+  follower.begin_join();  // the other one is silent from now on
+  follower.end_join();
+  follower.leave();
+}
+
+}  // namespace kraftlab::own_broker

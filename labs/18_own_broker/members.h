@@ -1,0 +1,18 @@
+// Situations with group members that the grader plays itself, so that their requests come in an order
+// that kcat reaches only by chance. The referee judges each answer.
+#pragma once
+
+#include <string>
+
+#include "labs/18_own_broker/exam.h"
+#include "labs/18_own_broker/requests.h"
+
+namespace kraftlab::own_broker {
+
+void play_two_groups(Exam& exam, Requests& requests, const std::string& group);
+// A member commits to `partition` during a rebalance.
+void play_rebalances(Exam& exam, Requests& requests, const std::string& group,
+                     const Partition& partition);
+void play_waits_beyond_a_session(Exam& exam, Requests& requests, const std::string& group);
+
+}  // namespace kraftlab::own_broker
