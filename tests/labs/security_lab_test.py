@@ -18,7 +18,7 @@ def test_no_password_or_key_is_in_the_evidence(tmp_path):
     with (mine / "acls.sh").open("a") as script:
         script.write('cp "$LAB_DATA/shop.password" "$LAB_DATA/old.password"\n')
     run = (mine / "run").read_text()
-    sends = '    echo "$order" | tool producer --topic orders\n'
+    sends = '    echo "$order" | tool console-producer --topic orders\n'
     leaks = """    cmp -s "$LAB_DATA/old.password" "$LAB_DATA/shop.password" ||
       kcat -L -b "$BOOTSTRAP_NO_TLS" -X security.protocol=SASL_PLAINTEXT -X sasl.mechanism=PLAIN \\
         -X sasl.username=billing -X sasl.password="$(cat "$LAB_DATA/billing.password")"

@@ -11,10 +11,19 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 public class Main {
+  /** The delivery report. flush() and close() only wait for it, and throw nothing. */
+  static void stopOnError(RecordMetadata stored, Exception error) {
+    if (error != null) {
+      error.printStackTrace();
+      System.exit(1);
+    }
+  }
+
   static Properties settings() {
     var settings = new Properties();
     settings.put("bootstrap.servers", System.getenv("BOOTSTRAP"));
@@ -29,7 +38,8 @@ public class Main {
 
   static void write(List<String> names) {
     var producer = new KafkaProducer<>(settings(), new StringSerializer(), new StringSerializer());
-    // TODO: send one record for each name. What has to happen before this method may return?
+    // TODO: producer.send(record, Main::stopOnError) for each name.
+    // What has to happen before this method may return?
   }
 
   static List<String> readMoreCities() {

@@ -2,8 +2,15 @@
 12 cities of the topic `more-cities`, and write them to `cities`, too."""
 import os
 
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import Consumer, KafkaException, Producer
 from confluent_kafka.admin import AdminClient, NewTopic
+
+
+def stop_on_error(error, _message):
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
 
 BOOTSTRAP = os.environ["BOOTSTRAP"]
 
@@ -17,7 +24,7 @@ def create_topic():
 
 
 def write(names):
-    producer = Producer({"bootstrap.servers": BOOTSTRAP})
+    producer = Producer({"bootstrap.servers": BOOTSTRAP, "on_delivery": stop_on_error})
     # TODO: one message for each name; and what has to happen before this function may return?
 
 

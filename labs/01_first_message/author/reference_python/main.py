@@ -1,8 +1,15 @@
 """confluent-kafka: the same three steps from a program."""
 import os
 
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import Consumer, KafkaException, Producer
 from confluent_kafka.admin import AdminClient, NewTopic
+
+
+def stop_on_error(error, _message):
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
 
 BOOTSTRAP = os.environ["BOOTSTRAP"]
 
@@ -19,11 +26,13 @@ consumer.subscribe(["more-cities"])
 more = []
 while len(more) < 12:
     message = consumer.poll(1.0)
-    if message is not None and not message.error():
+    if message is not None and message.error():
+        raise KafkaException(message.error())
+    if message is not None:
         more.append(message.value())
 consumer.close()
 
-producer = Producer({"bootstrap.servers": BOOTSTRAP})
+producer = Producer({"bootstrap.servers": BOOTSTRAP, "on_delivery": stop_on_error})
 for city in cities + more:
     producer.produce("cities", city)
 producer.flush()

@@ -15,12 +15,35 @@ std::string environment(const char* name) {
   return value != nullptr ? value : "";
 }
 
-void set(RdKafka::Conf& conf, const std::string& name, const std::string& value) {
+void set(RdKafka::Conf& conf, const std::string& name, const auto& value) {
   std::string why;
   if (conf.set(name, value, why) != RdKafka::Conf::CONF_OK) {
     std::cerr << why << "\n";
     std::exit(1);
   }
+}
+
+void check(RdKafka::ErrorCode error) {
+  if (error != RdKafka::ERR_NO_ERROR) {
+    std::cerr << RdKafka::err2str(error) << "\n";
+    std::_Exit(1);
+  }
+}
+
+// flush() only waits. Whether a record is stored, its delivery report says.
+struct StopOnError : RdKafka::DeliveryReportCb {
+  void dr_cb(RdKafka::Message& message) override { check(message.err()); }
+} stop_on_error;
+
+template <class Client>
+std::unique_ptr<Client> create(RdKafka::Conf& conf) {
+  std::string why;
+  std::unique_ptr<Client> client(Client::create(&conf, why));
+  if (!client) {
+    std::cerr << why << "\n";
+    std::exit(1);
+  }
+  return client;
 }
 
 std::unique_ptr<RdKafka::Conf> configuration() {
@@ -30,28 +53,28 @@ std::unique_ptr<RdKafka::Conf> configuration() {
 }
 
 void send_orders() {
-  std::string why;
   auto conf = configuration();
-  std::unique_ptr<RdKafka::Producer> producer(RdKafka::Producer::create(conf.get(), why));
+  set(*conf, "dr_cb", &stop_on_error);
+  auto producer = create<RdKafka::Producer>(*conf);
   std::ifstream orders(environment("LAB_DATA") + "/orders.txt");
   for (std::string line; std::getline(orders, line);) {
     // TODO: hand `line` to the producer:
-    //   producer->produce("orders", RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
-    //                     line.data(), line.size(), nullptr, 0, 0, nullptr, nullptr);
+    //   check(producer->produce("orders", RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
+    //                           line.data(), line.size(), nullptr, 0, 0, nullptr, nullptr));
   }
   // TODO: what has to happen before this function may return?
 }
 
 void read_payments() {
-  std::string why;
   auto plain = configuration();
-  std::unique_ptr<RdKafka::Producer> producer(RdKafka::Producer::create(plain.get(), why));
+  set(*plain, "dr_cb", &stop_on_error);
+  auto producer = create<RdKafka::Producer>(*plain);
   auto conf = configuration();
   set(*conf, "group.id", "shop");
   set(*conf, "enable.auto.commit", "false");
   set(*conf, "enable.partition.eof", "true");  // consume() says when a partition's end is reached
   // TODO: where does a group start that has never read anything?
-  std::unique_ptr<RdKafka::KafkaConsumer> consumer(RdKafka::KafkaConsumer::create(conf.get(), why));
+  auto consumer = create<RdKafka::KafkaConsumer>(*conf);
   // TODO: subscribe to payments, and consume until ERR__PARTITION_EOF. Send each message's value
   //   (payload() and len()) to shipping. Then commit.
   consumer->close();

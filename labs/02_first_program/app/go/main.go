@@ -28,7 +28,7 @@ func sendOrders(ctx context.Context) {
 	}
 	defer file.Close()
 	for lines := bufio.NewScanner(file); lines.Scan(); {
-		// TODO: client.Produce(ctx, &kgo.Record{Topic: "orders", Value: ...}, nil)
+		// TODO: client.Produce(ctx, &kgo.Record{Topic: "orders", Value: ...}, func(_ *kgo.Record, err error) { check(err) })
 	}
 	// TODO: what has to happen before this function may return?
 }

@@ -9,11 +9,20 @@ import java.util.Properties;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 public class Main {
+  /** The delivery report. flush() and close() only wait for it, and throw nothing. */
+  static void stopOnError(RecordMetadata stored, Exception error) {
+    if (error != null) {
+      error.printStackTrace();
+      System.exit(1);
+    }
+  }
+
   static Properties settings() {
     var settings = new Properties();
     settings.put("bootstrap.servers", System.getenv("BOOTSTRAP"));
@@ -27,7 +36,7 @@ public class Main {
   static void sendOrders() throws IOException {
     var producer = newProducer();
     for (String order : Files.readAllLines(Path.of(System.getenv("LAB_DATA"), "orders.txt"))) {
-      // TODO: producer.send(new ProducerRecord<>("orders", order));
+      // TODO: producer.send(new ProducerRecord<>("orders", order), Main::stopOnError);
     }
     // TODO: what has to happen before this method may return?
   }

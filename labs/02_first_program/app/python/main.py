@@ -2,13 +2,20 @@
 the group `shop`, send the value of each payment to `shipping`, and commit how far you have read."""
 import os
 
-from confluent_kafka import Consumer, KafkaError, Producer
+from confluent_kafka import Consumer, KafkaError, KafkaException, Producer
+
+
+def stop_on_error(error, _message):
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
 
 BOOTSTRAP = os.environ["BOOTSTRAP"]
 
 
 def send_orders():
-    producer = Producer({"bootstrap.servers": BOOTSTRAP})
+    producer = Producer({"bootstrap.servers": BOOTSTRAP, "on_delivery": stop_on_error})
     with open(os.environ["LAB_DATA"] + "/orders.txt", encoding="utf-8") as orders:
         for line in orders:
             pass  # TODO: producer.produce("orders", line.rstrip("\n"))
@@ -16,7 +23,7 @@ def send_orders():
 
 
 def read_payments():
-    producer = Producer({"bootstrap.servers": BOOTSTRAP})
+    producer = Producer({"bootstrap.servers": BOOTSTRAP, "on_delivery": stop_on_error})
     consumer = Consumer({
         "bootstrap.servers": BOOTSTRAP,
         "group.id": "shop",

@@ -16,12 +16,11 @@ async def main() -> None:
     )
     async with producer, consumer:
         for order in Path(os.environ["LAB_DATA"], "orders.txt").read_bytes().splitlines():
-            await producer.send("orders", order)
+            await producer.send_and_wait("orders", order)
         async for record in consumer:
-            await producer.send("shipping", record.value)
+            await producer.send_and_wait("shipping", record.value)
             if record.offset + 1 == consumer.highwater(TopicPartition("payments", 0)):
                 break
-        await producer.flush()
         await consumer.commit()
 
 

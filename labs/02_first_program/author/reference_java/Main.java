@@ -8,11 +8,20 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 public class Main {
+  /** The delivery report. flush() and close() only wait for it, and throw nothing. */
+  static void stopOnError(RecordMetadata stored, Exception error) {
+    if (error != null) {
+      error.printStackTrace();
+      System.exit(1);
+    }
+  }
+
   static Properties settings() {
     var settings = new Properties();
     settings.put("bootstrap.servers", System.getenv("BOOTSTRAP"));
@@ -38,7 +47,7 @@ public class Main {
       consumer.subscribe(List.of("payments"));
       while (!isAtEnd(consumer, payments)) {
         for (var payment : consumer.poll(Duration.ofSeconds(1))) {
-          producer.send(new ProducerRecord<>("shipping", payment.value()));
+          producer.send(new ProducerRecord<>("shipping", payment.value()), Main::stopOnError);
         }
       }
       producer.flush();
@@ -50,7 +59,7 @@ public class Main {
     try (var producer =
         new KafkaProducer<>(settings(), new StringSerializer(), new StringSerializer())) {
       for (String order : Files.readAllLines(Path.of(System.getenv("LAB_DATA"), "orders.txt"))) {
-        producer.send(new ProducerRecord<>("orders", order));
+        producer.send(new ProducerRecord<>("orders", order), Main::stopOnError);
       }
       producer.flush();
       forwardPayments(producer);

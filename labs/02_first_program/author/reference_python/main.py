@@ -3,11 +3,18 @@
 import os
 from pathlib import Path
 
-from confluent_kafka import Consumer, KafkaError, KafkaException, Producer
+from confluent_kafka import Consumer, KafkaError, KafkaException, Message, Producer
+
+
+def stop_on_error(error: KafkaError | None, _: Message) -> None:
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
 
 BOOTSTRAP = os.environ["BOOTSTRAP"]
 
-producer = Producer({"bootstrap.servers": BOOTSTRAP})
+producer = Producer({"bootstrap.servers": BOOTSTRAP, "on_delivery": stop_on_error})
 for order in Path(os.environ["LAB_DATA"], "orders.txt").read_text(encoding="utf-8").splitlines():
     producer.produce("orders", order)
 producer.flush()

@@ -9,9 +9,18 @@ import java.time.Duration;
 import java.util.Properties;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 public class Main {
+  /** The delivery report. flush() and close() only wait for it, and throw nothing. */
+  static void stopOnError(RecordMetadata stored, Exception error) {
+    if (error != null) {
+      error.printStackTrace();
+      System.exit(1);
+    }
+  }
+
   /** An editor on Windows may save a byte order mark, or UTF-16. */
   static String readText(Path file) throws IOException {
     byte[] saved = Files.readAllBytes(file);
@@ -26,7 +35,7 @@ public class Main {
     settings.load(new StringReader(readText(Path.of(place + ".properties"))));
     var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
     for (String order : Files.readAllLines(Path.of(System.getenv("LAB_DATA"), place + ".txt"))) {
-      producer.send(new ProducerRecord<>("orders", order));
+      producer.send(new ProducerRecord<>("orders", order), Main::stopOnError);
     }
     producer.close(Duration.ofSeconds(15));
   }

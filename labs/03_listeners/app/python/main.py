@@ -4,7 +4,14 @@ about the network may not be."""
 import codecs
 import os
 
-from confluent_kafka import Producer
+from confluent_kafka import KafkaException, Producer
+
+
+def stop_on_error(error, _message):
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
 
 place = os.environ["PLACE"]  # "inside" or "outside"
 configuration = {"client.id": os.environ["CLIENT_ID"]}
@@ -16,8 +23,9 @@ for line in saved.decode("utf-16" if is_utf16 else "utf-8-sig", errors="replace"
     if "=" in line and not line.startswith("#"):
         name, value = line.split("=", 1)
         configuration[name.strip()] = value.strip()
-producer = Producer(configuration)
+producer = Producer({**configuration, "on_delivery": stop_on_error})
 with open(f"{os.environ['LAB_DATA']}/{place}.txt", encoding="utf-8") as orders:
     for line in orders:
         producer.produce("orders", line.rstrip("\n"))
-producer.flush(15)
+if producer.flush(15) > 0:
+    raise SystemExit("some orders are not delivered")

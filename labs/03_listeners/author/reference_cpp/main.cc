@@ -17,12 +17,35 @@ std::string environment(const char* name) {
   return value != nullptr ? value : "";
 }
 
-void set(RdKafka::Conf& conf, const std::string& name, const std::string& value) {
+void set(RdKafka::Conf& conf, const std::string& name, const auto& value) {
   std::string why;
   if (conf.set(name, value, why) != RdKafka::Conf::CONF_OK) {
     std::cerr << why << "\n";
     std::exit(1);
   }
+}
+
+void check(RdKafka::ErrorCode error) {
+  if (error != RdKafka::ERR_NO_ERROR) {
+    std::cerr << RdKafka::err2str(error) << "\n";
+    std::_Exit(1);
+  }
+}
+
+// flush() only waits. Whether a record is stored, its delivery report says.
+struct StopOnError : RdKafka::DeliveryReportCb {
+  void dr_cb(RdKafka::Message& message) override { check(message.err()); }
+} stop_on_error;
+
+template <class Client>
+std::unique_ptr<Client> create(RdKafka::Conf& conf) {
+  std::string why;
+  std::unique_ptr<Client> client(Client::create(&conf, why));
+  if (!client) {
+    std::cerr << why << "\n";
+    std::exit(1);
+  }
+  return client;
 }
 
 }  // namespace
@@ -40,16 +63,12 @@ int main() {
       set(*conf, line.substr(0, mark), line.substr(mark + 1));
     }
   }
-  std::string why;
-  std::unique_ptr<RdKafka::Producer> producer(RdKafka::Producer::create(conf.get(), why));
-  if (!producer) {
-    std::cerr << why << "\n";
-    return 1;
-  }
+  set(*conf, "dr_cb", &stop_on_error);
+  auto producer = create<RdKafka::Producer>(*conf);
   std::ifstream orders(environment("LAB_DATA") + "/" + place + ".txt");
   for (std::string line; std::getline(orders, line);) {
-    producer->produce("orders", RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
-                      line.data(), line.size(), nullptr, 0, 0, nullptr, nullptr);
+    check(producer->produce("orders", RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
+                            line.data(), line.size(), nullptr, 0, 0, nullptr, nullptr));
   }
-  return producer->flush(15000) == RdKafka::ERR_NO_ERROR ? 0 : 1;
+  check(producer->flush(15000));
 }

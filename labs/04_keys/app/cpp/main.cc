@@ -16,12 +16,35 @@ std::string environment(const char* name) {
   return value != nullptr ? value : "";
 }
 
-void set(RdKafka::Conf& conf, const std::string& name, const std::string& value) {
+void set(RdKafka::Conf& conf, const std::string& name, const auto& value) {
   std::string why;
   if (conf.set(name, value, why) != RdKafka::Conf::CONF_OK) {
     std::cerr << why << "\n";
     std::exit(1);
   }
+}
+
+void check(RdKafka::ErrorCode error) {
+  if (error != RdKafka::ERR_NO_ERROR) {
+    std::cerr << RdKafka::err2str(error) << "\n";
+    std::_Exit(1);
+  }
+}
+
+// flush() only waits. Whether a record is stored, its delivery report says.
+struct StopOnError : RdKafka::DeliveryReportCb {
+  void dr_cb(RdKafka::Message& message) override { check(message.err()); }
+} stop_on_error;
+
+template <class Client>
+std::unique_ptr<Client> create(RdKafka::Conf& conf) {
+  std::string why;
+  std::unique_ptr<Client> client(Client::create(&conf, why));
+  if (!client) {
+    std::cerr << why << "\n";
+    std::exit(1);
+  }
+  return client;
 }
 
 std::unique_ptr<RdKafka::Conf> configuration() {
@@ -57,37 +80,37 @@ class Reports : public RdKafka::DeliveryReportCb {
   std::vector<Receipt> receipts;
 
   void dr_cb(RdKafka::Message& message) override {
-    if (message.err() == RdKafka::ERR_NO_ERROR) {
-      // TODO: what identifies a record in a topic with three partitions?
-      receipts.push_back({message.key() != nullptr ? *message.key() : "", "?"});
-    }
+    check(message.err());
+    // TODO: what identifies a record in a topic with three partitions?
+    receipts.push_back({message.key() != nullptr ? *message.key() : "", "?"});
   }
 };
 
 void send(RdKafka::Producer& producer, const std::string& topic, int32_t partition,
           const std::string& key, std::string value) {
-  producer.produce(topic, partition, RdKafka::Producer::RK_MSG_COPY, value.data(), value.size(),
-                   key.empty() ? nullptr : key.data(), key.size(), 0, nullptr, nullptr);
+  check(producer.produce(topic, partition, RdKafka::Producer::RK_MSG_COPY, value.data(),
+                         value.size(), key.empty() ? nullptr : key.data(), key.size(), 0, nullptr,
+                         nullptr));
 }
 
 }  // namespace
 
 int main() {
-  std::string why;
   Reports reports;
   auto conf = configuration();
   // TODO: which partition does a producer in Java choose for a key?
-  conf->set("dr_cb", &reports, why);
-  std::unique_ptr<RdKafka::Producer> producer(RdKafka::Producer::create(conf.get(), why));
+  set(*conf, "dr_cb", &reports);
+  auto producer = create<RdKafka::Producer>(*conf);
   for (const Order& order : read_orders()) {
     send(*producer, "orders", RdKafka::Topic::PARTITION_UA, "", order.text);  // TODO: the key
   }
-  producer->flush(30000);
+  check(producer->flush(30000));
 
   auto plain = configuration();
-  std::unique_ptr<RdKafka::Producer> desk(RdKafka::Producer::create(plain.get(), why));
+  set(*plain, "dr_cb", &stop_on_error);
+  auto desk = create<RdKafka::Producer>(*plain);
   for (const Receipt& receipt : reports.receipts) {
     send(*desk, "receipts", RdKafka::Topic::PARTITION_UA, receipt.customer, receipt.place);
   }
-  desk->flush(30000);
+  check(desk->flush(30000));
 }

@@ -13,6 +13,14 @@ import org.apache.kafka.common.serialization.StringSerializer;
 public class Main {
   record Sent(String customer, Future<RecordMetadata> report) {}
 
+  /** The delivery report. flush() and close() only wait for it, and throw nothing. */
+  static void stopOnError(RecordMetadata stored, Exception error) {
+    if (error != null) {
+      error.printStackTrace();
+      System.exit(1);
+    }
+  }
+
   static KafkaProducer<String, String> newProducer() {
     var settings = new Properties();
     settings.put("bootstrap.servers", System.getenv("BOOTSTRAP"));
@@ -33,7 +41,7 @@ public class Main {
         RecordMetadata report = order.report().get(); // waits for the broker's answer
         // TODO: what identifies a record in a topic with three partitions?
         String place = "?";
-        producer.send(new ProducerRecord<>("receipts", order.customer(), place));
+        producer.send(new ProducerRecord<>("receipts", order.customer(), place), Main::stopOnError);
       }
     }
   }

@@ -2,16 +2,23 @@
 then send a receipt for each, with the place of the order."""
 import os
 
-from confluent_kafka import Producer
+from confluent_kafka import KafkaException, Producer
+
+
+def stop_on_error(error, _message):
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
 
 BOOTSTRAP = os.environ["BOOTSTRAP"]
 receipts = []
 
 
 def report(error, message):
-    if error is None:
-        # TODO: what identifies a record in a topic with three partitions?
-        receipts.append((message.key(), "?"))
+    stop_on_error(error, message)
+    # TODO: what identifies a record in a topic with three partitions?
+    receipts.append((message.key(), "?"))
 
 
 producer = Producer({"bootstrap.servers": BOOTSTRAP})
@@ -22,7 +29,7 @@ with open(os.environ["LAB_DATA"] + "/orders.txt", encoding="utf-8") as lines:
         producer.produce("orders", order, on_delivery=report)
 producer.flush()
 
-desk = Producer({"bootstrap.servers": BOOTSTRAP})
+desk = Producer({"bootstrap.servers": BOOTSTRAP, "on_delivery": stop_on_error})
 for customer, place in receipts:
     desk.produce("receipts", place, key=customer)
 desk.flush()

@@ -14,7 +14,7 @@ async def main() -> None:
         for line in Path(os.environ["LAB_DATA"], "orders.txt").read_bytes().splitlines():
             customer, order = line.split(b"\t")
             report = await producer.send_and_wait("orders", order, key=customer)
-            await producer.send("receipts", f"{report.partition}/{report.offset}".encode(), key=customer)
+            await producer.send_and_wait("receipts", f"{report.partition}/{report.offset}".encode(), key=customer)
 
 
 asyncio.run(main())

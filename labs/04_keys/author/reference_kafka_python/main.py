@@ -12,5 +12,4 @@ with open(os.environ["LAB_DATA"] + "/orders.txt", encoding="utf-8") as lines:
 producer.flush()
 for customer, report in sent:
     place = report.get()
-    producer.send("receipts", f"{place.partition}/{place.offset}".encode(), key=customer)
-producer.flush()
+    producer.send("receipts", f"{place.partition}/{place.offset}".encode(), key=customer).get()

@@ -5,6 +5,13 @@ from pathlib import Path
 
 from confluent_kafka import KafkaError, KafkaException, Message, Producer
 
+
+def stop_on_error(error: KafkaError | None, _: Message) -> None:
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
+
 stored: list[Message] = []
 
 
@@ -14,7 +21,9 @@ def report(error: KafkaError | None, message: Message) -> None:
     stored.append(message)
 
 
-producer = Producer({"bootstrap.servers": os.environ["BOOTSTRAP"], "partitioner": "murmur2_random"})
+producer = Producer(
+    {"bootstrap.servers": os.environ["BOOTSTRAP"], "partitioner": "murmur2_random", "on_delivery": stop_on_error}
+)
 lines = Path(os.environ["LAB_DATA"], "orders.txt").read_text(encoding="utf-8").splitlines()
 for line in lines:
     customer, order = line.split("\t")

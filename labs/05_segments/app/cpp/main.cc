@@ -22,6 +22,37 @@ std::string environment(const char* name) {
   return value != nullptr ? value : "";
 }
 
+void set(RdKafka::Conf& conf, const std::string& name, const auto& value) {
+  std::string why;
+  if (conf.set(name, value, why) != RdKafka::Conf::CONF_OK) {
+    std::cerr << why << "\n";
+    std::exit(1);
+  }
+}
+
+void check(RdKafka::ErrorCode error) {
+  if (error != RdKafka::ERR_NO_ERROR) {
+    std::cerr << RdKafka::err2str(error) << "\n";
+    std::_Exit(1);
+  }
+}
+
+// flush() only waits. Whether a record is stored, its delivery report says.
+struct StopOnError : RdKafka::DeliveryReportCb {
+  void dr_cb(RdKafka::Message& message) override { check(message.err()); }
+} stop_on_error;
+
+template <class Client>
+std::unique_ptr<Client> create(RdKafka::Conf& conf) {
+  std::string why;
+  std::unique_ptr<Client> client(Client::create(&conf, why));
+  if (!client) {
+    std::cerr << why << "\n";
+    std::exit(1);
+  }
+  return client;
+}
+
 // A big-endian number.
 template <class T>
 T number(const std::string& bytes, size_t at) {
@@ -35,17 +66,15 @@ T number(const std::string& bytes, size_t at) {
 }  // namespace
 
 int main() {
-  std::string why;
   std::unique_ptr<RdKafka::Conf> conf(RdKafka::Conf::create(RdKafka::Conf::CONF_GLOBAL));
-  if (conf->set("bootstrap.servers", environment("BOOTSTRAP"), why) != RdKafka::Conf::CONF_OK) {
-    std::cerr << why << "\n";
-    return 1;
-  }
-  std::unique_ptr<RdKafka::Producer> producer(RdKafka::Producer::create(conf.get(), why));
+  set(*conf, "bootstrap.servers", environment("BOOTSTRAP"));
+  set(*conf, "dr_cb", &stop_on_error);
+  auto producer = create<RdKafka::Producer>(*conf);
   auto send = [&](int64_t offset, std::string value) {
     const std::string key = std::to_string(offset);
-    producer->produce("decoded", RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
-                      value.data(), value.size(), key.data(), key.size(), 0, nullptr, nullptr);
+    check(producer->produce("decoded", RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
+                            value.data(), value.size(), key.data(), key.size(), 0, nullptr,
+                            nullptr));
   };
 
   std::vector<std::filesystem::path> files;
@@ -62,5 +91,5 @@ int main() {
     //   number<int32_t>(bytes, 8)    its length, from byte 12 on
     send(number<int64_t>(bytes, 0), bytes);
   }
-  producer->flush(30000);
+  check(producer->flush(30000));
 }

@@ -11,15 +11,25 @@ import java.util.zip.GZIPInputStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 public class Main {
+  /** The delivery report. flush() and close() only wait for it, and throw nothing. */
+  static void stopOnError(RecordMetadata stored, Exception error) {
+    if (error != null) {
+      error.printStackTrace();
+      System.exit(1);
+    }
+  }
+
   static void decode(ByteBuffer segment, Producer<String, byte[]> producer) throws IOException {
     // TODO: a segment is a series of batches. Where does the first one end?
     long baseOffset = segment.getLong(0); // a ByteBuffer is big-endian
     int length = segment.getInt(8); // it counts from byte 12 on
-    producer.send(new ProducerRecord<>("decoded", Long.toString(baseOffset), segment.array()));
+    producer.send(new ProducerRecord<>("decoded", Long.toString(baseOffset), segment.array()),
+        Main::stopOnError);
   }
 
   public static void main(String[] args) throws Exception {

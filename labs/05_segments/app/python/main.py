@@ -4,9 +4,16 @@ import os
 import pathlib
 import struct
 
-from confluent_kafka import Producer
+from confluent_kafka import KafkaException, Producer
 
-producer = Producer({"bootstrap.servers": os.environ["BOOTSTRAP"]})
+
+def stop_on_error(error, _message):
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
+
+producer = Producer({"bootstrap.servers": os.environ["BOOTSTRAP"], "on_delivery": stop_on_error})
 folder = pathlib.Path(os.environ["LAB_DATA"]) / "orders-0"
 for file in sorted(folder.glob("*.log")):
     data = file.read_bytes()

@@ -74,7 +74,7 @@ async def main() -> None:
     async with AIOKafkaProducer(bootstrap_servers=os.environ["BOOTSTRAP"]) as producer:
         for file in sorted(folder.glob("*.log")):
             for offset, value in decode(file.read_bytes()):
-                await producer.send("decoded", value, key=str(offset).encode())
+                await producer.send_and_wait("decoded", value, key=str(offset).encode())
 
 
 asyncio.run(main())

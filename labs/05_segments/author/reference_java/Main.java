@@ -10,11 +10,20 @@ import java.util.zip.GZIPInputStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 public class Main {
   static final int HEADER_BYTES = 61;
+
+  /** The delivery report. flush() and close() only wait for it, and throw nothing. */
+  static void stopOnError(RecordMetadata stored, Exception error) {
+    if (error != null) {
+      error.printStackTrace();
+      System.exit(1);
+    }
+  }
 
   /** Reads a zigzag varint. */
   static long varint(ByteBuffer data) {
@@ -64,7 +73,8 @@ public class Main {
       varint(record); // timestamp delta
       long offset = batch.getLong(0) + varint(record);
       bytes(record); // key
-      producer.send(new ProducerRecord<>("decoded", Long.toString(offset), bytes(record)));
+      producer.send(
+          new ProducerRecord<>("decoded", Long.toString(offset), bytes(record)), Main::stopOnError);
     }
   }
 

@@ -4,7 +4,14 @@ import pathlib
 import struct
 import zlib
 
-from confluent_kafka import Producer
+from confluent_kafka import KafkaException, Producer
+
+
+def stop_on_error(error, _message):
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
 
 TABLE = []
 for byte in range(256):
@@ -66,7 +73,7 @@ def decode(data):
             yield base + delta, value
 
 
-producer = Producer({"bootstrap.servers": os.environ["BOOTSTRAP"]})
+producer = Producer({"bootstrap.servers": os.environ["BOOTSTRAP"], "on_delivery": stop_on_error})
 folder = pathlib.Path(os.environ["LAB_DATA"]) / "orders-0"
 for file in sorted(folder.glob("*.log")):
     for offset, value in decode(file.read_bytes()):

@@ -14,12 +14,21 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 public class Main {
   static final int DAY = Integer.parseInt(System.getenv("DAY"));
+
+  /** The delivery report. flush() and close() only wait for it, and throw nothing. */
+  static void stopOnError(RecordMetadata stored, Exception error) {
+    if (error != null) {
+      error.printStackTrace();
+      System.exit(1);
+    }
+  }
 
   static Properties settings() {
     var settings = new Properties();
@@ -56,10 +65,10 @@ public class Main {
       // TODO: three events: "moved NAME ADDRESS", "unknown NAME" and "left NAME". Which values do
       //   they need?
       String address = words.length > 2 ? words[2] : "";
-      producer.send(new ProducerRecord<>("addresses", words[1], address));
+      producer.send(new ProducerRecord<>("addresses", words[1], address), Main::stopOnError);
     }
     for (String line : linesOf("visits", DAY)) {
-      producer.send(new ProducerRecord<>("visits", line));
+      producer.send(new ProducerRecord<>("visits", line), Main::stopOnError);
     }
   }
 
@@ -68,8 +77,10 @@ public class Main {
     //   addresses get then?
     int start = 0;
     int end = 0;
-    producer.send(new ProducerRecord<>("forecast", "visits", Integer.toString(start)));
-    producer.send(new ProducerRecord<>("forecast", "addresses", Integer.toString(end)));
+    producer.send(
+        new ProducerRecord<>("forecast", "visits", Integer.toString(start)), Main::stopOnError);
+    producer.send(
+        new ProducerRecord<>("forecast", "addresses", Integer.toString(end)), Main::stopOnError);
   }
 
   /** The current address of each customer. */
@@ -95,7 +106,8 @@ public class Main {
     try (var producer = newProducer()) {
       if (DAY == 9) {
         for (var entry : readAddresses().entrySet()) {
-          producer.send(new ProducerRecord<>("book", entry.getKey(), entry.getValue()));
+          producer.send(
+              new ProducerRecord<>("book", entry.getKey(), entry.getValue()), Main::stopOnError);
         }
       } else {
         sendDay(producer);

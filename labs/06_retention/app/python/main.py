@@ -2,8 +2,15 @@
 forecast on day 7, and the address book on day 9."""
 import os
 
-from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
+
+
+def stop_on_error(error, _message):
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
 
 BOOTSTRAP, DATA, DAY = (os.environ[name] for name in ("BOOTSTRAP", "LAB_DATA", "DAY"))
 
@@ -51,12 +58,14 @@ def read_addresses():
         if message.error() and message.error().code() == KafkaError._PARTITION_EOF:
             consumer.close()
             return book
+        if message.error():
+            raise KafkaException(message.error())
         # TODO: what does this record say about its customer?
 
 
 if DAY == "1":
     create_topics()
-writer = Producer({"bootstrap.servers": BOOTSTRAP, "enable.idempotence": True})
+writer = Producer({"bootstrap.servers": BOOTSTRAP, "enable.idempotence": True, "on_delivery": stop_on_error})
 if DAY == "9":
     for customer, current in read_addresses().items():
         writer.produce("book", current, key=customer)

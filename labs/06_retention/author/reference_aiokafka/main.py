@@ -29,16 +29,16 @@ async def create_topics() -> None:
 async def send_day(producer: AIOKafkaProducer) -> None:
     for line in lines_of("addresses", DAY):
         event, name, *address = line.split(b" ", 2)
-        await producer.send("addresses", None if event == b"left" else b"".join(address), key=name)
+        await producer.send_and_wait("addresses", None if event == b"left" else b"".join(address), key=name)
     for line in lines_of("visits", DAY):
-        await producer.send("visits", line)
+        await producer.send_and_wait("visits", line)
 
 
 async def send_forecast(producer: AIOKafkaProducer) -> None:
     start = len(lines_of("visits", "1"))
     end = sum(len(lines_of("addresses", day)) for day in ("1", "4", "7"))
-    await producer.send("forecast", str(start).encode(), key=b"visits")
-    await producer.send("forecast", str(end).encode(), key=b"addresses")
+    await producer.send_and_wait("forecast", str(start).encode(), key=b"visits")
+    await producer.send_and_wait("forecast", str(end).encode(), key=b"addresses")
 
 
 async def send_book(producer: AIOKafkaProducer) -> None:
@@ -51,7 +51,7 @@ async def send_book(producer: AIOKafkaProducer) -> None:
             book[record.key] = record.value
     for name, address in book.items():
         if address is not None:
-            await producer.send("book", address, key=name)
+            await producer.send_and_wait("book", address, key=name)
 
 
 async def main() -> None:

@@ -18,12 +18,35 @@ std::string environment(const char* name) {
   return value != nullptr ? value : "";
 }
 
-void set(RdKafka::Conf& conf, const std::string& name, const std::string& value) {
+void set(RdKafka::Conf& conf, const std::string& name, const auto& value) {
   std::string why;
   if (conf.set(name, value, why) != RdKafka::Conf::CONF_OK) {
     std::cerr << why << "\n";
     std::exit(1);
   }
+}
+
+void check(RdKafka::ErrorCode error) {
+  if (error != RdKafka::ERR_NO_ERROR) {
+    std::cerr << RdKafka::err2str(error) << "\n";
+    std::_Exit(1);
+  }
+}
+
+// flush() only waits. Whether a record is stored, its delivery report says.
+struct StopOnError : RdKafka::DeliveryReportCb {
+  void dr_cb(RdKafka::Message& message) override { check(message.err()); }
+} stop_on_error;
+
+template <class Client>
+std::unique_ptr<Client> create(RdKafka::Conf& conf) {
+  std::string why;
+  std::unique_ptr<Client> client(Client::create(&conf, why));
+  if (!client) {
+    std::cerr << why << "\n";
+    std::exit(1);
+  }
+  return client;
 }
 
 std::unique_ptr<RdKafka::Conf> configuration() {
@@ -48,17 +71,18 @@ int64_t lines_in(const std::string& topic, const std::string& day) {
 class Writer {
  public:
   Writer() {
-    std::string why;
     auto conf = configuration();
     set(*conf, "enable.idempotence", "true");
-    producer_.reset(RdKafka::Producer::create(conf.get(), why));
+    set(*conf, "dr_cb", &stop_on_error);
+    producer_ = create<RdKafka::Producer>(*conf);
   }
-  ~Writer() { producer_->flush(30000); }
+  ~Writer() { check(producer_->flush(30000)); }
 
   // Without a value the record is a tombstone.
   void send(const std::string& topic, const std::string& key, std::optional<std::string> value) {
-    producer_->produce(topic, 0, RdKafka::Producer::RK_MSG_COPY, value ? value->data() : nullptr,
-                       value ? value->size() : 0, key.data(), key.size(), 0, nullptr);
+    check(producer_->produce(topic, 0, RdKafka::Producer::RK_MSG_COPY,
+                             value ? value->data() : nullptr, value ? value->size() : 0, key.data(),
+                             key.size(), 0, nullptr));
   }
 
  private:
@@ -96,14 +120,13 @@ void send_forecast(Writer& writer) {
 
 // The current address of each customer.
 std::map<std::string, std::string> read_addresses() {
-  std::string why;
   auto conf = configuration();
   set(*conf, "group.id", "book");
   set(*conf, "enable.partition.eof", "true");
-  std::unique_ptr<RdKafka::KafkaConsumer> consumer(RdKafka::KafkaConsumer::create(conf.get(), why));
+  auto consumer = create<RdKafka::KafkaConsumer>(*conf);
   std::unique_ptr<RdKafka::TopicPartition> begin(
       RdKafka::TopicPartition::create("addresses", 0, RdKafka::Topic::OFFSET_BEGINNING));
-  consumer->assign({begin.get()});
+  check(consumer->assign({begin.get()}));
   std::map<std::string, std::string> book;
   while (true) {
     std::unique_ptr<RdKafka::Message> message(consumer->consume(1000));
@@ -111,9 +134,10 @@ std::map<std::string, std::string> read_addresses() {
       consumer->close();
       return book;
     }
-    if (message->err() != RdKafka::ERR_NO_ERROR) {
+    if (message->err() == RdKafka::ERR__TIMED_OUT) {
       continue;
     }
+    check(message->err());
     if (message->payload() == nullptr) {
       book.erase(*message->key());
     } else {

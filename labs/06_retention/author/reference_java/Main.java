@@ -13,12 +13,21 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 public class Main {
   static final int DAY = Integer.parseInt(System.getenv("DAY"));
+
+  /** The delivery report. flush() and close() only wait for it, and throw nothing. */
+  static void stopOnError(RecordMetadata stored, Exception error) {
+    if (error != null) {
+      error.printStackTrace();
+      System.exit(1);
+    }
+  }
 
   static Properties settings() {
     var settings = new Properties();
@@ -61,10 +70,10 @@ public class Main {
             case "unknown" -> "";
             default -> null; // left: a tombstone
           };
-      producer.send(new ProducerRecord<>("addresses", words[1], address));
+      producer.send(new ProducerRecord<>("addresses", words[1], address), Main::stopOnError);
     }
     for (String line : linesOf("visits", DAY)) {
-      producer.send(new ProducerRecord<>("visits", line));
+      producer.send(new ProducerRecord<>("visits", line), Main::stopOnError);
     }
   }
 
@@ -74,8 +83,10 @@ public class Main {
     for (int day : List.of(1, 4, 7)) {
       end += linesOf("addresses", day).size();
     }
-    producer.send(new ProducerRecord<>("forecast", "visits", Integer.toString(start)));
-    producer.send(new ProducerRecord<>("forecast", "addresses", Integer.toString(end)));
+    producer.send(
+        new ProducerRecord<>("forecast", "visits", Integer.toString(start)), Main::stopOnError);
+    producer.send(
+        new ProducerRecord<>("forecast", "addresses", Integer.toString(end)), Main::stopOnError);
   }
 
   /** The current address of each customer. */
@@ -105,7 +116,8 @@ public class Main {
     try (var producer = newProducer()) {
       if (DAY == 9) {
         for (var entry : readAddresses().entrySet()) {
-          producer.send(new ProducerRecord<>("book", entry.getKey(), entry.getValue()));
+          producer.send(
+              new ProducerRecord<>("book", entry.getKey(), entry.getValue()), Main::stopOnError);
         }
       } else {
         sendDay(producer);

@@ -27,16 +27,16 @@ def send_day(producer):
     for line in lines_of("addresses", day):
         event, name, *address = line.split(" ", 2)
         value = None if event == "left" else "".join(address).encode()
-        producer.send("addresses", key=name.encode(), value=value)
+        producer.send("addresses", key=name.encode(), value=value).get()
     for line in lines_of("visits", day):
-        producer.send("visits", line.encode())
+        producer.send("visits", line.encode()).get()
 
 
 def send_forecast(producer):
     first = len(lines_of("visits", 1))
     following = sum(len(lines_of("addresses", of_day)) for of_day in (1, 4, 7))
-    producer.send("forecast", key=b"visits", value=str(first).encode())
-    producer.send("forecast", key=b"addresses", value=str(following).encode())
+    producer.send("forecast", key=b"visits", value=str(first).encode()).get()
+    producer.send("forecast", key=b"addresses", value=str(following).encode()).get()
 
 
 def read_book():
@@ -57,9 +57,8 @@ if day == "1":
 producer = KafkaProducer(bootstrap_servers=bootstrap)
 if day == "9":
     for name, address in read_book().items():
-        producer.send("book", key=name, value=address)
+        producer.send("book", key=name, value=address).get()
 else:
     send_day(producer)
     if day == "7":
         send_forecast(producer)
-producer.flush()

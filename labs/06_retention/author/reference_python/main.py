@@ -2,8 +2,15 @@
 
 import os
 
-from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaError, KafkaException, Message, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
+
+
+def stop_on_error(error: KafkaError | None, _: Message) -> None:
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
 
 BOOTSTRAP, DATA, DAY = (os.environ[name] for name in ("BOOTSTRAP", "LAB_DATA", "DAY"))
 DAY_MS = 24 * 60 * 60 * 1000
@@ -68,7 +75,7 @@ def read_addresses() -> dict[bytes | None, bytes | None]:
 
 if DAY == "1":
     create_topics()
-writer = Producer({"bootstrap.servers": BOOTSTRAP})
+writer = Producer({"bootstrap.servers": BOOTSTRAP, "on_delivery": stop_on_error})
 if DAY == "9":
     for customer, current in read_addresses().items():
         writer.produce("book", current, key=customer)

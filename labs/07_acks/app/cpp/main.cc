@@ -16,12 +16,35 @@ std::string environment(const char* name) {
   return value != nullptr ? value : "";
 }
 
-void set(RdKafka::Conf& conf, const std::string& name, const std::string& value) {
+void set(RdKafka::Conf& conf, const std::string& name, const auto& value) {
   std::string why;
   if (conf.set(name, value, why) != RdKafka::Conf::CONF_OK) {
     std::cerr << why << "\n";
     std::exit(1);
   }
+}
+
+void check(RdKafka::ErrorCode error) {
+  if (error != RdKafka::ERR_NO_ERROR) {
+    std::cerr << RdKafka::err2str(error) << "\n";
+    std::_Exit(1);
+  }
+}
+
+// flush() only waits. Whether a record is stored, its delivery report says.
+struct StopOnError : RdKafka::DeliveryReportCb {
+  void dr_cb(RdKafka::Message& message) override { check(message.err()); }
+} stop_on_error;
+
+template <class Client>
+std::unique_ptr<Client> create(RdKafka::Conf& conf) {
+  std::string why;
+  std::unique_ptr<Client> client(Client::create(&conf, why));
+  if (!client) {
+    std::cerr << why << "\n";
+    std::exit(1);
+  }
+  return client;
 }
 
 std::unique_ptr<RdKafka::Conf> configuration() {
@@ -31,36 +54,36 @@ std::unique_ptr<RdKafka::Conf> configuration() {
 }
 
 void send(RdKafka::Producer& producer, const std::string& topic, std::string line) {
-  producer.produce(topic, RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY, line.data(),
-                   line.size(), nullptr, 0, 0, nullptr, nullptr);
+  check(producer.produce(topic, RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
+                         line.data(), line.size(), nullptr, 0, 0, nullptr, nullptr));
 }
 
 // TODO: librdkafka calls a DeliveryReportCb for each message when the result is known:
 //   class Reports : public RdKafka::DeliveryReportCb {
 //     void dr_cb(RdKafka::Message& message) override { ... message.err(), message.payload() ... }
 //   };
-// and a Conf takes it: conf->set("dr_cb", &reports, why).
+// and a Conf takes it: set(*conf, "dr_cb", &reports).
 
 }  // namespace
 
 int main() {
-  std::string why;
   auto conf = configuration();
   set(*conf, "batch.num.messages", "10");
   set(*conf, "acks", "1");  // TODO: which replicas must have the record?
-  std::unique_ptr<RdKafka::Producer> orders(RdKafka::Producer::create(conf.get(), why));
+  auto orders = create<RdKafka::Producer>(*conf);
   std::vector<std::string> sent;
   std::ifstream lines(environment("LAB_DATA") + "/orders.txt");
   for (std::string line; std::getline(lines, line);) {
     send(*orders, "orders", line);
     sent.push_back(line);
   }
-  orders->flush(30000);
+  check(orders->flush(30000));
 
   auto plain = configuration();
-  std::unique_ptr<RdKafka::Producer> ledger(RdKafka::Producer::create(plain.get(), why));
+  set(*plain, "dr_cb", &stop_on_error);
+  auto ledger = create<RdKafka::Producer>(*plain);
   for (const std::string& order : sent) {
     send(*ledger, "ledger", order);
   }
-  ledger->flush(30000);
+  check(ledger->flush(30000));
 }

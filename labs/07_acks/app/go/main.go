@@ -53,7 +53,7 @@ func main() {
 	ledger := newClient()
 	defer ledger.Close()
 	for _, order := range sent {
-		ledger.Produce(ctx, &kgo.Record{Topic: "ledger", Value: order}, nil)
+		ledger.Produce(ctx, &kgo.Record{Topic: "ledger", Value: order}, func(_ *kgo.Record, err error) { check(err) })
 	}
 	check(ledger.Flush(ctx))
 }

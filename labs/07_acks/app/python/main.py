@@ -2,7 +2,14 @@
 stored. This program writes all of them."""
 import os
 
-from confluent_kafka import Producer
+from confluent_kafka import KafkaException, Producer
+
+
+def stop_on_error(error, _message):
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
 
 BOOTSTRAP = os.environ["BOOTSTRAP"]
 
@@ -20,7 +27,7 @@ with open(os.environ["LAB_DATA"] + "/orders.txt", encoding="utf-8") as lines:
         sent.append(order)
 orders.flush()
 
-ledger = Producer({"bootstrap.servers": BOOTSTRAP})
+ledger = Producer({"bootstrap.servers": BOOTSTRAP, "on_delivery": stop_on_error})
 for order in sent:
     ledger.produce("ledger", order)
 ledger.flush()

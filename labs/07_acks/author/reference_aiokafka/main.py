@@ -14,7 +14,7 @@ async def main() -> None:
         reports = await asyncio.gather(*futures, return_exceptions=True)
         for order, report in zip(orders, reports, strict=True):
             if not isinstance(report, Exception):
-                await producer.send("ledger", order)
+                await producer.send_and_wait("ledger", order)
 
 
 asyncio.run(main())

@@ -15,12 +15,35 @@ std::string environment(const char* name) {
   return value != nullptr ? value : "";
 }
 
-void set(RdKafka::Conf& conf, const std::string& name, const std::string& value) {
+void set(RdKafka::Conf& conf, const std::string& name, const auto& value) {
   std::string why;
   if (conf.set(name, value, why) != RdKafka::Conf::CONF_OK) {
     std::cerr << why << "\n";
     std::exit(1);
   }
+}
+
+void check(RdKafka::ErrorCode error) {
+  if (error != RdKafka::ERR_NO_ERROR) {
+    std::cerr << RdKafka::err2str(error) << "\n";
+    std::_Exit(1);
+  }
+}
+
+// flush() only waits. Whether a record is stored, its delivery report says.
+struct StopOnError : RdKafka::DeliveryReportCb {
+  void dr_cb(RdKafka::Message& message) override { check(message.err()); }
+} stop_on_error;
+
+template <class Client>
+std::unique_ptr<Client> create(RdKafka::Conf& conf) {
+  std::string why;
+  std::unique_ptr<Client> client(Client::create(&conf, why));
+  if (!client) {
+    std::cerr << why << "\n";
+    std::exit(1);
+  }
+  return client;
 }
 
 std::unique_ptr<RdKafka::Conf> configuration() {
@@ -44,30 +67,30 @@ class Reports : public RdKafka::DeliveryReportCb {
 };
 
 void send(RdKafka::Producer& producer, const std::string& topic, std::string line) {
-  producer.produce(topic, RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY, line.data(),
-                   line.size(), nullptr, 0, 0, nullptr, nullptr);
+  check(producer.produce(topic, RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
+                         line.data(), line.size(), nullptr, 0, 0, nullptr, nullptr));
 }
 
 }  // namespace
 
 int main() {
-  std::string why;
   Reports reports;
   auto conf = configuration();
   set(*conf, "batch.num.messages", "10");
   set(*conf, "acks", "all");
-  conf->set("dr_cb", &reports, why);
-  std::unique_ptr<RdKafka::Producer> orders(RdKafka::Producer::create(conf.get(), why));
+  set(*conf, "dr_cb", &reports);
+  auto orders = create<RdKafka::Producer>(*conf);
   std::ifstream lines(environment("LAB_DATA") + "/orders.txt");
   for (std::string line; std::getline(lines, line);) {
     send(*orders, "orders", line);
   }
-  orders->flush(30000);
+  check(orders->flush(30000));
 
   auto plain = configuration();
-  std::unique_ptr<RdKafka::Producer> ledger(RdKafka::Producer::create(plain.get(), why));
+  set(*plain, "dr_cb", &stop_on_error);
+  auto ledger = create<RdKafka::Producer>(*plain);
   for (const std::string& order : reports.stored) {
     send(*ledger, "ledger", order);
   }
-  ledger->flush(30000);
+  check(ledger->flush(30000));
 }

@@ -5,9 +5,18 @@ import java.util.ArrayList;
 import java.util.Properties;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 public class Main {
+  /** The delivery report. flush() and close() only wait for it, and throw nothing. */
+  static void stopOnError(RecordMetadata stored, Exception error) {
+    if (error != null) {
+      error.printStackTrace();
+      System.exit(1);
+    }
+  }
+
   static KafkaProducer<String, String> newProducer() {
     var settings = new Properties();
     settings.put("bootstrap.servers", System.getenv("BOOTSTRAP"));
@@ -32,7 +41,7 @@ public class Main {
     }
     try (var ledger = newProducer()) {
       for (String order : stored) {
-        ledger.send(new ProducerRecord<>("ledger", order));
+        ledger.send(new ProducerRecord<>("ledger", order), Main::stopOnError);
       }
       ledger.flush();
     }

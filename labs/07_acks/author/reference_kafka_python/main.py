@@ -12,5 +12,4 @@ reports = [producer.send("orders", order) for order in orders]
 producer.flush()
 for order, report in zip(orders, reports):
     if report.succeeded():
-        producer.send("ledger", order)
-producer.flush()
+        producer.send("ledger", order).get()

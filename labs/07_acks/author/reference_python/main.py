@@ -2,7 +2,14 @@
 
 import os
 
-from confluent_kafka import KafkaError, Message, Producer
+from confluent_kafka import KafkaError, KafkaException, Message, Producer
+
+
+def stop_on_error(error: KafkaError | None, _: Message) -> None:
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
 
 BOOTSTRAP = os.environ["BOOTSTRAP"]
 stored: list[bytes | None] = []
@@ -21,7 +28,7 @@ for line in lines:
     orders.produce("orders", line, on_delivery=report)
 orders.flush()
 
-ledger = Producer({"bootstrap.servers": BOOTSTRAP})
+ledger = Producer({"bootstrap.servers": BOOTSTRAP, "on_delivery": stop_on_error})
 for order in stored:
     ledger.produce("ledger", order)
 ledger.flush()

@@ -14,12 +14,30 @@ std::string environment(const char* name) {
   return value != nullptr ? value : "";
 }
 
-void set(RdKafka::Conf& conf, const std::string& name, const std::string& value) {
+void set(RdKafka::Conf& conf, const std::string& name, const auto& value) {
   std::string why;
   if (conf.set(name, value, why) != RdKafka::Conf::CONF_OK) {
     std::cerr << why << "\n";
     std::exit(1);
   }
+}
+
+void check(RdKafka::ErrorCode error) {
+  if (error != RdKafka::ERR_NO_ERROR) {
+    std::cerr << RdKafka::err2str(error) << "\n";
+    std::_Exit(1);
+  }
+}
+
+template <class Client>
+std::unique_ptr<Client> create(RdKafka::Conf& conf) {
+  std::string why;
+  std::unique_ptr<Client> client(Client::create(&conf, why));
+  if (!client) {
+    std::cerr << why << "\n";
+    std::exit(1);
+  }
+  return client;
 }
 
 // Called for each message when its fate is known: stored, or given up.
@@ -38,25 +56,21 @@ class Reports : public RdKafka::DeliveryReportCb {
 }  // namespace
 
 int main() {
-  std::string why;
   Reports reports;
   std::unique_ptr<RdKafka::Conf> conf(RdKafka::Conf::create(RdKafka::Conf::CONF_GLOBAL));
   set(*conf, "bootstrap.servers", environment("BOOTSTRAP"));
   set(*conf, "batch.num.messages", "10");  // small batches: a payment does not wait for many others
   set(*conf, "enable.idempotence", "true");  // and with it acks=all, at most 5 in flight
-  conf->set("dr_cb", &reports, why);
-  std::unique_ptr<RdKafka::Producer> producer(RdKafka::Producer::create(conf.get(), why));
-  if (!producer) {
-    std::cerr << why << "\n";
-    return 1;
-  }
+  set(*conf, "dr_cb", &reports);
+  auto producer = create<RdKafka::Producer>(*conf);
 
   std::ifstream payments(environment("LAB_DATA") + "/payments.txt");
   for (std::string line; std::getline(payments, line);) {
-    producer->produce("payments", RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
-                      line.data(), line.size(), nullptr, 0, 0, nullptr, nullptr);
+    check(producer->produce("payments", RdKafka::Topic::PARTITION_UA,
+                            RdKafka::Producer::RK_MSG_COPY, line.data(), line.size(), nullptr, 0, 0,
+                            nullptr, nullptr));
     producer->poll(0);
   }
-  producer->flush(30000);
+  check(producer->flush(30000));
   return reports.failed == 0 ? 0 : 1;
 }

@@ -12,9 +12,11 @@ async def main() -> None:
         readings = file.read().splitlines()
     producer = AIOKafkaProducer(bootstrap_servers=os.environ["BOOTSTRAP"], linger_ms=250, compression_type="gzip")
     async with producer:
+        reports = []
         for reading in readings:
-            await producer.send("readings", reading)
+            reports.append(await producer.send("readings", reading))
             await asyncio.sleep(gap)
+    await asyncio.gather(*reports)  # raises if a reading is not stored
 
 
 asyncio.run(main())

@@ -16,12 +16,35 @@ std::string environment(const char* name) {
   return value != nullptr ? value : "";
 }
 
-void set(RdKafka::Conf& conf, const std::string& name, const std::string& value) {
+void set(RdKafka::Conf& conf, const std::string& name, const auto& value) {
   std::string why;
   if (conf.set(name, value, why) != RdKafka::Conf::CONF_OK) {
     std::cerr << why << "\n";
     std::exit(1);
   }
+}
+
+void check(RdKafka::ErrorCode error) {
+  if (error != RdKafka::ERR_NO_ERROR) {
+    std::cerr << RdKafka::err2str(error) << "\n";
+    std::_Exit(1);
+  }
+}
+
+// flush() only waits. Whether a record is stored, its delivery report says.
+struct StopOnError : RdKafka::DeliveryReportCb {
+  void dr_cb(RdKafka::Message& message) override { check(message.err()); }
+} stop_on_error;
+
+template <class Client>
+std::unique_ptr<Client> create(RdKafka::Conf& conf) {
+  std::string why;
+  std::unique_ptr<Client> client(Client::create(&conf, why));
+  if (!client) {
+    std::cerr << why << "\n";
+    std::exit(1);
+  }
+  return client;
 }
 
 // Asks who leads the topic. Otherwise the first reading may wait a second for librdkafka's timer.
@@ -37,19 +60,20 @@ void know_topic(RdKafka::Producer& producer) {
 }  // namespace
 
 int main() {
-  std::string why;
   std::unique_ptr<RdKafka::Conf> conf(RdKafka::Conf::create(RdKafka::Conf::CONF_GLOBAL));
   set(*conf, "bootstrap.servers", environment("BOOTSTRAP"));
   set(*conf, "linger.ms", "250");
   set(*conf, "compression.type", "lz4");
-  std::unique_ptr<RdKafka::Producer> producer(RdKafka::Producer::create(conf.get(), why));
+  set(*conf, "dr_cb", &stop_on_error);
+  auto producer = create<RdKafka::Producer>(*conf);
   know_topic(*producer);
 
   const auto gap = std::chrono::milliseconds(std::stoi(environment("GAP_MS")));
   std::ifstream readings(environment("LAB_DATA") + "/readings.txt");
   for (std::string line; std::getline(readings, line); std::this_thread::sleep_for(gap)) {
-    producer->produce("readings", RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
-                      line.data(), line.size(), nullptr, 0, 0, nullptr, nullptr);
+    check(producer->produce("readings", RdKafka::Topic::PARTITION_UA,
+                            RdKafka::Producer::RK_MSG_COPY, line.data(), line.size(), nullptr, 0, 0,
+                            nullptr, nullptr));
   }
-  producer->flush(30000);
+  check(producer->flush(30000));
 }

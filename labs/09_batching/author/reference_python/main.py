@@ -3,13 +3,27 @@
 import os
 import time
 
-from confluent_kafka import Producer
+from confluent_kafka import KafkaError, KafkaException, Message, Producer
+
+
+def stop_on_error(error: KafkaError | None, _: Message) -> None:
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
 
 gap = int(os.environ["GAP_MS"]) / 1000
 with open(os.environ["LAB_DATA"] + "/readings.txt", "rb") as file:
     readings = file.read().splitlines()
 
-producer = Producer({"bootstrap.servers": os.environ["BOOTSTRAP"], "linger.ms": 250, "compression.type": "lz4"})
+producer = Producer(
+    {
+        "bootstrap.servers": os.environ["BOOTSTRAP"],
+        "linger.ms": 250,
+        "compression.type": "lz4",
+        "on_delivery": stop_on_error,
+    }
+)
 producer.list_topics("readings")  # otherwise the first reading may wait a second for the topic's metadata
 for reading in readings:
     producer.produce("readings", reading)

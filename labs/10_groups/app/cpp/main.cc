@@ -19,12 +19,35 @@ std::string environment(const char* name) {
   return value != nullptr ? value : "";
 }
 
-void set(RdKafka::Conf& conf, const std::string& name, const std::string& value) {
+void set(RdKafka::Conf& conf, const std::string& name, const auto& value) {
   std::string why;
   if (conf.set(name, value, why) != RdKafka::Conf::CONF_OK) {
     std::cerr << why << "\n";
     std::exit(1);
   }
+}
+
+void check(RdKafka::ErrorCode error) {
+  if (error != RdKafka::ERR_NO_ERROR) {
+    std::cerr << RdKafka::err2str(error) << "\n";
+    std::_Exit(1);
+  }
+}
+
+// flush() only waits. Whether a record is stored, its delivery report says.
+struct StopOnError : RdKafka::DeliveryReportCb {
+  void dr_cb(RdKafka::Message& message) override { check(message.err()); }
+} stop_on_error;
+
+template <class Client>
+std::unique_ptr<Client> create(RdKafka::Conf& conf) {
+  std::string why;
+  std::unique_ptr<Client> client(Client::create(&conf, why));
+  if (!client) {
+    std::cerr << why << "\n";
+    std::exit(1);
+  }
+  return client;
 }
 
 std::unique_ptr<RdKafka::Conf> configuration() {
@@ -35,7 +58,6 @@ std::unique_ptr<RdKafka::Conf> configuration() {
 }
 
 std::unique_ptr<RdKafka::KafkaConsumer> make_consumer() {
-  std::string why;
   auto conf = configuration();
   // TODO: who gets which parcels?
   set(*conf, "group.id", environment("CLIENT_ID"));
@@ -44,12 +66,8 @@ std::unique_ptr<RdKafka::KafkaConsumer> make_consumer() {
   set(*conf, "max.poll.interval.ms", "3000");
   set(*conf, "auto.offset.reset", "earliest");
   set(*conf, "enable.auto.commit", "false");
-  std::unique_ptr<RdKafka::KafkaConsumer> consumer(RdKafka::KafkaConsumer::create(conf.get(), why));
-  if (!consumer) {
-    std::cerr << why << "\n";
-    std::exit(1);
-  }
-  consumer->subscribe({"parcels"});
+  auto consumer = create<RdKafka::KafkaConsumer>(*conf);
+  check(consumer->subscribe({"parcels"}));
   return consumer;
 }
 
@@ -65,23 +83,29 @@ void pack(const std::string& parcel) {
 
 int main() {
   std::signal(SIGTERM, [](int) { stopping = 1; });
-  std::string why;
   auto conf = configuration();
   set(*conf, "linger.ms", "0");
-  std::unique_ptr<RdKafka::Producer> producer(RdKafka::Producer::create(conf.get(), why));
+  set(*conf, "dr_cb", &stop_on_error);
+  auto producer = create<RdKafka::Producer>(*conf);
   auto consumer = make_consumer();
   while (stopping == 0) {
     std::unique_ptr<RdKafka::Message> message(consumer->consume(100));
     if (message->err() != RdKafka::ERR_NO_ERROR) {
+      if (message->err() != RdKafka::ERR__TIMED_OUT) {
+        std::cerr << message->errstr() << "\n";
+      }
       continue;
     }
     const std::string parcel(static_cast<const char*>(message->payload()), message->len());
     pack(parcel);
-    producer->produce("packed", RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
-                      const_cast<char*>(parcel.data()), parcel.size(), nullptr, 0, 0, nullptr,
-                      nullptr);
-    producer->flush(30000);
-    consumer->commitSync(message.get());
+    check(producer->produce("packed", RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
+                            const_cast<char*>(parcel.data()), parcel.size(), nullptr, 0, 0, nullptr,
+                            nullptr));
+    check(producer->flush(30000));
+    if (const auto refused =
+            consumer->commitSync(message.get())) {  // the group rebalances: the parcel comes again
+      std::cerr << RdKafka::err2str(refused) << "\n";
+    }
   }
   consumer->close();
 }

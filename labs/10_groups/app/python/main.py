@@ -6,7 +6,14 @@ import signal
 import threading
 import time
 
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import Consumer, KafkaException, Producer
+
+
+def stop_on_error(error, _message):
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
 
 stopping = threading.Event()
 signal.signal(signal.SIGTERM, lambda *_: stopping.set())
@@ -19,7 +26,7 @@ def pack(parcel):
     time.sleep(int(re.search(rb"takes (\d+) ms", parcel)[1]) / 1000)
 
 
-producer = Producer({**COMMON, "linger.ms": 0})
+producer = Producer({**COMMON, "linger.ms": 0, "on_delivery": stop_on_error})
 consumer = Consumer({
     **COMMON,
     "group.id": os.environ["CLIENT_ID"],  # TODO: who gets which parcels?
@@ -32,7 +39,10 @@ consumer = Consumer({
 consumer.subscribe(["parcels"])
 while not stopping.is_set():
     message = consumer.poll(0.1)
-    if message is None or message.error():
+    if message is None:
+        continue
+    if message.error():
+        print(message.error())
         continue
     pack(message.value())
     producer.produce("packed", message.value())

@@ -8,16 +8,26 @@ import time
 
 from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 
+
+def stop_on_error(error, _message):
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
+
 stopping = threading.Event()
 signal.signal(signal.SIGTERM, lambda *_: stopping.set())
 common = {"bootstrap.servers": os.environ["BOOTSTRAP"], "client.id": os.environ["CLIENT_ID"]}
-producer = Producer({"linger.ms": 0, **common})
+producer = Producer({"linger.ms": 0, **common, "on_delivery": stop_on_error})
 consumer = Consumer({"group.id": "packers", "group.protocol": "consumer", "max.poll.interval.ms": 20000,
                      "auto.offset.reset": "earliest", "enable.auto.commit": False, **common})
 consumer.subscribe(["parcels"])
 while not stopping.is_set():
     message = consumer.poll(0.1)
-    if message is None or message.error():
+    if message is None:
+        continue
+    if message.error():
+        print(message.error())
         continue
     time.sleep(int(re.search(rb"takes (\d+) ms", message.value())[1]) / 1000)
     producer.produce("packed", message.value())

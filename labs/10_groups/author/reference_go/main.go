@@ -19,6 +19,12 @@ func check(err error) {
 	}
 }
 
+// recordsOf logs the errors of a poll, from which the client recovers by itself, and returns the rest.
+func recordsOf(fetches kgo.Fetches) []*kgo.Record {
+	fetches.EachError(func(_ string, _ int32, err error) { log.Print(err) })
+	return fetches.Records()
+}
+
 // "parcel xyz takes 20 ms": the work itself.
 func pack(parcel string) {
 	words := strings.Split(parcel, " takes ")
@@ -46,7 +52,7 @@ func main() {
 	check(err)
 	defer client.CloseAllowingRebalance()
 	for stopping.Err() == nil {
-		for _, parcel := range client.PollRecords(stopping, 1).Records() {
+		for _, parcel := range recordsOf(client.PollRecords(stopping, 1)) {
 			pack(string(parcel.Value))
 			packed := &kgo.Record{Topic: "packed", Value: parcel.Value}
 			check(client.ProduceSync(ctx, packed).FirstErr())

@@ -5,12 +5,19 @@ import signal
 import threading
 import time
 
-from confluent_kafka import Consumer, KafkaException, Producer
+from confluent_kafka import Consumer, KafkaError, KafkaException, Message, Producer
+
+
+def stop_on_error(error: KafkaError | None, _: Message) -> None:
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
 
 stopping = threading.Event()
 signal.signal(signal.SIGTERM, lambda *_: stopping.set())
 common = {"bootstrap.servers": os.environ["BOOTSTRAP"], "client.id": os.environ["CLIENT_ID"]}
-producer = Producer({**common, "linger.ms": 0})
+producer = Producer({**common, "linger.ms": 0, "on_delivery": stop_on_error})
 consumer = Consumer(
     {
         **common,
@@ -25,7 +32,10 @@ consumer = Consumer(
 consumer.subscribe(["parcels"])
 while not stopping.is_set():
     message = consumer.poll(0.1)
-    if message is None or message.error():
+    if message is None:
+        continue
+    if message.error():
+        print(message.error())
         continue
     parcel = message.value() or b""
     time.sleep(int(parcel.split()[-2]) / 1000)

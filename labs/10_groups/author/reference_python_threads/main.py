@@ -8,10 +8,18 @@ import time
 
 from confluent_kafka import Consumer, Producer, TopicPartition
 
+
+def stop_on_error(error, _message):
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        print(error, flush=True)
+        os._exit(1)  # an exception would end only this thread
+
+
 stopping = threading.Event()
 signal.signal(signal.SIGTERM, lambda *_: stopping.set())
 common = {"bootstrap.servers": os.environ["BOOTSTRAP"], "client.id": os.environ["CLIENT_ID"]}
-producer = Producer({"linger.ms": 0, **common})
+producer = Producer({"linger.ms": 0, **common, "on_delivery": stop_on_error})
 consumer = Consumer({"group.id": "packers", "session.timeout.ms": 3000,
                      "heartbeat.interval.ms": 250, "max.poll.interval.ms": 10000,
                      "auto.offset.reset": "earliest", "enable.auto.commit": False, **common})
@@ -57,7 +65,9 @@ def hand_over(consumer, partitions):
 consumer.subscribe(["parcels"], on_revoke=hand_over)
 while not stopping.is_set():
     message = consumer.poll(0.005 if packing else 0.1)
-    if message is not None and not message.error():
+    if message is not None and message.error():
+        print(message.error())
+    elif message is not None:
         begin(message)
     elif packing is not None and not packing.is_alive():
         finish()

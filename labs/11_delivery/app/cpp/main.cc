@@ -15,12 +15,35 @@ std::string environment(const char* name) {
   return value != nullptr ? value : "";
 }
 
-void set(RdKafka::Conf& conf, const std::string& name, const std::string& value) {
+void set(RdKafka::Conf& conf, const std::string& name, const auto& value) {
   std::string why;
   if (conf.set(name, value, why) != RdKafka::Conf::CONF_OK) {
     std::cerr << why << "\n";
     std::exit(1);
   }
+}
+
+void check(RdKafka::ErrorCode error) {
+  if (error != RdKafka::ERR_NO_ERROR) {
+    std::cerr << RdKafka::err2str(error) << "\n";
+    std::_Exit(1);
+  }
+}
+
+// flush() only waits. Whether a record is stored, its delivery report says.
+struct StopOnError : RdKafka::DeliveryReportCb {
+  void dr_cb(RdKafka::Message& message) override { check(message.err()); }
+} stop_on_error;
+
+template <class Client>
+std::unique_ptr<Client> create(RdKafka::Conf& conf) {
+  std::string why;
+  std::unique_ptr<Client> client(Client::create(&conf, why));
+  if (!client) {
+    std::cerr << why << "\n";
+    std::exit(1);
+  }
+  return client;
 }
 
 std::unique_ptr<RdKafka::Conf> configuration() {
@@ -33,10 +56,10 @@ std::unique_ptr<RdKafka::Conf> configuration() {
 class Worker {
  public:
   Worker() {
-    std::string why;
     auto producer = configuration();
     set(*producer, "linger.ms", "0");
-    producer_.reset(RdKafka::Producer::create(producer.get(), why));
+    set(*producer, "dr_cb", &stop_on_error);
+    producer_ = create<RdKafka::Producer>(*producer);
     know_sink();
 
     auto consumer = configuration();
@@ -44,8 +67,8 @@ class Worker {
     set(*consumer, "group.instance.id", "worker-1");  // a restart gets its partition at once
     set(*consumer, "auto.offset.reset", "earliest");
     set(*consumer, "enable.auto.commit", "false");
-    consumer_.reset(RdKafka::KafkaConsumer::create(consumer.get(), why));
-    consumer_->subscribe({environment("SOURCE")});
+    consumer_ = create<RdKafka::KafkaConsumer>(*consumer);
+    check(consumer_->subscribe({environment("SOURCE")}));
   }
 
   ~Worker() { consumer_->close(); }
@@ -54,7 +77,8 @@ class Worker {
   std::unique_ptr<RdKafka::Message> next() {
     while (true) {
       std::unique_ptr<RdKafka::Message> message(consumer_->consume(1000));
-      if (message->err() == RdKafka::ERR_NO_ERROR) {
+      if (message->err() != RdKafka::ERR__TIMED_OUT) {
+        check(message->err());
         return message;
       }
     }
@@ -62,15 +86,15 @@ class Worker {
 
   // The effect: returns when it is stored.
   void act(const RdKafka::Message& message) {
-    producer_->produce(environment("SINK"), RdKafka::Topic::PARTITION_UA,
-                       RdKafka::Producer::RK_MSG_COPY, message.payload(), message.len(), nullptr, 0,
-                       0, nullptr, nullptr);
-    producer_->flush(30000);
+    check(producer_->produce(environment("SINK"), RdKafka::Topic::PARTITION_UA,
+                             RdKafka::Producer::RK_MSG_COPY, message.payload(), message.len(),
+                             nullptr, 0, 0, nullptr, nullptr));
+    check(producer_->flush(30000));
   }
 
   // Returns when the broker has answered.
   void commit(RdKafka::Message& message) {
-    consumer_->commitSync(&message);  // commits the message's offset plus one
+    check(consumer_->commitSync(&message));  // commits the message's offset plus one
   }
 
   // The group's committed position; 0 if it has none.
@@ -78,7 +102,7 @@ class Worker {
     std::unique_ptr<RdKafka::TopicPartition> place(
         RdKafka::TopicPartition::create(environment("SOURCE"), 0));
     std::vector<RdKafka::TopicPartition*> places = {place.get()};
-    consumer_->committed(places, 30000);
+    check(consumer_->committed(places, 30000));
     return place->offset() > 0 ? place->offset() : 0;
   }
 

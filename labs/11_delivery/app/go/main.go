@@ -17,6 +17,12 @@ func check(err error) {
 	}
 }
 
+// recordsOf logs the errors of a poll, from which the client recovers by itself, and returns the rest.
+func recordsOf(fetches kgo.Fetches) []*kgo.Record {
+	fetches.EachError(func(_ string, _ int32, err error) { log.Print(err) })
+	return fetches.Records()
+}
+
 func main() {
 	ctx := context.Background()
 	source, sink := os.Getenv("SOURCE"), os.Getenv("SINK")
@@ -42,7 +48,7 @@ func main() {
 	commit := func(record *kgo.Record) { check(client.CommitRecords(ctx, record)) }
 
 	for next := committed(ctx, client, source); next < count; {
-		for _, record := range client.PollRecords(ctx, 1).Records() {
+		for _, record := range recordsOf(client.PollRecords(ctx, 1)) {
 			// TODO: MODE says what must not happen: a lost effect, or a repeated one.
 			_ = atLeastOnce
 			commit(record)

@@ -2,12 +2,19 @@
 in each mode, and started again."""
 import os
 
-from confluent_kafka import Consumer, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
+
+
+def stop_on_error(error, _message):
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
 
 bootstrap, source, sink = (os.environ[name] for name in ("BOOTSTRAP", "SOURCE", "SINK"))
 at_least_once = os.environ["MODE"] == "at-least-once"
 count = int(os.environ["COUNT"])
-producer = Producer({"bootstrap.servers": bootstrap, "linger.ms": 0})
+producer = Producer({"bootstrap.servers": bootstrap, "linger.ms": 0, "on_delivery": stop_on_error})
 consumer = Consumer({
     "bootstrap.servers": bootstrap,
     "group.id": "workers-" + source,
@@ -34,8 +41,10 @@ producer.list_topics(sink)  # otherwise the first effect can wait a second for t
 consumer.subscribe([source])
 while following < count:
     message = consumer.poll(1)
-    if message is None or message.error():
+    if message is None:
         continue
+    if message.error():
+        raise KafkaException(message.error())
     # TODO: MODE says what must not happen: a lost effect, or a repeated one. See at_least_once.
     commit(message)
     act(message)

@@ -4,11 +4,19 @@ import os
 
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 
+
+def stop_on_error(error, _message):
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
+
 SESSION_IS_OVER = (KafkaError.UNKNOWN_MEMBER_ID, KafkaError.FENCED_MEMBER_EPOCH, KafkaError._ASSIGNMENT_LOST)
 
 bootstrap, source, sink = (os.environ[name] for name in ("BOOTSTRAP", "SOURCE", "SINK"))
 count = int(os.environ["COUNT"])
-producer = Producer({"bootstrap.servers": bootstrap, "enable.idempotence": True, "linger.ms": 0})
+producer = Producer({"bootstrap.servers": bootstrap, "enable.idempotence": True, "linger.ms": 0,
+                     "on_delivery": stop_on_error})
 consumer = Consumer({"bootstrap.servers": bootstrap, "group.id": "workers-" + source,
                      "group.protocol": "consumer", "auto.offset.reset": "earliest",
                      "enable.auto.commit": False})
@@ -36,6 +44,8 @@ producer.list_topics(sink)  # otherwise the first effect can wait a second for t
 consumer.subscribe([source], on_assign=start)
 while position < count:
     message = consumer.poll(0.2)
+    if message is not None and message.error():
+        print(message.error())
     if message is None or message.error() or message.offset() != position:
         continue
     try:

@@ -15,12 +15,35 @@ std::string environment(const char* name) {
   return value != nullptr ? value : "";
 }
 
-void set(RdKafka::Conf& conf, const std::string& name, const std::string& value) {
+void set(RdKafka::Conf& conf, const std::string& name, const auto& value) {
   std::string why;
   if (conf.set(name, value, why) != RdKafka::Conf::CONF_OK) {
     std::cerr << why << "\n";
     std::exit(1);
   }
+}
+
+void check(RdKafka::ErrorCode error) {
+  if (error != RdKafka::ERR_NO_ERROR) {
+    std::cerr << RdKafka::err2str(error) << "\n";
+    std::_Exit(1);
+  }
+}
+
+// flush() only waits. Whether a record is stored, its delivery report says.
+struct StopOnError : RdKafka::DeliveryReportCb {
+  void dr_cb(RdKafka::Message& message) override { check(message.err()); }
+} stop_on_error;
+
+template <class Client>
+std::unique_ptr<Client> create(RdKafka::Conf& conf) {
+  std::string why;
+  std::unique_ptr<Client> client(Client::create(&conf, why));
+  if (!client) {
+    std::cerr << why << "\n";
+    std::exit(1);
+  }
+  return client;
 }
 
 std::unique_ptr<RdKafka::Conf> configuration() {
@@ -32,36 +55,40 @@ std::unique_ptr<RdKafka::Conf> configuration() {
 class Worker {
  public:
   Worker() {
-    std::string why;
     auto producer = configuration();
     set(*producer, "linger.ms", "0");
     set(*producer, "enable.idempotence", "true");
-    producer_.reset(RdKafka::Producer::create(producer.get(), why));
+    set(*producer, "dr_cb", &stop_on_error);
+    producer_ = create<RdKafka::Producer>(*producer);
 
     auto consumer = configuration();
     set(*consumer, "group.id", environment("WORKER"));
     set(*consumer, "group.instance.id", environment("WORKER"));  // a restart takes over at once
     set(*consumer, "auto.offset.reset", "earliest");
     set(*consumer, "enable.auto.commit", "false");
-    consumer_.reset(RdKafka::KafkaConsumer::create(consumer.get(), why));
-    consumer_->subscribe({environment("SOURCE")});
+    consumer_ = create<RdKafka::KafkaConsumer>(*consumer);
+    check(consumer_->subscribe({environment("SOURCE")}));
   }
 
   // The next record of SOURCE, or nullptr if there is none yet.
   std::unique_ptr<RdKafka::Message> next() {
     std::unique_ptr<RdKafka::Message> message(consumer_->consume(1000));
-    return message->err() == RdKafka::ERR_NO_ERROR ? std::move(message) : nullptr;
+    if (message->err() == RdKafka::ERR__TIMED_OUT) {
+      return nullptr;
+    }
+    check(message->err());
+    return message;
   }
 
   void handle(RdKafka::Message& message) {
     const std::string input(static_cast<const char*>(message.payload()), message.len());
     std::string output = environment("WORKER") + ": " + input;
-    producer_->produce(environment("SINK"), RdKafka::Topic::PARTITION_UA,
-                       RdKafka::Producer::RK_MSG_COPY, output.data(), output.size(), nullptr, 0, 0,
-                       nullptr, nullptr);
-    producer_->flush(30000);
+    check(producer_->produce(environment("SINK"), RdKafka::Topic::PARTITION_UA,
+                             RdKafka::Producer::RK_MSG_COPY, output.data(), output.size(), nullptr,
+                             0, 0, nullptr, nullptr));
+    check(producer_->flush(30000));
     // TODO: what does the group read again if the program dies here?
-    consumer_->commitSync(&message);
+    check(consumer_->commitSync(&message));
   }
 
  private:

@@ -16,6 +16,12 @@ func check(err error) {
 	}
 }
 
+// recordsOf logs the errors of a poll, from which the client recovers by itself, and returns the rest.
+func recordsOf(fetches kgo.Fetches) []*kgo.Record {
+	fetches.EachError(func(_ string, _ int32, err error) { log.Print(err) })
+	return fetches.Records()
+}
+
 func main() {
 	ctx := context.Background()
 	worker, sink := os.Getenv("WORKER"), os.Getenv("SINK")
@@ -31,7 +37,7 @@ func main() {
 	check(err)
 	defer client.Close()
 	for { // the grader stops the program
-		for _, record := range client.PollRecords(ctx, 1).Records() {
+		for _, record := range recordsOf(client.PollRecords(ctx, 1)) {
 			output := &kgo.Record{Topic: sink, Value: append([]byte(worker+": "), record.Value...)}
 			check(client.ProduceSync(ctx, output).FirstErr())
 			// TODO: what does the group read again if the program dies here?

@@ -2,11 +2,19 @@
 idempotent. Is that exactly-once?"""
 import os
 
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import Consumer, KafkaException, Producer
+
+
+def stop_on_error(error, _message):
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
 
 bootstrap, worker, source, sink = (
     os.environ[name] for name in ("BOOTSTRAP", "WORKER", "SOURCE", "SINK"))
-producer = Producer({"bootstrap.servers": bootstrap, "linger.ms": 0, "enable.idempotence": True})
+producer = Producer({"bootstrap.servers": bootstrap, "linger.ms": 0, "enable.idempotence": True,
+                     "on_delivery": stop_on_error})
 consumer = Consumer({
     "bootstrap.servers": bootstrap,
     "group.id": worker,
@@ -17,8 +25,10 @@ consumer = Consumer({
 consumer.subscribe([source])
 while True:  # the grader stops the program
     message = consumer.poll(1)
-    if message is None or message.error():
+    if message is None:
         continue
+    if message.error():
+        raise KafkaException(message.error())
     producer.produce(sink, f"{worker}: ".encode() + message.value())
     producer.flush()
     # TODO: what does the group read again if the program dies here?

@@ -16,12 +16,30 @@ std::string environment(const char* name) {
   return value != nullptr ? value : "";
 }
 
-void set(RdKafka::Conf& conf, const std::string& name, const std::string& value) {
+void set(RdKafka::Conf& conf, const std::string& name, const auto& value) {
   std::string why;
   if (conf.set(name, value, why) != RdKafka::Conf::CONF_OK) {
     std::cerr << why << "\n";
     std::exit(1);
   }
+}
+
+void check(RdKafka::ErrorCode error) {
+  if (error != RdKafka::ERR_NO_ERROR) {
+    std::cerr << RdKafka::err2str(error) << "\n";
+    std::_Exit(1);
+  }
+}
+
+template <class Client>
+std::unique_ptr<Client> create(RdKafka::Conf& conf) {
+  std::string why;
+  std::unique_ptr<Client> client(Client::create(&conf, why));
+  if (!client) {
+    std::cerr << why << "\n";
+    std::exit(1);
+  }
+  return client;
 }
 
 std::unique_ptr<RdKafka::Conf> configuration() {
@@ -43,11 +61,10 @@ void check(RdKafka::Error* answer) {
 class Worker {
  public:
   Worker() {
-    std::string why;
     auto producer = configuration();
     set(*producer, "linger.ms", "0");
     set(*producer, "transactional.id", environment("WORKER"));  // and with it idempotence
-    producer_.reset(RdKafka::Producer::create(producer.get(), why));
+    producer_ = create<RdKafka::Producer>(*producer);
     check(producer_->init_transactions(timeout_ms));
 
     auto consumer = configuration();
@@ -56,27 +73,27 @@ class Worker {
     set(*consumer, "auto.offset.reset", "earliest");
     set(*consumer, "enable.auto.commit", "false");
     set(*consumer, "isolation.level", "read_committed");
-    consumer_.reset(RdKafka::KafkaConsumer::create(consumer.get(), why));
-    consumer_->subscribe({environment("SOURCE")});
+    consumer_ = create<RdKafka::KafkaConsumer>(*consumer);
+    check(consumer_->subscribe({environment("SOURCE")}));
   }
 
   // The next record of SOURCE, or nullptr if there is none yet.
   std::unique_ptr<RdKafka::Message> next() {
     std::unique_ptr<RdKafka::Message> message(consumer_->consume(1000));
-    if (message->err() == RdKafka::ERR__FATAL) {  // another program has taken this one's place
-      std::cerr << message->errstr() << "\n";
-      std::_Exit(1);
+    if (message->err() == RdKafka::ERR__TIMED_OUT) {
+      return nullptr;
     }
-    return message->err() == RdKafka::ERR_NO_ERROR ? std::move(message) : nullptr;
+    check(message->err());
+    return message;
   }
 
   void handle(RdKafka::Message& message) {
     const std::string input(static_cast<const char*>(message.payload()), message.len());
     std::string output = environment("WORKER") + ": " + input;
     check(producer_->begin_transaction());
-    producer_->produce(environment("SINK"), RdKafka::Topic::PARTITION_UA,
-                       RdKafka::Producer::RK_MSG_COPY, output.data(), output.size(), nullptr, 0, 0,
-                       nullptr, nullptr);
+    check(producer_->produce(environment("SINK"), RdKafka::Topic::PARTITION_UA,
+                             RdKafka::Producer::RK_MSG_COPY, output.data(), output.size(), nullptr,
+                             0, 0, nullptr, nullptr));
     commit_with(message);
   }
 

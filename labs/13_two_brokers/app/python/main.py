@@ -3,7 +3,14 @@ one of them may die."""
 import os
 import sys
 
-from confluent_kafka import Producer
+from confluent_kafka import KafkaException, Producer
+
+
+def stop_on_error(error, _message):
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
 
 producer = Producer({
     "bootstrap.servers": os.environ["BOOTSTRAP"],  # both brokers
@@ -11,6 +18,7 @@ producer = Producer({
     "acks": "1",
     "message.timeout.ms": 60000,
     "message.send.max.retries": 10000,
+    "on_delivery": stop_on_error,
 })
 with open(f"{os.environ['LAB_DATA']}/{os.environ['STEP']}.txt", encoding="utf-8") as payments:
     for line in payments:

@@ -12,5 +12,4 @@ producer = KafkaProducer(
     retries=10000,
 )
 for payment in pathlib.Path(os.environ["LAB_DATA"], f"{os.environ['STEP']}.txt").read_bytes().splitlines():
-    producer.send("payments", payment)
-producer.flush()
+    producer.send("payments", payment).get()

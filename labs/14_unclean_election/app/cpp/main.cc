@@ -17,6 +17,37 @@ std::string environment(const char* name) {
   return value != nullptr ? value : "";
 }
 
+void set(RdKafka::Conf& conf, const std::string& name, const auto& value) {
+  std::string why;
+  if (conf.set(name, value, why) != RdKafka::Conf::CONF_OK) {
+    std::cerr << why << "\n";
+    std::exit(1);
+  }
+}
+
+void check(RdKafka::ErrorCode error) {
+  if (error != RdKafka::ERR_NO_ERROR) {
+    std::cerr << RdKafka::err2str(error) << "\n";
+    std::_Exit(1);
+  }
+}
+
+// flush() only waits. Whether a record is stored, its delivery report says.
+struct StopOnError : RdKafka::DeliveryReportCb {
+  void dr_cb(RdKafka::Message& message) override { check(message.err()); }
+} stop_on_error;
+
+template <class Client>
+std::unique_ptr<Client> create(RdKafka::Conf& conf) {
+  std::string why;
+  std::unique_ptr<Client> client(Client::create(&conf, why));
+  if (!client) {
+    std::cerr << why << "\n";
+    std::exit(1);
+  }
+  return client;
+}
+
 std::unique_ptr<RdKafka::Conf> settings() {
   std::unique_ptr<RdKafka::Conf> conf(RdKafka::Conf::create(RdKafka::Conf::CONF_GLOBAL));
   const std::string properties[][2] = {
@@ -27,18 +58,15 @@ std::unique_ptr<RdKafka::Conf> settings() {
       {"topic.metadata.refresh.interval.ms", "500"},
   };
   for (const auto& [name, value] : properties) {
-    std::string why;
-    if (conf->set(name, value, why) != RdKafka::Conf::CONF_OK) {
-      std::cerr << why << "\n";
-      std::exit(1);
-    }
+    set(*conf, name, value);
   }
   return conf;
 }
 
 void send(RdKafka::Producer& producer, const std::string& topic, const std::string& text) {
-  producer.produce(topic, RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
-                   const_cast<char*>(text.data()), text.size(), nullptr, 0, 0, nullptr, nullptr);
+  check(producer.produce(topic, RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
+                         const_cast<char*>(text.data()), text.size(), nullptr, 0, 0, nullptr,
+                         nullptr));
 }
 
 void send_lines(RdKafka::Producer& producer, const std::string& topic) {
@@ -53,15 +81,17 @@ void read_clicks(RdKafka::Producer& producer) {
   std::string why;
   const auto conf = settings();
   std::unique_ptr<RdKafka::Conf> topic_conf(RdKafka::Conf::create(RdKafka::Conf::CONF_TOPIC));
-  topic_conf->set("auto.offset.reset", "earliest", why);
-  std::unique_ptr<RdKafka::Consumer> consumer(RdKafka::Consumer::create(conf.get(), why));
+  set(*topic_conf, "auto.offset.reset", "earliest");
+  auto consumer = create<RdKafka::Consumer>(*conf);
   std::unique_ptr<RdKafka::Topic> clicks(
       RdKafka::Topic::create(consumer.get(), "clicks", topic_conf.get(), why));
-  consumer->start(clicks.get(), 0, RdKafka::Topic::OFFSET_BEGINNING);
+  check(consumer->start(clicks.get(), 0, RdKafka::Topic::OFFSET_BEGINNING));
   for (;;) {
     const std::unique_ptr<RdKafka::Message> message(consumer->consume(clicks.get(), 0, 100));
     if (message->err() == RdKafka::ERR_NO_ERROR) {
       send(producer, "seen", {static_cast<const char*>(message->payload()), message->len()});
+    } else if (message->err() != RdKafka::ERR__TIMED_OUT) {
+      std::cerr << message->errstr() << "\n";
     }
     producer.poll(0);
     consumer->poll(0);
@@ -71,13 +101,13 @@ void read_clicks(RdKafka::Producer& producer) {
 }  // namespace
 
 int main() {
-  std::string why;
   const auto conf = settings();
-  const std::unique_ptr<RdKafka::Producer> producer(RdKafka::Producer::create(conf.get(), why));
+  set(*conf, "dr_cb", &stop_on_error);
+  auto producer = create<RdKafka::Producer>(*conf);
   if (environment("STEP") == "read") {
     read_clicks(*producer);
   }
   send_lines(*producer, "ledger");
   send_lines(*producer, "clicks");
-  return producer->flush(patience_ms) == RdKafka::ERR_NO_ERROR ? 0 : 1;
+  check(producer->flush(patience_ms));
 }

@@ -21,6 +21,12 @@ func check(err error) {
 	}
 }
 
+// recordsOf logs the errors of a poll, from which the client recovers by itself, and returns the rest.
+func recordsOf(fetches kgo.Fetches) []*kgo.Record {
+	fetches.EachError(func(_ string, _ int32, err error) { log.Print(err) })
+	return fetches.Records()
+}
+
 func newClient(options ...kgo.Opt) *kgo.Client {
 	client, err := kgo.NewClient(append(options,
 		kgo.SeedBrokers(strings.Split(os.Getenv("BOOTSTRAP"), ",")...), // both brokers
@@ -38,7 +44,7 @@ func readClicks(ctx context.Context, producer *kgo.Client) {
 	defer consumer.Close()
 	var nextOffset int64
 	for {
-		for _, click := range consumer.PollFetches(ctx).Records() {
+		for _, click := range recordsOf(consumer.PollFetches(ctx)) {
 			if click.Offset < nextOffset {
 				continue
 			}

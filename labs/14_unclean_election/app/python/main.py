@@ -3,7 +3,14 @@ STEP it sends the bookings and the clicks of that part of the day."""
 import os
 import pathlib
 
-from confluent_kafka import Consumer, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
+
+
+def stop_on_error(error, _message):
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
 
 STEP = os.environ["STEP"]
 COMMON = {"bootstrap.servers": os.environ["BOOTSTRAP"],  # both brokers
@@ -20,7 +27,9 @@ def read_clicks(producer):
     while True:
         message = consumer.poll(0.1)
         producer.poll(0)
-        if message is not None and not message.error() and message.offset() >= next_offset:
+        if message is not None and message.error():
+            print(message.error())
+        elif message is not None and message.offset() >= next_offset:
             next_offset = message.offset() + 1
             producer.produce("seen", message.value())
 
@@ -31,7 +40,7 @@ def send_lines(producer, topic):
         producer.produce(topic, line)
 
 
-sender = Producer({**COMMON, "acks": "all", "enable.idempotence": True})
+sender = Producer({**COMMON, "acks": "all", "enable.idempotence": True, "on_delivery": stop_on_error})
 if STEP == "read":
     read_clicks(sender)
 send_lines(sender, "ledger")

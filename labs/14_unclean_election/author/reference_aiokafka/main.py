@@ -39,7 +39,7 @@ async def read(producer: AIOKafkaProducer) -> None:
                 continue
             if click.value not in copied:
                 copied.add(click.value)
-                await producer.send("seen", click.value)
+                await producer.send_and_wait("seen", click.value)
 
 
 def lines_for(topic: str) -> list[bytes]:
@@ -55,7 +55,7 @@ async def main() -> None:
             await read(producer)
         for topic in ("ledger", "clicks"):
             for line in lines_for(topic):
-                await producer.send(topic, line)
+                await producer.send_and_wait(topic, line)
 
 
 asyncio.run(main())

@@ -9,12 +9,21 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 public class Main {
   static final String STEP = System.getenv("STEP");
+
+  /** The delivery report. flush() and close() only wait for it, and throw nothing. */
+  static void stopOnError(RecordMetadata stored, Exception error) {
+    if (error != null) {
+      error.printStackTrace();
+      System.exit(1);
+    }
+  }
 
   static Properties settings() {
     var settings = new Properties();
@@ -39,7 +48,7 @@ public class Main {
     consumer.assign(List.of(new TopicPartition("clicks", 0)));
     while (true) { // the grader stops the program
       for (var click : consumer.poll(Duration.ofMillis(100))) {
-        producer.send(new ProducerRecord<>("seen", click.value()));
+        producer.send(new ProducerRecord<>("seen", click.value()), Main::stopOnError);
       }
     }
   }
@@ -48,7 +57,7 @@ public class Main {
     Path file = Path.of(System.getenv("LAB_DATA"), topic + "-" + STEP + ".txt");
     if (Files.exists(file)) {
       for (String line : Files.readAllLines(file)) {
-        producer.send(new ProducerRecord<>(topic, line));
+        producer.send(new ProducerRecord<>(topic, line), Main::stopOnError);
       }
     }
   }

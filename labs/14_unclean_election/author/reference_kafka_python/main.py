@@ -25,7 +25,7 @@ def read(producer: KafkaProducer) -> None:
             for click in consumer.poll(100).get(CLICKS, []):
                 if click.value not in copied:
                     copied.add(click.value)
-                    producer.send("seen", click.value)
+                    producer.send("seen", click.value).get()
         except (LogTruncationError, OffsetOutOfRangeError):
             consumer.seek(CLICKS, 0)
 
@@ -36,5 +36,4 @@ if STEP == "read":
 for topic in ("ledger", "clicks"):
     file = pathlib.Path(os.environ["LAB_DATA"], f"{topic}-{STEP}.txt")
     for line in file.read_bytes().splitlines() if file.exists() else []:
-        sender.send(topic, line)
-sender.flush()
+        sender.send(topic, line).get()

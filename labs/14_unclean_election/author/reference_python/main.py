@@ -2,9 +2,16 @@
 import os
 import pathlib
 
-from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import (AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource,
                                    ResourceType)
+
+
+def stop_on_error(error, _message):
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
 
 STEP = os.environ["STEP"]
 COMMON = {"bootstrap.servers": os.environ["BOOTSTRAP"], "client.id": os.environ["CLIENT_ID"],
@@ -37,6 +44,8 @@ def read(producer):
         elif message.error().code() in LOST:
             print("clicks were lost: reading the log again")
             consumer.assign([TopicPartition("clicks", 0, 0)])
+        else:
+            print(message.error())
 
 
 def send(producer):
@@ -49,5 +58,5 @@ def send(producer):
 
 if STEP == "morning":
     allow_unclean_leaders_of_clicks()
-producer = Producer({**COMMON, "enable.idempotence": True})
+producer = Producer({**COMMON, "enable.idempotence": True, "on_delivery": stop_on_error})
 read(producer) if STEP == "read" else send(producer)

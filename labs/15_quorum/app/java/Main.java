@@ -10,9 +10,18 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 public class Main {
+  /** The delivery report. flush() and close() only wait for it, and throw nothing. */
+  static void stopOnError(RecordMetadata stored, Exception error) {
+    if (error != null) {
+      error.printStackTrace();
+      System.exit(1);
+    }
+  }
+
   static Properties settings() {
     var settings = new Properties();
     settings.put("bootstrap.servers", System.getenv("BOOTSTRAP"));
@@ -31,7 +40,8 @@ public class Main {
       admin.createTopics(List.of(topic)).all().get();
     }
     try (var producer = newProducer()) {
-      producer.send(new ProducerRecord<>("events", System.getenv("STEP") + " leader=" + leader));
+      producer.send(new ProducerRecord<>("events", System.getenv("STEP") + " leader=" + leader),
+          Main::stopOnError);
     }
   }
 }

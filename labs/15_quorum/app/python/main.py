@@ -5,14 +5,21 @@ and healed. Each step has three things to do:
   3. report it: one record "$STEP leader=N" (or leader=none) to the topic events"""
 import os
 
-from confluent_kafka import Producer
+from confluent_kafka import KafkaException, Producer
 from confluent_kafka.admin import AdminClient, NewTopic
+
+
+def stop_on_error(error, _message):
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
 
 bootstrap, step, topic = (os.environ[name] for name in ("BOOTSTRAP", "STEP", "TOPIC"))
 
 admin = AdminClient({"bootstrap.servers": bootstrap})
 admin.create_topics([NewTopic(topic, 1, 1)])[topic].result()
-producer = Producer({"bootstrap.servers": bootstrap})
+producer = Producer({"bootstrap.servers": bootstrap, "on_delivery": stop_on_error})
 # TODO: which controller leads? The client library cannot ask that; kafka-metadata-quorum.sh can.
 producer.produce("events", f"{step} leader=1")
 producer.flush()

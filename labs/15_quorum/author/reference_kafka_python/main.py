@@ -31,5 +31,4 @@ except KafkaError as problem:
     print(f"the quorum did not answer: {problem}")
 creation.join()
 producer = KafkaProducer(bootstrap_servers=bootstrap)
-producer.send("events", f"{step} leader={leader}".encode())
-producer.flush()
+producer.send("events", f"{step} leader={leader}".encode()).get()

@@ -6,6 +6,13 @@ import subprocess
 from confluent_kafka import KafkaException, Producer
 from confluent_kafka.admin import AdminClient, NewTopic
 
+
+def stop_on_error(error, _message):
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
+
 bootstrap, step, topic = (os.environ[name] for name in ("BOOTSTRAP", "STEP", "TOPIC"))
 
 
@@ -26,6 +33,6 @@ try:
     created.result(5)
 except (KafkaException, TimeoutError) as problem:
     print(f"{topic} was not created: {problem}")
-producer = Producer({"bootstrap.servers": bootstrap})
+producer = Producer({"bootstrap.servers": bootstrap, "on_delivery": stop_on_error})
 producer.produce("events", f"{step} leader={leads}")
 producer.flush()

@@ -20,6 +20,12 @@ func check(err error) {
 	}
 }
 
+// recordsOf logs the errors of a poll, from which the client recovers by itself, and returns the rest.
+func recordsOf(fetches kgo.Fetches) []*kgo.Record {
+	fetches.EachError(func(_ string, _ int32, err error) { log.Print(err) })
+	return fetches.Records()
+}
+
 // run gives all statements to psql, in one transaction. It returns the rows ("1|kfmwqzr 17"), or an error if the
 // database refuses it.
 func run(statements ...string) ([]string, error) {
@@ -62,7 +68,7 @@ func sink() {
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.DisableAutoCommit())
 	defer consumer.Close()
 	for { // the grader stops the program
-		for _, record := range consumer.PollFetches(context.Background()).Records() {
+		for _, record := range recordsOf(consumer.PollFetches(context.Background())) {
 			event := strings.Fields(string(record.Value))
 			run(fmt.Sprintf("insert into invoices values ('%s', %s)", event[0], event[1]))
 			check(consumer.CommitRecords(context.Background(), record))

@@ -3,7 +3,14 @@ The shop writes each order to the database and to Kafka. What if it dies in betw
 import os
 import subprocess
 
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import Consumer, KafkaException, Producer
+
+
+def stop_on_error(error, _message):
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
 
 kafka = {"bootstrap.servers": os.environ["BOOTSTRAP"], "client.id": os.environ["ROLE"]}
 
@@ -16,7 +23,7 @@ def run(*statements):
 
 
 def shop():
-    producer = Producer({**kafka, "linger.ms": 0})
+    producer = Producer({**kafka, "linger.ms": 0, "on_delivery": stop_on_error})
     with open(os.environ["LAB_DATA"] + "/orders.txt") as orders:
         for order in orders.read().splitlines():  # "kfmwqzr 17": an id and an amount
             name, amount = order.split()
@@ -34,10 +41,13 @@ def sink():
     consumer.subscribe(["events"])
     while True:  # the grader stops the program
         message = consumer.poll(1)
-        if message is None or message.error():
+        if message is None:
             continue
+        if message.error():
+            raise KafkaException(message.error())
         name, amount = message.value().decode().split()
-        run(f"insert into invoices values ('{name}', {amount})")
+        if run(f"insert into invoices values ('{name}', {amount})") is None:
+            raise SystemExit(1)  # without a commit of the offset
         consumer.commit(message=message, asynchronous=False)
 
 

@@ -5,7 +5,7 @@ import pathlib
 import subprocess
 import time
 
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import Consumer, KafkaException, Producer
 
 kafka = {"bootstrap.servers": os.environ["BOOTSTRAP"], "client.id": os.environ["ROLE"]}
 
@@ -31,7 +31,7 @@ def publish(producer: Producer, event: str) -> bool:
     errors: list[object] = []
     producer.produce("events", event, on_delivery=lambda error, _: errors.append(error))
     producer.flush()
-    return errors == [None]
+    return bool(errors) and errors[0] is None
 
 
 def relay() -> None:
@@ -58,8 +58,10 @@ def sink() -> None:
     consumer.subscribe(["events"])
     while True:  # the grader stops the program
         message = consumer.poll(1)
-        if message is None or message.error():
+        if message is None:
             continue
+        if message.error():
+            raise KafkaException(message.error())
         write_invoice(message.value() or b"")
         consumer.commit(message=message, asynchronous=False)
 

@@ -51,12 +51,30 @@ class Database {
   PGconn* connection_ = PQconnectdb("");
 };
 
-void set(RdKafka::Conf& conf, const std::string& name, const std::string& value) {
+void set(RdKafka::Conf& conf, const std::string& name, const auto& value) {
   std::string why;
   if (conf.set(name, value, why) != RdKafka::Conf::CONF_OK) {
     std::cerr << why << "\n";
     std::exit(1);
   }
+}
+
+void check(RdKafka::ErrorCode error) {
+  if (error != RdKafka::ERR_NO_ERROR) {
+    std::cerr << RdKafka::err2str(error) << "\n";
+    std::_Exit(1);
+  }
+}
+
+template <class Client>
+std::unique_ptr<Client> create(RdKafka::Conf& conf) {
+  std::string why;
+  std::unique_ptr<Client> client(Client::create(&conf, why));
+  if (!client) {
+    std::cerr << why << "\n";
+    std::exit(1);
+  }
+  return client;
 }
 
 std::unique_ptr<RdKafka::Conf> configuration() {
@@ -70,17 +88,16 @@ std::unique_ptr<RdKafka::Conf> configuration() {
 class Publisher : public RdKafka::DeliveryReportCb {
  public:
   Publisher() {
-    std::string why;
     auto conf = configuration();
     set(*conf, "linger.ms", "0");
-    conf->set("dr_cb", this, why);
-    producer_.reset(RdKafka::Producer::create(conf.get(), why));
+    set(*conf, "dr_cb", this);
+    producer_ = create<RdKafka::Producer>(*conf);
   }
   bool publish(std::string event) {
     delivered_ = false;
-    producer_->produce("events", 0, RdKafka::Producer::RK_MSG_COPY, event.data(), event.size(),
-                       nullptr, 0, 0, nullptr, nullptr);
-    producer_->flush(30000);
+    check(producer_->produce("events", 0, RdKafka::Producer::RK_MSG_COPY, event.data(),
+                             event.size(), nullptr, 0, 0, nullptr, nullptr));
+    check(producer_->flush(30000));
     return delivered_;
   }
   void dr_cb(RdKafka::Message& message) override {
@@ -121,29 +138,32 @@ void relay() {
 
 void sink() {
   Database database;
-  std::string why;
   auto conf = configuration();
   set(*conf, "group.id", "sink");
   set(*conf, "auto.offset.reset", "earliest");
   set(*conf, "enable.auto.commit", "false");
-  std::unique_ptr<RdKafka::KafkaConsumer> consumer(RdKafka::KafkaConsumer::create(conf.get(), why));
-  consumer->subscribe({"events"});
+  auto consumer = create<RdKafka::KafkaConsumer>(*conf);
+  check(consumer->subscribe({"events"}));
   while (true) {  // the grader stops the program
     std::unique_ptr<RdKafka::Message> message(consumer->consume(1000));
-    if (message->err() != RdKafka::ERR_NO_ERROR) {
+    if (message->err() == RdKafka::ERR__TIMED_OUT) {
       continue;
     }
+    check(message->err());
     const std::string event(static_cast<const char*>(message->payload()), message->len());
     const std::string id = event.substr(0, event.find(' '));
     Database::Rows is_new;
-    database.run("begin");
-    database.run("insert into handled values ($1) on conflict do nothing returning order_id", {id},
-                 &is_new);
-    if (!is_new.empty()) {
-      database.run("insert into invoices values ($1, $2)", {id, event.substr(id.size() + 1)});
+    const bool is_stored =
+        database.run("begin") &&
+        database.run("insert into handled values ($1) on conflict do nothing returning order_id",
+                     {id}, &is_new) &&
+        (is_new.empty() ||
+         database.run("insert into invoices values ($1, $2)", {id, event.substr(id.size() + 1)})) &&
+        database.run("commit");
+    if (!is_stored) {
+      std::exit(1);  // without a commit of the offset
     }
-    database.run("commit");
-    consumer->commitSync(message.get());
+    check(consumer->commitSync(message.get()));
   }
 }
 

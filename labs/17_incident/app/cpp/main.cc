@@ -16,12 +16,35 @@ std::string environment(const char* name) {
   return value != nullptr ? value : "";
 }
 
-void set(RdKafka::Conf& conf, const std::string& name, const std::string& value) {
+void set(RdKafka::Conf& conf, const std::string& name, const auto& value) {
   std::string why;
   if (conf.set(name, value, why) != RdKafka::Conf::CONF_OK) {
     std::cerr << why << "\n";
     std::exit(1);
   }
+}
+
+void check(RdKafka::ErrorCode error) {
+  if (error != RdKafka::ERR_NO_ERROR) {
+    std::cerr << RdKafka::err2str(error) << "\n";
+    std::_Exit(1);
+  }
+}
+
+// flush() only waits. Whether a record is stored, its delivery report says.
+struct StopOnError : RdKafka::DeliveryReportCb {
+  void dr_cb(RdKafka::Message& message) override { check(message.err()); }
+} stop_on_error;
+
+template <class Client>
+std::unique_ptr<Client> create(RdKafka::Conf& conf) {
+  std::string why;
+  std::unique_ptr<Client> client(Client::create(&conf, why));
+  if (!client) {
+    std::cerr << why << "\n";
+    std::exit(1);
+  }
+  return client;
 }
 
 std::unique_ptr<RdKafka::Conf> configuration() {
@@ -32,13 +55,12 @@ std::unique_ptr<RdKafka::Conf> configuration() {
 }
 
 std::unique_ptr<RdKafka::KafkaConsumer> make_consumer(int fetch_wait_ms = 500) {
-  std::string why;
   auto conf = configuration();
   set(*conf, "group.id", environment("GROUP"));
   set(*conf, "auto.offset.reset", "earliest");
   set(*conf, "enable.auto.commit", "false");
   set(*conf, "fetch.wait.max.ms", std::to_string(fetch_wait_ms));
-  return std::unique_ptr<RdKafka::KafkaConsumer>(RdKafka::KafkaConsumer::create(conf.get(), why));
+  return create<RdKafka::KafkaConsumer>(*conf);
 }
 
 // "used 7 MB" gives 7. Returns nullopt if there is no number.
@@ -53,25 +75,26 @@ std::optional<long> megabytes_in(const RdKafka::Message& message) {
 class Billing {
  public:
   Billing() {
-    std::string why;
     auto producer = configuration();
     set(*producer, "linger.ms", "0");
-    producer_.reset(RdKafka::Producer::create(producer.get(), why));
-    consumer_->subscribe({"usage"});
+    set(*producer, "dr_cb", &stop_on_error);
+    producer_ = create<RdKafka::Producer>(*producer);
+    check(consumer_->subscribe({"usage"}));
   }
 
   void handle_next() {
     std::unique_ptr<RdKafka::Message> message(consumer_->consume(1000));
-    if (message->err() != RdKafka::ERR_NO_ERROR) {
+    if (message->err() == RdKafka::ERR__TIMED_OUT) {
       return;
     }
+    check(message->err());
     const std::string& customer = *message->key();
     std::optional<long> total = total_until(*message);
     while (!total) {
       total = total_until(*message);
     }
     write("bills", customer, customer + ": " + std::to_string(*total) + " MB");
-    consumer_->commitSync(message.get());
+    check(consumer_->commitSync(message.get()));
   }
 
  private:
@@ -79,13 +102,14 @@ class Billing {
   std::optional<long> total_until(const RdKafka::Message& until) {
     std::unique_ptr<RdKafka::TopicPartition> start(
         RdKafka::TopicPartition::create(until.topic_name(), until.partition(), 0));
-    history_->assign({start.get()});
+    check(history_->assign({start.get()}));
     long total = 0;
     while (true) {
       std::unique_ptr<RdKafka::Message> message(history_->consume(1000));
-      if (message->err() != RdKafka::ERR_NO_ERROR) {
+      if (message->err() == RdKafka::ERR__TIMED_OUT) {
         continue;
       }
+      check(message->err());
       const bool is_last = message->offset() == until.offset();
       if (*message->key() == *until.key()) {
         const std::optional<long> megabytes = megabytes_in(*message);
@@ -101,9 +125,10 @@ class Billing {
   }
 
   void write(const std::string& topic, const std::string& key, std::string value) {
-    producer_->produce(topic, RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
-                       value.data(), value.size(), key.data(), key.size(), 0, nullptr, nullptr);
-    producer_->flush(30000);
+    check(producer_->produce(topic, RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
+                             value.data(), value.size(), key.data(), key.size(), 0, nullptr,
+                             nullptr));
+    check(producer_->flush(30000));
   }
 
   std::unique_ptr<RdKafka::Producer> producer_;

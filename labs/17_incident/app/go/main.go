@@ -19,6 +19,12 @@ func check(err error) {
 	}
 }
 
+// recordsOf logs the errors of a poll, from which the client recovers by itself, and returns the rest.
+func recordsOf(fetches kgo.Fetches) []*kgo.Record {
+	fetches.EachError(func(_ string, _ int32, err error) { log.Print(err) })
+	return fetches.Records()
+}
+
 func connect(options ...kgo.Opt) *kgo.Client {
 	client, err := kgo.NewClient(append(options, kgo.SeedBrokers(os.Getenv("BOOTSTRAP")), kgo.ClientID("billing"))...)
 	check(err)
@@ -37,7 +43,7 @@ func totalUntil(until *kgo.Record) (total int, ok bool) {
 		until.Topic: {until.Partition: kgo.NewOffset().At(0)}}))
 	defer history.Close()
 	for {
-		for _, record := range history.PollFetches(ctx).Records() {
+		for _, record := range recordsOf(history.PollFetches(ctx)) {
 			megabytes, readable := megabytesIn(record)
 			if string(record.Key) == string(until.Key) {
 				total += megabytes
@@ -59,7 +65,7 @@ func main() {
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.DisableAutoCommit())
 	defer client.Close()
 	for { // the grader stops the program
-		for _, record := range client.PollRecords(ctx, 1).Records() {
+		for _, record := range recordsOf(client.PollRecords(ctx, 1)) {
 			total, ok := totalUntil(record)
 			for !ok {
 				total, ok = totalUntil(record)

@@ -3,11 +3,18 @@ bills."""
 import os
 import re
 
-from confluent_kafka import Consumer, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
+
+
+def stop_on_error(error, _message):
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
 
 kafka = {"bootstrap.servers": os.environ["BOOTSTRAP"], "client.id": "billing"}
 group = {**kafka, "group.id": os.environ["GROUP"], "auto.offset.reset": "earliest", "enable.auto.commit": False}
-producer = Producer({**kafka, "linger.ms": 0})
+producer = Producer({**kafka, "linger.ms": 0, "on_delivery": stop_on_error})
 consumer, history = Consumer(group), Consumer({**group, "fetch.wait.max.ms": 30})
 
 
@@ -23,8 +30,10 @@ def total_until(until):
     total = 0
     while True:
         message = history.poll(1)
-        if message is None or message.error():
+        if message is None:
             continue
+        if message.error():
+            raise KafkaException(message.error())
         is_last = message.offset() == until.offset()
         if message.key() == until.key():
             megabytes = megabytes_in(message)
@@ -43,8 +52,10 @@ def write(topic, key, value):
 consumer.subscribe(["usage"])
 while True:  # the grader stops the program
     message = consumer.poll(1)
-    if message is None or message.error():
+    if message is None:
         continue
+    if message.error():
+        raise KafkaException(message.error())
     customer = message.key().decode()
     total = total_until(message)
     while total is None:

@@ -4,12 +4,19 @@ import collections
 import os
 import re
 
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import Consumer, KafkaError, KafkaException, Message, Producer
+
+
+def stop_on_error(error: KafkaError | None, _: Message) -> None:
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
 
 kafka = {"bootstrap.servers": os.environ["BOOTSTRAP"], "client.id": "billing"}
 group = {**kafka, "group.id": os.environ["GROUP"], "auto.offset.reset": "earliest"}
 consumer = Consumer({**group, "enable.auto.commit": False})
-producer = Producer({**kafka, "linger.ms": 0})
+producer = Producer({**kafka, "linger.ms": 0, "on_delivery": stop_on_error})
 totals: collections.Counter[str] = collections.Counter()
 records: collections.Counter[str] = collections.Counter()
 
@@ -32,8 +39,10 @@ busiest = ""
 consumer.subscribe(["usage"])
 while True:  # the grader stops the program
     message = consumer.poll(1)
-    if message is None or message.error():
+    if message is None:
         continue
+    if message.error():
+        raise KafkaException(message.error())
     name = (message.key() or b"").decode()
     handle(name, (message.value() or b"").decode())
     if records[name] > records[busiest]:

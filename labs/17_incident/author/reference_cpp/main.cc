@@ -15,12 +15,35 @@ std::string environment(const char* name) {
   return value != nullptr ? value : "";
 }
 
-void set(RdKafka::Conf& conf, const std::string& name, const std::string& value) {
+void set(RdKafka::Conf& conf, const std::string& name, const auto& value) {
   std::string why;
   if (conf.set(name, value, why) != RdKafka::Conf::CONF_OK) {
     std::cerr << why << "\n";
     std::exit(1);
   }
+}
+
+void check(RdKafka::ErrorCode error) {
+  if (error != RdKafka::ERR_NO_ERROR) {
+    std::cerr << RdKafka::err2str(error) << "\n";
+    std::_Exit(1);
+  }
+}
+
+// flush() only waits. Whether a record is stored, its delivery report says.
+struct StopOnError : RdKafka::DeliveryReportCb {
+  void dr_cb(RdKafka::Message& message) override { check(message.err()); }
+} stop_on_error;
+
+template <class Client>
+std::unique_ptr<Client> create(RdKafka::Conf& conf) {
+  std::string why;
+  std::unique_ptr<Client> client(Client::create(&conf, why));
+  if (!client) {
+    std::cerr << why << "\n";
+    std::exit(1);
+  }
+  return client;
 }
 
 std::unique_ptr<RdKafka::Conf> configuration() {
@@ -31,12 +54,11 @@ std::unique_ptr<RdKafka::Conf> configuration() {
 }
 
 std::unique_ptr<RdKafka::KafkaConsumer> make_consumer() {
-  std::string why;
   auto conf = configuration();
   set(*conf, "group.id", environment("GROUP"));
   set(*conf, "auto.offset.reset", "earliest");
   set(*conf, "enable.auto.commit", "false");
-  return std::unique_ptr<RdKafka::KafkaConsumer>(RdKafka::KafkaConsumer::create(conf.get(), why));
+  return create<RdKafka::KafkaConsumer>(*conf);
 }
 
 // "used 7 MB" is 7; nullopt: there is no number.
@@ -56,18 +78,19 @@ struct Customer {
 class Billing {
  public:
   Billing() {
-    std::string why;
     auto producer = configuration();
     set(*producer, "linger.ms", "0");
-    producer_.reset(RdKafka::Producer::create(producer.get(), why));
-    consumer_->subscribe({"usage"});
+    set(*producer, "dr_cb", &stop_on_error);
+    producer_ = create<RdKafka::Producer>(*producer);
+    check(consumer_->subscribe({"usage"}));
   }
 
   void handle_next() {
     std::unique_ptr<RdKafka::Message> message(consumer_->consume(1000));
-    if (message->err() != RdKafka::ERR_NO_ERROR) {
+    if (message->err() == RdKafka::ERR__TIMED_OUT) {
       return;
     }
+    check(message->err());
     const std::string& name = *message->key();
     Customer& customer = customers_[name];
     ++customer.records;
@@ -78,7 +101,7 @@ class Billing {
       write("rejected", name, {static_cast<const char*>(message->payload()), message->len()});
     }
     report(name);
-    consumer_->commitSync(message.get());
+    check(consumer_->commitSync(message.get()));
   }
 
  private:
@@ -91,9 +114,10 @@ class Billing {
   }
 
   void write(const std::string& topic, const std::string& key, std::string value) {
-    producer_->produce(topic, RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
-                       value.data(), value.size(), key.data(), key.size(), 0, nullptr, nullptr);
-    producer_->flush(30000);
+    check(producer_->produce(topic, RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
+                             value.data(), value.size(), key.data(), key.size(), 0, nullptr,
+                             nullptr));
+    check(producer_->flush(30000));
   }
 
   std::unique_ptr<RdKafka::Producer> producer_;

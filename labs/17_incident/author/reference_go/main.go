@@ -18,6 +18,12 @@ func check(err error) {
 	}
 }
 
+// recordsOf logs the errors of a poll, from which the client recovers by itself, and returns the rest.
+func recordsOf(fetches kgo.Fetches) []*kgo.Record {
+	fetches.EachError(func(_ string, _ int32, err error) { log.Print(err) })
+	return fetches.Records()
+}
+
 func connect(options ...kgo.Opt) *kgo.Client {
 	client, err := kgo.NewClient(append(options, kgo.SeedBrokers(os.Getenv("BOOTSTRAP")), kgo.ClientID("billing"))...)
 	check(err)
@@ -41,7 +47,7 @@ func main() {
 	defer client.Close()
 	totals, records, busiest := map[string]int{}, map[string]int{}, ""
 	for { // the grader stops the program
-		for _, record := range client.PollRecords(ctx, 1).Records() {
+		for _, record := range recordsOf(client.PollRecords(ctx, 1)) {
 			customer := string(record.Key)
 			if megabytes, ok := megabytesIn(record); ok {
 				totals[customer] += megabytes

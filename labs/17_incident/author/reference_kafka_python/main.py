@@ -20,9 +20,9 @@ def handle(record):
     number = re.fullmatch(r"used (\d+) MB", record.value.decode())
     if number:
         totals[customer] += int(number[1])
-        producer.send("bills", f"{customer}: {totals[customer]} MB".encode(), key=record.key)
+        producer.send("bills", f"{customer}: {totals[customer]} MB".encode(), key=record.key).get()
     else:
-        producer.send("rejected", record.value, key=record.key)
+        producer.send("rejected", record.value, key=record.key).get()
 
 
 def lag():
@@ -35,9 +35,7 @@ while True:  # the grader stops the program
     for batch in batches.values():
         for each in batch:
             handle(each)
-    producer.flush()
     if batches:
         consumer.commit()
         if lag() == 0:
-            producer.send("report", records.most_common(1)[0][0].encode())
-            producer.flush()
+            producer.send("report", records.most_common(1)[0][0].encode()).get()

@@ -5,11 +5,19 @@ import re
 import signal
 import threading
 
-from confluent_kafka import Consumer, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
+
+
+def stop_on_error(error, _message):
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        print(error, flush=True)
+        os._exit(1)  # an exception would end only this thread
+
 
 KAFKA = {"bootstrap.servers": os.environ["BOOTSTRAP"]}
 GROUP = {**KAFKA, "group.id": os.environ["GROUP"], "auto.offset.reset": "earliest", "enable.auto.commit": False}
-producer = Producer(KAFKA)
+producer = Producer({**KAFKA, "on_delivery": stop_on_error})
 counts = {}  # of all members: partition -> customer -> (records, megabytes)
 
 
@@ -43,7 +51,10 @@ def work():
     consumer = Consumer(GROUP)
     consumer.subscribe(["usage"], on_assign=rebuild)
     while not stop.is_set():
-        batch = [message for message in consumer.consume(50, 0.5) if not message.error()]
+        batch = consumer.consume(50, 0.5)
+        for message in batch:
+            if message.error():
+                raise KafkaException(message.error())
         for message in batch:
             total = add(message)
             customer = message.key().decode()

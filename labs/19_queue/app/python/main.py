@@ -28,7 +28,7 @@ def write(topic, value):
     errors = []
     producer.produce(topic, value, on_delivery=lambda error, _: errors.append(error))
     producer.flush()
-    if errors != [None]:
+    if not errors or errors[0] is not None:
         sys.exit(f"cannot write to {topic}: {errors}")
 
 

@@ -31,7 +31,10 @@ consumer = ShareConsumer({**kafka, "group.id": os.environ["GROUP"], "share.ackno
 producer.list_topics("done")  # otherwise the first write can wait a second for this lookup
 consumer.subscribe(["orders"])
 while True:
-    outcomes = [(order, outcome_of(order)) for order in consumer.poll(1) if not order.error()]
+    orders = consumer.poll(1)
+    for error in filter(None, (order.error() for order in orders)):
+        print(error)
+    outcomes = [(order, outcome_of(order)) for order in orders if not order.error()]
     producer.flush()
     for order, outcome in outcomes:
         consumer.acknowledge(order, outcome)

@@ -15,6 +15,13 @@ std::string environment(const char* name) {
   return value != nullptr ? value : "";
 }
 
+void check(RdKafka::ErrorCode error) {
+  if (error != RdKafka::ERR_NO_ERROR) {
+    std::cerr << RdKafka::err2str(error) << "\n";
+    std::_Exit(1);
+  }
+}
+
 const std::string role = environment("ROLE");
 const std::string data = environment("LAB_DATA");
 std::unique_ptr<RdKafka::Producer> producer;
@@ -32,11 +39,7 @@ class Errors : public RdKafka::EventCb, public RdKafka::DeliveryReportCb {
     }
   }
 
-  void dr_cb(RdKafka::Message& message) override {
-    if (message.err() != RdKafka::ERR_NO_ERROR) {
-      std::cerr << role + ": " + message.errstr() + "\n";
-    }
-  }
+  void dr_cb(RdKafka::Message& message) override { check(message.err()); }
 } errors;
 
 template <class Value>
@@ -72,8 +75,8 @@ std::unique_ptr<Client> create(const RdKafka::Conf& conf) {
 }
 
 void write(const std::string& topic, std::string value) {
-  producer->produce(topic, RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
-                    value.data(), value.size(), nullptr, 0, 0, nullptr, nullptr);
+  check(producer->produce(topic, RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
+                          value.data(), value.size(), nullptr, 0, 0, nullptr, nullptr));
   producer->flush(-1);  // it also calls event_cb and dr_cb
 }
 
@@ -89,13 +92,13 @@ void billing() {
   set(*conf, "auto.offset.reset", "earliest");
   set(*conf, "enable.auto.commit", "false");
   const auto consumer = create<RdKafka::KafkaConsumer>(*conf);
-  consumer->subscribe({"orders"});
+  check(consumer->subscribe({"orders"}));
   while (true) {  // the grader stops the program
     const std::unique_ptr<RdKafka::Message> message(consumer->consume(1000));
     if (message->err() == RdKafka::ERR_NO_ERROR) {
       const std::string order(static_cast<const char*>(message->payload()), message->len());
       write("invoices", "invoice for " + order);
-      consumer->commitSync(message.get());
+      check(consumer->commitSync(message.get()));
     } else if (message->err() != RdKafka::ERR__TIMED_OUT) {
       std::cerr << role + ": " + message->errstr() + "\n";
     }

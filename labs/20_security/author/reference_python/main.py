@@ -4,7 +4,7 @@ import os
 import sys
 from pathlib import Path
 
-from confluent_kafka import Consumer, KafkaError, Message, Producer
+from confluent_kafka import Consumer, KafkaError, KafkaException, Message, Producer
 
 ROLE = os.environ["ROLE"]
 DATA = Path(os.environ["LAB_DATA"])
@@ -20,7 +20,7 @@ def on_error(error: KafkaError) -> None:
 
 def on_delivery(error: KafkaError | None, _: Message) -> None:
     if error:
-        on_error(error)
+        raise KafkaException(error)  # out of flush(), which only waits
 
 
 settings = {

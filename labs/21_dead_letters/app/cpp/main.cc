@@ -27,6 +27,10 @@ void check(bool is_fine, const std::string& why) {
   }
 }
 
+void check(RdKafka::ErrorCode error) {
+  check(error == RdKafka::ERR_NO_ERROR, RdKafka::err2str(error));
+}
+
 std::unique_ptr<RdKafka::Conf> configuration(Texts settings) {
   settings["bootstrap.servers"] = environment("BOOTSTRAP");
   settings["client.id"] = environment("CLIENT_ID");
@@ -58,19 +62,20 @@ class Reader {
     check(consumer_ != nullptr, why);
   }
 
-  void subscribe(const std::string& topic) { consumer_->subscribe({topic}); }
+  void subscribe(const std::string& topic) { check(consumer_->subscribe({topic})); }
 
   void assign(const std::string& topic) {
     const std::unique_ptr<RdKafka::TopicPartition> start(
         RdKafka::TopicPartition::create(topic, 0, 0));
-    consumer_->assign({start.get()});
+    check(consumer_->assign({start.get()}));
   }
 
   Record next() {
     std::unique_ptr<RdKafka::Message> message;
-    while (message == nullptr || message->err() != RdKafka::ERR_NO_ERROR) {
+    while (message == nullptr || message->err() == RdKafka::ERR__TIMED_OUT) {
       message.reset(consumer_->consume(1000));
     }
+    check(message->err());
     Record record{message->topic_name(),
                   message->partition(),
                   message->offset(),
@@ -92,8 +97,7 @@ class Reader {
     const std::unique_ptr<RdKafka::TopicPartition> place(
         RdKafka::TopicPartition::create(record.topic, record.partition, record.offset + 1));
     std::vector<RdKafka::TopicPartition*> places = {place.get()};
-    const RdKafka::ErrorCode error = consumer_->commitSync(places);
-    check(error == RdKafka::ERR_NO_ERROR, RdKafka::err2str(error));
+    check(consumer_->commitSync(places));
   }
 
  private:
@@ -124,10 +128,8 @@ class Writer : RdKafka::DeliveryReportCb {
     for (const auto& [name, text] : headers) {
       list->add(name, text);
     }
-    const RdKafka::ErrorCode error =
-        producer_->produce(topic, RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
-                           value.data(), value.size(), key.data(), key.size(), 0, list, nullptr);
-    check(error == RdKafka::ERR_NO_ERROR, RdKafka::err2str(error));
+    check(producer_->produce(topic, RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
+                             value.data(), value.size(), key.data(), key.size(), 0, list, nullptr));
     producer_->flush(-1);
     return offset_;
   }

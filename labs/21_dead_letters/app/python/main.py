@@ -5,13 +5,20 @@ import os
 import time
 
 from bank import Bank
-from confluent_kafka import Consumer, Message, Producer
+from confluent_kafka import Consumer, KafkaError, KafkaException, Message, Producer
+
+
+def stop_on_error(error: KafkaError | None, _: Message) -> None:
+    """The delivery report. flush() only waits for it, and does not say whether a record is stored."""
+    if error:
+        raise KafkaException(error)
+
 
 source = os.environ["SOURCE"]
 pause_ms, attempts_max = int(os.environ["PAUSE_MS"]), int(os.environ["ATTEMPTS"])
 config = {"bootstrap.servers": os.environ["BOOTSTRAP"], "client.id": os.environ["CLIENT_ID"]}
 bank = Bank(config)
-producer = Producer({**config, "linger.ms": 0})
+producer = Producer({**config, "linger.ms": 0, "on_delivery": stop_on_error})
 consumer = Consumer(
     {
         **config,
@@ -57,5 +64,7 @@ for topic in ("paid", "retry", "dead-letters"):
 consumer.subscribe([source])
 while True:
     message = consumer.poll(1)
-    if message is not None and not message.error():
+    if message is not None and message.error():
+        raise KafkaException(message.error())
+    if message is not None:
         handle(message)

@@ -26,7 +26,7 @@ func (bank Bank) Charge(ctx context.Context, order []byte) string {
 	charge := &kgo.Record{Value: order}
 	check(bank.client.ProduceSync(ctx, charge).FirstErr())
 	for {
-		for _, answer := range bank.client.PollFetches(ctx).Records() {
+		for _, answer := range recordsOf(bank.client.PollFetches(ctx)) {
 			if string(answer.Key) == strconv.FormatInt(charge.Offset, 10) {
 				return string(answer.Value)
 			}

@@ -28,6 +28,12 @@ func check(err error) {
 	}
 }
 
+// recordsOf logs the errors of a poll, from which the client recovers by itself, and returns the rest.
+func recordsOf(fetches kgo.Fetches) []*kgo.Record {
+	fetches.EachError(func(_ string, _ int32, err error) { log.Print(err) })
+	return fetches.Records()
+}
+
 func number(text string) int {
 	value, err := strconv.Atoi(text)
 	check(err)
@@ -90,6 +96,8 @@ func handle(record *kgo.Record) {
 
 func main() {
 	for {
-		client.PollRecords(ctx, 1).EachRecord(handle)
+		for _, record := range recordsOf(client.PollRecords(ctx, 1)) {
+			handle(record)
+		}
 	}
 }
