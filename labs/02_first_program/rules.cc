@@ -11,6 +11,7 @@
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/basic_mistakes.h"
 #include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/effects.h"
 #include "labs/grader/verdict/outcome.h"
 #include "labs/grader/verdict/terms.h"
 
@@ -62,7 +63,8 @@ std::string letters_of(std::string text) {
 Finding check_list(const Model& model, const std::string& list, const std::string& topic,
                    const Message& expected, const std::vector<Difference::Kind>& kinds = {}) {
   const auto& values = model.run.list(list);
-  const ExpectedTopic wanted{.topic = topic, .records = with_values(values)};
+  const ExpectedTopic wanted{
+      .topic = topic, .records = with_values(values), .ordering = Ordering::Any};
   const auto diagnose = [&](const Difference& difference, Finding& finding) {
     diagnose_producer(model, wanted, difference, finding);
     if (difference.kind == Difference::Kind::Missing && difference.index > 0 &&
@@ -164,6 +166,11 @@ Finding position_is_committed(const Model& model) {
       msg("leave the loop at the end of the partition. Then commit with {}, "
           "before you close the consumer",
           commit_position);
+  const auto shipment = [](const Record& payment) { return Effect{shipping_topic, payment.value}; };
+  if (auto early = early_commit(model, payments_topic, shipment);
+      early && std::ranges::count(model.sent(shipping_topic), 0, &Record::acks) == 0) {
+    return *early;  // acks come in a later lab
+  }
   const Commit* last = model.committed(group_name, payments_topic, 0);
   if (last == nullptr) {
     return fail_with(

@@ -236,7 +236,7 @@ Finding outside_is_told_well(const Model& model) {
 
 Finding orders_are_stored(const Model& model) {
   const Message expected = msg("all orders of both programs are in the topic orders");
-  ExpectedTopic wanted{.topic = orders_topic};
+  ExpectedTopic wanted{.topic = orders_topic, .ordering = Ordering::Any};
   for (const std::string place : place_names) {
     const auto& orders = model.run.list(place);
     std::ranges::copy(with_values(orders), std::back_inserter(wanted.records));

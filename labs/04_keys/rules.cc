@@ -1,7 +1,7 @@
 // Lab 04, the rules: orders of many customers over three partitions, beside a producer in Java that
 // writes to the same topic. Keys, partitions, order, and what an offset is good for.
 //
-// The Java producer has written before the program starts, and no file says how much. A program may
+// The Java producer writes before and after the first order, and no file says how much. A program may
 // not ask the broker either, so it has to take the offsets of its own orders from the delivery reports.
 //
 // The note they teach: labs/04_keys/README.md.
@@ -52,7 +52,7 @@ std::vector<Order> orders_of(const RunData& run) {
 }
 
 // Three customers for each partition, so that every run has work for all of them.
-RunData make_data(uint64_t seed) {
+RunData data_of(uint64_t seed, int version) {
   WordMaker make(seed);
   std::vector<std::string> customers;
   std::vector<int> have(partition_count, 0);
@@ -83,7 +83,30 @@ RunData make_data(uint64_t seed) {
                   .keyed = true,
                   .secret = true},
                  {.name = std::string(receipts_topic)}};
+  if (version >= 2) {
+    data.lab_version = 2;
+    for (const std::string& customer : customers) {
+      for (uint64_t i = make.number(1, 3); i > 0; --i) {
+        data.lists[".meanwhile"].push_back(
+            fmt::format("{}:{} ordered {}", customer, customer, make.word(8)));
+      }
+    }
+    data.faults = {fmt::format("delay Produce of orders at record {} after 400 ms",
+                               data.list("earlier").size() + 1)};
+  }
   return data;
+}
+
+RunData make_data(uint64_t seed) {
+  return data_of(seed, 2);
+}
+
+// The Java producer writes again while the program waits for its first answer.
+std::vector<Action> cue(const Model& model) {
+  if (model.fault(0) == nullptr) {
+    return {};
+  }
+  return {action::SendList{".meanwhile", orders_topic}};
 }
 
 std::string shown_key(const std::optional<std::string>& key) {
@@ -253,7 +276,7 @@ Finding receipts_name_places(const Model& model) {
   const Message expected = msg("for each order one receipt, PARTITION/OFFSET");
   const auto orders = model.output(orders_topic);
   const auto receipts = model.output(receipts_topic);
-  ExpectedTopic wanted{.topic = receipts_topic};
+  ExpectedTopic wanted{.topic = receipts_topic, .ordering = Ordering::Any};
   for (const Record& order : orders) {
     const std::string place = receipt_for(order);
     wanted.records.push_back({place, order.key});
@@ -343,7 +366,12 @@ constexpr Rule lab_rules[] = {
 }  // namespace
 
 LabCode keys_lab() {
-  return {.id = "04", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 35};
+  return {.id = "04",
+          .make_data = make_data,
+          .rules = lab_rules,
+          .cue = cue,
+          .idle_limit_s = 35,
+          .make_earlier_data = data_of};
 }
 
 }  // namespace kraftlab

@@ -19,6 +19,7 @@ namespace kraftlab {
 namespace {
 
 constexpr const char* topic_name = "decoded";
+constexpr int lab_version = 4;
 constexpr int segment_count = 3;
 constexpr int batches_each = 8;
 constexpr size_t damaged_count = 3;  // so many that their places cannot be guessed
@@ -83,7 +84,7 @@ void damage(Batch& batch) {
   batch.bytes[batch.bytes.size() - 1 - value.size() + digit] ^= 1;  // the number of headers is last
 }
 
-MadeLog make_log(uint64_t seed) {
+MadeLog make_log(uint64_t seed, int version) {
   WordMaker make(seed);
   MadeLog log;
   const std::set<int> damaged = damaged_batches(make);
@@ -94,15 +95,18 @@ MadeLog make_log(uint64_t seed) {
     for (int i = 0; i < batches_each; ++i) {
       const int number = segment * batches_each + i;
       const bool is_damaged = damaged.contains(number);
-      const bool is_compressed =
-          i + 1 == batches_each || (i > 0 && !is_damaged && make.number(0, 2) == 0);
+      const bool has_damaged_header = version >= 4 && number == *damaged.rbegin();
+      const bool is_compressed = i + 1 == batches_each || has_damaged_header ||
+                                 (i > 0 && !is_damaged && make.number(0, 2) == 0);
       Batch batch = make_batch(make, offset, is_compressed,
                                msg("{}, the batch at byte {}", name, file.size()));
       for (LogRecord& record : batch.records) {
         record.batch = number;
       }
       const bool is_last = number + 1 == segment_count * batches_each;
-      if (is_damaged) {
+      if (has_damaged_header) {  // gzip's own checksum does not cover it
+        batch.bytes.at(kafka::batch::max_timestamp + sizeof(int64_t) - 1) ^= 1;
+      } else if (is_damaged) {
         damage(batch);
       }
       if (is_last) {
@@ -117,16 +121,20 @@ MadeLog make_log(uint64_t seed) {
 }
 
 BinaryFiles make_files(uint64_t seed) {
-  return make_log(seed).files;
+  return make_log(seed, lab_version).files;
 }
 
-RunData make_data(uint64_t seed) {
-  RunData data{.lab = "05", .seed = seed, .lab_version = 3};
+RunData data_of(uint64_t seed, int version) {
+  RunData data{.lab = "05", .seed = seed, .lab_version = std::max(version, 3)};
   for (const auto& [name, bytes] : make_files(seed)) {
     data.lists["segments"].push_back(name);
   }
   data.topics = {{.name = topic_name}};
   return data;
+}
+
+RunData make_data(uint64_t seed) {
+  return data_of(seed, lab_version);
 }
 
 // The tool that was to do the program's work; empty: none.
@@ -136,7 +144,7 @@ std::string hidden_tool(const Model& model) {
 }
 
 ExpectedTopic values_of(const std::vector<LogRecord>& records) {
-  ExpectedTopic wanted{.topic = topic_name};
+  ExpectedTopic wanted{.topic = topic_name, .ordering = Ordering::Any};
   for (const LogRecord& record : records) {
     wanted.records.push_back({record.value});
   }
@@ -191,7 +199,7 @@ Finding values_are_records(const Model& model) {
          msg("read the bytes of the files in your own code. In your shell, the tool works: compare "
              "your result with what it prints")});
   }
-  const MadeLog log = make_log(model.run.seed);
+  const MadeLog log = make_log(model.run.seed, model.run.lab_version);
   if (is_empty) {
     return check_topic(model, values_of(log.intact), expected, [](const auto&, Finding& finding) {
       finding.advice =
@@ -211,7 +219,7 @@ Finding values_are_records(const Model& model) {
 }
 
 Finding checksums_are_checked(const Model& model) {
-  const MadeLog log = make_log(model.run.seed);
+  const MadeLog log = make_log(model.run.seed, model.run.lab_version);
   const Message expected =
       msg("no record of a batch whose CRC32C is wrong, and none of the batch that is cut short");
   const auto decoded = model.output(topic_name);
@@ -255,7 +263,7 @@ Message key_advice(const Record& record, const LogRecord& origin) {
 }
 
 Finding offsets_are_right(const Model& model) {
-  const MadeLog log = make_log(model.run.seed);
+  const MadeLog log = make_log(model.run.seed, model.run.lab_version);
   const Message expected = msg("each record's key is its offset: base offset plus delta");
   std::vector<Record> right;
   for (const Record& record : model.output(topic_name)) {
@@ -313,7 +321,7 @@ void diagnose_missing(const Model& model, const MadeLog& log, Finding& finding) 
 }
 
 Finding nothing_is_missing(const Model& model) {
-  const MadeLog log = make_log(model.run.seed);
+  const MadeLog log = make_log(model.run.seed, model.run.lab_version);
   const Message expected =
       msg("the {} records of all intact batches, each once", log.intact.size());
   const auto diagnose = [&](const Difference& one, Finding& finding) {
@@ -368,7 +376,8 @@ LabCode segments_lab() {
           .make_data = make_data,
           .rules = lab_rules,
           .make_files = make_files,
-          .idle_limit_s = 20};
+          .idle_limit_s = 20,
+          .make_earlier_data = data_of};
 }
 
 }  // namespace kraftlab

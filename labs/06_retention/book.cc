@@ -111,7 +111,7 @@ Finding check(const Model& model) {
     diagnose_unread(model, "addresses", finding);
     return finding;
   }
-  ExpectedTopic wanted{.topic = "book", .also_in = {"addresses"}};
+  ExpectedTopic wanted{.topic = "book", .ordering = Ordering::Any, .also_in = {"addresses"}};
   for (const auto& [name, record] : current_addresses(model)) {
     wanted.records.push_back({.value = record.value, .key = name});
   }

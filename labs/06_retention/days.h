@@ -18,6 +18,7 @@ namespace kraftlab::days {
 inline constexpr std::array writing = {1, 4, 7};
 inline constexpr int reading = 9;
 
+RunData data_of(uint64_t seed, int version);
 RunData make_data(uint64_t seed);
 
 // What the day's file for `visits` or `addresses` says.

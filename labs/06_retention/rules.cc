@@ -99,7 +99,8 @@ Finding old_visits_are_deleted(const Model& model) {
   if (auto wrong = wrong_setup(model, "visits")) {
     return *wrong;
   }
-  if (Finding files = check_files(model, {.topic = "visits"}, diagnose_visit);
+  if (Finding files =
+          check_files(model, {.topic = "visits", .ordering = Ordering::Any}, diagnose_visit);
       files.outcome != Outcome::Pass) {
     return files;
   }
@@ -300,7 +301,11 @@ constexpr Rule lab_rules[] = {
 }  // namespace
 
 LabCode retention_lab() {
-  return {.id = "06", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 35};
+  return {.id = "06",
+          .make_data = make_data,
+          .rules = lab_rules,
+          .idle_limit_s = 35,
+          .make_earlier_data = days::data_of};
 }
 
 }  // namespace kraftlab

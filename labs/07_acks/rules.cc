@@ -54,22 +54,29 @@ std::string refusal_at(uint64_t record) {
   return fmt::format("error POLICY_VIOLATION Produce of orders at record {}", record);
 }
 
-RunData make_data(uint64_t seed) {
+RunData data_of(uint64_t seed, int version) {
   WordMaker make(seed);
+  if (version < 2) {
+    RunData data = with_orders({.lab = "07", .seed = seed}, make, make.number(80, 120));
+    data.faults = {refusal_at(make.number(15, 45))};
+    return data;
+  }
   RunData data =
-      with_orders({.lab = "07", .seed = seed, .lab_version = 2}, make, make.number(390, 420));
+      with_orders({.lab = "07", .seed = seed, .lab_version = version}, make, make.number(390, 420));
   for (size_t i = 0; i < refusal_count; ++i) {
     const size_t first = batch_records_max + 1 + i * (refusal_span + batch_records_max);
     data.faults.push_back(refusal_at(make.number(first, first + refusal_span - 1)));
   }
+  if (version >= 3) {  // a program that waits only for a while misses the later reports
+    data.faults.front() += " after 1200 ms";
+    std::string& last = data.faults.back();  // and the text does not name every error
+    last = "error INVALID_RECORD" + last.substr(last.find(" Produce"));
+  }
   return data;
 }
 
-RunData make_earlier_data(uint64_t seed) {
-  WordMaker make(seed);
-  RunData data = with_orders({.lab = "07", .seed = seed}, make, make.number(80, 120));
-  data.faults = {refusal_at(make.number(15, 45))};
-  return data;
+RunData make_data(uint64_t seed) {
+  return data_of(seed, 3);
 }
 
 // A fault refuses a whole request. One producer may have put records of the ledger into it, too.
@@ -105,6 +112,7 @@ ExpectedTopic without_refused(const Model& model, ExpectedTopic wanted) {
 ExpectedTopic expected_orders(const Model& model) {
   return without_refused(model, {.topic = orders_topic,
                                  .records = with_values(model.run.list("orders")),
+                                 .ordering = Ordering::Any,
                                  .also_in = {ledger_topic}});
 }
 
@@ -311,7 +319,11 @@ constexpr Rule lab_rules[] = {
 }  // namespace
 
 LabCode acks_lab() {
-  return {.id = "07", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 35, .make_earlier_data = make_earlier_data};
+  return {.id = "07",
+          .make_data = make_data,
+          .rules = lab_rules,
+          .idle_limit_s = 35,
+          .make_earlier_data = data_of};
 }
 
 }  // namespace kraftlab

@@ -31,7 +31,7 @@ constexpr Term delivery_timeout{.usual = "delivery.timeout.ms",
                                 .franz_go = "kgo.RecordDeliveryTimeout"};
 
 // No request is lost in it.
-RunData make_earlier_data(uint64_t seed) {
+RunData make_earlier_data(uint64_t seed, int /*version*/) {
   WordMaker make(seed);
   RunData data{.lab = "08", .seed = seed};
   const uint64_t count = make.number(100, 140);
@@ -49,7 +49,7 @@ RunData make_earlier_data(uint64_t seed) {
 
 // The request is lost first: after a lost answer, a client may have nothing more to send.
 RunData make_data(uint64_t seed) {
-  RunData data = make_earlier_data(seed);
+  RunData data = make_earlier_data(seed, 1);
   data.lab_version = 2;
   const std::string lost_request = fmt::format("refuse Produce of payments at record {}", WordMaker(seed).number(35, 48));
   data.faults.insert(data.faults.begin() + 1, lost_request);

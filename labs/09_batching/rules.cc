@@ -26,6 +26,7 @@ constexpr int64_t patience_ms = 600;     // a start so slow is made good for lat
 constexpr int64_t clock_ms = 20;         // program and grader have one clock
 constexpr int64_t start_noted_ms = 300;  // a busy grader records a program's start so much later
 
+constexpr int suspension_ms = 200;
 using Kind = Difference::Kind;
 
 constexpr Term compression{.usual = "compression.type",
@@ -51,6 +52,24 @@ RunData make_data(uint64_t seed) {
   data.topics = {{.name = topic_name}};
   data.acts = {{{"GAP_MS", std::to_string(gap_ms)}}};
   return data;
+}
+
+// The program stands still for a moment. Timestamps from a clock then have a gap.
+std::vector<Action> cue(const Model& model) {
+  if (model.sent(topic_name).empty()) {
+    return {};
+  }
+  return {action::SuspendProgramFor{1, suspension_ms}};
+}
+
+// When that began and ended; {0, 0}: it has not.
+std::pair<int64_t, int64_t> suspension_of(const Model& model) {
+  const Event* suspended = find_program(model, 1, ProgramState::Is::Suspended);
+  const Event* resumed = find_program(model, 1, ProgramState::Is::Resumed);
+  if (suspended == nullptr || resumed == nullptr) {
+    return {};
+  }
+  return {suspended->time_us / 1000, resumed->time_us / 1000};
 }
 
 ExpectedTopic expected_readings(const Model& model) {
@@ -89,6 +108,8 @@ Finding all_are_stored(const Model& model) {
     const auto stored = model.output(topic_name);
     if (one.kind == Kind::Repeated) {
       finding.advice = msg("produce each reading once");
+    } else if (one.kind == Kind::Misordered) {
+      finding.advice = msg("produce the readings one after the other, from one thread");
     } else if (waits_seconds(stored)) {
       finding.advice = msg("the readings are seconds apart, but GAP_MS is in milliseconds");
       finding.final = true;
@@ -104,7 +125,8 @@ Finding all_are_stored(const Model& model) {
               terms::flush);
     }
   };
-  return check_topic(model, wanted, expected, diagnose, {Kind::Repeated, Kind::Missing});
+  return check_topic(model, wanted, expected, diagnose,
+                     {Kind::Repeated, Kind::Missing, Kind::Misordered});
 }
 
 // The first reading that came too soon after the first of all. A client that keeps to a clock makes
@@ -157,8 +179,14 @@ Message usual_burst_in(const std::vector<Record>& stored) {
 Message impossible_timestamp(const Model& model) {
   const int64_t started_ms =
       model.incarnations.empty() ? 0 : model.incarnations.front().started_us / 1000;
+  const auto [suspended_ms, resumed_ms] = suspension_of(model);
   for (const Record& record : model.output(topic_name)) {
     const int64_t arrived_ms = record.arrived_us / 1000;
+    if (record.timestamp_ms > (suspended_ms + resumed_ms) / 2 &&
+        record.timestamp_ms < resumed_ms - clock_ms) {
+      return msg("frame {}: the timestamp of {} is from a moment when the program was suspended",
+                 record.frame, shown(record.value.value_or("")));
+    }
     if (record.timestamp_ms > arrived_ms + clock_ms) {
       return msg("frame {}: the timestamp of {} is {} ms later than its arrival", record.frame,
                  shown(record.value.value_or("")), record.timestamp_ms - arrived_ms);
@@ -274,8 +302,12 @@ Finding nothing_is_late(const Model& model) {
   const auto sent = model.sent(topic_name);
   const Message expected =
       msg("no reading is older than {} ms when it reaches the broker", age_max_ms);
-  const auto age_ms = [](const Record& record) {
-    return record.arrived_us / 1000 - record.timestamp_ms;
+  const auto [suspended_ms, resumed_ms] = suspension_of(model);
+  const auto age_ms = [&](const Record& record) {
+    const int64_t arrived_ms = record.arrived_us / 1000;
+    const int64_t excused_ms =
+        std::min(arrived_ms, resumed_ms) - std::max(record.timestamp_ms, suspended_ms);
+    return arrived_ms - record.timestamp_ms - std::max<int64_t>(excused_ms, 0);
   };
   const auto oldest = std::ranges::max_element(sent, {}, age_ms);
   if (oldest == sent.end()) {
@@ -316,32 +348,32 @@ constexpr Rule lab_rules[] = {
      msgid("The sensor gives one reading after the other. The timestamps of the records show\n"
            "it.\n"
            "Read on: notes/batching.md"),
-     readings_keep_their_pace},
+     readings_keep_their_pace, true},
     {"09.4", msgid("there are few requests"),
      msgid("A request with one record costs almost as much as a request with a thousand. So\n"
            "a producer waits for more records: for linger.ms, or until the batch has\n"
            "batch.size bytes.\n"
            "Read on: notes/request_path.md"),
-     requests_are_few},
+     requests_are_few, true},
     {"09.5", msgid("batches are compressed by the client"),
      msgid("The low three bits of a batch's attributes say how it is compressed: 1 is gzip,\n"
            "2 snappy, 3 lz4 and 4 zstd. A batch of one or two records may be uncompressed,\n"
            "because compression would not make it smaller.\n"
            "Read on: protocol/record_batch.h, protocol/compression.h"),
-     batches_are_compressed},
+     batches_are_compressed, true},
     {"09.6", msgid("no reading is late"),
      msgid("Larger batches need fewer requests, and their records wait longer. This rule\n"
            "compares the timestamp of each record with the time at which the broker read its\n"
            "request.\n"
            "Read on: notes/batching.md"),
-     nothing_is_late},
+     nothing_is_late, true},
     {"09.7", scope_sentence, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace
 
 LabCode batching_lab() {
-  return {.id = "09", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 20};
+  return {.id = "09", .make_data = make_data, .rules = lab_rules, .cue = cue, .idle_limit_s = 20};
 }
 
 }  // namespace kraftlab

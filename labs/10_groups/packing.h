@@ -16,7 +16,8 @@ inline constexpr std::string_view parcels_topic = "parcels";
 inline constexpr std::string_view packed_topic = "packed";
 inline constexpr int partition_count = 4;  // of parcels
 
-inline constexpr int32_t slow_ms = 4500;
+inline constexpr int32_t slow_ms = 5200;
+inline constexpr int32_t slow_ms_min = 4500;  // of earlier versions
 
 struct Parcel {
   std::string value;

@@ -15,6 +15,7 @@
 #include "labs/grader/model/murmur2.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
+#include "labs/grader/verdict/effects.h"
 #include "labs/grader/verdict/outcome.h"
 #include "labs/grader/verdict/terms.h"
 
@@ -27,10 +28,13 @@ constexpr int parcels_each = 22;  // in a partition
 constexpr size_t late_fault = 0;  // of the planned faults
 constexpr size_t death_fault = 1;
 
-// `death` is the action of the fault that kills a packer.
-RunData data_with(uint64_t seed, int version, std::string_view death) {
+// The killed packer's last parcel is not stored, so a commit before the work loses it. The slow parcel
+// takes longer than auto.commit.interval.ms, so a client that commits by itself does so meanwhile.
+RunData data_of(uint64_t seed, int version) {
   WordMaker make(seed);
-  RunData data{.lab = "10", .seed = seed, .lab_version = version};
+  RunData data{.lab = "10", .seed = seed, .lab_version = std::max(version, 1)};
+  const std::string_view death = version >= 2 ? "stall" : "mute";
+  const uint64_t slowest_ms = version >= 3 ? slow_ms : slow_ms_min;
   std::vector<int> have(partition_count, 0);
   const int slow_partition = static_cast<int>(make.number(0, partition_count - 1));
   const int slow_place = static_cast<int>(make.number(12, parcels_each - 1));
@@ -42,7 +46,7 @@ RunData data_with(uint64_t seed, int version, std::string_view death) {
     if (place < parcels_each) {
       const bool slow = partition == slow_partition && place == slow_place;
       parcels.push_back(fmt::format("{}:parcel {} takes {} ms", street, make.word(8),
-                                    slow ? uint64_t{slow_ms} : make.number(10, 25)));
+                                    slow ? slowest_ms : make.number(10, 25)));
       ++place;
     }
   }
@@ -61,13 +65,8 @@ RunData data_with(uint64_t seed, int version, std::string_view death) {
   return data;
 }
 
-// The killed packer's last parcel is not stored, so a commit before the work loses it.
 RunData make_data(uint64_t seed) {
-  return data_with(seed, 2, "stall");
-}
-
-RunData make_earlier_data(uint64_t seed) {
-  return data_with(seed, 1, "mute");
+  return data_of(seed, 3);
 }
 
 bool has_joined(const std::vector<Join>& joins, const std::string& client, uint64_t before) {
@@ -177,7 +176,8 @@ Finding nobody_is_idle(const Model& model) {
 }
 
 ExpectedTopic expected_packed(const Model& model, Times times) {
-  ExpectedTopic wanted{.topic = std::string(packed_topic), .times = times};
+  ExpectedTopic wanted{
+      .topic = std::string(packed_topic), .times = times, .ordering = Ordering::Any};
   for (const Parcel& parcel : parcels_of(model.run)) {
     wanted.records.push_back({parcel.value});
   }
@@ -266,6 +266,12 @@ Failure uncommitted(const Model& model, int32_t partition, const Commit* last,
 Finding work_is_committed(const Model& model) {
   const Message expected =
       msg("the group commits up to the end of each partition, and packs few parcels twice");
+  const auto packed = [](const Record& parcel) {
+    return Effect{std::string(packed_topic), parcel.value};
+  };
+  if (auto early = early_commit(model, parcels_topic, packed); early && !first_hasty(model)) {
+    return *early;  // the next rule is about a parcel that was never read
+  }
   std::set<size_t> repeated;
   for (const Difference& one : differences(model, expected_packed(model, Times::AtMostOnce))) {
     if (one.kind == Difference::Kind::Repeated) {
@@ -335,7 +341,7 @@ constexpr Rule lab_rules[] = {
            "leaves the group. Another member gets the partition, reads the same slow record,\n"
            "and leaves as well.\n"
            "Read on: broker/handlers/13_leave_group.cc"),
-     nobody_is_evicted},
+     nobody_is_evicted, true},
     {"10.5", msgid("the others pack the parcels of the killed packer"),
      msgid("A killed process does not leave the group. The coordinator waits for\n"
            "session.timeout.ms without a heartbeat, and then starts a rebalance. The others\n"
@@ -346,7 +352,7 @@ constexpr Rule lab_rules[] = {
      msgid("After a rebalance, the new reader of a partition starts at the last commit.\n"
            "Without commits, it starts at the beginning.\n"
            "Read on: broker/handlers/08_offset_commit.cc"),
-     work_is_committed},
+     work_is_committed, true},
     {"10.7", msgid("packing takes the parcel's full time"),
      msgid("The lab is about a group whose members are busy. If packing takes no time, no\n"
            "member is ever slow. The broker knows when it sent a parcel to a packer, and\n"
@@ -361,7 +367,11 @@ constexpr Rule lab_rules[] = {
 
 LabCode groups_lab() {
   // Longer than the slow parcel and a client's interval of automatic commits together.
-  return {.id = "10", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 12, .make_earlier_data = make_earlier_data};
+  return {.id = "10",
+          .make_data = make_data,
+          .rules = lab_rules,
+          .idle_limit_s = 12,
+          .make_earlier_data = data_of};
 }
 
 }  // namespace kraftlab

@@ -1,6 +1,7 @@
 #include "labs/11_delivery/advice.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/check.h"
@@ -42,12 +43,24 @@ Message advice_on_restart(const Model& model, const Mode& mode) {
       return effect.incarnation == commit.incarnation && effect.frame > commit.frame &&
              effect.is_committed();
     };
-    if (commit.is_dropped && std::ranges::any_of(model.records, is_next_step)) {
+    if (commit.is_dropped && !commit.is_rejected &&
+        std::ranges::any_of(model.records, is_next_step)) {
       return msg("the worker continued without an answer to its commit. Wait for it: {}",
                  terms::commit);
     }
   }
   return {};
+}
+
+bool diagnose_rejected_commit(const Model& model, size_t offset, Finding& finding) {
+  for (const Commit& commit : model.commits_for(advert_mode.source)) {
+    const bool is_its_own =
+        std::cmp_greater(commit.offset, offset) && (commit.is_rejected || commit.effective != 0);
+    if (is_its_own) {
+      return diagnose_rejection(model, commit, finding);
+    }
+  }
+  return false;
 }
 
 Message advice_on_order(const Mode& mode) {

@@ -12,6 +12,8 @@ Message advice_on_last_commit(const Model& model, const Mode& mode,
                               const std::vector<Commit>& commits);
 // Empty unless the commits show why a restart began too early.
 Message advice_on_restart(const Model& model, const Mode& mode);
+// The commit of that advert was rejected. False: it was not.
+bool diagnose_rejected_commit(const Model& model, size_t offset, Finding& finding);
 Message advice_on_order(const Mode& mode);
 
 }  // namespace kraftlab

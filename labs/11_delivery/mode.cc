@@ -6,7 +6,7 @@
 namespace kraftlab {
 
 ExpectedTopic Mode::output(const Model& model, Times how_often) const {
-  return {sink, with_values(model.run.list(source)), how_often};
+  return {sink, with_values(model.run.list(source)), how_often, Ordering::Any};
 }
 
 std::vector<Commit> Mode::effective_commits(const Model& model) const {
@@ -32,16 +32,6 @@ bool Mode::is_over(const Model& model) const {
          (model.end && std::ranges::any_of(model.end->starts, [&](const Start& start) {
             return start.act + 1 == program && (start.idle || start.timed_out);
           }));
-}
-
-const Crash* crash_of_sender(const Model& model, const Fact& fact) {
-  const auto found = std::ranges::find(model.crashes, fact.incarnation, &Crash::incarnation);
-  return found != model.crashes.end() ? &*found : nullptr;
-}
-
-Message crash_line_of_sender(const Model& model, const Fact& fact) {
-  const Crash* crash = crash_of_sender(model, fact);
-  return crash != nullptr ? model.fault_line(crash->frame) : Message();
 }
 
 }  // namespace kraftlab

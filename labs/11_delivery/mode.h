@@ -29,8 +29,4 @@ inline constexpr Mode invoice_mode{1, "invoices", "sent-invoices", Times::AtLeas
 inline constexpr Mode advert_mode{2, "adverts", "sent-adverts", Times::AtMostOnce};
 inline constexpr std::array modes = {invoice_mode, advert_mode};
 
-// The crash that ended the sender of this request; null and empty: none.
-const Crash* crash_of_sender(const Model& model, const Fact& fact);
-Message crash_line_of_sender(const Model& model, const Fact& fact);
-
 }  // namespace kraftlab

@@ -17,6 +17,7 @@
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
+#include "labs/grader/verdict/effects.h"
 #include "labs/grader/verdict/outcome.h"
 #include "labs/grader/verdict/terms.h"
 
@@ -27,9 +28,9 @@ using Kind = Difference::Kind;
 
 constexpr int64_t at_risk_max = 5;  // records that a crash may repeat or lose
 
-RunData make_data(uint64_t seed) {
+RunData data_of(uint64_t seed, int version) {
   WordMaker make(seed);
-  RunData data{.lab = "11", .seed = seed, .lab_version = 2};
+  RunData data{.lab = "11", .seed = seed, .lab_version = std::max(version, 2)};
   const uint64_t count = make.number(30, 44);
   for (uint64_t i = 0; i < count; ++i) {
     data.lists["invoices"].push_back(
@@ -44,6 +45,13 @@ RunData make_data(uint64_t seed) {
     data.faults.push_back(fmt::format("crash reading {0} writing {1} from record {2} of {1}",
                                       mode.source, mode.sink, make.number(3, 8)));
   }
+  if (version >= 3) {  // in each mode, the step that the other one must wait for
+    data.faults.push_back(fmt::format(
+        "reject writing sent-invoices from record {} of sent-invoices times 4 after 1200 ms",
+        make.number(16, 24)));
+    data.faults.push_back(
+        fmt::format("reject reading adverts from record {} of sent-adverts", make.number(9, 14)));
+  }
   data.broker = with_session_timeout(1'000);
   const std::string text = std::to_string(count);
   data.acts = {
@@ -53,6 +61,10 @@ RunData make_data(uint64_t seed) {
        {"COUNT", text}},
       {{"MODE", "at-most-once"}, {"SOURCE", "adverts"}, {"SINK", "sent-adverts"}, {"COUNT", text}}};
   return data;
+}
+
+RunData make_data(uint64_t seed) {
+  return data_of(seed, 3);
 }
 
 Finding positions_are_committed(const Model& model) {
@@ -136,14 +148,15 @@ Finding check_sink(const Model& model, const Mode& mode, const Message& expected
       if (finding.advice.empty() && (past == nullptr || past->frame > one.earlier.frame)) {
         finding.advice = advice_on_order(mode);
       }
-      finding.fault = crash_line_of_sender(model, one.earlier);
+      finding.fault = model.fault_of_sender(one.earlier);
+      diagnose_rejected_commit(model, one.index, finding);
     } else if (const Commit* past = mode.commit_past(model, one.index)) {
       finding.saw = msg(
           "frame {}: OffsetCommit {}, so nobody reads offset {} again; but {} is not in "
           "sent-invoices",
           past->frame, past->offset, one.index, shown(model.run.list(mode.source).at(one.index)));
       finding.advice = advice_on_order(mode);
-      finding.fault = crash_line_of_sender(model, *past);
+      finding.fault = model.fault_of_sender(*past);
     }
   };
   Finding finding = check_topic(model, mode.output(model, mode.times), expected, diagnose);
@@ -157,27 +170,13 @@ Finding no_invoice_is_lost(const Model& model) {
 }
 
 Finding effect_comes_before_commit(const Model& model) {
-  const auto& invoices = model.run.list("invoices");
-  const Message expected = msg("each invoice is in sent-invoices before its offset is committed");
-  const auto effects = model.output(invoice_mode.sink);
-  for (size_t i = 0; i < invoices.size(); ++i) {
-    const Commit* commit = invoice_mode.commit_past(model, i);
-    const auto is_in_time = [&](const Record& effect) {
-      return effect.value == invoices[i] && effect.acks != 0 &&
-             is_done_before(model, effect, *commit);
-    };
-    if (commit != nullptr && std::ranges::none_of(effects, is_in_time)) {
-      return fail_with(
-          {expected,
-           msg("frame {}: OffsetCommit {} came before the broker had confirmed {}", commit->frame,
-               commit->offset, shown(invoices[i])),
-           std::ranges::count(effects, 0, &Record::acks) > 0
-               ? msg("with acks=0 the broker confirms nothing. Use {}", terms::acks_all)
-               : advice_on_order(invoice_mode)},
-          invoice_mode.is_over(model));
-    }
+  const auto sent = [](const Record& invoice) { return Effect{invoice_mode.sink, invoice.value}; };
+  if (auto early = early_commit(model, invoice_mode.source, sent)) {
+    early->final = invoice_mode.is_over(model);
+    return *early;
   }
-  return pass_with(expected, msg("every commit came after its effects"),
+  return pass_with(msg("each invoice is in sent-invoices before its offset is committed"),
+                   msg("every commit came after its effects"),
                    invoice_mode.effective_commits(model));
 }
 
@@ -195,12 +194,14 @@ Finding no_advert_is_sent_twice(const Model& model) {
         static_cast<size_t>(std::ranges::find(adverts, effect.value) - adverts.begin());
     const Commit* commit = advert_mode.commit_past(model, offset);
     if (commit == nullptr || !is_done_before(model, *commit, effect)) {
-      return fail_with(
+      Finding early = fail_with(
           {msg("each advert is sent after its offset is committed"),
            msg("frame {} sends {} before that. A worker on another machine could send it again",
                effect.frame, shown(adverts.at(offset))),
            advice_on_order(advert_mode)},
           advert_mode.is_over(model));
+      diagnose_rejected_commit(model, offset, early);
+      return early;
     }
   }
   return finding;
@@ -232,7 +233,7 @@ Finding few_invoices_are_repeated(const Model& model) {
       return fail_with({expected,
                         msg("{} invoices are repeated; {}", count, line(one)),
                         advice,
-                        crash_line_of_sender(model, one.earlier),
+                        model.fault_of_sender(one.earlier),
                         {as_found(one.earlier), as_found(one.record)}},
                        invoice_mode.is_over(model));
     }
@@ -247,7 +248,7 @@ Finding few_invoices_are_repeated(const Model& model) {
 // Whether the advert is among the last that a worker committed before it crashed.
 bool is_lost_in_crash(const Model& model, const Commit& past, size_t offset) {
   const Commit* later = advert_mode.commit_past(model, offset + at_risk_max);
-  return crash_of_sender(model, past) != nullptr &&
+  return std::ranges::count(model.crashes, past.incarnation, &Crash::incarnation) > 0 &&
          (later == nullptr || later->incarnation != past.incarnation);
 }
 
@@ -274,8 +275,9 @@ Finding few_adverts_are_lost(const Model& model) {
     Finding finding = fail_with(
         {expected, msg("{}; {} of {} adverts arrived", name, arrived.size(), all.records.size())},
         true);
-    if (!diagnose_common(model, all, one, finding) && past != nullptr) {
-      finding.fault = crash_line_of_sender(model, *past);
+    if (!diagnose_common(model, all, one, finding) &&
+        !diagnose_rejected_commit(model, one.index, finding) && past != nullptr) {
+      finding.fault = model.fault_of_sender(*past);
       finding.advice =
           std::cmp_greater(past->offset, one.index + at_risk_max)
               ? msg("frame {} committed offset {}. Commit for at most 5 records at a time",
@@ -344,7 +346,11 @@ constexpr Rule lab_rules[] = {
 
 LabCode delivery_lab() {
   // A worker that is no static member waits for its session timeout after each crash.
-  return {.id = "11", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 35};
+  return {.id = "11",
+          .make_data = make_data,
+          .rules = lab_rules,
+          .idle_limit_s = 35,
+          .make_earlier_data = data_of};
 }
 
 }  // namespace kraftlab

@@ -94,8 +94,25 @@ void diagnose_surplus(const Model& model, const Stage& stage, const Record& surp
           : shared;
 }
 
+// A worker has lived on after an error. False: none has.
+bool diagnose_abort(const Model& model, Finding& finding) {
+  for (const Fact& request : model.requests) {
+    if (request.is_rejected && request.incarnation >= 0 &&
+        model.incarnations.at(static_cast<size_t>(request.incarnation)).is !=
+            ProgramState::Is::Ended) {
+      finding.fault = model.fault_line(request.frame);
+      finding.advice =
+          msg("an abort does not move the consumer back. After it, seek to the committed offset, "
+              "or end the program");
+      return true;
+    }
+  }
+  return false;
+}
+
 void diagnose_missing(const Model& model, const Stage& stage, Finding& finding) {
-  if (diagnose_unread(model, stage.source, finding)) {
+  if (diagnose_unread(model, stage.source, finding) ||
+      (&stage == stages && diagnose_abort(model, finding))) {
     return;
   }
   const Message group = group_advice(model);
@@ -127,7 +144,7 @@ Finding outputs_are_exactly_once(const Model& model) {
         diagnose_repeat(model, stage, difference, finding);
       } else if (difference.kind == Difference::Kind::Surplus) {
         diagnose_surplus(model, stage, difference.record, finding);
-      } else {
+      } else if (difference.kind == Difference::Kind::Missing) {
         diagnose_missing(model, stage, finding);
       }
     };

@@ -6,6 +6,8 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
+#include <utility>
 
 #include "labs/12_exactly_once/outputs.h"
 #include "labs/12_exactly_once/scenario.h"
@@ -119,39 +121,64 @@ Finding offsets_are_transactional(const Model& model) {
   return pass_with(expected, msg("no offset was committed outside of a transaction"), commits);
 }
 
-Finding ids_are_stable(const Model& model) {
+// With a new id for each start, the group must reject the replaced worker's offsets. Those that the
+// broker had taken before then keep the successor waiting.
+std::optional<Failure> unfenced(const Model& model, const Transaction& old) {
+  constexpr int32_t timeout_ms_max = 10'000;  // that of Kafka Streams
+  const ProducerInit* successor = successor_with_new_id(model, old);
+  if (old.began.program != suspended_program || successor == nullptr ||
+      (old.end != Transaction::End::Open && old.ended.frame < successor->frame)) {
+    return std::nullopt;
+  }
+  Failure failure{
+      .advice = msg("a new id does not abort the old transaction or fence the old program. Derive "
+                    "{} from $WORKER alone",
+                    transactional_id),
+      .fault = msg("program 1 was suspended in a transaction, replaced, and resumed")};
+  const auto init = std::ranges::find(model.producer_inits, old.transactional_id,
+                                      &ProducerInit::transactional_id);
+  if (old.end == Transaction::End::Committed && !old.records.empty()) {
+    failure.saw = msg("frame {}: the replaced worker commits its transaction", old.ended.frame);
+  } else if (!old.commits.empty() && init != model.producer_inits.end() &&
+             init->timeout_ms > timeout_ms_max) {
+    failure.saw =
+        msg("frame {}: the successor has the new id {}. The offset of frame {} stays in an open "
+            "transaction for {} s, and the group waits for it",
+            successor->frame, shown(successor->transactional_id),
+            model.commits.at(old.commits.front()).frame, init->timeout_ms / 1000);
+  }
+  return failure.saw.empty() ? std::nullopt : std::optional(failure);
+}
+
+Finding replaced_worker_is_fenced(const Model& model) {
   const Message expected =
-      msg("each of the two workers has its own transactional id, and keeps it after a restart");
+      msg("the two workers share no transactional id, and a successor fences the worker before it");
   const auto is_mail = [](const ProducerInit& init) { return init.program == mail_program; };
   std::map<std::string, ProducerInit> first;
-  std::vector<Message> ids;
   for (const ProducerInit& init : model.producer_inits) {
-    const auto [known, is_new] = first.try_emplace(init.transactional_id, init);
-    if (is_new) {
-      ids.push_back(msg("{} (frame {})", shown(init.transactional_id), init.frame));
-    }
-    if (init.program != 0 && known->second.program != 0 &&
-        is_mail(init) != is_mail(known->second)) {
+    const ProducerInit& known = first.try_emplace(init.transactional_id, init).first->second;
+    if (init.program != 0 && known.program != 0 && is_mail(init) != is_mail(known)) {
       return fail_with(
           {expected,
-           msg("frames {} and {}: both workers use {}", known->second.frame, init.frame,
+           msg("frames {} and {}: both workers use {}", known.frame, init.frame,
                shown(init.transactional_id)),
            msg("the second InitProducerId fences the first producer. Put $WORKER into {}",
                transactional_id)},
           true);
     }
-    if (ids.size() > std::size(stages)) {
-      return fail_with(
-          {expected, msg("InitProducerId with {} ids: {}", ids.size(), joined(ids, ", ")),
-           msg("the broker finds the dead program's transaction by its transactional id. With a "
-               "new "
-               "id, that transaction stays open and blocks readers until it times out. Derive the "
-               "id "
-               "from $WORKER alone")},
-          true);
+  }
+  for (const Transaction& transaction : model.transactions) {
+    if (auto failure = unfenced(model, transaction)) {
+      failure->expected = expected;
+      return fail_with(std::move(*failure), true);
     }
   }
-  return pass_with(expected, joined(ids, ", "), model.producer_inits);
+  return pass_with(expected,
+                   has_new_ids(model)
+                       ? msg("its group fenced it. Each start has a new id, so outside this lab "
+                             "readers wait for a dead worker's transaction until it times out")
+                       : msg("its transactional id fenced it"),
+                   model.producer_inits);
 }
 
 Finding only_committed_is_read(const Model& model) {
@@ -184,6 +211,10 @@ Finding fenced_worker_stops(const Model& model) {
   }
   const Event* ended = find_program(model, suspended_program, ProgramState::Is::Ended);
   const Message fault = msg("program 1 was suspended in a transaction, replaced, and resumed");
+  if (has_new_ids(model)) {
+    return pass_with(expected, msg("it has an id of its own, so it cannot fence its successor"),
+                     *resumed);
+  }
   const auto invoices = model.sent("invoices");
   for (const ProducerInit& init : model.producer_inits) {
     if (init.error == 0 && init.transactional_id == invoices.at(0).transactional_id &&
@@ -226,14 +257,15 @@ constexpr Rule lab_rules[] = {
            "OffsetCommit (API key 8) takes effect by itself, even if the transaction aborts.\n"
            "Read on: broker/handlers/28_txn_offset_commit.cc"),
      offsets_are_transactional},
-    {"12.3", msgid("a worker keeps its transactional id"),
+    {"12.3", msgid("a replaced worker is fenced"),
      msgid("InitProducerId (API key 22) with a known transactional id does two things. It\n"
            "aborts the transaction that is still open under this id. And it raises the\n"
            "producer epoch, so that the old producer is fenced. A new id does neither. The\n"
            "old transaction then holds back the last stable offset until\n"
-           "transaction.timeout.ms has passed.\n"
+           "transaction.timeout.ms has passed. Kafka Streams makes new ids. It relies on the\n"
+           "group, which rejects the offsets of a replaced member (KIP-447).\n"
            "Read on: broker/handlers/22_init_producer_id.cc"),
-     ids_are_stable},
+     replaced_worker_is_fenced},
     {"12.4", msgid("only committed records are read"),
      msgid("Records of an open or aborted transaction are in the log like all others. The\n"
            "Fetch request says whether the consumer wants them. isolation_level 0 returns\n"
@@ -260,7 +292,12 @@ constexpr Rule lab_rules[] = {
 }  // namespace
 
 LabCode exactly_once_lab() {
-  return {.id = "12", .make_data = make_data, .rules = lab_rules, .cue = cue, .idle_limit_s = 12};
+  return {.id = "12",
+          .make_data = make_data,
+          .rules = lab_rules,
+          .cue = cue,
+          .idle_limit_s = 12,
+          .make_earlier_data = data_of};
 }
 
 }  // namespace kraftlab

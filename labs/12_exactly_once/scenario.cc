@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <optional>
 
 #include "labs/grader/model/action.h"
@@ -28,11 +29,18 @@ std::optional<int64_t> takeover_time_us(const Model& model) {
   return std::nullopt;
 }
 
+// The first worker has sent all that it sends before the delayed answer.
+bool waits_for_its_answer(const Model& model) {
+  constexpr int64_t offsets_us_max = 300'000;
+  const Exchange* delayed = model.fault(suspend_fault);
+  return delayed != nullptr && model.requests.back().arrived_us > delayed->time_us + offsets_us_max;
+}
+
 }  // namespace
 
-RunData make_data(uint64_t seed) {
+RunData data_of(uint64_t seed, int version) {
   WordMaker make(seed);
-  RunData data{.lab = "12", .seed = seed, .lab_version = 3};
+  RunData data{.lab = "12", .seed = seed, .lab_version = std::max(version, 3)};
   for (const char* list : {"orders", ".later"}) {
     for (uint64_t i = make.number(10, 14); i > 0; --i) {
       const std::string id = make.word(8);
@@ -51,6 +59,12 @@ RunData make_data(uint64_t seed) {
       fmt::format("crash WORKER=mail reading invoices writing mails from record {} of mails",
                   make.number(2, 6)));
   data.broker = with_session_timeout(2'000);
+  if (version >= 4) {
+    data.faults.push_back(fmt::format(
+        "reject WORKER=invoice reading orders writing invoices from record {} of orders",
+        data.list("orders").size() + 1));
+    data.broker["transaction.abort.timed.out.transaction.cleanup.interval.ms"] = "500";
+  }
   data.together = true;
   auto act = [](const Stage& stage) {
     return Environment{{"WORKER", stage.worker}, {"SOURCE", stage.source}, {"SINK", stage.sink}};
@@ -59,16 +73,53 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
+RunData make_data(uint64_t seed) {
+  return data_of(seed, 4);
+}
+
+const ProducerInit* successor_with_new_id(const Model& model, const Transaction& transaction) {
+  const Fact& began = transaction.began;
+  const ProducerInit* found = nullptr;
+  for (const ProducerInit& init : model.producer_inits) {
+    if (began.incarnation < 0 || init.incarnation <= began.incarnation ||
+        (init.program == mail_program) != (began.program == mail_program)) {
+      continue;
+    }
+    if (init.transactional_id == transaction.transactional_id) {
+      return nullptr;
+    }
+    found = found != nullptr ? found : &init;
+  }
+  return found;
+}
+
+bool has_new_ids(const Model& model) {
+  return std::ranges::any_of(model.transactions, [&](const Transaction& transaction) {
+    return transaction.began.program == suspended_program &&
+           successor_with_new_id(model, transaction) != nullptr;
+  });
+}
+
 std::vector<Action> cue(const Model& model) {
   std::vector<Action> deeds = {action::StartProgram{3}};  // the other worker
-  if (model.fault(suspend_fault) != nullptr) {
+  for (const Transaction& open : model.transactions) {
+    if (open.end == Transaction::End::Open && successor_with_new_id(model, open) != nullptr &&
+        model.incarnations.at(static_cast<size_t>(open.began.incarnation)).ended_us != INT64_MAX) {
+      deeds.emplace_back(action::AbortTransaction{open.transactional_id});
+    }
+  }
+  if (waits_for_its_answer(model)) {
     deeds.insert(deeds.end(), {action::SuspendProgram{1}, action::StartProgram{2}});
   }
   if (const auto taken_over_us = takeover_time_us(model)) {
     deeds.emplace_back(action::ResumeProgram{1});
-    if (find_program(model, suspended_program, ProgramState::Is::Ended) != nullptr &&
-        model.requests.back().arrived_us > *taken_over_us + undisturbed_us) {
+    if (model.requests.back().arrived_us < *taken_over_us + undisturbed_us) {
+      return deeds;
+    }
+    if (model.incarnations.front().ended_us != INT64_MAX) {
       deeds.emplace_back(action::SendList{".later", "orders"});
+    } else if (has_new_ids(model)) {  // it may stay as a member of the group
+      deeds.emplace_back(action::KillProgram{suspended_program});
     }
   }
   return deeds;

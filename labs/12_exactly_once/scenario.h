@@ -1,7 +1,8 @@
 // Lab 12: the run's data, and what the grader does in it.
 //
 // The first worker is suspended inside a transaction and replaced. Both workers crash at every
-// boundary of their cycle: the second meanwhile, the first when more orders come.
+// boundary of their cycle: the second meanwhile, the first when more orders come. Then each step of
+// the first is also rejected once.
 #pragma once
 
 #include <cstdint>
@@ -26,8 +27,15 @@ struct Stage {
 inline constexpr Stage stages[] = {{"invoice", "orders", "invoices", "invoice: "},
                                    {"mail", "invoices", "mails", "mail: invoice: "}};
 
+RunData data_of(uint64_t seed, int version);
 RunData make_data(uint64_t seed);
 std::vector<Action> cue(const Model& model);
+
+// The InitProducerId of the worker's next start, if no later start has this transaction's id; else
+// null. Then nothing but its timeout ends an open transaction of a dead program.
+const ProducerInit* successor_with_new_id(const Model& model, const Transaction& transaction);
+// That is so for the suspended program, as with Kafka Streams. Only the group can fence it.
+bool has_new_ids(const Model& model);
 
 // For the orders that the grader has written so far.
 ExpectedTopic expected_output(const Model& model, const Stage& stage);

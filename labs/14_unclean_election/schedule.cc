@@ -21,12 +21,11 @@ namespace kraftlab::unclean_election {
 namespace {
 
 // Fewer than those of noon, so that even a client without leader epochs gets an error.
-constexpr int early_click_count = 3;
-
-Action early_clicks_deed(uint64_t seed) {
-  WordMaker make(~seed);
+Action early_clicks_deed(const RunData& run) {
+  WordMaker make(~run.seed);
+  const uint64_t count = make.number(4, std::max<size_t>(run.list("clicks-noon").size(), 5) - 1);
   action::SendLines send{.topic = clicks_topic};
-  for (int i = 0; i < early_click_count; ++i) {
+  for (uint64_t i = 0; i < count; ++i) {
     send.lines += fmt::format("{}early click {}", i > 0 ? "\n" : "", make.word(9));
   }
   return send;
@@ -131,7 +130,7 @@ std::vector<Action> cue(const Model& model) {
   if (!election || election->leader != follower_id) {
     return deeds;
   }
-  deeds.push_back(early_clicks_deed(model.run.seed));
+  deeds.push_back(early_clicks_deed(model.run));
   deeds.emplace_back(action::ResumeProgram{reader_act});
   if (!resumed_at(model)) {
     return deeds;

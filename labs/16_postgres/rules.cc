@@ -220,6 +220,7 @@ Finding orders_and_events_agree(const Model& model) {
                                       {.topic = events_topic,
                                        .records = with_values(orders),
                                        .times = Times::AtLeastOnce,
+                                       .ordering = Ordering::Any,
                                        .normalized = with_single_spaces},
                                       expected, diagnose);
   return finding.outcome == Outcome::Pass ? forgotten_progress(model, expected).value_or(finding)
@@ -305,7 +306,8 @@ LabCode postgres_lab() {
           .rules = postgres::lab_rules,
           .make_files = nullptr,
           .cue = postgres::cue,
-          .idle_limit_s = 12};
+          .idle_limit_s = 12,
+          .make_earlier_data = postgres::data_of};
 }
 
 }  // namespace kraftlab

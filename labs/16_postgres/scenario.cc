@@ -166,9 +166,9 @@ std::vector<const Record*> events_of(const Model& model, const std::string& orde
   return events;
 }
 
-RunData make_data(uint64_t seed) {
+RunData data_of(uint64_t seed, int version) {
   WordMaker make(seed);
-  RunData data{.lab = "16", .seed = seed, .lab_version = 4};
+  RunData data{.lab = "16", .seed = seed, .lab_version = std::max(version, 4)};
   const auto add = [&](const char* list, uint64_t count, uint64_t lowest = 1,
                        uint64_t highest = amount_max) {
     for (; count > 0; --count) {
@@ -190,12 +190,21 @@ RunData make_data(uint64_t seed) {
   data.faults = {fmt::format("crash ROLE=relay writing events from record {} of events",
                              data.list("branch").size() + 1),
                  "crash ROLE=sink reading events"};
+  if (version >= 5) {
+    data.faults.push_back(fmt::format(
+        "reject ROLE=relay writing events from record {} of events times 4 after 1200 ms",
+        data.list("branch").size() + 1));
+  }
   data.broker = with_session_timeout(2'000);
   data.together = true;
   for (const char* role : {"shop", "relay", "sink"}) {
     data.acts.push_back({{"ROLE", role}, {"PGUSER", role}});
   }
   return data;
+}
+
+RunData make_data(uint64_t seed) {
+  return data_of(seed, 5);
 }
 
 std::vector<Action> cue(const Model& model) {

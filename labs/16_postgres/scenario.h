@@ -1,7 +1,7 @@
 // Lab 16: the run's data, and what the grader does in it.
 //
 //   1  Shop, relay and sink crash at each of their boundaries, in Kafka and in the database.
-//      One commit of the sink is slow.
+//      One commit of the sink is slow. One event of the relay gets a late error.
 //   2  Another program inserts a few orders, each when all before it are published. So a relay that
 //      works in batches also gets past its crashes.
 //   3  That program commits the order that has had number 1 in the outbox from the start. It
@@ -39,6 +39,7 @@ const std::string& last_order(const RunData& run);
 // The committed records of that order's event, whoever sent them.
 std::vector<const Record*> events_of(const Model& model, const std::string& order);
 
+RunData data_of(uint64_t seed, int version);
 RunData make_data(uint64_t seed);
 std::vector<Action> cue(const Model& model);
 

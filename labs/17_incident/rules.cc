@@ -17,6 +17,7 @@
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
+#include "labs/grader/verdict/effects.h"
 #include "labs/grader/verdict/outcome.h"
 #include "labs/grader/verdict/terms.h"
 
@@ -212,7 +213,7 @@ Finding uses_are_billed(const Model& model) {
       msg("for each record of usage with a number, bills has the customer's total");
   std::vector<Use> uses = uses_of(model.run);
   std::erase_if(uses, [](const Use& use) { return use.is_broken(); });
-  ExpectedTopic wanted{.topic = "bills", .times = times_allowed(model)};
+  ExpectedTopic wanted{.topic = "bills", .times = times_allowed(model), .ordering = Ordering::Any};
   std::map<std::string, std::vector<ExpectedRecord>> by_customer;  // a bill need not have a key
   for (const Use& use : uses) {
     wanted.records.push_back({use.bill()});
@@ -241,7 +242,8 @@ Finding uses_are_billed(const Model& model) {
 }
 
 Finding broken_records_are_kept(const Model& model) {
-  ExpectedTopic wanted{.topic = "rejected", .times = times_allowed(model)};
+  ExpectedTopic wanted{
+      .topic = "rejected", .times = times_allowed(model), .ordering = Ordering::Any};
   for (const Use& use : uses_of(model.run)) {
     if (use.is_broken()) {
       wanted.records.push_back({use.value, use.customer});
@@ -276,32 +278,18 @@ Message lag_advice(const Model& model, int64_t lag) {
                    terms::commit);
 }
 
-// The first commit of an offset that no Fetch had reached; none: there is no such one.
-std::optional<Commit> commit_of_unread(const Model& model) {
-  const auto fetches = model.fetches_from(usage_topic);
-  for (const Commit& commit : model.commits_for(usage_topic)) {
-    const auto reaches_it = [&](const Fetch& fetch) {
-      return fetch.partition == commit.partition && fetch.frame < commit.frame &&
-             fetch.is_delivery() && fetch.next >= commit.offset;
-    };
-    if (commit.effective != 0 && commit.offset > 0 && std::ranges::none_of(fetches, reaches_it)) {
-      return commit;
-    }
-  }
-  return std::nullopt;
-}
-
 Finding lag_is_zero(const Model& model) {
   const Message expected = msg("the group's lag is 0 in every partition");
-  if (const auto early = commit_of_unread(model)) {
-    return fail_with({expected,
-                      msg("frame {}: the group commits offset {} of partition {} before the service has read that far",
-                          early->frame, early->offset, early->partition),
-                      msg("that hides the lag, and a crash would skip the records. Commit only what the service has handled")});
-  }
   std::map<int32_t, int64_t> ends;
+  std::map<std::pair<int32_t, int64_t>, Effect> effects;
   for (const Use& use : uses_of(model.run)) {
     ends[use.partition] = use.offset + 1;
+    effects[{use.partition, use.offset}] =
+        use.is_broken() ? Effect{"rejected", use.value} : Effect{"bills", use.bill()};
+  }
+  const auto effect_of = [&](const Record& use) { return effects[{use.partition, use.offset}]; };
+  if (auto early = early_commit(model, usage_topic, effect_of)) {
+    return *early;
   }
   for (const auto& [partition, end] : ends) {
     if (const int64_t committed = committed_offset(model, partition); committed != end) {

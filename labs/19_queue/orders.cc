@@ -126,7 +126,7 @@ std::vector<QueuedOrder> queued_orders(const Model& model) {
 }
 
 ExpectedTopic expected_results(const std::vector<QueuedOrder>& orders, const std::string& topic) {
-  ExpectedTopic wanted{.topic = topic, .times = Times::AtLeastOnce};
+  ExpectedTopic wanted{.topic = topic, .times = Times::AtLeastOnce, .ordering = Ordering::Any};
   for (const QueuedOrder& order : orders) {
     if (order.is_poison() == (topic == "rejected")) {
       wanted.records.push_back({order.result});

@@ -40,7 +40,7 @@ bool had_time_to_release(const Model& model, const AcquiredRange& delivery) {
   const bool is_gone = find_program(model, delivery.program, ProgramState::Is::Ended) != nullptr;
   return !was_slow && delivery.answered_us != 0 &&
          (is_gone || model.requests.back().arrived_us > expiry_us) &&
-         std::ranges::count(model.crashes, delivery.incarnation, &Crash::incarnation) == 0;
+         model.fault_of(delivery.incarnation) == nullptr;
 }
 
 // A client may release a few orders by itself, such as those that it acquired ahead of a poll.

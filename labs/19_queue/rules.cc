@@ -34,8 +34,8 @@ constexpr Term max_records{.usual = "max.poll.records",
                            .franz_go = "kgo.ShareMaxRecords",
                            .java = "max.poll.records (with share.acquire.mode=record_limit)"};
 
-RunData make_data(uint64_t seed) {
-  RunData data{.lab = "19", .seed = seed, .lab_version = 2};
+RunData data_of(uint64_t seed, int version) {
+  RunData data{.lab = "19", .seed = seed, .lab_version = std::max(version, 2)};
   data.lists = make_queued_orders(seed);
   data.share_groups = {group_name};
   data.topics = {{.name = "orders", .fill = "orders", .secret = true, .unbatched = true},
@@ -43,6 +43,9 @@ RunData make_data(uint64_t seed) {
                  {.name = "rejected"}};
   data.faults = {"delay Produce of done at record 2 after 3000 ms",
                  "crash reading orders writing done,rejected from record 7 of done"};
+  if (version >= 3) {
+    data.faults.emplace_back("reject writing done from record 7 of done times 2");
+  }
   data.together = true;
   for (const char* worker : {"worker-1", "worker-2", "worker-3"}) {
     data.acts.push_back({{"GROUP", group_name}, {"CLIENT_ID", worker}});
@@ -58,6 +61,10 @@ RunData make_data(uint64_t seed) {
                  {"share.coordinator.state.topic.replication.factor", "1"},
                  {"share.coordinator.state.topic.min.isr", "1"}};
   return data;
+}
+
+RunData make_data(uint64_t seed) {
+  return data_of(seed, 3);
 }
 
 std::vector<Action> cue(const Model& model) {
@@ -329,7 +336,7 @@ constexpr Rule lab_rules[] = {
            "delivery has a higher delivery count. Meanwhile the group continues with the\n"
            "records after it.\n"
            "Read on: notes/share_groups.md"),
-     failed_orders_are_released},
+     failed_orders_are_released, true},
     {"19.5", msgid("the poison order is kept and rejected"),
      msgid("A poison record fails at every delivery. At the delivery limit\n"
            "(share.delivery.count.limit) the broker archives it. REJECT archives it at\n"
@@ -354,7 +361,8 @@ LabCode queue_lab() {
           .rules = lab_rules,
           .make_files = nullptr,
           .cue = cue,
-          .idle_limit_s = 10};
+          .idle_limit_s = 10,
+          .make_earlier_data = data_of};
 }
 
 }  // namespace kraftlab

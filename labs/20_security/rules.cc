@@ -5,6 +5,7 @@
 #include "labs/20_security/rules.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "labs/20_security/logins.h"
 #include "labs/20_security/rights.h"
@@ -12,6 +13,7 @@
 #include "labs/grader/verdict/basic_mistakes.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
+#include "labs/grader/verdict/effects.h"
 #include "labs/grader/verdict/outcome.h"
 #include "labs/grader/verdict/terms.h"
 
@@ -28,18 +30,16 @@ bool diagnose_denial(const Model& model, Finding& finding) {
   return !denial.empty();
 }
 
-// Only the broken connection excuses a repeat. Earlier repeats would also set off that fault too soon.
 Finding orders_are_stored(const Model& model, const Message& expected) {
-  ExpectedTopic wanted{.topic = orders_topic, .records = with_values(orders_so_far(model))};
+  const ExpectedTopic wanted{orders_topic, with_values(orders_so_far(model)), Times::OnceConfirmed};
   const Deed* change = find_deed<action::ChangePassword>(model);
-  const bool repeats_early =
-      std::ranges::any_of(differences(model, wanted), [&](const Difference& one) {
-        return one.kind == Difference::Kind::Repeated &&
-               (change == nullptr || one.record.frame <= change->after_frame);
-      });
-  wanted.times = repeats_early ? Times::ExactlyOnce : Times::AtLeastOnce;
   return check_topic(model, wanted, expected, [&](const Difference& difference, Finding& finding) {
-    if (difference.kind != Difference::Kind::Missing) {
+    if (difference.kind == Difference::Kind::Repeated && model.fault(0) != nullptr &&
+        difference.record.frame > model.fault(0)->frame) {
+      finding.fault = model.fault_line(0);
+      finding.advice =
+          msg("after the new login, send only the orders that the broker has not confirmed");
+    } else if (difference.kind != Difference::Kind::Missing) {
       diagnose_producer(model, wanted, difference, finding);
     } else if (model.fault(0) != nullptr) {
       finding.fault = model.fault_line(0);
@@ -54,8 +54,23 @@ Finding orders_are_stored(const Model& model, const Message& expected) {
   });
 }
 
+// An invoice may repeat only if billing got its order twice.
+Times times_of_invoices(const Model& model) {
+  int64_t next = 0;
+  for (const Fetch& fetch : model.fetches_from(orders_topic)) {
+    if (fetch.is_delivery() && fetch.offset < std::exchange(next, fetch.next)) {
+      return Times::AtLeastOnce;
+    }
+  }
+  const auto has_twin = [log = model.output(orders_topic)](const std::string& order) {
+    return std::ranges::count(log, order, &Record::value) > 1;
+  };
+  return std::ranges::any_of(orders_so_far(model), has_twin) ? Times::AtLeastOnce
+                                                             : Times::OnceConfirmed;
+}
+
 Finding invoices_are_stored(const Model& model, const Message& expected) {
-  ExpectedTopic wanted{.topic = invoices_topic, .times = Times::AtLeastOnce};
+  ExpectedTopic wanted{.topic = invoices_topic, .times = times_of_invoices(model)};
   for (const std::string& order : orders_so_far(model)) {
     wanted.records.push_back({invoice_for(order)});
   }
@@ -76,6 +91,12 @@ Finding every_order_is_billed(const Model& model) {
   const Finding invoices = invoices_are_stored(model, expected);
   if (orders.outcome != Outcome::Pass || invoices.outcome != Outcome::Pass) {
     return orders.outcome == Outcome::Pass || (invoices.final && !orders.final) ? invoices : orders;
+  }
+  const auto invoice = [](const Record& order) {
+    return Effect{invoices_topic, invoice_for(order.value.value_or(""))};
+  };
+  if (auto early = early_commit(model, orders_topic, invoice)) {
+    return *early;
   }
   const std::vector<Record> log = model.output(orders_topic);
   const std::vector<Fetch> fetches = model.fetches_from(orders_topic);

@@ -35,6 +35,27 @@ std::optional<Holdup> shortest_holdup(const std::vector<ChargedOrder>& orders) {
   return shortest;
 }
 
+// The retry that a worker made first, although the first order of `.last` had come long before.
+const Record* retry_before_new_order(const Model& model, const std::vector<ChargedOrder>& orders) {
+  constexpr int64_t long_before_us = retry_pause_ms * 400;
+  const size_t place = model.run.list("orders").size() + model.run.list(".later").size();
+  if (place < 2 || place >= orders.size() || orders[place].attempts.empty()) {
+    return nullptr;
+  }
+  const Record& first = *orders[place].attempts[0].charge;
+  const int64_t came_us = model.log("orders").at(place).arrived_us;
+  const bool reads_retry =
+      std::ranges::count(model.fetches_from("retry"), first.incarnation, &Fetch::incarnation) > 0;
+  for (const Attempt& attempt : orders[place - 2].attempts) {
+    const Record& retry = *attempt.charge;
+    if (reads_retry && attempt.is_steady && retry.incarnation == first.incarnation &&
+        retry.frame < first.frame && retry.arrived_us > came_us + long_before_us) {
+      return &retry;
+    }
+  }
+  return nullptr;
+}
+
 // Of these failures, the most that have a pause between one and the next.
 int count_with_pauses(const std::vector<const Attempt*>& failures) {
   int count = 0;
@@ -134,6 +155,14 @@ Finding failed_orders_step_aside(const Model& model) {
                          true);
       }
     }
+  }
+  if (const Record* retry = retry_before_new_order(model, orders)) {
+    return fail_with(
+        {expected,
+         msg("a new order came during a pause, and waited until frame {} had retried {}",
+             retry->frame, shown(retry->value.value_or(""))),
+         msg("the worker of orders must never sleep. Only the worker of retry waits")},
+        true);
   }
   const auto holdup = shortest_holdup(orders);
   if (holdup && holdup->duration_us < shortest_pause_us) {

@@ -16,6 +16,7 @@ enum class Course : uint8_t { Paid, BusyOnce, BusyTwice, AlwaysBusy, Declined };
 
 // An outage ends before the shortest pauses do, so a worker that waits gets the order paid in time.
 constexpr int64_t outage_ms = retry_pause_ms * 9 / 10;
+constexpr int64_t slow_answer_us = 5'200'000;
 static_assert(outage_ms * 1000 < shortest_pause_us);
 
 std::string refusal_of(Course course, WordMaker& make) {
@@ -27,7 +28,7 @@ std::string refusal_of(Course course, WordMaker& make) {
 
 }  // namespace
 
-std::map<std::string, std::vector<std::string>> make_order_lists(uint64_t seed) {
+std::map<std::string, std::vector<std::string>> make_order_lists(uint64_t seed, int version) {
   using enum Course;
   WordMaker make(seed);
   std::map<std::string, std::vector<std::string>> lists;
@@ -55,12 +56,15 @@ std::map<std::string, std::vector<std::string>> make_order_lists(uint64_t seed) 
   }
   add_customer(".later", BusyOnce);
   add_customer(".later", AlwaysBusy);  // last, so that no other retry can stand in for its pauses
+  if (version >= 2) {
+    add_customer(".last", AlwaysBusy);
+  }
   return lists;
 }
 
 std::vector<OrderPlan> order_plans(const RunData& run) {
   std::vector<OrderPlan> plans;
-  for (const char* list : {"orders", ".later"}) {
+  for (const char* list : {"orders", ".later", ".last"}) {
     for (const std::string& line : run.list(list)) {
       const size_t colon = line.find(':');
       const size_t i = plans.size();
@@ -83,6 +87,10 @@ std::vector<Action> bank_answers(const Model& model) {
     }
     const int64_t first_us =
         first_charged_us.try_emplace(order->offset, charge.arrived_us).first->second;
+    const bool is_slow = !model.run.list(".last").empty() && order == plans.end() - 1;
+    if (is_slow && model.requests.back().arrived_us < first_us + slow_answer_us) {
+      continue;
+    }
     const bool is_paid =
         !order->receipt.empty() && charge.arrived_us - first_us >= order->busy_ms * 1000;
     deeds.emplace_back(action::SendLines{

@@ -31,9 +31,11 @@ struct OrderPlan {
 };
 
 // `orders` is in the topic at the start. `.later` follows when the workers have finished those, and so
-// after their crashes: the rules can count the attempts of these orders exactly.
-std::map<std::string, std::vector<std::string>> make_order_lists(uint64_t seed);
-std::vector<OrderPlan> order_plans(const RunData& run);  // of both lists
+// after their crashes: the rules can count the attempts of these orders exactly. `.last` comes
+// during a pause: an order that stays busy, and one for which the bank takes longer than
+// auto.commit.interval.ms.
+std::map<std::string, std::vector<std::string>> make_order_lists(uint64_t seed, int version);
+std::vector<OrderPlan> order_plans(const RunData& run);  // of all three lists
 
 // The deeds that answer each charge so far.
 std::vector<Action> bank_answers(const Model& model);

@@ -107,7 +107,7 @@ Finding no_order_is_skipped(const Model& model) {
     }
     const bool has_continued = has_gone_beyond(model, job, orders);
     if (has_continued ||
-        (crash_of_worker(model, *job.commit).empty() && !was_stopped_early(model))) {
+        (model.fault_of(job.commit->incarnation) == nullptr && !was_stopped_early(model))) {
       Finding finding = skipped(model, job, jobs, expected);
       finding.final = has_continued;
       return finding;
@@ -134,7 +134,7 @@ Finding writes_come_before_commits(const Model& model) {
     }
     const Record* answer = answer_at_commit(job);
     const std::string value = shown(job.order->value);
-    return fail_with(
+    Finding finding = fail_with(
         {expected,
          answer != nullptr
              ? msg("frame {} commits past {} before the broker has confirmed its record in {}",
@@ -143,11 +143,17 @@ Finding writes_come_before_commits(const Model& model) {
                    value),
          std::ranges::count(job.order->writes, 0, &Record::acks) > 0
              ? msg("with acks=0 the broker confirms nothing. Use {}", terms::acks_all)
-             : msg("a crash at this moment loses the order. First write, and wait with {}. Then "
-                   "commit",
-                   terms::flush),
-         crash_of_worker(model, *job.commit)},
+             : msg("a crash at this moment loses the order. Set {}. First write, and wait with "
+                   "{}. Then commit",
+                   terms::no_auto_commit, terms::flush),
+         model.fault_of_sender(*job.commit)},
         true);
+    for (const Record* write : job.order->writes) {
+      if (write->incarnation == job.commit->incarnation && write->acks != 0) {
+        diagnose_rejection(model, *write, finding);
+      }
+    }
+    return finding;
   }
   return pass_with(expected, {}, commits);
 }

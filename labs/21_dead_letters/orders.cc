@@ -46,6 +46,20 @@ std::map<std::string, const Record*> answers_by_key(const Model& model) {
   return answers;
 }
 
+bool died_before_commit(const Model& model, const ChargedOrder& order, const Record& charge) {
+  using Is = ProgramState::Is;
+  const Is is = model.incarnations.at(static_cast<size_t>(charge.incarnation)).is;
+  std::pair<std::string_view, int64_t> read = {"orders", order.offset};
+  for (const Record* copy : order.stored_in("retry")) {
+    read = copy->frame < charge.frame ? decltype(read){"retry", copy->offset} : read;
+  }
+  return (is == Is::Killed || is == Is::Ended) &&
+         std::ranges::none_of(model.commits, [&](const Commit& commit) {
+           return commit.incarnation == charge.incarnation && commit.effective != 0 &&
+                  commit.topic == read.first && commit.offset > read.second;
+         });
+}
+
 void add_attempts(const Model& model, std::vector<ChargedOrder>& orders) {
   const Readers readers = readers_of(model);
   const auto answers = answers_by_key(model);
@@ -60,12 +74,15 @@ void add_attempts(const Model& model, std::vector<ChargedOrder>& orders) {
     }
     const int worker = record.incarnation;
     const auto answer = answers.find(std::to_string(record.offset));
+    const Frame first = order->attempts.empty() ? record.frame : order->attempts[0].charge->frame;
+    const bool was_rejected = std::ranges::any_of(model.records, [&](const Record& write) {
+      return write.is_rejected && write.incarnation == worker && write.frame > first;
+    });
     order->attempts.push_back(
         {.charge = &record,
          .answer = answer != answers.end() ? answer->second : nullptr,
-         .is_steady = worker >= 0 && !readers.rejoined.contains(worker),
-         .is_killed = worker >= 0 && model.incarnations.at(static_cast<size_t>(worker)).is ==
-                                         ProgramState::Is::Killed,
+         .is_steady = worker >= 0 && !readers.rejoined.contains(worker) && !was_rejected,
+         .is_killed = worker >= 0 && died_before_commit(model, *order, record),
          .may_be_new = readers.of_orders.contains(worker) || readers.of_orders.contains(-1),
          .earlier_by_worker = counts[{order->offset, worker}]++});
   }
@@ -152,8 +169,10 @@ std::vector<Job> jobs_of(const Model& model, const std::vector<ChargedOrder>& or
 }
 
 ExpectedTopic expected_in(const std::vector<ChargedOrder>& orders, const std::string& topic) {
-  ExpectedTopic expected{
-      .topic = topic, .times = Times::AtLeastOnce, .also_in = {"charges", "retry", "dead-letters"}};
+  ExpectedTopic expected{.topic = topic,
+                         .times = Times::AtLeastOnce,
+                         .ordering = Ordering::Any,
+                         .also_in = {"charges", "retry", "dead-letters"}};
   for (const ChargedOrder& order : orders) {
     const bool is_busy = !order.refusal.empty() && !order.is_declined();
     if (topic == "charges") {
@@ -170,12 +189,6 @@ ExpectedTopic expected_in(const std::vector<ChargedOrder>& orders, const std::st
 
 bool was_stopped_early(const Model& model) {
   return model.end && std::ranges::any_of(model.end->starts, &Start::stopped);
-}
-
-Message crash_of_worker(const Model& model, const Fact& request) {
-  const auto crash = std::ranges::find(model.crashes, request.incarnation, &Crash::incarnation);
-  return request.incarnation >= 0 && crash != model.crashes.end() ? model.fault_line(crash->frame)
-                                                                  : Message();
 }
 
 }  // namespace kraftlab

@@ -14,9 +14,10 @@ namespace kraftlab {
 struct Attempt {
   const Record* charge = nullptr;
   const Record* answer = nullptr;  // null: the bank has not answered yet
-  // Its worker is known, and has not joined its group again. So it got no record twice.
+  // Its worker is known, and has not joined its group again or got an error since the order's first
+  // attempt. So it got no record twice.
   bool is_steady = false;
-  bool is_killed = false;     // its worker was, at any time
+  bool is_killed = false;     // its worker died before it had committed this work
   bool may_be_new = false;    // its worker also reads `orders`
   int earlier_by_worker = 0;  // attempts at this order since the worker's start
 };
@@ -53,8 +54,5 @@ ExpectedTopic expected_in(const std::vector<ChargedOrder>& orders, const std::st
 
 // The grader ended the run, because a rule had failed for good. The workers could not finish.
 bool was_stopped_early(const Model& model);
-
-// The crash of the worker that sent this request; empty if it had none.
-Message crash_of_worker(const Model& model, const Fact& request);
 
 }  // namespace kraftlab

@@ -26,9 +26,9 @@ namespace {
 constexpr const char* orders_group = "checkout";
 constexpr const char* retry_group = "checkout-retry";
 
-RunData make_data(uint64_t seed) {
-  RunData data{.lab = "21", .seed = seed};
-  data.lists = make_order_lists(seed);
+RunData data_of(uint64_t seed, int version) {
+  RunData data{.lab = "21", .seed = seed, .lab_version = std::max(version, 1)};
+  data.lists = make_order_lists(seed, version);
   data.topics = {{.name = "orders", .fill = "orders", .keyed = true, .secret = true},
                  {.name = "retry"},
                  {.name = "paid"},
@@ -36,6 +36,9 @@ RunData make_data(uint64_t seed) {
                  {.name = "charges"},
                  {.name = "answers", .keyed = true}};
   data.faults = {"crash reading orders,retry writing paid,retry,dead-letters"};
+  if (version >= 2) {
+    data.faults.emplace_back("reject writing paid,retry,dead-letters times 4 after 1200 ms");
+  }
   data.together = true;
   data.acts = {{{"SOURCE", "orders"}, {"GROUP", orders_group}, {"CLIENT_ID", "worker"}},
                {{"SOURCE", "retry"}, {"GROUP", retry_group}, {"CLIENT_ID", "retry-worker"}}};
@@ -48,6 +51,10 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
+RunData make_data(uint64_t seed) {
+  return data_of(seed, 2);
+}
+
 std::vector<Action> cue(const Model& model) {
   std::vector<Action> deeds = bank_answers(model);
   deeds.emplace_back(action::StartProgram{2});
@@ -55,6 +62,22 @@ std::vector<Action> cue(const Model& model) {
   const auto jobs = jobs_of(model, orders);
   if (!jobs.empty() && std::ranges::count(jobs, nullptr, &Job::commit) == 0) {
     deeds.emplace_back(action::SendList{".later", "orders"});
+  }
+  // A list's last order but one stays busy. Its second pause has begun when it has failed twice.
+  const size_t hopeless = model.run.list("orders").size() + model.run.list(".later").size() - 2;
+  if (hopeless < orders.size() &&
+      orders[hopeless].failures_before(model.requests.back()).size() > 1) {
+    deeds.emplace_back(action::SendList{".last", "orders"});
+  }
+  if (hopeless + 2 < orders.size() && orders[hopeless + 2].attempts.size() == 2) {
+    const ChargedOrder& order = orders[hopeless + 2];
+    const auto is_done = [&](const Job& job) {
+      return job.order == &order && job.topic == "retry" && job.commit != nullptr;
+    };
+    if (const int worker = order.attempts[1].charge->program;
+        worker > 0 && std::ranges::any_of(jobs, is_done)) {
+      deeds.emplace_back(action::CrashProgram{worker, "an order waits for its last attempt"});
+    }
   }
   return deeds;
 }
@@ -180,6 +203,12 @@ std::optional<Failure> wrong_header(const ChargedOrder& order, const Record& rec
   int64_t count = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
   if (error != std::errc{} || end != text.data() + text.size() || count < least || count > most) {
+    if (order.is_undisturbed() && most > 2 &&
+        order.attempts[1].charge->incarnation != record.incarnation) {
+      return Failure{.saw = header_line(record, "attempts", std::to_string(least)),
+                     .advice = msg("the worker was restarted, and its memory is gone. Take the "
+                                   "count from the header attempts of the record in retry")};
+    }
     return Failure{.saw = header_line(record, "attempts", std::to_string(least)),
                    .advice = msg("write the number of failed attempts as decimal text: 1 after "
                                  "the first, and one more after each retry")};
@@ -293,7 +322,7 @@ constexpr Rule lab_rules[] = {
            "wait. If the record never succeeds, they wait forever. A retry topic moves the\n"
            "wait to another worker.\n"
            "Read on: notes/dead_letters.md"),
-     failed_orders_step_aside},
+     failed_orders_step_aside, true},
     {"21.4", msgid("a retry comes after a pause"),
      msgid("The broker delivers a record as soon as it has it: Kafka has no delayed delivery.\n"
            "Without a pause, a short outage uses up all attempts, and the retries add to\n"
@@ -330,7 +359,12 @@ constexpr Rule lab_rules[] = {
 }  // namespace
 
 LabCode dead_letters_lab() {
-  return {.id = "21", .make_data = make_data, .rules = lab_rules, .cue = cue, .idle_limit_s = 15};
+  return {.id = "21",
+          .make_data = make_data,
+          .rules = lab_rules,
+          .cue = cue,
+          .idle_limit_s = 15,
+          .make_earlier_data = data_of};
 }
 
 }  // namespace kraftlab

@@ -1,4 +1,5 @@
-"""Slow is not wrong: right programs that start late, as a JVM on an old laptop does, or that outlast the time limit."""
+"""Slow is not wrong: right programs that start late, as a JVM on an old laptop does, that are often suspended, or that
+outlast the time limit."""
 
 import re
 import shutil
@@ -8,24 +9,58 @@ import pytest
 from support.folders import ROOT
 from support.grading import LABS, grade, skip_without
 
-IN_CI = ("16",)
+SUSPEND = """import os, subprocess
+subprocess.Popen(["sh", "-c", "while kill -STOP $0; do sleep 0.4; kill -CONT $0; sleep 0.1; done", str(os.getpid())])
+"""
+TIMED = ("09", "10", "19", "21")  # their subject is time, so a run may be INCONCLUSIVE
 
 
-def labs():
+def labs(in_ci):
     for folder, lab in LABS:
-        if lab["id"] != "18":  # its program is the broker, and each stage starts it anew
-            yield pytest.param(folder, lab, id=lab["id"], marks=[] if lab["id"] in IN_CI else [pytest.mark.long])
+        yield pytest.param(folder, lab, id=lab["id"], marks=[] if lab["id"] == in_ci else [pytest.mark.long])
+
+
+def copy_of_reference(folder, lab, place):
+    skip_without(lab.get("needs", ""))
+    reference = next(name for name in ("python", "confluent_kafka") if (folder / f"author/reference_{name}").exists())
+    return shutil.copytree(folder / f"author/reference_{reference}", place / "program")
 
 
 @pytest.mark.timeout(900)
-@pytest.mark.parametrize(("folder", "lab"), list(labs()))
+@pytest.mark.parametrize(("folder", "lab"), list(labs("16")))
 def test_a_reference_passes_with_twelve_seconds_before_each_start(folder, lab, tmp_path):
-    skip_without(lab.get("needs", ""))
-    reference = next(name for name in ("python", "confluent_kafka") if (folder / f"author/reference_{name}").exists())
-    run = shutil.copytree(folder / f"author/reference_{reference}", tmp_path / "program") / "run"
+    run = copy_of_reference(folder, lab, tmp_path) / "run"
     run.write_text(run.read_text().replace("\n", "\nsleep 12\n", 1))
     _, verdict = grade(tmp_path, lab["id"], run.parent, timeout=800)
     assert verdict["outcome"] == "PASS", verdict
+
+
+@pytest.mark.timeout(900)
+@pytest.mark.parametrize(("folder", "lab"), list(labs("09")))
+def test_a_reference_that_is_suspended_four_fifths_of_the_time_does_not_fail(folder, lab, tmp_path):
+    main = copy_of_reference(folder, lab, tmp_path) / "main.py"
+    main.write_text(SUSPEND + main.read_text())
+    _, verdict = grade(tmp_path, lab["id"], main.parent, timeout=800)
+    assert verdict["outcome"] == "PASS" or (lab["id"] in TIMED and "could not run" in verdict["trouble"]), verdict
+
+
+def test_a_late_reading_is_not_held_against_a_program_that_was_suspended(tmp_path):
+    folder, lab = next((folder, lab) for folder, lab in LABS if lab["id"] == "09")
+    main = copy_of_reference(folder, lab, tmp_path) / "main.py"
+    stop = "    if reading is readings[150]:\n        os.system('kill -STOP $PPID; sleep 3; kill -CONT $PPID')\n"
+    main.write_text(main.read_text().replace("    time.sleep(gap)\n", stop + "    time.sleep(gap)\n"))
+    status, verdict = grade(tmp_path, "09", main.parent)
+    assert status == 2 and "could not run" in verdict["trouble"], verdict
+
+
+@pytest.mark.long
+def test_a_program_that_hangs_before_its_first_request_fails_long_before_the_time_limit(tmp_path):
+    run = tmp_path / "program/run"
+    run.parent.mkdir()
+    run.write_text("#!/bin/sh\nexec sleep 999\n")
+    run.chmod(0o755)
+    status, verdict = grade(tmp_path, "21", run.parent)
+    assert status == 1 and "made no more progress" in verdict["program"], verdict
 
 
 @pytest.mark.timing

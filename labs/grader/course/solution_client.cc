@@ -1,11 +1,60 @@
 #include "labs/grader/course/solution_client.h"
 
+#include <fmt/format.h>
+
+#include <ranges>
 #include <string>
 #include <string_view>
 
+#include "broker/base/text.h"
 #include "labs/local/os/text_file.h"
 
 namespace kraftlab {
+namespace {
+
+// Only `run` and the files that it names: a learner may have left another starter beside them.
+std::map<std::string, std::string> sources_of(const std::filesystem::path& solution) {
+  constexpr uintmax_t source_bytes_max = 1U << 20;
+  const std::string run = read_file(solution / "run");
+  std::map<std::string, std::string> sources = {{"run", run}};
+  std::error_code error;  // a folder that cannot be read has no sources
+  for (const auto& file : std::filesystem::directory_iterator(solution, error)) {
+    const std::string name = file.path().filename().string();
+    if (run.contains(name) && file.path().extension() != ".md" && file.is_regular_file(error) &&
+        file.file_size(error) <= source_bytes_max) {
+      sources[name] = read_file(file.path());
+    }
+  }
+  return sources;
+}
+
+}  // namespace
+
+std::map<std::string, std::string> unchecked_calls_in(const std::filesystem::path& solution) {
+  struct Call {
+    const char* api;
+    std::string_view beginning;  // of a line
+    std::string_view unless;     // the file has this
+  };
+  constexpr Call calls[] = {{"Produce", "producer.flush()", "on_delivery"},
+                            {"Produce", "producer_->flush(", "dr_cb"},
+                            {"Produce", "producer->flush(", "dr_cb"},
+                            {"OffsetCommit", "consumer_->commitSync(", ""}};
+  std::map<std::string, std::string> found;
+  for (const auto& [name, text] : sources_of(solution)) {
+    for (int number = 1; const auto line : std::views::split(text, '\n')) {
+      const std::string_view code = kafka::trim(std::string_view(line));
+      for (const auto& [api, beginning, unless] : calls) {
+        if (code.starts_with(beginning) && (unless.empty() || !text.contains(unless))) {
+          found.try_emplace(
+              api, fmt::format("{}:{}: {}", name, number, code.substr(0, code.find(')') + 1)));
+        }
+      }
+      ++number;
+    }
+  }
+  return found;
+}
 
 Client client_in(const std::filesystem::path& solution) {
   struct Import {
@@ -29,16 +78,9 @@ Client client_in(const std::filesystem::path& solution) {
       {"kafka-", Client::Shell},
       {"kcat ", Client::Shell},
   };
-  constexpr uintmax_t source_bytes_max = 1U << 20;
-  // Only `run` and the files that it names: a learner may have left another starter beside them.
-  const std::string run = read_file(solution / "run");
-  std::string sources = run;
-  std::error_code error;  // a folder that cannot be read has no known client
-  for (const auto& file : std::filesystem::directory_iterator(solution, error)) {
-    if (run.contains(file.path().filename().string()) && file.path().extension() != ".md" &&
-        file.is_regular_file(error) && file.file_size(error) <= source_bytes_max) {
-      sources += read_file(file.path());
-    }
+  std::string sources;
+  for (const auto& [name, text] : sources_of(solution)) {
+    sources += text;
   }
   for (const auto& [text, client] : imports) {
     if (sources.contains(text)) {

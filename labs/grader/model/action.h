@@ -30,6 +30,11 @@ struct SuspendProgram {  // SIGSTOP, as on a suspended machine
   static constexpr const char* format = "suspend program {}";
   int program = 0;
 };
+struct SuspendProgramFor {
+  static constexpr const char* format = "suspend program {} for {} ms";
+  int program = 0;
+  int ms = 0;
+};
 struct ResumeProgram {
   static constexpr const char* format = "resume program {}";
   int program = 0;
@@ -45,6 +50,11 @@ struct CrashProgram {  // it is killed, and started again
   static constexpr const char* format = "crash program {}: {}";
   int program = 0;
   std::string why;  // tells one crash from another
+};
+
+struct AbortTransaction {  // of a dead program, as its timeout would
+  static constexpr const char* format = "abort the open transaction of {}";
+  std::string transactional_id;
 };
 
 // --- Input for the programs.
@@ -185,12 +195,13 @@ struct Note {  // for the story, and any other sentence
 };
 
 // A text is the first of these whose format fits it.
-using Any = std::variant<StartProgram, KillProgram, SuspendProgram, ResumeProgram, CrashAtCommit,
-                         CrashProgram, SendLines, SendList, AppendList, RunSql, KillNode, PauseNode,
-                         CutLink, CutNode, HealNode, HealAll, RestartNode, KeepGroupsOn,
-                         ChangePassword, Intrude, Setting, Answer, Table, SettingsRefused,
-                         ComposeRefused, BrokerRefused, ComposeRemark, Listens, Publishes,
-                         HiddenToolCalled, Missing, NoSandbox, LookupFailed, Dialled, Note>;
+using Any =
+    std::variant<StartProgram, KillProgram, SuspendProgram, SuspendProgramFor, ResumeProgram,
+                 CrashAtCommit, CrashProgram, AbortTransaction, SendLines, SendList, AppendList,
+                 RunSql, KillNode, PauseNode, CutLink, CutNode, HealNode, HealAll, RestartNode,
+                 KeepGroupsOn, ChangePassword, Intrude, Setting, Answer, Table, SettingsRefused,
+                 ComposeRefused, BrokerRefused, ComposeRemark, Listens, Publishes, HiddenToolCalled,
+                 Missing, NoSandbox, LookupFailed, Dialled, Note>;
 
 }  // namespace action
 

@@ -25,6 +25,7 @@ struct Fact {
   int64_t answered_us = 0;    // when that answer left; 0: never
   int16_t error = no_answer;  // for this fact's partition, topic or group
   bool is_dropped = false;    // a planned fault kept the broker from handling it
+  bool is_rejected = false;   // that fault was `reject` (broker/evidence/crashes.h)
 
   bool by_program() const { return sender == Sender::Program; }
   // The client has heard that it succeeded.

@@ -54,6 +54,10 @@ Message History::fault_line(Frame frame) const {
     return msg("frame {} ({}) was rejected with {} (fired)", frame, api,
                plan.substr(begin, plan.find(' ', begin) - begin));
   }
+  if (kafka::is_rejection(plan)) {
+    return msg("frame {} ({}) was rejected with {} (fired)", frame, api,
+               kafka::name(kafka::rejection_error));
+  }
   if (what == "mute" || (crash && crash->when == kafka::CrashNote::When::After)) {
     return msg("the program was killed after frame {} ({}) was handled, before the answer (fired)",
                frame, api);
@@ -69,11 +73,20 @@ Message History::fault_line(Frame frame) const {
 }
 
 const Event* find_program(const History& history, int program, ProgramState::Is is) {
-  const auto found = std::ranges::find_if(history.events, [&](const Event& event) {
+  using Is = ProgramState::Is;
+  const Event* found = nullptr;
+  for (const Event& event : history.events) {
     const auto* state = std::get_if<ProgramState>(&event.state);
-    return state != nullptr && state->program == program && state->is == is;
-  });
-  return found == history.events.end() ? nullptr : &*found;
+    if (state == nullptr || state->program != program) {
+      continue;
+    }
+    if (state->is == is && found == nullptr) {
+      found = &event;
+    } else if (is == Is::Ended && state->is == Is::Started) {
+      found = nullptr;
+    }
+  }
+  return found;
 }
 
 Result<History> read_history(std::string_view evidence_file) {

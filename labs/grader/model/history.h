@@ -66,7 +66,8 @@ std::optional<M> response_in(const Exchange& exchange) {
   return exchange.response ? message_in<M>(exchange, *exchange.response) : std::nullopt;
 }
 
-// When this first happened to a program of the run; nullptr if it did not.
+// When this first happened to a program of the run; nullptr if it did not. A program that was started
+// again has not ended.
 const Event* find_program(const History& history, int program, ProgramState::Is is);
 
 // Reads an evidence file's content. Fails when it is not one, or says nothing of its run.

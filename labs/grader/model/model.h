@@ -138,6 +138,7 @@ struct Commit : Fact {
 // An InitProducerId with a transactional id.
 struct ProducerInit : Fact {
   std::string transactional_id;
+  int32_t timeout_ms = 0;  // the broker aborts a transaction that stays open for longer
 };
 
 struct Transaction {
@@ -179,6 +180,10 @@ struct Model : History {
   // The topic's own settings when the broker read that frame.
   std::map<std::string, std::string> config_of(std::string_view topic,
                                                uint64_t frame = UINT64_MAX) const;
+
+  // The request at which that start of a program crashed, or else was first rejected; null: none.
+  const Fact* fault_of(int incarnation) const;
+  Message fault_of_sender(const Fact& fact) const;  // its fault_line(); empty: none
 
   // Of the learner's programs:
   std::vector<Record> sent(std::string_view topic) const;    // every attempt

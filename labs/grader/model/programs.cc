@@ -107,8 +107,9 @@ Fact request_fact(const Model& model, const Exchange& exchange, std::pair<Sender
       .answered_us = is_withheld ? 0 : exchange.sent_time_us,
       .error = exchange.response ? int16_t{0} : no_answer,
       .is_dropped = fault.starts_with("stall ") || fault.starts_with("refuse ") ||
-                    fault.starts_with("error ") ||
-                    (crash && crash->when != kafka::CrashNote::When::After)};
+                    fault.starts_with("error ") || kafka::is_rejection(fault) ||
+                    (crash && crash->when != kafka::CrashNote::When::After),
+      .is_rejected = kafka::is_rejection(fault)};
 }
 
 // The program's files say it, even if it never connects. Else it is the last that named itself.
@@ -126,6 +127,19 @@ Client client_used(const Model& model) {
 }
 
 }  // namespace
+
+const Fact* Model::fault_of(int incarnation) const {
+  const auto crash = std::ranges::find(crashes, incarnation, &Crash::incarnation);
+  const auto rejection = std::ranges::find_if(requests, [&](const Fact& request) {
+    return request.is_rejected && request.incarnation == incarnation;
+  });
+  return crash != crashes.end() ? &*crash : rejection != requests.end() ? &*rejection : nullptr;
+}
+
+Message Model::fault_of_sender(const Fact& fact) const {
+  const Fact* fault = fault_of(fact.incarnation);
+  return fault != nullptr ? fault_line(fault->frame) : Message();
+}
 
 void read_programs(Model& model) {
   read_incarnations(model);

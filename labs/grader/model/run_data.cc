@@ -88,12 +88,15 @@ std::string to_json(const RunEnd& end) {
                       {"killed", start.killed},
                       {"stopped", start.stopped},
                       {"idle", start.idle},
+                      {"restarted", start.restarted},
                       {"duration_ms", start.duration_ms}});
   }
   return nlohmann::json{{"version", 2},
                         {"exit_code", end.exit_code},
                         {"timed_out", end.timed_out},
                         {"was_advancing", end.was_advancing},
+                        {"stalled_ms", end.stalled_ms},
+                        {"unchecked", end.unchecked},
                         {"duration_ms", end.duration_ms},
                         {"began_us", end.began_us},
                         {"outcome", end.outcome},
@@ -145,13 +148,15 @@ Result<RunEnd> parse_run_end(std::string_view json) {
     end.duration_ms = object.at("duration_ms").get<int64_t>();
     end.began_us = object.value("began_us", end.began_us);
     end.was_advancing = object.value("was_advancing", false);
+    end.stalled_ms = object.value("stalled_ms", end.stalled_ms);
+    end.unchecked = object.value("unchecked", end.unchecked);
     end.outcome = object.value("outcome", "");
     end.client = object.value("client", "");
     for (const auto& start : object.value("starts", nlohmann::json::array())) {
       end.starts.push_back({start.at("act").get<int>(), start.at("exit_code").get<int>(),
                             start.at("timed_out").get<bool>(), start.at("killed").get<bool>(),
                             start.at("duration_ms").get<int64_t>(), start.value("stopped", false),
-                            start.value("idle", false)});
+                            start.value("idle", false), start.value("restarted", false)});
     }
     return end;
   });

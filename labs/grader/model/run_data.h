@@ -94,6 +94,7 @@ struct Start {
   int64_t duration_ms = 0;
   bool stopped = false;  // by the grader, because the verdict was certain
   bool idle = false;     // it was stopped because it made no progress
+  bool restarted = false;  // it ended after a planned error, and was started again
 
   bool operator==(const Start&) const = default;
 };
@@ -107,6 +108,9 @@ struct RunEnd {
   std::string outcome;  // of the verdict that the run got: "PASS"; empty: not recorded
   std::string client;   // that the program's files name (language/client.h); empty: none
   bool was_advancing = false;  // when the time limit ended it, and no failure was certain
+  int64_t stalled_ms = 0;      // if the programs could not run for long (run/stall_watch.h)
+  // By API: a line of the program that ignores how this request ends (course/solution_client.h).
+  std::map<std::string, std::string> unchecked = {};
 };
 
 std::string to_json(const RunData& data);

@@ -48,7 +48,8 @@ class TransactionReader {
       return;
     }
     const auto response = response_in<kafka::InitProducerIdResponse>(exchange);
-    ProducerInit init{model_.fact_of(exchange), *request->transactional_id};
+    ProducerInit init{model_.fact_of(exchange), *request->transactional_id,
+                      request->transaction_timeout_ms};
     init.error = response ? response->error_code : no_answer;
     // The coordinator asks the client to try again while it aborts.
     if (init.error == 0 ||

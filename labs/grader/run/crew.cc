@@ -1,6 +1,7 @@
 #include "labs/grader/run/crew.h"
 
 #include <poll.h>
+#include <signal.h>
 
 #include <algorithm>
 #include <climits>
@@ -15,6 +16,7 @@
 #include "labs/grader/run/evidence_watch.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/run_monitor.h"
+#include "labs/grader/run/stall_watch.h"
 #include "labs/grader/verdict/rule.h"
 #include "labs/local/os/words.h"
 
@@ -81,9 +83,7 @@ class Crew {
     while (why_over_ == nullptr) {
       wait();
       TRY(look());
-      for (const Fired& fired : watch_.take_fired()) {
-        TRY(obey(fired));
-      }
+      TRY(supervise());
       const bool more = TRY(goes_on());
       if (!more) {
         break;
@@ -98,7 +98,8 @@ class Crew {
   using Members = std::vector<size_t>;
 
   Deadline deadline() const {
-    return began_ + seconds(plan_.program.time_limit_s) + milliseconds(monitor_.start_up_ms());
+    return began_ + seconds(plan_.program.time_limit_s) +
+           milliseconds(monitor_.start_up_ms() + stalls_.stalled_ms());
   }
 
   Members running(const std::function<bool(const Member&)>& is_meant) const {
@@ -131,32 +132,70 @@ class Crew {
   Result<> crash(const Members& members) {
     TRY(each_of(members, &Programs::kill));
     for (const size_t member : members) {
-      const auto act = static_cast<size_t>(programs_.members()[member].start.act);
-      if (plan_.before_restart != nullptr) {
-        TRY(plan_.before_restart(act));
-      }
-      TRY(programs_.start(act));
+      TRY(restart(member));
     }
     return {};
   }
 
-  // The program that sent the request. If that is not known, all that the plan names.
+  Result<> restart(size_t member) {
+    const auto act = static_cast<size_t>(programs_.members()[member].start.act);
+    if (plan_.before_restart != nullptr) {
+      TRY(plan_.before_restart(act));
+    }
+    return programs_.start(act);
+  }
+
+  // The faults are read after the ends are noted, so the rejection of an ended program is known.
+  Result<> supervise() {
+    TRY(programs_.any_runs());
+    for (const Fired& fired : watch_.take_fired()) {
+      TRY(obey(fired));
+    }
+    for (size_t i = 0; why_over_ == nullptr && i < programs_.members().size(); ++i) {
+      const Member& one = programs_.members()[i];
+      const bool is_done = plan_.in_turn && one.start.exit_code == 0;
+      if (one.ended && !one.start.killed && !is_done && rejected_.erase(i) > 0) {
+        announce(msg("the program ended after that error, and starts again"));
+        restarted_.insert(i);
+        signal_all_with(one.marker, SIGKILL);
+        TRY(restart(i));
+      }
+    }
+    return {};
+  }
+
+  // The program that sent the request, even if it has ended. If that is not known, all running ones
+  // that the plan names.
+  Result<Members> senders_of(const Fired& fired) const {
+    const auto& all = programs_.members();
+    const auto sender = std::ranges::find(all, fired.process_group,
+                                          [](const Member& one) { return one.process.pid(); });
+    if (sender != all.end()) {
+      return Members{static_cast<size_t>(sender - all.begin())};
+    }
+    const auto planned =
+        TRY(kafka::FaultPlan::parse(fired.fault.substr(0, fired.fault.find(": "))));
+    const Members named = running_with("CLIENT_ID=" + fired.client_id);
+    return named.empty() ? running_with(planned.faults().at(0).programs) : named;
+  }
+
   Result<> crash_at(const Fired& fired, const kafka::CrashNote& note) {
     if (note.when == kafka::CrashNote::When::Before) {
       std::this_thread::sleep_for(plan_.run_ahead);
     }
-    const auto is_sender = [&](const Member& one) { return one.process.pid() == fired.process_group; };
-    if (std::ranges::any_of(programs_.members(), is_sender)) {
-      return crash(running(is_sender));
-    }
-    const auto planned = TRY(kafka::FaultPlan::parse(note.plan));
-    const Members named = running_with("CLIENT_ID=" + fired.client_id);
-    return crash(named.empty() ? running_with(planned.faults().at(0).programs) : named);
+    Members senders = TRY(senders_of(fired));
+    std::erase_if(senders, [&](size_t member) { return programs_.members()[member].ended; });
+    return crash(senders);
   }
 
   Result<> obey(const Fired& fired) {
     if (const auto note = kafka::crash_in(fired.fault)) {
       return note->when == kafka::CrashNote::When::Dropped ? Result<>{} : crash_at(fired, *note);
+    }
+    if (kafka::is_rejection(fired.fault)) {
+      const Members senders = TRY(senders_of(fired));
+      rejected_.insert(senders.begin(), senders.end());
+      return {};
     }
     if (fired.fault.starts_with("stall ") || fired.fault.starts_with("mute ")) {
       const Members meant = running_with("CLIENT_ID=" + fired.client_id);
@@ -174,7 +213,13 @@ class Crew {
     if (is_one_of<Note>(due)) {
       return add_deed(plan_.program.evidence.parent_path(), due);
     }
-    if (!is_one_of<RunSql, SendLines, SendList, AppendList, Intrude>(due)) {
+    if (const auto* pause = std::get_if<SuspendProgramFor>(&due)) {
+      const Members meant = running_program(pause->program);
+      TRY(each_of(meant, &Programs::suspend));
+      std::this_thread::sleep_for(milliseconds(pause->ms));
+      return each_of(meant, &Programs::resume);
+    }
+    if (!is_one_of<RunSql, SendLines, SendList, AppendList, Intrude, AbortTransaction>(due)) {
       announce(msg("planned step: {}. Errors from your client are expected now", to_text(due)));
     }
     if (const auto* kill = std::get_if<KillProgram>(&due)) {
@@ -213,7 +258,7 @@ class Crew {
   }
 
   Result<bool> goes_on() {
-    const bool is_running = TRY(programs_.any_runs());
+    const bool is_running = !std::ranges::all_of(programs_.members(), &Member::ended);
     if (is_running || why_over_ != nullptr) {
       last_sign_ = steady_clock::now();
       return why_over_ == nullptr;
@@ -222,7 +267,7 @@ class Crew {
       return start_next();
     }
     const auto patience = done_.empty() ? first_cue_max : cue_max;
-    return plan_.cue != nullptr && steady_clock::now() - last_sign_ < patience;
+    return plan_.cue != nullptr && looked_ - last_sign_ < patience;
   }
 
   // In turn. False: there is no more act.
@@ -255,8 +300,11 @@ class Crew {
     const Model model = model_of(std::move(*history));
     const Standing standing = standing_of(model);
     const auto took = steady_clock::now() - now;
+    looked_ = now;
     next_look_ = now + took + std::max<steady_clock::duration>(look_interval, 3 * took);
-    for (const Message& line : monitor_.look(model, standing.awaited, milliseconds_since(began_))) {
+    const int64_t now_ms = milliseconds_since(began_) - stalls_.stalled_ms();
+    for (const auto& line :
+         monitor_.look(model, standing.awaited, now_ms, stalls_.is_computing())) {
       announce(line);
     }
     if (is_certain(standing.outcome, now)) {
@@ -293,14 +341,21 @@ class Crew {
 
   void wait() {
     std::vector<pollfd> ready = {{.fd = watch_.fd(), .events = POLLIN, .revents = 0}};
+    std::vector<std::string> markers;
     for (const Member& member : programs_.members()) {
       if (!member.ended) {
         ready.push_back({.fd = member.process.pidfd(), .events = POLLIN, .revents = 0});
       }
+      if (!member.ended && !member.is_suspended) {
+        markers.push_back(member.marker);
+      }
     }
-    const auto left = std::chrono::duration_cast<milliseconds>(deadline() - steady_clock::now());
+    const auto before = steady_clock::now();
+    const auto left = std::chrono::duration_cast<milliseconds>(deadline() - before);
     poll(ready.data(), ready.size(),
          static_cast<int>(std::clamp(left, milliseconds(0), look_interval).count()));
+    stalls_.sample(markers, milliseconds_since(began_),
+                   std::max<int64_t>(milliseconds_since(before) - look_interval.count(), 0));
   }
 
   Result<RunEnd> finish() {
@@ -308,9 +363,11 @@ class Crew {
     end.duration_ms = milliseconds_since(began_);
     end.was_advancing =
         why_over_ == &Start::timed_out && outcome_ != Outcome::Fail && monitor_.advances();
+    end.stalled_ms = stalls_.is_severe() ? stalls_.stalled_ms() : 0;
     TRY(programs_.stop_all(why_over_ != nullptr ? why_over_ : &Start::stopped));
     for (const Member& member : programs_.members()) {
       end.starts.push_back(member.start);
+      end.starts.back().restarted = restarted_.contains(end.starts.size() - 1);
       end.timed_out = end.timed_out || member.start.timed_out;
       end.exit_code =
           plan_.in_turn ? member.start.exit_code : std::max(end.exit_code, member.start.exit_code);
@@ -322,8 +379,12 @@ class Crew {
   Programs programs_;
   EvidenceWatch watch_;
   RunMonitor monitor_;
+  StallWatch stalls_;
+  std::set<size_t> rejected_;  // members
+  std::set<size_t> restarted_;
   std::vector<size_t> awaited_;  // acts that a fault starts
   steady_clock::time_point began_ = steady_clock::now();
+  steady_clock::time_point looked_ = began_;
   steady_clock::time_point next_look_ = began_;
   steady_clock::time_point last_sign_ = began_;  // when a program ran, or a cue came
   std::set<std::string> done_;                   // actions

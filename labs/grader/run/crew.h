@@ -12,14 +12,16 @@
 //   stall ..., mute ...       the program whose CLIENT_ID set it off is killed, and stays dead
 //
 // In both ways, the fault `crash` (broker/evidence/crashes.h) kills a program at each boundary of its
-// cycle, and its act starts again.
+// cycle, and its act starts again. A program that ends after the fault `reject` starts again, too, as
+// under a supervisor. In turn, status 0 means that it has done its work.
 //
 // With a `cue` only the first act is started at once. The actions that the cue names
 // (labs/grader/model/action.h) are done in their order, each once.
 //
 // The run ends when every program has ended (and no cue came for a while), when the verdict is
 // certain, when the programs have made no progress for `idle_limit_s`, or at the time limit.
-// The time that a program takes to start counts for neither (run_monitor.h).
+// The time that a program takes to start (run_monitor.h) or cannot run (stall_watch.h) counts for
+// neither.
 #pragma once
 
 #include <chrono>
@@ -39,7 +41,7 @@ struct CrewPlan {
   std::function<Result<>(const Action& due)> carry_out = nullptr;  // what is not done to a program
   std::vector<Action> (*cue)(const Model& model) = nullptr;
   int idle_limit_s = 0;  // 0: none
-  std::function<Result<>(size_t act)> before_restart = nullptr;  // after a crash
+  std::function<Result<>(size_t act)> before_restart = nullptr;  // after a crash or an error
   std::chrono::milliseconds run_ahead{50};  // a program lives so long after its request was lost
 };
 

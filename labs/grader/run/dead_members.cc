@@ -4,6 +4,7 @@
 #include "protocol/api/13_leave_group.h"
 #include "protocol/api/15_describe_groups.h"
 #include "protocol/api/16_list_groups.h"
+#include "protocol/api/22_init_producer_id.h"
 
 namespace kraftlab {
 namespace {
@@ -35,7 +36,27 @@ kafka::ToolResult<> leave_all_groups(const std::string& bootstrap) {
   return {};
 }
 
+kafka::ToolResult<> fence(const std::string& bootstrap, const std::string& transactional_id) {
+  auto client = TRY(kafka::AdminClient::make(bootstrap, {{"client.id", grader_client_id}}));
+  const kafka::InitProducerIdRequest init{.transactional_id = transactional_id,
+                                          .transaction_timeout_ms = 1'000};
+  const auto answer = TRY(client.ask<kafka::InitProducerIdResponse>(kafka::any_node, init));
+  const auto error = static_cast<kafka::ErrorCode>(answer.error_code);
+  if (error != kafka::ErrorCode::None && error != kafka::ErrorCode::ConcurrentTransactions) {
+    return std::unexpected(kafka::server_error(answer.error_code));
+  }
+  return {};  // ConcurrentTransactions: the abort has begun
+}
+
 }  // namespace
+
+Result<> abort_transaction(const std::string& bootstrap, const std::string& transactional_id) {
+  const auto fenced = fence(bootstrap, transactional_id);
+  return fenced
+             ? Result<>{}
+             : kafka::fail(kafka::ErrorCode::UnknownServerError,
+                           "cannot abort a dead program's transaction: " + fenced.error().message);
+}
 
 Result<> remove_group_members(const std::string& bootstrap) {
   const auto left = leave_all_groups(bootstrap);

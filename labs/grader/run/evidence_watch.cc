@@ -12,6 +12,7 @@
 #include <iterator>
 #include <ranges>
 
+#include "broker/evidence/crashes.h"
 #include "protocol/frame.h"
 
 namespace kraftlab {
@@ -151,7 +152,8 @@ std::vector<Fired> EvidenceWatch::take_fired() {
   for (; looked_at_ < entries_.size(); ++looked_at_) {
     const evidence::Entry& entry = entries_[looked_at_];
     if (entry.type == evidence::Type::Fault &&
-        std::ranges::find(taken_, entry.text) == taken_.end()) {
+        (kafka::is_rejection(entry.text) ||
+         std::ranges::find(taken_, entry.text) == taken_.end())) {
       taken_.push_back(entry.text);
       fired.push_back(with_sender(entry));
     }

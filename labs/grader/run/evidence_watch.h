@@ -39,7 +39,7 @@ class EvidenceWatch {
   // The whole history so far as one evidence file, head first.
   Result<std::string> read();
 
-  // The faults that fired since the last call, each of the plan once.
+  // The faults that fired since the last call, each of the plan once, and every rejection.
   std::vector<Fired> take_fired();
 
   // Waits until the evidence has a new closed connection, and no open one. Gives up after ten

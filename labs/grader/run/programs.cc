@@ -88,12 +88,14 @@ Result<> Programs::kill(size_t index) {
 }
 
 Result<> Programs::suspend(size_t member) {
+  members_[member].is_suspended = true;
   signal_all(members_[member], SIGSTOP);
   return note(members_[member], ProgramState::Is::Suspended);
 }
 
 Result<> Programs::resume(size_t member) {
   TRY(note(members_[member], ProgramState::Is::Resumed));  // before the requests that it then sends
+  members_[member].is_suspended = false;
   signal_all(members_[member], SIGCONT);
   return {};
 }

@@ -30,6 +30,7 @@ class Programs {
     std::chrono::steady_clock::time_point began;
     std::string marker;  // in the environment of all that it has started
     bool ended = false;
+    bool is_suspended = false;  // by the grader
   };
 
   Programs(const ProgramPlan& plan, const RunData& data);

@@ -241,9 +241,13 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
   if (database) {
     add_database(crew, *database, data, broker.bootstrap);
   }
-  crew.carry_out = [&](const Action& due) {
+  crew.carry_out = [&](const Action& due) -> Result<> {
     if (const auto* sql = std::get_if<action::RunSql>(&due); sql != nullptr && database) {
       return database->change(sql->statement);
+    }
+    if (const auto* abort = std::get_if<action::AbortTransaction>(&due)) {
+      TRY(add_deed(folder, due));
+      return abort_transaction(broker.bootstrap, abort->transactional_id);
     }
     const bool is_of_security =
         is_one_of<action::ChangePassword, action::Intrude, action::AppendList>(due);
@@ -281,6 +285,7 @@ Result<std::string> run_solution(const LabCode& lab, const RunPlan& plan) {
                  : !data.compose.empty() ? run_composed(plan, data, folder)
                                          : run_beside_broker(plan, lab, data, folder));
   end.client = name(client_in(plan.solution));
+  end.unchecked = unchecked_calls_in(plan.solution);
   TRY(finish_evidence(folder, end));
   fs::remove_all(folder / "data");  // the evidence is enough
   return id;

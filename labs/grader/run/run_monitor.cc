@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/evidence/crashes.h"
+#include "labs/local/os/words.h"
 
 namespace kraftlab {
 namespace {
@@ -56,6 +57,12 @@ size_t steps_of(const Model& model) {
          model.changes.size() + deeds.size();
 }
 
+// No client reports it.
+bool is_short_delay(const std::string& fault) {
+  const auto parts = arguments_in("delay {} after {} ms", fault);
+  return parts && number_in(parts->back(), 1, 999);
+}
+
 Message crash_line(const kafka::CrashNote& crash) {
   return crash.when == kafka::CrashNote::When::Before ? msg("planned crash before {}", crash.step)
                                                       : msg("planned crash after {}", crash.step);
@@ -67,7 +74,8 @@ bool RunMonitor::advances() const {
   return has_request_ && looked_ms_ - progress_ms_ < recent_ms;
 }
 
-std::vector<Message> RunMonitor::look(const Model& model, const Message& awaited, int64_t now_ms) {
+std::vector<Message> RunMonitor::look(const Model& model, const Message& awaited, int64_t now_ms,
+                                      bool is_computing) {
   if (const size_t steps = steps_of(model); steps != steps_) {
     steps_ = steps;
     progress_ms_ = now_ms;
@@ -80,7 +88,7 @@ std::vector<Message> RunMonitor::look(const Model& model, const Message& awaited
     if (has_request(model, at)) {
       has_request_ = true;
     } else if (is_awaited(model, at)) {
-      is_starting = true;
+      is_starting = is_starting || is_computing || now_ms < started_ms_[at] + start_up_ms_max;
       excused_until_ms = std::max(excused_until_ms, started_ms_[at] + start_up_ms_max);
     }
   }
@@ -93,6 +101,7 @@ std::vector<Message> RunMonitor::look(const Model& model, const Message& awaited
     const auto crash = kafka::crash_in(exchange.fault);
     const bool is_silent = exchange.fault.empty() || exchange.fault.starts_with("mark ") ||
                            exchange.fault.starts_with("move-clock ") ||
+                           is_short_delay(exchange.fault) ||
                            (crash && crash->when == kafka::CrashNote::When::Dropped);
     if (is_silent || !announced_.insert(exchange.fault).second) {
       continue;

@@ -17,11 +17,13 @@ class RunMonitor {
  public:
   explicit RunMonitor(int time_limit_s) : time_limit_s_(time_limit_s) {}
 
-  // The lines to show now. `now_ms` counts from the start of the first program.
-  std::vector<Message> look(const Model& model, const Message& awaited, int64_t now_ms);
+  // The lines to show now. `now_ms` counts from the start of the first program, without stalls.
+  // `is_computing` is that of stall_watch.h.
+  std::vector<Message> look(const Model& model, const Message& awaited, int64_t now_ms,
+                            bool is_computing = true);
 
   // Since a record was last written, delivered or committed, or the grader did something.
-  // 0 while a program that has just started may still be compiling.
+  // 0 while a program that has just started may still be compiling: for 30 s, and then while it computes.
   int64_t idle_ms() const { return idle_ms_; }
 
   // What the programs' starts took, each up to its first request: the time limit is so much later.

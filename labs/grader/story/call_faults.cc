@@ -26,6 +26,7 @@ constexpr auto fault_words = std::to_array<FaultWords>({
     {"delay", "answered late"},
     {"twice", "answered twice"},
     {"error", "rejected", Call::Tone::Ok, false},
+    {"reject", "rejected", Call::Tone::Ok, false},
     {"fail-write", "disk fails", Call::Tone::Ok, false},
     {"fail-sync", "disk fails", Call::Tone::Ok, false},
     {"slow-disk", "slow disk"},

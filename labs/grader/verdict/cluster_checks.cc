@@ -122,12 +122,7 @@ bool is_written(const Model& model, const SteppedTopic& wanted, const std::strin
 Finding check_no_surplus(const Model& model, const ExpectedTopic& wanted, const Message& expected,
                          const Message& advice) {
   ExpectedTopic with_retries = wanted;
-  for (const Record& record : model.output(wanted.topic)) {
-    if (record.acks != 0 && !record.is_acknowledged() &&
-        std::ranges::count(wanted.records, record.value, &ExpectedRecord::value) > 0) {
-      with_retries.records.push_back({record.value});
-    }
-  }
+  with_retries.times = Times::OnceConfirmed;
   return check_topic(model, with_retries, expected,
                      [&](const Difference&, Finding& finding) { finding.advice = advice; },
                      {Difference::Kind::Surplus, Difference::Kind::Repeated});
@@ -163,7 +158,8 @@ Finding check_steps(const Model& model, const SteppedTopic& wanted, const Messag
       return *failure;
     }
   }
-  return whole;
+  const Finding order = check_topic(model, all, expected, nullptr, {Difference::Kind::Misordered});
+  return order.outcome == Outcome::Fail ? order : whole;
 }
 
 Finding check_cluster_scope(const Model& model, Scope scope, std::string_view setting) {

@@ -46,7 +46,7 @@ bool is_written(const Model& model, const SteppedTopic& wanted, const std::strin
 Finding check_no_surplus(const Model& model, const ExpectedTopic& wanted, const Message& expected,
                          const Message& advice);
 
-// The closed outcome of the topic: each line is sent in its step, confirmed and kept, and no other.
+// The closed outcome of the topic: each line is sent in its step, confirmed and kept in order, and no other.
 Finding check_steps(const Model& model, const SteppedTopic& wanted, const Message& expected);
 
 // As check_scope(). A program may also change this one setting for all brokers.

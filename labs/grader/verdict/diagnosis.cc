@@ -25,6 +25,13 @@ bool carries(const Record& record, const ExpectedTopic& wanted, const ExpectedRe
          wanted.compared(record.value) == wanted.compared(expected.value);
 }
 
+// Whether that name is a misspelling of one of the lab's other topics.
+bool is_meant_for_other(const Model& model, const std::string& name, std::string_view topic) {
+  return std::ranges::any_of(model.run.topics, [&](const TopicPlan& other) {
+    return other.name != topic && is_similar(name, other.name);
+  });
+}
+
 // A name that the broker refused, however little it resembles the right one.
 Message refused_name(const Model& model, std::string_view topic) {
   if (!model.sent(topic).empty()) {
@@ -32,7 +39,8 @@ Message refused_name(const Model& model, std::string_view topic) {
   }
   for (const TopicLookup& lookup : model.lookups) {
     if (lookup.by_program() && lookup.error > 0 && lookup.topic != topic &&
-        model.topic(lookup.topic) == nullptr && !is_planned_topic(model, lookup.topic)) {
+        model.topic(lookup.topic) == nullptr && !is_planned_topic(model, lookup.topic) &&
+        !is_meant_for_other(model, lookup.topic, topic)) {
       return msg("frame {} names the topic {}, and the broker answered {}", lookup.frame,
                  shown(lookup.topic), kafka::name(static_cast<kafka::ErrorCode>(lookup.error)));
     }
@@ -116,6 +124,25 @@ Message misspelling_of(const Model& model, std::string_view topic) {
   return created.empty() ? first_in(model.lookups) : created;
 }
 
+bool diagnose_rejection(const Model& model, const Fact& request, Finding& finding) {
+  if (!request.is_rejected) {
+    return false;
+  }
+  const auto key = static_cast<kafka::ApiKey>(model.exchanges.at(request.frame - 1).header.api_key);
+  finding.fault = model.fault_line(request.frame);
+  finding.advice =
+      key == kafka::ApiKey::Produce
+          ? msg("wait for the broker's answer to each record, and check it: {}. After an error, "
+                "send the record again or end the program",
+                terms::delivery_report)
+          : msg("check the result of each commit. After an error, commit again or end the program");
+  if (const std::string api(kafka::name(key)); model.end && model.end->unchecked.contains(api)) {
+    finding.advice = msg("{}. This line ignores the error, as earlier starters did: {}",
+                         finding.advice, told(model.end->unchecked.at(api)));
+  }
+  return true;
+}
+
 bool diagnose_common(const Model& model, const ExpectedTopic& wanted, const Difference& difference,
                      Finding& finding) {
   if (difference.kind == Difference::Kind::Surplus) {
@@ -130,9 +157,20 @@ bool diagnose_common(const Model& model, const ExpectedTopic& wanted, const Diff
     }
     return !unseen.empty();
   }
-  return difference.kind == Difference::Kind::Missing &&
-         diagnose_wrong_topic(model, wanted.topic,
-                              other_destination(model, wanted, wanted.records[difference.index]),
+  if (difference.kind != Difference::Kind::Missing) {
+    return false;
+  }
+  const ExpectedRecord& missing = wanted.records[difference.index];
+  for (const Record& record : model.records | std::views::reverse) {
+    if (record.topic == wanted.topic && carries(record, wanted, missing)) {
+      if (record.acks != 0 && record.transactional_id.empty() &&
+          diagnose_rejection(model, record, finding)) {
+        return true;
+      }
+      break;
+    }
+  }
+  return diagnose_wrong_topic(model, wanted.topic, other_destination(model, wanted, missing),
                               finding);
 }
 

@@ -14,7 +14,10 @@ Message fate_line(const Model& model, const ExpectedTopic& wanted, const Expecte
 // "frame 7 names the topic "citys", not cities". Else empty.
 Message misspelling_of(const Model& model, std::string_view topic);
 
-// Another topic, or white space around a value. False: neither.
+// The program went on after this Produce or commit as if it had succeeded. False: it was not rejected.
+bool diagnose_rejection(const Model& model, const Fact& request, Finding& finding);
+
+// Another topic, white space around a value, or an ignored rejection. False: none of them.
 bool diagnose_common(const Model& model, const ExpectedTopic& wanted, const Difference& difference,
                      Finding& finding);
 

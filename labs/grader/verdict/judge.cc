@@ -55,16 +55,26 @@ void note_cut_request(const History& history, Verdict& verdict) {
   }
 }
 
-// What is missing might have come a moment later.
-void note_slow_run(const History& history, Verdict& verdict) {
-  if (verdict.outcome == Outcome::Fail && history.end->was_advancing) {
-    verdict.outcome = Outcome::Inconclusive;
+// What is missing might have come a moment later, and what is late may be late because of the machine.
+void note_slow_run(const RunEnd& end, Verdict& verdict) {
+  if (verdict.outcome != Outcome::Fail) {
+    return;
+  }
+  if (end.stalled_ms > 0 && (end.timed_out || find_rule(verdict.decisive()->rule)->is_timed)) {
+    verdict.trouble =
+        msg("the program could not run for {} of {} ms, because it was suspended or this machine "
+            "is too busy. So the run cannot show whether it keeps the lab's times",
+            end.stalled_ms, end.duration_ms);
+  } else if (end.was_advancing) {
     verdict.trouble =
         msg("the program was still making progress at the time limit. Either this machine is too "
             "busy, or the program waits longer than it must");
-    verdict.is_of_time = true;
-    verdict.findings.clear();
+  } else {
+    return;
   }
+  verdict.outcome = Outcome::Inconclusive;
+  verdict.is_of_time = true;
+  verdict.findings.clear();
 }
 
 // A program that the machine could not start has broken no rule.
@@ -124,7 +134,9 @@ struct OddEnd {
 OddEnd odd_end(const History& history) {
   const bool stopped_by_us = history.run.together || !history.run.nodes.empty();
   for (const Start& start : history.end->starts) {
-    if (find_program(history, start.act + 1, ProgramState::Is::Suspended) != nullptr ||
+    const bool was_suspended =
+        find_program(history, start.act + 1, ProgramState::Is::Suspended) != nullptr;
+    if ((was_suspended && stopped_by_us) || start.restarted ||
         history.run.expects_errors_of(start.act)) {
       continue;  // a rule says how it should end
     }
@@ -205,7 +217,7 @@ Verdict judge(const History& history, std::string run_id) {
     verdict.program = odd.text;
     verdict.crashed = odd.is_crash;
     note_unfired_fault(history, verdict);
-    note_slow_run(history, verdict);
+    note_slow_run(*history.end, verdict);
     note_cut_request(history, verdict);
     note_failed_start(history, verdict);
   }

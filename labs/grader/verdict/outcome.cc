@@ -45,6 +45,10 @@ Message difference_line(const Model& model, const ExpectedTopic& wanted, const D
                   fate_line(model, wanted, missing));
 }
 
+bool is_unconfirmed(const Record& record) {
+  return record.acks != 0 && !record.is_acknowledged();
+}
+
 bool is_listed(const auto& list, const auto& item) {
   return std::ranges::find(list, item) != list.end();
 }
@@ -97,6 +101,9 @@ std::vector<Difference> differences(const Model& model, const ExpectedTopic& exp
         add({Kind::Misordered, *unmatched, record, *matches[last]});
       }
       last = std::max(last, *unmatched);
+    } else if (expected.times == Times::OnceConfirmed &&
+               (is_unconfirmed(record) || is_unconfirmed(*matches[equal.back()]))) {
+      matches[equal.back()] = is_unconfirmed(record) ? matches[equal.back()] : &record;
     } else if (expected.times != Times::AtLeastOnce) {
       add({Kind::Repeated, equal.back(), record, *matches[equal.back()]});
     }
@@ -139,6 +146,11 @@ Finding check_topic(const Model& model, const ExpectedTopic& wanted, Message exp
             ? FoundRecord{.value = wanted.records[one.index].value.value_or(""),
                           .topic = wanted.topic}
             : as_found(one.record));
+  }
+  if (first.kind == Kind::Misordered) {
+    finding.advice =
+        msg("send the records one after the other, and leave retries to an idempotent producer. "
+            "A record that your program sends again comes behind later ones");
   }
   if (!diagnose_common(model, wanted, first, finding) && diagnose != nullptr) {
     diagnose(first, finding);

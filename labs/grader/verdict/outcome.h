@@ -20,7 +20,8 @@ struct ExpectedRecord {
 
 std::vector<ExpectedRecord> with_values(const std::vector<std::string>& values);
 
-enum class Times : uint8_t { ExactlyOnce, AtLeastOnce, AtMostOnce };
+// OnceConfirmed: once, but for copies that the broker stored and did not confirm.
+enum class Times : uint8_t { ExactlyOnce, OnceConfirmed, AtLeastOnce, AtMostOnce };
 enum class Ordering : uint8_t { Any, ByKey, AsListed };  // in a partition; a repeat has no order
 
 // All that the programs commit to a topic. A record may be listed several times.
@@ -28,7 +29,7 @@ struct ExpectedTopic {
   std::string topic;
   std::vector<ExpectedRecord> records;
   Times times = Times::ExactlyOnce;
-  Ordering ordering = Ordering::Any;
+  Ordering ordering = Ordering::ByKey;                            // a lab that allows more says so
   std::string (*normalized)(const std::string& value) = nullptr;  // if spellings may differ
   std::vector<std::string> also_in = {};  // a program's own topics that rightly have these records
 

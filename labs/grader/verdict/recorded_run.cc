@@ -79,7 +79,7 @@ Origin origin_of(const History& history) {
   RunData made = lab->make_data(history.run.seed);
   const int recorded = lab_version_of(history);
   if (recorded < made.lab_version && lab->make_earlier_data != nullptr) {
-    made = lab->make_earlier_data(history.run.seed);
+    made = lab->make_earlier_data(history.run.seed, recorded);
   }
   const int judged = made.lab_version;
   made.engine = history.run.engine;

@@ -24,6 +24,7 @@ struct Rule {
   std::string_view sentence;                 // msgid("each city is in the topic once")
   std::string_view explanation;              // msgid(): why it matters, and where to read on
   Finding (*check)(const Model& model);      // fills outcome, expected, saw, advice
+  bool is_timed = false;                     // a right program that stalls may fail it
 };
 
 // Files that are not text: a path below LAB_DATA, and the bytes.
@@ -42,8 +43,8 @@ struct LabCode {
   // 0: only the time limit ends it.
   int idle_limit_s = 0;
 
-  // The data of the lab's version before today's, if the rules can still judge its runs.
-  RunData (*make_earlier_data)(uint64_t seed) = nullptr;
+  // The data of an earlier version of the lab, or else of the oldest whose runs the rules can judge.
+  RunData (*make_earlier_data)(uint64_t seed, int version) = nullptr;
 
   // Of a lab whose program is the broker: it starts the program and its clients, and records them.
   Result<RunEnd> (*run)(const RunPlan& plan, const RunData& data,

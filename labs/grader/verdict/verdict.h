@@ -59,7 +59,7 @@ struct Verdict {
   bool is_of_other_task = false;  // than this version of the lab has, so no rule was asked
   std::string recorded_outcome;   // the outcome that the run got when it was graded, if known
   bool is_of_machine = false;     // `trouble` says what the machine lacks to start the program
-  bool is_of_time = false;        // the time limit ended a run that advanced
+  bool is_of_time = false;        // the run was too slow to be judged
 
   // The first finding that decides the outcome; nullptr when everything passed.
   const Finding* decisive() const;

@@ -225,7 +225,14 @@ void Process::signal_group(int signal) const {
 }
 
 void signal_all_with(const std::string& variable, int signal) {
+  for (const pid_t pid : processes_with(variable)) {
+    kill(pid, signal);
+  }
+}
+
+std::vector<pid_t> processes_with(const std::string& variable) {
   namespace fs = std::filesystem;
+  std::vector<pid_t> found;
   const std::string wanted =
       '\0' + (variable.ends_with('*') ? variable.substr(0, variable.size() - 1) : variable + '\0');
   std::error_code error;  // a process may end while we look
@@ -234,9 +241,10 @@ void signal_all_with(const std::string& variable, int signal) {
     const pid_t pid = std::atoi(entry->path().filename().c_str());
     if (pid > 0 && pid != getpid() &&
         ('\0' + read_file(entry->path() / "environ")).contains(wanted)) {
-      kill(pid, signal);
+      found.push_back(pid);
     }
   }
+  return found;
 }
 
 bool wait_for_text(const std::filesystem::path& file, std::string_view wanted, Process& writer,

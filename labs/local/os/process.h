@@ -38,7 +38,7 @@ struct Command {
   bool (*drops)(std::string_view name) = nullptr;  // which of our variables it does not inherit
 };
 
-constexpr std::array ending_signals = {SIGINT, SIGTERM, SIGHUP};
+inline constexpr std::array ending_signals = {SIGINT, SIGTERM, SIGHUP};
 
 // Keeps those signals pending while it lives: from a fork until their handler knows the child.
 class HeldEndings {
@@ -86,6 +86,7 @@ class Process {
 // Signals whatever has this in its environment, such as "LAB_START=4711-1": what a program left
 // behind in a session of its own, where no signal to its group comes. A last * stands for any rest.
 void signal_all_with(const std::string& variable, int signal);
+std::vector<pid_t> processes_with(const std::string& variable);
 
 // Waits until a file that `writer` fills has the text; false when the writer ends or time is up
 // before that.

@@ -128,6 +128,15 @@ TEST_F(ClosedOutcome, OneProgramsRequestDoesNotEndTheStartOfAnother) {
   EXPECT_EQ(monitor.idle_ms(), 60'000);
 }
 
+TEST_F(ClosedOutcome, AProgramThatNeitherAsksNorComputesIsIdleAfterItsGrace) {
+  RunMonitor monitor(300);
+  program(1, ProgramState::Is::Started);
+  for (const int64_t now_ms : {0, 29'000, 31'000}) {
+    monitor.look(model_of(history_), {}, now_ms, false);
+    EXPECT_EQ(monitor.idle_ms(), now_ms > 30'000 ? now_ms : 0);
+  }
+}
+
 TEST(HelpForAClient, OnlyTermsAreSpelledAnew) {
   Message advice = msg("set {} to {}", terms::group_id, "group.id");
   advice.spell_for(Client::Aiokafka);

@@ -1,0 +1,71 @@
+#include "labs/grader/verdict/effects.h"
+
+#include <algorithm>
+#include <map>
+#include <ranges>
+#include <utility>
+#include <vector>
+
+#include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/diagnosis.h"
+#include "labs/grader/verdict/terms.h"
+
+namespace kraftlab {
+namespace {
+
+Finding too_early(const Model& model, const Commit& commit, const Effect& effect,
+                  const std::vector<const Record*>& attempts) {
+  Finding finding = fail_with(
+      {.expected = msg("an offset is committed after the broker has confirmed its record in {}",
+                       effect.topic),
+       .saw = msg("frame {}: the commit of offset {} came before the broker had confirmed {}",
+                  commit.frame, commit.offset, shown(effect.value.value_or(""))),
+       .advice = msg("a crash at this moment loses the record. Set {}. Write, wait with {}, and "
+                     "then commit",
+                     terms::no_auto_commit, terms::flush)},
+      true);
+  for (const Record* attempt : attempts) {
+    if (attempt->acks == 0) {
+      finding.advice = msg("with acks=0, the broker confirms nothing. Set {}", terms::acks_all);
+    } else if (attempt->incarnation == commit.incarnation) {
+      diagnose_rejection(model, *attempt, finding);
+    }
+  }
+  return finding;
+}
+
+}  // namespace
+
+std::optional<Finding> early_commit(const Model& model, std::string_view source,
+                                    const EffectOf& effect_of) {
+  std::map<std::pair<std::string, std::optional<std::string>>, std::vector<const Record*>> written;
+  for (const Record& record : model.records | std::views::filter(&Fact::by_program)) {
+    written[{record.topic, record.value}].push_back(&record);
+  }
+  const std::vector<Record> inputs = model.log(source);
+  std::map<int32_t, int64_t> judged;  // by partition: the offsets below this
+  for (const Commit& commit : model.commits_for(source)) {
+    if (!commit.transactional_id.empty() && commit.effective == 0) {
+      continue;
+    }
+    const int64_t first = judged[commit.partition];
+    judged[commit.partition] = std::max(first, commit.offset);
+    const auto is_in_time = [&](const Record* write) {
+      return write->is_committed() && write->acks != 0 && is_done_before(model, *write, commit);
+    };
+    for (const Record& input : inputs) {
+      if (input.partition != commit.partition || input.offset < first ||
+          input.offset >= commit.offset) {
+        continue;
+      }
+      const Effect effect = effect_of(input);
+      const auto& attempts = written[{effect.topic, effect.value}];
+      if (std::ranges::none_of(attempts, is_in_time)) {
+        return too_early(model, commit, effect, attempts);
+      }
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace kraftlab
