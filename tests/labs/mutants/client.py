@@ -1,0 +1,195 @@
+"""General mistakes, as a wrapper around confluent-kafka. A copy of this file stands beside a lab's reference,
+which calls apply() before anything else."""
+
+import contextlib
+import random
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import confluent_kafka
+from confluent_kafka import AcknowledgeType, Consumer, KafkaException, Producer, ShareConsumer
+
+CATALOGUE = {}  # name: (a pattern that a program's source must have, the classes that it replaces)
+
+
+def mutant(name, pattern):
+    def register(replacement):
+        CATALOGUE.setdefault(name, (pattern, []))[1].append(replacement)
+        return replacement
+
+    return register
+
+
+def apply(name):
+    for replacement in CATALOGUE[name][1]:
+        original = next(base for base in (Producer, Consumer, ShareConsumer) if issubclass(replacement, base))
+        setattr(confluent_kafka, original.__name__, replacement)
+
+
+def with_settings(base, changes):
+    class Changed(base):
+        def __init__(self, settings):
+            super().__init__(settings | changes)
+
+    return Changed
+
+
+mutant("acks_0", r"Producer\(")(with_settings(Producer, {"acks": 0, "enable.idempotence": False}))
+mutant("acks_1", r'"acks"|idempotence')(with_settings(Producer, {"acks": 1, "enable.idempotence": False}))
+mutant("idempotence_off", "idempotence")(with_settings(Producer, {"enable.idempotence": False}))
+mutant("read_uncommitted", r"\bConsumer\(")(with_settings(Consumer, {"isolation.level": "read_uncommitted"}))
+
+
+class Reporting(Producer):
+    """Each delivery report goes through report()."""
+
+    def __init__(self, settings):
+        self.usual = settings.get("on_delivery", lambda *_: None)
+        super().__init__(settings)
+
+    def produce(self, *arguments, on_delivery=None, **named):
+        super().produce(*arguments, on_delivery=lambda *told: self.report(on_delivery or self.usual, *told), **named)
+
+
+@mutant("ignore_delivery_errors", r"Producer\(")
+class Deaf(Reporting):
+    def report(self, callback, _error, message):
+        callback(None, message)
+
+
+@mutant("send_again_from_the_start", r"Producer\(")
+class Repeating(Reporting):
+    """After an error of any kind, once."""
+
+    def __init__(self, settings):
+        self.sent, self.has_repeated = [], False
+        told = settings.get("error_cb", lambda _: None)
+        super().__init__(settings | {"error_cb": lambda error: (self.repeat(), told(error))})
+
+    def produce(self, *arguments, **named):
+        self.sent.append((arguments, named))
+        super().produce(*arguments, **named)
+
+    def report(self, callback, error, message):
+        if not (error and self.repeat()):
+            callback(error, message)
+
+    def repeat(self):
+        if self.has_repeated or not self.sent:
+            return False
+        self.has_repeated = True
+        for arguments, named in self.sent:
+            super().produce(*arguments, **named)
+        return True
+
+
+@mutant("short_waits", r"\.flush\(")
+class Impatient(Producer):
+    def flush(self, *_):
+        super().flush(0.5)
+        return 0
+
+
+@mutant("sleep_for_a_wait", r"\.flush\(")
+class Sleeping(Producer):
+    def flush(self, *_):
+        time.sleep(0.05)
+        self.poll(0)
+        return 0
+
+
+@mutant("several_threads", r"Producer\(")
+class Threaded(Producer):
+    def __init__(self, settings):
+        super().__init__(settings)
+        self.pool, self.jobs = ThreadPoolExecutor(4), []
+
+    def produce(self, *arguments, **named):
+        def send():
+            time.sleep(random.random() / 50)
+            Producer.produce(self, *arguments, **named)
+
+        self.jobs.append(self.pool.submit(send))
+
+    def flush(self, *timeout):
+        while self.jobs:
+            self.jobs.pop().result()
+        return super().flush(*timeout)
+
+    def commit_transaction(self):
+        self.flush()
+        super().commit_transaction()
+
+
+def swallowing(base, *methods):
+    def guarded(method):
+        def call(*arguments, **named):
+            with contextlib.suppress(KafkaException, SystemError):  # SystemError: a second report has raised
+                return method(*arguments, **named)
+            return 0
+
+        return call
+
+    return type("Swallowing", (base,), {name: guarded(getattr(base, name)) for name in methods})
+
+
+TRANSACTION = ("begin_transaction", "send_offsets_to_transaction", "commit_transaction")
+mutant("swallow_exceptions", r"Producer\(")(swallowing(Producer, "produce", "poll", "flush", *TRANSACTION))
+mutant("swallow_exceptions", "")(swallowing(Consumer, "commit"))
+
+
+@mutant("skip_after_an_abort", "transactional.id")
+class Skipping(swallowing(Producer, "produce", "send_offsets_to_transaction")):
+    def commit_transaction(self):
+        try:
+            super().commit_transaction()
+        except KafkaException:
+            self.abort_transaction()
+
+
+@mutant("commit_first", r"\.commit\(|\.acknowledge\(")
+class CommittingFirst(Consumer):
+    def __init__(self, settings):
+        self.is_subscribed = False
+        super().__init__(settings)
+
+    def subscribe(self, *arguments, **named):
+        self.is_subscribed = True
+        super().subscribe(*arguments, **named)
+
+    def consume(self, *arguments, **named):
+        messages = super().consume(*arguments, **named)
+        if self.is_subscribed and messages and not messages[-1].error():
+            super().commit(message=messages[-1], asynchronous=False)
+        return messages
+
+    def poll(self, timeout):
+        return next(iter(self.consume(1, timeout)), None)
+
+
+@mutant("commit_first", "")
+class AcceptingFirst(ShareConsumer):
+    def poll(self, timeout):
+        messages = super().poll(timeout)
+        for message in messages:
+            super().acknowledge(message, AcknowledgeType.ACCEPT)
+        self.commit_sync()
+        return messages
+
+    def acknowledge(self, *_):
+        pass
+
+
+@mutant("commit_asynchronously", r"\.commit\(")
+class Asynchronous(Consumer):
+    def commit(self, **named):
+        super().commit(**named | {"asynchronous": True})
+
+
+@mutant("auto_commit", r"\.commit\(|send_offsets")
+class Automatic(Consumer):
+    def __init__(self, settings):
+        super().__init__(settings | {"enable.auto.commit": settings["group.id"] != "unused"})
+
+    def commit(self, **_):
+        pass

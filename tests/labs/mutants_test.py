@@ -1,0 +1,67 @@
+"""Each lab's reference with one general mistake must fail, unless mutants/harmless.toml says why it need not."""
+
+import itertools
+import re
+import tomllib
+from pathlib import Path
+
+import mutants
+import pytest
+
+from support.grading import LABS, grade, skip_without
+
+LISTED = tomllib.loads((Path(__file__).parent / "mutants/harmless.toml").read_text())["harmless"]
+HARMLESS = {pair for one in LISTED for pair in itertools.product(one["labs"], one["mutants"])}
+IN_CI = {
+    ("02", "commit_first"),
+    ("07", "short_waits"),
+    ("10", "auto_commit"),
+    ("11", "short_waits"),
+    ("11", "swallow_exceptions"),
+    ("13", "several_threads"),
+    ("16", "ignore_delivery_errors"),
+    ("19", "ignore_delivery_errors"),
+    ("21", "sleep_for_a_wait"),
+    ("18", "frames above 64 KiB close"),
+    ("18", "a batch that does not fit is skipped"),
+    ("18", "the offset 0 counts as none"),
+    ("18", "all groups are one"),
+}
+CLIENTS = [(folder, lab, name) for folder, lab in LABS for name in mutants.client_mutants(folder)]
+BROKERS = [(folder, lab, name) for folder, lab in LABS if lab["id"] == "18" for name in mutants.broker.SWITCHES]
+
+
+def cases(everything):
+    for folder, lab, name in everything:
+        if (lab["id"], name) not in HARMLESS:
+            marks = [] if (lab["id"], name) in IN_CI else [pytest.mark.long]
+            yield pytest.param(folder, lab, name, id=f"{lab['id']}-{name}", marks=marks)
+
+
+def failed_rule(tmp_path, lab, program):
+    skip_without(lab.get("needs", ""))
+    _, verdict = grade(tmp_path, lab["id"], program)
+    assert verdict["outcome"] == "FAIL", verdict
+    output = (tmp_path / "runs" / verdict["run"] / "program.log").read_text(errors="replace")
+    assert not re.search("(Name|Attribute|Syntax|Import)Error", output), f"the mutant itself is broken: {output}"
+    return next(finding["rule"] for finding in verdict["findings"] if finding["outcome"] == "FAIL")
+
+
+@pytest.mark.parametrize(("folder", "lab", "name"), list(cases(CLIENTS)))
+def test_a_client_with_a_general_mistake_fails(folder, lab, name, tmp_path):
+    assert failed_rule(tmp_path, lab, mutants.make_client_mutant(folder, name, tmp_path / "program"))
+
+
+@pytest.mark.parametrize(("folder", "lab", "name"), list(cases(BROKERS)))
+def test_a_broker_fails_the_stage_whose_text_it_breaks(folder, lab, name, tmp_path):
+    stage = mutants.broker.SWITCHES[name][0]
+    assert failed_rule(tmp_path, lab, mutants.make_broker_mutant(folder, name, tmp_path / "program")) == f"18.{stage}"
+
+
+def test_the_lists_name_only_mutants_that_exist(tmp_path):
+    existing = {(lab["id"], name) for _, lab, name in CLIENTS + BROKERS}
+    assert HARMLESS | IN_CI <= existing and not HARMLESS & IN_CI
+    for number, (folder, _, name) in enumerate(BROKERS):
+        compile(
+            (mutants.make_broker_mutant(folder, name, tmp_path / str(number)) / "main.py").read_text(), name, "exec"
+        )
