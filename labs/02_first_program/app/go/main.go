@@ -11,11 +11,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-func newClient(options ...kgo.Opt) *kgo.Client {
-	client, err := kgo.NewClient(append(options, kgo.SeedBrokers(os.Getenv("BOOTSTRAP")))...)
+func check(err error) {
 	if err != nil {
 		log.Fatal(err)
 	}
+}
+
+func newClient(options ...kgo.Opt) *kgo.Client {
+	client, err := kgo.NewClient(append(options, kgo.SeedBrokers(os.Getenv("BOOTSTRAP")))...)
+	check(err)
 	return client
 }
 
@@ -23,9 +27,7 @@ func sendOrders(ctx context.Context) {
 	client := newClient()
 	defer client.Close()
 	file, err := os.Open(os.Getenv("LAB_DATA") + "/orders.txt")
-	if err != nil {
-		log.Fatal(err)
-	}
+	check(err)
 	defer file.Close()
 	for lines := bufio.NewScanner(file); lines.Scan(); {
 		// TODO: client.Produce(ctx, &kgo.Record{Topic: "orders", Value: ...}, func(_ *kgo.Record, err error) { check(err) })
