@@ -36,6 +36,22 @@ bool waits_for_its_answer(const Model& model) {
   return delayed != nullptr && model.requests.back().arrived_us > delayed->time_us + offsets_us_max;
 }
 
+// Only its timeout would end it: its program has died, or has gone on with a new producer, as
+// Spring Kafka does after a failed commit.
+bool is_abandoned(const Model& model, const Transaction& open) {
+  const Fact& began = open.began;
+  if (open.end != Transaction::End::Open || began.incarnation < 0) {
+    return false;
+  }
+  if (model.incarnations.at(static_cast<size_t>(began.incarnation)).ended_us != INT64_MAX) {
+    return successor_with_new_id(model, open) != nullptr;
+  }
+  return std::ranges::any_of(model.producer_inits, [&](const ProducerInit& init) {
+    return init.incarnation == began.incarnation && init.frame > began.frame &&
+           init.transactional_id != open.transactional_id;
+  });
+}
+
 }  // namespace
 
 RunData data_of(uint64_t seed, int version) {
@@ -103,9 +119,9 @@ bool has_new_ids(const Model& model) {
 std::vector<Action> cue(const Model& model) {
   std::vector<Action> deeds = {action::StartProgram{3}};  // the other worker
   for (const Transaction& open : model.transactions) {
-    if (open.end == Transaction::End::Open && successor_with_new_id(model, open) != nullptr &&
-        model.incarnations.at(static_cast<size_t>(open.began.incarnation)).ended_us != INT64_MAX) {
-      deeds.emplace_back(action::AbortTransaction{open.transactional_id});
+    if (is_abandoned(model, open)) {
+      deeds.emplace_back(action::AbortTransaction{static_cast<int>(open.began.frame.number),
+                                                  open.transactional_id});
     }
   }
   if (waits_for_its_answer(model)) {

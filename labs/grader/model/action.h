@@ -52,8 +52,9 @@ struct CrashProgram {  // it is killed, and started again
   std::string why;  // tells one crash from another
 };
 
-struct AbortTransaction {  // of a dead program, as its timeout would
-  static constexpr const char* format = "abort the open transaction of {}";
+struct AbortTransaction {  // that its program has abandoned, as its timeout would
+  static constexpr const char* format = "abort the transaction of frame {}: {}";
+  int frame = 0;  // in which it began
   std::string transactional_id;
 };
 

@@ -52,10 +52,9 @@ kafka::ToolResult<> fence(const std::string& bootstrap, const std::string& trans
 
 Result<> abort_transaction(const std::string& bootstrap, const std::string& transactional_id) {
   const auto fenced = fence(bootstrap, transactional_id);
-  return fenced
-             ? Result<>{}
-             : kafka::fail(kafka::ErrorCode::UnknownServerError,
-                           "cannot abort a dead program's transaction: " + fenced.error().message);
+  return fenced ? Result<>{}
+                : kafka::fail(kafka::ErrorCode::UnknownServerError,
+                              "cannot abort an abandoned transaction: " + fenced.error().message);
 }
 
 Result<> remove_group_members(const std::string& bootstrap) {

@@ -99,11 +99,23 @@ TEST_F(ExactlyOnceLab, TheGradersOrdersAreItsOwnAlsoIfItsProcessWasNotFoundAtFir
   EXPECT_TRUE(model_of(history_).log("orders").back().by_program()) << "it only has the client id";
 }
 
-TEST_F(ExactlyOnceLab, AnIdForEachStartIsRefused) {
+TEST_F(ExactlyOnceLab, AnIdForEachStartFailsOnlyIfTheReplacedWorkerCommits) {
+  constexpr int32_t successor = 702;
+  program(1, ProgramState::Is::Started);
   start("invoice-17");
-  start("mail-18");
-  EXPECT_EQ(found_by("12.3").outcome, Outcome::Pass);
+  history_.exchanges.back().connection = 17;
+  send("invoice-17", "invoices", "x");
+  history_.exchanges.back().connection = 17;
+  program(1, ProgramState::Is::Suspended);
+  program(2, ProgramState::Is::Started);
+  std::get<ProgramState>(history_.events.back().state).process = successor;
   start("invoice-190");
+  history_.exchanges.back().connection = 190;
+  history_.exchanges.back().process = {successor, successor};
+  program(1, ProgramState::Is::Resumed);
+  EXPECT_EQ(found_by("12.3").outcome, Outcome::Pass);
+  end("invoice-17", true);
+  history_.exchanges.back().connection = 17;
   EXPECT_EQ(found_by("12.3").outcome, Outcome::Fail);
 }
 
