@@ -12,7 +12,7 @@ namespace kraftlab {
 // protocol stay: their session timeout is a property of the broker.
 Result<> remove_group_members(const std::string& bootstrap);
 
-// Readers wait for a dead program's transaction, too: 60 s with a client's defaults, unless its
+// Readers wait for an abandoned transaction, too: 60 s with a client's defaults, unless its
 // successor has the same transactional id. This aborts it as such a successor does.
 Result<> abort_transaction(const std::string& bootstrap, const std::string& transactional_id);
 
