@@ -1,24 +1,19 @@
 #include "labs/grader/run/crew.h"
 
 #include <poll.h>
-#include <signal.h>
 
 #include <algorithm>
-#include <climits>
 #include <map>
-#include <optional>
 #include <set>
-#include <thread>
 #include <utility>
 
-#include "broker/evidence/crashes.h"
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/run/evidence_watch.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/run_monitor.h"
 #include "labs/grader/run/stall_watch.h"
+#include "labs/grader/run/supervisor.h"
 #include "labs/grader/verdict/rule.h"
-#include "labs/local/os/words.h"
 
 namespace kraftlab {
 namespace {
@@ -32,13 +27,6 @@ constexpr seconds first_cue_max{3};  // so long may pass without a program befor
 constexpr seconds cue_max{10};       // and before the next
 constexpr milliseconds pass_margin{200};
 constexpr milliseconds own_end_max{2000};
-
-// The act, from 0, that a fault "mark ... then start N" starts.
-std::optional<size_t> act_started_by(const std::string& fault) {
-  const auto parts = arguments_in("mark {} then start {}", fault);
-  const auto number = parts ? number_in(parts->back(), 1, INT_MAX) : std::nullopt;
-  return number ? std::optional(static_cast<size_t>(*number - 1)) : std::nullopt;
-}
 
 // When the last session ends of the members that were killed and stay dead; 0: there is none.
 int64_t dead_sessions_end_us(const Model& model) {
@@ -95,155 +83,19 @@ class Crew {
 
  private:
   using Member = Programs::Member;
-  using Members = std::vector<size_t>;
 
   Deadline deadline() const {
     return began_ + seconds(plan_.program.time_limit_s) +
            milliseconds(monitor_.start_up_ms() + stalls_.stalled_ms());
   }
 
-  Members running(const std::function<bool(const Member&)>& is_meant) const {
-    Members found;
-    for (size_t i = 0; i < programs_.members().size(); ++i) {
-      if (!programs_.members()[i].ended && is_meant(programs_.members()[i])) {
-        found.push_back(i);
-      }
-    }
-    return found;
-  }
-
-  Members running_program(int program) const {
-    return running([&](const Member& one) { return one.start.act + 1 == program; });
-  }
-
-  Members running_with(const std::string& variable) const {
-    return running([&](const Member& one) {
-      return plan_.in_turn || variable.empty() || programs_.has_variable(one, variable);
-    });
-  }
-
-  Result<> each_of(const Members& members, Result<> (Programs::*action)(size_t)) {
-    for (const size_t member : members) {
-      TRY((programs_.*action)(member));
-    }
-    return {};
-  }
-
-  Result<> crash(const Members& members) {
-    TRY(each_of(members, &Programs::kill));
-    for (const size_t member : members) {
-      TRY(restart(member));
-    }
-    return {};
-  }
-
-  Result<> restart(size_t member) {
-    const auto act = static_cast<size_t>(programs_.members()[member].start.act);
-    if (plan_.before_restart != nullptr) {
-      TRY(plan_.before_restart(act));
-    }
-    return programs_.start(act);
-  }
-
   // The faults are read after the ends are noted, so the rejection of an ended program is known.
   Result<> supervise() {
     TRY(programs_.any_runs());
     for (const Fired& fired : watch_.take_fired()) {
-      TRY(obey(fired));
+      TRY(supervisor_.obey(fired));
     }
-    for (size_t i = 0; why_over_ == nullptr && i < programs_.members().size(); ++i) {
-      const Member& one = programs_.members()[i];
-      const bool is_done = plan_.in_turn && one.start.exit_code == 0;
-      if (one.ended && !one.start.killed && !is_done && rejected_.erase(i) > 0) {
-        announce(msg("the program ended after that error, and starts again"));
-        restarted_.insert(i);
-        signal_all_with(one.marker, SIGKILL);
-        TRY(restart(i));
-      }
-    }
-    return {};
-  }
-
-  // The program that sent the request, even if it has ended. If that is not known, all running ones
-  // that the plan names.
-  Result<Members> senders_of(const Fired& fired) const {
-    const auto& all = programs_.members();
-    const auto sender = std::ranges::find(all, fired.process_group,
-                                          [](const Member& one) { return one.process.pid(); });
-    if (sender != all.end()) {
-      return Members{static_cast<size_t>(sender - all.begin())};
-    }
-    const auto planned =
-        TRY(kafka::FaultPlan::parse(fired.fault.substr(0, fired.fault.find(": "))));
-    const Members named = running_with("CLIENT_ID=" + fired.client_id);
-    return named.empty() ? running_with(planned.faults().at(0).programs) : named;
-  }
-
-  Result<> crash_at(const Fired& fired, const kafka::CrashNote& note) {
-    if (note.when == kafka::CrashNote::When::Before) {
-      std::this_thread::sleep_for(plan_.run_ahead);
-    }
-    Members senders = TRY(senders_of(fired));
-    std::erase_if(senders, [&](size_t member) { return programs_.members()[member].ended; });
-    return crash(senders);
-  }
-
-  Result<> obey(const Fired& fired) {
-    if (const auto note = kafka::crash_in(fired.fault)) {
-      return note->when == kafka::CrashNote::When::Dropped ? Result<>{} : crash_at(fired, *note);
-    }
-    if (kafka::is_rejection(fired.fault)) {
-      const Members senders = TRY(senders_of(fired));
-      rejected_.insert(senders.begin(), senders.end());
-      return {};
-    }
-    if (fired.fault.starts_with("stall ") || fired.fault.starts_with("mute ")) {
-      const Members meant = running_with("CLIENT_ID=" + fired.client_id);
-      return plan_.in_turn ? crash(meant) : each_of(meant, &Programs::kill);
-    }
-    const auto act = act_started_by(fired.fault);
-    return act ? programs_.start(*act) : Result<>{};
-  }
-
-  Result<> carry_out(const Action& due) {
-    using namespace action;
-    if (const auto* start = std::get_if<StartProgram>(&due)) {
-      return programs_.start(static_cast<size_t>(start->program - 1));
-    }
-    if (is_one_of<Note>(due)) {
-      return add_deed(plan_.program.evidence.parent_path(), due);
-    }
-    if (const auto* pause = std::get_if<SuspendProgramFor>(&due)) {
-      const Members meant = running_program(pause->program);
-      TRY(each_of(meant, &Programs::suspend));
-      std::this_thread::sleep_for(milliseconds(pause->ms));
-      return each_of(meant, &Programs::resume);
-    }
-    if (!is_one_of<RunSql, SendLines, SendList, AppendList, Intrude, AbortTransaction>(due)) {
-      announce(msg("planned step: {}. Errors from your client are expected now", to_text(due)));
-    }
-    if (const auto* kill = std::get_if<KillProgram>(&due)) {
-      return each_of(running_program(kill->program), &Programs::kill);
-    }
-    if (const auto* once = std::get_if<CrashProgram>(&due)) {
-      return crash(running_program(once->program));
-    }
-    if (const auto* commit = std::get_if<CrashAtCommit>(&due)) {
-      return crash(running_program(commit->program));
-    }
-    if (const auto* suspend = std::get_if<SuspendProgram>(&due)) {
-      return each_of(running_program(suspend->program), &Programs::suspend);
-    }
-    if (const auto* resume = std::get_if<ResumeProgram>(&due)) {
-      return each_of(running_program(resume->program), &Programs::resume);
-    }
-    return plan_.carry_out(due);
-  }
-
-  void announce(const Message& line) const {
-    if (plan_.program.announce != nullptr) {
-      plan_.program.announce(line);
-    }
+    return why_over_ == nullptr ? supervisor_.restart_rejected() : Result<>{};
   }
 
   // Everything that is due and not done.
@@ -251,7 +103,7 @@ class Crew {
     for (const Action& due : plan_.cue(model)) {
       if (done_.insert(to_text(due)).second) {
         last_sign_ = steady_clock::now();
-        TRY(carry_out(due));
+        TRY(supervisor_.carry_out(due));
       }
     }
     return {};
@@ -305,7 +157,7 @@ class Crew {
     const int64_t now_ms = milliseconds_since(began_) - stalls_.stalled_ms();
     for (const auto& line :
          monitor_.look(model, standing.awaited, now_ms, stalls_.is_computing())) {
-      announce(line);
+      announce(plan_.program, line);
     }
     if (is_certain(standing.outcome, now)) {
       why_over_ = &Start::stopped;
@@ -367,7 +219,7 @@ class Crew {
     TRY(programs_.stop_all(why_over_ != nullptr ? why_over_ : &Start::stopped));
     for (const Member& member : programs_.members()) {
       end.starts.push_back(member.start);
-      end.starts.back().restarted = restarted_.contains(end.starts.size() - 1);
+      end.starts.back().restarted = supervisor_.has_restarted(end.starts.size() - 1);
       end.timed_out = end.timed_out || member.start.timed_out;
       end.exit_code =
           plan_.in_turn ? member.start.exit_code : std::max(end.exit_code, member.start.exit_code);
@@ -377,11 +229,10 @@ class Crew {
 
   const CrewPlan& plan_;
   Programs programs_;
+  Supervisor supervisor_{plan_, programs_};
   EvidenceWatch watch_;
   RunMonitor monitor_;
   StallWatch stalls_;
-  std::set<size_t> rejected_;  // members
-  std::set<size_t> restarted_;
   std::vector<size_t> awaited_;  // acts that a fault starts
   steady_clock::time_point began_ = steady_clock::now();
   steady_clock::time_point looked_ = began_;

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "broker/evidence/crashes.h"
-#include "labs/local/os/words.h"
 
 namespace kraftlab {
 namespace {
@@ -58,9 +57,13 @@ size_t steps_of(const Model& model) {
 }
 
 // No client reports it.
-bool is_short_delay(const std::string& fault) {
-  const auto parts = arguments_in("delay {} after {} ms", fault);
-  return parts && number_in(parts->back(), 1, 999);
+bool is_unnoticed(const std::string& recorded_fault) {
+  const auto plan = kafka::FaultPlan::parse(recorded_fault);
+  return plan && std::ranges::all_of(plan->faults(), [](const kafka::Fault& fault) {
+           using enum kafka::FaultAction;
+           return fault.action == Mark || fault.action == MoveClock ||
+                  (fault.action == Delay && fault.after_ms < 1000);
+         });
 }
 
 Message crash_line(const kafka::CrashNote& crash) {
@@ -98,12 +101,11 @@ std::vector<Message> RunMonitor::look(const Model& model, const Message& awaited
 
   std::vector<Message> lines;
   for (const Exchange& exchange : model.exchanges) {
+    if (exchange.fault.empty() || !announced_.insert(exchange.fault).second) {
+      continue;
+    }
     const auto crash = kafka::crash_in(exchange.fault);
-    const bool is_silent = exchange.fault.empty() || exchange.fault.starts_with("mark ") ||
-                           exchange.fault.starts_with("move-clock ") ||
-                           is_short_delay(exchange.fault) ||
-                           (crash && crash->when == kafka::CrashNote::When::Dropped);
-    if (is_silent || !announced_.insert(exchange.fault).second) {
+    if (crash ? crash->when == kafka::CrashNote::When::Dropped : is_unnoticed(exchange.fault)) {
       continue;
     }
     lines.push_back(crash ? crash_line(*crash)

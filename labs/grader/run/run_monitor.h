@@ -20,7 +20,7 @@ class RunMonitor {
   // The lines to show now. `now_ms` counts from the start of the first program, without stalls.
   // `is_computing` is that of stall_watch.h.
   std::vector<Message> look(const Model& model, const Message& awaited, int64_t now_ms,
-                            bool is_computing = true);
+                            bool is_computing);
 
   // Since a record was last written, delivered or committed, or the grader did something.
   // 0 while a program that has just started may still be compiling: for 30 s, and then while it computes.

@@ -98,7 +98,8 @@ TEST_F(ClosedOutcome, ARecordThatSaysFrameMarksNoFrame) {
 TEST_F(ClosedOutcome, TheMonitorAnnouncesFaultsAndWhatItWaitsFor) {
   RunMonitor monitor(60);
   const auto look = [&](int64_t now_ms) {
-    return joined(monitor.look(model_of(history_), verbatim("a record"), now_ms), "\n").english();
+    return joined(monitor.look(model_of(history_), verbatim("a record"), now_ms, true), "\n")
+        .english();
   };
   program(1, ProgramState::Is::Started);
   EXPECT_EQ(look(4000), "4 of 60 s; waiting for: the program's first request");
@@ -118,13 +119,13 @@ TEST_F(ClosedOutcome, OneProgramsRequestDoesNotEndTheStartOfAnother) {
   program(2, ProgramState::Is::Started);
   commit("quick", "in", 0, 5).sequence = 0;
   for (const int64_t now_ms : {0, 20'000, 50'000}) {
-    monitor.look(model_of(history_), {}, now_ms);
+    monitor.look(model_of(history_), {}, now_ms, true);
     EXPECT_EQ(monitor.idle_ms(), 0);
     EXPECT_EQ(monitor.start_up_ms(), std::min<int64_t>(now_ms, 30'000));
     EXPECT_EQ(monitor.advances(), now_ms == 0);
   }
   history_.run.expected_errors = {1};
-  monitor.look(model_of(history_), {}, 60'000);
+  monitor.look(model_of(history_), {}, 60'000, true);
   EXPECT_EQ(monitor.idle_ms(), 60'000);
 }
 

@@ -1,0 +1,159 @@
+#include "labs/grader/run/supervisor.h"
+
+#include <signal.h>
+
+#include <algorithm>
+#include <climits>
+#include <thread>
+
+#include "labs/grader/run/run_kit.h"
+#include "labs/local/os/words.h"
+
+namespace kraftlab {
+
+std::optional<size_t> act_started_by(const std::string& fault) {
+  const auto parts = arguments_in("mark {} then start {}", fault);
+  const auto number = parts ? number_in(parts->back(), 1, INT_MAX) : std::nullopt;
+  return number ? std::optional(static_cast<size_t>(*number - 1)) : std::nullopt;
+}
+
+void announce(const ProgramPlan& plan, const Message& line) {
+  if (plan.announce != nullptr) {
+    plan.announce(line);
+  }
+}
+
+Supervisor::Members Supervisor::running(const std::function<bool(const Member&)>& is_meant) const {
+  Members found;
+  for (size_t i = 0; i < programs_.members().size(); ++i) {
+    if (!programs_.members()[i].ended && is_meant(programs_.members()[i])) {
+      found.push_back(i);
+    }
+  }
+  return found;
+}
+
+Supervisor::Members Supervisor::running_program(int program) const {
+  return running([&](const Member& one) { return one.start.act + 1 == program; });
+}
+
+Supervisor::Members Supervisor::running_with(const std::string& variable) const {
+  return running([&](const Member& one) {
+    return plan_.in_turn || variable.empty() || programs_.has_variable(one, variable);
+  });
+}
+
+Result<> Supervisor::each_of(const Members& members, Result<> (Programs::*action)(size_t)) {
+  for (const size_t member : members) {
+    TRY((programs_.*action)(member));
+  }
+  return {};
+}
+
+Result<> Supervisor::crash(const Members& members) {
+  TRY(each_of(members, &Programs::kill));
+  for (const size_t member : members) {
+    TRY(restart(member));
+  }
+  return {};
+}
+
+Result<> Supervisor::restart(size_t member) {
+  const auto act = static_cast<size_t>(programs_.members()[member].start.act);
+  if (plan_.before_restart != nullptr) {
+    TRY(plan_.before_restart(act));
+  }
+  return programs_.start(act);
+}
+
+// The program that sent the request, even if it has ended. If that is not known, all running ones
+// that the plan names.
+Result<Supervisor::Members> Supervisor::senders_of(const Fired& fired) const {
+  const auto& all = programs_.members();
+  const auto sender = std::ranges::find(all, fired.process_group,
+                                        [](const Member& one) { return one.process.pid(); });
+  if (sender != all.end()) {
+    return Members{static_cast<size_t>(sender - all.begin())};
+  }
+  const auto planned = TRY(kafka::FaultPlan::parse(fired.fault.substr(0, fired.fault.find(": "))));
+  const Members named = running_with("CLIENT_ID=" + fired.client_id);
+  return named.empty() ? running_with(planned.faults().at(0).programs) : named;
+}
+
+Result<> Supervisor::crash_at(const Fired& fired, const kafka::CrashNote& note) {
+  if (note.when == kafka::CrashNote::When::Before) {
+    std::this_thread::sleep_for(plan_.run_ahead);
+  }
+  Members senders = TRY(senders_of(fired));
+  std::erase_if(senders, [&](size_t member) { return programs_.members()[member].ended; });
+  return crash(senders);
+}
+
+Result<> Supervisor::obey(const Fired& fired) {
+  if (const auto note = kafka::crash_in(fired.fault)) {
+    return note->when == kafka::CrashNote::When::Dropped ? Result<>{} : crash_at(fired, *note);
+  }
+  if (kafka::is_rejection(fired.fault)) {
+    const Members senders = TRY(senders_of(fired));
+    rejected_.insert(senders.begin(), senders.end());
+    return {};
+  }
+  if (fired.fault.starts_with("stall ") || fired.fault.starts_with("mute ")) {
+    const Members meant = running_with("CLIENT_ID=" + fired.client_id);
+    return plan_.in_turn ? crash(meant) : each_of(meant, &Programs::kill);
+  }
+  const auto act = act_started_by(fired.fault);
+  return act ? programs_.start(*act) : Result<>{};
+}
+
+Result<> Supervisor::carry_out(const Action& due) {
+  using namespace action;
+  if (const auto* start = std::get_if<StartProgram>(&due)) {
+    return programs_.start(static_cast<size_t>(start->program - 1));
+  }
+  if (is_one_of<Note>(due)) {
+    return add_deed(plan_.program.evidence.parent_path(), due);
+  }
+  if (const auto* pause = std::get_if<SuspendProgramFor>(&due)) {
+    const Members meant = running_program(pause->program);
+    TRY(each_of(meant, &Programs::suspend));
+    std::this_thread::sleep_for(std::chrono::milliseconds(pause->ms));
+    return each_of(meant, &Programs::resume);
+  }
+  if (!is_one_of<RunSql, SendLines, SendList, AppendList, Intrude, AbortTransaction>(due)) {
+    announce(plan_.program,
+             msg("planned step: {}. Errors from your client are expected now", to_text(due)));
+  }
+  if (const auto* kill = std::get_if<KillProgram>(&due)) {
+    return each_of(running_program(kill->program), &Programs::kill);
+  }
+  if (const auto* once = std::get_if<CrashProgram>(&due)) {
+    return crash(running_program(once->program));
+  }
+  if (const auto* commit = std::get_if<CrashAtCommit>(&due)) {
+    return crash(running_program(commit->program));
+  }
+  if (const auto* suspend = std::get_if<SuspendProgram>(&due)) {
+    return each_of(running_program(suspend->program), &Programs::suspend);
+  }
+  if (const auto* resume = std::get_if<ResumeProgram>(&due)) {
+    return each_of(running_program(resume->program), &Programs::resume);
+  }
+  return plan_.carry_out(due);
+}
+
+Result<> Supervisor::restart_rejected() {
+  for (size_t i = 0; i < programs_.members().size(); ++i) {
+    const Member& one = programs_.members()[i];
+    const bool is_done = plan_.in_turn && one.start.exit_code == 0;
+    if (one.ended && !one.start.killed && !is_done && rejected_.erase(i) > 0) {
+      announce(plan_.program, msg("the program ended after that error, and starts again"));
+      restarted_.insert(i);
+      signal_all_with(one.marker, SIGKILL);
+      TRY(restart(i));
+    }
+  }
+  return {};
+}
+
+}  // namespace kraftlab
