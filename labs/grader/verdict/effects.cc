@@ -51,7 +51,10 @@ std::optional<Finding> early_commit(const Model& model, std::string_view source,
     const int64_t first = judged[commit.partition];
     judged[commit.partition] = std::max(first, commit.offset);
     const auto is_in_time = [&](const Record* write) {
-      return write->is_committed() && write->acks != 0 && is_done_before(model, *write, commit);
+      const bool is_held = write->transaction < 0 && write->answered_us > commit.arrived_us &&
+                           !model.exchanges.at(write->frame - 1).fault.empty();
+      return write->is_committed() && write->acks != 0 && !is_held &&
+             is_done_before(model, *write, commit);
     };
     for (const Record& input : inputs) {
       if (input.partition != commit.partition || input.offset < first ||
