@@ -54,10 +54,12 @@ std::vector<Fetch> deliveries_of(const std::vector<Fetch>& fetches, const Parcel
 std::vector<Parcel> parcels_of(const RunData& run) {
   std::vector<Parcel> parcels;
   std::map<int32_t, int64_t> next;
-  for (const std::string& line : run.list("parcels")) {
-    const size_t colon = line.find(':');
-    const int32_t partition = partition_of(line.substr(0, colon), partition_count);
-    parcels.push_back({line.substr(colon + 1), partition, next[partition]++});
+  for (const char* list : {"parcels", ".later"}) {
+    for (const std::string& line : run.list(list)) {
+      const size_t colon = line.find(':');
+      const int32_t partition = partition_of(line.substr(0, colon), partition_count);
+      parcels.push_back({line.substr(colon + 1), partition, next[partition]++});
+    }
   }
   return parcels;
 }

@@ -1,5 +1,5 @@
 // Lab 10, the rules: three packers share four partitions of parcels as one group. One comes late,
-// one dies, and one parcel takes longer than a member may be silent.
+// one dies, and two parcels take longer than a member may be silent.
 //
 // The note they teach: labs/10_groups/README.md.
 #include "labs/10_groups/rules.h"
@@ -24,12 +24,13 @@ namespace {
 
 using kafka::ErrorCode;
 
-constexpr int parcels_each = 22;  // in a partition
+constexpr int parcels_each = 22;  // in a partition, at the start
 constexpr size_t late_fault = 0;  // of the planned faults
 constexpr size_t death_fault = 1;
 
 // The killed packer's last parcel is not stored, so a commit before the work loses it. The slow parcel
-// takes longer than auto.commit.interval.ms, so a client that commits by itself does so meanwhile.
+// usually meets a rebalance. A second one comes when the group is stable, as only then does a client
+// commit by itself: it takes longer than auto.commit.interval.ms.
 RunData data_of(uint64_t seed, int version) {
   WordMaker make(seed);
   RunData data{.lab = "10", .seed = seed, .lab_version = std::max(version, 1)};
@@ -58,6 +59,11 @@ RunData data_of(uint64_t seed, int version) {
   data.faults = {
       fmt::format("mark Produce of packed at record {} then start 3", make.number(6, 10)),
       fmt::format("{} Produce of packed at record {}", death, make.number(24, 36))};
+  if (version >= 3) {
+    const std::string street = make.word(6);
+    data.lists[".later"] = {fmt::format("{}:parcel {} takes {} ms", street, make.word(8), slow_ms)};
+    data.faults.emplace_back("delay Produce of packed at record 1 after 700 ms");
+  }
   data.together = true;
   data.broker = with_session_timeout(3'000);
   data.acts = {
@@ -184,6 +190,18 @@ ExpectedTopic expected_packed(const Model& model, Times times) {
   return wanted;
 }
 
+std::vector<Action> cue(const Model& model) {
+  std::vector<Action> due = {action::StartProgram{2}};
+  const auto is_awaited = [&](const Difference& one) {
+    return one.kind == Difference::Kind::Missing && one.index < model.run.list("parcels").size();
+  };
+  if (std::ranges::none_of(differences(model, expected_packed(model, Times::AtLeastOnce)),
+                           is_awaited)) {
+    due.emplace_back(action::SendList{".later", std::string(parcels_topic)});
+  }
+  return due;
+}
+
 std::string group_of_packers(const Model& model) {
   const auto joins = joins_of(model);
   return joins.empty() ? "" : joins.front().group;
@@ -239,7 +257,7 @@ Finding all_are_packed(const Model& model) {
 }
 
 // `last` is the partition's commit that counts, or null. It is not at the end.
-Failure uncommitted(const Model& model, int32_t partition, const Commit* last,
+Failure uncommitted(const Model& model, int32_t partition, const Commit* last, int64_t end,
                     const Message& expected) {
   auto commits = model.commits_for(parcels_topic);
   std::erase_if(commits, [&](const Commit& commit) { return commit.partition != partition; });
@@ -259,7 +277,7 @@ Failure uncommitted(const Model& model, int32_t partition, const Commit* last,
   }
   return {expected,
           msg("frame {}: in partition {}, the last commit is {} of {}", last->frame, partition,
-              last->offset, parcels_each),
+              last->offset, end),
           msg("after each packed parcel, commit its offset plus one: the offset to read next")};
 }
 
@@ -289,8 +307,9 @@ Finding work_is_committed(const Model& model) {
   std::vector<Commit> ends;
   for (int32_t partition = 0; partition < partition_count; ++partition) {
     const Commit* last = model.committed(group, parcels_topic, partition);
-    if (last == nullptr || last->offset != parcels_each) {
-      return fail_with(uncommitted(model, partition, last, expected));
+    const int64_t end = std::ranges::count(parcels_of(model.run), partition, &Parcel::partition);
+    if (last == nullptr || last->offset != end) {
+      return fail_with(uncommitted(model, partition, last, end, expected));
     }
     ends.push_back(*last);
   }
@@ -370,6 +389,7 @@ LabCode groups_lab() {
   return {.id = "10",
           .make_data = make_data,
           .rules = lab_rules,
+          .cue = cue,
           .idle_limit_s = 12,
           .make_earlier_data = data_of};
 }
