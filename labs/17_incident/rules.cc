@@ -365,7 +365,8 @@ LabCode incident_lab() {
           .rules = incident::lab_rules,
           .make_files = nullptr,
           .cue = nullptr,
-          .idle_limit_s = 12};
+          .idle_limit_s = 12,
+          .make_earlier_data = incident::data_of};
 }
 
 }  // namespace kraftlab

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <utility>
 
@@ -15,9 +16,9 @@ std::string Use::bill_of(int64_t amount) const {
 }
 
 // One customer has most of the records, another one the most megabytes.
-RunData make_data(uint64_t seed) {
+RunData data_of(uint64_t seed, int version) {
   WordMaker make(seed);
-  RunData data{.lab = "17", .seed = seed};
+  RunData data{.lab = "17", .seed = seed, .lab_version = std::max(version, 1)};
   std::vector<std::string> customers;
   for (int i = 0; i < 12; ++i) {
     customers.push_back(make.word(7));
@@ -33,6 +34,15 @@ RunData make_data(uint64_t seed) {
     std::string& line = usage[place];
     line = line.substr(0, line.find(':') + 1) + broken_value;
   }
+  if (version >= 2) {
+    // This customer never leads a count, in whatever order the partitions are read.
+    std::string newcomer = make.word(7);
+    while (partition_of(newcomer, partition_count) != partition_of(customers[0], partition_count)) {
+      newcomer = make.word(7);
+    }
+    usage.back() = newcomer + ":used 1 MB";
+    data.faults = {"delay Produce of bills at record 200 after 700 ms"};
+  }
   data.topics = {{.name = std::string(usage_topic),
                   .partitions = partition_count,
                   .fill = "usage",
@@ -45,6 +55,10 @@ RunData make_data(uint64_t seed) {
   data.together = true;
   data.acts = {{{"GROUP", billing_group}}};
   return data;
+}
+
+RunData make_data(uint64_t seed) {
+  return data_of(seed, 2);
 }
 
 std::vector<Use> uses_of(const RunData& run) {

@@ -29,6 +29,7 @@ struct Use {
   std::string bill() const { return bill_of(total); }
 };
 
+RunData data_of(uint64_t seed, int version);
 RunData make_data(uint64_t seed);
 
 // The records of the topic, as the grader wrote them.
