@@ -238,7 +238,7 @@ Finding late_order_is_published(const Model& model) {
   }
   Finding finding = fail_with(
       {expected,
-       msg("{} is row 1 of outbox, was committed after the other rows, and has no event",
+       msg("{} has a low number in outbox, was committed after the other rows, and has no event",
            shown(late)),
        msg("a row gets its number at the insert, and becomes visible at the commit. Select the "
            "rows that are not sent, not the rows after the last number")});

@@ -100,18 +100,20 @@ int amount_of(const std::string& order) {
   return std::stoi(order.substr(order.find(' ')));
 }
 
-std::string begin_order(const std::string& order) {
-  return fmt::format(
-      "begin; insert into orders values ('{}', {}); insert into outbox (event) values ('{}');",
-      id_of(order), amount_of(order), order);
+// `row` is its number in outbox, if that was drawn earlier.
+std::string begin_order(const std::string& order, const std::string& row = "") {
+  return fmt::format("begin; insert into orders values ('{}', {}); insert into outbox {}'{}');",
+                     id_of(order), amount_of(order),
+                     row.empty() ? "(event) values (" : "(id, event) values (" + row + ", ", order);
 }
 
-// One deed commits the late order and the next one.
+// One deed commits the late order and the next one, which has the lowest number of all.
 action::RunSql commit_deed(const RunData& run, const std::string& order) {
   const std::string& next = run.list(".others").at(late_index + 1);
-  return {order == late_order(run) || order == next
-              ? fmt::format("commit prepared 'late'; {}{}commit", begin_order(next), await_marking)
-              : fmt::format("{} commit", begin_order(order))};
+  return {
+      order == late_order(run) || order == next
+          ? fmt::format("commit prepared 'late'; {}{}commit", begin_order(next, "1"), await_marking)
+          : fmt::format("{} commit", begin_order(order))};
 }
 
 bool has_first_invoice_crash(const Model& model) {
@@ -191,8 +193,9 @@ RunData data_of(uint64_t seed, int version) {
                              data.list("branch").size() + 1),
                  "crash ROLE=sink reading events"};
   if (version >= 5) {
+    data.database.schema.insert(data.database.schema.end() - 1, "select nextval('outbox_id_seq');");
     data.faults.push_back(fmt::format(
-        "reject ROLE=relay writing events from record {} of events times 4 after 1200 ms",
+        "reject ROLE=relay writing events from record {} of events times 4 after 5200 ms",
         data.list("branch").size() + 1));
   }
   data.broker = with_session_timeout(2'000);

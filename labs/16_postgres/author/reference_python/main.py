@@ -12,16 +12,20 @@ EVENTS = TopicPartition("events", 0)
 
 
 def run(*statements):
-    """All statements in one transaction; the rows, or None if the database refuses it."""
+    """All statements in one transaction; returns the rows. It raises an error if the database refuses it."""
     done = subprocess.run(["psql", "-XqtA", "-v", "ON_ERROR_STOP=1", "--single-transaction", "-f", "-"],
-                          input=";\n".join(statements) + ";", capture_output=True, text=True)
-    return None if done.returncode else [line.split("|") for line in done.stdout.split("\n") if line]
+                          input=";\n".join(statements) + ";", stdout=subprocess.PIPE, text=True, check=True)
+    return [line.split("|") for line in done.stdout.split("\n") if line]
 
 
 def shop():
     for order in pathlib.Path(os.environ["LAB_DATA"], "orders.txt").read_text().splitlines():
         name, amount = order.split()
-        run(f"insert into orders values ('{name}', {amount})", f"insert into outbox (event) values ('{order}')")
+        try:
+            run(f"insert into orders values ('{name}', {amount})", f"insert into outbox (event) values ('{order}')")
+        except subprocess.CalledProcessError as error:
+            if error.returncode != 3:  # 3: the order is refused, and psql has printed why
+                raise
 
 
 def relay():
