@@ -14,9 +14,10 @@ LISTED = tomllib.loads((Path(__file__).parent / "mutants/harmless.toml").read_te
 HARMLESS = {pair for one in LISTED for pair in itertools.product(one["labs"], one["mutants"])}
 IN_CI = {
     ("02", "commit_first"),
-    ("07", "short_waits"),
+    ("07", "waits_of_five_seconds"),
     ("10", "auto_commit"),
-    ("11", "short_waits"),
+    ("10", "short_waits"),
+    ("11", "waits_of_five_seconds"),
     ("11", "swallow_exceptions"),
     ("13", "several_threads"),
     ("16", "ignore_delivery_errors"),

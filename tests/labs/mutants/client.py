@@ -83,11 +83,17 @@ class Repeating(Reporting):
         return True
 
 
-@mutant("short_waits", r"\.flush\(")
-class Impatient(Producer):
-    def flush(self, *_):
-        super().flush(0.5)
-        return 0
+def waiting_at_most(seconds):
+    class Impatient(Producer):
+        def flush(self, *_):
+            super().flush(seconds)
+            return 0
+
+    return Impatient
+
+
+mutant("short_waits", r"\.flush\(")(waiting_at_most(0.5))
+mutant("waits_of_five_seconds", r"\.flush\(")(waiting_at_most(5))
 
 
 @mutant("sleep_for_a_wait", r"\.flush\(")
