@@ -46,10 +46,12 @@ struct Batch {
 };
 
 // The batch at `offset`: some records, now and then a gap as compaction leaves it.
-Batch make_batch(WordMaker& make, int64_t& offset, bool compressed, const Message& place) {
+Batch make_batch(WordMaker& make, int64_t& offset, bool compressed, bool has_flag,
+                 const Message& place) {
   kafka::BatchBuilder builder({.base_offset = offset,
                                .partition_leader_epoch = 0,
                                .codec = compressed ? kafka::Codec::Gzip : kafka::Codec::None});
+  builder.fields().log_append_time = has_flag;  // a bit of the attributes beside the codec's
   Batch batch;
   const int64_t base_offset = offset;
   const uint64_t count = make.number(3, 7);
@@ -98,7 +100,7 @@ MadeLog make_log(uint64_t seed, int version) {
       const bool has_damaged_header = version >= 4 && number == *damaged.rbegin();
       const bool is_compressed = i + 1 == batches_each || has_damaged_header ||
                                  (i > 0 && !is_damaged && make.number(0, 2) == 0);
-      Batch batch = make_batch(make, offset, is_compressed,
+      Batch batch = make_batch(make, offset, is_compressed, version >= 4 && segment == 1,
                                msg("{}, the batch at byte {}", name, file.size()));
       for (LogRecord& record : batch.records) {
         record.batch = number;

@@ -125,10 +125,10 @@ Finding old_visits_are_deleted(const Model& model) {
       }
     }
   }
-  if (!keeps_a_week(model)) {
+  if (!keeps_a_week(model) || has_size_limit(model, "visits")) {
     return fail_with(
         {expected, msg("day 1 is deleted, but the topic's retention is not seven days"),
-         retention_advice(model, false)},
+         retention_advice(model, has_size_limit(model, "visits"))},
         true);
   }
   return pass_with(

@@ -93,12 +93,15 @@ Message retention_advice(const Model& model, bool is_early) {
       "keep records for seven days (retention.ms), and begin a new segment each day (segment.ms)");
 }
 
+bool has_size_limit(const Model& model, const std::string& topic) {
+  auto config = model.config_of(topic);
+  return config.contains("retention.bytes") && config["retention.bytes"] != "-1";
+}
+
 bool may_delete(const Model& model, const std::string& topic) {
   auto config = model.config_of(topic);
-  const bool has_size_limit =
-      config.contains("retention.bytes") && config["retention.bytes"] != "-1";
   return config["cleanup.policy"].contains("delete") &&
-         (config["retention.ms"] != "-1" || has_size_limit);
+         (config["retention.ms"] != "-1" || has_size_limit(model, topic));
 }
 
 Message compaction_advice(const Model& model) {

@@ -16,6 +16,7 @@ std::optional<Finding> wrong_setup(const Model& model, const std::string& topic)
 Message settings_advice(const Model& model, const std::string& topic, Message otherwise);
 
 bool keeps_a_week(const Model& model);
+bool has_size_limit(const Model& model, const std::string& topic);
 
 Message retention_advice(const Model& model, bool is_early);
 
