@@ -35,7 +35,7 @@ std::optional<Holdup> shortest_holdup(const std::vector<ChargedOrder>& orders) {
   return shortest;
 }
 
-// The retry that a worker made first, although the first order of `.last` had come long before.
+// The retry that a worker of both topics made first, although the first order of `.last` had come long before.
 const Record* retry_before_new_order(const Model& model, const std::vector<ChargedOrder>& orders) {
   constexpr int64_t long_before_us = retry_pause_ms * 400;
   const size_t place = model.run.list("orders").size() + model.run.list(".later").size();
@@ -44,11 +44,14 @@ const Record* retry_before_new_order(const Model& model, const std::vector<Charg
   }
   const Record& first = *orders[place].attempts[0].charge;
   const int64_t came_us = model.log("orders").at(place).arrived_us;
-  const bool reads_retry =
-      std::ranges::count(model.fetches_from("retry"), first.incarnation, &Fetch::incarnation) > 0;
+  const auto was_reading = [&](const Record& retry, std::string_view topic) {
+    return std::ranges::any_of(model.fetches_from(topic), [&](const Fetch& fetch) {
+      return fetch.incarnation == retry.incarnation && fetch.arrived_us < came_us;
+    });
+  };
   for (const Attempt& attempt : orders[place - 2].attempts) {
     const Record& retry = *attempt.charge;
-    if (reads_retry && attempt.is_steady && retry.incarnation == first.incarnation &&
+    if (attempt.is_steady && was_reading(retry, "orders") && was_reading(retry, "retry") &&
         retry.frame < first.frame && retry.arrived_us > came_us + long_before_us) {
       return &retry;
     }

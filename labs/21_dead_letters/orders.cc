@@ -76,7 +76,8 @@ void add_attempts(const Model& model, std::vector<ChargedOrder>& orders) {
     const auto answer = answers.find(std::to_string(record.offset));
     const Frame first = order->attempts.empty() ? record.frame : order->attempts[0].charge->frame;
     const bool was_rejected = std::ranges::any_of(model.records, [&](const Record& write) {
-      return write.is_rejected && write.incarnation == worker && write.frame > first;
+      return write.is_rejected && write.incarnation == worker && write.frame > first &&
+             write.frame < record.frame;
     });
     order->attempts.push_back(
         {.charge = &record,
