@@ -109,7 +109,7 @@ std::string begin_order(const std::string& order, const std::string& row = "") {
 
 // One deed commits the late order and the next one, which has the lowest number of all.
 action::RunSql commit_deed(const RunData& run, const std::string& order) {
-  const std::string& next = run.list(".others").at(late_index + 1);
+  const std::string& next = second_late_order(run);
   return {
       order == late_order(run) || order == next
           ? fmt::format("commit prepared 'late'; {}{}commit", begin_order(next, "1"), await_marking)
@@ -150,6 +150,10 @@ Orders other_orders(const RunData& run) {
 
 const std::string& late_order(const RunData& run) {
   return run.list(".others").at(late_index);
+}
+
+const std::string& second_late_order(const RunData& run) {
+  return run.list(".others").at(late_index + 1);
 }
 
 const std::string& last_order(const RunData& run) {

@@ -34,6 +34,7 @@ std::string with_single_spaces(const std::string& event);
 Orders accepted_orders(const RunData& run);  // of the shop
 Orders other_orders(const RunData& run);     // of the other program, as they are committed
 const std::string& late_order(const RunData& run);
+const std::string& second_late_order(const RunData& run);  // committed just after it
 const std::string& last_order(const RunData& run);
 
 // The committed records of that order's event, whoever sent them.
