@@ -22,5 +22,8 @@ consumer.subscribe(["parcels"])
 while not stopping.is_set():
     message = consumer.poll(0.1)
     if message is not None and not message.error():
+        if message.offset() >= 22:  # it came later, and is not in the file
+            producer.produce("packed", message.value())
+            producer.flush()
         consumer.commit(message=message, asynchronous=False)
 consumer.close()
