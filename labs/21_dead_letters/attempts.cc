@@ -75,8 +75,7 @@ int count_with_pauses(const std::vector<const Attempt*>& failures) {
 Message advice_on_pause(const ChargedOrder& order) {
   for (const Record* copy : order.stored_in("retry")) {
     const auto failures = order.failures_before(*copy);
-    if (!failures.empty() &&
-        copy->timestamp_ms < failures.front()->charge->timestamp_ms - retry_pause_ms / 20) {
+    if (!failures.empty() && copy->timestamp_ms < failures.front()->answer->timestamp_ms) {
       return msg("the record in retry has an old timestamp. Let the producer set a new one");
     }
   }

@@ -210,6 +210,12 @@ std::optional<Failure> wrong_header(const ChargedOrder& order, const Record& rec
                      .advice = msg("the worker was restarted, and its memory is gone. Take the "
                                    "count from the header attempts of the record in retry")};
     }
+    if (is_last && count > 1 && count < attempts_max) {  // a restart has hidden that from rule 5
+      return Failure{
+          .saw = header_line(record, "attempts", std::to_string(least)),
+          .advice = msg("a busy bank may recover. Give up only when attempt {} has failed",
+                        attempts_max)};
+    }
     return Failure{.saw = header_line(record, "attempts", std::to_string(least)),
                    .advice = msg("write the number of failed attempts as decimal text: 1 after "
                                  "the first, and one more after each retry")};
