@@ -163,14 +163,17 @@ TEST_F(Groups, ACommitThatPassesAParcelWhichWasNeverPackedIsNamed) {
 
 TEST_F(Groups, ACommitThatWasRefusedIsNamedUntilAnotherIsDone) {
   join("member", 3000);
+  const auto end_of = [&](int32_t partition) {
+    return std::ranges::count(parcels_of(history_.run), partition, &Parcel::partition);
+  };
   for (int32_t partition = 1; partition < 4; ++partition) {
-    commit("packer-1", "parcels", partition, 22);
+    commit("packer-1", "parcels", partition, end_of(partition));
   }
-  commit("packer-1", "parcels", 0, 22, kafka::ErrorCode::RebalanceInProgress);
+  commit("packer-1", "parcels", 0, end_of(0), kafka::ErrorCode::RebalanceInProgress);
   EXPECT_NE(found_by("10.6").saw.english().find("REBALANCE_IN_PROGRESS"), std::string::npos);
-  commit("packer-3", "parcels", 0, 22);
+  commit("packer-3", "parcels", 0, end_of(0));
   EXPECT_EQ(found_by("10.6").outcome, Outcome::Pass);
-  commit("packer-1", "parcels", 0, 22, kafka::ErrorCode::RebalanceInProgress);
+  commit("packer-1", "parcels", 0, end_of(0), kafka::ErrorCode::RebalanceInProgress);
   EXPECT_EQ(found_by("10.6").outcome, Outcome::Pass);
 }
 
