@@ -68,7 +68,7 @@ RunData data_of(uint64_t seed, int version) {
     data.faults.push_back(refusal_at(make.number(first, first + refusal_span - 1)));
   }
   if (version >= 3) {  // a program that waits only for a while misses the later reports
-    data.faults.front() += " after 5200 ms";
+    data.faults.front() += " after 6000 ms";
     std::string& last = data.faults.back();  // and the text does not name every error
     last = "error INVALID_RECORD" + last.substr(last.find(" Produce"));
   }

@@ -47,7 +47,7 @@ RunData data_of(uint64_t seed, int version) {
   }
   if (version >= 3) {  // in each mode, the step that the other one must wait for
     data.faults.push_back(fmt::format(
-        "reject writing sent-invoices from record {} of sent-invoices times 4 after 5200 ms",
+        "reject writing sent-invoices from record {} of sent-invoices times 4 after 6000 ms",
         make.number(16, 24)));
     data.faults.push_back(
         fmt::format("reject reading adverts from record {} of sent-adverts", make.number(9, 14)));

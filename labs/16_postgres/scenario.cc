@@ -199,7 +199,7 @@ RunData data_of(uint64_t seed, int version) {
   if (version >= 5) {
     data.database.schema.insert(data.database.schema.end() - 1, "select nextval('outbox_id_seq');");
     data.faults.push_back(fmt::format(
-        "reject ROLE=relay writing events from record {} of events times 4 after 5200 ms",
+        "reject ROLE=relay writing events from record {} of events times 4 after 6000 ms",
         data.list("branch").size() + 1));
   }
   data.broker = with_session_timeout(2'000);

@@ -37,7 +37,7 @@ RunData data_of(uint64_t seed, int version) {
                  {.name = "answers", .keyed = true}};
   data.faults = {"crash reading orders,retry writing paid,retry,dead-letters"};
   if (version >= 2) {
-    data.faults.emplace_back("reject writing paid times 4 after 5200 ms");
+    data.faults.emplace_back("reject writing paid times 4 after 6000 ms");
     data.faults.emplace_back("reject writing retry,dead-letters times 4 after 1200 ms");
   }
   data.together = true;
