@@ -69,7 +69,11 @@ SWITCHES = {
         "committed.get((group_id, topic, index), -1)",
         "committed.get((group_id, topic, index)) or -1",
     ),
-    "null metadata closes": (9, "(request.int64(), request.string())", "(request.int64(), str.strip(request.string()))"),
+    "null metadata closes": (
+        9,
+        "(request.int64(), request.string())",
+        "(request.int64(), str.strip(request.string()))",
+    ),
     "all groups are one": (10, "defaultdict(Group)", "defaultdict(lambda one=Group(): one)"),
     "the last protocol is chosen": (
         10,
