@@ -123,7 +123,7 @@ constexpr ConfigDef server_rows_table[] = {
      "A file that every request and response is recorded in, for the grading of labs. If not set, "
      "nothing is recorded.",
      internal_row},
-    {"kraftlab.fast.failover.enable", Boolean, "true", any_value(), ReadOnly,
+    {"kraftlab.fast.failover.enable", Boolean, "true", any_value(), ClusterWide,
      "Whether a node counts as dead as soon as its connections and its port are closed. With false "
      "on all nodes, the cluster waits for broker.session.timeout.ms and "
      "controller.quorum.fetch.timeout.ms, as Apache Kafka does.",
@@ -135,6 +135,10 @@ constexpr ConfigDef server_rows_table[] = {
     {"kraftlab.live.path", String, no_value, any_value(), ReadOnly,
      "A folder in which the broker keeps its latest requests and responses for the console: 64 "
      "MiB, and the oldest are deleted. If not set, nothing is kept.",
+     internal_row},
+    {"kraftlab.slow.follower.topic", String, no_value, any_value(), ClusterWide,
+     "A follower that has fetched records of this topic waits a second before it asks that leader "
+     "again, like one that is far away. It shows what acks=1 can lose.",
      internal_row},
     {"kraftlab.metrics.port", Int, no_value, between(0, 65535), ReadOnly,
      "The port on which Prometheus can scrape /metrics, over HTTP and without a login. If not "

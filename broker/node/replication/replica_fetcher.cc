@@ -19,6 +19,20 @@ namespace kafka {
 namespace {
 
 constexpr int64_t no_address_retry_ms = 100;
+constexpr int64_t slow_follower_pause_ms = 1000;
+
+bool has_records_of_slow_topic(Node& node, const FetchResponse& response) {
+  constexpr std::string_view setting = "kraftlab.slow.follower.topic";
+  const TopicImage* slow = node.config().is_set(setting)
+                               ? node.image().topic(node.config().text(setting).value_or(""))
+                               : nullptr;
+  return slow != nullptr && std::ranges::any_of(response.responses, [&](const auto& topic) {
+           return (topic.topic_id == slow->id || topic.topic == slow->name) &&
+                  std::ranges::any_of(topic.partitions, [](const auto& partition) {
+                    return !partition.records.bytes.empty();
+                  });
+         });
+}
 
 FollowerSettings settings_of(const BrokerConfig& config) {
   FollowerSettings settings;
@@ -42,6 +56,7 @@ struct ReplicaFetchers::Fetcher {
   bool failing = false;  // said once
   TimerId timer = 0;
   int64_t timer_ms = INT64_MAX;
+  int64_t paused_until_ms = 0;
 };
 
 ReplicaFetchers::ReplicaFetchers(Node& node, ReplicaTable& replicas, Timers& timers,
@@ -137,7 +152,9 @@ void ReplicaFetchers::pump(Fetcher& fetcher) {
   if (fetcher.call != 0) {
     return;
   }
-  if (const auto leader = address_of(fetcher.key)) {
+  if (now_ms_ < fetcher.paused_until_ms) {
+    arm(fetcher, fetcher.paused_until_ms);
+  } else if (const auto leader = address_of(fetcher.key)) {
     send(fetcher, *leader);
   } else {
     arm(fetcher, now_ms_ + no_address_retry_ms);
@@ -183,6 +200,9 @@ void ReplicaFetchers::on_answer(const Key& key, uint64_t call, const Result<Resp
     if constexpr (std::is_same_v<Response, FetchResponse>) {
       if (Metrics* metrics = node_.metrics()) {
         metrics->topics().count_replicated(*answer);
+      }
+      if (has_records_of_slow_topic(node_, *answer)) {
+        fetcher.paused_until_ms = now_ms_ + slow_follower_pause_ms;
       }
     }
     fetcher.follower.on_response(*answer, now_ms_);
