@@ -256,7 +256,7 @@ class Stages {
   }
 
   void long_polling() {
-    constexpr int32_t short_wait_ms = 1100;  // more than twice the usual 500
+    constexpr int32_t short_wait_ms = 1800;  // half of it is well above the usual 500
     const uint64_t connection = recorder().open();
     exam_.post(connection, requests_.fetch({{first_, end_of(first_)}}, short_wait_ms));
     exam_.post(connection, requests_.api_versions());  // it must wait, too
