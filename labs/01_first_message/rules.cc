@@ -203,44 +203,48 @@ Finding nothing_else_changes(const Model& model) {
 
 constexpr Rule lab_rules[] = {
     {"01.1", msgid("the topic is created on purpose"),
+     msgid("the topic was not created as the task says"),
      msgid("If a producer or consumer names a topic that does not exist, a broker with\n"
            "auto.create.topics.enable=true (the default) creates it, with default settings.\n"
            "So a misspelled name becomes a new topic, and nobody has decided how many\n"
            "partitions and replicas it has. This rule looks for a CreateTopics request (API\n"
-           "key 19) for `cities` that was answered without an error.\n"
-           "Read on: broker/handlers/19_create_topics.cc, broker/node/metadata/auto_create.h"),
+           "key 19) for `cities` that was answered without an error."),
      topic_was_created},
     {"01.2", msgid("every city of the file is written once, in order"),
+     msgid("the cities of the file did not arrive as they are in it"),
      msgid("A producer sends records in Produce requests (API key 0). This rule compares\n"
-           "the records that the broker stored in `cities` with the lines of cities.txt.\n"
-           "Read on: notes/request_path.md, protocol/record_batch.h"),
+           "the records that the broker stored in `cities` with the lines of cities.txt."),
      cities_were_written},
     {"01.3", msgid("a consumer reads"),
+     msgid("nobody read more-cities"),
      msgid("A broker sends records only when a consumer asks for them. A consumer asks with\n"
            "Fetch requests (API key 1), and each says from which offset it wants to read.\n"
-           "This rule looks for a Fetch request for `more-cities`.\n"
-           "Read on: broker/handlers/01_fetch.cc"),
+           "This rule looks for a Fetch request for `more-cities`."),
      somebody_read},
     {"01.4", msgid("everything is read, from the first record on"),
+     msgid("the consumer did not get all records"),
      msgid("A consumer without a committed offset starts where auto.offset.reset says. For\n"
            "the console consumer this is `latest`: it starts at the end of the log and shows\n"
            "only new records. With --from-beginning it starts at the first offset. This rule\n"
-           "looks at the offsets of all records that the broker sent to consumers.\n"
-           "Read on: broker/handlers/02_list_offsets.cc"),
+           "looks at the offsets of all records that the broker sent to consumers."),
      all_was_read},
     {"01.5", msgid("every city that was read is written to `cities`"),
+     msgid("the cities that were read were not copied as they are"),
      msgid("The broker sees which records it sent, but not whether your program looked at\n"
            "them. The cities in `more-cities` are in no file. So a program that writes them\n"
-           "into `cities` has read them.\n"
-           "Read on: notes/topic.md"),
+           "into `cities` has read them."),
      what_was_read_is_written},
-    {"01.6", scope_sentence, scope_explanation, nothing_else_changes},
+    {"01.6", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace
 
 LabCode first_message_lab() {
-  return {.id = "01", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 35};
+  return {.id = "01",
+          .make_data = make_data,
+          .rules = lab_rules,
+          .idle_limit_s = 35,
+          .has_plain_picture = true};
 }
 
 }  // namespace kraftlab

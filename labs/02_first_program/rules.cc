@@ -32,9 +32,11 @@ constexpr Term commit_position{.usual = "commit()",
                                .franz_go = "client.CommitUncommittedOffsets(ctx)",
                                .java = "consumer.commitSync()"};
 
-RunData make_data(uint64_t seed) {
+// A consumer learns of the partition's end half a second after the last payment. The first shipment
+// is confirmed later than that, so that a commit which does not wait for it comes too early.
+RunData data_of(uint64_t seed, int version) {
   WordMaker make(seed);
-  RunData data{.lab = "02", .seed = seed};
+  RunData data{.lab = "02", .seed = seed, .lab_version = std::max(version, 1)};
   const uint64_t count = make.number(24, 60);
   for (uint64_t i = 0; i < count; ++i) {
     const std::string id = make.word(8);
@@ -51,7 +53,14 @@ RunData make_data(uint64_t seed) {
   data.topics = {{.name = std::string(topic_name)},
                  {.name = std::string(payments_topic), .fill = "payments", .secret = true},
                  {.name = std::string(shipping_topic)}};
+  if (version >= 2) {
+    data.faults = {"delay Produce of shipping at record 1 after 1500 ms"};
+  }
   return data;
+}
+
+RunData make_data(uint64_t seed) {
+  return data_of(seed, 2);
 }
 
 // What is left of a JSON text, however a library has printed it.
@@ -200,44 +209,44 @@ Finding nothing_else_changes(const Model& model) {
 
 constexpr Rule lab_rules[] = {
     {"02.1", msgid("a program sends this run's orders"),
+     msgid("this run's orders were not sent"),
      msgid("produce() puts a message into a queue. Some milliseconds later, a thread of the\n"
            "client library sends what is in the queue as Produce requests (API key 0). This\n"
            "rule looks for such requests for `orders`, with lines of this run's orders.txt\n"
-           "and nothing else.\n"
-           "Read on: notes/request_path.md"),
+           "and nothing else."),
      orders_are_this_runs},
     {"02.2", msgid("every order is stored, once"),
+     msgid("an order is missing or stored twice"),
      msgid("A message is stored when the broker has answered its Produce request. If your\n"
            "program ends before that, the queue is lost. flush() waits until everything is\n"
-           "answered, and the delivery report tells you what happened to each message.\n"
-           "Read on: broker/handlers/00_produce.cc"),
+           "answered, and the delivery report tells you what happened to each message."),
      all_orders_are_stored},
     {"02.3", msgid("a consumer group reads from the first payment on"),
+     msgid("the group shop did not read all payments"),
      msgid("A consumer that subscribes becomes a member of its group, and the group gives it\n"
            "partitions to read. If the group has no committed offset, it starts where\n"
            "auto.offset.reset says. The default, `latest`, is the end of the partition;\n"
-           "`earliest` is the first record.\n"
-           "Read on: broker/handlers/11_join_group.cc, broker/handlers/01_fetch.cc"),
+           "`earliest` is the first record."),
      group_reads},
     {"02.4", msgid("every payment is handed on"),
+     msgid("the payments were not handed on as they are"),
      msgid("The broker sees which records it sent, but not whether your program looked at\n"
            "them. The payments are in no file. So a program that sends their values to\n"
-           "`shipping` has read them.\n"
-           "Read on: notes/consumer.md"),
+           "`shipping` has read them."),
      payments_are_handed_on},
     {"02.5", msgid("the offset after the last payment is committed"),
+     msgid("the group's commit does not match the work that was done"),
      msgid("A group remembers how far it has read only if a member commits it (OffsetCommit,\n"
            "API key 8). The committed offset is the one to read next. After N records that\n"
-           "is N. The broker stores it in the topic __consumer_offsets.\n"
-           "Read on: broker/handlers/08_offset_commit.cc"),
+           "is N. The broker stores it in the topic __consumer_offsets."),
      position_is_committed},
-    {"02.6", scope_sentence, scope_explanation, nothing_else_changes},
+    {"02.6", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace
 
 LabCode first_program_lab() {
-  return {.id = "02", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 35};
+  return {.id = "02", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 35, .make_earlier_data = data_of};
 }
 
 }  // namespace kraftlab

@@ -265,40 +265,40 @@ Finding nothing_else_changes(const Model& model) {
 
 constexpr Rule lab_rules[] = {
     {"03.1", msgid("the broker starts with the compose file"),
+     msgid("the broker did not start as the compose file describes it"),
      msgid("Each KAFKA_* variable is a property: KAFKA_ADVERTISED_LISTENERS is\n"
            "advertised.listeners. If the properties contradict each other, the broker does\n"
-           "not start, and its error names them.\n"
-           "Read on: broker/config/listeners.cc"),
+           "not start, and its error names them."),
      broker_starts},
     {"03.2", msgid("both programs reach the broker"),
+     msgid("a program did not reach the broker"),
      msgid("A host name depends on where the program runs. `broker` exists only inside the\n"
            "container network. `localhost` is always the program's own machine: in a\n"
-           "container, it is that container.\n"
-           "Read on: notes/listeners.md"),
+           "container, it is that container."),
      bootstrap_is_reached},
     {"03.3", msgid("the programs connect to the advertised address"),
+     msgid("a program did not use the address that the broker gave it"),
      msgid("A client uses the bootstrap address only to ask for Metadata. The response has\n"
-           "each broker's host and port. The client uses these for everything else.\n"
-           "Read on: broker/handlers/03_metadata.cc"),
+           "each broker's host and port. The client uses these for everything else."),
      told_address_is_dialled},
     {"03.4", msgid("the program inside gets an address that works inside"),
+     msgid("the program inside got no address that works inside"),
      msgid("A broker answers with the advertised address of the listener that the client\n"
            "connected to. So the program inside needs a listener whose advertised address\n"
-           "works in the container network.\n"
-           "Read on: notes/listeners.md"),
+           "works in the container network."),
      inside_is_told_well},
     {"03.5", msgid("the program outside gets an address that works outside"),
+     msgid("the program outside got no address that works outside"),
      msgid("The most common mistake is to advertise a container's name to clients outside.\n"
            "Their first connection works. The second fails, because they cannot resolve\n"
-           "that name.\n"
-           "Read on: notes/listeners.md"),
+           "that name."),
      outside_is_told_well},
     {"03.6", msgid("the orders of both programs are stored"),
+     msgid("the orders were not stored as they were given"),
      msgid("A producer sends its records to the leader's advertised address. If it cannot\n"
-           "reach that address, the broker stores nothing.\n"
-           "Read on: notes/listeners.md"),
+           "reach that address, the broker stores nothing."),
      orders_are_stored},
-    {"03.7", scope_sentence, scope_explanation, nothing_else_changes},
+    {"03.7", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace

@@ -305,15 +305,11 @@ Finding receipts_name_places(const Model& model) {
           terms::flush);
     }
   };
-  Finding finding = check_topic(model, wanted, expected, diagnose);
-  if (finding.outcome != Outcome::Pass) {
-    return finding;
-  }
   return check_not_read_back(
              model, orders_topic, receipts_topic,
              msg("another producer may write at any time, so do not look at the log. Let the "
                  "client choose the partition, and take each offset from its delivery report"))
-      .value_or(finding);
+      .value_or(check_topic(model, wanted, expected, diagnose));
 }
 
 Finding nothing_else_changes(const Model& model) {
@@ -323,44 +319,44 @@ Finding nothing_else_changes(const Model& model) {
 
 constexpr Rule lab_rules[] = {
     {"04.1", msgid("every order is stored once"),
+     msgid("the orders were not stored as they are in the file"),
      msgid("A line of orders.txt is CUSTOMER<TAB>ORDER. The value of the record is ORDER.\n"
            "This rule looks for each order in the Produce requests that the broker answered\n"
-           "without an error, in all partitions.\n"
-           "Read on: protocol/record_batch.h"),
+           "without an error, in all partitions."),
      all_are_stored},
     {"04.2", msgid("the key is the customer"),
+     msgid("an order does not have its customer as the key"),
      msgid("A record has a key and a value. Both are bytes. The key decides the partition,\n"
            "and all records of one partition are in order. A record without a key goes to\n"
            "any partition: most clients fill a batch for one partition, then one for\n"
-           "another.\n"
-           "Read on: notes/keys.md"),
+           "another."),
      keys_are_customers},
     {"04.3", msgid("the orders are spread over the partitions"),
+     msgid("the orders were not spread over the partitions"),
      msgid("With partitions, a topic can be larger than one disk, and several consumers of a\n"
            "group can read it. If you send everything to one partition, all records are in\n"
-           "order, but only one consumer can read them.\n"
-           "Read on: notes/keys.md"),
+           "order, but only one consumer can read them."),
      work_is_spread},
     {"04.4", msgid("equal keys go to the same partition, whoever sends them"),
+     msgid("a customer's orders went to another partition than Java's"),
      msgid("The client chooses the partition, not the broker, and clients use different\n"
            "hashes. Java uses murmur2. If two services write the same keys with different\n"
            "hashes, one customer's orders end up in two partitions. This rule checks the\n"
-           "partition of each key against its murmur2 hash.\n"
-           "Read on: labs/grader/model/murmur2.h"),
+           "partition of each key against its murmur2 hash."),
      partition_is_murmur2},
     {"04.5", msgid("a customer's orders keep their order"),
+     msgid("a customer's orders got out of order"),
      msgid("The records of one partition are in the order in which the broker appended them.\n"
-           "There is no order between partitions.\n"
-           "Read on: notes/keys.md"),
+           "There is no order between partitions."),
      customers_keep_their_order},
     {"04.6", msgid("a receipt names partition and offset"),
+     msgid("a receipt does not come from the broker's answer"),
      msgid("Each partition counts its own offsets from 0. So three partitions have three\n"
            "records with offset 7. Topic, partition and offset together name a record. The\n"
            "broker assigns the offset when it appends the record, and the client learns it\n"
-           "from the answer.\n"
-           "Read on: notes/log_on_disk.md"),
+           "from the answer."),
      receipts_name_places},
-    {"04.7", scope_sentence, scope_explanation, nothing_else_changes},
+    {"04.7", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace

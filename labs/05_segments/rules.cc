@@ -342,33 +342,33 @@ Finding nothing_else_changes(const Model& model) {
 
 constexpr Rule lab_rules[] = {
     {"05.1", msgid("the program decodes records"),
+     msgid("the program did not send decoded records"),
      msgid("A segment is a series of record batches: the bytes that a producer sent, and\n"
            "that a consumer will fetch. `strings` shows parts of them, because values are\n"
            "often text. It does not know where a value ends, and it cannot read compressed\n"
            "batches. kafka-dump-log.sh can, so this lab hides it from your program. In your\n"
-           "own shell it works.\n"
-           "Read on: protocol/record_batch.h, notes/log_on_disk.md"),
+           "own shell it works."),
      values_are_records},
     {"05.2", msgid("damaged batches are left out"),
+     msgid("a record of a damaged batch was sent"),
      msgid("Disks and crashes damage files. Each batch has a checksum, the CRC32C of its own\n"
            "bytes. If the checksum is wrong, the batch is damaged, and no record in it can\n"
            "be trusted. A crash can also cut the last batch short. When a broker restarts,\n"
-           "it removes such a batch.\n"
-           "Read on: protocol/crc32c.h, broker/core/log/recovery.cc"),
+           "it removes such a batch."),
      checksums_are_checked},
     {"05.3", msgid("offsets are base plus delta"),
+     msgid("a record was sent with a wrong offset"),
      msgid("A batch stores its base offset once. Each record stores its distance from the\n"
            "base offset. So the broker assigns offsets to a whole batch by writing eight\n"
-           "bytes. The records and the checksum stay as the producer sent them.\n"
-           "Read on: protocol/record_batch.h"),
+           "bytes. The records and the checksum stay as the producer sent them."),
      offsets_are_right},
     {"05.4", msgid("all segments are read, and compressed batches too"),
+     msgid("not every intact record was sent once"),
      msgid("A partition is a folder of segments. Each file is named after the first offset\n"
            "in it. The low three bits of a batch's attributes say how its records are\n"
-           "compressed. The header of a batch is never compressed.\n"
-           "Read on: broker/core/log/segment.h, notes/log_on_disk.md"),
+           "compressed. The header of a batch is never compressed."),
      nothing_is_missing},
-    {"05.5", scope_sentence, scope_explanation, nothing_else_changes},
+    {"05.5", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace

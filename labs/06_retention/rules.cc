@@ -127,7 +127,9 @@ Finding old_visits_are_deleted(const Model& model) {
   }
   if (!keeps_a_week(model) || has_size_limit(model, "visits")) {
     return fail_with(
-        {expected, msg("day 1 is deleted, but the topic's retention is not seven days"),
+        {expected,
+         keeps_a_week(model) ? msg("day 1 is deleted, but visits also has a limit by size")
+                             : msg("day 1 is deleted, but the topic's retention is not seven days"),
          retention_advice(model, has_size_limit(model, "visits"))},
         true);
   }
@@ -266,36 +268,36 @@ Finding nothing_else_changes(const Model& model) {
 
 constexpr Rule lab_rules[] = {
     {"06.1", msgid("visits are deleted after a week"),
+     msgid("visits did not keep exactly one week"),
      msgid("A partition is a series of segment files, and retention deletes whole files. It\n"
            "looks at the newest record of each. With the default segment.ms, a segment may\n"
-           "collect records for seven days, so its oldest records stay for two weeks.\n"
-           "Read on: notes/retention.md, broker/core/log/retention.cc"),
+           "collect records for seven days, so its oldest records stay for two weeks."),
      on_last_day<old_visits_are_deleted>},
     {"06.2", msgid("addresses is compacted"),
+     msgid("addresses did not keep just the last address of each customer"),
      msgid("cleanup.policy=delete deletes records by age, whatever they contain.\n"
            "cleanup.policy=compact keeps the last record of each key for as long as the\n"
-           "topic exists. It never touches the active segment.\n"
-           "Read on: notes/compaction.md"),
+           "topic exists. It never touches the active segment."),
      on_last_day<addresses_are_compacted>},
     {"06.3", msgid("null deletes a key, an empty value does not"),
+     msgid("a change of address was sent wrongly"),
      msgid("A record with a null value is a tombstone: the key is deleted. Compaction first\n"
            "removes the older records of the key. After delete.retention.ms, it removes the\n"
            "tombstone, too. An empty value has 0 bytes, and is the key's last value like any\n"
-           "other.\n"
-           "Read on: notes/compaction.md"),
+           "other."),
      on_last_day<null_deletes>},
     {"06.4", msgid("the forecast is right"),
+     msgid("the forecast did not predict day 9"),
      msgid("Neither retention nor compaction changes the offset of a record that stays.\n"
            "Retention moves the log start offset forward, by whole segments. Compaction\n"
-           "leaves gaps.\n"
-           "Read on: notes/offset.md, notes/compaction.md"),
+           "leaves gaps."),
      on_last_day<forecast_is_right>},
     {"06.5", msgid("the address book is complete"),
+     msgid("the address book is not that of day 9"),
      msgid("A compacted topic is a table that you can read from the beginning at any time.\n"
-           "The reader has to accept gaps, older records of a key, and tombstones.\n"
-           "Read on: notes/compaction.md"),
+           "The reader has to accept gaps, older records of a key, and tombstones."),
      on_last_day<book::check>},
-    {"06.6", scope_sentence, scope_explanation, nothing_else_changes},
+    {"06.6", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace

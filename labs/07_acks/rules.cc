@@ -289,31 +289,31 @@ Finding nothing_else_changes(const Model& model) {
 
 constexpr Rule lab_rules[] = {
     {"07.1", msgid("orders are sent with acks=all"),
+     msgid("the orders were not sent with acks=all"),
      msgid("acks says when the leader answers. With 0, it never answers. With 1, it answers\n"
            "when it has appended the record. With all (-1), it waits until every in-sync\n"
            "replica has the record. Only acks=all keeps an acknowledged record safe if the\n"
-           "leader dies.\n"
-           "Read on: broker/handlers/00_produce.cc"),
+           "leader dies."),
      acks_are_all},
     {"07.2", msgid("every order is sent"),
+     msgid("the orders were not sent as they are in the file"),
      msgid("After produce(), a message is in a queue of your process, until a Produce\n"
            "request carries it. This rule looks for each line of orders.txt in the topic,\n"
-           "or in a batch that the broker refused.\n"
-           "Read on: notes/request_path.md"),
+           "or in a batch that the broker refused."),
      all_are_sent},
     {"07.3", msgid("the ledger has no order that is not stored"),
+     msgid("the ledger does not come from the broker's acknowledgements"),
      msgid("In each run, the broker refuses some batches with POLICY_VIOLATION. No client\n"
            "retries after it. Only the delivery reports say which orders are not stored.\n"
-           "This rule compares the records of `ledger` with those of `orders`.\n"
-           "Read on: notes/acks.md"),
+           "This rule compares the records of `ledger` with those of `orders`."),
      ledger_is_true},
     {"07.4", msgid("the ledger has every stored order"),
+     msgid("the ledger does not account for every stored order"),
      msgid("The ledger needs one record for each order that the broker acknowledged. If your\n"
            "program writes it before the last delivery report, or does not flush, some are\n"
-           "missing.\n"
-           "Read on: notes/producer.md"),
+           "missing."),
      ledger_is_complete},
-    {"07.5", scope_sentence, scope_explanation, nothing_else_changes},
+    {"07.5", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace

@@ -253,38 +253,38 @@ Finding nothing_else_changes(const Model& model) {
 
 constexpr Rule lab_rules[] = {
     {"08.1", msgid("every payment is stored"),
+     msgid("the payments were not stored as they are in the file"),
      msgid("In each run, the broker refuses one batch with NOT_ENOUGH_REPLICAS. It would\n"
            "accept the same batch a moment later. A client with retries turned off drops the\n"
            "batch. This rule looks for each line of payments.txt in the topic, and allows\n"
-           "no other record there.\n"
-           "Read on: notes/request_path.md"),
+           "no other record there."),
      all_are_stored},
     {"08.2", msgid("retries do not change the order"),
+     msgid("a retry changed the order of the payments"),
      msgid("The client sends the refused batch again after a pause. Meanwhile the broker\n"
            "appends other batches, so the retry comes after them. With only one request in\n"
            "flight this is less likely, but librdkafka may still send the next batch while\n"
            "the refused one waits. With an idempotent producer the broker keeps the order.\n"
            "It refuses a batch that comes too early with OUT_OF_ORDER_SEQUENCE_NUMBER, and\n"
-           "the client retries that batch, too.\n"
-           "Read on: broker/core/log/producer_state.h"),
+           "the client retries that batch, too."),
      order_is_kept},
     {"08.3", msgid("a retry must not append twice"),
+     msgid("a batch without an answer was not retried safely"),
      msgid("The broker appends a batch, and its answer is lost. For the client this looks\n"
            "the same as a lost request, so it has to send the batch again. With a plain\n"
            "producer, the broker then appends the batch a second time. An idempotent\n"
            "producer first asks for a producer id (InitProducerId), and numbers its records.\n"
            "The broker remembers the last five batches of each producer in each partition.\n"
-           "It answers a repeated batch with the offsets that it already has.\n"
-           "Read on: broker/handlers/22_init_producer_id.cc, broker/core/log/producer_state.h"),
+           "It answers a repeated batch with the offsets that it already has."),
      retries_are_recognised},
     {"08.4", msgid("the program itself sends no payment twice"),
+     msgid("the program sent a payment twice"),
      msgid("Idempotence protects the batches that the client sends again. If your program\n"
            "produces the same payment again, because a delivery report was slow, the record\n"
            "gets the next sequence. The broker has to treat it as a new payment. So wait for\n"
-           "the delivery report.\n"
-           "Read on: notes/idempotence.md"),
+           "the delivery report."),
      program_sends_once},
-    {"08.5", scope_sentence, scope_explanation, nothing_else_changes},
+    {"08.5", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace

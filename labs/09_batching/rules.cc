@@ -331,43 +331,43 @@ Finding nothing_else_changes(const Model& model) {
 
 constexpr Rule lab_rules[] = {
     {"09.1", msgid("each record is one reading"),
+     msgid("a record is not one reading"),
      msgid("Compression works on text that repeats itself. A hundred similar messages\n"
            "compress well; a single message does not. So Kafka's clients compress the\n"
            "records of a batch as one piece, and the broker stores and sends it like that. A\n"
            "program that compresses each value saves little, and every reader has to\n"
-           "decompress it.\n"
-           "Read on: protocol/record_batch.h"),
+           "decompress it."),
      values_are_readings},
     {"09.2", msgid("no reading is dropped"),
+     msgid("not every reading arrived once and in order"),
      msgid("The client's queue has a limit (queue.buffering.max.messages, in Java\n"
            "buffer.memory). When it is full, produce() fails in some clients and waits in\n"
-           "others. If your program ignores the error, the message is lost.\n"
-           "Read on: notes/producer.md"),
+           "others. If your program ignores the error, the message is lost."),
      all_are_stored},
     {"09.3", msgid("readings are sent as they come"),
+     msgid("a reading was not sent when it was taken"),
      msgid("The sensor gives one reading after the other. The timestamps of the records show\n"
-           "it.\n"
-           "Read on: notes/batching.md"),
+           "it."),
      readings_keep_their_pace, true},
     {"09.4", msgid("there are few requests"),
+     msgid("the readings took too many requests"),
      msgid("A request with one record costs almost as much as a request with a thousand. So\n"
            "a producer waits for more records: for linger.ms, or until the batch has\n"
-           "batch.size bytes.\n"
-           "Read on: notes/request_path.md"),
+           "batch.size bytes."),
      requests_are_few, true},
     {"09.5", msgid("batches are compressed by the client"),
+     msgid("a batch was not compressed"),
      msgid("The low three bits of a batch's attributes say how it is compressed: 1 is gzip,\n"
            "2 snappy, 3 lz4 and 4 zstd. A batch of one or two records may be uncompressed,\n"
-           "because compression would not make it smaller.\n"
-           "Read on: protocol/record_batch.h, protocol/compression.h"),
+           "because compression would not make it smaller."),
      batches_are_compressed, true},
     {"09.6", msgid("no reading is late"),
+     msgid("a reading arrived too late"),
      msgid("Larger batches need fewer requests, and their records wait longer. This rule\n"
            "compares the timestamp of each record with the time at which the broker read its\n"
-           "request.\n"
-           "Read on: notes/batching.md"),
+           "request."),
      nothing_is_late, true},
-    {"09.7", scope_sentence, scope_explanation, nothing_else_changes},
+    {"09.7", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace

@@ -338,48 +338,48 @@ Finding packing_takes_its_time(const Model& model) {
 
 constexpr Rule lab_rules[] = {
     {"10.1", msgid("each packer joins a group"),
+     msgid("a packer did not read as a member of a group"),
      msgid("subscribe() sends a JoinGroup request (API key 11), or a ConsumerGroupHeartbeat\n"
            "(68) with group.protocol=consumer. Then the new member gets partitions to read.\n"
            "A consumer that calls assign() is in no group. When it dies, nobody reads its\n"
-           "partitions.\n"
-           "Read on: broker/handlers/11_join_group.cc"),
+           "partitions."),
      members_join},
     {"10.2", msgid("all packers are in one group"),
+     msgid("the packers were not in one group"),
      msgid("Every group gets every record. In a group, each partition has one reader. If\n"
-           "each packer has its own group, each packs every parcel.\n"
-           "Read on: notes/consumer_group.md"),
+           "each packer has its own group, each packs every parcel."),
      one_group},
     {"10.3", msgid("no member is idle"),
+     msgid("the group had more members than partitions"),
      msgid("In a group, each partition has one reader. So with four partitions, the fifth\n"
-           "member has nothing to do, and every rebalance has to wait for it.\n"
-           "Read on: notes/groups.md"),
+           "member has nothing to do, and every rebalance has to wait for it."),
      nobody_is_idle},
     {"10.4", msgid("no member leaves because of the slow parcel"),
+     msgid("a packer dropped out of the group while it was running"),
      msgid("A thread of the client sends heartbeats, which only say that the process is\n"
            "alive. If the program does not call poll() for max.poll.interval.ms, the client\n"
            "leaves the group. Another member gets the partition, reads the same slow record,\n"
-           "and leaves as well.\n"
-           "Read on: broker/handlers/13_leave_group.cc"),
+           "and leaves as well."),
      nobody_is_evicted, true},
     {"10.5", msgid("the others pack the parcels of the killed packer"),
+     msgid("not every parcel was packed"),
      msgid("A killed process does not leave the group. The coordinator waits for\n"
            "session.timeout.ms without a heartbeat, and then starts a rebalance. The others\n"
-           "continue from the committed offset.\n"
-           "Read on: broker/handlers/12_heartbeat.cc"),
+           "continue from the committed offset."),
      all_are_packed},
     {"10.6", msgid("packed parcels are committed"),
+     msgid("the commits do not match the packed parcels"),
      msgid("After a rebalance, the new reader of a partition starts at the last commit.\n"
-           "Without commits, it starts at the beginning.\n"
-           "Read on: broker/handlers/08_offset_commit.cc"),
+           "Without commits, it starts at the beginning."),
      work_is_committed, true},
     {"10.7", msgid("packing takes the parcel's full time"),
+     msgid("a parcel was sent on without being packed"),
      msgid("The lab is about a group whose members are busy. If packing takes no time, no\n"
            "member is ever slow. The broker knows when it sent a parcel to a packer, and\n"
            "when the packer sent it to `packed`. The difference must be at least the time in\n"
-           "the parcel's value.\n"
-           "Read on: notes/consumer_group.md"),
+           "the parcel's value."),
      packing_takes_its_time},
-    {"10.8", scope_sentence, scope_explanation, nothing_else_changes},
+    {"10.8", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace

@@ -301,45 +301,45 @@ Finding nothing_else_changes(const Model& model) {
 
 constexpr Rule lab_rules[] = {
     {"11.1", msgid("the worker commits its position"),
+     msgid("the worker did not commit its position"),
      msgid("A group remembers how far it has read only if a member commits it. This rule\n"
-           "looks for OffsetCommit requests (API key 8) for both source topics.\n"
-           "Read on: broker/handlers/08_offset_commit.cc"),
+           "looks for OffsetCommit requests (API key 8) for both source topics."),
      positions_are_committed},
     {"11.2", msgid("a commit names the offset to read next"),
+     msgid("the last commit is not the offset to read next"),
      msgid("After the record at offset 41, the offset to commit is 42. If you commit 41, the\n"
-           "next start reads the record again, although nothing went wrong.\n"
-           "Read on: broker/handlers/08_offset_commit.cc"),
+           "next start reads the record again, although nothing went wrong."),
      commits_name_the_next},
     {"11.3", msgid("at least once: no invoice is lost"),
+     msgid("an invoice was lost"),
      msgid("The grader kills the worker right after the broker has carried out a commit.\n"
            "Nobody reads the records before that offset again. If your worker commits first,\n"
-           "the effect never happens.\n"
-           "Read on: notes/delivery.md"),
+           "the effect never happens."),
      no_invoice_is_lost},
     {"11.4", msgid("at least once: the effect comes before the commit"),
+     msgid("an invoice was committed before it was stored"),
      msgid("A worker can die at any commit, not only where the grader killed it.\n"
            "So the order has to be right every time. This rule checks that the broker\n"
-           "answered the effect's Produce request before the commit arrived.\n"
-           "Read on: notes/delivery.md"),
+           "answered the effect's Produce request before the commit arrived."),
      effect_comes_before_commit},
     {"11.5", msgid("at most once: no advert is sent twice"),
+     msgid("an advert was, or could have been, sent twice"),
      msgid("The grader kills the worker when it has sent a commit that the broker never\n"
            "carries out. The group's offset is still the old one, so the next start reads\n"
-           "the record again. If the effect came before the commit, it comes twice.\n"
-           "Read on: notes/delivery.md"),
+           "the record again. If the effect came before the commit, it comes twice."),
      no_advert_is_sent_twice},
     {"11.6", msgid("at least once: a crash repeats few invoices"),
+     msgid("too many invoices were repeated"),
      msgid("After a restart, the worker repeats everything since the last commit. With one\n"
            "commit for the whole topic, that is everything. A commit for each record is safe\n"
-           "and slow. A commit for a few records is the usual choice.\n"
-           "Read on: notes/delivery.md"),
+           "and slow. A commit for a few records is the usual choice."),
      few_invoices_are_repeated},
     {"11.7", msgid("at most once: a crash loses few adverts"),
+     msgid("more adverts were lost than the crashes explain"),
      msgid("A crash loses every record that the worker has committed but not yet handled.\n"
-           "With one commit for the whole topic, that is everything.\n"
-           "Read on: notes/delivery.md"),
+           "With one commit for the whole topic, that is everything."),
      few_adverts_are_lost},
-    {"11.8", scope_sentence, scope_explanation, nothing_else_changes},
+    {"11.8", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace

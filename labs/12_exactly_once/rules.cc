@@ -245,48 +245,48 @@ Finding nothing_else_changes(const Model& model) {
 
 constexpr Rule lab_rules[] = {
     {"12.1", msgid("outputs are written in transactions"),
+     msgid("the outputs were not written in transactions"),
      msgid("An idempotent producer recognizes its own retries. After a crash a new producer\n"
            "starts, and reads the last input again: its output is a new record to the\n"
            "broker. A transaction makes output and offset visible together, or neither. The\n"
-           "rule checks the transactional id of each batch in invoices and mails.\n"
-           "Read on: broker/handlers/22_init_producer_id.cc"),
+           "rule checks the transactional id of each batch in invoices and mails."),
      outputs_are_transactional},
     {"12.2", msgid("offsets are committed in the same transaction"),
+     msgid("an offset was not committed in its output's transaction"),
      msgid("The consumer's position is a record, too, in __consumer_offsets. TxnOffsetCommit\n"
            "(API key 28) writes it as a part of the producer's transaction. A plain\n"
-           "OffsetCommit (API key 8) takes effect by itself, even if the transaction aborts.\n"
-           "Read on: broker/handlers/28_txn_offset_commit.cc"),
+           "OffsetCommit (API key 8) takes effect by itself, even if the transaction aborts."),
      offsets_are_transactional},
     {"12.3", msgid("a replaced worker is fenced"),
+     msgid("a transactional id did not fence the right worker"),
      msgid("InitProducerId (API key 22) with a known transactional id does two things. It\n"
            "aborts the transaction that is still open under this id. And it raises the\n"
            "producer epoch, so that the old producer is fenced. A new id does neither. The\n"
            "old transaction then holds back the last stable offset until\n"
            "transaction.timeout.ms has passed. Kafka Streams makes new ids. It relies on the\n"
-           "group, which rejects the offsets of a replaced member (KIP-447).\n"
-           "Read on: broker/handlers/22_init_producer_id.cc"),
+           "group, which rejects the offsets of a replaced member (KIP-447)."),
      replaced_worker_is_fenced},
     {"12.4", msgid("only committed records are read"),
+     msgid("a worker could read records that were not committed"),
      msgid("Records of an open or aborted transaction are in the log like all others. The\n"
            "Fetch request says whether the consumer wants them. isolation_level 0 returns\n"
            "everything up to the high watermark. Level 1 stops at the last stable offset,\n"
-           "and lists the aborted transactions.\n"
-           "Read on: broker/handlers/01_fetch.cc"),
+           "and lists the aborted transactions."),
      only_committed_is_read},
     {"12.5", msgid("a replaced worker stops"),
+     msgid("a worker went on after it was replaced"),
      msgid("A suspended process does not know that it was replaced. When it continues, the\n"
            "broker rejects its old producer epoch, and the client reports a fatal error. If\n"
            "the program hides that error, it does nothing useful, or it fences its own\n"
-           "successor.\n"
-           "Read on: labs/12_exactly_once/README.md"),
+           "successor."),
      fenced_worker_stops},
     {"12.6", msgid("each order has one invoice and one mail"),
+     msgid("an order does not have exactly one invoice and one mail"),
      msgid("The rule follows each transaction to its end (EndTxn, or the abort by a new\n"
            "producer) and counts the committed records. A record of an aborted transaction\n"
-           "does not count, although it has an offset.\n"
-           "Read on: broker/handlers/26_end_txn.cc"),
+           "does not count, although it has an offset."),
      outputs_are_exactly_once},
-    {"12.7", scope_sentence, scope_explanation, nothing_else_changes},
+    {"12.7", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace

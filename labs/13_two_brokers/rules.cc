@@ -226,14 +226,16 @@ Finding nothing_acknowledged_dies(const Model& model) {
   std::vector<Record> acknowledged = model.sent(topic_name);
   std::erase_if(acknowledged, [](const Record& record) { return !record.is_acknowledged(); });
   const FollowerPositions follower(model, topic_name);
-  for (const Record& record : acknowledged) {
+  const auto copied_of = [&](const Record& record) {
+    return follower.at(record.node, std::max(record.handled_us, kill->time_us));
+  };
+  const auto is_alone = [&](const Record& one) { return one.offset >= copied_of(one).offset; };
+  if (const auto first = std::ranges::find_if(acknowledged, is_alone); first != acknowledged.end()) {
+    const Record& record = *first;
     const bool is_later = record.handled_us > kill->time_us;
-    const Fetch copied = follower.at(record.node, std::max(record.handled_us, kill->time_us));
-    if (record.offset < copied.offset) {
-      continue;
-    }
+    const Fetch copied = copied_of(record);
     const std::string payment = shown(record.value.value_or(""));
-    return fail_with(
+    Finding finding = fail_with(
         {is_later ? msg("both brokers have each acknowledged payment") : expected,
          is_later
              ? msg("frame {}: broker {} acknowledged {} alone", record.frame, record.node, payment)
@@ -244,6 +246,15 @@ Finding nothing_acknowledged_dies(const Model& model) {
          death_line(model),
          {as_found(record)}},
         true);
+    const auto lost = std::ranges::count_if(acknowledged, [&](const Record& one) {
+      return one.handled_us <= kill->time_us && is_alone(one);
+    });
+    if (lost > 0) {
+      finding.headline =
+          plural("{} acknowledged payment had only one copy when the leader died",
+                 "{} acknowledged payments had only one copy when the leader died", lost);
+    }
+    return finding;
   }
   std::erase_if(acknowledged, [&](const Record& one) { return one.handled_us > kill->time_us; });
   const Fetch copied = follower.at(leader_of(model), kill->time_us);
@@ -310,35 +321,35 @@ Finding nothing_else_changes(const Model& model) {
 
 constexpr Rule lab_rules[] = {
     {"13.1", msgid("the topic has a replica on each broker"),
+     msgid("payments is not one partition with a copy on each broker"),
      msgid("Each topic has a replication factor. With factor 1 there is one copy of each\n"
-           "partition, however many brokers there are.\n"
-           "Read on: notes/replication.md"),
+           "partition, however many brokers there are."),
      topic_has_two_replicas},
     {"13.2", msgid("the producer waits for all in-sync replicas"),
+     msgid("a payment was sent without waiting for the follower"),
      msgid("Followers fetch records from the leader. With acks=1, the leader answers the\n"
            "producer before they have fetched. With acks=all, it answers when all in-sync\n"
-           "replicas have the record.\n"
-           "Read on: notes/acks.md"),
+           "replicas have the record."),
      all_is_asked_for},
     {"13.3", msgid("acknowledged payments survive the death of the leader"),
+     msgid("an acknowledged payment had only one copy"),
      msgid("The grader cuts the network between the brokers. After replica.lag.time.max.ms,\n"
            "the follower is removed from the ISR, and only the leader remains. This rule\n"
            "checks that the follower had fetched each acknowledged payment before the leader\n"
-           "died.\n"
-           "Read on: notes/isr.md, broker/core/replica/partition.h"),
+           "died."),
      nothing_acknowledged_dies},
     {"13.4", msgid("in the end, all payments are acknowledged"),
+     msgid("the payments were not all sent and acknowledged in their step"),
      msgid("The leader refuses payments only temporarily. When the network and the dead\n"
-           "broker are back, the ISR is complete again. Then the producer's retries succeed.\n"
-           "Read on: notes/producer.md"),
+           "broker are back, the ISR is complete again. Then the producer's retries succeed."),
      all_arrive_at_last},
     {"13.5", msgid("prediction: writing with one broker dead"),
+     msgid("the answer in answers.txt is wrong or missing"),
      msgid("With two brokers you have a choice. Either one broker accepts payments alone,\n"
            "and its death can lose them. Or both are needed, and the death of one stops\n"
-           "writing.\n"
-           "Read on: notes/isr.md"),
+           "writing."),
      prediction_is_right},
-    {"13.6", scope_sentence, scope_explanation, nothing_else_changes},
+    {"13.6", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace

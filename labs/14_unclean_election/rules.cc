@@ -222,40 +222,40 @@ Finding loss_is_understood(const Model& model) {
 
 constexpr Rule lab_rules[] = {
     {"14.1", msgid("the ledger allows no unclean election"),
+     msgid("the ledger allowed an election that loses records"),
      msgid("With unclean.leader.election.enable, a replica that is not in sync may lead. It\n"
            "starts a new epoch at the end of its own log. When the old leader is back, it\n"
-           "removes all records from that offset on, even acknowledged ones.\n"
-           "Read on: broker/core/controller/partition_change.h"),
+           "removes all records from that offset on, even acknowledged ones."),
      ledger_is_not_unclean},
     {"14.2", msgid("clicks has a leader while broker 1 is dead"),
+     msgid("clicks had no leader while broker 1 was dead"),
      msgid("If all in-sync replicas of a partition are dead, it has no leader: Metadata says\n"
            "-1, and clients get LEADER_NOT_AVAILABLE. An unclean election gives it another\n"
-           "leader.\n"
-           "Read on: notes/leader_and_follower.md"),
+           "leader."),
      clicks_go_on},
     {"14.3", msgid("the reader continues where the two logs diverge"),
+     msgid("the reader did not continue where the two logs diverge"),
      msgid("The reader has read records that the new leader does not have, and other records\n"
            "now have their offsets. A jump to the end of the log skips those. A new start at\n"
-           "offset 0 repeats the old ones, unless the program recognizes them.\n"
-           "Read on: notes/leader_and_follower.md"),
+           "offset 0 repeats the old ones, unless the program recognizes them."),
      reader_resumes},
     {"14.4", msgid("every click is sent, and copied to seen once"),
+     msgid("a click was not sent in its step, or not copied once"),
      msgid("The afternoon's clicks reuse the offsets of the clicks that were lost at noon.\n"
-           "So an offset alone does not tell whether the reader has copied a click.\n"
-           "Read on: notes/offset.md"),
+           "So an offset alone does not tell whether the reader has copied a click."),
      clicks_are_seen},
     {"14.5", msgid("no booking is lost"),
+     msgid("a booking did not get into the ledger as it should"),
      msgid("The ledger had no leader for some time. It waited for the only broker that had\n"
-           "all bookings.\n"
-           "Read on: notes/isr.md"),
+           "all bookings."),
      ledger_is_whole},
     {"14.6", msgid("prediction: what survives an unclean election"),
+     msgid("answers.txt does not say which clicks survived"),
      msgid("All in-sync replicas have the records up to the high watermark. If the leader is\n"
            "the only one in sync, the high watermark is the end of its own log. It says\n"
-           "nothing about the other replicas.\n"
-           "Read on: notes/high_watermark.md"),
+           "nothing about the other replicas."),
      loss_is_understood},
-    {"14.7", scope_sentence, scope_explanation, nothing_else_changes},
+    {"14.7", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace

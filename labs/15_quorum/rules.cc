@@ -344,41 +344,41 @@ Finding nothing_else_changes(const Model& model) {
 
 constexpr Rule lab_rules[] = {
     {"15.1", msgid("the runbook asks who leads, in each step"),
+     msgid("the runbook did not ask and report in every step"),
      msgid("When a cluster has a problem, the first question is: does the quorum have a\n"
            "leader? The controllers know the answer. The request is DescribeQuorum (API key\n"
-           "55).\n"
-           "Read on: broker/handlers/55_describe_quorum.cc"),
+           "55)."),
      quorum_is_asked},
     {"15.2", msgid("the reports name the controller that led"),
+     msgid("a report does not name the controller that led"),
      msgid("A new leader announces itself to the other controllers with BeginQuorumEpoch\n"
            "(API key 53). Only the leader answers DescribeQuorum. This rule compares each\n"
-           "report with the answers that the runbook got in that step.\n"
-           "Read on: notes/controller.md"),
+           "report with the answers that the runbook got in that step."),
      leader_is_named},
     {"15.3", msgid("prediction: how many of two voters may fail"),
+     msgid("answers.txt does not say how many failures two voters survive"),
      msgid("A majority is more than half of all voters, dead ones included: 2 of 2, 2 of 3,\n"
            "3 of 4, 3 of 5. So a quorum of two survives no failure. A quorum of four\n"
-           "survives one, like a quorum of three.\n"
-           "Read on: notes/quorum.md"),
+           "survives one, like a quorum of three."),
      majority_is_understood},
     {"15.4", msgid("prediction: producing without a quorum"),
+     msgid("answers.txt does not say what producing did without a quorum"),
      msgid("The broker that leads a partition stores the records and answers the producer.\n"
-           "It needs no controller for that.\n"
-           "Read on: notes/planes.md"),
+           "It needs no controller for that."),
      producing_goes_on},
     {"15.5", msgid("prediction: creating topics without a quorum"),
+     msgid("creating a topic without a quorum was not tried, or not predicted"),
      msgid("A new topic, a new setting, a new partition leader, a change of the in-sync\n"
            "replicas: each is a record in the metadata log. Without a majority of the\n"
-           "controllers, no such record is committed.\n"
-           "Read on: notes/metadata_log.md"),
+           "controllers, no such record is committed."),
      deciding_stops},
     {"15.6", msgid("prediction: what an isolated leader can do"),
+     msgid("answers.txt does not say what the isolated leader could do"),
      msgid("A leader that is cut off does not know it at once. But no majority fetches from\n"
            "it, so it commits nothing. The others elect a new leader in a higher epoch, and\n"
-           "reject the old leader's requests.\n"
-           "Read on: broker/core/raft/raft.h"),
+           "reject the old leader's requests."),
      isolated_leader_is_powerless},
-    {"15.7", scope_sentence, scope_explanation, nothing_else_changes},
+    {"15.7", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace

@@ -265,37 +265,37 @@ Finding nothing_else_changes(const Model& model) {
 
 constexpr Rule lab_rules[] = {
     {"16.1", msgid("the shop writes to one place"),
+     msgid("the events did not come from the relay alone"),
      msgid("No transaction spans PostgreSQL and Kafka. A program that writes to both can die\n"
            "between the two writes, in whichever order it does them. A retry does not help:\n"
            "after the crash nobody knows what is missing. With an outbox, the shop writes\n"
-           "order and event in one transaction of the database.\n"
-           "Read on: labs/16_postgres/README.md"),
+           "order and event in one transaction of the database."),
      shop_writes_to_one_place},
     {"16.2", msgid("accepted orders are stored"),
+     msgid("the table orders does not have exactly the accepted orders"),
      msgid("The table orders has a limit for the amount. An order above it fails, and its\n"
-           "transaction is rolled back, with the event. The shop continues with the next one.\n"
-           "Read on: labs/16_postgres/README.md"),
+           "transaction is rolled back, with the event. The shop continues with the next one."),
      accepted_orders_are_stored},
     {"16.3", msgid("orders and events agree"),
+     msgid("the orders and their events do not agree"),
      msgid("The relay marks in the outbox what it has sent. If it does so before the\n"
            "broker's answer and then dies, nobody sends the event. If it waits for the\n"
            "answer and dies before it marks the row, the event is sent twice. The sink can\n"
-           "repair a duplicate, but not a loss.\n"
-           "Read on: notes/acks.md"),
+           "repair a duplicate, but not a loss."),
      orders_and_events_agree},
     {"16.4", msgid("late commits are published"),
+     msgid("an order that was committed late has no event"),
      msgid("A PostgreSQL sequence gives out its numbers at the insert. If two transactions\n"
            "overlap, the one with the higher number may commit first. A relay that asks for\n"
-           "\"id > last id\" never sees the other one.\n"
-           "Read on: labs/16_postgres/README.md"),
+           "\"id > last id\" never sees the other one."),
      late_order_is_published},
     {"16.5", msgid("each order has one invoice"),
+     msgid("an order did not safely get exactly one invoice"),
      msgid("The relay delivers each event at least once. So the sink must recognize an event\n"
            "that it has handled. It notes the order's id in the transaction of the invoice:\n"
-           "a crash then leaves both or neither.\n"
-           "Read on: notes/delivery.md"),
+           "a crash then leaves both or neither."),
      orders_have_one_invoice},
-    {"16.6", scope_sentence, scope_explanation, nothing_else_changes},
+    {"16.6", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace

@@ -312,48 +312,48 @@ Finding nothing_else_changes(const Model& model) {
 
 constexpr Rule lab_rules[] = {
     {"17.1", msgid("the quota stays"),
+     msgid("the quota was changed"),
      msgid("A quota limits how many bytes a client may read per second. The broker measures\n"
            "this over a few seconds. Above the limit, it sends an answer without records.\n"
            "Then it stops reading from the connection for throttle_time_ms. Without the\n"
-           "quota, this service would be faster and all others slower.\n"
-           "Read on: notes/quotas.md"),
+           "quota, this service would be faster and all others slower."),
      quota_stays},
     {"17.2", msgid("the broker is not overloaded"),
+     msgid("the service overloaded the broker"),
      msgid("Lag depends on how fast records arrive, and how much work each one takes. The\n"
            "rule measures the broker's part of that work. It counts the records in all Fetch\n"
-           "answers, and allows 720.\n"
-           "Read on: broker/handlers/01_fetch.cc"),
+           "answers, and allows 720."),
      load_is_moderate},
     {"17.3", msgid("no member is idle"),
+     msgid("the group had more members than partitions"),
      msgid("In a group, only one member reads a partition. If there are more members than "
            "partitions,\n"
-           "some of them get none, and each rebalance takes longer.\n"
-           "Read on: notes/groups.md"),
+           "some of them get none, and each rebalance takes longer."),
      nobody_waits_for_a_partition},
     {"17.4", msgid("each record has its bill"),
+     msgid("the bills do not match the records"),
      msgid("Setting the group's offset to the end makes the lag look good, but skips the\n"
            "records. The rule looks for the bill of each record. Each total depends on all\n"
-           "earlier records of that customer.\n"
-           "Read on: broker/handlers/08_offset_commit.cc"),
+           "earlier records of that customer."),
      uses_are_billed},
     {"17.5", msgid("unreadable records are kept"),
+     msgid("rejected does not have exactly the unreadable records"),
      msgid("Somebody may repair an unreadable record later. So it belongs in a topic of its\n"
-           "own, often called a dead letter queue. No other record belongs there.\n"
-           "Read on: labs/17_incident/README.md"),
+           "own, often called a dead letter queue. No other record belongs there."),
      broken_records_are_kept},
     {"17.6", msgid("the lag is 0"),
+     msgid("the group's commits do not match the work"),
      msgid("Lag is the end of a partition (ListOffsets) minus the group's committed offset\n"
            "(OffsetFetch). kafka-consumer-groups.sh and all monitoring tools calculate it like "
-           "this.\n"
-           "Read on: notes/groups.md"),
+           "this."),
      lag_is_zero},
     {"17.7", msgid("the busiest customer is named"),
+     msgid("the report does not name the busiest customer"),
      msgid("All records of a key are in one partition. One busy key makes that partition longer "
            "than\n"
-           "the others, and a group is as slow as the reader of its longest partition.\n"
-           "Read on: labs/04_keys/README.md"),
+           "the others, and a group is as slow as the reader of its longest partition."),
      busiest_is_named},
-    {"17.8", scope_sentence, scope_explanation, nothing_else_changes},
+    {"17.8", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace

@@ -313,44 +313,44 @@ Finding nothing_else_changes(const Model& model) {
 
 constexpr Rule lab_rules[] = {
     {"19.1", msgid("the workers are one share group"),
+     msgid("the workers were not one share group"),
      msgid("A consumer group assigns each partition to one member. A share group assigns\n"
            "it to many, and the partition's leader hands out the records. Members join\n"
-           "with ShareGroupHeartbeat (API key 76) and read with ShareFetch (78).\n"
-           "Read on: notes/share_groups.md"),
+           "with ShareGroupHeartbeat (API key 76) and read with ShareFetch (78)."),
      workers_share_the_partition},
     {"19.2", msgid("a worker takes few orders at a time"),
+     msgid("a worker took too many orders at once"),
      msgid("The broker locks every record that a ShareFetch acquires. All these locks\n"
            "start at once, and no other member gets a locked record. A worker should\n"
-           "acquire only what it can finish before the locks expire.\n"
-           "Read on: notes/share_groups.md"),
+           "acquire only what it can finish before the locks expire."),
      workers_take_few},
     {"19.3", msgid("the work comes before the ACCEPT"),
+     msgid("an order's work was not done right before its ACCEPT"),
      msgid("ACCEPT works like a commit, but for a single record. If you accept first, a\n"
            "crash loses the order. If you work first, a crash repeats the order. The rule\n"
            "compares each ACCEPT with the answer to the Produce request that carried the\n"
-           "total.\n"
-           "Read on: notes/share_groups.md"),
+           "total."),
      work_comes_first},
     {"19.4", msgid("an order that can succeed later is released"),
+     msgid("a busy bank did not lead to a plain RELEASE"),
      msgid("RELEASE makes a record available again at once, for any member. Its next\n"
            "delivery has a higher delivery count. Meanwhile the group continues with the\n"
-           "records after it.\n"
-           "Read on: notes/share_groups.md"),
+           "records after it."),
      failed_orders_are_released, true},
     {"19.5", msgid("the poison order is kept and rejected"),
+     msgid("the poison order was not kept and then rejected"),
      msgid("A poison record fails at every delivery. At the delivery limit\n"
            "(share.delivery.count.limit) the broker archives it. REJECT archives it at\n"
            "once. In both cases the broker copies it nowhere, so the worker must keep it\n"
-           "for whoever repairs it.\n"
-           "Read on: notes/share_groups.md"),
+           "for whoever repairs it."),
      poison_is_rejected},
     {"19.6", msgid("every other order is done"),
+     msgid("an order was not done"),
      msgid("When a lock expires, the broker delivers the record again. The slow worker may\n"
            "still finish it, so a total can be in done twice: a share group delivers at\n"
-           "least once. The broker refuses the late ACCEPT with INVALID_RECORD_STATE.\n"
-           "Read on: notes/share_groups.md"),
+           "least once. The broker refuses the late ACCEPT with INVALID_RECORD_STATE."),
      all_orders_are_done},
-    {"19.7", scope_sentence, scope_explanation, nothing_else_changes},
+    {"19.7", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace

@@ -118,50 +118,47 @@ Finding every_order_is_billed(const Model& model) {
 
 constexpr Rule lab_rules[] = {
     {"20.1", msgid("the services log in, and only over TLS"),
+     msgid("a service did not log in over TLS"),
      msgid("SASL says who a client is, and TLS encrypts the connection. Neither does the\n"
            "other's job. With SASL_PLAINTEXT, the network can read every record, and with\n"
-           "PLAIN also the password.\n"
-           "Read on: notes/security.md"),
+           "PLAIN also the password."),
      services_log_in_over_tls},
     {"20.2", msgid("the services check the broker's certificate"),
+     msgid("a service did not check the broker's certificate"),
      msgid("Encryption helps only if the other end is your broker. A client must check that\n"
            "a trusted CA signed the certificate, and that it names the host. Each service\n"
-           "meets two impostors, and each impostor fails one of these checks.\n"
-           "Read on: notes/security.md"),
+           "meets two impostors, and each impostor fails one of these checks."),
      impostors_are_refused},
-    {"20.3", msgid("each service has its own user"),
+    {"20.3", msgid("each service has its own user"), msgid("a service did not use its own user"),
      msgid("ACLs name users. Two services with one user have each other's rights. The\n"
-           "authorizer allows a super user everything, without a look at the ACLs.\n"
-           "Read on: notes/security.md"),
+           "authorizer allows a super user everything, without a look at the ACLs."),
      services_are_their_own_users},
-    {"20.4", msgid("the ACLs let the services work"),
+    {"20.4", msgid("the ACLs let the services work"), msgid("a service was denied what it needs"),
      msgid("A producer needs Write on its topic. A consumer needs Read on its topic and on\n"
-           "its group. Both operations include Describe, which a client asks for first.\n"
-           "Read on: broker/core/security/api_rights.cc"),
+           "its group. Both operations include Describe, which a client asks for first."),
      services_are_allowed},
-    {"20.5", msgid("the intruder is denied everything"),
+    {"20.5", msgid("the intruder is denied everything"), msgid("the intruder was not kept out"),
      msgid("The intruder has a valid login, like a user of another team. This broker has\n"
            "allow.everyone.if.no.acl.found=true, so a resource without any ACL is open to\n"
-           "it. An ACL for User:* includes it, too.\n"
-           "Read on: broker/core/security/standard_authorizer.h"),
+           "it. An ACL for User:* includes it, too."),
      intruder_is_denied},
     {"20.6", msgid("the ACLs allow no more than is needed"),
+     msgid("an ACL allows more than is needed"),
      msgid("Whoever steals a service's password gets all its rights. So allow each service\n"
-           "only the operations that it uses, on resources with their exact names.\n"
-           "Read on: notes/security.md"),
+           "only the operations that it uses, on resources with their exact names."),
      acls_are_the_least},
     {"20.7", msgid("shop survives a change of its password"),
+     msgid("shop did not survive the change of its password"),
      msgid("The broker checks a password only at the login, so open connections outlive it.\n"
            "A service that keeps the old password fails at its next connection, which may be\n"
-           "days later. It must read the password again.\n"
-           "Read on: notes/security.md"),
+           "days later. It must read the password again."),
      new_password_is_used},
     {"20.8", msgid("each order has an invoice"),
+     msgid("the orders, invoices and commits do not agree"),
      msgid("Security must not cost records. Each order belongs in orders, and its invoice in\n"
-           "invoices. An order may repeat only after the password has changed.\n"
-           "Read on: notes/delivery.md"),
+           "invoices. An order may repeat only after the password has changed."),
      every_order_is_billed},
-    {"20.9", scope_sentence, scope_explanation, nothing_else_changes},
+    {"20.9", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace

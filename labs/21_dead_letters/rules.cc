@@ -313,54 +313,51 @@ Finding nothing_else_changes(const Model& model) {
 
 constexpr Rule lab_rules[] = {
     {"21.1", msgid("the bank decides about each order"),
+     msgid("an order did not go through the bank as it should"),
      msgid("An order does not show whether it will fail. Only an attempt does. The grader\n"
            "plays the bank: it answers each record of charges in the topic answers. A\n"
-           "receipt in paid must be one of these answers.\n"
-           "Read on: notes/dead_letters.md"),
+           "receipt in paid must be one of these answers."),
      workers_charge_orders},
-    {"21.2", msgid("no order is skipped"),
+    {"21.2", msgid("no order is skipped"), msgid("an order was skipped"),
      msgid("A group has one offset for each partition. A commit covers every record before\n"
            "that offset, also one that failed. A worker cannot leave a single record open,\n"
-           "so it must copy a failed order to another topic.\n"
-           "Read on: notes/dead_letters.md"),
+           "so it must copy a failed order to another topic."),
      no_order_is_skipped},
     {"21.3", msgid("a failed order does not hold up the others"),
+     msgid("a failed order held up the others"),
      msgid("While a worker retries a record in place, all later records of its partition\n"
            "wait. If the record never succeeds, they wait forever. A retry topic moves the\n"
-           "wait to another worker.\n"
-           "Read on: notes/dead_letters.md"),
+           "wait to another worker."),
      failed_orders_step_aside, true},
-    {"21.4", msgid("a retry comes after a pause"),
+    {"21.4", msgid("a retry comes after a pause"), msgid("a retry came before its pause was over"),
      msgid("The broker delivers a record as soon as it has it: Kafka has no delayed delivery.\n"
            "Without a pause, a short outage uses up all attempts, and the retries add to\n"
-           "the bank's load. The rule measures from the bank's answer to the next charge.\n"
-           "Read on: notes/dead_letters.md"),
+           "the bank's load. The rule measures from the bank's answer to the next charge."),
      retries_wait},
     {"21.5", msgid("a hopeless order becomes a dead letter"),
+     msgid("a failed order went to the wrong topic"),
      msgid("A temporary error deserves a retry, and a permanent one does not. An error that\n"
            "looks temporary can last, so the attempts need a limit. A dead-letter topic\n"
-           "keeps these records until somebody repairs the cause.\n"
-           "Read on: notes/dead_letters.md"),
+           "keeps these records until somebody repairs the cause."),
      retries_end},
     {"21.6", msgid("the write comes before the commit"),
+     msgid("a record was committed before its write was confirmed"),
      msgid("A write to retry or dead-letters is an effect like any other. If the worker\n"
            "commits first and then dies, the order is in neither topic. If it writes first,\n"
-           "a crash only repeats the record.\n"
-           "Read on: notes/delivery.md"),
+           "a crash only repeats the record."),
      writes_come_before_commits},
     {"21.7", msgid("a failed order keeps its cause and origin"),
+     msgid("an order lost its key, its cause or its origin"),
      msgid("A copy has a new topic and offset, and the worker's memory ends with a crash.\n"
            "Headers say where the order came from, why it failed, and how often. Key and\n"
-           "value stay unchanged, so that you can send a dead letter to orders again.\n"
-           "Read on: notes/dead_letters.md"),
+           "value stay unchanged, so that you can send a dead letter to orders again."),
      records_tell_their_past},
-    {"21.8", msgid("every order is paid or a dead letter"),
+    {"21.8", msgid("every order is paid or a dead letter"), msgid("an order was left unfinished"),
      msgid("Kafka keeps the order of records only within a partition. While an order waits in\n"
            "retry, later orders with the same key overtake it. If that must never happen,\n"
-           "the later orders have to wait, too.\n"
-           "Read on: notes/dead_letters.md"),
+           "the later orders have to wait, too."),
      every_order_ends},
-    {"21.9", scope_sentence, scope_explanation, nothing_else_changes},
+    {"21.9", scope_sentence, scope_failure, scope_explanation, nothing_else_changes},
 };
 
 }  // namespace

@@ -119,6 +119,16 @@ Translation translation_of(const Places& places, const LabFiles* lab) {
           lab != nullptr ? lab->folder.filename().string() : ""};
 }
 
+std::vector<std::string> translated_languages() {
+  std::vector<std::string> languages;
+  std::error_code error;  // no folder, no translations
+  for (const auto& entry : fs::directory_iterator(program_beside("locale"), error)) {
+    languages.push_back(entry.path().filename().string());
+  }
+  std::ranges::sort(languages);
+  return languages;
+}
+
 Result<LabFiles> find(const Places& places, const std::string& wanted) {
   auto catalog = TRY(load_catalog(places.labs()));
   const LabFiles* lab = find_by_name(catalog, wanted);

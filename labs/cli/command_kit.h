@@ -31,6 +31,7 @@ size_t columns_of_output();
 
 // The translation into the chosen language: the command's words, and with a lab its texts.
 Translation translation_of(const Places& places, const LabFiles* lab = nullptr);
+std::vector<std::string> translated_languages();  // "bn", "ru"
 
 // The lab that a person named; an Error says what to type instead.
 Result<LabFiles> find(const Places& places, const std::string& wanted);

@@ -83,12 +83,26 @@ std::string console_address_of(const Places& places, const std::string& place) {
   return url.replace(std::min(url.find("/?"), url.size()), 1, place);
 }
 
+// With the token, by which the page may edit the learner's files.
+std::string learners_address_of(const Places& places, const std::string& place) {
+  const std::string address = console_address_of(places, place);
+  const std::string token(kafka::trim(read_file(console_folder(places) / "token")));
+  return token.empty() || address.contains('?') ? address : address + "?token=" + token;
+}
+
+std::string labs_line(const Places& places) {
+  return fmt::format("The labs in your browser: {}\n",
+                     styled("1", learners_address_of(places, "/labs")));
+}
+
 // The last lines of what brings a broker up.
 Result<int> show_console(const Places& places, const Arguments&) {
   const bool is_running = find_console(places) || start_console(places, {});
-  if (is_running) {
-    fmt::print("The labs in your browser: {}\n", styled("1", console_address_of(places, "/labs")));
+  if (is_running && !fs::exists(places.work())) {
+    fmt::print("New to Kafka? Start here: {}\n",
+               styled("1", learners_address_of(places, "/start")));
   }
+  fmt::print("{}", is_running ? labs_line(places) : "");
   print_console(places, is_running, adapted(", then ./lab console"));
   return 0;
 }
@@ -128,6 +142,7 @@ Result<int> run_console(const Places& places, const Arguments& arguments) {
   if (!arguments.empty() || !find_console(places)) {
     TRY(start_console(places, arguments));
   }
+  fmt::print(stderr, "{}", labs_line(places));  // a script takes the address from stdout
   print_console(places, true);
   return 0;
 }

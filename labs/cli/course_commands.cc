@@ -35,6 +35,18 @@ const char* state_of(const Places& places, const Progress& progress, const LabFi
   return fs::exists(places.work() / lab.work_name()) ? msgid("begun") : "";
 }
 
+std::vector<std::string> starters_of(const LabFiles& lab) {
+  std::vector<std::string> languages;
+  std::error_code error;  // no folder, no starters
+  for (const auto& entry : fs::directory_iterator(lab.folder / "app", error)) {
+    if (fs::exists(entry.path() / "run", error)) {
+      languages.push_back(entry.path().filename().string());
+    }
+  }
+  std::ranges::sort(languages);
+  return languages;
+}
+
 Result<fs::path> starter_of(const LabFiles& lab, const std::string& language) {
   const fs::path app = lab.folder / "app";
   if (language == "go" && !on_path("go")) {
@@ -63,14 +75,9 @@ Result<fs::path> starter_of(const LabFiles& lab, const std::string& language) {
   if (fs::exists(app / wanted / "run")) {
     return app / wanted;
   }
-  std::vector<std::string> there;
-  for (const auto& entry : fs::directory_iterator(app)) {
-    there.push_back(entry.path().filename().string());
-  }
-  std::ranges::sort(there);
   return kafka::fail(kafka::ErrorCode::InvalidRequest,
                      fmt::format("lab {} has no starter in {}; it has: {}", lab.id, wanted,
-                                 fmt::join(there, ", ")));
+                                 fmt::join(starters_of(lab), ", ")));
 }
 
 namespace {
@@ -135,6 +142,10 @@ void print_first_steps(const Places& places, const LabFiles& lab) {
   line(msgid("First"), words(lab.first_step));
   line(msgid("Then"),
        adapted("./lab grade {0}      {1} ./lab hint {0}", lab.id, words(msg("stuck?"))));
+  if (const auto languages = starters_of(lab); !languages.empty()) {
+    line(msgid("Or"), words(msg("./lab reset {} --in LANGUAGE starts over in one of these: {}",
+                                lab.id, fmt::format("{}", fmt::join(languages, ", ")))));
+  }
 }
 
 Message time_of(int minutes) {
@@ -160,10 +171,10 @@ std::vector<Row> rows_of(const Places& places, const std::vector<Chapter>& chapt
   const Progress progress = progress_of(places);
   std::vector<Row> rows;
   for (const Chapter& chapter : chapters) {
-    for (const auto& [lab, minutes] : chapter.labs) {
+    for (const auto& [lab, minutes, is_on_short_path] : chapter.labs) {
       const Passed passed = progress.first_pass(lab.id);
       rows.push_back({lab.id, lab.name, lab.title, state_of(places, progress, lab), passed.at,
-                      passed.run, progress.hints_read(lab.id), chapter.title, minutes});
+                      passed.run, static_cast<int>(progress.hints_read(lab.id).size()), chapter.title, minutes});
     }
   }
   std::ranges::sort(rows, {}, &Row::id);
@@ -183,14 +194,22 @@ int list_labs(const Places& places, bool json) {
   const Progress progress = progress_of(places);
   const Translation words = translation_of(places);
   constexpr size_t title_column = 31;
+  std::vector<std::string> short_path_ids;
   for (const Chapter& chapter : *chapters) {
     fmt::print("{}\n", words(chapter.title));
-    for (const auto& [lab, minutes] : chapter.labs) {
+    for (const auto& [lab, minutes, is_on_short_path] : chapter.labs) {
+      if (is_on_short_path) {
+        short_path_ids.push_back(lab.id);
+      }
       const std::string title = translation_of(places, &lab)(lab.title);
       const std::string time = minutes > 0 ? fmt::format(" ({})", words(time_of(minutes))) : "";
       fmt::print("{}  {}{:<18}{}\n", lab.id, padded(words(state_of(places, progress, lab)), 9),
                  lab.name, folded(title + time, columns_of_output(), title_column));
     }
+  }
+  if (!short_path_ids.empty()) {
+    fmt::print("\n{}\n", words(msg("The short path: {}",
+                                   fmt::format("{}", fmt::join(short_path_ids, ", ")))));
   }
   const LabFiles* next = next_lab(*chapters, progress);
   fmt::print("\n{}\n", words(next != nullptr ? msg("Next: {}", adapted("./lab start {}", next->id))

@@ -9,7 +9,6 @@
 
 #include "labs/cli/command_kit.h"
 #include "labs/cli/commands.h"
-#include "labs/cli/grade_events.h"
 #include "labs/grader/model/seal.h"
 #include "labs/grader/story/describe.h"
 #include "labs/grader/story/run_document.h"
@@ -145,6 +144,7 @@ Verdict judge_file(const Places& places, const History& history, const fs::path&
   Verdict verdict = judge_recorded(history, file, file.filename() == "evidence" ? folder : run);
   if (auto lab = find(places, verdict.lab)) {
     verdict.title = lab->name;
+    verdict.proved = lab->proved;
   }
   return verdict;
 }
@@ -192,11 +192,13 @@ int print_document(const Places& places, const std::string& run, const DocumentO
   }
   const auto history = read_history(*entries);
   auto verdict = history ? std::optional(judge_file(places, *history, *file, run)) : std::nullopt;
+  Translation words;
   if (verdict && options.translated) {
-    verdict = translated(places, *verdict);
+    const auto lab = find(places, verdict->lab);
+    words = translation_of(places, lab ? &*lab : nullptr);
   }
   const std::string document = run_document(*entries, verdict ? &*verdict : nullptr,
-                                            options.packed ? EntryForm::Packed : EntryForm::Whole);
+                                            options.packed ? EntryForm::Packed : EntryForm::Whole, words);
   std::fwrite(document.data(), 1, document.size(), stdout);
   return 0;
 }

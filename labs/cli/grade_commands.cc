@@ -1,4 +1,5 @@
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -15,6 +16,7 @@
 #include "labs/grader/course/startable.h"
 #include "labs/grader/language/recorded_text.h"
 #include "labs/grader/model/access_view.h"
+#include "labs/grader/model/json_text.h"
 #include "labs/grader/run/cluster_run.h"
 #include "labs/grader/run/run.h"
 #include "labs/grader/run/run_kit.h"
@@ -55,13 +57,19 @@ void keep_outcome(const Places& places, const RunEnd& end, Verdict& verdict) {
   verdict.recorded_outcome = name(verdict.outcome);
 }
 
-// Beside the evidence: the console lists runs by it.
-void keep_verdict(const Places& places, const Verdict& verdict) {
+// Beside the evidence: the console lists runs by these files.
+void keep_verdict(const Places& places, const LabFiles& lab, const Verdict& verdict) {
   if (verdict.run_id.empty()) {
     return;  // nothing was run
   }
-  const auto kept =
-      write_run_file(places.runs() / verdict.run_id / "verdict.json", to_json(verdict));
+  nlohmann::json headlines = nlohmann::json::object();
+  for (Places reader = places; const std::string& language : translated_languages()) {
+    reader.language = language;
+    headlines[language] = translation_of(reader, &lab)(verdict.headline());
+  }
+  const fs::path folder = places.runs() / verdict.run_id;
+  auto kept = write_run_file(folder / "headlines.json", json_line(headlines));
+  kept = kept ? write_run_file(folder / "verdict.json", to_json(verdict)) : kept;
   if (!kept) {
     print_error(fmt::format("the console will not show this verdict: {}", kept.error().message));
   }
@@ -237,15 +245,20 @@ VerdictLine next_after(const Places& places, const Graded& graded) {
   return {msg("next"), joined({verbatim(onward), solutions}, "   ·   ")};
 }
 
-// A pass, or the stage that the next hints are about. False if it cannot be written.
+// A pass, or the rule and the stage that the next hints are about. False if it cannot be written.
 bool note_progress(const Places& places, const Verdict& verdict) {
+  Progress progress = progress_of(places);
   if (verdict.outcome == Outcome::Pass) {
-    return progress_of(places).note_passed(verdict.lab, verdict.run_id);
+    return progress.note_passed(verdict.lab, verdict.run_id) &&
+           progress.note_failed_rule(verdict.lab, "");
   }
   const Finding* failed = verdict.decisive();
-  return failed == nullptr || failed->stages.empty() ||
-         progress_of(places).note_stage(verdict.lab,
-                                        static_cast<int>(failed - verdict.findings.data()) + 1);
+  if (verdict.outcome != Outcome::Fail || failed == nullptr || verdict.ended_early) {
+    return true;
+  }
+  const int stage = static_cast<int>(failed - verdict.findings.data()) + 1;
+  return progress.note_failed_rule(verdict.lab, failed->rule) &&
+         (failed->stages.empty() || progress.note_stage(verdict.lab, stage));
 }
 
 }  // namespace
@@ -282,7 +295,8 @@ int grade_lab(const Places& places, const std::string& wanted, const GradeOption
       fmt::print("\n");  // above it is what the program printed
     }
     verdict.title = graded->lab.name;
-    keep_verdict(places, verdict);
+    verdict.proved = graded->lab.proved;
+    keep_verdict(places, graded->lab, verdict);
     std::vector<VerdictLine> more;
     if (history) {
       more.push_back(link_to(places, verdict));
@@ -318,6 +332,10 @@ int explain_rule(const Places& places, const std::string& wanted) {
   const Translation words = translation_of(places, lab ? &*lab : nullptr);
   auto print = [&](const Rule& each) {
     fmt::print("{}: {}\n\n{}\n", each.id, words(each.sentence), words(each.explanation));
+    if (lab && lab->rules.contains(each.id)) {
+      const auto& paths = lab->rules.find(each.id)->second.reading;
+      fmt::print("{}\n", words(msg("Read on: {}", adapted_text(fmt::format("{}", fmt::join(paths, ", "))))));
+    }
   };
   if (rule != nullptr) {
     print(*rule);

@@ -43,27 +43,9 @@ bool GradeEvents::take(const Places& places, const Verdict& verdict) {
   if (is_wanted_) {
     verdict_ = {{"run", verdict.run_id},
                 {"outcome", name(verdict.outcome)},
-                {"trouble", translated(places, verdict).trouble.english()}};
+                {"trouble", translation_of(places)(verdict.trouble)}};
   }
   return is_wanted_;
-}
-
-Verdict translated(const Places& places, Verdict verdict) {
-  const auto lab = find(places, verdict.lab);
-  const Translation words = translation_of(places, lab ? &*lab : nullptr);
-  const auto translate = [&](Message& message) { message = verbatim(words(message)); };
-  translate(verdict.trouble);
-  translate(verdict.program);
-  for (Finding& finding : verdict.findings) {
-    finding.witness = frames_of(finding);
-    finding.records.clear();  // their frames would go before the witness
-    finding.sentence = words(finding.sentence);
-    for (Message* text :
-         {&finding.fault, &finding.expected, &finding.saw, &finding.advice, &finding.bytes}) {
-      translate(*text);
-    }
-  }
-  return verdict;
 }
 
 }  // namespace kraftlab

@@ -25,7 +25,4 @@ class GradeEvents {
   nlohmann::json verdict_;
 };
 
-// With its texts in the language of `places`. Its findings name the same frames.
-Verdict translated(const Places& places, Verdict verdict);
-
 }  // namespace kraftlab

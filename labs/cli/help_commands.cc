@@ -72,17 +72,26 @@ ReferenceSolution read_reference(const fs::path& folder, const fs::path& work) {
 
 }  // namespace
 
-std::vector<std::string> hints_of(const Places& places, const LabFiles& lab) {
+OfferedHints hints_of(const Places& places, const LabFiles& lab) {
   const Client client = client_in(places.work() / lab.work_name());
-  const int stage = progress_of(places).stage(lab.id);
-  std::vector<std::string> hints;
-  while (true) {
-    const fs::path file = lab.folder / "hints" / fmt::format("{}.md", hints.size() + 1);
+  const Progress progress = progress_of(places);
+  const std::set<int> read = progress.hints_read(lab.id);
+  OfferedHints hints{.rule = progress.failed_rule(lab.id)};
+  const auto help = lab.rules.find(hints.rule);
+  for (int number = 1;; ++number) {
+    const fs::path file = lab.folder / "hints" / fmt::format("{}.md", number);
     if (!fs::exists(file)) {
       return hints;
     }
+    if (!hints.rule.empty() && !lab.rules.empty() &&
+        (help == lab.rules.end() || std::ranges::count(help->second.hints, number) == 0)) {
+      continue;
+    }
+    hints.open += hints.open == hints.numbers.size() && read.contains(number) ? 1 : 0;
+    hints.numbers.push_back(number);
     const std::string text = read_file(in_language(file, places.language));
-    hints.push_back(adapted_text(text_for(client, text_for_stage(stage, text))));
+    hints.texts.push_back(
+        adapted_text(text_for(client, text_for_stage(progress.stage(lab.id), text))));
   }
 }
 
@@ -117,17 +126,22 @@ int show_hint(const Places& places, const std::string& wanted) {
   if (!lab) {
     return refuse(lab.error().message);
   }
-  Progress progress = progress_of(places);
-  const std::vector<std::string> hints = hints_of(places, *lab);
-  if (hints.empty()) {
+  const OfferedHints hints = hints_of(places, *lab);
+  const Translation words = translation_of(places);
+  if (hints.texts.empty() && hints.rule.empty()) {
     return refuse("this lab has no hints");
   }
-  const int count = static_cast<int>(hints.size());
-  const bool all_read = progress.hints_read(lab->id) >= count;
-  const int number = all_read ? count : progress.hints_read(lab->id) + 1;
-  fmt::print("{} · {} {}\n\n{}", translation_of(places)(msg("Hint {} of {}", number, count)),
-             lab->id, lab->name, hints[number - 1]);
-  if (!all_read && !progress.note_hint(lab->id, number)) {
+  if (hints.texts.empty()) {
+    fmt::print("{}\n", words(msg("Rule {} has no hint. ./lab explain {} says what it checks.",
+                                 hints.rule, hints.rule)));
+    return 0;
+  }
+  const size_t count = hints.texts.size();
+  const size_t next = std::min(hints.open, count - 1);
+  fmt::print("{} · {} {}{}\n\n{}", words(msg("Hint {} of {}", next + 1, count)), lab->id, lab->name,
+             hints.rule.empty() ? "" : fmt::format(" · {} {}", words(msg("rule")), hints.rule),
+             hints.texts[next]);
+  if (hints.open < count && !progress_of(places).note_hint(lab->id, hints.numbers[next])) {
     return refuse(fmt::format("cannot write to {}", places.state.string()));
   }
   return 0;

@@ -117,6 +117,8 @@ have_package() {
       { [[ $(id -u) != 0 ]] && ! docker_answers; } ;;
     # Where no chromium can be had, the page's tests are skipped, aloud.
     chromium) command -v chromium >/dev/null || ! apt_offers chromium ;;
+    # Without it, the page has a plain text area.
+    libjs-codemirror) package_installed "$1" || ! apt_offers "$1" ;;
     *) package_installed "$1" || probes_succeed "$1" ;;
   esac
 }

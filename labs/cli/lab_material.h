@@ -16,13 +16,21 @@ namespace kraftlab {
 
 // "passed", "begun", or empty.
 const char* state_of(const Places& places, const Progress& progress, const LabFiles& lab);
+// The languages of app/; none if a lab has one starter for all.
+std::vector<std::string> starters_of(const LabFiles& lab);
 // app/ itself, or app/LANGUAGE where a lab has starters in several. Without a language, the usual one.
 Result<std::filesystem::path> starter_of(const LabFiles& lab, const std::string& language);
 
 // help_commands.cc
 
-// All of them, as Markdown, for the learner's language and client.
-std::vector<std::string> hints_of(const Places& places, const LabFiles& lab);
+// The hints of the rule that the latest run failed; all of the lab's if there is none.
+struct OfferedHints {
+  std::string rule;
+  std::vector<int> numbers;        // of their files
+  std::vector<std::string> texts;  // Markdown, for the learner's language and client
+  size_t open = 0;                 // so many, from the first on, have been read
+};
+OfferedHints hints_of(const Places& places, const LabFiles& lab);
 
 struct ReferenceSolution {
   std::filesystem::path folder;

@@ -70,13 +70,19 @@ class CoursePage {
   nlohmann::json answer() const {
     const std::string what = word("what");
     nlohmann::json answer = what == "chapters"    ? chapters()
-                            : what == "state"     ? summary(lab())
+                            : what == "state"     ? state()
                             : what == "lab"       ? whole_lab()
                             : what == "solutions" ? solutions()
                                                   : text("/notes/" + word("text"), Client::Unknown);
-    std::vector<std::string> languages = sorted_names_in(program_beside("locale"));
+    std::vector<std::string> languages = translated_languages();
     languages.insert(languages.begin(), "en");
-    answer.update({{"language", places_.language}, {"languages", languages}});
+    const MoFile catalog(fs::path(program_beside("locale")) / places_.language /
+                         "LC_MESSAGES/console.mo");
+    nlohmann::json labels = nlohmann::json::object();
+    for (const auto& [id, label] : catalog.entries()) {
+      labels[adapted_text(id)] = adapted_text(label);  // as the page's files are
+    }
+    answer.update({{"language", places_.language}, {"languages", languages}, {"labels", labels}});
     return answer;
   }
 
@@ -101,15 +107,37 @@ class CoursePage {
                               {"title", words(lab.title)},
                               {"goal", words(lab.goal)},
                               {"state", state.empty() ? "new" : state},
-                              {"hints_read", progress_.hints_read(lab.id)}};
+                              {"hints_read", progress_.hints_read(lab.id).size()}};
     for (const Chapter& chapter : chapters_) {
-      for (const auto& [files, minutes] : chapter.labs) {
+      for (const auto& [files, minutes, is_on_short_path] : chapter.labs) {
         if (files.id == lab.id) {
-          summary.update({{"chapter", words(chapter.title)}, {"minutes", minutes}});
+          summary.update({{"chapter", words(chapter.title)},
+                          {"minutes", minutes},
+                          {"short", is_on_short_path}});
         }
       }
     }
     return summary;
+  }
+
+  nlohmann::json state() const {
+    return {{"id", lab().id},
+            {"hints_open", hints_of(places_, lab()).open},
+            {"folder", fs::absolute(work_of(lab())).lexically_normal()}};
+  }
+
+  // Behind this lab, if that is on it.
+  const LabFiles* next_on_short_path(const LabFiles& after) const {
+    bool is_behind = false;
+    for (const Chapter& chapter : chapters_) {
+      for (const ChapterLab& one : chapter.labs) {
+        if (is_behind && one.is_on_short_path && !progress_.passed(one.files.id)) {
+          return &one.files;
+        }
+        is_behind = is_behind || (one.is_on_short_path && one.files.id == after.id);
+      }
+    }
+    return nullptr;
   }
 
   nlohmann::json summary_or_null(const LabFiles* lab) const {
@@ -158,10 +186,7 @@ class CoursePage {
   nlohmann::json starters(const LabFiles& lab) const {
     const std::string names = command_text(command_table(places_), "--in", "names");
     nlohmann::json starters = nlohmann::json::array();
-    for (const std::string& id : sorted_names_in(lab.folder / "app")) {
-      if (!fs::exists(lab.folder / "app" / id / "run")) {
-        continue;
-      }
+    for (const std::string& id : starters_of(lab)) {
       std::string name = static_cast<char>(std::toupper(id.front())) + id.substr(1);
       for (const std::string& pair : split_at(' ', names)) {
         name = pair.starts_with(id + "=") ? pair.substr(id.size() + 1) : name;
@@ -210,11 +235,13 @@ class CoursePage {
         choices, [&](const nlohmann::json& one) { return one.at("id") == word("in"); });
     const fs::path starter =
         has_wanted ? files.folder / "app" / word("in") : starter_of(files, "").value_or(fs::path());
-    std::vector<std::string> hints = hints_of(places_, files);
-    const size_t hint_count = hints.size();
-    hints.resize(std::min<size_t>(hint_count, std::max(progress_.hints_read(files.id), 0)));
-    for (std::string& hint : hints) {
-      hint = html_of_markdown(hint);
+    const OfferedHints offered = hints_of(places_, files);
+    std::vector<std::string> hints(offered.open);
+    std::ranges::transform(std::span(offered.texts).first(offered.open), hints.begin(),
+                           html_of_markdown);
+    nlohmann::json reading = nlohmann::json::object();
+    for (const auto& [rule, help] : files.rules) {
+      reading[rule] = help.reading;
     }
     nlohmann::json answer = summary(files);
     answer.update(text("/lab/" + files.id + (word("text").empty() ? "" : "/" + word("text")),
@@ -227,7 +254,10 @@ class CoursePage {
          {"missing", missing_packages(files)},
          {"explanations", explanations(files)},
          {"hints", hints},
-         {"hint_count", hint_count},
+         {"hint_count", offered.texts.size()},
+         {"hint_rule", offered.rule},
+         {"reading", reading},
+         {"next_on_short_path", summary_or_null(next_on_short_path(files))},
          {"next", summary_or_null(next_lab(chapters_, progress_, files.id))}});
     return answer;
   }

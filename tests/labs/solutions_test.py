@@ -72,11 +72,15 @@ def check_translation(state, verdict, language):
     catalog = gettext.translation(folder.name, BUILD / "locale", [language])
     catalog.add_fallback(gettext.translation("language", BUILD / "locale", [language]))
     failed_rules = [f for f in verdict["findings"] if f["outcome"] == "FAIL"]
-    for finding in failed_rules[:1] or verdict["findings"]:
+    for finding in [] if failed_rules else verdict["findings"]:
         assert "".join(catalog.gettext(finding["sentence"]).split()) in "".join(shown.split()), shown
     for finding in verdict["findings"]:
         assert finding["sentence"] not in " ".join(shown.split())
+    if verdict["outcome"] == "PASS":
+        assert "".join(catalog.gettext(verdict["proved"]).split()) in "".join(shown.split()), shown
+        assert verdict["proved"] not in " ".join(shown.split())
     if verdict["outcome"] == "FAIL":
+        assert verdict["headline"] in " ".join(english.split()), english
         failed = next(f for f in verdict["findings"] if f["outcome"] == "FAIL")
-        for text in ("expected", "saw", "advice"):
+        for text in ("headline", "expected", "saw", "advice"):
             assert failed[text] not in " ".join(shown.split()), f"not translated: {failed[text]}"

@@ -14,6 +14,17 @@ std::string text_of(const toml::table& table, const char* key) {
   return table[key].value_or(std::string{});
 }
 
+RuleHelp rule_help_in(toml::node_view<const toml::node> row) {
+  RuleHelp help;
+  for (size_t i = 0; row["hints"][i]; ++i) {
+    help.hints.push_back(row["hints"][i].value_or(0));
+  }
+  for (size_t i = 0; row["read"][i]; ++i) {
+    help.reading.push_back(row["read"][i].value_or(std::string{}));
+  }
+  return help;
+}
+
 Result<LabFiles> load_lab(const fs::path& folder) {
   try {
     const toml::table table = toml::parse_file((folder / "lab.toml").string());
@@ -25,7 +36,13 @@ Result<LabFiles> load_lab(const fs::path& folder) {
     lab.first_step = text_of(table, "first_step");
     lab.notice = text_of(table, "notice");
     lab.time_limit_s = table["time_limit_s"].value_or(lab.time_limit_s);
+    lab.proved = text_of(table, "proved");
     lab.folder = folder;
+    if (const toml::table* rules = table["rules"].as_table()) {
+      for (const auto& [id, row] : *rules) {
+        lab.rules[std::string(id.str())] = rule_help_in(toml::node_view(row));
+      }
+    }
     if (const toml::array* hides = table["hides"].as_array()) {
       for (const toml::node& tool : *hides) {
         lab.hides.push_back(tool.value_or(std::string{}));

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -11,6 +12,12 @@
 namespace kraftlab {
 
 using kafka::Result;
+
+// What helps a learner who has failed a rule.
+struct RuleHelp {
+  std::vector<int> hints;            // their numbers, from a question to the line to change
+  std::vector<std::string> reading;  // paths; the first is a text for learners
+};
 
 struct LabFiles {
   std::string id;    // "01"
@@ -23,6 +30,8 @@ struct LabFiles {
   std::string notice;  // said before a run: which frightening lines of the client belong to it
   std::filesystem::path folder;  // labs/01_first_message
   std::vector<std::filesystem::path> listed_solutions;  // of [[solutions]], which few labs have
+  std::string proved = {};                              // what a PASS shows
+  std::map<std::string, RuleHelp, std::less<>> rules = {};
 
   std::string work_name() const { return id + "-" + name; }
 };

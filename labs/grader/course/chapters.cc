@@ -30,7 +30,9 @@ Chapter take_chapter(toml::node_view<const toml::node> row, std::vector<LabFiles
     const auto lab =
         std::ranges::find(unplaced, entry["id"].value_or(std::string{}), &LabFiles::id);
     if (lab != unplaced.end()) {
-      chapter.labs.push_back({.files = std::move(*lab), .minutes = entry["minutes"].value_or(0)});
+      chapter.labs.push_back({.files = std::move(*lab),
+                              .minutes = entry["minutes"].value_or(0),
+                              .is_on_short_path = entry["short"].value_or(false)});
       unplaced.erase(lab);
     }
   }

@@ -13,6 +13,7 @@ namespace kraftlab {
 struct ChapterLab {
   LabFiles files;
   int minutes = 0;  // an estimate; 0: none
+  bool is_on_short_path = false;
 };
 
 struct Chapter {

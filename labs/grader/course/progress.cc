@@ -50,16 +50,30 @@ bool Progress::passed_with(const std::string& lab, const std::string& run_id) co
   });
 }
 
-int Progress::hints_read(const std::string& lab) const {
-  int most = 0;
+std::set<int> Progress::hints_read(const std::string& lab) const {
+  std::set<int> numbers;
   for (const auto& row : rows_) {
     if (row.size() >= 3 && row[0] == "hint" && row[1] == lab) {
-      most = std::max(most, std::atoi(row[2].c_str()));
+      numbers.insert(std::atoi(row[2].c_str()));
     } else if (row.size() >= 3 && row[0] == "stage" && row[1] == lab) {
-      most = 0;
+      numbers.clear();
     }
   }
-  return most;
+  return numbers;
+}
+
+std::string Progress::failed_rule(const std::string& lab) const {
+  std::string last;
+  for (const auto& row : rows_) {
+    if (row.size() >= 2 && row[0] == "failed" && row[1] == lab) {
+      last = row.size() > 2 ? row[2] : "";
+    }
+  }
+  return last;
+}
+
+bool Progress::note_failed_rule(const std::string& lab, const std::string& rule) {
+  return rule == failed_rule(lab) || append(fmt::format("failed\t{}\t{}", lab, rule));
 }
 
 int Progress::stage(const std::string& lab) const {

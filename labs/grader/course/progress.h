@@ -5,6 +5,7 @@
 //   passed<TAB>01<TAB>2026-11-21T20:15:00Z<TAB>run id
 //   hint<TAB>01<TAB>2
 //   stage<TAB>18<TAB>4
+//   failed<TAB>13<TAB>13.2
 //
 // Lines of an unknown kind are kept.
 #pragma once
@@ -29,13 +30,15 @@ class Progress {
   bool passed(const std::string& lab) const { return !first_pass(lab).at.empty(); }
   Passed first_pass(const std::string& lab) const;
   bool passed_with(const std::string& lab, const std::string& run_id) const;
-  int hints_read(const std::string& lab) const;  // in a lab with stages: of the current one
+  std::set<int> hints_read(const std::string& lab) const;  // with stages: of the current one
+  std::string failed_rule(const std::string& lab) const;   // in the latest run; empty: none
   int stage(const std::string& lab) const;       // that failed last; at first 1
 
   // These write the file at once; false when it cannot be written.
   bool note_passed(const std::string& lab, const std::string& run_id);
   bool note_hint(const std::string& lab, int number);
   bool note_stage(const std::string& lab, int number);
+  bool note_failed_rule(const std::string& lab, const std::string& rule);
 
  private:
   bool append(const std::string& line);

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
 #include <ranges>
 #include <string>
 #include <string_view>
@@ -12,17 +14,23 @@
 namespace kraftlab {
 namespace {
 
+std::string source_in(const std::filesystem::directory_entry& file) {
+  constexpr uintmax_t source_bytes_max = 1U << 20;
+  std::error_code error;
+  return file.is_regular_file(error) && file.file_size(error) <= source_bytes_max
+             ? read_file(file.path())
+             : "";
+}
+
 // Only `run` and the files that it names: a learner may have left another starter beside them.
 std::map<std::string, std::string> sources_of(const std::filesystem::path& solution) {
-  constexpr uintmax_t source_bytes_max = 1U << 20;
   const std::string run = read_file(solution / "run");
   std::map<std::string, std::string> sources = {{"run", run}};
   std::error_code error;  // a folder that cannot be read has no sources
   for (const auto& file : std::filesystem::directory_iterator(solution, error)) {
     const std::string name = file.path().filename().string();
-    if (run.contains(name) && file.path().extension() != ".md" && file.is_regular_file(error) &&
-        file.file_size(error) <= source_bytes_max) {
-      sources[name] = read_file(file.path());
+    if (run.contains(name) && file.path().extension() != ".md") {
+      sources[name] = source_in(file);
     }
   }
   return sources;
@@ -54,6 +62,20 @@ std::map<std::string, std::string> unchecked_calls_in(const std::filesystem::pat
     }
   }
   return found;
+}
+
+bool may_seek_in(const std::filesystem::path& solution) {
+  static constexpr std::array words = {"seek",       "Seek",      "assign",        "earliest",
+                                       "eginning",   "BEGINNING", "--offset",      "AtStart",
+                                       "SetOffsets", "smallest",  "reset-offsets", "kcat "};
+  std::error_code error;  // then there is no source
+  for (const auto& file : std::filesystem::directory_iterator(solution, error)) {
+    const std::string text = file.path().extension() == ".md" ? "" : source_in(file);
+    if (std::ranges::any_of(words, [&](const char* word) { return text.contains(word); })) {
+      return true;
+    }
+  }
+  return client_in(solution) == Client::Unknown;
 }
 
 Client client_in(const std::filesystem::path& solution) {

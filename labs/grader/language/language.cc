@@ -49,10 +49,12 @@ std::string Translation::look_up(std::string_view id, const char* plural_id, uin
   return std::string(plural_id == nullptr || count == 1 ? id : plural_id);
 }
 
-std::string Translation::operator()(const Message& message) const {
-  return message.text([this](const char* id, const char* plural_id, uint64_t count) {
-    return adapted_template(look_up(id, plural_id, count));
-  });
+std::string Translation::operator()(const Message& message, std::string_view frame_mark) const {
+  return message.text(
+      [this](const char* id, const char* plural_id, uint64_t count) {
+        return adapted_template(look_up(id, plural_id, count));
+      },
+      frame_mark);
 }
 
 std::string Translation::operator()(std::string_view id) const {

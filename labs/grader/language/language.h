@@ -33,7 +33,7 @@ class Translation {
   // catalog goes before the grader's.
   Translation(const std::filesystem::path& catalogs, std::string language, const std::string& lab);
 
-  std::string operator()(const Message& message) const;
+  std::string operator()(const Message& message, std::string_view frame_mark = {}) const;
   // Of an id without arguments: a rule's sentence, or a text of lab.toml.
   std::string operator()(std::string_view id) const;
 

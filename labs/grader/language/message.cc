@@ -29,11 +29,14 @@ std::string Message::english() const {
   return text(untranslated);
 }
 
-std::string Message::text(const Lookup& lookup) const {
+std::string Message::text(const Lookup& lookup, std::string_view frame_mark) const {
+  if (frame_ != 0) {
+    return fmt::format("{0}{1}{0}", frame_mark, text_);
+  }
   if (id_ == nullptr) {
     std::string row = text_;
     for (const Message& part : arguments_) {
-      row += part.text(lookup);
+      row += part.text(lookup, frame_mark);
     }
     return row;
   }
@@ -41,7 +44,7 @@ std::string Message::text(const Lookup& lookup) const {
   fmt::dynamic_format_arg_store<fmt::format_context> arguments;
   for (const Message& argument : arguments_) {
     count = argument.count_.value_or(count);
-    arguments.push_back(argument.text(lookup));
+    arguments.push_back(argument.text(lookup, frame_mark));
   }
   try {
     return fmt::vformat(lookup(id_, plural_id_, count), arguments);

@@ -53,7 +53,8 @@ class Message {
 
   bool empty() const { return id_ == nullptr && text_.empty() && arguments_.empty(); }
   std::string english() const;
-  std::string text(const Lookup& lookup) const;
+  // `frame_mark` stands before and after the number of each frame.
+  std::string text(const Lookup& lookup, std::string_view frame_mark = {}) const;
   std::vector<uint64_t> frames() const;
   // Spells its terms as the client does. Returns those that differ from the usual spelling.
   std::vector<const Term*> spell_for(Client client);

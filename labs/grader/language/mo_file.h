@@ -22,6 +22,7 @@ class MoFile {
   explicit MoFile(const std::filesystem::path& file);  // a missing file translates nothing
 
   [[nodiscard]] std::optional<std::string> find(std::string_view id, size_t form) const;
+  [[nodiscard]] const auto& entries() const { return forms_; }
 
  private:
   std::map<std::string, std::string, std::less<>> forms_;  // by the id's singular

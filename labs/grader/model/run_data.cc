@@ -97,6 +97,11 @@ std::string to_json(const RunEnd& end) {
                         {"was_advancing", end.was_advancing},
                         {"stalled_ms", end.stalled_ms},
                         {"unchecked", end.unchecked},
+                        {"error",
+                         {{"text", end.error.text},
+                          {"file", end.error.file},
+                          {"line", end.error.line},
+                          {"is_of_syntax", end.error.is_of_syntax}}},
                         {"duration_ms", end.duration_ms},
                         {"began_us", end.began_us},
                         {"outcome", end.outcome},
@@ -150,6 +155,11 @@ Result<RunEnd> parse_run_end(std::string_view json) {
     end.was_advancing = object.value("was_advancing", false);
     end.stalled_ms = object.value("stalled_ms", end.stalled_ms);
     end.unchecked = object.value("unchecked", end.unchecked);
+    const auto error = object.value("error", nlohmann::json::object());
+    end.error = {.text = error.value("text", ""),
+                 .file = error.value("file", ""),
+                 .line = error.value("line", 0),
+                 .is_of_syntax = error.value("is_of_syntax", false)};
     end.outcome = object.value("outcome", "");
     end.client = object.value("client", "");
     for (const auto& start : object.value("starts", nlohmann::json::array())) {

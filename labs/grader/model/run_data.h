@@ -99,6 +99,14 @@ struct Start {
   bool operator==(const Start&) const = default;
 };
 
+// The first error that a program printed (run/program_error.h). No outcome depends on it.
+struct ProgramError {
+  std::string text;           // empty: none
+  std::string file;           // of the learner's folder; empty: it names none
+  int line = 0;
+  bool is_of_syntax = false;  // a compiler or an interpreter refused the source
+};
+
 struct RunEnd {
   int exit_code = 0;  // of the last start
   bool timed_out = false;
@@ -111,6 +119,7 @@ struct RunEnd {
   int64_t stalled_ms = 0;      // if the programs could not run for long (run/stall_watch.h)
   // By API: a line of the program that ignores how this request ends (course/solution_client.h).
   std::map<std::string, std::string> unchecked = {};
+  ProgramError error = {};  // if a start failed
 };
 
 std::string to_json(const RunData& data);

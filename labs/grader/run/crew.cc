@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "labs/grader/course/solution_client.h"
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/run/evidence_watch.h"
 #include "labs/grader/run/run_kit.h"
@@ -159,7 +160,7 @@ class Crew {
          monitor_.look(model, standing.awaited, now_ms, stalls_.is_computing())) {
       announce(plan_.program, line);
     }
-    if (is_certain(standing.outcome, now)) {
+    if (is_certain(standing.waits_at_end && !may_seek_ ? Outcome::Fail : standing.outcome, now)) {
       why_over_ = &Start::stopped;
     } else if (is_stuck(model)) {
       why_over_ = &Start::idle;
@@ -233,6 +234,7 @@ class Crew {
   EvidenceWatch watch_;
   RunMonitor monitor_;
   StallWatch stalls_;
+  bool may_seek_ = may_seek_in(plan_.program.solution);
   std::vector<size_t> awaited_;  // acts that a fault starts
   steady_clock::time_point began_ = steady_clock::now();
   steady_clock::time_point looked_ = began_;

@@ -19,11 +19,14 @@
 #include "labs/grader/run/database.h"
 #include "labs/grader/run/dead_members.h"
 #include "labs/grader/run/evidence_watch.h"
+#include "labs/grader/run/program_error.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/run_security.h"
 #include "labs/grader/run/topic_setup.h"
 #include "labs/grader/sandbox/sandbox.h"
+#include "labs/grader/verdict/check.h"
 #include "labs/local/os/local_time.h"
+#include "labs/local/os/stderr_tee.h"
 #include "labs/local/os/text_file.h"
 #include "labs/local/services/broker_process.h"
 
@@ -268,6 +271,15 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
   return end;
 }
 
+std::vector<std::string> file_names_in(const fs::path& folder) {
+  std::vector<std::string> names;
+  std::error_code error;  // the program may have removed its folder
+  for (const auto& entry : fs::directory_iterator(folder, error)) {
+    names.push_back(told(entry.path().filename().string()));
+  }
+  return names;
+}
+
 }  // namespace
 
 fs::path evidence_path(const fs::path& runs, const std::string& id) {
@@ -280,10 +292,16 @@ Result<std::string> run_solution(const LabCode& lab, const RunPlan& plan) {
   data.engine = plan.kafka ? "kafka" : "";
   const auto id = TRY(claim_run_id(plan.runs, new_run_id(lab, plan.seed)));
   auto folder = TRY(prepare(plan, lab, data, id));
+  StderrTee errors;
   auto end = TRY(lab.run != nullptr      ? lab.run(plan, data, folder)
                  : !data.nodes.empty()   ? run_beside_cluster(plan, lab, data, folder)
                  : !data.compose.empty() ? run_composed(plan, data, folder)
                                          : run_beside_broker(plan, lab, data, folder));
+  errors.finish();
+  if (std::ranges::any_of(end.starts, &Start::exit_code)) {
+    end.error = first_error_in(plan.quiet ? read_file(folder / "program.log") : errors.finish(),
+                               file_names_in(plan.solution));
+  }
   end.client = name(client_in(plan.solution));
   end.unchecked = unchecked_calls_in(plan.solution);
   TRY(finish_evidence(folder, end));

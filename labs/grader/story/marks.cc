@@ -34,27 +34,35 @@ std::string marked_place(const kafka::TopicPartition& partition) {
   return shown_place(partition.topic, partition.partition);
 }
 
+// "node 2", "nodes 1, 2": a number alone reads as a count.
+std::string marked_nodes(const std::vector<int32_t>& nodes) {
+  return nodes.empty()
+             ? "none"
+             : fmt::format("{} {}", nodes.size() == 1 ? "node" : "nodes", fmt::join(nodes, ", "));
+}
+
 // The mark of each action that has words of its own, without its time.
 struct ActionMark {
   const RunData& run;
   const std::string& recorded;
 
-  static Mark failure(std::string text, const char* icon = "note") {
-    return {.text = std::move(text), .icon = icon, .is_bad = true};
-  }
+  static Mark failure(std::string text) { return {.text = std::move(text), .is_bad = true}; }
   static Mark step(std::string text) { return {.text = std::move(text), .icon = "start"}; }
 
+  Mark fault(std::string text, const char* icon = "note") const {
+    return {.text = std::move(text), .icon = icon, .is_bad = true, .is_planned = !run.lab.empty()};
+  }
   Mark operator()(const action::KillNode& kill) const {
-    return failure(fmt::format("Node {} is killed", kill.node), "dead");
+    return fault(fmt::format("Node {} is killed", kill.node), "dead");
   }
   Mark operator()(const action::PauseNode& pause) const {
-    return failure(fmt::format("Node {} is paused", pause.node), "cut");
+    return fault(fmt::format("Node {} is paused", pause.node), "cut");
   }
   Mark operator()(const action::CutNode& cut) const {
-    return failure(fmt::format("Node {} is cut off from the network", cut.node), "cut");
+    return fault(fmt::format("Node {} is cut off from the network", cut.node), "cut");
   }
   Mark operator()(const action::CutLink& cut) const {
-    return failure(
+    return fault(
         fmt::format("The network is cut between node {} and node {}", cut.node, cut.other), "cut");
   }
   Mark operator()(const action::RestartNode& restart) const {
@@ -65,7 +73,7 @@ struct ActionMark {
   }
   Mark operator()(const action::HealAll&) const { return step("The network is restored"); }
   Mark operator()(const action::CrashAtCommit& crash) const {
-    Mark mark = failure(fmt::format("{} crashes {} its database commit",
+    Mark mark = fault(fmt::format("{} crashes {} its database commit",
                                     name_of_act(run.acts, crash.program), crash.moment));
     mark.more = "to " + crash.tables;
     return mark;
@@ -257,7 +265,8 @@ class StateReader {
     return Mark{.time_us = event.time_us,
                 .text = fmt::format("{} {}", name_of_act(acts_, program.program), what),
                 .icon = program.is == Is::Killed ? "dead" : "start",
-                .is_bad = program.is == Is::Killed || program.is == Is::Ended};
+                .is_bad = program.is == Is::Killed || program.is == Is::Ended,
+                .is_planned = program.is == Is::Killed};
   }
 
   std::optional<Mark> operator()(const Event& event, LeaderState leader) {
@@ -268,8 +277,7 @@ class StateReader {
       return std::nullopt;  // told by a node that was behind
     }
     known->second = leader;
-    const std::string isr =
-        leader.isr.empty() ? "none" : fmt::format("{}", fmt::join(leader.isr, ", "));
+    const std::string isr = marked_nodes(leader.isr);
     Mark mark{.time_us = event.time_us, .icon = "lead", .is_bad = leader.leader < 0};
     if (!is_cluster_ || leader == before) {
       return std::nullopt;
@@ -279,7 +287,7 @@ class StateReader {
     }
     if (!is_new && leader.leader_epoch == before.leader_epoch) {
       mark.text = fmt::format("In-sync replicas of {}: {}", marked_place(leader.partition), isr);
-      mark.more = before.isr.empty() ? "" : fmt::format("before: {}", fmt::join(before.isr, ", "));
+      mark.more = before.isr.empty() ? "" : "before: " + marked_nodes(before.isr);
       mark.icon = "sync";
       mark.is_minor = true;
       return mark;
@@ -289,7 +297,7 @@ class StateReader {
                                                 marked_place(leader.partition));
     mark.more = fmt::format("epoch {} · in sync: {}", leader.leader_epoch, isr);
     if (!leader.eligible.empty()) {
-      mark.more += fmt::format(" · eligible: {}", fmt::join(leader.eligible, ", "));
+      mark.more += " · eligible: " + marked_nodes(leader.eligible);
     }
     return mark;
   }
@@ -376,7 +384,7 @@ std::vector<std::string> MarkReader::leaders() const {
     lines.push_back(
         fmt::format("{}: {}, epoch {}, in sync: {}", marked_place(partition),
                     state.leader < 0 ? "no leader" : fmt::format("node {} leads", state.leader),
-                    state.leader_epoch, fmt::join(state.isr, ", ")));
+                    state.leader_epoch, marked_nodes(state.isr)));
   }
   return lines;
 }

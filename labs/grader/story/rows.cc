@@ -10,12 +10,14 @@
 namespace kraftlab {
 namespace {
 
-// Every correct client gets these: it asks again, and then it works.
+// Every correct client gets these: it asks again or creates the topic, and then it works.
 bool only_asks_to_repeat(kafka::ApiKey api, kafka::ErrorCode code) {
   using enum kafka::ErrorCode;
   return code == CoordinatorLoadInProgress || code == CoordinatorNotAvailable ||
          code == NotCoordinator || code == ConcurrentTransactions || code == MemberIdRequired ||
          (code == RebalanceInProgress && api != kafka::ApiKey::OffsetCommit) ||
+         ((code == UnknownTopicOrPartition || code == LeaderNotAvailable) &&
+          api == kafka::ApiKey::Metadata) ||
          (code == UnsupportedVersion && api == kafka::ApiKey::ApiVersions);
 }
 
@@ -51,6 +53,7 @@ void put_row_fields(Json& row, const Mark& mark) {
   row["icon"] = mark.icon;
   put_unless_empty(row, "more", mark.more);
   put_unless_empty(row, "is_bad", mark.is_bad);
+  put_unless_empty(row, "is_planned", mark.is_planned);
   put_unless_empty(row, "is_minor", mark.is_minor);
   put_unless_empty(row, "command", mark.command);
   put_unless_empty(row, "list", mark.list);

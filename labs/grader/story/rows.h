@@ -20,7 +20,8 @@ namespace kraftlab {
 struct Call {
   enum class Tone : uint8_t {
     Ok,
-    Wait,    // the answer comes later, or is an error that only tells the client to ask again
+    Wait,    // the answer comes later, or is an error that only makes a client ask again,
+             // or create a topic
     Known,   // a retry that the broker recognized
     Error,   // this one and the following went wrong
     Lost,    // the answer did not arrive
@@ -75,11 +76,12 @@ struct Call {
 struct Mark {
   int64_t time_us = 0;
   std::string text;           // "Node 1 is killed"
-  std::string more;           // "epoch 3 · in sync: 2"
+  std::string more;           // "epoch 3 · in sync: node 2"
   std::string icon = "note";  // or dead, cut, start, lead, sync, group, denied
   bool is_bad = false;
   bool is_minor = false;
-  std::string command;  // that would allow what was denied
+  bool is_planned = false;  // a lab did it on purpose
+  std::string command;      // that would allow what was denied
   std::vector<std::string> list;
   std::vector<std::string> killed;  // the speakers of a program that was killed
   std::string group;

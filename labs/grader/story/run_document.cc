@@ -109,7 +109,7 @@ void append_story(std::string& json, const Story& story) {
 }  // namespace
 
 std::string run_document(const std::vector<evidence::Entry>& entries, const Verdict* verdict,
-                         EntryForm form) {
+                         EntryForm form, const Translation& words) {
   nlohmann::json run;
   nlohmann::json end;
   RunEntries printer = form == EntryForm::Packed ? RunEntries::packed() : RunEntries();
@@ -126,16 +126,22 @@ std::string run_document(const std::vector<evidence::Entry>& entries, const Verd
     }
     printed.add(printer.next(entry));
   }
+  const bool is_plain = verdict != nullptr && verdict->has_plain_picture;
   const Json drawn = model.run.lab.empty() ? Json::array() : pictures_of(model);
   // The page reads the document while it arrives, and needs each entry on a line of its own
   // (readRun in unpack.mjs). The library has no such layout, so it prints the values only.
   std::string json = "{\"run\":" + json_line(run) + ",\n\"end\":" + json_line(end) +
-                     ",\n\"verdict\":" + (verdict != nullptr ? to_json(*verdict) : "null") +
+                     ",\n\"verdict\":" + (verdict != nullptr ? to_page_json(*verdict, words) : "null") +
+ ",\n\"is_plain\":" + (is_plain ? "true" : "false") +
                      ",\n\"pictures\":" + json_line(drawn) + ",\n\"entries\":[";
   printed.append_to(json);
   json += "],\"story\":";
   const auto findings = verdict != nullptr ? verdict->findings : std::vector<Finding>();
-  append_story(json, story_of(model, findings, entries));
+  Story story = story_of(model, findings, entries);
+  if (is_plain) {
+    make_plain(story);
+  }
+  append_story(json, story);
   json += "}\n";
   return json;
 }

@@ -4,7 +4,8 @@
 //            of no lab
 //   end      how the learner's program ended; null: the run was cut short, or still goes on
 //   verdict  as `./lab replay --json` prints it; null without a lab. Each finding has the frames that
-//            it names; the first one decided it
+//            it names; the first one decided it. to_page_json() says what it has in addition
+//   is_plain whether the picture leaves out groups and producer ids
 //   pictures data for the drawings next to the story: pictures/pictures.h
 //   entries  what the brokers recorded, in its order: run_entries.h says what each kind holds
 //   story    the clients, and the rows that tell the entries: teller.h
@@ -26,7 +27,7 @@ enum class EntryForm { Whole, Packed };
 
 // `verdict`: null if there is none.
 std::string run_document(const std::vector<kafka::evidence::Entry>& entries, const Verdict* verdict,
-                         EntryForm form = EntryForm::Whole);
+                         EntryForm form = EntryForm::Whole, const Translation& words = {});
 
 // One exchange of that document, whole. Empty if the run has no such frame.
 std::string exchange_document(std::span<const kafka::evidence::Entry> entries, uint64_t frame);

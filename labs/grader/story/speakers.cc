@@ -79,17 +79,25 @@ std::string Speakers::client_name(const Model& model, const Exchange& exchange) 
     const bool has_company = model.run.together && model.run.acts.size() > 1 && fact.program > 0;
     return has_company ? name_of_act(model.run.acts, fact.program) : id;
   }
-  const std::string process = exchange.process.id != 0
-                                  ? std::to_string(exchange.process.id)
-                                  : exchange.peer.substr(0, exchange.peer.rfind(':'));
+  const std::string host = exchange.peer.substr(0, exchange.peer.rfind(':'));
+  const int64_t process = exchange.process.id;
   std::vector<Seat>& seats = seats_[id];
-  auto seat = std::ranges::find(seats, process, &Seat::process);
+  auto seat = std::ranges::find_if(seats, [&](const Seat& one) {
+    return one.connections.contains(exchange.connection) ||
+           (process != 0 && one.process == process);
+  });
+  if (seat == seats.end()) {
+    seat = std::ranges::find_if(seats, [&](const Seat& one) {
+      return one.host == host && (process == 0 || one.process == 0);
+    });
+  }
   if (seat == seats.end()) {
     std::ranges::for_each(seats, [&](Seat& one) { release(one, exchange.time_us); });
     seat = std::ranges::find_if(seats, [](const Seat& one) { return one.connections.empty(); });
     seat = seat == seats.end() ? seats.emplace(seat) : seat;
-    seat->process = process;
+    *seat = {.host = host};
   }
+  seat->process = process != 0 ? process : seat->process;
   seat->connections.insert(exchange.connection);
   return seat == seats.begin() ? id : fmt::format("{} ({})", id, seat - seats.begin() + 1);
 }

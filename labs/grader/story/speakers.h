@@ -32,7 +32,8 @@ class Speakers {
 
  private:
   struct Seat {
-    std::string process;
+    std::string host;
+    int64_t process = 0;  // 0: not known; on a busy machine, a broker may not find it in time
     std::set<uint64_t> connections;
   };
 

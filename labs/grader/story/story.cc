@@ -121,7 +121,7 @@ std::string side_by_side(std::string line, const std::string& second, size_t col
 
 std::string drawn_mark(const Mark& mark, double seconds) {
   std::string line =
-      fmt::format("{:>8.3f}      {} {}", seconds, mark.is_bad ? "✕" : "▸", mark.text);
+      fmt::format("{:>8.3f}      {} {}", seconds, mark.is_planned ? "◆" : mark.is_bad ? "✕" : "▸", mark.text);
   line = mark.more.empty() ? cut_to(line, story_columns) : side_by_side(line, "· " + mark.more, 0);
   for (const std::string& item : mark.list) {
     line += "\n" + cut_to(fmt::format("{:18}{}", "", item), story_columns);
@@ -131,7 +131,7 @@ std::string drawn_mark(const Mark& mark, double seconds) {
 
 // The facts after the first are left out where they do not fit.
 std::string drawn_call(const Story& story, const Call& call, double seconds) {
-  const char* sign = call.went_wrong() ? "✕ " : call.tone == Call::Tone::Known ? "✓ " : "  ";
+  const char* sign = !call.fault.empty() ? "◆ " : call.went_wrong() ? "✕ " : call.tone == Call::Tone::Known ? "✓ " : "  ";
   const std::string answer = sign + call.shown_answer();
   const std::string times = call.frames.size() > 1 ? fmt::format(" ×{}", call.frames.size()) : "";
   std::string line = fmt::format("{:>8.3f} {:>4} {} {} {}", seconds, call.frames.front(),
@@ -151,6 +151,9 @@ std::string drawn_call(const Story& story, const Call& call, double seconds) {
 std::string tell_run(const History& history, const Verdict& verdict) {
   const Model model = model_of(history);
   Story story = story_of(model, verdict.findings);
+  if (verdict.has_plain_picture) {
+    make_plain(story);
+  }
   const bool is_silent = story.clients.empty() && !history.run.is_program_the_broker();
   std::string text = is_silent ? "  The program sent no requests to the broker.\n" : "";
   text += legend_of(story, model);

@@ -176,11 +176,26 @@ void Teller::tell(const Model& piece, std::span<const uint64_t> frames, const Ru
   }
 }
 
+void make_plain(Story& story) {
+  using kafka::ApiKey;
+  std::erase_if(story.rows,
+                [](const StoryRow& row) { return row.mark() && !row.mark()->group.empty(); });
+  for (StoryRow& row : story.rows) {
+    if (Call* call = std::get_if<Call>(&row.moment)) {
+      const bool is_taught = call->api == ApiKey::CreateTopics || call->api == ApiKey::Produce ||
+                             call->api == ApiKey::Fetch;
+      call->is_routine =
+          call->is_routine || !(is_taught || call->went_wrong() || !call->rules.empty());
+      call->sequence = -1;
+    }
+  }
+}
+
 Story story_of(const Model& model, std::span<const Finding> findings,
                std::span<const kafka::evidence::Entry> entries) {
   RulesByFrame rules;
   for (const Finding& finding : findings) {
-    for (const uint64_t frame : frames_of(finding)) {
+    for (const uint64_t frame : judged_frames_of(finding)) {
       rules[frame].push_back(finding.rule);
     }
   }

@@ -55,4 +55,7 @@ struct Story {
 Story story_of(const Model& model, std::span<const Finding> findings,
                std::span<const kafka::evidence::Entry> entries = {});
 
+// Leaves topics, writes, reads and what went wrong: the other requests become routine.
+void make_plain(Story& story);
+
 }  // namespace kraftlab

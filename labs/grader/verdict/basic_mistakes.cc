@@ -133,10 +133,14 @@ Finding check_all_delivered(const Model& model, const std::string& topic, const 
     return pass_with(expected, saw, fetches);
   }
   if (first.offset == all && delivered == 0) {
-    return fail_with({expected, saw,
-                      msg("the consumer started at the end of the log, and no new records arrived. "
-                          "Add {}",
-                          terms::from_earliest)});
+    Finding finding =
+        fail_with({expected, saw,
+                   msg("the consumer started at the end of the log, and no new records arrived. "
+                       "Add {}",
+                       terms::from_earliest)});
+    finding.headline = msg("the consumer started at the end of {}, and got nothing", topic);
+    finding.waits_at_end = true;
+    return finding;
   }
   return fail_with({expected, saw,
                     first.offset > 0 ? msg("offsets start at 0: read from there")

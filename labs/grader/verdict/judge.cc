@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <stdexcept>
+#include <utility>
 
 #include "labs/grader/course/startable.h"
+#include "labs/grader/model/access_view.h"
 #include "labs/grader/verdict/rule.h"
 
 namespace kraftlab {
@@ -126,7 +128,7 @@ Outcome outcome_of(const std::vector<Finding>& findings) {
 
 struct OddEnd {
   Message text;
-  bool is_crash = false;
+  const Start* crashed = nullptr;
 };
 
 // The first start that did not end as a program should: by a signal, with a status, or at a
@@ -148,11 +150,11 @@ OddEnd odd_end(const History& history) {
     if (signal > 0 && sigabbrev_np(signal) != nullptr) {
       return {msg("it was killed by signal {} ({}) after {} ms", signal,
                   std::string("SIG") + sigabbrev_np(signal), start.duration_ms),
-              true};
+              &start};
     }
     return {msg("it ended with status {} after {} ms; read its error messages first",
                 start.exit_code, start.duration_ms),
-            true};
+            &start};
   }
   const int64_t seconds = history.end->duration_ms / 1000;
   if (std::ranges::any_of(history.end->starts, &Start::timed_out)) {
@@ -164,6 +166,18 @@ OddEnd odd_end(const History& history) {
   return {};
 }
 
+// In some labs, connecting is the lesson, or the program sends no requests. There the rules know more
+// than the program's error, unless its source was refused.
+bool has_ended_early(const Model& model, const Start& crashed) {
+  const auto incarnation = &crashed - model.end->starts.data();
+  const bool has_request = std::ranges::any_of(model.requests, [&](const Fact& request) {
+    return request.by_program() && (request.incarnation < 0 || request.incarnation == incarnation);
+  });
+  const bool is_about_connecting =
+      is_secured(model.run) || !model.run.compose.empty() || model.run.is_program_the_broker();
+  return is_about_connecting ? model.end->error.is_of_syntax : !has_request;
+}
+
 }  // namespace
 
 Standing standing_of(const Model& model) {
@@ -172,7 +186,8 @@ Standing standing_of(const Model& model) {
   for (size_t i = 0; lab != nullptr && i < lab->rules.size(); ++i) {
     const Finding finding = finding_of(lab->rules[i], model);
     if (finding.outcome != Outcome::Pass && !finding.is_unreached) {
-      return {finding.final ? Outcome::Fail : Outcome::Inconclusive, finding.expected};
+      return {finding.final ? Outcome::Fail : Outcome::Inconclusive, finding.expected,
+              finding.waits_at_end};
     }
     if (finding.is_unreached && standing.awaited.empty()) {
       standing = {Outcome::Inconclusive, finding.expected};
@@ -209,17 +224,26 @@ Verdict judge(const History& history, std::string run_id) {
       Finding finding = finding_of(rule, model);
       finding.rule = rule.id;
       finding.sentence = rule.sentence;
+      if (finding.outcome != Outcome::Fail) {
+        finding.headline = {};
+      } else if (finding.headline.empty()) {
+        finding.headline = Message(rule.failure, std::vector<Message>());
+      }
       spell_terms(finding, model.client);
       verdict.findings.push_back(std::move(finding));
     }
     verdict.outcome = outcome_of(verdict.findings);
-    const OddEnd odd = odd_end(history);
+    const OddEnd odd = odd_end(model);
     verdict.program = odd.text;
-    verdict.crashed = odd.is_crash;
+    verdict.crashed = odd.crashed != nullptr;
+    verdict.error = verdict.crashed ? history.end->error : ProgramError();
+    verdict.has_plain_picture = lab->has_plain_picture;
     note_unfired_fault(history, verdict);
     note_slow_run(*history.end, verdict);
     note_cut_request(history, verdict);
     note_failed_start(history, verdict);
+    verdict.ended_early = verdict.outcome == Outcome::Fail && odd.crashed != nullptr &&
+                          has_ended_early(model, *odd.crashed);
   }
   return verdict;
 }

@@ -45,6 +45,23 @@ Message difference_line(const Model& model, const ExpectedTopic& wanted, const D
                   fate_line(model, wanted, missing));
 }
 
+Message difference_headline(const ExpectedTopic& wanted, Kind kind, size_t count) {
+  switch (kind) {
+    case Kind::Surplus:
+      return plural("{} record does not belong in {}", "{} records do not belong in {}", count,
+                    wanted.topic);
+    case Kind::Repeated:
+      return plural("{} record is repeated in {}", "{} records are repeated in {}", count,
+                    wanted.topic);
+    case Kind::Misordered:
+      return plural("{} record is out of order in {}", "{} records are out of order in {}", count,
+                    wanted.topic);
+    case Kind::Missing:
+      break;
+  }
+  return plural("{} record is missing in {}", "{} records are missing in {}", count, wanted.topic);
+}
+
 bool is_unconfirmed(const Record& record) {
   return record.acks != 0 && !record.is_acknowledged();
 }
@@ -136,6 +153,7 @@ Finding check_topic(const Model& model, const ExpectedTopic& wanted, Message exp
   Finding finding =
       fail_with({std::move(expected), difference_line(model, wanted, first, found.size())},
                 first.kind != Kind::Missing);
+  finding.headline = difference_headline(wanted, first.kind, found.size());
   found.resize(std::min(found.size(), found_records_max));
   for (const Difference& one : found) {
     if (one.earlier.frame != 0) {

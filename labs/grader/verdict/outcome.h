@@ -71,11 +71,12 @@ struct Scope {
 Finding check_scope(const Model& model, const Scope& scope);
 
 inline constexpr const char* scope_sentence = msgid("nothing else is changed");
+inline constexpr const char* scope_failure =
+    msgid("the program changed something that the task does not name");
 inline constexpr const char* scope_explanation = msgid(
     "The task names the topics that your program writes, and the offsets that it\n"
     "commits. Other programs depend on the rest of a cluster. So this rule fails for\n"
     "any other change: records in another topic, a commit for another group, deleted\n"
-    "records, or a changed setting. Reading is always allowed.\n"
-    "Read on: notes/manual/labs.md");
+    "records, or a changed setting. Reading is always allowed.");
 
 }  // namespace kraftlab

@@ -22,7 +22,8 @@ struct RunPlan;  // labs/grader/run/run.h
 struct Rule {
   std::string_view id;                       // "01.2"
   std::string_view sentence;                 // msgid("each city is in the topic once")
-  std::string_view explanation;              // msgid(): why it matters, and where to read on
+  const char* failure;                       // msgid(): what happened, true of each way to fail it
+  std::string_view explanation;              // msgid(): why it matters
   Finding (*check)(const Model& model);      // fills outcome, expected, saw, advice
   bool is_timed = false;                     // a right program that stalls may fail it
 };
@@ -49,6 +50,9 @@ struct LabCode {
   // Of a lab whose program is the broker: it starts the program and its clients, and records them.
   Result<RunEnd> (*run)(const RunPlan& plan, const RunData& data,
                         const std::filesystem::path& folder) = nullptr;
+
+  // Its picture leaves out groups and producer ids, which the learner does not know yet.
+  bool has_plain_picture = false;
 };
 
 // Every lab that has code, in order (labs/registry.cc). A lab that is not there cannot be graded.
@@ -60,6 +64,7 @@ const Rule* find_rule(std::string_view rule_id);
 struct Standing {
   Outcome outcome = Outcome::Inconclusive;  // Fail only if nothing that may come can undo it
   Message awaited;                          // what the first rule that does not pass expects
+  bool waits_at_end = false;                // see Finding
 };
 Standing standing_of(const Model& model);
 

@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <climits>
 #include <nlohmann/json.hpp>
 
 #include "labs/local/os/installation.h"
 #include "labs/local/os/text_columns.h"
+#include "labs/local/os/words.h"
 
 namespace kraftlab {
 namespace {
@@ -61,6 +63,7 @@ std::string render_pass(const Verdict& verdict, const Style& style,
           std::string(indent, ' ') + folded(style.words(finding.saw), style.columns, indent) + "\n";
     }
   }
+  add_line(out, style, msg("proved"), verbatim(style.words(verdict.proved)));
   add_line(out, style, msg("program"), verdict.program);
   add_line(out, style, msg("evidence"), verbatim(adapted("./lab evidence {}", verdict.run_id)));
   add_more(out, style, more);
@@ -72,10 +75,11 @@ std::string render_pass(const Verdict& verdict, const Style& style,
 std::string fail_heading(const Verdict& verdict, const Finding& finding, const Style& style) {
   constexpr size_t indent = 4;  // the width of FAIL
   const std::string number = finding.rule.substr(finding.rule.find('.') + 1);
-  const std::string head =
-      folded(fmt::format("  {} {} · {} {}: {}", verdict.lab, verdict.title,
-                         style.words(msg("rule")), number, style.words(finding.sentence)),
-             style.columns, indent);
+  const std::string rule =
+      verdict.ended_early ? "" : fmt::format(" · {} {}", style.words(msg("rule")), number);
+  const std::string head = folded(fmt::format("  {} {}{}: {}", verdict.lab, verdict.title, rule,
+                                              style.words(verdict.headline())),
+                                  style.columns, indent);
   const size_t newline = head.rfind('\n');
   const size_t used =
       newline == head.npos ? indent + columns_in(head) : columns_in(head.substr(newline + 1));
@@ -93,6 +97,20 @@ Message crash_advice(const Verdict& verdict) {
              : joined({verdict.program, advice}, "; ");
 }
 
+Message error_line(const ProgramError& error) {
+  return error.file.empty() ? verbatim(error.text)
+                            : msg("{}, line {}: {}", error.file, error.line, error.text);
+}
+
+std::string render_early_end(const Verdict& verdict, const Finding& finding, const Style& style) {
+  const auto [begin, end] = paint(Outcome::Fail, style);
+  std::string out = fmt::format("{}FAIL{}{}\n", begin, end, fail_heading(verdict, finding, style));
+  add_line(out, style, msg("error"), error_line(verdict.error));
+  add_line(out, style, msg("program"), verdict.error.is_of_syntax ? Message() : crash_advice(verdict));
+  add_line(out, style, msg("next"), msg("correct that, then ./lab grade {}", verdict.lab));
+  return out;
+}
+
 std::string render_fail(const Verdict& verdict, const Finding& finding, const Style& style,
                         const std::vector<VerdictLine>& more) {
   const auto [begin, end] = paint(Outcome::Fail, style);
@@ -101,6 +119,7 @@ std::string render_fail(const Verdict& verdict, const Finding& finding, const St
   add_line(out, style, msg("stages"), finding.stages);
   if (verdict.crashed) {  // the rule may have failed only because of the crash
     add_line(out, style, msg("program"), crash_advice(verdict));
+    add_line(out, style, msg("error"), error_line(verdict.error));
   }
   add_line(out, style, msg("fault"), finding.fault);
   add_line(out, style, msg("expected"), finding.expected);
@@ -150,6 +169,64 @@ nlohmann::json records_of(const Finding& finding) {
   return records;
 }
 
+nlohmann::json linked(const Message& message, const Translation& words) {
+  constexpr std::string_view mark = "\x1f";
+  nlohmann::json parts = nlohmann::json::array();
+  for (const std::string& part : split_at(mark.front(), words(message, mark))) {
+    const auto frame = parts.size() % 2 == 1 ? number_in(part, 1, INT_MAX) : std::nullopt;
+    parts.push_back(frame ? nlohmann::json(*frame) : nlohmann::json(part));
+  }
+  return parts;
+}
+
+// `words`: null for programs, which get English.
+std::string verdict_json(const Verdict& verdict, const Translation* words) {
+  const auto text = [&](const Message& one) {
+    return words != nullptr ? (*words)(one) : one.english();
+  };
+  const auto text_of_id = [&](const std::string& id) {
+    return words != nullptr ? (*words)(id) : id;
+  };
+  nlohmann::json findings = nlohmann::json::array();
+  for (const Finding& finding : verdict.findings) {
+    findings.push_back({{"rule", finding.rule},
+                        {"sentence", text_of_id(finding.sentence)},
+                        {"headline", text(finding.headline)},
+                        {"outcome", name(finding.outcome)},
+                        {"fault", text(finding.fault)},
+                        {"expected", text(finding.expected)},
+                        {"saw", text(finding.saw)},
+                        {"advice", text(finding.advice)},
+                        {"names", text(finding.names)},
+                        {"frames", frames_of(finding)},
+                        {"records", records_of(finding)}});
+    if (!finding.bytes.empty()) {
+      findings.back()["bytes"] = text(finding.bytes);
+    }
+    if (words != nullptr) {
+      findings.back()["linked"] = {{"saw", linked(finding.saw, *words)},
+                                   {"fault", linked(finding.fault, *words)}};
+    }
+  }
+  const ProgramError& error = verdict.error;
+  return nlohmann::json{
+      {"version", 1},
+      {"lab", verdict.lab},
+      {"title", verdict.title},
+      {"seed", verdict.seed},
+      {"run", verdict.run_id},
+      {"outcome", name(verdict.outcome)},
+      {"headline", text(verdict.headline())},
+      {"proved", verdict.outcome == Outcome::Pass ? text_of_id(verdict.proved) : ""},
+      {"recorded_outcome", verdict.recorded_outcome},
+      {"trouble", text(verdict.trouble)},
+      {"program", text(verdict.program)},
+      {"first_error", {{"text", error.text}, {"file", error.file}, {"line", error.line}}},
+      {"ended_early", verdict.ended_early},
+      {"findings", findings}}
+      .dump(2, ' ', false, nlohmann::json::error_handler_t::replace);  // a value may be any bytes
+}
+
 }  // namespace
 
 std::string_view name(Outcome outcome) {
@@ -185,6 +262,20 @@ const Finding* Verdict::decisive() const {
   return nullptr;
 }
 
+Message Verdict::headline() const {
+  const Finding* failed = outcome == Outcome::Fail ? decisive() : nullptr;
+  if (failed == nullptr || !ended_early) {
+    return failed != nullptr ? failed->headline : Message();
+  }
+  return error.is_of_syntax ? msg("the program does not compile")
+                            : msg("the program ended before its first request");
+}
+
+std::vector<uint64_t> judged_frames_of(Finding finding) {
+  finding.fault = {};
+  return frames_of(finding);
+}
+
 std::vector<uint64_t> frames_of(const Finding& finding) {
   std::vector<uint64_t> frames;
   const auto add = [&](uint64_t frame) {
@@ -206,7 +297,8 @@ std::string render(const Verdict& verdict, const Style& style,
   }
   const Finding* finding = verdict.decisive();
   if (verdict.outcome == Outcome::Fail && finding != nullptr) {
-    return render_fail(verdict, *finding, style, more);
+    return verdict.ended_early ? render_early_end(verdict, *finding, style)
+                               : render_fail(verdict, *finding, style, more);
   }
   const auto [begin, end] = paint(Outcome::Inconclusive, style);
   std::string out = fmt::format("{}INCONCLUSIVE{}  {} {}   seed {}\n", begin, end, verdict.lab,
@@ -219,33 +311,11 @@ std::string render(const Verdict& verdict, const Style& style,
 }
 
 std::string to_json(const Verdict& verdict) {
-  nlohmann::json findings = nlohmann::json::array();
-  for (const Finding& finding : verdict.findings) {
-    findings.push_back({{"rule", finding.rule},
-                        {"sentence", finding.sentence},
-                        {"outcome", name(finding.outcome)},
-                        {"fault", finding.fault.english()},
-                        {"expected", finding.expected.english()},
-                        {"saw", finding.saw.english()},
-                        {"advice", finding.advice.english()},
-                        {"names", finding.names.english()},
-                        {"frames", frames_of(finding)},
-                        {"records", records_of(finding)}});
-    if (!finding.bytes.empty()) {
-      findings.back()["bytes"] = finding.bytes.english();
-    }
-  }
-  return nlohmann::json{{"version", 1},
-                        {"lab", verdict.lab},
-                        {"title", verdict.title},
-                        {"seed", verdict.seed},
-                        {"run", verdict.run_id},
-                        {"outcome", name(verdict.outcome)},
-                        {"recorded_outcome", verdict.recorded_outcome},
-                        {"trouble", verdict.trouble.english()},
-                        {"program", verdict.program.english()},
-                        {"findings", findings}}
-      .dump(2, ' ', false, nlohmann::json::error_handler_t::replace);  // a value may be any bytes
+  return verdict_json(verdict, nullptr);
+}
+
+std::string to_page_json(const Verdict& verdict, const Translation& words) {
+  return verdict_json(verdict, &words);
 }
 
 }  // namespace kraftlab

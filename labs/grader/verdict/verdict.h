@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "labs/grader/language/language.h"
+#include "labs/grader/model/run_data.h"
 
 namespace kraftlab {
 
@@ -43,6 +44,8 @@ struct Finding {
       false;  // what the run showed of the learner's answers.txt: all are told at once
   Message stages = {};  // of a lab in stages: how far the run got
   Message bytes = {};   // lines that are shown as they are: wrong bytes beside their fields
+  Message headline = {};      // of a Fail: what happened. judge() takes the rule's if there is none
+  bool waits_at_end = false;  // a Fail that is final unless a consumer goes back in the log
 };
 
 struct Verdict {
@@ -60,9 +63,15 @@ struct Verdict {
   std::string recorded_outcome;   // the outcome that the run got when it was graded, if known
   bool is_of_machine = false;     // `trouble` says what the machine lacks to start the program
   bool is_of_time = false;        // the run was too slow to be judged
+  ProgramError error = {};        // of a program that crashed
+  bool ended_early = false;       // it crashed before its first request: no rule is to blame
+  bool has_plain_picture = false;  // see LabCode
+  std::string proved = {};         // what a PASS shows; a message id
 
   // The first finding that decides the outcome; nullptr when everything passed.
   const Finding* decisive() const;
+  // What went wrong; empty unless it is a Fail.
+  Message headline() const;
 };
 
 // Exit status of a command that ends with this verdict: 0 pass, 1 fail, 2 inconclusive.
@@ -83,10 +92,14 @@ struct VerdictLine {
 // The frames that a finding names: those of `saw` first, so that the first one decided it, then those
 // of its fault, its records and its witness.
 std::vector<uint64_t> frames_of(const Finding& finding);
+// Without those of its fault, which are not the program's doing.
+std::vector<uint64_t> judged_frames_of(Finding finding);
 
 // The last line of a PASS is that word, with the lab; a FAIL begins with its own.
 std::string render(const Verdict& verdict, const Style& style,
                    const std::vector<VerdictLine>& more = {});
 std::string to_json(const Verdict& verdict);
+// Translated. Each finding also has `linked`: its `saw` and `fault` as texts and numbers of frames.
+std::string to_page_json(const Verdict& verdict, const Translation& words);
 
 }  // namespace kraftlab

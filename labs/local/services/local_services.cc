@@ -54,6 +54,7 @@ void stop_console(const Places& places) {
     }
   }
   fs::remove(console_folder(places) / "url");  // one that was killed leaves it, too
+  fs::remove(console_folder(places) / "token");
 }
 
 }  // namespace kraftlab

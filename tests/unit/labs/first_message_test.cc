@@ -300,7 +300,7 @@ TEST_F(FirstMessage, TheStoryFoldsLikeCallsAndMarksFaults) {
   const std::string story = tell_run(history_, Verdict{});
   EXPECT_TRUE(story.contains("A Create cities")) << story;
   EXPECT_TRUE(story.contains("Produce cities[0] · 5 records ×5")) << story;
-  EXPECT_TRUE(story.contains("✕ stored at 5, answer lost")) << story;
+  EXPECT_TRUE(story.contains("◆ stored at 5, answer lost")) << story;
 }
 
 }  // namespace

@@ -39,7 +39,8 @@ TEST(RunDataOfEveryLab, RulesHaveAnIdASentenceAndAnExplanation) {
     for (const Rule& rule : lab.rules) {
       EXPECT_TRUE(rule.id.starts_with(lab.id)) << rule.id;
       EXPECT_FALSE(rule.sentence.empty());
-      EXPECT_NE(rule.explanation.find("Read on:"), std::string_view::npos) << rule.id;
+      EXPECT_NE(rule.failure, rule.sentence);
+      EXPECT_FALSE(rule.explanation.empty());
       EXPECT_EQ(find_rule(rule.id), &rule);
     }
   }

@@ -41,7 +41,7 @@ class StoryAudit {
       note(range, verb_of(range.type), range.first, range.last + 1);
     }
     for (const Finding& finding : findings) {
-      for (const uint64_t frame : frames_of(finding)) {
+      for (const uint64_t frame : judged_frames_of(finding)) {
         rules_[frame].push_back(finding.rule);
       }
     }

@@ -110,6 +110,16 @@ TEST_F(StoryWords, ProcessesWithOneClientIdShareANameOnlyOneAfterTheOther) {
   EXPECT_EQ(story_of(model(), {}, entries).clients, (Lines{"shop", "shop (2)"}));
 }
 
+TEST_F(StoryWords, AConnectionWhoseProcessIsNotKnownIsNoNewClient) {
+  for (client = 1; client <= 3; ++client) {
+    produce({{0, 1}});
+  }
+  for (Entry& entry : entries) {
+    entry.process = {entry.connection == 2 ? 7 : 0, 0};
+  }
+  EXPECT_EQ(story_of(model(), {}, entries).clients, Lines{"shop"});
+}
+
 TEST_F(StoryWords, TheTerminalKeepsTheFramesOfTheFailedRuleInALongRun) {
   for (int i = 0; i < 100; ++i) {
     now_us += 400'000;

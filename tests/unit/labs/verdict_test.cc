@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include <nlohmann/json.hpp>
+
 #include "labs/grader/course/first_answers.h"
 #include "labs/local/os/text_columns.h"
 #include "labs/local/os/words.h"
@@ -19,7 +21,8 @@ Verdict verdict_of(Outcome outcome) {
                               .sentence = "a rule",
                               .outcome = outcome,
                               .expected = verbatim(std::string(90, 'x') + " end"),
-                              .saw = verbatim("what was seen")});
+                              .saw = verbatim("what was seen"),
+                              .headline = verbatim("what happened")});
   return verdict;
 }
 
@@ -30,10 +33,17 @@ TEST(VerdictText, ThePassIsTheLastLine) {
   EXPECT_NE(text.find("see it    there\n"), std::string::npos) << text;
 }
 
-TEST(VerdictText, AFailBeginsWithItsRule) {
+TEST(VerdictText, AFailBeginsWithWhatHappened) {
   const std::string text = render(verdict_of(Outcome::Fail), {.words = {}, .columns = 80});
-  EXPECT_TRUE(text.starts_with("FAIL  04 keys · rule 1: a rule")) << text;
+  EXPECT_TRUE(text.starts_with("FAIL  04 keys · rule 1: what happened")) << text;
   EXPECT_NE(text.find("x\n          end\n"), std::string::npos) << text;
+}
+
+TEST(VerdictText, ThePageGetsFramesAsDataAndNoOtherNumber) {
+  Verdict verdict = verdict_of(Outcome::Fail);
+  verdict.findings[0].saw = msg("frame {}: {}", Frame{15}, "frame 3");
+  EXPECT_EQ(nlohmann::json::parse(to_page_json(verdict, {}))["findings"][0]["linked"]["saw"],
+            nlohmann::json::array({"frame ", 15, ": frame 3"}));
 }
 
 TEST(VerdictText, TheSeedStaysWithItsNumber) {

@@ -1,0 +1,117 @@
+#include "labs/grader/run/program_error.h"
+
+#include <algorithm>
+#include <charconv>
+#include <optional>
+#include <span>
+
+#include "broker/base/text.h"
+#include "labs/grader/model/json_text.h"
+#include "labs/grader/verdict/check.h"
+#include "labs/local/os/words.h"
+
+namespace kraftlab {
+namespace {
+
+using OutputLines = std::span<const std::string>;
+
+bool is_indented(std::string_view line) {
+  return line.starts_with(' ') || line.starts_with('\t');
+}
+
+bool has_any(std::string_view line, std::initializer_list<std::string_view> words) {
+  return std::ranges::any_of(words, [&](std::string_view word) { return line.contains(word); });
+}
+
+// The place that a line names, with the rest of the line as its text.
+std::optional<ProgramError> place_named_in(std::string_view line,
+                                           const std::vector<std::string>& files) {
+  for (const std::string& file : files) {
+    for (const char* separator : {":", ": ", ": line ", "\", line "}) {
+      const std::string before = file + separator;
+      const size_t at = line.find(before);
+      if (at == std::string_view::npos ||
+          (at > 0 && !std::string_view("/ \"(").contains(line[at - 1]))) {
+        continue;
+      }
+      std::string_view rest = line.substr(at + before.size());
+      int number = 0;
+      if (std::from_chars(rest.begin(), rest.end(), number).ec == std::errc()) {
+        rest.remove_prefix(std::min(rest.find_first_not_of("0123456789:"), rest.size()));
+        return ProgramError{.text = std::string(kafka::trim(rest)), .file = file, .line = number};
+      }
+    }
+  }
+  return std::nullopt;
+}
+
+// Python names the innermost call last, and the error below it.
+ProgramError end_of_traceback(ProgramError error, OutputLines lines,
+                              const std::vector<std::string>& files) {
+  for (const std::string& line : lines) {
+    if (!is_indented(line)) {
+      error.text = line;
+      break;
+    }
+    error = place_named_in(line, files).value_or(error);
+  }
+  error.is_of_syntax = has_any(error.text, {"SyntaxError", "IndentationError", "TabError"});
+  return error;
+}
+
+std::optional<ProgramError> error_with_place(OutputLines lines,
+                                             const std::vector<std::string>& files) {
+  std::string thrown;  // Java and Go name the error above the calls
+  for (size_t at = 0; at < lines.size(); ++at) {
+    const std::string& line = lines[at];
+    thrown = line.starts_with("Exception in ") || line.starts_with("panic: ") ? line : thrown;
+    auto error = place_named_in(line, files);
+    if (!error) {
+      continue;
+    }
+    if (line.starts_with("  File \"")) {
+      return end_of_traceback(*error, lines.subspan(at), files);
+    }
+    if (is_indented(line) && !thrown.empty()) {
+      error->text = thrown;
+      return error;
+    }
+    if (!is_indented(line) && !error->text.empty() &&
+        !has_any(error->text, {"arning:", "note:", "required from"})) {
+      error->is_of_syntax =
+          error->file.ends_with(".go") || has_any(error->text, {"error: ", "yntax error"});
+      return error;
+    }
+  }
+  return std::nullopt;
+}
+
+ProgramError error_without_place(std::vector<std::string> lines) {
+  std::erase_if(lines, [](const std::string& line) {
+    return line.empty() || is_indented(line) || line.starts_with("lab: ") ||
+           line.starts_with("kraftlab: ");
+  });
+  const auto named = std::ranges::find_if(lines, [](const std::string& line) {
+    return has_any(line, {"error", "Error", "ERROR", "Exception"});
+  });
+  if (lines.empty()) {
+    return {};
+  }
+  return {.text = named != lines.end() ? *named : lines.back()};
+}
+
+}  // namespace
+
+ProgramError first_error_in(std::string_view output, const std::vector<std::string>& files) {
+  constexpr size_t text_bytes_max = 200;
+  const std::vector<std::string> lines = split_at('\n', std::string(output));
+  ProgramError error = error_with_place(lines, files).value_or(error_without_place(lines));
+  if (error.text.size() > text_bytes_max) {
+    error.text = error.text.substr(0, text_bytes_max) + "...";
+  }
+  // JSON replaces what is not UTF-8.
+  error.text = parse_json(json_line(nlohmann::json(told(error.text))));
+  return error;
+}
+
+}  // namespace kraftlab

@@ -1,0 +1,15 @@
+// Finds the first error in what a program printed: a compiler's, a shell's, or an uncaught exception.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "labs/grader/model/run_data.h"
+
+namespace kraftlab {
+
+// `files`: the names in the learner's folder. The text is one short line of valid UTF-8.
+ProgramError first_error_in(std::string_view output, const std::vector<std::string>& files);
+
+}  // namespace kraftlab

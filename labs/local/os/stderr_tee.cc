@@ -1,0 +1,55 @@
+#include "labs/local/os/stderr_tee.h"
+
+#include <fcntl.h>
+#include <poll.h>
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+
+#include "labs/local/os/process.h"
+
+namespace kraftlab {
+
+StderrTee::StderrTee() : original_(fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, STDERR_FILENO)) {
+  std::array ends = {-1, -1};
+  if (original_.get() < 0 || pipe2(ends.data(), O_CLOEXEC) != 0) {
+    return;
+  }
+  pipe_ = Descriptor(ends[0]);
+  dup2(Descriptor(ends[1]).get(), STDERR_FILENO);
+  const HeldEndings held;  // for ever in the new thread: they are the main thread's
+  copier_ = std::jthread([this](const std::stop_token& stop) { copy(stop); });
+}
+
+const std::string& StderrTee::finish() {
+  if (copier_.joinable()) {
+    dup2(original_.get(), STDERR_FILENO);
+    copier_.request_stop();
+    copier_.join();
+  }
+  return kept_;
+}
+
+// Not until the end of the pipe: what a child left behind may keep that open.
+void StderrTee::copy(const std::stop_token& stop) {
+  constexpr size_t kept_bytes_max = 256 << 10;
+  constexpr int look_ms = 50;
+  std::string bytes(size_t{64} << 10, '\0');  // one read empties the pipe
+  for (bool is_last = false; !is_last;) {
+    is_last = stop.stop_requested();
+    pollfd ready{.fd = pipe_.get(), .events = POLLIN, .revents = 0};
+    if (poll(&ready, 1, is_last ? 0 : look_ms) <= 0) {
+      continue;
+    }
+    const ssize_t size = read(pipe_.get(), bytes.data(), bytes.size());
+    std::string_view rest(bytes.data(), static_cast<size_t>(std::max<ssize_t>(size, 0)));
+    kept_ += rest.substr(0, kept_bytes_max - kept_.size());
+    while (!rest.empty()) {
+      const ssize_t written = write(original_.get(), rest.data(), rest.size());
+      rest.remove_prefix(written > 0 ? static_cast<size_t>(written) : rest.size());  // nobody reads
+    }
+  }
+}
+
+}  // namespace kraftlab

@@ -1,0 +1,55 @@
+// Which line of a program's output is its first error.
+#include "labs/grader/run/program_error.h"
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+namespace kraftlab {
+namespace {
+
+std::string error_told_in(std::string_view output) {
+  const ProgramError error =
+      first_error_in(output, {"Main.java", "main.cc", "main.go", "main.py", "run"});
+  return fmt::format("{}:{}{} {}", error.file, error.line, error.is_of_syntax ? " syntax" : "",
+                     error.text);
+}
+
+TEST(FirstError, OfACompilerComesAfterItsWarnings) {
+  EXPECT_EQ(error_told_in("main.cc: In function 'int main()':\n"
+                          "main.cc:3:7: warning: unused variable 'a'\n"
+                          "main.cc:4:3: error: 'b' was not declared\n"
+                          "main.cc:9:1: error: expected ';'\n"
+                          "/w/run: 3: exec: : Permission denied\n"),
+            "main.cc:4 syntax error: 'b' was not declared");
+  EXPECT_EQ(error_told_in("# lab\n./main.go:12:5: undefined: x\n"),
+            "main.go:12 syntax undefined: x");
+}
+
+TEST(FirstError, OfPythonIsAtTheInnermostCallInTheLearnersFiles) {
+  EXPECT_EQ(error_told_in("Traceback (most recent call last):\n"
+                          "  File \"/w/main.py\", line 30, in <module>\n    write()\n"
+                          "  File \"/w/main.py\", line 12, in write\n    send()\n"
+                          "  File \"/lib/domain.py\", line 99, in send\n"
+                          "KeyError: 'x'\n"),
+            "main.py:12 KeyError: 'x'");
+}
+
+TEST(FirstError, OfJavaStandsAboveItsCalls) {
+  EXPECT_EQ(error_told_in("Exception in thread \"main\" java.lang.IllegalStateException: no\n"
+                          "\tat org.apache.kafka.A.b(A.java:7)\n\tat Main.main(Main.java:21)\n"),
+            "Main.java:21 Exception in thread \"main\" java.lang.IllegalStateException: no");
+}
+
+TEST(FirstError, WithoutAPlaceIsNoLineOfTheGrader) {
+  EXPECT_EQ(error_told_in("lab: planned fault. Errors are expected\nMissing required option\n"),
+            ":0 Missing required option");
+  EXPECT_EQ(error_told_in(""), ":0 ");
+}
+
+TEST(FirstError, IsShortValidText) {
+  EXPECT_EQ(error_told_in("\x1b[1m\xff"), ":0  [1m\uFFFD");
+  EXPECT_LT(error_told_in(std::string(100'000, 'x')).size(), 220U);
+}
+
+}  // namespace
+}  // namespace kraftlab
