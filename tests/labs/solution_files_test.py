@@ -15,7 +15,10 @@ each_lab = pytest.mark.parametrize("folder, lab", LABS, ids=[lab["id"] for _, la
 @each_lab
 def test_each_solution_has_its_verdict(folder, lab):
     paths = {solution["path"] for solution in lab["solutions"]}
-    assert {f"author/{path.name}" for path in (folder / "author").iterdir()} - paths <= {"author/starters.toml"}
+    assert {f"author/{path.name}" for path in (folder / "author").iterdir()} - paths <= {
+        "author/starters.toml",
+        "author/steps.toml",
+    }
     for solution in lab["solutions"]:
         assert solution["expect"] == ("fail" if "rule" in solution else "pass"), solution
 
