@@ -20,6 +20,9 @@ NamedValues cluster_values(const Reading& now) {
   if (now.metadata) {
     values = {{"under_replicated", 0}, {"offline", 0}};
     for (const auto& topic : now.metadata->topics) {
+      if (topic.is_internal) {
+        continue;
+      }
       for (const auto& partition : topic.partitions) {
         values["under_replicated"] += is_under_replicated(partition) ? 1 : 0;
         values["offline"] += partition.leader_id < 0 ? 1 : 0;

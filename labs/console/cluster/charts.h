@@ -4,7 +4,7 @@
 //   in                how fast the high watermarks of a topic grow, in offsets a second
 //   out               how fast the committed offsets of all groups grow in that topic
 //   lag               of a group: high watermarks minus committed offsets
-//   under_replicated  partitions with a replica out of sync, or without a leader
+//   under_replicated  partitions with a replica out of sync, or without a leader; no internal ones
 //   offline           partitions without a leader
 //
 // A value that a reading cannot give in full is a gap (null), never a smaller number.

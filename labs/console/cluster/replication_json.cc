@@ -111,9 +111,12 @@ struct NodeShare {
 };
 
 // A node that is down is missing from the metadata's brokers, but it is still a replica.
-std::map<int32_t, NodeShare> shares_in(const ReplicationState& state) {
+std::map<int32_t, NodeShare> shares_in(const ReplicationState& state, bool has_internal) {
   std::map<int32_t, NodeShare> shares;
   for (const Placed place : partitions_in(state)) {
+    if (place.topic->is_internal && !has_internal) {
+      continue;
+    }
     for (const int32_t node : place.partition->replica_nodes) {
       NodeShare& share = shares[node];
       ++share.partitions;
@@ -125,6 +128,22 @@ std::map<int32_t, NodeShare> shares_in(const ReplicationState& state) {
     }
   }
   return shares;
+}
+
+json share_json(const NodeShare& share) {
+  return {{"partitions", share.partitions},
+          {"leads", share.leads},
+          {"out_of_sync", share.out_of_sync},
+          {"lag", share.lag}};
+}
+
+json counts_json(const std::vector<Placed>& all) {
+  const auto count = [&](auto is_counted) { return std::ranges::count_if(all, is_counted); };
+  return {
+      {"count", all.size()},
+      {"internal", count([](Placed each) { return each.topic->is_internal; })},
+      {"under_replicated", count([](Placed each) { return is_under_replicated(*each.partition); })},
+      {"offline", count([](Placed each) { return each.partition->leader_id < 0; })}};
 }
 
 void describe_silence(json& node, const ReplicationState& state) {
@@ -140,15 +159,13 @@ void describe_silence(json& node, const ReplicationState& state) {
 }  // namespace
 
 void describe_nodes(json& nodes, const ReplicationState& state) {
-  auto shares = shares_in(state);
+  auto shares = shares_in(state, true);
+  auto own_shares = shares_in(state, false);
   const auto& metadata = state.survey.metadata;
   for (json& node : nodes) {
     const int32_t id = node["id"];
-    const NodeShare& share = shares[id];
-    node["partitions"] = share.partitions;
-    node["leads"] = share.leads;
-    node["out_of_sync"] = share.out_of_sync;
-    node["lag"] = share.lag;
+    node.update(share_json(shares[id]));
+    node["without_internal"] = share_json(own_shares[id]);
     node["fenced"] = metadata && std::ranges::none_of(metadata->brokers, [&](const auto& broker) {
                        return broker.node_id == id;
                      });
@@ -179,12 +196,10 @@ json absent_nodes(const json& brokers, const ReplicationState& state) {
 
 json describe_partitions(const ReplicationState& state, const PartitionChoice& choice) {
   std::vector<Placed> all = partitions_in(state);
-  const auto count = [&](auto is_counted) { return std::ranges::count_if(all, is_counted); };
-  json described = {
-      {"count", all.size()},
-      {"internal", count([](Placed each) { return each.topic->is_internal; })},
-      {"under_replicated", count([](Placed each) { return is_under_replicated(*each.partition); })},
-      {"offline", count([](Placed each) { return each.partition->leader_id < 0; })}};
+  json described = counts_json(all);
+  std::vector<Placed> own = all;
+  std::erase_if(own, [](Placed each) { return each.topic->is_internal; });
+  described["without_internal"] = counts_json(own);
   std::erase_if(all, [&](Placed each) {
     return !each.topic->name->contains(choice.topic) ||
            (each.topic->is_internal && !choice.has_internal) ||

@@ -23,6 +23,7 @@ constexpr int8_t set_for_topic = 1;  // DYNAMIC_TOPIC_CONFIG
 constexpr int8_t built_in = 5;       // DEFAULT_CONFIG
 constexpr int8_t set_operation = 0;
 constexpr int8_t delete_operation = 1;
+constexpr const char* fast_failover_setting = "kraftlab.fast.failover.enable";
 
 // The built-in defaults of these settings belong to a broker setting of another name, and no
 // synonym reports them.
@@ -160,6 +161,30 @@ json describe_config(KafkaCalls& client, const std::string& topic) {
           {"internal", metadata.topics[0].is_internal},
           {"partitions", metadata.topics[0].partitions.size()},
           {"settings", std::move(settings)}};
+}
+
+void set_for_cluster(KafkaCalls& client, const char* name,
+                     const std::optional<std::string>& value) {
+  kafka::IncrementalAlterConfigsRequest request;
+  auto& resource = request.resources.emplace_back();
+  resource.resource_type = broker_resource;
+  resource.configs.push_back({name, value ? set_operation : delete_operation, value});
+  const auto response = ask_controller<kafka::IncrementalAlterConfigsResponse>(client, request);
+  const auto& changed = response.responses.at(0);
+  check_change(changed.error_code, name, changed.error_message,
+               "restart the nodes with this version of kraftlab");
+}
+
+json describe_failover(KafkaCalls& client) {
+  const auto setting =
+      broker_setting(client, client.metadata(std::vector<std::string>()), fast_failover_setting);
+  return {{"slow", setting && setting->value == "false"}};
+}
+
+json change_failover(KafkaCalls& client, const json& wanted) {
+  const bool is_slow = flag_field(wanted, "slow").value_or(true);
+  set_for_cluster(client, fast_failover_setting, is_slow ? "false" : "true");
+  return {{"slow", is_slow}};
 }
 
 json change_config(KafkaCalls& client, const std::string& topic, const json& wanted) {

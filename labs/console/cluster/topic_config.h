@@ -1,7 +1,8 @@
-// A topic's configuration and its number of partitions: shown, and changed.
+// A topic's configuration and its number of partitions, and the cluster's settings: shown, and changed.
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "labs/console/cluster/kafka_calls.h"
@@ -19,6 +20,13 @@ json describe_config(KafkaCalls& client, const std::string& topic);
 
 // {"config": {"retention.ms": "1000", "segment.ms": null}}: null goes back to the default.
 json change_config(KafkaCalls& client, const std::string& topic, const json& wanted);
+
+// The default of all brokers. Without a value, it is removed.
+void set_for_cluster(KafkaCalls& client, const char* name, const std::optional<std::string>& value);
+
+// {"slow"}: whether a dead node is noticed only by its timeouts, as in Apache Kafka.
+json describe_failover(KafkaCalls& client);
+json change_failover(KafkaCalls& client, const json& wanted);
 
 // {"partitions": 6}: how many the topic has afterwards.
 json add_partitions(KafkaCalls& client, const std::string& topic, const json& wanted);

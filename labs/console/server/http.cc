@@ -100,6 +100,14 @@ int64_t number_field(const json& body, const char* name, int64_t least, int64_t 
   return *value;
 }
 
+std::optional<bool> flag_field(const json& body, const char* name) {
+  const json field = body.value(name, json());
+  if (!field.is_null() && !field.is_boolean()) {
+    throw Refusal(400, fmt::format("'{}' has to be true or false", name));
+  }
+  return field.is_null() ? std::nullopt : std::optional(field.get<bool>());
+}
+
 json object_field(const json& body, const char* name) {
   json field = body.value(name, json());
   if (!field.is_object() && !field.empty()) {

@@ -4,6 +4,7 @@
 
 #include <map>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -20,6 +21,7 @@ struct Request {
   std::vector<std::string> path;  // "/api/topics/a%2Fb" is {"api", "topics", "a/b"}
   Query query;
   std::string body;
+  bool is_of_learner = false;  // it came with the token (gate.h)
 
   // The value of a name in the query; empty if it is not there.
   std::string_view parameter(std::string_view name) const;
@@ -59,6 +61,9 @@ json object_in(const Request& request);
 
 // A field of a body that is a whole number from `least` to `most`; a Refusal names the field.
 int64_t number_field(const json& body, const char* name, int64_t least, int64_t most);
+
+// A field of a body that is true or false; nothing if it is absent.
+std::optional<bool> flag_field(const json& body, const char* name);
 
 // A field of a body that is an object; empty if it is absent.
 json object_field(const json& body, const char* name);

@@ -2,13 +2,14 @@
 import { Follower } from '../follower.mjs';
 import { clock } from '../model/text.mjs';
 import { h } from '../view.mjs';
+import { Traffic } from './flows.mjs';
 
 /**
- * @typedef {{ id: number, time_us: number, text: string, more?: string, is_bad?: boolean }} Row
+ * @typedef {{ time_us: number, text: string, more?: string, is_bad?: boolean }} Row
  */
 
 const icons = new Set(['dead', 'cut', 'start', 'lead', 'sync']);
-const lines_max = 60;
+const lines_max = 200;
 const burst_us = 1_000_000;
 const burst_shown = 3;  // of the hundreds of partitions that one death changes
 
@@ -34,7 +35,7 @@ function burstsOf(rows) {
 }
 
 /** @param {Row} row */
-const rowView = ({ id, time_us: time, text, more, is_bad: isBad }) => h('li', { key: id },
+const rowView = ({ time_us: time, text, more, is_bad: isBad }) => h('li', { key: `${time} ${text}` },
   h('a', { href: `/#t${time}`, title: 'Show this moment on the Wire page' }, clock(time / 1000)),
   h('span', null, h('span', { class: isBad ? 'bad' : '' }, isBad ? `✕ ${text}` : text),
     more && h('span', { class: 'soft' }, ` · ${more}`)));
@@ -42,22 +43,27 @@ const rowView = ({ id, time_us: time, text, more, is_bad: isBad }) => h('li', { 
 /** @param {Row[]} rows */
 function burstView(rows) {
   const shown = rows.length > burst_shown + 1 ? rows.slice(-burst_shown) : rows;
-  return [shown.length < rows.length && h('li', { key: `${rows[0].id}+` }, h('span'),
+  return [shown.length < rows.length && h('li', { key: `${rows[0].time_us}+` }, h('span'),
     h('span', { class: 'soft' }, `and ${rows.length - shown.length} more changes to partitions`)),
   ...shown.map(rowView)];
 }
 
 export class News {
+  traffic = new Traffic();
+
   /** @param {import('../place.mjs').App} app */
   constructor(app) {
-    this.follower = new Follower(app, (/** @type {number} */ added) => { if (added !== 0) app.redraw(); }, isWanted);
+    this.follower = new Follower(app, (/** @type {number} */ added) => { if (added !== 0) app.redraw(); }, isWanted,
+                                 /** @type {any} */ (this.traffic.take.bind(this.traffic)));
   }
 
   close() { this.follower.stop(); }
 
   view() {
     /** @type {Row[]} */
-    const rows = [...this.follower.live?.rows.values() ?? []].sort((a, b) => a.time_us - b.time_us);
+    const told = [...this.follower.news ?? [], ...this.follower.live?.rows.values() ?? []];
+    const rows = [...new Map(told.map((row) => [`${row.time_us} ${row.text}`, row])).values()]
+      .sort((a, b) => a.time_us - b.time_us);
     const lines = burstsOf(rows).slice(-lines_max).flatMap(burstView).filter(Boolean).slice(-lines_max);
     return h('section', { class: 'news', 'aria-label': 'What happened' },
       h('h2', null, 'What happened', h('small', null, 'newest first')),

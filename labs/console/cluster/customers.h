@@ -1,0 +1,42 @@
+// Customers: a producer and a consumer of the console's own, on a new topic with one partition. The
+// producer is the tools' (broker/client/producer), so it retries as Java's does. What the consumer
+// reads decides what counts as lost or repeated (order_tally.h).
+//
+// Thread: any but the server's. Producer and consumer have a thread each.
+#pragma once
+
+#include <memory>
+#include <mutex>
+#include <string>
+
+#include "labs/console/cluster/kafka_calls.h"
+#include "labs/console/server/http.h"
+
+namespace kraftlab::console {
+
+class Customers {
+ public:
+  // `admin` creates and deletes the topics.
+  Customers(KafkaCalls& admin, std::string bootstrap, kafka::NetworkConfig security);
+  ~Customers();
+
+  // Each call answers with the state; notes/manual/console.md lists its fields.
+
+  // {"acks", "replicas", "idempotent", "slow_followers"}. Deletes the topic of the customers before.
+  json start(const json& wanted);
+  // No more orders are sent. The counts are final once the others have their answers and are read.
+  json stop();
+  json state() const;
+
+ private:
+  class Run;
+
+  KafkaCalls& admin_;
+  std::string bootstrap_;
+  kafka::NetworkConfig security_;
+  std::mutex start_mutex_;
+  mutable std::mutex run_mutex_;
+  std::shared_ptr<Run> run_;
+};
+
+}  // namespace kraftlab::console
