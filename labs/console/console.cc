@@ -32,6 +32,7 @@ constexpr size_t body_bytes_max = 2 << 20;  // a record to write
 json describe_console(ConsoleParts& parts, const Request&) {
   return {{"version", KRAFTLAB_VERSION},
           {"bootstrap", parts.plan.bootstrap},
+          {"command_config", parts.plan.command_config},
           {"read_only", parts.plan.read_only},
           {"live", parts.live.exists()},
           {"labs", !parts.plan.labs.empty()},
@@ -68,6 +69,20 @@ constexpr std::array routes = {
           [](ConsoleParts& parts, const Request& request) {
             return order_cluster(parts.cluster_program(), request.path[2], object_in(request));
           }},
+    Route{"GET", "api/failover",
+          [](ConsoleParts& parts, const Request&) { return describe_failover(parts.client); }},
+    Route{"POST", "api/failover",
+          [](ConsoleParts& parts, const Request& request) {
+            return change_failover(parts.writer, object_in(request));
+          }},
+    Route{"GET", "api/customers",
+          [](ConsoleParts& parts, const Request&) { return parts.customers.state(); }},
+    Route{"POST", "api/customers/start",
+          [](ConsoleParts& parts, const Request& request) {
+            return parts.customers.start(object_in(request));
+          }},
+    Route{"POST", "api/customers/stop",
+          [](ConsoleParts& parts, const Request&) { return parts.customers.stop(); }},
     Route{"GET", "api/topics",
           [](ConsoleParts& parts, const Request& request) {
             return request.query.contains("names") ? name_topics(parts.client)
@@ -99,7 +114,7 @@ constexpr std::array routes = {
           }},
     Route{"GET", "api/topics/*/records",
           [](ConsoleParts& parts, const Request& request) {
-            return read_records(parts.client, request.path[2], request);
+            return read_records(request.query.contains("recorded") ? parts.writer : parts.client, request.path[2], request);
           }},
     Route{"POST", "api/topics/*/records",
           [](ConsoleParts& parts, const Request& request) {
@@ -125,13 +140,17 @@ constexpr std::array routes = {
     Route{"GET", "api/labs/*",
           [](ConsoleParts& parts, const Request& request) {
             json lab = parts.course.read("lab", request);
-            lab["runs"] = parts.runs.judged_of(lab.at("id"));
+            lab["runs"] = parts.runs.judged_of(lab.at("id"), lab.at("language"));
             return lab;
           }},
     Route{"GET", "api/labs/*/solutions",
           [](ConsoleParts& parts, const Request& request) {
             return parts.course.read("solutions", request);
           }},
+    Route{"GET", "api/labs/*/files",
+          [](ConsoleParts& parts, const Request& request) { return parts.course.files(request); }},
+    Route{"POST", "api/labs/*/files",
+          [](ConsoleParts& parts, const Request& request) { return parts.course.files(request); }},
     Route{"POST", "api/labs/*/*",
           [](ConsoleParts& parts, const Request& request) { return parts.course.order(request); }},
     Route{"GET", "api/notes",
@@ -173,6 +192,7 @@ ConsoleParts::ConsoleParts(asio::io_context& context, ConsolePlan chosen)
       writer(plan.bootstrap, "console-page", plan.security),
       replication(client, addresses_of(plan.bootstrap)),
       sampler(client, addresses_of(plan.bootstrap)),
+      customers(writer, plan.bootstrap, plan.security),
       page(plan.page),
       live(context, plan.live),
       runs(context, plan.labs, plan.state),
@@ -227,6 +247,9 @@ Answer Console::answer_api(Request request) {
   if (is("POST", "api/runs/read")) {
     check_upload(request.body);
     return parts_.runs.document_of(std::move(request.body), frame_in(request));
+  }
+  if (is("GET", "api/runs/*/beginning")) {
+    return parts_.runs.beginning(request.path[2]);
   }
   if (is("GET", "api/runs/*")) {
     return parts_.runs.document(request.path[2], frame_in(request), request.parameter("lang"));

@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "labs/console/cluster/customers.h"
 #include "labs/console/cluster/kafka_calls.h"
 #include "labs/console/cluster/replication.h"
 #include "labs/console/cluster/sampler.h"
@@ -26,6 +27,7 @@ struct ConsolePlan {
   bool read_only = false;
   bool is_unguarded = false;           // other machines can reach it, and need no token
   kafka::NetworkConfig security = {};  // TLS and SASL, from --command-config
+  std::filesystem::path command_config = {};
 };
 
 struct ConsoleParts {
@@ -38,6 +40,7 @@ struct ConsoleParts {
   KafkaCalls writer;  // what the reader of the page does is recorded as any client's request
   Replication replication;
   Sampler sampler;
+  Customers customers;
   PageFiles page;
   LiveFeed live;
   Runs runs;

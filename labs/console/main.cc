@@ -13,7 +13,6 @@
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
-#include <fstream>
 #include <optional>
 #include <random>
 #include <string>
@@ -21,6 +20,7 @@
 
 #include "broker/client/config_file.h"
 #include "labs/console/console.h"
+#include "labs/local/os/text_file.h"
 
 namespace kraftlab::console {
 namespace {
@@ -95,14 +95,14 @@ std::vector<std::string> names_of_machine() {
 }
 
 // ./lab reads it there.
-void keep_address(const std::filesystem::path& state, const std::string& address) {
+void keep(const std::filesystem::path& state, const char* name, const std::string& line) {
   if (state.empty()) {
     return;
   }
-  std::filesystem::create_directories(state / "console");
-  std::ofstream out(state / "console/url");
-  if (!(out << address << std::endl)) {
-    throw Refusal(507, fmt::format("{} cannot be written", (state / "console/url").string()));
+  const std::filesystem::path file = state / "console" / name;
+  std::filesystem::create_directories(file.parent_path());
+  if (!write_private_file(file, line + "\n")) {
+    throw Refusal(507, fmt::format("{} cannot be written", file.string()));
   }
 }
 
@@ -125,17 +125,18 @@ void run(const Options& options) {
   Console console(context, std::move(plan));
   HttpServer server(context, console);
   const uint16_t port = listen(server, options);
-  const std::string token = is_local || options.no_token ? "" : new_token();
+  const std::string token = options.no_token ? "" : new_token();
   const std::string host =
       options.address.contains(':') ? fmt::format("[{}]", options.address) : options.address;
   std::vector<std::string> names = {host};
   if (is_everywhere) {
     names = names_of_machine();
   }
-  server.serve({.names = names, .port = port, .token = token, .read_only = options.plan.read_only});
+  server.serve({.names = names, .port = port, .token = token, .read_only = options.plan.read_only, .is_local = is_local});
   const std::string address = fmt::format("http://{}:{}{}", is_local ? host : names.back(), port,
-                                          token.empty() ? "" : "/?token=" + token);
-  keep_address(options.plan.state, address);
+                                          is_local || token.empty() ? "" : "/?token=" + token);
+  keep(options.plan.state, "token", token);
+  keep(options.plan.state, "url", address);
   fmt::print("Console: {}\n", address);
   std::fflush(stdout);
   if (options.names_broker) {
@@ -189,6 +190,7 @@ int main(int argc, char** argv) {
     app.parse(argc, argv);
     options.names_broker = app.count("--bootstrap") > 0;
     if (options.command_config) {
+      options.plan.command_config = std::filesystem::absolute(*options.command_config);
       options.plan.security = security_in(*options.command_config);
     }
     run(options);

@@ -45,6 +45,12 @@ def cluster(*brokers, shown=(), cuts=(), **fields):
     """Of ./lab cluster; node 1 leads the quorum."""
     ids = [broker["id"] for broker in brokers]
     under = [each for each in shown if not all(one["in_sync"] for one in each["replicas"])]
+    counts = {
+        "count": len(shown),
+        "internal": 0,
+        "under_replicated": len(under),
+        "offline": sum(each["leader"] < 0 for each in shown),
+    }
     return {
         "cluster_id": "5L6g3nShT-eMCtK--X86sw",
         "controller": 1,
@@ -58,14 +64,7 @@ def cluster(*brokers, shown=(), cuts=(), **fields):
             "voters": [{"id": each, "log_end_offset": 9, "lag": 0, "fetched_ms_ago": 0} for each in ids],
         },
         "links": [{"from": a, "to": b, "cut": (a, b) in cuts} for a in ids for b in ids if a < b],
-        "partitions": {
-            "count": len(shown),
-            "internal": 0,
-            "under_replicated": len(under),
-            "offline": sum(each["leader"] < 0 for each in shown),
-            "matching": len(shown),
-            "shown": list(shown),
-        },
+        "partitions": counts | {"without_internal": counts, "matching": len(shown), "shown": list(shown)},
     } | fields
 
 

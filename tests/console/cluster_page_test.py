@@ -114,8 +114,8 @@ def test_chart_leaves_a_gap_open_and_has_its_numbers_as_text(console):
     )
     console.open("/t/orders")
     figure = console.page.get_by_role("figure", name="Records a second")
-    expect(figure).to_contain_text("in (written): 2.5 now, at most 1,500")
-    expect(figure).to_contain_text("out (committed by groups): unknown now, at most 0")
+    expect(figure).to_contain_text("written: 2.5 now, at most 1,500")
+    expect(figure).to_contain_text("committed by groups: unknown now, at most 0")
     expect(figure.get_by_role("img", name="with 1 gap")).to_be_visible()
     before, after = (line.bounding_box() for line in figure.locator(".of-in").all())
     assert after["x"] - (before["x"] + before["width"]) > 50  # ten seconds of two minutes

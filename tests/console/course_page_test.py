@@ -42,7 +42,7 @@ def verdict(page):
 
 
 def button(page, name):
-    return page.get_by_role("button", name=name, exact=True)
+    return page.get_by_role("button", name=name, exact=True).first
 
 
 def tab_to(page, target):
@@ -60,8 +60,9 @@ def press(page, target):
 
 
 def test_from_lab_up_to_a_passed_lab_with_the_keyboard_alone(lab, page):
+    """With one's own editor, so without the token."""
     up = lab("up", "--port", str(nodes.free_block(2)))
-    page.goto(re.search(r"The labs in your browser: (\S+)", up.stdout)[1])
+    page.goto(re.search(r"The labs in your browser: (\S+)\?", up.stdout)[1])
     expect(page.get_by_role("heading", name="First steps")).to_be_visible()
     press(page, page.get_by_role("link", name="Open lab 01"))
     expect(page.get_by_role("article")).to_contain_text("In the shell:")
@@ -83,11 +84,11 @@ def test_from_lab_up_to_a_passed_lab_with_the_keyboard_alone(lab, page):
     expect(page.locator("[role=log]")).to_have_text(re.compile(re.escape(MARKUP)))
     press(page, page.get_by_text("What rule 01.1 checks, and why"))
     expect(page.locator(".why p")).to_be_visible()
-    press(page, button(page, "Show hint 1 of 3"))
-    expect(page.get_by_text("Hint 1 of 3", exact=True)).to_be_focused()
+    press(page, button(page, "Show hint 1 of 2"))
+    expect(page.get_by_text("Hint 1 of 2 · rule 01.1", exact=True)).to_be_focused()
     expect(page.locator(".hint")).to_have_count(1)
     page.keyboard.press("h")
-    expect(page.locator(".hint[open]")).to_contain_text("Hint 2 of 3")
+    expect(page.locator(".hint[open]")).to_contain_text("Hint 2 of 2")
 
     (folder / "run").write_text(REFERENCE)
     page.keyboard.press("g")
@@ -99,7 +100,7 @@ def test_from_lab_up_to_a_passed_lab_with_the_keyboard_alone(lab, page):
     press(page, page.get_by_role("link", name="Compare with the solutions"))
     expect(page.locator(".solution[open]")).to_contain_text("--from-beginning")
     page.keyboard.press("0")
-    expect(page.get_by_role("link", name=re.compile("01 The first message.*Passed"))).to_be_visible()
+    expect(page.get_by_role("link", name=re.compile("The first message.*Passed")).first).to_be_visible()
     expect(page.get_by_role("link", name="Open lab 02")).to_be_visible()
     assert re.search(r"^01 .* passed .* hints read: 2$", lab("progress", "--lang", "en").stdout, re.MULTILINE)
 
@@ -116,7 +117,7 @@ def test_output_stays_text_and_a_run_outlives_its_page(course, page, new_page):
     first.goto(f"{course.address}/lab/01")
     first.locator(".folder").click()
     assert first.evaluate("getSelection().toString()").strip() == str(course.folder)
-    button(first, "Grade").dblclick()
+    first.locator(".grade").dblclick()
     expect(verdict(first)).to_contain_text("Grading …")
     first.close()
 
@@ -131,9 +132,6 @@ def test_output_stays_text_and_a_run_outlives_its_page(course, page, new_page):
     expect(verdict(page)).to_contain_text("status 3")
     expect(output).to_be_visible()
     assert len(course.runs()) == 1 and "broken" not in page.title()
-    button(page, "✕ 01.2").click()
-    note = page.get_by_role("link", name="Read notes/request_path.md")
-    expect(note).to_have_attribute("href", "/notes/request_path.md")
 
 
 @pytest.mark.long
@@ -148,7 +146,7 @@ def test_each_save_is_graded_and_a_run_can_be_stopped(course, page):
     button(page, "Stop").click()
     expect(verdict(page)).to_contain_text("Stopped")
     expect(page.get_by_role("checkbox", name="on each save")).not_to_be_checked()
-    page.get_by_role("link", name=re.compile("✕ Failed 2")).click()
+    page.get_by_role("link", name=re.compile("✕ Failed the topic was not created")).click()
     expect(verdict(page)).to_contain_text("Failed:")
 
 
@@ -172,20 +170,22 @@ def test_texts_come_in_the_chosen_language_as_far_as_they_exist(course, page):
     course.write("true")
     course.grade()
     page.goto(f"{course.address}/lab/01")
-    language = page.get_by_label("Language of the texts")
+    language = page.locator("select.language")
     language.select_option("ru")
     expect(page.get_by_role("article")).to_contain_text("Цель")
-    page.get_by_role("link", name="Result").click()
-    expect(verdict(page)).to_contain_text(re.compile("Failed: [^✕]*[а-я]{4}"))
+    page.get_by_role("link", name="Результат").click()
+    expect(page.get_by_role("region", name="Вердикт")).to_contain_text("Не пройдено: топик создан не так")
+    expect(page.get_by_role("region", name="Запуски")).to_contain_text("топик создан не так")
+    expect(page.get_by_role("link", name="Прочитать notes/topic.md")).to_have_attribute("href", "/notes/topic.md")
     page.go_back()
     page.get_by_role("link", name="notes/topic.md").first.click()
     expect(page.get_by_role("heading", level=1)).to_have_text("Топик")
     language.select_option("bn")
     expect(page.get_by_role("heading", level=1)).to_have_text("Topic")
-    page.get_by_role("link", name="← Lab 01").click()
+    page.get_by_role("link", name="← ল্যাব 01").click()
     expect(page.get_by_role("article")).to_have_attribute("lang", "bn")
     page.goto(f"{course.address}/lab/02")
-    expect(page.get_by_text("This text has no translation")).to_be_visible()
+    expect(page.locator(".untranslated")).to_be_visible()
 
 
 @pytest.mark.long
@@ -242,4 +242,4 @@ def test_the_refusals_as_a_browser_meets_them(course, page, tmp_path):
     with CourseConsole(tmp_path, "--read-only") as shown:
         page.goto(f"{shown.address}/lab/01")
         expect(page.get_by_text("Grade in a terminal")).to_be_visible()
-        expect(page.get_by_role("main").get_by_role("button")).to_have_count(0)
+        expect(page.get_by_role("main").get_by_role("button")).to_have_text(["Copy"])

@@ -31,6 +31,8 @@ class FakeConsole:
             "/api/console": {"version": "1", "bootstrap": "127.0.0.1:9092", "read_only": False,
                              "live": True, "cluster": False},
             "/api/live/history": {"entries": [], "rows": []},
+            "/api/customers": {"state": "none"},
+            "/api/failover": {"slow": False},
         }
         page.on("pageerror", lambda error: self.trouble.append(str(error)))
         page.on("console", self.note)
@@ -68,6 +70,8 @@ class FakeConsole:
 
     def answer_api(self, route, name, query):
         made = self.answers.get(name, NO_READINGS if name.startswith("/api/charts/") else None)
+        if name.endswith("/beginning"):
+            made = made or {}
         if callable(made):
             made = made(query)
         status = 200 if made is not None else 404

@@ -38,6 +38,8 @@ SHOWN = """(selector) => new Promise((done) => {
   look();
 })"""
 
+WHOLE = ".page:not(:has(> .empty)) .strip"
+
 WATCH = """(text) => { window.seen = new Promise((done) => {
   const look = () => (document.body.textContent.includes(text) ? done(Date.now()) : requestAnimationFrame(look));
   look();
@@ -51,6 +53,13 @@ COUNT = """async () => {
   let pictures = 0;
   const count = () => { pictures += 'first' in counted; requestAnimationFrame(count); };
   count();
+  // A key waits as long as a timer that is due.
+  const delays = counted.delays = [];
+  const wait = () => {
+    const due = performance.now() + 20;
+    setTimeout(() => { delays.push(performance.now() - due); wait(); }, 20);
+  };
+  wait();
   Live.prototype.add = function (entries, rows) {
     counted.first ??= performance.now();
     Object.assign(counted, { last: performance.now(), events: counted.events + entries.length, pictures });
@@ -182,39 +191,42 @@ def follow_busy_broker(page, metrics, console, node):
     events, pictures, work, followed = busy_page(page, metrics, node.bootstrap)
     say("events a second that reach the page", f"{events:.0f}", "5000")
     say("pictures a second meanwhile", f"{pictures:.0f}, each {work:.0f} ms of CPU", "50")
+    delays = sorted(page.evaluate("counted.delays"))
+    say("how long a key would wait meanwhile", f"p99 {delays[len(delays) * 99 // 100]:.0f} ms, at most {delays[-1]:.0f} ms",
+        "under 100 ms")
     say("what the page says of the rest", page.locator(".about").inner_text().split("live")[-1].strip(),
         "N events not shown")
     say("the client's p99 without a browser, and with one", f"{alone:.1f} ms, {followed:.1f} ms",
         "the same")
 
 
-def open_long_run(page, metrics, console, node, folder):
+def open_long_run(page, console, node, folder):
     load(node.bootstrap, requests=FRAMES)
     evidence = console.folder / "runs" / RUN / "evidence"
     evidence.parent.mkdir(parents=True)
     newest_frames(folder / "live", evidence)
     for how, open_run in (("by its link", open_by_link), ("as a file", open_as_file)):
-        times = [open_run(page, metrics, console, evidence) for _ in range(3)]
-        opened, work = map(statistics.median, zip(*times))
-        say(f"a run of {FRAMES} frames ({evidence.stat().st_size / 1e6:.0f} MB) is opened {how}",
-            f"{opened:.0f} ms, {work:.0f} ms of CPU", "under 1000 ms")
+        times = [open_run(page, console, evidence) for _ in range(3)]
+        opened, whole = map(statistics.median, zip(*times))
+        say(f"a run of {FRAMES} frames ({evidence.stat().st_size / 1e6:.0f} MB) shows its first screen {how}",
+            f"{opened:.0f} ms, all of it {whole:.0f} ms", "under 1000 ms")
     say("what the page of a run loads, compressed",
         f"{loaded_kb(page.context.browser, f'{console.address}/run/{RUN}', '.strip'):.1f} KB", "no limit")
 
 
-def open_by_link(page, metrics, console, _):
+def open_by_link(page, console, _):
     page.goto("about:blank")
     page.goto(f"{console.address}/run/{RUN}", wait_until="commit")
-    return page.evaluate(SHOWN, ".strip"), worked_ms(metrics)
+    first = page.evaluate(SHOWN, ".strip")
+    return first, page.evaluate(SHOWN, WHOLE)
 
 
-def open_as_file(page, metrics, console, evidence):
+def open_as_file(page, console, evidence):
     page.goto(f"{console.address}/runs")
     page.wait_for_selector("input[type=file]", state="attached")
     page.evaluate("addEventListener('change', () => { window.chosen = performance.now(); }, true)")
-    before = worked_ms(metrics)
     page.set_input_files("input[type=file]", evidence)
-    return page.evaluate(SHOWN, ".strip") - page.evaluate("window.chosen"), worked_ms(metrics) - before
+    return [page.evaluate(SHOWN, part) - page.evaluate("window.chosen") for part in (".strip", WHOLE)]
 
 
 def list_topics(page, console, node):
@@ -248,7 +260,7 @@ def main():
             say("what the home page loads, compressed",
                 f"{loaded_kb(browser, console.address, '.beat'):.1f} KB", "no limit")
             follow_busy_broker(page, metrics, console, node)
-            open_long_run(page, metrics, console, node, folder)
+            open_long_run(page, console, node, folder)
             list_topics(page, console, node)
             browser.close()
 

@@ -59,8 +59,8 @@ def test_run_opens_at_what_decided_it(lab, solution, expected, console, new_page
         expect(shown).to_contain_text("Passed")
     else:
         failed = next(each for each in verdict["findings"] if each["outcome"] == "FAIL")
-        expect(shown).to_contain_text(failed["sentence"][1:])
-        expect(shown).to_contain_text(failed["advice"][1:])
+        expect(shown).to_contain_text(failed["headline"])
+        expect(shown).to_contain_text(failed["advice"])
     expect(page.locator(".beat.here")).to_be_visible()
     if os.environ.get("KRAFTLAB_PICTURES"):
         page.screenshot(path=f"{os.environ['KRAFTLAB_PICTURES']}/{lab}-{expected}.png")

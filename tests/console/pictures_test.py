@@ -52,7 +52,7 @@ def test_picture_follows_the_cursor(kind, documents, console):
 
 
 def test_a_failure_in_a_database_opens_with_its_tables_filled(documents, console):
-    finding = {"rule": "16.5", "outcome": "FAIL", "sentence": "s", "expected": "e", "saw": "s", "advice": "a"}
+    finding = {"rule": "16.5", "outcome": "FAIL", "headline": "h", "expected": "e", "linked": {"saw": ["s"]}}
     produced = next(row for row in documents["tables"]["story"]["rows"] if row.get("frames"))
     verdict = {"outcome": "FAIL", "findings": [finding | {"frames": produced["frames"][:1], "records": []}]}
     console.answers["/api/runs/1"] = documents["tables"] | {"verdict": documents["tables"]["verdict"] | verdict}

@@ -76,17 +76,6 @@ def test_record_sent_with_kcat_appears(broker, console, page, record_property):
     print(f"seen after {seen - sent:.0f} ms, with kcat's own start")
 
 
-def test_first_message_is_sent_from_the_page(tmp_path, page):
-    with nodes.Kraftlab(tmp_path, {"kraftlab.live.path": str(tmp_path / "live")}) as broker:
-        with RealConsole(tmp_path / "state", "--bootstrap", broker.bootstrap,
-                         "--live", str(tmp_path / "live")) as console:
-            live(page, console)
-            page.get_by_label("A message for the topic hello").fill("Hello, console")
-            page.get_by_role("button", name="Send").click()
-            expect(page.get_by_role("region", name="State at the cursor")).to_contain_text(
-                "Hello, console")
-
-
 def test_rows_keep_partitions_apart_and_show_a_first_error(broker, console, page):
     nodes.tool("kafka-topics.sh", "--bootstrap-server", broker.bootstrap, "--create", "--topic", "fold",
                "--partitions", "2", check=True)
@@ -207,12 +196,12 @@ def test_page_survives_its_broker(tmp_path, page):
     with nodes.Kraftlab(tmp_path) as broker:
         with RealConsole(tmp_path / "state", "--bootstrap", broker.bootstrap) as console:
             page.goto(f"{console.address}/cluster")
-            expect(page.get_by_text("✓ running")).to_be_visible()
+            expect(page.get_by_role("heading", name="✓ running")).to_be_visible()
             broker.kill()
             expect(page.get_by_role("alert")).to_be_visible()
             broker.start()
             expect(page.get_by_role("alert")).to_have_count(0)
-            expect(page.get_by_text("✓ running")).to_be_visible()
+            expect(page.get_by_role("heading", name="✓ running")).to_be_visible()
 
 
 def test_node_is_killed_and_restarted_by_click(tmp_path, page):

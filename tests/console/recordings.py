@@ -137,13 +137,18 @@ class Recording:
         return {"run": {"lab": lab, "nodes": [], "acts": [], "seed": 7},
                 "end": {"began_us": START_US - 1000, "starts": [], "exit_code": 0},
                 "verdict": {"lab": lab, "title": "idempotence", "run": f"{lab}-run", "seed": 7,
-                            "outcome": outcome, "trouble": "", "findings": list(findings)},
+                            "outcome": outcome, "trouble": "", "first_error": {"text": ""},
+                            "findings": list(findings)},
                 "entries": self.entries, "story": {"clients": [], "rows": self.rows}}
 
 
 def finding(rule, outcome, **fields):
     frames = [int(frame) for frame in re.findall(r"frame (\d+)", fields.get("saw", ""))]
+    linked = {name: [int(part) if place % 2 else part
+                     for place, part in enumerate(re.split(r"(?<=frame )(\d+)", fields.get(name, usual)))]
+              for name, usual in (("saw", "all of them"), ("fault", ""))}
     return {"frames": frames, "rule": rule, "outcome": outcome, "sentence": "a retry must not append twice",
+            "headline": "2 records are repeated in payments", "linked": linked,
             "expected": "each payment once", "saw": "all of them", "fault": "", "advice": "",
             **fields}
 

@@ -23,7 +23,7 @@ def here(page):
 def test_failed_run_opens_at_the_frame_that_decided_it(console):
     page = open_run(console, retried_run("FAIL"))
     expect(page.get_by_role("heading", level=1)).to_have_text(
-        re.compile("Failed: a retry must not append twice"))
+        re.compile("Failed: 2 records are repeated in payments"))
     expect(here(page)).to_contain_text("stored again at 4–5")
     expect(page.get_by_role("region", name="Verdict")).to_contain_text(
         "The broker's answer was lost, so writer sent the same 2 records again. "
@@ -32,6 +32,19 @@ def test_failed_run_opens_at_the_frame_that_decided_it(console):
     expect(state).to_contain_text("the same 2 records twice")
     expect(state).to_contain_text("also at 2")
     expect(page.get_by_text("enable.idempotence")).to_be_visible()
+
+
+def test_the_beginning_of_a_long_run_is_shown_until_the_rest_is_read(console):
+    held = []
+    console.page.route("**/api/runs/1", lambda route: held.append(route))
+    console.answers["/api/runs/1/beginning"] = retried_run("PASS")
+    console.open("/run/1")
+    expect(console.page.get_by_text("Reading the rest")).to_be_visible()
+    expect(here(console.page)).to_be_visible()
+    expect(console.page.get_by_role("region", name="Verdict")).to_have_count(0)
+    held[0].fulfill(json=retried_run("FAIL"))
+    expect(here(console.page)).to_contain_text("stored again")
+    expect(console.page.get_by_text("Reading the rest")).to_have_count(0)
 
 
 def test_passed_run_opens_at_the_recognized_retry(console):
@@ -99,9 +112,10 @@ def test_each_frame_of_a_finding_has_its_mark_and_its_link(console):
     for value in ("one", "two", "one"):
         made.produce([value])
     failed = finding("12.6", "FAIL", saw="frames 1 and 3: committed twice", frames=[1, 3])
+    failed["linked"]["saw"] = ["frames ", 1, " and ", 3, ": committed twice"]
     page = open_run(console, made.document([failed], "FAIL"))
     expect(page.locator(".row", has_text="✕ 12.6")).to_contain_text(["stored at 0", "stored at 2"])
-    page.get_by_role("link", name="3", exact=True).click()
+    page.get_by_role("link", name="frame 3", exact=True).click()
     expect(here(page)).to_contain_text("stored at 2")
 
 
@@ -135,7 +149,7 @@ def test_aborted_records_are_told_from_committed_ones(console):
 def test_markup_in_keys_values_names_and_client_ids_stays_text(console):
     made = Recording(topic=MARKUP, client_id=MARKUP)
     made.produce([MARKUP], key=MARKUP)
-    page = open_run(console, made.document([finding("08.1", "FAIL", saw=MARKUP, sentence=MARKUP)],
+    page = open_run(console, made.document([finding("08.1", "FAIL", saw=MARKUP, headline=MARKUP)],
                                            "FAIL"))
     expect(page.get_by_role("region", name="State at the cursor")).to_contain_text(MARKUP)
     expect(page.get_by_role("heading", level=1)).to_contain_text(MARKUP)

@@ -10,6 +10,8 @@ from playwright.sync_api import expect
 from real_console import RealConsole
 
 from support import nodes, own_tools, security
+from support.clusters import wait_until
+from support.consoles import Console
 from support.folders import BUILD
 
 
@@ -92,10 +94,53 @@ def test_a_denial_shows_the_command_that_ends_it(tmp_path, new_page):
             assert "authorization failed" in nodes.run(write, stdin="one\n").stderr
             page.get_by_role("region", name="Conversation").get_by_text(cause).click()
             command = page.get_by_text(f"admin.properties {flag}").inner_text()
+            assert shlex.split(command)[1:3] == list(address)
             own_tools.check("kafka-acls", *address, *shlex.split(command)[5:], stdin="y\n")
         nodes.run(write, stdin="one\n", check=True)
         page.goto(f"{console.address}/acls")
-        expect(page.get_by_text("User:anna")).to_have_count(2)
+        expect(page.get_by_text("User:anna")).to_have_count(3)
+
+
+@pytest.mark.parametrize(
+    "task, options, advice",
+    [
+        ("producer", (), "--producer --topic orders"),
+        (
+            "consumer",
+            ("--group", "shop", "--from-beginning", "--max-messages=1"),
+            "--consumer --topic orders --group shop",
+        ),
+    ],
+)
+def test_one_command_allows_the_whole_task_of_a_denied_client(task, options, advice, tmp_path):
+    properties = security.jaas_properties("SAFE") | {"kraftlab.live.path": str(tmp_path / "live")}
+    properties |= {"authorizer.class.name": security.AUTHORIZER, "super.users": "User:ANONYMOUS"}
+    with (
+        security.with_listeners(nodes.Kraftlab, tmp_path, {"SAFE": "SASL_PLAINTEXT"}, properties) as node,
+        Console("--live", tmp_path / "live", bootstrap=node.bootstrap) as console,
+    ):
+        console.create_topic("orders")
+        console.json("POST", "/api/topics/orders/records", {"value": "one"})
+        login = tmp_path / "anna.properties"
+        login.write_text(
+            "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.username=anna\nsasl.password=a b\n"
+        )
+        client = [
+            nodes.dist() / f"bin/kafka-console-{task}.sh",
+            "--bootstrap-server",
+            f"127.0.0.1:{node.ports['SAFE']}",
+        ]
+        client += ["--command-config", login, "--topic", "orders", *options]
+        assert "Authorization" in nodes.run(client, stdin="two\n").stderr
+
+        def commands():
+            return [row["command"] for row in console.json("GET", "/api/live/history")["rows"] if "command" in row]
+
+        wait_until(commands, "the denial is recorded")
+        command = commands()[-1].replace("--group GROUP", "--group shop")
+        assert command.endswith(f"--add --allow-principal User:anna {advice}"), commands()
+        own_tools.check("kafka-acls", "--bootstrap-server", node.bootstrap, *shlex.split(command)[5:])
+        assert "Authorization" not in nodes.run(client, stdin="two\n", check=True).stderr
 
 
 def test_login_with_few_rights_sees_its_partitions_and_is_told_what_it_lacks(tmp_path, new_page):

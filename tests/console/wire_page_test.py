@@ -13,14 +13,18 @@ def talk_of(console):
 
 def test_newcomer_sends_a_first_message_and_sees_it(console):
     console.answers["/api/topics/hello/records"] = {"partition": 0, "offset": 0}
+    console.answers["/api/topics"] = {"topics": []}
     console.open("/")
     page = console.page
+    page.get_by_text("The same in a terminal").click()
     expect(page.get_by_text("echo 'Hello, Kafka'")).to_be_visible()
-    page.get_by_label("A message for the topic hello").fill("Hello, console")
+    page.get_by_label("Your message").fill("Hello, console")
     page.get_by_role("button", name="Send").click()
     made = Recording(topic="hello")
     made.produce(["Hello, console"])
     console.send(**made.message())
+    console.answers["/api/live/history"] = made.message()
+    page.get_by_role("link", name="See what the server saw").click()
     expect(talk_of(console)).to_contain_text("Produce hello[0] · 1 record")
     expect(page.get_by_role("region", name="State at the cursor")).to_contain_text("Hello, console")
 

@@ -76,8 +76,10 @@ def test_the_steps_that_up_prints_send_a_first_message(shell):
     assert "Hello, Kafka\n" in shell("\n".join(steps))
 
     console = re.search(r"Console: (http://[^/\s]+)", up)[1]
-    with urllib.request.urlopen(f"{console}/parts/welcome.mjs") as answer:
-        script = answer.read().decode()
+    script = ""
+    for place in ("wire", "start"):
+        with urllib.request.urlopen(f"{console}/places/{place}.mjs") as answer:
+            script += answer.read().decode()
     assert "'kraftlab up'" in script
     assert r"it\x27\x5c\x27\x27s moved\x27/build/kafka/bin" in script.replace("/lib/kraftlab", "")
 

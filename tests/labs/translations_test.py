@@ -13,9 +13,10 @@ from support.folders import ROOT
 from support.grading import LABS, languages_of
 
 GRADER = ROOT / "labs/grader/language"
+CONSOLE = ROOT / "labs/console"
 CATALOGS = [
     pytest.param(folder, language, id=f"{folder.name}-{language}")
-    for folder in [GRADER, *dict(LABS)]
+    for folder in [GRADER, CONSOLE, *dict(LABS)]
     for language in languages_of(folder)
 ]
 KEYWORDS = ["-k", "-kmsg", "-kmsgid", "-kplural:1,2", "-kcounting:1,1"]  # language/message.h
@@ -36,6 +37,9 @@ def entries_from(*command):
 
 @functools.cache
 def messages_of(folder):
+    if folder == CONSOLE:  # page/labels.mjs
+        pages = [file for file in folder.rglob("*.mjs") if "labels.mjs'" in file.read_text()]
+        return set(entries_from("xgettext", "--language=JavaScript", "--from-code=UTF-8", "-o-", "-k", "-kt", *pages))
     if folder == GRADER:
         sources = [
             file
@@ -47,7 +51,7 @@ def messages_of(folder):
         texts = [(chapter["title"], None) for chapter in chapters]
     else:
         sources, lab = [*folder.glob("*.cc"), *folder.glob("*.h")], dict(LABS)[folder]
-        texts = [(lab[key], None) for key in ("title", "goal", "first_step", "notice") if key in lab]
+        texts = [(lab[key], None) for key in ("title", "goal", "proved", "first_step", "notice") if key in lab]
     return {*texts, *entries_from("xgettext", "--language=C++", "--from-code=UTF-8", "-o-", *KEYWORDS, *sources)}
 
 
@@ -64,7 +68,7 @@ def arguments_in(text):
 
 @pytest.mark.parametrize("folder, language", CATALOGS)
 def test_each_message_has_a_translation(folder, language):
-    catalog = catalog_of(GRADER, language) | catalog_of(folder, language)
+    catalog = catalog_of(folder, language) | ({} if folder == CONSOLE else catalog_of(GRADER, language))
     missing = sorted(repr(key[0]) for key in messages_of(folder) if not all(catalog.get(key, [""])))
     assert not missing, f"{folder / language}.po lacks:\n" + "\n".join(missing)
 

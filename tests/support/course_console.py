@@ -19,6 +19,10 @@ class CourseConsole(Console):
         labs = ("--state", str(state), "--labs", str(BUILD / "kraftlab"))
         super().__init__(*labs, *PAGE, *options, environment=environment_of(state) | {"LC_ALL": "C"} | variables)
 
+    @property
+    def token(self):
+        return (self.state / "console/token").read_text().strip()
+
     def order(self, what, lab="01", status=200, **body):
         return self.json("POST", f"/api/labs/{lab}/{what}", body, status=status)
 

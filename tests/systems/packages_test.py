@@ -61,6 +61,7 @@ def test_every_package_of_a_checkout_has_its_other_names():
         ]
 
     needed = {row[0] for row in rows("packages.txt") if any(word in row[1] for word in ("build", "checkout", "lab-"))}
+    needed.remove("libjs-codemirror")  # only where apt has it
     assert needed - {row[0] for row in rows("packages_elsewhere.txt") if len(row) == 4} == set()
 
 

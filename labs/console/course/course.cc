@@ -7,6 +7,7 @@
 #include <span>
 
 #include "broker/base/text.h"
+#include "labs/console/course/work_files.h"
 #include "labs/console/server/labs_program.h"
 #include "labs/grader/model/json_text.h"
 
@@ -21,14 +22,6 @@ std::string word_field(const json& body, const char* name) {
                   fmt::format("'{}' has to be a word of at most {} letters", name, letters_max));
   }
   return field;
-}
-
-std::optional<bool> flag_field(const json& body, const char* name) {
-  const json field = body.value(name, json());
-  if (!field.is_null() && !field.is_boolean()) {
-    throw Refusal(400, fmt::format("'{}' has to be true or false", name));
-  }
-  return field.is_null() ? std::nullopt : std::optional(field.get<bool>());
 }
 
 }  // namespace
@@ -105,10 +98,28 @@ json Course::run(std::vector<std::string> words, const std::string& lab, const j
   return {{"output", said}};
 }
 
-json Course::order(const Request& request) {
+void Course::require_orders() const {
   if (const std::string why = why_no_orders(); !why.empty()) {
     throw Refusal(403, "labs are not started or graded here: " + why, "use a terminal: ./lab list");
   }
+}
+
+json Course::files(const Request& request) {
+  require_orders();
+  if (!request.is_of_learner) {
+    throw Refusal(401, "a learner's files need the console's token",
+                  "run ./lab console, and open the address of the labs that it prints");
+  }
+  const std::string folder = ask({{"what", "state"}, {"lab", request.path.at(2)}}).at("folder");
+  if (request.method == "GET") {
+    return read_work_files(folder);
+  }
+  const std::scoped_lock one_order(orders_mutex_);
+  return save_work_file(folder, object_in(request));
+}
+
+json Course::order(const Request& request) {
+  require_orders();
   const json body = object_in(request);
   const std::string& what = request.path.at(3);
   const std::lock_guard one_order(orders_mutex_);
@@ -125,7 +136,7 @@ json Course::order(const Request& request) {
   }
   if (what == "hint") {
     // A second click, or a hint that a terminal has shown meanwhile, opens no further one.
-    const bool is_read = number_field(body, "number", 1, INT32_MAX) <= lab.at("hints_read");
+    const bool is_read = number_field(body, "number", 1, INT32_MAX) <= lab.at("hints_open");
     return is_read ? json{{"output", ""}} : run({"hint"}, id, body);
   }
   if (what == "grade") {

@@ -29,12 +29,15 @@ class Course {
   bool has_place(const Request& request) const;
   // POST /api/labs/LAB/ORDER
   json order(const Request& request);
+  // GET and POST /api/labs/LAB/files: work_files.h
+  json files(const Request& request);
 
   // Why this console takes no orders; empty if it does.
   std::string why_no_orders() const;
   Grading& grading() { return grading_; }
 
  private:
+  void require_orders() const;
   json ask(const json& question) const;
   json run(std::vector<std::string> words, const std::string& lab, const json& body) const;
 

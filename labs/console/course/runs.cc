@@ -6,6 +6,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <chrono>
+#include <fstream>
 #include <iterator>
 #include <vector>
 
@@ -45,7 +46,13 @@ json describe_lab(const json& lab) {
                                      : state}};
 }
 
-json describe_run(const fs::path& run, const json& verdict) {
+// A run of an earlier release has none.
+json headline_of(const fs::path& run, const json& verdict, const std::string& language) {
+  const json translated = parse_json(read_file(run / "headlines.json"));
+  return translated.contains(language) ? translated[language] : verdict.value("headline", json(""));
+}
+
+json describe_run(const fs::path& run, const json& verdict, const std::string& language = "en") {
   std::error_code error;  // deleted a moment ago: 1970
   const auto written = fs::last_write_time(run / "evidence", error);
   const auto time = std::chrono::file_clock::to_sys(written).time_since_epoch();
@@ -53,6 +60,7 @@ json describe_run(const fs::path& run, const json& verdict) {
   return {{"id", id},
           {"lab", verdict.value("lab", id.substr(0, lab_letters))},
           {"outcome", verdict.value("outcome", "INCONCLUSIVE")},
+          {"headline", headline_of(run, verdict, language)},
           {"seed", verdict.value("seed", json())},
           {"time_ms", std::chrono::duration_cast<std::chrono::milliseconds>(time).count()}};
 }
@@ -164,7 +172,7 @@ json Runs::list() {
   return answer;
 }
 
-json Runs::judged_of(const std::string& lab) const {
+json Runs::judged_of(const std::string& lab, const std::string& language) const {
   json runs = json::array();
   for (const std::string& id : ids_in(state_ / "runs")) {
     if (!id.starts_with(lab + "-") || runs.size() == listed_max) {
@@ -172,7 +180,7 @@ json Runs::judged_of(const std::string& lab) const {
     }
     const fs::path run = state_ / "runs" / id;
     if (const json verdict = parse_json(read_file(run / "verdict.json")); verdict.is_object()) {
-      runs.push_back(describe_run(run, verdict));
+      runs.push_back(describe_run(run, verdict, language));
     }
   }
   // Within one second, the ids are in the order of their seeds.
@@ -203,6 +211,20 @@ Answer Runs::document(const std::string& id, int64_t frame, std::string_view lan
     throw Refusal(404, fmt::format("'{}' is not the id of a run", id), "the runs are at /runs");
   }
   return print(id, frame, language);
+}
+
+Answer Runs::beginning(const std::string& id) {
+  constexpr size_t beginning_bytes = 256 << 10;
+  constexpr size_t long_bytes = 2 << 20;
+  for (const fs::path& file : {state_ / "runs" / id / "evidence", state_ / "recordings" / id}) {
+    std::error_code is_missing;
+    if (!id.contains('/') && fs::file_size(file, is_missing) > long_bytes && !is_missing) {
+      std::string bytes(beginning_bytes, '\0');
+      std::ifstream(file, std::ios::binary).read(bytes.data(), beginning_bytes);
+      return document_of(std::move(bytes), 0);
+    }
+  }
+  return answer_of(json::object());
 }
 
 Answer Runs::document_of(std::string evidence, int64_t frame) {

@@ -25,10 +25,12 @@ class Runs {
 
   json list();
   // Of one lab, those that have their verdict; the newest first.
-  json judged_of(const std::string& lab) const;
+  json judged_of(const std::string& lab, const std::string& language) const;
   // The packed document of a run's id, or of an evidence file's bytes. With a frame other than 0:
   // only that exchange, whole. With a language, the verdict is in that.
   Answer document(const std::string& id, int64_t frame, std::string_view language) const;
+  // The same of a long run's first entries, which is ready at once; {} of a short one.
+  Answer beginning(const std::string& id);
   Answer document_of(std::string evidence, int64_t frame);
   // For the end of the console: the files of document_of() calls that have not returned.
   void remove_uploads() const;

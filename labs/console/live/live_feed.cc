@@ -1,6 +1,7 @@
 #include "labs/console/live/live_feed.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <spdlog/spdlog.h>
 #include <unistd.h>
 
@@ -12,6 +13,7 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <exception>
 #include <iterator>
+#include <ranges>
 #include <set>
 
 #include "labs/grader/story/live_story.h"
@@ -35,6 +37,12 @@ bool asks_for_names(const evidence::Entry& request) {
                   static_cast<unsigned char>(request.frame[1]);
   return key == static_cast<int>(kafka::ApiKey::Metadata) ||
          key == static_cast<int>(kafka::ApiKey::CreateTopics);
+}
+
+bool is_about_nodes(const evidence::Entry& entry) {
+  return entry.type == evidence::Type::Deed ||
+         (entry.type == evidence::Type::Event && !entry.text.starts_with("__") &&
+          (entry.text.contains(": leader ") || entry.text.contains(": truncated ")));
 }
 
 // What has to be read of an entry that is not shown, so that later ones can be.
@@ -117,8 +125,9 @@ class LiveFeed::Follower : public Feed {
 // Reads the recording as long as somebody follows it.
 class LiveFeed::Recording {
  public:
-  Recording(asio::io_context& context, const std::filesystem::path& folder)
-      : watch_(folder), written_(context, dup(watch_.fd())) {
+  Recording(asio::io_context& context, const std::filesystem::path& folder,
+            std::shared_ptr<ClusterNews> news)
+      : watch_(folder), written_(context, dup(watch_.fd())), news_(std::move(news)) {
     auto entries = watch_.take();
     while (watch_.has_more()) {
       std::ranges::move(watch_.take(), std::back_inserter(entries));
@@ -140,7 +149,10 @@ class LiveFeed::Recording {
     }
   }
 
-  std::string history() const { return recent_.message(); }
+  std::string history() const {
+    return fmt::format(R"({{"news":[{}],{})", fmt::join(std::views::values(*news_), ","),
+                       std::string_view(recent_.message()).substr(1));
+  }
   void join(Follower* follower) { followers_.insert(follower); }
   void leave(Follower* follower) {
     followers_.erase(follower);
@@ -154,7 +166,7 @@ class LiveFeed::Recording {
     const size_t shown_from = entries.size() - std::min(entries.size(), most);
     auto batch = std::make_shared<LiveBatch>();
     for (size_t i = 0; i < entries.size(); ++i) {
-      const bool is_shown = i >= shown_from;
+      const bool is_shown = i >= shown_from || is_about_nodes(entries[i]);
       if (!is_shown && !is_needed_later(entries[i])) {
         ++batch->skipped;
       } else if (!is_known(entries[i])) {
@@ -198,12 +210,21 @@ class LiveFeed::Recording {
     }
     for (const StoryRow& row : *rows) {
       batch.rows += batch.rows.empty() ? "" : ",";
-      batch.rows += json_line(row_json(row));
+      const std::string line = json_line(row_json(row));
+      batch.rows += line;
+      const Mark* mark = row.mark();
+      if (mark != nullptr && mark->icon != "note" && mark->icon != "group" && mark->icon != "denied") {
+        news_->try_emplace({mark->time_us, mark->text}, line);
+      }
+    }
+    while (news_->size() > news_max) {
+      news_->erase(news_->begin());
     }
   }
 
   LiveWatch watch_;
   asio::posix::stream_descriptor written_;  // readable when something was
+  std::shared_ptr<ClusterNews> news_;
   RunEntries printer_;
   LiveStory story_;
   std::set<uint64_t> connections_;  // open ones
@@ -223,7 +244,7 @@ LiveFeed::Follower::~Follower() {
 std::shared_ptr<LiveFeed::Recording> LiveFeed::recording() {
   auto recording = recording_.lock();
   if (!recording) {
-    recording = std::make_shared<Recording>(context_, folder_);
+    recording = std::make_shared<Recording>(context_, folder_, news_);
     recording_ = recording;
   }
   return recording;

@@ -9,7 +9,8 @@
 // and never the broker's time or the console's memory: what waits for a browser has a limit, and the
 // oldest of it goes first.
 //
-// While nobody follows, the feed reads nothing and holds nothing.
+// What happens to nodes and leaders is never left out. The history also has the rows about that as `news`,
+// however long ago they were told. While nobody follows, the feed reads nothing and holds only these.
 //
 // Thread: the one that runs the context.
 #pragma once
@@ -18,6 +19,7 @@
 #include <cstddef>
 #include <deque>
 #include <filesystem>
+#include <map>
 #include <memory>
 #include <string>
 
@@ -51,12 +53,17 @@ class BatchQueue {
   std::deque<std::shared_ptr<const LiveBatch>> batches_;
 };
 
+// Rows as JSON, by their time and text: a recording that is read again tells them again.
+using ClusterNews = std::map<std::pair<int64_t, std::string>, std::string>;
+
 class LiveFeed {
  public:
-  static constexpr size_t entries_max = 400;         // of one look, of which there are 50 a second
+  static constexpr size_t entries_max = 100;         // of one look, of which there are 50 a second
   static constexpr size_t first_entries_max = 3000;  // of the first look
   static constexpr size_t history_bytes_max = 8u << 20;  // what a browser gets first
   static constexpr size_t waiting_bytes_max = 2u << 20;  // for one browser
+
+  static constexpr size_t news_max = 500;
 
   LiveFeed(asio::io_context& context, std::filesystem::path folder)
       : context_(context), folder_(std::move(folder)) {}
@@ -72,6 +79,7 @@ class LiveFeed {
 
   asio::io_context& context_;
   std::filesystem::path folder_;
+  std::shared_ptr<ClusterNews> news_ = std::make_shared<ClusterNews>();
   std::weak_ptr<Recording> recording_;  // its followers hold it
 };
 

@@ -7,11 +7,21 @@ export class ApiError extends Error {
   }
 }
 
+// The token leaves the address, and stays with this origin (labs/console/server/gate.h).
+const address = new URL(location.href);
+if (address.searchParams.has('token')) {
+  localStorage.setItem('token', address.searchParams.get('token'));
+  address.searchParams.delete('token');
+  history.replaceState(null, '', address);
+}
+
 // The response, once it begins to come.
 async function ask(path, options) {
   let response;
   try {
-    response = await fetch(path, options);
+    const token = /^\w+$/.exec(localStorage.getItem('token') ?? '');
+    response = await fetch(path, { ...options,
+                                   headers: { ...options.headers, ...token && { Authorization: `Bearer ${token}` } } });
   } catch {
     throw new ApiError('The console does not answer', 'Start it with ./lab console', 0);
   }

@@ -1,6 +1,7 @@
 // The page: its head, the place that the address names, and the keys. All state that is worth a link
 // is in the address.
 //
+//   /start                 a first message              places/start.mjs
 //   /labs, /lab/NN         the course, and one lab      places/labs.mjs, places/lab.mjs
 //   /notes/NAME.md         a note                       places/note.mjs
 //   /                      Wire: the broker, live       places/wire.mjs
@@ -11,9 +12,10 @@
 //   /runs, /run/ID#f23     graded runs                  places/runs.mjs, places/run.mjs
 //   /acls                  who may do what              places/acls.mjs
 //
-// A place is made with (app, parts of the path). It has view(), and may have title, key(name), which
-// is true if it used the key, moved(), for a new #hash, and close().
+// A place is made with (app, parts of the path). It has view(), and may have title, labels,
+// key(name), which is true if it used the key, moved(), for a new #hash, and close().
 import { ApiError, askEarly, get } from './api.mjs';
+import { useLabels } from './labels.mjs';
 import { draw, h, styled, whenSizesChange } from './view.mjs';
 
 const places = {
@@ -21,6 +23,7 @@ const places = {
   t: (parts) =>
     styled(parts[1] === 'config' ? import('./places/topic_config.mjs')
       : parts.length > 0 ? import('./places/topic.mjs') : import('./places/topics.mjs')),
+  start: () => styled(import('./places/start.mjs')),
   groups: () => styled(import('./places/groups.mjs')),
   cluster: () => styled(import('./places/cluster.mjs')),
   runs: () => styled(import('./places/runs.mjs')),
@@ -34,7 +37,7 @@ const missing = () => styled(import('./places/missing.mjs'));
 // Chromium drops its requests when the machine gets a new network, as from `docker compose up`.
 const notArrived = (error) => ({
   error: new ApiError(error.message, 'Reload the page. If the console has ended, start it with ./lab console', 0) });
-const tabOf = { '/run': '/runs', '/lab': '/labs', '/notes': '/labs' };
+const tabOf = { '/run': '/runs', '/lab': '/labs', '/notes': '/labs', '/start': '/labs' };
 const tabs = [['/labs', 'Labs'], ['/', 'Wire'], ['/t', 'Topics'], ['/groups', 'Groups'],
               ['/cluster', 'Cluster'], ['/runs', 'Runs'], ['/acls', 'ACLs']];
 
@@ -66,6 +69,7 @@ class App {
   }
 
   draw() {
+    useLabels(this.place?.labels ?? {});
     let isStale = true;
     whenSizesChange(() => { isStale = true; });
     for (let round = 0; isStale && round < 3; ++round) {  // a first drawing learns the sizes

@@ -8,6 +8,7 @@ const keys = [
   ['r', 'show or hide routine requests'],
   ['/', 'search in the list or the messages'],
   ['g h', 'in a lab: grade it; show the next hint'],
+  ['Ctrl-S Ctrl-Enter Esc', 'in the editor: save; save and grade; leave it'],
   ['0 1 2 3 4 5 6', 'Labs, Wire, Topics, Groups, Cluster, Runs, ACLs'],
   ['d', 'light or dark'],
   ['Tab Enter', 'next link or button, and open it'],

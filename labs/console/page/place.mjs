@@ -2,7 +2,8 @@
 
 /**
  * @typedef {object} App
- * @property {{ read_only?: boolean, live?: boolean }} console empty until the server has answered
+ * @property {{ read_only?: boolean, live?: boolean, labs?: boolean, bootstrap?: string }} console
+ *   empty until the server has answered
  * @property {() => void} redraw
  * @property {(text: string) => unknown} waiting
  * @property {<T>(work: () => Promise<T>) => Promise<T | undefined>} try

@@ -149,9 +149,9 @@ export class Player {
 
 export const timeInHash = () => Number(/^#t(\d+)/.exec(location.hash)?.[1] ?? 0);
 
-// The strip, the conversation and the state, below `head`.
-export function recordingView(player, head) {
+// The strip, the conversation and the state, below `head`. `live`: the console, if the recording is its own.
+export function recordingView(player, head, live = undefined) {
   if (!player.beat) return h('p', { class: 'empty' }, 'No request reached the broker.');
   return [head ?? h('i', { hidden: true }), strip(player),
-          h('main', { class: 'both' }, talk(player), statePanel(player))];
+          h('main', { class: `both ${player.run.hasPassed ? 'of-pass' : ''}` }, talk(player), statePanel(player, live))];
 }

@@ -57,6 +57,13 @@ bool Gate::has_token(std::string_view cookies) const {
   return false;
 }
 
+bool Gate::is_learner(const Caller& caller) const {
+  constexpr std::string_view scheme = "Bearer ";
+  const bool is_given = caller.authorization.starts_with(scheme) &&
+                        is_token(caller.authorization.substr(scheme.size()));
+  return !plan_.token.empty() && (is_given || has_token(caller.cookie));
+}
+
 std::optional<Answer> Gate::check(const Request& request, const Caller& caller) const {
   if (!is_ours(caller.host)) {
     throw Refusal(403, fmt::format("the console does not answer for the host '{}'", caller.host),
@@ -77,7 +84,7 @@ std::optional<Answer> Gate::check(const Request& request, const Caller& caller) 
       !caller.content_type.starts_with("application/json")) {
     throw Refusal(415, "the body has to be JSON", "send Content-Type: application/json");
   }
-  if (!plan_.token.empty() && !has_token(caller.cookie)) {
+  if (!plan_.token.empty() && !plan_.is_local && !is_learner(caller)) {
     if (writes || !is_token(request.parameter("token"))) {
       throw Refusal(401, "this console needs its token",
                     "open the address that it printed when it started");

@@ -5,10 +5,9 @@
 
 #include <algorithm>
 #include <array>
-#include <fstream>
-#include <sstream>
 
 #include "labs/local/os/installation.h"
+#include "labs/local/os/text_file.h"
 
 namespace kraftlab::console {
 namespace {
@@ -40,7 +39,8 @@ struct PagePlace {
   size_t parts_max;
 };
 
-constexpr std::array<PagePlace, 9> page_places = {{{"t", 1, 4},
+constexpr std::array<PagePlace, 10> page_places = {{{"start", 1, 1},
+ {"t", 1, 4},
                                                    {"groups", 1, 2},
                                                    {"cluster", 1, 1},
                                                    {"runs", 1, 1},
@@ -81,15 +81,18 @@ std::string adapted_script(const std::string& script) {
                       script);
 }
 
+std::optional<std::string> page_file_at(const fs::path& path) {
+  return fs::is_regular_file(path) ? std::optional(read_file(path)) : std::nullopt;
+}
+
 }  // namespace
 
 std::optional<std::string> PageFiles::read(const std::string& name) const {
+  if (name.starts_with("codemirror/")) {
+    return page_file_at("/usr/share/javascript" / fs::path(name));
+  }
   if (!folder_.empty()) {
-    std::ifstream in(folder_ / name, std::ios::binary);
-    std::ostringstream content;
-    return in && fs::is_regular_file(folder_ / name) && content << in.rdbuf()
-               ? std::optional(std::move(content).str())
-               : std::nullopt;
+    return page_file_at(folder_ / name);
   }
   for (const EmbeddedFile& file : embedded_files()) {
     if (file.name == name) {

@@ -1,5 +1,6 @@
 // PageFiles: the files of the page. They are part of the program (page_files.cmake); `--page FOLDER`
-// reads them from the disk each time instead, for whoever works on them.
+// reads them from the disk each time instead, for whoever works on them. /codemirror/ is the
+// system's package of that editor.
 #pragma once
 
 #include <filesystem>

@@ -164,7 +164,9 @@ class Session {
                         .origin = header_of(parser, http::field::origin),
                         .cookie = header_of(parser, http::field::cookie),
                         .content_type = header_of(parser, http::field::content_type),
-                        .upgrades = upgrades};
+                        .upgrades = upgrades,
+                        .authorization = header_of(parser, http::field::authorization)};
+    request.is_of_learner = gate_.is_learner(caller);
     if (auto redirection = gate_.check(request, caller)) {
       answer = std::move(*redirection);
     }

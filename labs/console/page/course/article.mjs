@@ -1,9 +1,10 @@
 // A text that md4c rendered, as a description for view.mjs. Only the elements of Markdown pass, without
 // their attributes. A link leads to a text that the console has, or to the web; any other is its words.
+import { copyable } from '../parts/copyable.mjs';
 import { h } from '../view.mjs';
 
 /** @typedef {import('./types.mjs').KnownText} KnownText */
-/** @typedef {{ path: string, texts: KnownText[] }} Origin */
+/** @typedef {{ path: string, texts: KnownText[], inPlaceOf?: (code: string) => unknown }} Origin */
 
 const elements = new Set(['p', 'h1', 'h2', 'h3', 'h4', 'h5', 'h6', 'ul', 'li', 'blockquote', 'hr', 'br', 'em',
                           'strong', 'thead', 'tbody', 'tr', 'th', 'td']);
@@ -28,6 +29,11 @@ function addressOf(href, { path, texts }) {
   return known && known.address + target.hash;
 }
 
+// It shrinks to fit a narrow column.
+/** @type {(text: string) => unknown} */
+const drawing = (text) => h('pre', { class: 'drawing', style: {
+  '--columns': Math.max(...text.split('\n').map((line) => line.length)) } }, text);
+
 /**
  * @param {Node} node
  * @param {Origin} origin
@@ -41,12 +47,13 @@ function viewOf(node, origin) {
   if (tag === 'p' && /^<!--.*-->$/s.test(words)) return undefined;
   if (tag === 'img') return node.getAttribute('alt');
   if (tag === 'ol') return h(tag, { start: Number(node.getAttribute('start') ?? 1) }, inside());
-  if (tag === 'pre') return h(tag, null, words);
+  if (tag === 'pre') return /[─-◿→←]/.test(words) ? drawing(words) : copyable(words);
   if (tag === 'table') return h('div', { class: 'table' }, h(tag, null, inside()));
   if (tag === 'code') {  // a lab's text names a note by its path: it is also read as a file
     const known = !node.closest('a') &&
       origin.texts.find((text) => [text.path, text.shown].includes(inEnglish(words)));
-    return known ? h('a', { href: known.address }, h(tag, null, known.path)) : h(tag, null, words);
+    return known ? h('a', { href: known.address }, h(tag, null, known.path))
+      : origin.inPlaceOf?.(words) || h(tag, null, words);
   }
   if (tag === 'a') {
     const href = node.getAttribute('href') ?? '';

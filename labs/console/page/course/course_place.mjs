@@ -1,6 +1,7 @@
 // What the pages of the course share: the reader's language, the state of grading, and staying current
 // with what happens in a terminal.
 import { get, listen } from '../api.mjs';
+import { preferredLanguage, t, useLabels } from '../labels.mjs';
 import { h } from '../view.mjs';
 
 /** @typedef {import('./types.mjs').App} App */
@@ -8,10 +9,6 @@ import { h } from '../view.mjs';
 
 /** @type {Map<string, number>} how far each address was scrolled when the reader left it */
 const scrolled = new Map();
-
-// Empty: that of the terminal which started the console.
-const preferredLanguage = () =>
-  localStorage.getItem('language') ?? navigator.language.replace(/^en\b.*|-.*/, '');
 
 /** @type {(code: string) => string | undefined} */
 const nameOfLanguage = (code) => new Intl.DisplayNames([code, 'en'], { type: 'language' }).of(code);
@@ -54,6 +51,8 @@ export class CoursePlace {
     this.stops.forEach((stop) => stop());
   }
 
+  get labels() { return this.answer?.labels; }
+
   load() {
     const turn = ++this.asked;
     const query = new URLSearchParams({ ...this.query, lang: preferredLanguage() });
@@ -64,6 +63,7 @@ export class CoursePlace {
       });
       if (turn !== this.asked) return;
       this.answer = answer;
+      useLabels(answer.labels);
       await this.loaded(answer);
       this.app.redraw();
     }, this);
@@ -93,7 +93,7 @@ export class CoursePlace {
   busyLab(except) {
     const { lab, running, watching } = this.grading ?? {};
     return (running || watching) && lab !== except && h('a', { href: `/lab/${lab}/result` },
-      running ? `Grading lab ${lab} …` : `Lab ${lab} is graded on each save`);
+      running ? t('Grading lab {} …', lab ?? '') : t('Lab {} is graded on each save', lab ?? ''));
   }
 
   languageChoice() {
@@ -103,7 +103,7 @@ export class CoursePlace {
       if (this.answer) this.answer.language = target.value;
       this.load();
     };
-    return h('select', { class: 'language', 'aria-label': 'Language of the texts', onchange: choose,
+    return h('select', { class: 'language', 'aria-label': t('Language of the texts'), onchange: choose,
                          value: languages.includes(language) ? language : 'en' },
       languages.map((code) => h('option', { value: code, lang: code }, nameOfLanguage(code))));
   }
@@ -127,6 +127,6 @@ export class CoursePlace {
   /** @param {string} text */
   waiting(text) {
     return this.isMissing && this.source !== '/api/labs'
-      ? h('p', { class: 'empty' }, h('a', { href: '/labs' }, 'All labs')) : this.app.waiting(text);
+      ? h('p', { class: 'empty' }, h('a', { href: '/labs' }, t('All labs'))) : this.app.waiting(text);
   }
 }

@@ -1,8 +1,9 @@
 // Beside a lab's text: starting it, its folder, its hints and its runs.
+import { t, withCode } from '../labels.mjs';
 import { clock, day } from '../model/text.mjs';
 import { h } from '../view.mjs';
 import { folding } from './folding.mjs';
-import { outcomes } from './words.mjs';
+import { outcomeWord } from './words.mjs';
 
 /** @typedef {import('./types.mjs').Lab} Lab */
 /** @typedef {import('../places/lab.mjs').default} LabPlace */
@@ -22,57 +23,60 @@ function starterForm(place, { starters, starter: chosen }, what) {
   };
   const trouble = starters.find(({ id }) => id === chosen)?.trouble;
   return h('form', { onsubmit: submit },
-    starters.length > 0 && h('div', { class: 'starters', role: 'radiogroup', 'aria-label': 'Programming language' },
+    starters.length > 0 && h('div', { class: 'starters', role: 'radiogroup', 'aria-label': t('Programming language') },
       starters.map(({ id, name }) => h('label', null,
         h('input', { type: 'radio', name: 'starter', checked: id === chosen, onchange: () => place.choose(id) }),
         name))),
     trouble && h('p', { class: 'bad' }, `! ${trouble}`),
-    what === 'start' ? h('button', { class: 'plain strong' }, 'Start the lab')
-      : h('button', { class: 'plain' }, 'Move my files aside and start over'));
+    what === 'start' ? h('button', { class: 'plain strong' }, t('Start the lab'))
+      : h('button', { class: 'plain' }, t('Move my files aside and start over')));
 }
 
 /** @type {(place: LabPlace, lab: Lab) => unknown} */
-export const startPanel = (place, lab) => panel('Start', h('h2', null, 'Start'),
+export const startPanel = (place, lab) => panel(t('Start'), h('h2', null, t('Start')),
   place.takesOrders
-    ? [h('p', { class: 'soft' }, 'You get a folder with a program to complete, in the language that you choose.'),
+    ? [h('p', { class: 'soft' }, t('You get a program to complete, in the language that you choose.')),
        starterForm(place, lab, 'start')]
-    : h('p', { class: 'soft' }, `You can only read here: ${place.app.console.why_no_grading}. In a terminal, run `,
-        h('code', null, `./lab start ${lab.id}`), '.'));
+    : h('p', { class: 'soft' }, withCode(
+      t('You can only read here: {}. In a terminal, run `./lab start {}`.', place.app.console.why_no_grading ?? '', lab.id))));
 
 /** @type {(place: LabPlace, lab: Lab) => unknown} */
-export const folderPanel = (place, lab) => panel('Your folder', h('h2', null, 'Your folder'),
-  h('p', { class: 'soft' }, 'Edit these files in your own editor, then grade.'),
-  h('p', { class: 'folder' }, h('code', null, lab.folder?.split(/(?<=\/)/).map((part) => h('span', null, part)))),
-  h('p', { class: 'files' }, lab.files.slice(0, 12).map((name) => [h('code', null, name), ' ']),
-    lab.files.length > 12 && '…'),
+export const folderPanel = (place, lab) => panel(t('Your folder'), h('h2', null, t('Your folder')),
   place.notice && h('p', { role: 'status' }, place.notice),
+  folding({ key: `folder ${place.isEditing}`, class: '' }, !place.isEditing,
+    h('summary', null, t('For your own editor')),
+    h('p', { class: 'folder' }, h('code', null, lab.folder?.split(/(?<=\/)/).map((part) => h('span', null, part)))),
+    h('p', { class: 'files' }, lab.files.slice(0, 12).map((name) => [h('code', null, name), ' ']),
+      lab.files.length > 12 && '…')),
   place.takesOrders && h('details', { key: `again ${place.notice}` },
-    h('summary', null, 'Start over, or change the language'), starterForm(place, lab, 'reset')));
+    h('summary', null, t('Start over, or change the language')), starterForm(place, lab, 'reset')));
 
 /** @type {(place: LabPlace, lab: Lab) => unknown} */
-export function hintsPanel(place, { hints: { length: read }, hint_count: count, language }) {
+export function hintsPanel(place, { hints: { length: read }, hint_count: count, hint_rule: rule, language }) {
+  const about = rule && ` · ${t('rule {}', rule)}`;
   // A new hint closes the ones before it.
   const hint = (/** @type {unknown} */ body, /** @type {number} */ index) =>
-    folding({ key: `${index} of ${read}`, class: 'hint' }, index + 1 === read,
-      h('summary', null, `Hint ${index + 1} of ${count}`), h('div', { class: 'article', lang: language }, body));
-  return count > 0 && (read > 0 || place.takesOrders) && panel('Hints',
-    h('h2', null, 'Hints', h('small', null, 'They cost nothing')),
+    folding({ key: `${rule} ${index} of ${read}`, class: 'hint' }, index + 1 === read,
+      h('summary', null, t('Hint {} of {}', index + 1, count), about), h('div', { class: 'article', lang: language }, body));
+  return count > 0 && (read > 0 || place.takesOrders) && panel(t('Hints'),
+    h('h2', null, t('Hints'), h('small', null, t('They cost nothing'))),
     place.hints.map(hint),
-    read < count && place.takesOrders && h('button', { key: 'more', class: 'plain next-hint', title: 'The next hint (h)',
+    read < count && place.takesOrders && h('button', { key: 'more', class: 'plain next-hint', title: t('They cost nothing'),
                                                        onclick: () => place.hint() },
-      `Show hint ${read + 1} of ${count}`));
+      t('Show hint {} of {}', read + 1, count)));
 }
 
 /** @type {(lab: Lab, most: number, shown?: string) => unknown} */
-export const runsPanel = ({ id: lab, runs }, most, shown) => runs.length > 0 && panel('Runs',
-  h('h2', null, 'Runs', h('small', null, `${runs.length}`)),
-  h('ul', { class: 'lab-runs' }, runs.slice(0, most).map(({ id, outcome, time_ms: time }) => h('li', { key: id },
+export const runsPanel = ({ id: lab, runs }, most, shown) => runs.length > 0 && panel(t('Runs'),
+  h('h2', null, t('Runs'), h('small', null, `${runs.length}`)),
+  h('ul', { class: 'lab-runs' }, runs.slice(0, most).map(({ id, outcome, headline, time_ms: time }) => h('li', { key: id },
     h('a', { href: `/lab/${lab}/result?run=${encodeURIComponent(id)}`, 'aria-current': id === shown && 'true' },
-      h('span', { class: outcome === 'FAIL' ? 'bad' : '' }, outcomes[outcome]), ' ',
+      h('span', { class: outcome === 'FAIL' ? 'bad' : '' }, outcomeWord(outcome)), ' ',
+      h('span', { class: 'what' }, headline), ' ',
       h('span', { class: 'soft' }, `${day(time)} ${clock(time).slice(0, 8)}`))))));
 
 /** @type {(lab: Lab) => unknown} */
 export const missingPackages = ({ id, missing }) => h('div', { class: 'note lacking' },
-  h('p', null, h('b', null, '! This lab needs packages that are not installed. '), 'In a terminal, ',
-    h('code', null, `./lab start ${id}`), ' offers to install them:'),
+  h('p', null, h('b', null, t('! This lab needs packages that are not installed.')), ' ',
+    withCode(t('In a terminal, `./lab start {}` offers to install them:', id))),
   h('ul', null, missing.map((line) => h('li', null, line))));

@@ -1,6 +1,7 @@
 // LabResult: a lab's run while it is graded, and then its verdict and picture, as on the page of a run.
 import { get, path } from '../api.mjs';
-import { capital, clock, count, day } from '../model/text.mjs';
+import { t } from '../labels.mjs';
+import { clock, day, number } from '../model/text.mjs';
 import { unpack } from '../model/unpack.mjs';
 import { verdict } from '../parts/verdict.mjs';
 import RunPlace from '../places/run.mjs';
@@ -8,6 +9,7 @@ import { recordingView } from '../player.mjs';
 import { h } from '../view.mjs';
 import { folding } from './folding.mjs';
 import { runsPanel } from './panels.mjs';
+import { onward } from './short_path.mjs';
 import { announcement, plainOutput } from './words.mjs';
 
 /** @typedef {import('./types.mjs').Lab} Lab */
@@ -16,22 +18,20 @@ import { announcement, plainOutput } from './words.mjs';
 const runs_shown = 30;
 
 /** @type {(sign: string, words: string, ...more: unknown[]) => unknown} */
-const headline = (sign, words, ...more) => h('section', { class: 'verdict', 'aria-label': 'Verdict' },
+const headline = (sign, words, ...more) => h('section', { class: 'verdict', 'aria-label': t('Verdict') },
   h('h1', null, h('i', { 'aria-hidden': 'true' }, sign), words), more);
 
 /** @type {(output: import('./types.mjs').Output) => string} */
 const textOf = ({ head, omitted, tail }) =>
-  (plainOutput(head) + (omitted > 0 ? `\n\n… ${count(omitted, 'byte')} left out …\n\n${plainOutput(tail)}` : ''))
+  (plainOutput(head) + (omitted > 0 ? `\n\n${t('… {} bytes left out …', number(omitted))}\n\n${plainOutput(tail)}` : ''))
     .trimEnd();
 
-// The texts that a failed rule sends the reader to: notes, and files of the lab's folder.
-/** @type {(lab: Lab, words: string) => unknown[]} */
-function textsNamedIn({ id, texts }, words) {
-  const own = `/lab/${id}/`;
-  return texts.flatMap(({ path: file, address }) => {
-    const name = address.startsWith(own) ? address.slice(own.length) : file;
-    return words.includes(name) ? [h('a', { href: address }, `Read ${name}`)] : [];
-  });
+// The text for learners that a rule sends the reader to: a note, or a file of the lab's folder.
+/** @type {(lab: Lab, rule: string) => unknown} */
+function readingFor({ id, texts, reading }, rule) {
+  const [name] = reading[rule] ?? [];
+  const text = texts.find(({ path: file, address }) => file === name || address === `/lab/${id}/${name}`);
+  return text && h('a', { href: text.address }, t('Read {}', name));
 }
 
 export class LabResult {
@@ -44,6 +44,7 @@ export class LabResult {
   told = null;
   output = '';
   isAtEnd = true;  // of the output: then it follows what comes
+  opened = '';  // the run at whose error the output was opened
 
   /**
    * @param {import('./types.mjs').App} app
@@ -98,32 +99,52 @@ export class LabResult {
     return (isInside || ['ArrowLeft', 'ArrowRight', 'r'].includes(key)) && Boolean(this.shown?.key(key));
   }
 
+  /** @type {(lab: Lab, grading: Grading | null) => any} */
+  playerOf(lab, grading) {
+    const id = this.runOf(lab, grading);
+    return id && this.shown?.id === id ? this.shown.player : undefined;
+  }
+
+  // Below the editor.
+  /** @type {(lab: Lab, grading: Grading | null) => unknown} */
+  brief(lab, grading) {
+    const own = this.inView(lab, grading);
+    const id = this.runOf(lab, grading);
+    const player = this.playerOf(lab, grading);
+    const judged = player?.run.verdict;
+    return (own || id) && h('div', { key: 'brief', lang: lab.language },
+      judged ? verdict(player, { isEnglish: lab.language === 'en', isBrief: true }) : this.undecided(own, id),
+      judged && !judged.ended_early && h('p', { class: 'ways' },
+        judged.outcome === 'PASS' && lab.state === 'passed' && onward(lab),
+        h('a', { href: `/lab/${lab.id}/result` }, t('See what the broker saw')), readingFor(lab, player.rule)),
+      own && this.outputView(false, judged));
+  }
+
   /** @type {(lab: Lab, grading: Grading | null, hints: unknown) => unknown} */
   view(lab, grading, hints) {
     const own = this.inView(lab, grading);
     const id = this.runOf(lab, grading);
     if (!own && !id) {
-      return h('p', { class: 'empty' }, lab.folder ? 'No run yet. Grade runs your program on a new broker.'
-        : ['No run yet. ', h('a', { href: `/lab/${lab.id}` }, 'Start the lab'), ' first.']);
+      return h('p', { class: 'empty' }, lab.folder ? t('No run yet. Grade runs your program on a new broker.')
+        : h('a', { href: `/lab/${lab.id}` }, t('No run yet. Start the lab first.')));
     }
-    const player = id && this.shown?.id === id ? this.shown.player : undefined;
-    const judged = player?.run?.verdict;
-    const hasPassed = judged?.outcome === 'PASS';
-    const explanation = player && lab.explanations[player.rule ?? ''];
-    const failed = judged?.findings.find((/** @type {{ rule: string, outcome: string }} */ { rule, outcome }) =>
-      rule === player?.rule && outcome === 'FAIL');
-    const reading = failed ? textsNamedIn(lab, `${failed.advice} ${explanation}`) : [];
+    const player = this.playerOf(lab, grading);
+    const judged = player?.run.verdict;
+    const rule = judged?.ended_early ? '' : player?.rule ?? '';
+    const hasFailed = judged?.findings.some((/** @type {{ rule: string, outcome: string }} */ each) =>
+      each.rule === rule && each.outcome === 'FAIL');
     const needsOutput = !judged || Boolean(judged.program) || judged.outcome === 'INCONCLUSIVE';
     return h('div', { class: 'result' },
-      h('div', { lang: lab.language }, judged ? verdict(player, lab.language === 'en') : this.undecided(own, id)),
-      explanation && folding({ key: `why ${player.rule}`, class: 'why' }, false,
-        h('summary', null, `What rule ${player.rule} checks, and why`), h('p', { lang: lab.language }, explanation)),
-      reading.length > 0 && h('p', { key: 'reading', class: 'ways' }, reading),
-      hasPassed && lab.state === 'passed' && h('p', { key: 'onward', class: 'ways' },
-        lab.next && h('a', { class: 'plain strong', href: `/lab/${lab.next.id}` }, `Go on to lab ${lab.next.id}`),
-        h('a', { class: 'plain', href: `/lab/${lab.id}/solutions` }, 'Compare with the solutions')),
-      h('div', { key: 'help', class: 'help-row' }, !hasPassed && hints, own && this.outputView(needsOutput)),
-      player && h('div', { key: 'picture', class: `recording ${player.beat ? '' : 'without-requests'}` },
+      h('div', { lang: lab.language }, judged ? verdict(player, { isEnglish: lab.language === 'en' }) : this.undecided(own, id)),
+      lab.explanations[rule] && folding({ key: `why ${rule}`, class: 'why' }, false,
+        h('summary', null, t('What rule {} checks, and why', rule)), h('p', { lang: lab.language }, lab.explanations[rule])),
+      judged && h('p', { key: 'onward', class: 'ways' },
+        judged.outcome === 'PASS' ? lab.state === 'passed' && onward(lab)
+          : h('a', { class: 'plain', href: `/lab/${lab.id}` }, t('Back to your program')),
+        hasFailed && readingFor(lab, rule)),
+      h('div', { key: 'help', class: 'help-row' }, rule && rule === lab.hint_rule && hints,
+        own && this.outputView(needsOutput, judged)),
+      player && !judged?.ended_early && h('div', { key: 'picture', class: `recording ${player.beat ? '' : 'without-requests'}` },
         recordingView(player, undefined)),
       h('div', { key: 'runs', class: 'below' }, player && this.aboutRun(lab, id ?? ''), runsPanel(lab, runs_shown, id)));
   }
@@ -132,37 +153,45 @@ export class LabResult {
   undecided(own, id) {
     if (own?.running) {
       const seconds = Math.max(Math.floor((performance.now() - this.began) / 1000), 0);
-      return headline('◌', `Grading … ${seconds} s`, h('p', { class: 'happened', role: 'status' },
-        capital(announcement(this.output)?.replace(/^\d+ \S+ \d+ \S+; /, '') ??  // "3 of 60 s; "
-          'The grader prepares a broker, and starts your program.')));
+      return headline('◌', t('Grading … {} s', seconds), h('p', { class: 'happened', role: 'status' },
+        announcement(this.output)?.replace(/^\d+ \S+ \d+ \S+; /, '') ??  // "3 of 60 s; "
+          t('The grader prepares a broker, and starts your program.')));
     }
-    if (own?.verdict?.trouble) return headline('?', `Inconclusive: ${own.verdict.trouble}`);
-    if (own?.stopped) return headline('■', 'Stopped: this run has no verdict');
+    if (own?.verdict?.trouble) return headline('?', t('Inconclusive: {}', own.verdict.trouble));
+    if (own?.stopped) return headline('■', t('Stopped: this run has no verdict'));
     if (own && !own.verdict) {
-      return headline('!', 'Not graded', h('p', { class: 'happened' }, announcement(this.output)));
+      return headline('!', t('Not graded'), h('p', { class: 'happened' }, announcement(this.output)));
     }
-    return this.answered === id ? headline('?', 'This run has no verdict') : headline('◌', 'Reading the verdict …');
+    return this.answered === id ? headline('?', t('This run has no verdict')) : headline('◌', t('Reading the verdict …'));
   }
 
-  /** @param {boolean} isNeeded */
-  outputView(isNeeded) {
-    const follow = (/** @type {HTMLElement} */ element) => {
-      if (this.isAtEnd) element.scrollTop = element.scrollHeight;
+  // It opens at the program's first error, and otherwise follows what comes.
+  /** @type {(isNeeded: boolean, judged?: { run: string, first_error: { text: string } }) => unknown} */
+  outputView(isNeeded, judged) {
+    const { output } = this;
+    const at = judged?.first_error.text ? output.indexOf(judged.first_error.text.slice(0, 40)) : -1;
+    const [from, to] = [output.lastIndexOf('\n', at) + 1, `${output}\n`.indexOf('\n', at)];
+    const place = (/** @type {HTMLElement} */ element) => {
+      const error = element.querySelector('mark');
+      if (!error && this.isAtEnd) element.scrollTop = element.scrollHeight;
+      if (!error || !element.checkVisibility() || this.opened === judged?.run) return;
+      element.scrollTop = error.offsetTop - element.clientHeight / 3;
+      this.opened = judged?.run ?? '';
     };
     const note = (/** @type {{ target: HTMLElement }} */ { target }) => {
       this.isAtEnd = target.scrollTop + target.clientHeight + 4 >= target.scrollHeight;
     };
     return folding({ key: `output ${isNeeded}`, class: 'output' }, isNeeded,
-      h('summary', null, 'What your program and the grader printed'),
-      h('pre', { role: 'log', 'aria-live': 'off', 'aria-label': 'Output', tabindex: 0, drawn: follow, onscroll: note },
-        this.output || 'Nothing.'));
+      h('summary', { onclick: this.app.redraw }, t('What your program and the grader printed')),
+      h('pre', { role: 'log', 'aria-live': 'off', 'aria-label': t('Output'), tabindex: 0, drawn: place, onscroll: note },
+        at < 0 ? output || t('Nothing.') : [output.slice(0, from), h('mark', null, output.slice(from, to)), output.slice(to)]));
   }
 
   /** @type {(lab: Lab, id: string) => unknown} */
   aboutRun({ id: lab, runs }, id) {
     const run = runs.find((each) => each.id === id);
-    return h('p', { class: 'soft ways' }, h('a', { href: path('run', id) }, 'Open this run on a page of its own'),
+    return h('p', { class: 'soft ways' }, h('a', { href: path('run', id) }, t('Open this run on a page of its own')),
       run && [h('span', null, `${day(run.time_ms)} ${clock(run.time_ms).slice(0, 8)}`),
-              h('span', null, 'The same data and faults: ', h('code', null, `./lab grade ${lab} --seed ${run.seed}`))]);
+              h('span', null, t('The same data and faults:'), ' ', h('code', null, `./lab grade ${lab} --seed ${run.seed}`))]);
   }
 }

@@ -2,17 +2,18 @@
 
 /**
  * @typedef {{ id: string, title: string, goal: string, state: 'new' | 'begun' | 'passed',
- *             chapter: string, minutes: number }} Summary
- * @typedef {{ language: string, languages: string[] }} Languages
+ *             chapter: string, minutes: number, short: boolean }} Summary
+ * @typedef {{ language: string, languages: string[], labels: Record<string, string> }} Languages
  * @typedef {Languages & { chapters: { title: string, labs: Summary[] }[], next: Summary | null }} Chapters
  *
  * @typedef {{ path: string, shown: string, address: string }} KnownText
  * @typedef {Languages & { text: { path: string, language: string, html: string }, texts: KnownText[] }} Text
  *
  * @typedef {{ id: string, name: string, trouble: string }} Starter
- * @typedef {{ id: string, outcome: string, seed: number, time_ms: number }} ListedRun
+ * @typedef {{ id: string, outcome: string, headline: string, seed: number, time_ms: number }} ListedRun
  * @typedef {Summary & Text & { folder: string | null, files: string[], starters: Starter[], starter: string,
- *           missing: string[], hints: string[], hint_count: number, next: Summary | null,
+ *           missing: string[], hints: string[], hint_count: number, hint_rule: string,
+ *           next: Summary | null, next_on_short_path: Summary | null, reading: Record<string, string[]>,
  *           explanations: Record<string, string>, runs: ListedRun[] }} Lab
  * @typedef {{ name: string, folder: string, files: { name: string, text: string }[] }} Solution
  *

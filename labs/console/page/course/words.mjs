@@ -1,12 +1,14 @@
-// How the pages of the course write states, times and a program's output. Pure.
+// How the pages of the course write states, times and a program's output.
+import { t } from '../labels.mjs';
 
-export const states = { passed: '✓ Passed', begun: 'Begun', new: '' };
+/** @type {(state: string) => string} */
+export const stateWord = (state) => ({ passed: t('✓ Passed'), begun: t('Begun') })[state] ?? '';
 
-/** @type {Record<string, string>} */
-export const outcomes = { PASS: '✓ Passed', FAIL: '✕ Failed', INCONCLUSIVE: '? Inconclusive' };
+/** @type {(outcome: string) => string} */
+export const outcomeWord = (outcome) => ({ PASS: t('✓ Passed'), FAIL: t('✕ Failed') })[outcome] ?? t('? Inconclusive');
 
 /** @type {(minutes: number) => string} */
-export const duration = (minutes) => (minutes < 120 ? `${minutes} min` : `${Math.round(minutes / 60)} h`);
+export const duration = (minutes) => (minutes < 120 ? t('{} min', minutes) : t('{} h', Math.round(minutes / 60)));
 
 /* eslint-disable no-control-regex -- a terminal's control characters are the subject */
 const escapes = /\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]*(?:\x07|\x1b\\)|[ -/]*[0-~])/g;

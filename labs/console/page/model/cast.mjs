@@ -125,8 +125,8 @@ function roleOf(node, state, controllers) {
   if (state.down.has(node)) return state.down.get(node);
   if (state.isCut(node)) return leads ? 'cut leads' : 'cut';
   if (leads) return 'leads';
-  if (controllers > 1) return 'follows';
-  if (own.length === 0) return 'up';
+  if (controllers > 1) return state.quorum ? 'follows' : 'up';
+  if (own.every((partition) => partition.leader === null)) return 'up';
   return own.every((partition) => partition.isr.includes(node)) ? 'follows' : 'behind';
 }
 

@@ -15,6 +15,7 @@ import { count, number } from './text.mjs';
  * @property {number} leads
  * @property {number} out_of_sync
  * @property {number} lag
+ * @property {object} without_internal the last four again
  *
  * @typedef {Broker & { is: string, word: string }} ClusterNode
  * @typedef {{ id: number, lag?: number | null, fetched_ms_ago?: number | null, node?: ClusterNode }} Voter
@@ -28,7 +29,8 @@ import { count, number } from './text.mjs';
  * @typedef {Record<'count' | 'internal' | 'under_replicated' | 'offline' | 'matching', number>} Counts
  * @typedef {{ cluster_id: string, commands: boolean, brokers: Broker[], absent: Broker[], links: Link[],
  *             quorum: ToldQuorum | null, last_quorum?: ToldQuorum | null,
- *             quorum_hidden?: { error: string, next: string }, partitions: Counts & { shown: Partition[] } }} Cluster
+ *             quorum_hidden?: { error: string, next: string },
+ *             partitions: Counts & { shown: Partition[], without_internal: Counts } }} Cluster
  */
 
 const remembered_ms = 30_000;  // a new leader is called new so long
@@ -47,9 +49,10 @@ function conditionOf({ state, answers, fenced, problem }) {
   return fenced ? { is: 'apart', word: '! fenced' } : { is: 'up', word: '✓ running' };
 }
 
-/** @param {Cluster} cluster */
-export const nodesOf = ({ brokers, absent }) => [...brokers, ...absent]
-  .map((node) => ({ ...node, ...conditionOf(node) })).sort((a, b) => a.id - b.id);
+/** @type {(cluster: Cluster, hasInternal: boolean) => ClusterNode[]} */
+export const nodesOf = ({ brokers, absent }, hasInternal) => [...brokers, ...absent]
+  .map((node) => ({ ...node, ...hasInternal ? {} : node.without_internal, ...conditionOf(node) }))
+  .sort((a, b) => a.id - b.id);
 
 /**
  * Each node of ./lab cluster is a voter. Elsewhere only a leader can name them.
@@ -81,7 +84,7 @@ export function quorumOf(cluster, nodes) {
              sentence: `✕ The quorum is lost: it needs ${majority} of ${count(voters.length, 'voter')}, ` +
                `and has ${largest}.`, next: frozen };
   }
-  if (leader !== null) return { ...known, sentence: `Node ${leader} leads in epoch ${quorum?.epoch}.` };
+  if (leader !== null) return { ...known, sentence: `Node ${leader} leads in epoch ${quorum?.epoch}. It is the controller, and chooses each partition's leader.` };
   return { ...known, isBad: true, next: frozen,
            sentence: cluster.commands ? '! No leader: the voters are electing one.'
              : '✕ No leader answers: the voters are electing one, or the quorum is lost.' };
@@ -105,12 +108,17 @@ const largestGroup = (cluster, voters) => Math.max(0, ...voters.map(({ id }) =>
 export const isCut = ({ links }, a, b) =>
   links.some(({ from, to, cut }) => cut && from === Math.min(a, b) && to === Math.max(a, b));
 
-/** @param {Cluster} cluster */
-export function healthOf({ cluster_id: id, partitions: { count: all, under_replicated: under, offline } }) {
+// Without a leader, an internal partition stops its groups, so that is always said.
+/** @type {(cluster: Cluster, hasInternal: boolean) => { text: string, isBad?: boolean }} */
+export function healthOf({ cluster_id: id, partitions }, hasInternal) {
   if (!id) return { isBad: true, text: '✕ No broker answers' };
-  if (under === 0) return { text: all === 0 ? 'no partitions yet' : `✓ ${count(all, 'partition')}, all in sync` };
-  return { isBad: true, text: `! ${number(under)} of ${count(all, 'partition')} under-replicated` +
-    (offline > 0 ? `, ${number(offline)} without a leader` : '') };
+  const { count: all, under_replicated: under, offline } = hasInternal ? partitions : partitions.without_internal;
+  const hidden = partitions.offline - offline;
+  const troubles = [under > 0 && `${number(under)} of ${count(all, 'partition')} under-replicated`,
+                    offline > 0 && `${number(offline)} without a leader`,
+                    hidden > 0 && `${count(hidden, 'internal partition')} without a leader`].filter(Boolean);
+  return troubles.length > 0 ? { isBad: true, text: `! ${troubles.join(', ')}` }
+    : { text: all === 0 ? 'no partitions yet' : `✓ ${count(all, 'partition')}, all in sync` };
 }
 
 // What changed in the shown partitions from one answer to the next.

@@ -17,6 +17,7 @@ function subjectOf(entry) {
   if (states.has(entry.event)) {
     return `${entry.event}|${entry.node}|${entry.topic ?? entry.group}|${entry.partition ?? ''}`;
   }
+  if (entry.kind === 'deed') return `deed|${entry.time_us}`;
   if (entry.kind !== 'exchange' || entry.response?.error_code) return undefined;
   const { group_id: group, assignments, topics } = entry.request ?? {};
   if (entry.api === 'SyncGroup' && assignments?.length > 0) return `assigned|${group}`;

@@ -30,6 +30,7 @@ export class Run {
       .sort((a, b) => a.time_us - b.time_us);
     Object.assign(this, { run, end, verdict });
     this.entries = entries;
+    this.isPlain = document.is_plain ?? false;  // without groups and producer ids
     this.pictures = document.pictures ?? [];
     const events = entries.filter((entry) => entry.event);  // most entries are none
     const exchanges = new Map();
@@ -54,6 +55,9 @@ export class Run {
   }
 
   get isLive() { return this.verdict === null && this.end === null; }
+  get hasPassed() { return this.verdict?.outcome === 'PASS'; }
+  // In a lab, each death is planned.
+  get deathHue() { return this.verdict ? 'by-ink' : 'by-bad'; }
   // A run's times count from its start, a live recording has the reader's clock.
   when(time, isExact = false) {
     if (!this.isLive) return span(time - this.start);

@@ -31,9 +31,6 @@ export function day(ms) {
   return `${date.getFullYear()}-${two(date.getMonth() + 1)}-${two(date.getDate())}`;
 }
 
-export const capital = (text) =>
-  (/^[a-z]+[ ,:;]/.test(text) ? text[0].toUpperCase() + text.slice(1) : text);
-
 export const cut = (text, length) =>
   (text.length > length ? `${text.slice(0, length - 1)}…` : text);
 

@@ -23,14 +23,14 @@ const minute_ms = 60_000;
 export const clusterChart = {
   address: '/api/charts/cluster', title: 'Under-replicated partitions',
   lines: [['under_replicated', 'under-replicated', 'by-ink'], ['offline', 'without a leader', 'by-3']],
-  counts: 'Partitions with a replica out of sync or without a leader, internal topics included. ' +
+  counts: 'Partitions with a replica out of sync or without a leader, without internal topics. ' +
     'These numbers come from the controller, so they do not change while the quorum has no leader.',
 };
 
 /** @param {string} name */
 export const topicChart = (name) => ({
   address: path('api', 'charts', 'topics', name), title: 'Records a second', isRate: true,
-  lines: [['in', 'in (written)', 'by-ink'], ['out', 'out (committed by groups)', 'by-3']],
+  lines: [['in', 'written', 'by-ink'], ['out', 'committed by groups', 'by-3']],
   counts: 'In is the growth of the high watermarks, with transaction markers and aborted records. ' +
     'Out is the growth of the offsets that groups commit, so two groups count a record twice. ' +
     'A reset to a later offset counts too. A group\'s first commit does not count, nor does a consumer that never commits.',

@@ -3,13 +3,14 @@ import { emptyLog } from '../model/state.mjs';
 import { cut, isInternal } from '../model/text.mjs';
 import { picturedIn, pictures } from '../pictures/pictures.mjs';
 import { h, measured, sizeOf } from '../view.mjs';
+import { copyable } from './copyable.mjs';
 import { headOf, rail, withTwins } from './rail.mjs';
 import { who } from './who.mjs';
 
 const label_width = 108;
 const rails_max = 60;  // of all topics; the topic's own page has them all
 
-export function statePanel(player) {
+export function statePanel(player, live) {
   const { run, beat } = player;
   const state = run.stateAt(beat.settled);
   const marked = marksOf(beat);
@@ -24,8 +25,8 @@ export function statePanel(player) {
       topics.map(([topic, partitions]) =>
         topicRails(player, state, marked, topic, partitions)),
       run.controllers > 1 && quorum(run, state, beat.settled),
-      [...state.groups.values()].map((group) => groupMembers(run, group))),
-    denialPanel(player),
+      !run.isPlain && [...state.groups.values()].map((group) => groupMembers(run, group))),
+    denialPanel(player, live),
     requestPanel(player, state));
 }
 
@@ -122,7 +123,7 @@ function replicaRail(shared, state, { run, beat }, { final, now, node, isLone })
 }
 
 function nodeLabel(life, partition, node) {
-  const role = partition.leader === node ? 'leader' : 'follower';
+  const role = partition.leader === null ? 'role not known' : partition.leader === node ? 'leader' : 'follower';
   const word = life === 'dead' ? '✕ dead' : `${role}${/cut/.test(life) ? ', cut off' : ''}`;
   return [h('b', null, `node ${node}`), h('span', { class: life === 'dead' ? 'bad' : '' }, word)];
 }
@@ -143,12 +144,13 @@ function quorum(run, state, time) {
   const leader = state.quorum && reached.find(({ node }) => node === state.quorum.leader);
   const hasMajority = reached.length >= majority;
   return [
-    h('h2', null, 'Quorum', h('small', null, leader ? `epoch ${state.quorum.epoch}` : 'no leader')),
+    h('h2', null, 'Quorum', h('small', null, leader ? `epoch ${state.quorum.epoch}`
+      : state.quorum ? 'no leader' : 'leader not known')),
     h('div', { class: 'voters' }, voters.map((voter) => {
       const now = run.nodeAt(voter.node, time);
       const [kind, word] = now === 'dead' ? ['off', '✕ dead'] : /cut|paused/.test(now)
         ? ['apart', now === 'paused' ? 'paused' : 'cut off']
-        : voter === leader ? ['leads', 'leader'] : ['', 'follower'];
+        : voter === leader ? ['leads', 'leader'] : ['', state.quorum ? 'follower' : 'voter'];
       return h('span', { class: kind }, h('b', null, voter.name), ` ${word}`);
     })),
     h('p', { class: hasMajority ? 'soft' : 'bad' },
@@ -251,8 +253,10 @@ function jsonOf(exchange, player) {
   return request ? JSON.stringify({ request, response }, withoutBatches, 2) : '…';
 }
 
+const shellWord = (text) => (/^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
+
 // The denial at the cursor, or the one that the cursor's request got.
-function denialPanel({ run, beat }) {
+function denialPanel({ run, beat }, { bootstrap, command_config: properties } = {}) {
   const isAt = (step) => beat.steps.some((here) => here === step || (here.tone === 'error' &&
     here.exchange.time_us <= step.time && step.time <= here.exchange.response_time_us));
   const denial = run.steps.find((step) => step.icon === 'denied' && isAt(step));
@@ -261,8 +265,9 @@ function denialPanel({ run, beat }) {
     h('h2', null, 'Denied'),
     h('p', null, `${denial.text}: ${denial.more}.`),
     denial.command && [
-      h('p', { class: 'soft' }, 'To change that, with your address and an administrator\'s properties:'),
-      h('pre', null, denial.command)]);
+      h('p', { class: 'soft' }, 'An administrator can allow what this client is trying to do:'),
+      copyable(denial.command.replace('HOST:PORT', () => bootstrap ?? 'HOST:PORT')
+        .replace('admin.properties', (usual) => (properties ? shellWord(properties) : usual)))]);
 }
 
 function loginFacts({ exchange: { login } }) {
@@ -277,7 +282,7 @@ function requestPanel(player, state) {
   return h('div', { class: 'request' },
     h('h2', null, step.api, h('small', null,
       `frame ${step.frame} · ${run.cast.nameOf(step.who)} → ${run.cast.nameOf(step.to)}`)),
-    h('div', { class: 'fact-list' }, [...loginFacts(step), ...factsOf(step)].map(([name, value]) =>
+    h('div', { class: 'fact-list' }, [...loginFacts(step), ...run.isPlain && step.parts ? [] : factsOf(step)].map(([name, value]) =>
       h('span', null, `${name} `, h('b', null, value)))),
     records(step, state, run),
     h('details', { open: player.showsJson,

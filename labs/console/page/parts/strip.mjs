@@ -22,7 +22,7 @@ export function strip(player) {
   const { width } = sizeOf('strip');
   const { beats, beat, run } = player;
   return h('div', {
-    class: 'strip', role: 'slider', tabindex: 0, 'aria-label': 'Moment of the recording',
+    class: `strip ${run.hasPassed ? 'of-pass' : ''}`, role: 'slider', tabindex: 0, 'aria-label': 'Moment of the recording',
     'aria-valuemin': 0, 'aria-valuemax': beats.length - 1, 'aria-valuenow': beat.index,
     'aria-valuetext': run.when(beat.time, true),
     onpointerdown: (event) => {
@@ -123,7 +123,7 @@ class Strip {
 
   faults(steps, y) {
     let edge = 0;
-    return [this.name('faults', y), steps.map((step, place) => {
+    return [this.name('planned faults', y), steps.map((step, place) => {
       const x = this.x(step.time);
       const word = step.fault;
       const length = 16 + word.length * 6;
@@ -131,7 +131,7 @@ class Strip {
       const next = steps[place + 1] ? this.x(steps[place + 1].time) : this.width;
       const hasRoom = isLeft || x + length <= next;
       edge = hasRoom && !isLeft ? x + length : x;
-      return h('g', { class: 'by-bad' }, h('title', null, step.exchange.fault),
+      return h('g', { class: 'by-ink' }, h('title', null, step.exchange.fault),
         h('path', { class: 'block', d: `M${x} ${y - 4.5}l4.5 4.5l-4.5 4.5l-4.5 -4.5z` }),
         hasRoom && h('text', { x: isLeft ? x - 8 : x + 8, y: y + 4,
                                'text-anchor': isLeft ? 'end' : 'start' }, word));
@@ -180,7 +180,7 @@ class Strip {
         : `${/leads/.test(now) ? 'leads' : ''} ${/cut|paused/.test(now) ? 'apart' : ''}`;
       return h('g', null, h('title', null, wordsOf(now)[0]),
         h('rect', { class: `band ${kind}`, x: start + 0.5, y: y - 6.5, width, height: 13, rx: 2 }),
-        h('text', { class: now === 'dead' ? 'strong by-bad' : 'ink', x: start + 6, y: y + 4 }, word));
+        h('text', { class: now === 'dead' ? `strong ${this.run.deathHue}` : 'ink', x: start + 6, y: y + 4 }, word));
     })];
   }
 
@@ -190,7 +190,7 @@ class Strip {
     this.run.shown.forEach((step) => {
       if (step.who !== actor.id) return;
       const x = Math.round(this.x(step.time) * 2) / 2;
-      const kind = went_wrong.has(step.tone) ? 'bad' : 'fine';
+      const kind = went_wrong.has(step.tone) && !step.fault ? 'bad' : 'fine';
       if (x === last[kind]) return;
       last[kind] = x;
       ticks[kind] += kind === 'bad' ? cross(x, y, 3.5) : `M${x} ${y - 4}v8`;
@@ -202,7 +202,7 @@ class Strip {
       h('path', { class: 'stroke', d: ticks.fine }),
       h('path', { class: 'stroke by-bad', d: ticks.bad }),
       actor.lives.map((life) => life.died &&
-        h('path', { class: 'thick by-bad', d: cross(this.x(life.died) + 6, y, 4) })));
+        h('path', { class: 'thick by-ink', d: cross(this.x(life.died) + 6, y, 4) })));
   }
 
   timesOf() {

@@ -85,10 +85,11 @@ function beatView(player, lanes, beat) {
 
 function markRow(run, step, style) {
   const lines = linesOf(step);
-  const sign = ['dead', 'cut', 'denied'].includes(step.icon) ? '✕ ' : '';
-  const classes = `row mark ${step.is_bad ? 'bad' : ''} ${step.is_minor ? 'minor' : ''}`;
+  const sign = step.is_planned ? '◆ ' : ['dead', 'cut', 'denied'].includes(step.icon) ? '✕ ' : '';
+  const classes = `row mark ${step.is_bad && !step.is_planned ? 'bad' : ''} ${step.is_minor ? 'minor' : ''}`;
   return h('div', { class: classes, style },
     h('span', null, `${sign}${step.text}`),
+    step.is_planned && !step.more && h('span', { class: 'more' }, 'planned'),
     step.more && h('span', { class: 'more' }, step.more),
     step.list && h('span', { class: lines ? 'more lines' : 'more members-row' },
       step.list.map((line) => h('span', null, line))),
@@ -99,10 +100,10 @@ function markRow(run, step, style) {
 export const assigned = ({ partitions }) =>
   partitions.map(([topic, indexes]) => `${topic} ${indexes.join(' ')}`).join(', ') || 'no partitions';
 
-function callRow(run, { frames, verb, object, facts, answer, tone, rules: ruled }, style) {
-  const sign = signs[tone];
+function callRow(run, { frames, verb, object, facts, answer, tone, fault, rules: ruled }, style) {
+  const sign = fault ? '◆' : signs[tone];
   const rules = run.findings.filter((finding) => ruled?.includes(finding.rule));
-  return h('div', { class: `row ${tone}`, style },
+  return h('div', { class: `row ${fault ? 'planned' : tone}`, style, title: fault && `Planned fault: ${fault}` },
     h('span', { class: 'ask', title: [`${verb} ${object}`, ...facts].join(' · ') },
       h('b', null, verb),
       frames.length > 1 && h('small', null, ` ×${frames.length}`),
@@ -143,7 +144,7 @@ function nodeLane(run, layout, { node }, x, clip) {
     const start = clip(layout.at(from));
     const end = clip(to === Infinity ? layout.height : layout.at(to));
     if (now === 'dead') {
-      return h('path', { class: 'thick by-bad', d: `M${x - 4} ${start + 2}l8 8m0 -8l-8 8` });
+      return h('path', { class: `thick ${run.deathHue}`, d: `M${x - 4} ${start + 2}l8 8m0 -8l-8 8` });
     }
     const kind = `lane ${/leads/.test(now) ? 'leads' : ''} ${/cut|paused/.test(now) ? 'apart' : ''}`;
     return end > start && h('path', { class: kind, d: `M${x} ${start}V${end}` });
@@ -155,7 +156,7 @@ function clientLane(layout, actor, x, clip) {
     const end = died ? layout.at(died) : Math.min(layout.height, layout.at(to) + line_height);
     return h('g', { class: hue(actor) },
       h('path', { class: 'life', d: `M${x} ${clip(layout.at(from))}V${clip(end)}` }),
-      died && h('path', { class: 'thick by-bad', d: `M${x - 4} ${end - 4}l8 8m0 -8l-8 8` }));
+      died && h('path', { class: 'thick by-ink', d: `M${x - 4} ${end - 4}l8 8m0 -8l-8 8` }));
   });
 }
 
@@ -180,26 +181,26 @@ function arrow(step, actor, from, to, y) {
   if (from === undefined || to === undefined || from === to) return undefined;
   const way = to > from ? 1 : -1;
   const by = hue(actor);
-  const what = went_wrong.has(step.tone) ? 'by-bad' : by;
+  const what = step.fault ? 'by-ink' : went_wrong.has(step.tone) ? 'by-bad' : by;
   if (step.isLate) {
     return h('g', { class: what }, shaft(to, from + way * 8, y), tip(from + way * 3, y, -way));
   }
-  if (step.tone === 'lost') return lost(from, to, y, way, by);
+  if (step.tone === 'lost') return lost(from, to, y, way, by, what);
   return [h('g', { class: by }, dot(from, y)),
           h('g', { class: what }, shaft(from, to - way * 7, y), tip(to - way * 3, y, way))];
 }
 
 // The request arrived, its answer did not.
-function lost(from, to, y, way, by) {
+function lost(from, to, y, way, by, what) {
   if (Math.abs(to - from) < 40) {
     return [h('g', { class: by }, dot(to, y)),
-            h('g', { class: 'by-bad' }, shaft(to, from + way * 11, y, true), cross(from + way * 7, y))];
+            h('g', { class: what }, shaft(to, from + way * 11, y, true), cross(from + way * 7, y))];
   }
   const middle = (from + to) / 2;
   return [
     h('g', { class: by }, dot(from, y - 3), shaft(from, to - way * 7, y - 3),
       tip(to - way * 3, y - 3, way)),
-    h('g', { class: 'by-bad' }, shaft(to - way * 3, middle + way * 5, y + 5, true),
+    h('g', { class: what }, shaft(to - way * 3, middle + way * 5, y + 5, true),
       cross(middle, y + 5)),
   ];
 }

@@ -1,26 +1,23 @@
 // The verdict at the head of a run: what was expected, what the recording shows, what to look at.
-import { capital, count, cut } from '../model/text.mjs';
+import { t } from '../labels.mjs';
+import { count } from '../model/text.mjs';
 import { h } from '../view.mjs';
 
 const signs = { PASS: '✓', FAIL: '✕' };
-const words = { PASS: 'Passed', FAIL: 'Failed' };
 
 export const signOf = (outcome) => signs[outcome] ?? '?';
 
-// "frame 15", and each number of "frames 80 and 141", becomes a link to that frame.
-function linked(text, player) {
-  return text.split(/(frames? \d+|(?<=frames (?:\d+(?:, | and | to ))+)\d+)/i).map((part, place) => {
-    const frame = place % 2 === 1 && /\d+/.exec(part)[0];
-    return frame
-      ? h('a', { class: 'link', href: `#f${frame}`, onclick: player.follow(Number(frame)) }, part)
-      : part;
-  });
-}
+// A number among the parts of a text is a frame.
+const linked = (parts, player) => parts.map((part) => (typeof part === 'number' && player
+  ? h('a', { class: 'link', href: `#f${part}`, 'aria-label': `frame ${part}`, onclick: player.follow(part) }, `${part}`)
+  : `${part}`));
 
 function headline({ verdict, findings }, finding) {
-  if (finding) return `${words[finding.outcome] ?? 'Not decided'}: ${finding.sentence}`;
-  if (verdict.outcome === 'PASS') return `Passed: ${findings.length} of ${findings.length} rules`;
-  return `Inconclusive: ${verdict.trouble || 'the recording does not decide it'}`;
+  if (verdict.ended_early) return t('Failed: {}', verdict.headline);
+  if (finding?.outcome === 'FAIL') return t('Failed: {}', finding.headline);
+  if (finding) return finding.outcome === 'PASS' ? t('Passed: {}', finding.sentence) : t('Not decided: {}', finding.sentence);
+  if (verdict.outcome === 'PASS') return t('Passed: {} of {} rules', findings.length, findings.length);
+  return t('Inconclusive: {}', verdict.trouble || t('the recording does not decide it'));
 }
 
 function ruleButton(finding, player) {
@@ -47,9 +44,9 @@ const sentences = {
 
 // The request that decided a rule, as a sentence for a reader who does not know Kafka yet. Undefined
 // where the drawing says it better.
-function happened(run, frame) {
+function happened(run, { frame, fault }) {
   const step = run.steps.find((each) => each.frame === frame && !each.isLate && each.tone in sentences);
-  return step?.api === 'Produce' && step.count > 0
+  return step?.api === 'Produce' && step.count > 0 && (fault || !step.fault)
     ? sentences[step.tone](step, run.cast.nameOf(step.who)) : undefined;
 }
 
@@ -57,27 +54,35 @@ const plainly = (sentence) => sentence && h('p', { class: 'happened' }, sentence
 
 const fact = (name, value) => value && h('div', null, h('dt', null, name), h('dd', null, value));
 
+// Without a player, no frame is a link.
 function reasons(finding, player) {
   return h('dl', { class: 'reasons' },
-    fact('Expected', capital(finding.expected)),
-    fact('Saw', linked(capital(finding.saw), player)),
-    finding.outcome !== 'PASS' && fact('Look at', capital(finding.advice)),
-    fact('Injected fault', finding.fault && linked(capital(cut(finding.fault, 300)), player)));
+    fact(t('Expected'), finding.expected),
+    fact(t('Saw'), linked(finding.linked.saw, player)),
+    finding.outcome !== 'PASS' && fact(t('Look at'), finding.advice),
+    player && fact(`◆ ${t('Planned by the lab')}`, finding.fault && linked(finding.linked.fault, player)));
 }
 
+const firstError = ({ text, file, line }) => text &&
+  h('pre', { class: 'first-error' }, file ? t('{}, line {}: {}', file, line, text) : text);
+
 // isEnglish: whether the verdict's texts are, so that a sentence of the page may stand among them.
-export function verdict(player, isEnglish = true) {
+// isBrief: it stands without its picture.
+export function verdict(player, { isEnglish = true, isBrief = false } = {}) {
   const { run } = player;
   if (!run.verdict) return undefined;
-  const finding = run.findings.find((each) => each.rule === player.rule);
+  const { ended_early: endedEarly, program, proved, first_error: error } = run.verdict;
+  const finding = endedEarly ? undefined : run.findings.find((each) => each.rule === player.rule);
   const outcome = finding?.outcome ?? run.verdict.outcome;
   return h('section', { class: `verdict ${outcome === 'FAIL' ? 'failed' : ''}`,
-                        'aria-label': 'Verdict' },
+                        'aria-label': t('Verdict') },
     h('h1', null,
       h('i', { 'aria-hidden': 'true' }, signOf(outcome)), headline(run, finding),
-      h('span', { class: 'rules' }, run.findings.map((each) => ruleButton(each, player)))),
-    run.verdict.program && h('p', { class: 'happened' }, `Program: ${run.verdict.program}`),
-    isEnglish && finding?.outcome === 'FAIL' && plainly(happened(run, finding.frame)),
-    finding && reasons(finding, player),
+      !endedEarly && !isBrief && h('span', { class: 'rules' }, run.findings.map((each) => ruleButton(each, player)))),
+    !finding && plainly(proved),
+    !(endedEarly && error.text) && plainly(program && t('Program: {}', program)),
+    firstError(error),
+    isEnglish && finding?.outcome === 'FAIL' && plainly(happened(run, finding)),
+    finding && reasons(finding, isBrief ? undefined : player),
     finding?.bytes && h('pre', { class: 'bytes' }, finding.bytes));
 }

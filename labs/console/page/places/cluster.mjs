@@ -1,6 +1,7 @@
 // Cluster: /cluster. The network, the quorum, and each replica of each partition, as they change. Which
 // partitions are shown is in the ?query: topic, under_replicated, internal, from.
 import { get } from '../api.mjs';
+import { Customers } from '../cluster/customers.mjs';
 import { clusterMap } from '../cluster/map.mjs';
 import { News } from '../cluster/news.mjs';
 import { Orders } from '../cluster/orders.mjs';
@@ -21,6 +22,7 @@ export default class ClusterPlace {
                           query: new URLSearchParams(location.search), changes: new Changes() });
     this.refresh = new Refresh(app, () => this.load(), every_ms);
     this.orders = new Orders(app, () => this.refresh.now());
+    this.customers = new Customers(app);
     this.chart = new Chart(app, clusterChart);
     this.ready = this.refresh.now();
   }
@@ -28,6 +30,7 @@ export default class ClusterPlace {
   close() {
     this.refresh.stop();
     this.chart.close();
+    this.customers.close();
     this.news?.close();
   }
 
@@ -64,13 +67,14 @@ export default class ClusterPlace {
     const { cluster, app } = this;
     if (!cluster) return app.waiting('Asking for the cluster …');
     if (app.console.live) this.news ??= new News(app);
-    const nodes = nodesOf(cluster);
+    const nodes = nodesOf(cluster, this.query.has('internal'));
     const quorum = quorumOf(cluster, nodes);
     const canOrder = cluster.commands && !app.console.read_only;
     return h('main', { class: `list-place cluster-place ${this.isStale ? 'stale' : ''}` },
       this.heading(nodes),
       h('div', { class: 'overview' },
         clusterMap(cluster, nodes, quorum), quorumView(quorum), this.news?.view()),
+      this.customers.view(nodes, this.news?.traffic.flows ?? [], canOrder && this.orders),
       canOrder && h('div', { class: 'tools' }, this.orders.ofLinks(cluster.links), this.orders.status()),
       h('div', { class: `columns ${nodes.length > 4 ? 'narrow' : ''}`, style: { '--nodes': nodes.length } },
         h('div', { class: 'cards' }, this.choices(), nodes.map((node) => nodeCard(
@@ -86,7 +90,7 @@ export default class ClusterPlace {
     const { cluster_id: id } = this.cluster;
     const { text, isBad } = this.isStale
       ? { isBad: true, text: `✕ Out of date: this is the cluster at ${clock(this.time).slice(0, 8)}` }
-      : healthOf(this.cluster);
+      : healthOf(this.cluster, this.query.has('internal'));
     return h('h1', null, 'Cluster', h('small', null, count(nodes.length, 'node'), ' · ',
       h('span', { class: isBad ? 'bad' : '' }, text)), id && h('small', { class: 'aside' }, `id ${id}`));
   }

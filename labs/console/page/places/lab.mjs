@@ -1,12 +1,15 @@
-// A lab: /lab/01 is its task, /lab/01/NAME.md another text of its folder, /lab/01/result the latest run
-// (?run=ID: an earlier one), and /lab/01/solutions what a pass unlocks.
+// A lab: /lab/01 is its task with the editor, /lab/01/NAME.md another text of its folder, /lab/01/result
+// the latest run (?run=ID: an earlier one), and /lab/01/solutions what a pass unlocks.
 import { get, path, send } from '../api.mjs';
 import { readArticle } from '../course/article.mjs';
 import { CoursePlace } from '../course/course_place.mjs';
+import { Editor } from '../course/editor.mjs';
 import { LabResult } from '../course/result.mjs';
 import { folderPanel, hintsPanel, missingPackages, runsPanel, startPanel } from '../course/panels.mjs';
+import { nextAfter } from '../course/short_path.mjs';
 import { solutionsView } from '../course/solutions.mjs';
-import { duration, outcomes, states } from '../course/words.mjs';
+import { duration, outcomeWord, stateWord } from '../course/words.mjs';
+import { t } from '../labels.mjs';
 import { h } from '../view.mjs';
 
 /** @typedef {import('../course/types.mjs').Lab} Lab */
@@ -22,6 +25,10 @@ export default class LabPlace extends CoursePlace {
   solutions = null;
   /** @type {boolean | null} what the reader has ticked, until the server answers */
   willWatch = null;
+  /** @type {Editor | null} */
+  editor = null;
+  pointed = '';  // the run whose error the editor has shown
+  wantsHint = false;  // although the program's own error is all that the verdict says
   notice = '';  // what the latest order did
   focused = '';  // the selector of what gets the focus with the next drawing
 
@@ -40,33 +47,63 @@ export default class LabPlace extends CoursePlace {
 
   close() {
     this.result.close();
+    this.editor?.close();
     super.close();
   }
 
   /** @param {Lab} lab */
   async loaded(lab) {
-    const origin = { path: lab.text.path, texts: lab.texts };
+    const origin = { path: lab.text.path, texts: lab.texts,
+                     inPlaceOf: (/** @type {string} */ code) => this.controlFor(code, lab) };
     const { heading, body } = readArticle(lab.text.html, origin);
-    this.title = `${lab.id} ${lab.title}`;
+    this.title = lab.title;
     this.article = h('article', { class: 'article', lang: lab.text.language }, this.query.text && heading, body);
     this.hints = lab.hints.map((hint) => readArticle(hint, origin).body);
     sessionStorage.setItem('lab', lab.id);
+    if (lab.folder && this.takesOrders) {
+      this.editor ??= new Editor(this.app, lab.id, () => this.grade());
+      await this.editor.ready;
+    }
     if (this.tab === 'solutions' && lab.state === 'passed') {
       this.solutions = (await get(path('api', 'labs', lab.id, 'solutions'))).solutions;
     }
-    if (this.tab === 'result') await this.result.update(lab, this.own);
+    await this.updateResult(lab);
+  }
+
+  /** @param {Lab} lab */
+  async updateResult(lab) {
+    if (this.tab === 'solutions') return;
+    await this.result.update(lab, this.own);
+    const judged = this.result.playerOf(lab, this.own)?.run.verdict;
+    if (this.tab !== 'task' || !judged || judged.run !== this.own?.verdict?.run || judged.run === this.pointed) return;
+    this.pointed = judged.run;
+    this.editor?.point(judged.first_error);
+  }
+
+  // What stands in a text in place of a command that the page has a control for.
+  /** @type {(code: string, lab: Lab) => unknown} */
+  controlFor(code, { id, folder }) {
+    const [, command, lab] = /^\S*lab (grade|hint|watch|evidence|replay|explain)(?: (\d\d)| ID)?$/.exec(code) ?? [];
+    if (!command || (lab ?? id) !== id || !this.takesOrders) return undefined;
+    const button = (/** @type {string} */ words, /** @type {() => void} */ onclick) =>
+      h('button', { class: 'plain in-text', title: code, disabled: !folder, onclick }, words);
+    if (command === 'grade') return button(t('Grade'), () => this.grade());
+    if (command === 'hint') return button(t('Hint'), () => this.hint());
+    if (command === 'watch') return button(t('on each save'), () => this.watch(true));
+    return h('a', { href: `/lab/${id}/result`, title: code }, t('Result'));
   }
 
   /** @param {import('../course/types.mjs').Grading} state */
   graded(state) {
     super.graded(state);
     const { answer: lab } = this;
-    if (lab && this.tab === 'result') this.app.try(() => this.result.update(lab, this.own), this.result);
+    if (lab) this.app.try(() => this.updateResult(lab), this.result);
   }
 
   // The state of grading, if it is about this lab.
   get own() { return this.grading?.lab === this.answer?.id ? this.grading : null; }
   get takesOrders() { return !this.app.console.why_no_grading; }
+  get isEditing() { return this.tab === 'task' && Boolean(this.answer?.folder && this.editor?.isUsable); }
 
   /** @type {(what: string, body?: object) => Promise<any>} */
   order(what, body) {
@@ -84,23 +121,30 @@ export default class LabPlace extends CoursePlace {
 
   /** @param {'start' | 'reset'} what */
   async start(what) {
+    if (this.editor && !await this.editor.save()) return;
     const done = await this.order(what, { in: this.answer?.starter });
     if (!done) return;
+    await this.editor?.refresh.now();
     await this.load();
     this.notice = what === 'reset' ? done.output.split('\n')[0] : '';
     this.focused = '.grade';
   }
 
   async hint() {
+    const wasHidden = !document.querySelector('.hint') && !this.wantsHint;
+    this.wantsHint = true;
+    this.app.redraw();
     const { hints = [], hint_count: count = 0 } = this.answer ?? {};
-    if (hints.length === count || !await this.order('hint', { number: hints.length + 1 })) return;
+    if (hints.length === count || (wasHidden && hints.length > 0) || !await this.order('hint', { number: hints.length + 1 })) return;
     await this.load();
     this.focused = '.hint:last-of-type summary';
   }
 
   async grade() {
     const result = `/lab/${this.answer?.id}/result`;
-    if (await this.order('grade') && this.address !== result) await this.app.go(result);
+    if (this.editor && !await this.editor.save()) {
+      if (this.tab !== 'task') await this.app.go(`/lab/${this.answer?.id}`);  // the editor says why
+    } else if (await this.order('grade') && this.address !== result && !this.isEditing) await this.app.go(result);
   }
 
   /** @param {boolean} isOn */
@@ -141,32 +185,33 @@ export default class LabPlace extends CoursePlace {
       lab.missing.length > 0 && missingPackages(lab),
       this.tab === 'task' && this.task(lab),
       this.tab === 'result' && this.result.view(lab, this.own, hintsPanel(this, lab)),
-      this.tab === 'solutions' && solutionsView(lab, this.solutions)));
+      this.tab === 'solutions' && solutionsView(lab, this.solutions, this.editor?.workspace.files ?? [])));
   }
 
   /** @param {Lab} lab */
   bar(lab) {
-    const tabs = [['task', '', 'Task'], ['result', '/result', 'Result'], ['solutions', '/solutions', 'Solutions']];
-    const facts = [lab.minutes > 0 && duration(lab.minutes), states[lab.state]].filter(Boolean);
+    const tabs = [['task', '', t('Task')], ['result', '/result', t('Result')],
+                  ['solutions', '/solutions', t('Solutions')]];
+    const next = lab.state === 'passed' && nextAfter(lab);
+    const facts = [t('Lab {}', lab.id), lab.minutes > 0 && duration(lab.minutes), stateWord(lab.state)].filter(Boolean);
     return [
       h('div', { class: 'title-row of-lab' },
-        h('h1', null, h('span', { lang: lab.language }, `${lab.id} ${lab.title}`),
+        h('h1', null, h('span', { lang: lab.language }, lab.title),
           h('small', null, facts.join(' · '))),
-        lab.state === 'passed' && lab.next && h('a', { class: 'onward', href: `/lab/${lab.next.id}` }, 'Next: ',
-          h('span', { lang: lab.language }, `${lab.next.id} ${lab.next.title}`), ' →'),
+        next && h('a', { class: 'onward', href: `/lab/${next.id}` }, t('Next: {} →', next.title)),
         this.languageChoice()),
       h('div', { class: 'lab-bar' },
-        h('nav', { 'aria-label': 'This lab' }, tabs.map(([tab, end, name]) =>
+        h('nav', { 'aria-label': t('This lab') }, tabs.map(([tab, end, name]) =>
           h('a', { href: `/lab/${lab.id}${end}`, 'aria-current': tab === this.tab ? 'page' : undefined }, name))),
         this.status(lab),
         this.takesOrders ? lab.folder && this.controls()
-          : h('span', { class: 'soft' }, 'Grade in a terminal: ', h('code', null, `./lab grade ${lab.id}`)))];
+          : h('span', { class: 'soft' }, t('Grade in a terminal:'), ' ', h('code', null, `./lab grade ${lab.id}`)))];
   }
 
   /** @param {Lab} lab */
   status({ id, runs: [latest] }) {
     const isBad = !this.own?.running && latest?.outcome === 'FAIL';
-    const words = this.own?.running ? 'Grading …' : latest && `Latest run: ${outcomes[latest.outcome]}`;
+    const words = this.own?.running ? t('Grading …') : latest && t('Latest run: {}', outcomeWord(latest.outcome));
     return h('span', { class: 'status', role: 'status' },
       words && h('a', { class: isBad ? 'bad' : 'soft', href: `/lab/${id}/result` }, words));
   }
@@ -174,26 +219,29 @@ export default class LabPlace extends CoursePlace {
   controls() {
     const { running = false, watching = false } = this.own ?? {};
     return h('span', { class: 'controls' },
-      h('button', { key: 'grade', class: 'plain strong grade', title: 'Grade (g)', 'aria-disabled': `${running}`,
-                    onclick: () => this.grade() }, 'Grade'),
+      h('button', { key: 'grade', class: 'plain strong grade', title: 'g, Ctrl-Enter', 'aria-disabled': `${running}`,
+                    onclick: () => this.grade() }, t('Grade')),
       h('label', { key: 'watch' },
         h('input', { type: 'checkbox', checked: this.willWatch ?? watching,
                      onchange: (/** @type {{ target: HTMLInputElement }} */ { target }) => this.watch(target.checked) }),
-        ' on each save'),
+        ` ${t('on each save')}`),
       h('button', { key: 'stop', class: 'plain', disabled: !running, onclick: () => {
         this.focused = '.grade';
         this.order('stop');
-      } }, 'Stop'));
+      } }, t('Stop')));
   }
 
   /** @param {Lab} lab */
   task(lab) {
-    return h('div', { class: 'task' },
-      h('aside', null, lab.folder ? folderPanel(this, lab) : startPanel(this, lab), hintsPanel(this, lab),
-        runsPanel(lab, 5)),
+    const endedEarly = this.result.playerOf(lab, this.own)?.run.verdict?.ended_early;
+    return h('div', { class: `task ${this.isEditing ? 'editing' : ''}` },
+      h('aside', null, lab.folder && this.editor?.view(), this.isEditing
+        ? h('div', { key: 'under', class: 'under-editor' }, this.result.brief(lab, this.own),
+            (!endedEarly || this.wantsHint) && hintsPanel(this, lab), folderPanel(this, lab))
+        : [lab.folder ? folderPanel(this, lab) : startPanel(this, lab), hintsPanel(this, lab), runsPanel(lab, 5)]),
       h('div', null,
         lab.text.language !== lab.language && lab.languages.includes(lab.language) &&
-          h('p', { class: 'soft untranslated' }, 'This text has no translation into your language.'),
+          h('p', { class: 'soft untranslated' }, t('This text has no translation into your language.')),
         this.article, this.query.text && this.neighbors(lab)));
   }
 
@@ -203,8 +251,8 @@ export default class LabPlace extends CoursePlace {
     const own = texts.filter(({ address }) => address.startsWith(`/lab/${id}/`));
     const place = own.findIndex((each) => each.path === text.path);
     return h('p', { class: 'ways' },
-      place > 0 && h('a', { href: own[place - 1].address }, '← Previous'),
-      h('a', { href: `/lab/${id}` }, 'Overview'),
-      place + 1 < own.length && h('a', { href: own[place + 1].address }, 'Next →'));
+      place > 0 && h('a', { href: own[place - 1].address }, t('← Previous')),
+      h('a', { href: `/lab/${id}` }, t('Overview')),
+      place + 1 < own.length && h('a', { href: own[place + 1].address }, t('Next →')));
   }
 }

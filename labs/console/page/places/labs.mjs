@@ -1,6 +1,8 @@
 // Labs: /labs. The chapters of the course, the reader's progress, and the lab to do next.
 import { CoursePlace } from '../course/course_place.mjs';
-import { duration, states } from '../course/words.mjs';
+import { choosing } from '../course/short_path.mjs';
+import { duration, stateWord } from '../course/words.mjs';
+import { t, withCode } from '../labels.mjs';
 import { h } from '../view.mjs';
 
 /** @typedef {import('../course/types.mjs').Summary} Summary */
@@ -9,8 +11,6 @@ import { h } from '../view.mjs';
 const minutesOf = (labs) => labs.reduce((sum, lab) => sum + lab.minutes, 0);
 /** @type {(labs: Summary[]) => Summary[]} */
 const notPassed = (labs) => labs.filter((lab) => lab.state !== 'passed');
-/** @type {(text: string) => unknown[]} */
-const withCode = (text) => text.split('`').map((part, place) => (place % 2 ? h('code', null, part) : part));
 
 /** @extends {CoursePlace<import('../course/types.mjs').Chapters>} */
 export default class LabsPlace extends CoursePlace {
@@ -28,18 +28,30 @@ export default class LabsPlace extends CoursePlace {
     const left = notPassed(labs);
     return this.main(h('div', { class: 'map' },
       h('div', { class: 'title-row' },
-        h('h1', null, 'Labs', h('small', null, `${labs.length - left.length} of ${labs.length} passed`,
-          minutesOf(left) > 0 && ` · about ${duration(minutesOf(left))} to go`)),
+        h('h1', null, t('Labs'), h('small', null, t('{} of {} passed', labs.length - left.length, labs.length),
+          minutesOf(left) > 0 && ` · ${t('about {} to go', duration(minutesOf(left)))}`)),
+        h('a', { href: '/start' }, t('New to Kafka? Send a first message')),
         this.languageChoice()),
-      next ? this.nextLab(next, language) : h('p', { class: 'next-lab' }, '✓ You have passed every lab.'),
-      h('ol', { class: 'chapters' }, chapters.map((chapter) => this.chapter(chapter, language)))));
+      next ? this.nextLab(next, language) : h('p', { class: 'next-lab' }, t('✓ You have passed every lab.')),
+      this.shortPath(labs.filter((lab) => lab.short), language),
+      h('h2', null, t('All labs')),
+      h('ol', { class: 'chapters', onclick: choosing(false) }, chapters.map((chapter) => this.chapter(chapter, language)))));
   }
 
   /** @type {(lab: Summary, language: string) => unknown} */
   nextLab({ id, title, goal, state }, language) {
-    return h('section', { class: 'next-lab', 'aria-label': 'Next lab' },
-      h('div', { lang: language }, h('h2', null, `${id} ${title}`), h('p', null, withCode(goal))),
-      h('a', { class: 'plain strong', href: `/lab/${id}` }, `${state === 'new' ? 'Open' : 'Continue'} lab ${id}`));
+    return h('section', { class: 'next-lab', 'aria-label': t('Next lab') },
+      h('div', { lang: language }, h('h2', null, title), h('p', null, withCode(goal))),
+      h('a', { class: 'plain strong', href: `/lab/${id}` },
+        state === 'new' ? t('Open lab {}', id) : t('Continue lab {}', id)));
+  }
+
+  /** @type {(labs: Summary[], language: string) => unknown} */
+  shortPath(labs, language) {
+    return labs.length > 0 && h('section', { class: 'short-path', 'aria-label': t('The short path') },
+      h('h2', null, t('The short path'),
+        h('small', null, t('About {}. Each lab needs only those before it', duration(minutesOf(labs))))),
+      h('ol', { onclick: choosing(true) }, labs.map((lab) => h('li', { key: lab.id }, this.lab(lab, language)))));
   }
 
   /** @type {(chapter: { title: string, labs: Summary[] }, language: string) => unknown} */
@@ -48,7 +60,7 @@ export default class LabsPlace extends CoursePlace {
     const isHere = labs.some((lab) => lab.id === this.answer?.next?.id);
     return h('li', { class: `${passed === labs.length ? 'passed' : ''} ${isHere ? 'current' : ''}` },
       h('div', null, h('h2', { lang: language }, title),
-        h('span', { class: 'soft' }, `${passed} of ${labs.length} passed`)),
+        h('span', { class: 'soft' }, t('{} of {} passed', passed, labs.length))),
       h('ol', null, labs.map((lab) => h('li', { key: lab.id }, this.lab(lab, language)))));
   }
 
@@ -57,8 +69,8 @@ export default class LabsPlace extends CoursePlace {
     const isNext = id === this.answer?.next?.id;
     return h('a', { class: `lab-card ${state}`, href: `/lab/${id}`, title: goal.replaceAll('`', ''),
                     'aria-current': isNext ? 'step' : undefined },
-      h('span', { lang: language }, h('b', null, id), ` ${title}`),
-      h('span', { class: 'facts' }, h('span', null, minutes > 0 && duration(minutes)), ' ',
-        h('span', { class: 'state-word' }, states[state] || (isNext && 'Next'))));
+      h('b', { lang: language }, title),
+      h('span', { class: 'facts' }, h('span', null, t('Lab {}', id), minutes > 0 && ` · ${duration(minutes)}`), ' ',
+        h('span', { class: 'state-word' }, stateWord(state) || (isNext && t('Next')))));
   }
 }

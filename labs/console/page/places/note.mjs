@@ -1,6 +1,7 @@
 // A note or a page of the manual: /notes/topic.md.
 import { readArticle } from '../course/article.mjs';
 import { CoursePlace } from '../course/course_place.mjs';
+import { t } from '../labels.mjs';
 import { h } from '../view.mjs';
 
 /** @typedef {import('../course/types.mjs').Text} Text */
@@ -31,8 +32,8 @@ export default class NotePlace extends CoursePlace {
     const lab = sessionStorage.getItem('lab');
     return this.main(h('div', { class: 'note-page' },
       h('div', { class: 'title-row' },
-        h('span', { class: 'ways' }, lab && h('a', { href: `/lab/${lab}` }, `← Lab ${lab}`),
-          h('a', { href: '/notes/README.md' }, 'All notes')),
+        h('span', { class: 'ways' }, lab && h('a', { href: `/lab/${lab}` }, t('← Lab {}', lab)),
+          h('a', { href: '/notes/README.md' }, t('All notes'))),
         this.languageChoice()),
       this.article));
   }

@@ -2,25 +2,29 @@
 // routine requests. /run/latest stays open and moves on to each new run.
 import { get, json, listen, openRun, path, upload } from '../api.mjs';
 import { clock, day } from '../model/text.mjs';
-import { readRun } from '../model/unpack.mjs';
+import { readRun, unpack } from '../model/unpack.mjs';
 import { verdict } from '../parts/verdict.mjs';
 import { Player, recordingView, timeInHash } from '../player.mjs';
 import { h } from '../view.mjs';
+
+const long_bytes = 2 << 20;
+const beginning_bytes = 256 << 10;
 
 const frameInHash = () => Number(/^#f(\d+)/.exec(location.hash)?.[1] ?? 0);
 const frameOf = (beat) => beat.steps.find((step) => step.frame)?.frame;
 
 export default class RunPlace {
-  // dropped: { file, document } of a file that was dropped on the page; the server does not have it.
-  constructor(app, [id], dropped) {
+  // given: a { document } that is read already, or a { file } that was dropped on the page.
+  constructor(app, [id], given) {
     this.app = app;
     this.id = id;
     this.layout = 'of-recording';
     this.player = new Player(app.redraw, (beat) => this.write(beat));
     this.player.withRoutine = new URLSearchParams(location.search).has('all');
     this.player.complete = (exchange) => this.complete(exchange);
-    this.file = dropped?.file;
-    if (dropped) this.show(dropped.document);
+    this.file = given?.file;
+    if (given?.document) this.show(given.document);
+    else if (this.file) this.ready = app.try(() => this.readFile(this.file));
     else this.ready = app.try(() => (id === 'latest' ? this.follow() : this.load(id)));
   }
 
@@ -28,8 +32,23 @@ export default class RunPlace {
 
   async load(id) {
     this.id = id;
-    this.show(await readRun(await openRun(id)));
-    this.app.redraw();
+    await this.read(openRun(id), get(path('api', 'runs', id, 'beginning')));
+  }
+
+  // A long run takes seconds to read. Its beginning is shown meanwhile; if that fails, so does the whole.
+  async read(whole, beginning) {
+    let isAwaited = true;
+    beginning?.then((document) => {
+      if (!isAwaited || !document.entries) return;
+      this.show({ ...unpack(document), verdict: null, end: {}, pictures: [] }, true);
+    }, () => {});
+    const document = await whole.then(readRun).finally(() => { isAwaited = false; });
+    this.show(document);
+  }
+
+  readFile(file) {
+    const read = (bytes) => upload('/api/runs/read', bytes);
+    return this.read(read(file), file.size > long_bytes ? read(file.slice(0, beginning_bytes)).then(json) : undefined);
   }
 
   async follow() {
@@ -44,7 +63,10 @@ export default class RunPlace {
     if (runs.length > 0) await this.load(runs[0].id);
   }
 
-  show(document) {
+  show(document, isBeginning = false) {
+    this.isBeginning = isBeginning;
+    this.shown?.();
+    this.app.redraw();
     this.player.open(document, frameInHash());
     const { run } = this.player;
     if (timeInHash()) this.player.show(this.player.nearest(run.start + timeInHash()));
@@ -92,6 +114,9 @@ export default class RunPlace {
       return this.app.waiting(this.id === 'latest'
         ? 'No graded run yet. This page opens the next one.' : 'Reading the recording …');
     }
-    return recordingView(player, player.beat && verdict(player));
+    if (this.isBeginning) {
+      return recordingView(player, h('p', { class: 'empty', role: 'status' }, 'This is the beginning. Reading the rest …'));
+    }
+    return player.beat ? recordingView(player, verdict(player)) : [verdict(player), recordingView(player)];
   }
 }

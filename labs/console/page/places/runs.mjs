@@ -1,6 +1,6 @@
 // Runs: /runs. The graded runs of all labs. A file of evidence that is dropped here opens as a run;
 // the server does not keep it.
-import { get, listen, path, upload } from '../api.mjs';
+import { get, listen, path } from '../api.mjs';
 import { clock, day } from '../model/text.mjs';
 import { h } from '../view.mjs';
 
@@ -34,12 +34,13 @@ export default class RunsPlace {
 
   async read(file) {
     await this.app.try(async () => {
-      const [response, { default: RunPlace }, { readRun }] = await Promise.all(
-        [upload('/api/runs/read', file), import('./run.mjs'), import('../model/unpack.mjs')]);
-      const document = await readRun(response);
-      this.close();
-      this.app.place = new RunPlace(this.app, [file.name], { file, document });
-      this.app.redraw();
+      const { default: RunPlace } = await import('./run.mjs');
+      const place = new RunPlace(this.app, [file.name], { file });
+      place.shown = () => {  // a file that is refused leaves the list
+        if (this.app.place !== this) return;
+        this.close();
+        this.app.place = place;
+      };
     });
   }
 
@@ -65,11 +66,12 @@ export default class RunsPlace {
 
   table(runs) {
     return h('table', { class: 'plain-table' },
-      h('thead', null, h('tr', null, ['Verdict', 'Lab', 'Time', 'Seed', 'Run'].map((title) =>
+      h('thead', null, h('tr', null, ['Verdict', 'Lab', 'What went wrong', 'Time', 'Seed', 'Run'].map((title) =>
         h('th', { scope: 'col' }, title)))),
-      h('tbody', null, runs.map(({ id, lab, outcome, time_ms: time, seed }) => h('tr', { key: id },
+      h('tbody', null, runs.map(({ id, lab, outcome, headline, time_ms: time, seed }) => h('tr', { key: id },
         h('td', { class: outcome === 'FAIL' ? 'bad' : '' }, `${signs[outcome] ?? ''} ${outcome}`),
         h('td', null, h('a', { href: path('lab', lab) }, lab)),
+        h('td', null, headline),
         h('td', { class: 'soft' }, `${day(time)} ${clock(time).slice(0, 8)}`),
         h('td', { class: 'soft' }, `${seed}`), h('td', null, h('a', { href: path('run', id) }, id))))));
   }

@@ -7,6 +7,16 @@ import { count } from '../model/text.mjs';
 import { Player, recordingView, timeInHash } from '../player.mjs';
 import { h, styled } from '../view.mjs';
 
+const rest_factor = 3;
+const rest_ms_max = 500;
+
+// The other pages ask the brokers themselves.
+const nothingRecorded = () => h('main', { class: 'welcome' },
+  h('h1', null, 'Nothing is recorded here'),
+  h('p', null, 'This page shows what clients and brokers say to each other. ', h('code', null, './lab up'),
+    ' starts a broker that records it. For any other Kafka, ',
+    h('code', null, './lab tap HOST:PORT'), ' records what passes through it.'));
+
 export default class WirePlace {
   constructor(app) {
     this.app = app;
@@ -15,6 +25,7 @@ export default class WirePlace {
     this.player = new Player(app.redraw, (beat) => this.sought(beat));
     this.follows = !timeInHash();
     this.isWaiting = false;
+    this.restsUntil = 0;
     this.waiting = 0;  // entries that came while the page is held
     this.follower = new Follower(app, (added) => this.changed(added));
   }
@@ -30,14 +41,18 @@ export default class WirePlace {
     }
   }
 
-  // Once for each picture, however many messages came.
+  // Reading the recording anew gets a part of the time, so that a key finds the page idle.
   showSoon() {
     if (this.isWaiting) return;
     this.isWaiting = true;
-    requestAnimationFrame(() => {
-      this.isWaiting = false;
+    setTimeout(() => {
+      const began = performance.now();
       if (this.follows) this.show();
-    });
+      requestAnimationFrame(() => {  // behind the drawing
+        this.isWaiting = false;
+        this.restsUntil = performance.now() + rest_factor * (performance.now() - began);
+      });
+    }, Math.min(this.restsUntil - performance.now(), rest_ms_max));
   }
 
   show() {
@@ -91,11 +106,12 @@ export default class WirePlace {
   }
 
   key(key) {
+    if (this.isAtStart) return false;
     if (key === 'End') {
       this.follow();
       return true;
     }
-    return this.player.beat ? this.player.key(key) : false;
+    return this.player.key(key);
   }
 
   about() {
@@ -108,15 +124,20 @@ export default class WirePlace {
             dropped > 0 && `${count(dropped, 'event')} not shown`];
   }
 
+  get labels() { return this.isAtStart ? this.start?.labels : undefined; }
+  // Who has begun the first steps stays with them.
+  get isAtStart() { return !this.player.beat || Boolean(this.start?.isBegun); }
+
+  informed() { this.start?.informed(); }
+
   view() {
-    if (this.player.beat) return recordingView(this.player);
+    if (!this.isAtStart) return recordingView(this.player, undefined, this.app.console);
     const { live } = this.app.console;
     if (live !== false && this.follower.early) return this.app.waiting('Connecting to the recording …');
-    if (this.welcome) return this.welcome(this.app);
-    styled(import('../parts/welcome.mjs')).then(({ welcome }) => {
-      this.welcome = welcome;
+    this.isLoading ||= styled(import('./start.mjs')).then(({ default: StartPlace }) => {
+      this.start = new StartPlace(this.app);
       this.app.redraw();
     });
-    return undefined;
+    return this.start && (live === false ? nothingRecorded() : this.start.view());
   }
 }

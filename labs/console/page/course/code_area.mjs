@@ -1,0 +1,136 @@
+// Where a file's text is typed: CodeMirror 5, which the console serves from the system's package, or a
+// plain text area without that package.
+
+/**
+ * @typedef {import('./workspace.mjs').WorkFile} WorkFile
+ * @typedef {{ changed: () => void, save: () => void, grade: () => void }} Handlers
+ * @typedef {object} CodeArea
+ * @property {HTMLElement} element
+ * @property {(file: WorkFile, handlers: Handlers) => void} show
+ * @property {(line: number, text: string) => void} mark until the text changes
+ * @property {() => void} unmark
+ */
+
+const modes = { py: 'python', cc: 'text/x-c++src', cpp: 'text/x-c++src', h: 'text/x-c++src', java: 'text/x-java',
+                go: 'go', sh: 'shell', run: 'shell', yml: 'yaml', yaml: 'yaml', properties: 'properties',
+                txt: 'properties', env: 'properties' };
+
+/** @type {(tag: string, properties: object) => Promise<unknown>} */
+const load = (tag, properties) => new Promise((onload, onerror) => {
+  document.head.append(Object.assign(document.createElement(tag), properties, { onload, onerror }));
+});
+
+/** @type {(name: string) => Promise<unknown>} */
+const script = (name) => load('script', { src: `/codemirror/${name}.js` });
+
+// Both areas have \n between their lines. A file from Windows keeps its own.
+/** @type {(text: string) => string} */
+const typed = (text) => text.replace(/\r\n?/g, '\n');
+/** @type {(file: WorkFile, text: string) => void} */
+const put = (file, text) => { file.text = file.stored.text?.includes('\r\n') ? text.replaceAll('\n', '\r\n') : text; };
+
+/** @type {(event: KeyboardEvent, handlers: Handlers) => void} */
+function obey(event, { save, grade }) {
+  const isOrder = (event.ctrlKey || event.metaKey) && (event.code === 'KeyS' || event.key === 'Enter');
+  if (!isOrder) return;
+  event.preventDefault();
+  (event.key === 'Enter' ? grade : save)();
+}
+
+/** @returns {CodeArea} */
+function plainArea() {
+  const element = Object.assign(document.createElement('textarea'), { spellcheck: false, wrap: 'off' });
+  return {
+    element,
+    show(file, handlers) {
+      if (element.value !== typed(file.text)) element.value = typed(file.text);
+      element.ariaLabel = file.name;
+      element.onkeydown = (event) => obey(event, handlers);
+      element.oninput = () => {
+        put(file, element.value);
+        handlers.changed();
+      };
+    },
+    mark(line) {
+      const lines = element.value.split('\n');
+      const end = lines.slice(0, line).join('\n').length;
+      element.setSelectionRange(end - (lines[line - 1]?.length ?? 0), end);
+      element.focus();
+    },
+    unmark() {},
+  };
+}
+
+/** @implements {CodeArea} */
+class MirrorArea {
+  element = document.createElement('div');
+  /** @type {WeakMap<WorkFile, any>} each file keeps its cursor and its undo */
+  documents = new WeakMap();
+  /** @type {{ file: WorkFile, handlers: Handlers } | undefined} */
+  shown;
+  unmark = () => {};
+
+  /** @param {any} library */
+  constructor(library) {
+    this.library = library;
+    this.editor = library(this.element, { lineNumbers: true, lineWrapping: true, matchBrackets: true, theme: 'kraftlab', extraKeys: {
+      Tab: () => this.editor.execCommand(this.editor.somethingSelected() ? 'indentMore'
+        : this.editor.getOption('indentWithTabs') ? 'insertTab' : 'insertSoftTab'),
+      'Shift-Tab': 'indentLess',
+      Esc: () => /** @type {HTMLElement | null} */ (document.querySelector('.grade'))?.focus(),
+    } });
+    this.element.onkeydown = (event) => this.shown && obey(event, this.shown.handlers);
+    this.editor.on('change', (/** @type {unknown} */ _, /** @type {{ origin: string }} */ { origin }) => {
+      this.unmark();
+      if (!this.shown || origin === 'setValue') return;
+      put(this.shown.file, this.editor.getValue());
+      this.shown.handlers.changed();
+    });
+    new ResizeObserver(() => this.editor.refresh()).observe(this.element);
+  }
+
+  /** @type {CodeArea['show']} */
+  show(file, handlers) {
+    const { editor } = this;
+    if (file !== this.shown?.file) {
+      const ending = /** @type {keyof typeof modes} */ (file.name.split('.').at(-1));
+      if (!this.documents.has(file)) this.documents.set(file, this.library.Doc(file.text, modes[ending] ?? null));
+      this.unmark();
+      editor.swapDoc(this.documents.get(file));
+      const width = ending === 'py' || ending === 'go' ? 4 : 2;
+      Object.entries({ indentUnit: width, tabSize: width, indentWithTabs: ending === 'go', screenReaderLabel: file.name })
+        .forEach(([name, value]) => editor.setOption(name, value));
+    }
+    this.shown = { file, handlers };
+    if (editor.getValue() === typed(file.text)) return;
+    const cursor = editor.getCursor();
+    editor.setValue(file.text);
+    editor.setCursor(cursor);
+  }
+
+  /** @type {CodeArea['mark']} */
+  mark(line, text) {
+    this.unmark();
+    const at = Math.min(line, this.editor.lineCount()) - 1;
+    const words = Object.assign(document.createElement('div'), { className: 'error-at-line', textContent: `✕ ${text}` });
+    const handle = this.editor.addLineClass(at, 'background', 'wrong-line');
+    const widget = this.editor.addLineWidget(at, words);
+    this.editor.setCursor(at, 0);
+    this.editor.scrollIntoView(null, 80);
+    this.unmark = () => {
+      this.unmark = () => {};
+      this.editor.removeLineClass(handle, 'background');
+      widget.clear();
+    };
+  }
+}
+
+/** @type {Promise<CodeArea> | undefined} */
+let area;
+
+export const codeArea = () => (area ??= script('lib/codemirror').then(async () => {
+  await Promise.all([load('link', { rel: 'stylesheet', href: '/codemirror/lib/codemirror.css' }),
+                     script('addon/edit/matchbrackets'),
+                     ...['clike', 'go', 'properties', 'python', 'shell', 'yaml'].map((mode) => script(`mode/${mode}/${mode}`))]);
+  return new MirrorArea(/** @type {any} */ (window).CodeMirror);
+}).catch(plainArea));

@@ -1,0 +1,96 @@
+// Editor: the learner's files beside a lab's text.
+import { t, withCode } from '../labels.mjs';
+import { Refresh } from '../refresh.mjs';
+import { h } from '../view.mjs';
+import { codeArea } from './code_area.mjs';
+import { isUnsaved, Workspace } from './workspace.mjs';
+
+/**
+ * @typedef {import('./workspace.mjs').WorkFile} WorkFile
+ * @typedef {{ text: string, file: string, line: number }} ProgramError
+ */
+
+const look_ms = 1500;  // for what another editor has saved
+
+export class Editor {
+  /** @type {import('./code_area.mjs').CodeArea | null} */
+  area = null;
+  /** @type {ProgramError | null} for the next drawing */
+  error = null;
+
+  /**
+   * @param {import('./types.mjs').App} app
+   * @param {string} lab
+   * @param {() => void} grade
+   */
+  constructor(app, lab, grade) {
+    this.app = app;
+    this.workspace = Workspace.of(lab);
+    this.handlers = { changed: app.redraw, save: () => this.save(), grade };
+    this.refresh = new Refresh(app, () => this.workspace.read().then(app.redraw), look_ms);
+    this.ready = Promise.all([this.refresh.now(), codeArea().then((area) => { this.area = area; })]);
+  }
+
+  close() {
+    this.refresh.stop();
+    this.area?.unmark();
+  }
+
+  get isUsable() { return !this.workspace.lacksToken || this.workspace.unsaved.length > 0; }
+
+  async save() {
+    const isSaved = await this.app.try(() => this.workspace.save());
+    this.app.redraw();
+    return isSaved;
+  }
+
+  /** @param {ProgramError | undefined} error */
+  point(error) {
+    this.area?.unmark();
+    this.error = error && this.workspace.files.some(({ name }) => name === error.file) ? error : null;
+    this.workspace.chosen = this.error?.file ?? this.workspace.chosen;
+  }
+
+  view() {
+    const { current: file, files, omitted, unsaved, lacksToken } = this.workspace;
+    const note = lacksToken && h('p', { class: 'note' }, withCode(
+      t('To edit your files here, run `./lab console`, and open the address with a token that it prints.')));
+    if (!this.isUsable) return note;
+    const tab = (/** @type {WorkFile} */ each) => h('button', {
+      key: each.name, 'aria-pressed': `${each === file}`, onclick: () => {
+        this.workspace.chosen = each.name;
+        this.app.redraw();
+      } }, each.name, isUnsaved(each) && ' •');
+    return h('section', { key: 'editor', class: 'editor', 'aria-label': t('Your files') },
+      h('div', { class: 'file-tabs' }, files.map(tab), omitted > 0 && h('span', { class: 'soft' }, `+${omitted}`),
+        h('span', { class: 'aside', role: 'status' }, unsaved.length > 0 ? t('Not saved') : t('Saved')),
+        h('button', { key: '/save', class: 'plain', title: 'Ctrl-S', disabled: unsaved.length === 0,
+                      onclick: this.handlers.save }, t('Save'))),
+      note, file?.theirs && this.conflict(file),
+      file && (file.stored.why_not ? h('p', { class: 'empty' }, t('This file is not edited here: {}.', file.stored.why_not))
+        : h('div', { key: 'area', class: 'code-area', drawn: (/** @type {HTMLElement} */ host) => this.mount(host, file) })));
+  }
+
+  /** @type {(host: HTMLElement, file: WorkFile) => void} */
+  mount(host, file) {
+    if (!this.area) return;
+    if (this.area.element.parentNode !== host) host.append(this.area.element);
+    this.area.show(file, this.handlers);
+    if (this.error) this.area.mark(this.error.line, this.error.text);
+    this.error = null;
+  }
+
+  /** @param {WorkFile} file */
+  conflict(file) {
+    const choice = (/** @type {string} */ words, /** @type {'keepMine' | 'takeTheirs'} */ what) =>
+      h('button', { class: 'plain', onclick: () => {
+        this.workspace[what](file);
+        this.save();
+      } }, words);
+    return h('div', { class: 'note', role: 'alert' },
+      h('p', null, t('{} was changed outside this page, and you have changed it here too.', file.name)),
+      h('details', null, h('summary', null, t('The text on the disk')), h('pre', null, file.theirs?.text ?? '')),
+      h('p', { class: 'buttons' }, choice(t('Keep my text'), 'keepMine'),
+        choice(t('Take the text on the disk'), 'takeTheirs')));
+  }
+}

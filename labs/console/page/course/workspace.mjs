@@ -1,0 +1,105 @@
+// Workspace: the learner's files of one lab, as the page has them. It outlives the page of the lab, so
+// unsaved text survives a look at another one. A file that another editor has saved is taken over if
+// it has no unsaved change here. Otherwise the learner chooses (labs/console/course/work_files.h).
+import { get, path, send } from '../api.mjs';
+
+/**
+ * @typedef {{ name: string, text?: string, version?: string, why_not?: string }} StoredFile
+ * @typedef {object} WorkFile
+ * @property {string} name
+ * @property {string} text as it is in the page
+ * @property {StoredFile} stored what that began from
+ * @property {StoredFile} [theirs] what is on the disk now, if it is something else; no text: deleted
+ */
+
+/** @type {Map<string, Workspace>} */
+const workspaces = new Map();
+
+/** @type {(file: WorkFile) => boolean} */
+export const isUnsaved = ({ text, stored }) => text !== (stored.text ?? '');
+
+addEventListener('beforeunload', (event) => {
+  if ([...workspaces.values()].some(({ unsaved }) => unsaved.length > 0)) event.preventDefault();
+});
+
+// The program first, then what belongs to it, and last the script that starts it.
+/** @type {(file: WorkFile) => number} */
+const rankOf = ({ name, stored }) =>
+  (stored.why_not || /^go\.(mod|sum)$/.test(name) ? 3 : /^(main\.|compose)/i.test(name) ? 0 : name === 'run' ? 2 : 1);
+
+export class Workspace {
+  /** @type {WorkFile[]} */
+  files = [];
+  omitted = 0;
+  chosen = '';
+  lacksToken = false;
+  saves = 0;  // begun and ended: an answer from before one is out of date
+  saving = Promise.resolve(true);
+
+  /** @param {string} lab */
+  constructor(lab) { this.address = path('api', 'labs', lab, 'files'); }
+
+  /** @param {string} lab */
+  static of(lab) {
+    const workspace = workspaces.get(lab) ?? new Workspace(lab);
+    workspaces.set(lab, workspace);
+    return workspace;
+  }
+
+  get unsaved() { return this.files.filter(isUnsaved); }
+  /** @returns {WorkFile | undefined} */
+  get current() { return this.files.find(({ name }) => name === this.chosen) ?? this.files[0]; }
+
+  async read() {
+    const { saves } = this;
+    const answer = await get(this.address).catch((error) => {
+      if (error.status !== 401) throw error;
+    });
+    this.lacksToken = !answer;
+    if (!answer || saves !== this.saves || saves % 2 === 1) return;
+    /** @type {Map<string, StoredFile>} */
+    const stored = new Map(answer.files.map((/** @type {StoredFile} */ file) => [file.name, file]));
+    const added = [...stored.values()].filter(({ name }) => !this.files.some((file) => file.name === name));
+    this.files = [...this.files.filter((file) => stored.has(file.name) || isUnsaved(file)),
+                  ...added.map((file) => ({ name: file.name, text: file.text ?? '', stored: file }))];
+    for (const file of this.files) {
+      const theirs = stored.get(file.name) ?? { name: file.name, version: '' };
+      file.theirs = theirs.version === file.stored.version ? undefined : theirs;
+      if (!isUnsaved(file) || file.text === theirs.text) this.takeTheirs(file);
+    }
+    this.files.sort((a, b) => rankOf(a) - rankOf(b));
+    this.omitted = answer.omitted;
+  }
+
+  /** @param {WorkFile} file */
+  takeTheirs(file) {
+    if (file.theirs) Object.assign(file, { text: file.theirs.text ?? '', stored: file.theirs, theirs: undefined });
+  }
+
+  /** @param {WorkFile} file */
+  keepMine(file) { Object.assign(file, { stored: file.theirs ?? file.stored, theirs: undefined }); }
+
+  // False if the learner has to choose first. One save follows the other.
+  save() {
+    const next = () => this.saveNow();
+    this.saving = this.saving.then(next, next);
+    return this.saving;
+  }
+
+  async saveNow() {
+    for (const file of this.unsaved) {
+      const { name, text } = file;
+      ++this.saves;
+      const saved = await send('POST', this.address, { name, text, version: file.stored.version })
+        .catch((error) => { if (error.status !== 409) throw error; })
+        .finally(() => ++this.saves);
+      if (!saved) {
+        this.chosen = name;
+        await this.read();
+        return false;
+      }
+      file.stored = { name, text, version: saved.version };
+    }
+    return true;
+  }
+}

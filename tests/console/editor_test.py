@@ -1,0 +1,144 @@
+"""The first hour in a browser, with no other editor and no terminal; and the editor beside another one."""
+
+import re
+
+import pytest
+from playwright.sync_api import expect
+
+from support import nodes
+from support.course_console import REFERENCE, CourseConsole
+from support.folders import ROOT
+from support.lab_script import Lab
+
+SECOND = (ROOT / "labs/02_first_program/author/reference_python/main.py").read_text()
+
+
+@pytest.fixture
+def page(new_page):
+    """The test fails if a script of the page failed, or its security policy refused something."""
+    trouble = []
+    made = new_page(locale="en-US", permissions=["clipboard-read", "clipboard-write"])
+    made.on("pageerror", lambda error: trouble.append(str(error)))
+    made.on("console", lambda message: "Content Security" in message.text and trouble.append(message.text))
+    yield made
+    assert trouble == []
+
+
+@pytest.fixture
+def lab(tmp_path):
+    made = Lab(tmp_path)
+    yield made
+    made("down")
+
+
+def button(page, name):
+    return page.get_by_role("button", name=name, exact=True).first
+
+
+def verdict(page):
+    return page.get_by_role("region", name="Verdict")
+
+
+def editor(page):
+    return page.get_by_role("region", name="Your files")
+
+
+def type_file(page, text):
+    page.locator(".code-area > *").click()
+    page.keyboard.press("Control+a")
+    page.keyboard.insert_text(text)
+    expect(editor(page).get_by_role("status")).to_have_text("Not saved")
+
+
+def test_from_lab_up_through_a_first_message_to_two_passed_labs(lab, page):
+    up = lab("up", "--port", str(nodes.free_block(2)))
+    page.goto(re.search(r"Start here: (\S+)", up.stdout)[1])
+    page.get_by_label("Your message").fill("<b>my first</b>")
+    button(page, "Send").click()
+    button(page, "Read the topic").click()
+    expect(page.get_by_role("cell")).to_have_text(["0", "<b>my first</b>"])
+    assert "token" not in page.url
+    page.get_by_role("link", name="See what the server saw").click()
+    expect(page.get_by_role("region", name="Conversation")).to_contain_text(re.compile("Produce hello.*Fetch hello"))
+    expect(page.locator(".row.error")).to_have_count(0)
+    page.go_back()
+    page.get_by_role("link", name="lab 01").click()
+
+    article = page.get_by_role("article")
+    expect(article).to_contain_text("In the shell:")
+    expect(article).not_to_contain_text(re.compile(r"lab (grade|hint|start|reset)|In Python"))
+    button(page, "Copy").click()
+    assert page.evaluate("navigator.clipboard.readText()").startswith("export PATH=")
+    button(page, "Start the lab").click()
+    expect(page.locator(".CodeMirror")).to_contain_text("TODO kafka-topics.sh")
+    type_file(page, REFERENCE.replace("--from-beginning", ""))
+    article.get_by_role("button", name="Grade").click()
+    expect(verdict(page)).to_contain_text("Failed: the consumer started at the end of more-cities")
+    expect(page.get_by_role("link", name="Read notes/consumer.md")).to_be_visible()
+    type_file(page, REFERENCE + "# my own line\n")
+    page.keyboard.press("Control+Enter")
+    expect(verdict(page)).to_contain_text("Your program created a topic on purpose")
+    page.get_by_role("link", name="See what the broker saw").click()
+    expect(page.locator(".recording")).to_contain_text("Fetch more-cities")
+    expect(page.locator(".recording")).not_to_contain_text(re.compile("generation|seq|producer id|Commit|Join"))
+    page.get_by_role("link", name="Compare with the solutions").click()
+    expect(page.locator(".compared mark")).to_have_text(["# my own line"])
+
+    page.get_by_role("link", name="Next: The first program").click()
+    page.get_by_role("radio", name="Python").check()
+    button(page, "Start the lab").click()
+    expect(page.locator(".CodeMirror")).to_contain_text("Lab 02")
+    type_file(page, SECOND.replace("import os", "import os os"))
+    button(page, "Grade").click()
+    expect(verdict(page)).to_contain_text("Failed: the program does not compile")
+    expect(page.locator(".CodeMirror-code > div:has(.error-at-line)")).to_contain_text(
+        re.compile("import os os.*SyntaxError")
+    )
+    page.get_by_role("link", name="Result").click()
+    expect(page.get_by_role("log").locator("mark")).to_be_in_viewport()
+    expect(page.get_by_role("main")).not_to_contain_text(re.compile("02\\.1|Look at|hint"))
+    page.get_by_role("link", name="Back to your program").click()
+    page.get_by_role("article").get_by_role("button", name="Hint").click()
+    expect(page.get_by_role("region", name="Hints")).to_contain_text("Hint 1 of 3")
+    type_file(page, SECOND)
+    button(page, "Grade").click()
+    expect(verdict(page)).to_contain_text("Passed: 6 of 6 rules")
+    expect(page.get_by_role("link", name="On the short path: Keys")).to_have_attribute("href", "/lab/04")
+    expect(page.get_by_role("link", name="Next:")).to_have_attribute("href", "/lab/03")
+    page.get_by_role("link", name="On the short path: Keys").click()
+    page.go_back()
+    expect(page.get_by_role("link", name="Next:")).to_have_attribute("href", "/lab/04")
+
+
+@pytest.mark.parametrize("has_codemirror", [True, False])
+def test_neither_editor_overwrites_the_others_change(has_codemirror, tmp_path, page):
+    if not has_codemirror:
+        page.route("**/codemirror/**", lambda route: route.fulfill(status=404))
+    with CourseConsole(tmp_path) as course:
+        course.order("start")
+        run = course.folder / "run"
+        page.goto(f"{course.address}/lab/01")
+        expect(page.get_by_text("open the address with a token")).to_be_visible()
+        page.goto(f"{course.address}/lab/01?token={course.token}")
+        expect(editor(page)).to_be_visible()
+        run.write_bytes(b"from Windows\r\n")
+        if has_codemirror:
+            expect(editor(page)).to_contain_text("from Windows")
+        else:
+            expect(editor(page).get_by_role("textbox")).to_have_value("from Windows\n")
+        type_file(page, "one\ntwo\n")
+        page.get_by_role("link", name="Result").click()
+        page.get_by_role("link", name="Task").click()
+        button(page, "Save").click()
+        expect(editor(page).get_by_role("status")).to_have_text("Saved")
+        assert run.read_bytes() == b"one\r\ntwo\r\n"
+
+        for choice, kept in (("Take the text on the disk", "theirs 1"), ("Keep my text", "mine")):
+            type_file(page, "mine")
+            run.write_text("theirs 1" if kept != "mine" else "theirs 2")
+            page.keyboard.press("Control+s")
+            expect(editor(page).get_by_role("alert")).to_contain_text("run was changed outside this page")
+            assert run.read_text().startswith("theirs")
+            button(page, choice).click()
+            expect(editor(page).get_by_role("status")).to_have_text("Saved")
+            assert run.read_text() == kept

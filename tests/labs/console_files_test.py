@@ -1,0 +1,96 @@
+"""The routes by which the console's page edits a learner's files: who may, where, and over what."""
+
+import json
+import os
+
+import pytest
+
+from support.course_console import CourseConsole
+
+FILES = "/api/labs/01/files"
+
+
+@pytest.fixture
+def course(tmp_path):
+    with CourseConsole(tmp_path) as console:
+        console.order("start")
+        yield console
+
+
+def ask(course, method, body=None, status=200):
+    answer = course.ask(method, FILES, body, Authorization=f"Bearer {course.token}")
+    assert answer.status == status, answer.body
+    return json.loads(answer.body)
+
+
+def files(course):
+    return {file["name"]: file for file in ask(course, "GET")["files"]}
+
+
+def save(course, name, text, status=200, version=None):
+    version = files(course).get(name, {}).get("version", "") if version is None else version
+    return ask(course, "POST", {"name": name, "text": text, "version": version}, status)
+
+
+def test_without_the_token_no_file_is_read_or_written(course):
+    before = files(course)
+    change = {"name": "run", "text": "changed", "version": before["run"]["version"]}
+    for proof in ("", "Bearer ", "Bearer guess", f"Bearer {course.token[:-1]}", course.token):
+        assert course.ask("GET", FILES, Authorization=proof).status == 401
+        assert course.ask("POST", FILES, change, Authorization=proof).status == 401
+    assert course.ask("POST", FILES, change, Authorization=f"Bearer {course.token}", Origin="http://x").status == 403
+    assert files(course) == before
+    assert (course.state / "console/token").stat().st_mode & 0o077 == 0
+    assert course.token.encode() not in course.ask("GET", "/api/console").body
+
+
+@pytest.mark.parametrize("option, status", [("--read-only", 403), ("--no-token", 401)])
+def test_a_console_that_only_shows_or_has_no_token_edits_nothing(option, status, tmp_path):
+    with CourseConsole(tmp_path, option) as course:
+        save(course, "run", "changed", status, version="")
+
+
+def test_a_save_keeps_the_mode_and_every_byte(course):
+    text = "\ufeff#!/bin/sh\r\necho 'Привет <b>'\r\n"
+    version = save(course, "run", text)["version"]
+    assert (course.folder / "run").read_bytes() == text.encode() and os.access(course.folder / "run", os.X_OK)
+    assert files(course) == {"run": {"name": "run", "text": text, "version": version}}
+    assert sorted(file.name for file in course.folder.iterdir()) == ["README.md", "run"]
+
+
+def test_what_another_editor_saved_or_deleted_is_not_overwritten(course):
+    version = files(course)["run"]["version"]
+    (course.folder / "run").write_text("theirs")
+    for began_from in (version, ""):
+        save(course, "run", "mine", 409, began_from)
+    assert (course.folder / "run").read_text() == "theirs"
+    (course.folder / "run").unlink()
+    save(course, "run", "mine", 409, version)
+
+
+def test_nothing_outside_the_folder_is_read_or_written(course):
+    outside = course.state / "outside"
+    outside.write_text("private")
+    (course.folder / "link").symlink_to(outside)
+    (course.folder / "dangling").symlink_to(course.state / "new")
+    (course.folder / "up").symlink_to(course.state)
+    os.mkfifo(course.folder / "pipe")
+    assert "private" not in json.dumps(files(course))
+    for name in ("link", "dangling", "pipe", "up", "up/outside", "../../outside", str(outside), "..", "", "a\0b"):
+        save(course, name, "changed", 403)
+    os.link(outside, course.folder / "hard")
+    save(course, "hard", "changed")
+    assert outside.read_text() == "private" and not (course.state / "new").exists()
+
+
+def test_past_a_limit_the_reason_is_named(course):
+    (course.folder / "large").write_text("x" * (256 * 1024 + 1))
+    (course.folder / "latin1").write_bytes(b"caf\xe9")
+    listed = files(course)
+    assert "256 KiB" in listed["large"]["why_not"] and "UTF-8" in listed["latin1"]["why_not"]
+    assert "256 KiB" in save(course, "run", "x" * (256 * 1024 + 1), 413)["error"]
+    save(course, "latin1", "changed", 403)
+    save(course, "run", "x" * 256 * 1024)
+    for number in range(40):
+        (course.folder / f"more{number}").touch()
+    assert ask(course, "GET")["omitted"] == 3
