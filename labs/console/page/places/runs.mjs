@@ -69,7 +69,7 @@ export default class RunsPlace {
       h('thead', null, h('tr', null, ['Verdict', 'Lab', 'What went wrong', 'Time', 'Seed', 'Run'].map((title) =>
         h('th', { scope: 'col' }, title)))),
       h('tbody', null, runs.map(({ id, lab, outcome, headline, time_ms: time, seed }) => h('tr', { key: id },
-        h('td', { class: outcome === 'FAIL' ? 'bad' : '' }, `${signs[outcome] ?? ''} ${outcome}`),
+        h('td', { class: outcome === 'FAIL' ? 'bad' : '' }, `${signs[outcome] ?? ''}\u00a0${outcome}`),
         h('td', null, h('a', { href: path('lab', lab) }, lab)),
         h('td', null, headline),
         h('td', { class: 'soft' }, `${day(time)} ${clock(time).slice(0, 8)}`),
