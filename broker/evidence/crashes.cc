@@ -90,9 +90,13 @@ bool is_rejection(std::string_view recorded_fault) {
 
 BoundaryCrashes::BoundaryCrashes(const FaultPlan& plan) : plan_(plan) {
   for (const Fault& fault : plan.faults()) {
-    if (fault.is_at_boundaries()) {
-      (fault.action == FaultAction::Crash ? progress_ : rejections_).push_back({.fault = &fault});
-    }
+    add(fault);
+  }
+}
+
+void BoundaryCrashes::add(const Fault& fault) {
+  if (fault.is_at_boundaries()) {
+    (fault.action == FaultAction::Crash ? progress_ : rejections_).push_back({.fault = &fault});
   }
 }
 
@@ -136,7 +140,8 @@ std::set<std::pair<std::string, std::string>> BoundaryCrashes::values_in(
 
 bool BoundaryCrashes::has_begun(const Fault& fault) const {
   const auto found = records_.find(fault.topic);
-  return fault.topic.empty() || (found != records_.end() && found->second >= fault.nth);
+  return !fault.is_removed &&
+         (fault.topic.empty() || (found != records_.end() && found->second >= fault.nth));
 }
 
 std::vector<std::string> BoundaryCrashes::steps_in(const RequestFrame& request,

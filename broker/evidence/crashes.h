@@ -76,6 +76,9 @@ class BoundaryCrashes {
  public:
   explicit BoundaryCrashes(const FaultPlan& plan);  // it must live longer
 
+  // Of the plan, which got it later.
+  void add(const Fault& fault);
+
   // `process_group` is 0 if it is not known; then each connection counts as a program.
   void on_connection(uint64_t connection, int32_t process_group);
 

@@ -1,6 +1,14 @@
 #include "broker/evidence/fault_injector.h"
 
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <unistd.h>
+
 #include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
 
 #include "broker/base/check.h"
 #include "broker/evidence/crashes.h"
@@ -16,9 +24,55 @@ FaultInjector::FaultInjector(FaultPlan plan, FaultEffects* effects, Fired fired)
   }
 }
 
-FaultInjector::~FaultInjector() = default;
+FaultInjector::~FaultInjector() {
+  if (file_ >= 0) {
+    close(file_);
+  }
+}
+
+Result<> FaultInjector::follow_file(const std::string& path) {
+  file_ = ::open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+  return file_ >= 0 ? Result<>()
+                    : fail(ErrorCode::InvalidConfig,
+                           fmt::format("kraftlab.faults.path={}: {}", path, std::strerror(errno)));
+}
+
+void FaultInjector::obey_new_lines() {
+  std::array<char, 512> piece{};
+  for (ssize_t size = 0; file_ >= 0 && (size = read(file_, piece.data(), piece.size())) > 0;) {
+    unfinished_line_.append(piece.data(), static_cast<size_t>(size));
+  }
+  for (size_t end = 0; (end = unfinished_line_.find('\n')) != std::string::npos;) {
+    const std::string line = unfinished_line_.substr(0, end);
+    unfinished_line_.erase(0, end + 1);
+    const std::string rest = line.substr(line.find(' ') + 1);
+    if (line == "rebalance") {
+      effects_->rebalance_groups();
+    } else if (line.starts_with("remove ")) {
+      plan_.remove(rest);
+    } else if (const auto added = FaultPlan::parse(rest); added && line.starts_with("add ")) {
+      std::ranges::for_each(added->faults(), [this](const Fault& fault) { add(fault); });
+    } else {
+      std::fprintf(stderr, "kraftlab.faults.path: this line is ignored: %s\n", line.c_str());
+    }
+  }
+}
+
+void FaultInjector::add(Fault fault) {
+  if (fault.is_at_boundaries() && !crashes_) {
+    crashes_ = std::make_unique<BoundaryCrashes>(plan_);
+    for (const auto& [connection, group] : process_groups_) {
+      crashes_->on_connection(connection, group);
+    }
+  }
+  const Fault& added = plan_.add(std::move(fault));
+  if (crashes_) {
+    crashes_->add(added);
+  }
+}
 
 void FaultInjector::on_connection(uint64_t connection, int32_t process_group) {
+  process_groups_[connection] = process_group;
   if (crashes_) {
     crashes_->on_connection(connection, process_group);
   }
@@ -50,6 +104,7 @@ void FaultInjector::begin(const Fault& fault) {
 
 FaultInjector::AtRequest FaultInjector::at_request(uint64_t connection, uint64_t sequence,
                                                    std::span<const uint8_t> frame) {
+  obey_new_lines();
   const Result<RequestFrame> request = decode_request_frame(frame);
   if (!request) {
     return {};  // the dispatcher closes the connection
@@ -94,6 +149,10 @@ FaultInjector::AtRequest FaultInjector::at_request(uint64_t connection, uint64_t
     case FaultAction::Error:
     case FaultAction::Reject:
       break;
+  }
+  if (fault->needs_broker()) {
+    effects_->refuse(connection, sequence, fault->error);
+    return {};
   }
   AtRequest decision{.what = AtRequest::Do::Answer};
   const Result<Bytes> answer = error_answer(*request, fault->error);

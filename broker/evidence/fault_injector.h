@@ -1,7 +1,13 @@
 // FaultInjector: carries out a FaultPlan (faults.h) on the connections of one recording broker, and
 // reports each fault that fires to the recorder. Connections ask it which fault applies to a request
-// and its answer. It exists only if kraftlab.faults is set, so other brokers pay nothing for it.
-// FaultEffects does what only the broker itself can do.
+// and its answer. It exists only if kraftlab.faults or kraftlab.faults.path is set, so other brokers pay
+// nothing for it. FaultEffects does what only the broker itself can do.
+//
+// Before each request it obeys the lines that were appended to the file kraftlab.faults.path:
+//
+//   add FAULT
+//   remove FAULT    by its text
+//   rebalance       another node's fault of that name has fired
 //
 // Thread: the core thread.
 #pragma once
@@ -31,6 +37,8 @@ class FaultEffects {
   virtual void move_clock(int64_t ms) = 0;
   // At the end of the current event, so that the answer to the triggering request leaves first.
   virtual void rebalance_groups() = 0;
+  // In place of handling that request.
+  virtual void refuse(uint64_t connection, uint64_t sequence, ErrorCode error) = 0;
 };
 
 class FaultInjector {
@@ -41,7 +49,11 @@ class FaultInjector {
   FaultInjector(FaultPlan plan, FaultEffects* effects, Fired fired);
   ~FaultInjector();
 
+  // It needs `effects`.
+  Result<> follow_file(const std::string& path);
+
   void on_connection(uint64_t connection, int32_t process_group);
+  void on_close(uint64_t connection) { process_groups_.erase(connection); }
 
   struct AtRequest {
     enum class Do : uint8_t { Handle, Close, Ignore, Answer };
@@ -68,6 +80,8 @@ class FaultInjector {
     bool is_prompt = false;  // despite the fault's `after`
   };
 
+  void obey_new_lines();
+  void add(Fault fault);
   void begin(const Fault& fault);
   bool crashes_unanswered(uint64_t connection, uint64_t sequence, const Writer* response);
 
@@ -76,6 +90,9 @@ class FaultInjector {
   FaultEffects* effects_;
   Fired fired_;
   std::map<std::pair<uint64_t, uint64_t>, Open> open_;
+  int file_ = -1;
+  std::string unfinished_line_;
+  std::map<uint64_t, int32_t> process_groups_;  // by connection, for a crash that is added later
 };
 
 }  // namespace kafka

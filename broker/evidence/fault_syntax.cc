@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "broker/evidence/faults.h"
+#include "broker/evidence/named_topics.h"
 
 namespace kafka {
 namespace {
@@ -94,11 +95,6 @@ std::optional<ErrorCode> error_named(std::string_view wanted) {
     }
   }
   return std::nullopt;
-}
-
-// The APIs whose requests are looked into: their topics, and an error for each partition.
-bool names_topics(ApiKey key) {
-  return key == ApiKey::Produce || key == ApiKey::OffsetCommit;
 }
 
 // Whether `after` has something to say of it.
@@ -242,13 +238,11 @@ Result<Fault> parse_fault(std::string_view text) {
     return refuse_fault(text, "an API's name is missing, like Produce");
   }
   fault.api = row->key;
-  if (fault.action == FaultAction::Error && !names_topics(fault.api)) {
-    return refuse_fault(text, "only Produce and OffsetCommit can be answered with an error");
-  }
   if (words.take("of")) {
     fault.topic = words.next();
-    if (!names_topics(fault.api)) {
-      return refuse_fault(text, "`of TOPIC` is for Produce and OffsetCommit");
+    if (!can_name_topics(fault.api)) {
+      return refuse_fault(text,
+                          fmt::format("{} names no topic of clients: leave out `of TOPIC`", api));
     }
   }
   if (!words.take("at")) {
@@ -271,9 +265,8 @@ Result<FaultPlan> FaultPlan::parse(std::string_view text) {
       continue;
     }
     auto fault = TRY(parse_fault(line));
-    plan.faults_.push_back(std::move(fault));
+    plan.add(std::move(fault));
   }
-  plan.progress_.resize(plan.faults_.size());
   return plan;
 }
 

@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/evidence/named_topics.h"
 #include "protocol/api/00_produce.h"
+#include "protocol/api/01_fetch.h"
 #include "protocol/api/03_metadata.h"
 #include "protocol/api/08_offset_commit.h"
 #include "protocol/api/19_create_topics.h"
@@ -59,23 +61,26 @@ std::string FaultPlan::topic_named(const std::string& name, const Uuid& id) cons
 // How far this request brings the fault; 0 if it has nothing to do with it.
 int64_t FaultPlan::weight(const Fault& fault, const Progress& progress,
                           const RequestFrame& request) const {
-  if (fault.is_at_boundaries() || request.header.api_key != static_cast<int16_t>(fault.api)) {
+  if (fault.is_removed || fault.is_at_boundaries() || request.header.api_key != static_cast<int16_t>(fault.api)) {
     return 0;
   }
-  if (fault.topic.empty() && fault.count == FaultCount::Requests) {
-    return 1;
+  if (fault.count == FaultCount::Requests) {
+    // A Fetch of a session may name no partition that could have the error.
+    const bool needs_topic = !fault.topic.empty() || (fault.action == FaultAction::Error && fault.api == ApiKey::Fetch);
+    const auto is_meant = [&](const NamedTopic& topic) {
+      return fault.topic.empty() || topic_named(topic.name, topic.id) == fault.topic;
+    };
+    return !needs_topic || std::ranges::any_of(topics_named_in(request), is_meant) ? 1 : 0;
   }
   auto is_ours = [&](const auto& topic) {
     return fault.topic.empty() || topic_named(topic.name, topic.topic_id) == fault.topic;
   };
-  int64_t requests = 0;
   int64_t records = 0;
   int64_t offset = 0;
   if (fault.api == ApiKey::Produce) {
     const auto message = body_of<ProduceRequest>(request);
     for (size_t t = 0; message && t < message->topic_data.size(); ++t) {
       const auto& topic = message->topic_data[t];
-      requests = is_ours(topic) ? 1 : requests;
       for (size_t p = 0; is_ours(topic) && p < topic.partition_data.size(); ++p) {
         records += record_count(topic.partition_data[p].records.bytes);
       }
@@ -84,24 +89,29 @@ int64_t FaultPlan::weight(const Fault& fault, const Progress& progress,
     const auto message = body_of<OffsetCommitRequest>(request);
     for (size_t t = 0; message && t < message->topics.size(); ++t) {
       const auto& topic = message->topics[t];
-      requests = is_ours(topic) ? 1 : requests;
       for (size_t p = 0; is_ours(topic) && p < topic.partitions.size(); ++p) {
         offset = std::max(offset, topic.partitions[p].committed_offset);
       }
     }
   }
-  switch (fault.count) {
-    case FaultCount::Requests:
-      return requests;
-    case FaultCount::Records:
-      return records;
-    case FaultCount::Offset:
-      break;
+  if (fault.count == FaultCount::Records) {
+    return records;
   }
   if (progress.fired > 0) {
     return offset >= fault.nth ? 1 : 0;  // a retry of the same offset, too
   }
   return offset - progress.seen;  // `seen` becomes the highest offset so far
+}
+
+const Fault& FaultPlan::add(Fault fault) {
+  progress_.emplace_back();
+  return faults_.emplace_back(std::move(fault));
+}
+
+void FaultPlan::remove(std::string_view text) {
+  for (Fault& fault : faults_) {
+    fault.is_removed = fault.is_removed || fault.text == text;
+  }
 }
 
 const Fault* FaultPlan::on_request(const RequestFrame& request) {
@@ -140,6 +150,11 @@ void FaultPlan::on_response(ApiKey key, int16_t api_version, std::span<const uin
   } else {
     learn<CreateTopicsResponse>(answer->body, api_version, note);
   }
+}
+
+bool has_error_answer(ApiKey api) {
+  return api == ApiKey::Produce || api == ApiKey::Fetch || api == ApiKey::OffsetCommit ||
+         api == ApiKey::TxnOffsetCommit || api == ApiKey::EndTxn;
 }
 
 Result<Bytes> error_answer(const RequestFrame& request, ErrorCode error) {
@@ -182,6 +197,17 @@ Result<Bytes> error_answer(const RequestFrame& request, ErrorCode error) {
       answered.name = topic.name;
       for (const auto& partition : topic.partitions) {
         answered.partitions.push_back({partition.partition_index, code});
+      }
+    }
+    return frame_of(request.header, answer);
+  }
+  if (auto fetch = body_of<FetchRequest>(request);
+      fetch && request.header.api_key == static_cast<int16_t>(ApiKey::Fetch)) {
+    FetchResponse answer;
+    for (const auto& topic : fetch->topics) {
+      answer.responses.push_back({topic.topic, topic.topic_id});
+      for (const auto& partition : topic.partitions) {
+        answer.responses.back().partitions.push_back({.partition_index = partition.partition, .error_code = code, .high_watermark = -1, .records = Records::of(Bytes())});
       }
     }
     return frame_of(request.header, answer);

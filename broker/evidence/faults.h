@@ -11,13 +11,13 @@
 //           | mute          handled and never answered; the connection stays open
 //           | delay         handled; answered MS later
 //           | twice         handled; the answer comes twice
-//           | error NAME    not handled; every partition gets this error (Produce, OffsetCommit)
+//           | error NAME    not handled; the answer has this error for all that was asked
 //           | fail-write    handled; the next write of records fails: KAFKA_STORAGE_ERROR
 //           | fail-sync     handled; the next fsync of records fails: their directory goes offline,
 //                           and with its last directory the broker ends
 //           | slow-disk     handled; from now on writing records takes MS longer
 //           | move-clock    handled; then the broker's wall clock jumps by MS (back: negative)
-//           | rebalance     handled; then every stable group begins a new rebalance
+//           | rebalance     handled; then every stable group of this node begins a new rebalance
 //           | mark          handled as if nothing were; DEED is what who reads the evidence does now
 //
 //   lose Produce of payments at record 20
@@ -32,13 +32,14 @@
 // or the first OffsetCommit of an offset that is not below N. One request sets off one fault, the
 // first of the plan; another that is due waits for the next request of its kind. `after` only says when the answer
 // comes; lose, refuse, stall, mute, twice and mark do not take it. From fail-write to rebalance a
-// fault needs the broker itself, not only its connections.
+// fault needs the broker itself, not only its connections. So does an error, except of error_answer().
 //
 // Pure: requests in, decisions out. Topics named by id (Produce v13) are known from the answers to
 // Metadata and CreateTopics that went out before.
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <set>
@@ -76,6 +77,8 @@ enum class FaultAction {
 // Of `reject`. No client library retries after it.
 inline constexpr ErrorCode rejection_error = ErrorCode::PolicyViolation;
 
+bool has_error_answer(ApiKey api);
+
 struct Fault {
   std::string text;  // as it was planned
   FaultAction action = FaultAction::Delay;
@@ -92,10 +95,12 @@ struct Fault {
   std::string programs;  // NAME=VALUE; empty: all
   std::set<std::string> reading;
   std::set<std::string> writing;
+  bool is_removed = false;
 
   bool is_at_boundaries() const { return action >= FaultAction::Crash; }
   bool needs_broker() const {
-    return action >= FaultAction::FailWrite && action <= FaultAction::Rebalance;
+    return (action >= FaultAction::FailWrite && action <= FaultAction::Rebalance) ||
+           (action == FaultAction::Error && !has_error_answer(api));
   }
 };
 
@@ -109,7 +114,11 @@ class FaultPlan {
   // Learns topic ids from an answer. `frame` is without its length.
   void on_response(ApiKey key, int16_t api_version, std::span<const uint8_t> frame);
 
-  const std::vector<Fault>& faults() const { return faults_; }
+  // They stay where they are, also when they are removed.
+  const std::deque<Fault>& faults() const { return faults_; }
+  // It counts from now on.
+  const Fault& add(Fault fault);
+  void remove(std::string_view text);
 
   // A request has a topic's name or its id, depending on its version. Empty: the id is not known.
   std::string topic_named(const std::string& name, const Uuid& id) const;
@@ -122,7 +131,7 @@ class FaultPlan {
 
   int64_t weight(const Fault& fault, const Progress& progress, const RequestFrame& request) const;
 
-  std::vector<Fault> faults_;
+  std::deque<Fault> faults_;
   std::vector<Progress> progress_;
   std::map<Uuid, std::string> topics_;
 };
@@ -130,7 +139,7 @@ class FaultPlan {
 int64_t record_count(std::span<const uint8_t> records);
 
 // The whole answer, its length first, that says `error` for every partition the request names.
-// Fails for an API that no error can be made up for.
+// Fails for an API without has_error_answer().
 Result<Bytes> error_answer(const RequestFrame& request, ErrorCode error);
 
 }  // namespace kafka

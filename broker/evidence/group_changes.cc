@@ -78,11 +78,13 @@ class ConsumerGroupChange {
 
   void add(const GroupEpochRecord& record) {
     topics_changed_ = group_ != nullptr && record.value->epoch > state_.generation;
+    is_asked_ = topics_changed_ && record.value->metadata_hash == group_->metadata_hash();
     state_.generation = record.value->epoch;
   }
   void add(const MemberRecord& record);
   void add(const CurrentAssignmentRecord& record);
-  void add(const auto&) {}  // what is planned; the evidence has what members do
+  // What is planned; the evidence has what members do.
+  void add(const auto& /*record*/) { has_other_records_ = true; }
 
   evidence::GroupState take();
 
@@ -106,6 +108,8 @@ class ConsumerGroupChange {
   std::set<std::string> described_;  // members with a record of their own
   std::string replaced_;             // perhaps a static member that comes back with another id
   bool topics_changed_ = false;
+  bool is_asked_ = false;  // if the decision has nothing else
+  bool has_other_records_ = false;
 };
 
 // Topics that were deleted are left out.
@@ -170,7 +174,7 @@ void ConsumerGroupChange::add(const CurrentAssignmentRecord& record) {
 
 evidence::GroupState ConsumerGroupChange::take() {
   if (topics_changed_ && state_.causes.empty()) {
-    note_cause("topics", "");
+    note_cause(is_asked_ && described_.empty() && !has_other_records_ ? "asked" : "topics", "");
   }
   for (auto& member : listed_ | std::views::values | std::views::take(recorded_members_max)) {
     state_.assigned.push_back(std::move(member));

@@ -1,16 +1,20 @@
 // PlannedFaults: what a lab's planned faults (faults.h) do to a node itself:
-// its disk, its clock, its groups. A node has one only when kraftlab.faults is set.
+// its disk, its clock, its groups. A node has one only when it may have such faults.
 //
 // Thread: the core thread.
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <utility>
 
 #include "broker/evidence/fault_injector.h"
 #include "broker/evidence/impaired_files.h"
 
 namespace kafka {
+
+// In the node's log, if `rebalance` has found a stable group.
+inline constexpr const char* planned_rebalance_words = "A planned fault begins a rebalance";
 
 class PlannedFaults final : public FaultEffects {
  public:
@@ -23,6 +27,9 @@ class PlannedFaults final : public FaultEffects {
   // between. The number is that of the move, from 1; 0: nothing new.
   int take_caught_up(int64_t now_ms, int64_t compacted_ms);
   bool take_rebalance() { return std::exchange(rebalance_, false); }
+  std::optional<ErrorCode> refusal_of(uint64_t connection, uint64_t sequence) const {
+    return refused_ == std::pair(connection, sequence) ? std::optional(refusal_) : std::nullopt;
+  }
 
   void fail_next_write() override { files_.fail_next_write(); }
   void fail_next_sync() override { files_.fail_next_sync(); }
@@ -32,6 +39,10 @@ class PlannedFaults final : public FaultEffects {
     ++moves_;
   }
   void rebalance_groups() override { rebalance_ = true; }
+  void refuse(uint64_t connection, uint64_t sequence, ErrorCode error) override {
+    refused_ = {connection, sequence};
+    refusal_ = error;
+  }
 
  private:
   ImpairedFiles files_;
@@ -41,6 +52,8 @@ class PlannedFaults final : public FaultEffects {
   int64_t checked_ms_ = 0;
   int caught_up_ = 0;
   bool rebalance_ = false;  // at the end of the event
+  std::optional<std::pair<uint64_t, uint64_t>> refused_;  // the latest: it is dispatched next
+  ErrorCode refusal_ = ErrorCode::None;
 };
 
 inline int PlannedFaults::take_caught_up(int64_t now_ms, int64_t compacted_ms) {

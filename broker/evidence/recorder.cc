@@ -234,6 +234,9 @@ void EvidenceRecorder::on_response(uint64_t connection, uint64_t sequence,
 
 void EvidenceRecorder::on_close(uint64_t connection) {
   redaction_.on_close(connection);
+  if (faults_) {
+    faults_->on_close(connection);
+  }
   if (is_recorded(connection)) {
     add(new_entry(evidence::Type::Disconnection, connection));
     flush();

@@ -45,6 +45,19 @@ void add_partitions(const auto& topics, auto& results, const Error& error) {
   }
 }
 
+void add_names(const auto& names, auto& results, auto name_field, const Error& error) {
+  for (const std::string& name : names) {
+    add(results, error).*name_field = name;
+  }
+}
+
+void add_resources(const auto& resources, auto& results, const Error& error) {
+  for (const auto& resource : resources) {
+    add(results, error).resource_type = resource.resource_type;
+    results.back().resource_name = resource.resource_name;
+  }
+}
+
 // ---- the entries, by API
 
 void fill(const auto& /*request*/, auto& /*response*/, const Error& /*error*/) {}
@@ -196,6 +209,146 @@ inline void fill(const AlterUserScramCredentialsRequest& request,
   for (const std::string& user : users) {
     add(response.results, error).user = user;
   }
+}
+
+inline void fill(const ListOffsetsRequest& request, ListOffsetsResponse& response,
+                 const Error& error) {
+  add_partitions(request.topics, response.topics, error);
+}
+
+inline void fill(const DeleteRecordsRequest& request, DeleteRecordsResponse& response,
+                 const Error& error) {
+  add_partitions(request.topics, response.topics, error);
+}
+
+inline void fill(const MetadataRequest& request, MetadataResponse& response, const Error& error) {
+  for (const auto& topic :
+       request.topics.value_or(std::vector<MetadataRequest::MetadataRequestTopic>())) {
+    add(response.topics, error).name = topic.name.value_or("");
+    response.topics.back().topic_id = topic.topic_id;
+  }
+}
+
+inline void fill(const OffsetFetchRequest& request, OffsetFetchResponse& response,
+                 const Error& error) {
+  for (const auto& group : request.groups) {
+    add(response.groups, error).group_id = group.group_id;
+  }
+  for (size_t i = 0; request.topics && i < request.topics->size(); ++i) {
+    response.topics.push_back({(*request.topics)[i].name});
+    for (const int32_t partition : (*request.topics)[i].partition_indexes) {
+      add(response.topics.back().partitions, error).partition_index = partition;
+      response.topics.back().partitions.back().committed_offset = -1;
+    }
+  }
+}
+
+inline void fill(const FindCoordinatorRequest& request, FindCoordinatorResponse& response,
+                 const Error& error) {
+  if (request.coordinator_keys.empty()) {
+    response.node_id = response.port = -1;
+    return;
+  }
+  response = {};
+  for (const std::string& key : request.coordinator_keys) {
+    auto& coordinator = add(response.coordinators, error);
+    coordinator.key = key;
+    coordinator.node_id = coordinator.port = -1;
+  }
+}
+
+inline void fill(const OffsetForLeaderEpochRequest& request, OffsetForLeaderEpochResponse& response,
+                 const Error& error) {
+  for (const auto& topic : request.topics) {
+    response.topics.push_back({topic.topic});
+    for (const auto& partition : topic.partitions) {
+      add(response.topics.back().partitions, error).partition = partition.partition;
+    }
+  }
+}
+
+inline void fill(const AddPartitionsToTxnRequest& request, AddPartitionsToTxnResponse& response,
+                 const Error& error) {
+  for (const auto& topic : request.v3_and_below_topics) {
+    response.results_by_topic_v3_and_below.push_back({topic.name});
+    for (const int32_t partition : topic.partitions) {
+      response.results_by_topic_v3_and_below.back().results_by_partition.push_back(
+          {partition, static_cast<int16_t>(error.code)});
+    }
+  }
+}
+
+inline void fill(const DescribeProducersRequest& request, DescribeProducersResponse& response,
+                 const Error& error) {
+  for (const auto& topic : request.topics) {
+    response.topics.push_back({topic.name});
+    add_indexes(topic.partition_indexes, response.topics.back().partitions, error);
+  }
+}
+
+inline void fill(const DescribeTopicPartitionsRequest& request,
+                 DescribeTopicPartitionsResponse& response, const Error& error) {
+  for (const auto& topic : request.topics) {
+    add(response.topics, error).name = topic.name;
+  }
+}
+
+inline void fill(const DescribeShareGroupOffsetsRequest& request,
+                 DescribeShareGroupOffsetsResponse& response, const Error& error) {
+  for (const auto& group : request.groups) {
+    add(response.groups, error).group_id = group.group_id;
+  }
+}
+
+inline void fill(const DescribeConfigsRequest& request, DescribeConfigsResponse& response,
+                 const Error& error) {
+  add_resources(request.resources, response.results, error);
+}
+
+inline void fill(const AlterConfigsRequest& request, AlterConfigsResponse& response,
+                 const Error& error) {
+  add_resources(request.resources, response.responses, error);
+}
+
+inline void fill(const IncrementalAlterConfigsRequest& request,
+                 IncrementalAlterConfigsResponse& response, const Error& error) {
+  add_resources(request.resources, response.responses, error);
+}
+
+inline void fill(const DescribeGroupsRequest& request, DescribeGroupsResponse& response,
+                 const Error& error) {
+  add_names(request.groups, response.groups, &DescribeGroupsResponse::DescribedGroup::group_id,
+            error);
+}
+
+inline void fill(const DeleteGroupsRequest& request, DeleteGroupsResponse& response,
+                 const Error& error) {
+  add_names(request.groups_names, response.results,
+            &DeleteGroupsResponse::DeletableGroupResult::group_id, error);
+}
+
+inline void fill(const DescribeTransactionsRequest& request, DescribeTransactionsResponse& response,
+                 const Error& error) {
+  add_names(request.transactional_ids, response.transaction_states,
+            &DescribeTransactionsResponse::TransactionState::transactional_id, error);
+}
+
+inline void fill(const ConsumerGroupDescribeRequest& request,
+                 ConsumerGroupDescribeResponse& response, const Error& error) {
+  add_names(request.group_ids, response.groups,
+            &ConsumerGroupDescribeResponse::DescribedGroup::group_id, error);
+}
+
+inline void fill(const ShareGroupDescribeRequest& request, ShareGroupDescribeResponse& response,
+                 const Error& error) {
+  add_names(request.group_ids, response.groups,
+            &ShareGroupDescribeResponse::DescribedGroup::group_id, error);
+}
+
+inline void fill(const StreamsGroupDescribeRequest& request, StreamsGroupDescribeResponse& response,
+                 const Error& error) {
+  add_names(request.group_ids, response.groups,
+            &StreamsGroupDescribeResponse::DescribedGroup::group_id, error);
 }
 
 // The five requests to a share coordinator.

@@ -58,6 +58,9 @@ template <class Question, class Answer>
 constexpr Refusable refusable{Question::key, refuse_as<Question, Answer>,
                               check_named_resources<Question>};
 
+template <class Question, class Answer>
+constexpr Refusable refusable_by_fault{Question::key, refuse_as<Question, Answer>, nullptr};
+
 constexpr std::array refusable_apis{
     refusable<FetchRequest, FetchResponse>,
     refusable<OffsetCommitRequest, OffsetCommitResponse>,
@@ -120,6 +123,34 @@ constexpr std::array refusable_apis{
     refusable<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>,
     refusable<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>,
     refusable<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>,
+    // Only a planned fault refuses these as a whole.
+    refusable_by_fault<ListOffsetsRequest, ListOffsetsResponse>,
+    refusable_by_fault<MetadataRequest, MetadataResponse>,
+    refusable_by_fault<OffsetFetchRequest, OffsetFetchResponse>,
+    refusable_by_fault<FindCoordinatorRequest, FindCoordinatorResponse>,
+    refusable_by_fault<DescribeGroupsRequest, DescribeGroupsResponse>,
+    refusable_by_fault<ListGroupsRequest, ListGroupsResponse>,
+    refusable_by_fault<SaslHandshakeRequest, SaslHandshakeResponse>,
+    refusable_by_fault<ApiVersionsRequest, ApiVersionsResponse>,
+    refusable_by_fault<DeleteRecordsRequest, DeleteRecordsResponse>,
+    refusable_by_fault<InitProducerIdRequest, InitProducerIdResponse>,
+    refusable_by_fault<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>,
+    refusable_by_fault<DescribeConfigsRequest, DescribeConfigsResponse>,
+    refusable_by_fault<AlterConfigsRequest, AlterConfigsResponse>,
+    refusable_by_fault<SaslAuthenticateRequest, SaslAuthenticateResponse>,
+    refusable_by_fault<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse>,
+    refusable_by_fault<DeleteGroupsRequest, DeleteGroupsResponse>,
+    refusable_by_fault<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>,
+    refusable_by_fault<DescribeProducersRequest, DescribeProducersResponse>,
+    refusable_by_fault<DescribeTransactionsRequest, DescribeTransactionsResponse>,
+    refusable_by_fault<ListTransactionsRequest, ListTransactionsResponse>,
+    refusable_by_fault<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>,
+    refusable_by_fault<GetTelemetrySubscriptionsRequest, GetTelemetrySubscriptionsResponse>,
+    refusable_by_fault<PushTelemetryRequest, PushTelemetryResponse>,
+    refusable_by_fault<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse>,
+    refusable_by_fault<ShareGroupDescribeRequest, ShareGroupDescribeResponse>,
+    refusable_by_fault<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>,
+    refusable_by_fault<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>,
 };
 
 const Refusable* find_refusable(const Request& request) {
@@ -164,7 +195,8 @@ Result<> check_whole_request(const Access& access, const Request& request) {
     return {};
   }
   const Refusable* api = find_refusable(request);
-  CHECK(api != nullptr, "{} is not among the APIs that can be refused", name(rights.key));
+  CHECK(api != nullptr && api->check_named != nullptr,
+        "{} is not among the APIs that can be refused", name(rights.key));
   return api->check_named(access, request);
 }
 

@@ -12,8 +12,8 @@ class Node;
 // group (core/security/api_rights.h). False: it has been answered.
 bool authorize_request(Node& node, const Request& request);
 
-// Answers with this error in every place that the API has for one. It knows the APIs that
-// authorize_request() can refuse and those that brokers forward; any other closes the connection.
+// Answers with this error in every place that the API has for one. It knows all APIs but Produce,
+// whose connection it closes.
 void refuse_request(Node& node, const Request& request, const Error& error);
 
 }  // namespace kafka

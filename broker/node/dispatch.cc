@@ -36,7 +36,8 @@ VersionRange served_versions(const ApiInfo& api, bool on_controller_listener, bo
 }  // namespace
 
 void NodeParts::on_request(Caller& connection, uint64_t sequence, std::span<uint8_t> frame) {
-  if (authenticator->takes(connection, sequence, frame)) {
+  const bool is_refused = planned_faults && planned_faults->refusal_of(connection.id, sequence);
+  if (!is_refused && authenticator->takes(connection, sequence, frame)) {
     return;
   }
   if (!zookeeper_driver || !zookeeper_driver->takes(connection, sequence, frame)) {
@@ -111,6 +112,10 @@ void NodeParts::dispatch(Caller& connection, uint64_t sequence, std::span<uint8_
   slow_events.note(request.reply_to);
   lost_clients->on_request(request);
   throttle.begin_work(request.reply_to);
+  if (const auto error = planned_faults ? planned_faults->refusal_of(connection.id, sequence) : std::nullopt) {
+    refuse_request(*node, request, {*error});
+    return;
+  }
   if (row->decided_by == DecidedBy::Controller && !connection.is_controller_listener) {
     forward_to_controller(*node, request, row->handler);
     return;

@@ -25,7 +25,7 @@ NodeParts::NodeParts(BrokerConfig configuration, std::unique_ptr<Host> the_host)
     : host(std::move(the_host)),
       config(std::move(configuration)),
       now_ms(host->now_ms()),
-      planned_faults(config.kraftlab_faults.empty()
+      planned_faults(config.kraftlab_faults.empty() && !config.is_set("kraftlab.faults.path")
                          ? nullptr
                          : std::make_unique<PlannedFaults>(host->files())),
       files(planned_faults ? planned_faults->files() : host->files()),

@@ -78,7 +78,7 @@ Result<> NodeParts::bind_listeners() {
 
 Result<> NodeParts::open_recorder() {
   const bool is_graded = !config.kraftlab_evidence_path.empty();
-  if (!is_graded && !config.kraftlab_faults.empty()) {
+  if (!is_graded && planned_faults) {
     return fail(ErrorCode::InvalidConfig,
                 "kraftlab.faults needs kraftlab.evidence.path, where the broker records each fault "
                 "that fires");
@@ -92,9 +92,12 @@ Result<> NodeParts::open_recorder() {
   recorder->set_alarm([this](int64_t delay_ms, std::function<void()> ring) {
     timers.run_at(now_ms + delay_ms, now_ms, std::move(ring));
   });
-  if (!config.kraftlab_faults.empty()) {
+  if (planned_faults) {
     auto faults = TRY(FaultPlan::parse(config.kraftlab_faults));
     recorder->set_faults(std::move(faults), planned_faults.get());
+  }
+  if (config.is_set("kraftlab.faults.path")) {
+    TRY(recorder->faults()->follow_file(std::string(config.text("kraftlab.faults.path").value_or(""))));
   }
   events = std::make_unique<EvidenceEvents>(*recorder);
   recorder->set_repeat([this] {

@@ -132,6 +132,8 @@ constexpr ConfigDef server_rows_table[] = {
      "Faults that this broker injects during a lab run, as described in evidence/faults.h. "
      "Requires kraftlab.evidence.path, where the broker records each fault that fires.",
      internal_row},
+    {"kraftlab.faults.path", String, no_value, any_value(), ReadOnly,
+     "A file whose lines add and remove such faults while the node runs.", internal_row},
     {"kraftlab.live.path", String, no_value, any_value(), ReadOnly,
      "A folder in which the broker keeps its latest requests and responses for the console: 64 "
      "MiB, and the oldest are deleted. If not set, nothing is kept.",

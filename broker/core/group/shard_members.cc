@@ -137,6 +137,19 @@ void GroupShard::rebalance_all(TimeMs now_ms, GroupOutput& out) {
       classic->rebalance(GroupCause::What::Asked, now_ms, effects);
       settle(entry, std::move(effects), std::nullopt, out);
     }
+    // A new epoch: the next heartbeat computes a new assignment.
+    entry.group.if_kind([&]<HeartbeatGroup Kind>(Kind& group) {
+      typename Kind::EpochRecord record{{group.id()}};
+      if constexpr (std::is_same_v<Kind, StreamsGroup>) {
+        record.value = group.metadata();
+        record.value->epoch += 1;
+      } else {
+        record.value = {{group.epoch() + 1, group.metadata_hash()}};
+      }
+      if (group.state_name() == "Stable" && !is_deciding(group.id())) {
+        decide_for(group.id(), {.records = {std::move(record)}}, out);
+      }
+    });
   }
 }
 

@@ -12,6 +12,8 @@
 
 namespace kafka {
 
+constexpr const char* planned_faults_logger = "kraftlab.faults";
+
 GroupCoordinator& Node::groups() {
   return *parts_->groups;
 }
@@ -54,6 +56,10 @@ void NodeParts::note_internal_topics() {
 }
 
 void NodeParts::rebalance_all_groups() {
+  if (!groups || groups->list({.states_filter = {"Stable"}}).groups.empty()) {
+    return;
+  }
+  log_info(planned_faults_logger, "{}", planned_rebalance_words);
   group_driver->run(groups->rebalance_all(now_ms));
 }
 

@@ -117,7 +117,6 @@ TEST(Faults, RefusesWhatItCannotDo) {
                            "lose Produce at request 0",
                            "lose Produce at request 1 soon",
                            "delay Produce at request 1",
-                           "error NOT_ENOUGH_REPLICAS Fetch at request 1",
                            "error SOMETHING Produce at request 1",
                            "lose Fetch at record 3",
                            "lose Produce at offset 3",
@@ -126,7 +125,7 @@ TEST(Faults, RefusesWhatItCannotDo) {
                            "slow-disk Produce at request 1 by -5 ms",
                            "lose Produce at request 1 by 5 ms",
                            "move-clock Produce at request 1 by 0 ms",
-                           "lose ListOffsets of orders at request 1",
+                           "lose JoinGroup of orders at request 1",
                            "lose Produce at request 1 after 5 ms",
                            "twice Fetch at request 1 after 5 ms",
                            "delay Fetch at request 1 after -5 ms"}) {

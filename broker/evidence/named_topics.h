@@ -1,0 +1,24 @@
+// The topics that a request of any API names, for a fault's `of TOPIC`. Pure.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "protocol/api_keys.h"
+#include "protocol/frame.h"
+#include "protocol/uuid.h"
+
+namespace kafka {
+
+// One of the two, depending on the request's version.
+struct NamedTopic {
+  std::string name;
+  Uuid id;
+};
+
+bool can_name_topics(ApiKey api);
+
+// None if it cannot be read.
+std::vector<NamedTopic> topics_named_in(const RequestFrame& request);
+
+}  // namespace kafka
