@@ -13,6 +13,7 @@
 #include "labs/cli/commands.h"
 #include "labs/cli/page_commands.h"
 #include "labs/cli/run_command.h"
+#include "labs/cli/supervise_command.h"
 #include "labs/grader/language/language.h"
 #include "labs/grader/sandbox/sandbox.h"
 #include "labs/grader/verdict/verdict.h"
@@ -137,6 +138,19 @@ class CommandLine {
     add_list("--fault", run_.cluster.faults, "FAULT", "like 'lose Produce at request 3'");
     run->add_option("--record", run_.record, "keep the recording here, also if COMMAND succeeds")
         ->type_name("FILE");
+    run->add_option("--port", run_.cluster.port, "of node 1; the others follow (default: free ones)")
+        ->check(CLI::Range(1024, 65000));
+    run->add_flag("--secure", run_.cluster.is_secure, "TLS, users and ACLs; the clients' files are in LOGINS");
+    CLI::Option* search = run->add_flag("--every-fault", run_.tries_every_fault, "run it again with each fault that it can meet")
+        ->excludes("--record");
+    run->add_option("--client", run_.clients, "only the faults that this client id can meet")
+        ->allow_extra_args(false)->type_name("ID")->needs(search);
+    run->add_option("--runs", run_.runs_max, "try at most this many faults (default: 50)")
+        ->check(CLI::Range(1, 10'000))->needs(search);
+    run->add_flag("--json", run_.is_json, "the table as JSON")->needs(search);
+    add("supervise", [this] { return supervise(run_.command); })
+        ->add_option("COMMAND", words_, "after --")
+        ->check([](const std::string&) { return "it must follow --"; });
     run->footer(adapted(
         "COMMAND can call `kraftlab cluster` with kill, pause, cut, heal, restart or requests.\n"
         "notes/manual/your_tests.md has these, and the syntax of faults."));
@@ -248,7 +262,7 @@ int main(int argc, char** argv) {
   }
   // CLI11 never sees the command of `run`: it would take some of its words apart.
   char** const end = argv + argc;
-  char** const dashes = first == "run" ? std::find(argv, end, std::string_view("--")) : end;
+  char** const dashes = first == "run" || first == "supervise" ? std::find(argv, end, std::string_view("--")) : end;
   kraftlab::CommandLine line({dashes == end ? end : dashes + 1, end});
   try {
     line.app.parse(static_cast<int>(dashes - argv), argv);

@@ -16,6 +16,7 @@
 
 #include "broker/base/text.h"
 #include "labs/cli/command_kit.h"
+#include "labs/cli/every_fault.h"
 #include "labs/local/os/abstract_socket.h"
 #include "labs/local/os/descriptor.h"
 #include "labs/local/os/installation.h"
@@ -142,6 +143,9 @@ void serve_until_end(Process& command, const Descriptor& listener, TestCluster& 
     }
   }
   wrapped_command = 0;
+  if (const auto done = cluster.follow_marks(); !done) {
+    refuse(done.error().message);
+  }
 }
 
 // --- the end -------------------------------------------------------------------------------------
@@ -174,7 +178,12 @@ Result<> warn_of_unfired_faults(TestCluster& cluster) {
 
 Result<int> run_wrapped(const Places& places, const RunOptions& options) {
   const fs::path dist = fs::absolute(places.dist);
-  const auto cluster = TRY(TestCluster::start(dist, options.cluster));
+  TestClusterPlan plan = options.cluster;
+  const std::string added_fault = from_environment("KRAFTLAB_FAULT");
+  if (!added_fault.empty()) {
+    plan.faults.push_back(added_fault);
+  }
+  const auto cluster = TRY(TestCluster::start(dist, plan));
   const std::string name = fmt::format("{}-{}", cluster->name(), getpid());
   const Descriptor listener(listen_abstract(name, SOCK_STREAM));
   if (listener.get() < 0) {
@@ -184,11 +193,18 @@ Result<int> run_wrapped(const Places& places, const RunOptions& options) {
                                        (dist / "bin").string(), program_beside(""));
   setenv("BOOTSTRAP", cluster->bootstrap().c_str(), 1);
   setenv("KRAFTLAB_RUN", name.c_str(), 1);
+  if (plan.is_secure) {
+    setenv("LOGINS", cluster->logins_folder().c_str(), 1);
+  }
   setenv("PATH", path.c_str(), 1);
   auto command = TRY(start_in_foreground(options.command));
   serve_until_end(command, listener, *cluster);
   const int status = command.exit_code();
   if (status == not_found_status || status == not_executable_status) {
+    return status;
+  }
+  if (const std::string search = from_environment("KRAFTLAB_SEARCH"); !search.empty()) {
+    TRY(report_to_search(search, *cluster, added_fault));
     return status;
   }
   auto told = warn_of_unfired_faults(*cluster);
@@ -212,17 +228,18 @@ int run_with_nodes(const Places& places, const RunOptions& options) {
       fs::exists(options.record, error) && !fs::is_regular_file(options.record, error)) {
     return refuse(fmt::format("--record takes a file's name, and {} is no file", options.record));
   }
-  const auto status = run_wrapped(places, options);
+  const auto status =
+      options.tries_every_fault ? try_every_fault(places, options) : run_wrapped(places, options);
   if (!status) {
     refuse(status.error().message);
   }
   return status.value_or(nodes_failed_status);
 }
 
-int order_nodes_of_run(const std::string& run, const std::string& order) {
+Result<std::string> ask_nodes_of_run(const std::string& run, const std::string& order) {
   const Descriptor socket(connect_abstract(run, SOCK_STREAM));
   if (socket.get() < 0 || !send_whole(socket, order + "\n")) {
-    return refuse(
+    return refusal(
         adapted("the nodes that KRAFTLAB_RUN names do not answer: {}\n     if their "
                 "./lab run has ended, unset that variable",
                 std::strerror(errno)));
@@ -230,11 +247,20 @@ int order_nodes_of_run(const std::string& run, const std::string& order) {
   std::string answer;
   while (receive_more(socket, answer)) {
   }
-  const std::string rest = answer.substr(answer.find('\n') + 1);
+  std::string rest = answer.substr(answer.find('\n') + 1);
   if (!answer.starts_with("ok\n")) {
-    return refuse(rest.empty() ? adapted("./lab run ended before it answered") : rest);
+    return refusal(rest.empty() ? adapted("./lab run ended before it answered") : rest);
   }
-  if (std::fwrite(rest.data(), 1, rest.size(), stdout) != rest.size() || std::fflush(stdout) != 0) {
+  return rest;
+}
+
+int order_nodes_of_run(const std::string& run, const std::string& order) {
+  const auto output = ask_nodes_of_run(run, order);
+  if (!output) {
+    return refuse(output.error().message);
+  }
+  if (std::fwrite(output->data(), 1, output->size(), stdout) != output->size() ||
+      std::fflush(stdout) != 0) {
     return refuse(fmt::format("cannot write the output: {}", std::strerror(errno)));
   }
   return 0;

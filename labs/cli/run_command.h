@@ -19,10 +19,17 @@ struct RunOptions {
   TestClusterPlan cluster;
   std::string record;  // a file for the recording; empty: it is kept only if the command fails
   std::vector<std::string> command;
+  bool tries_every_fault = false;  // every_fault.h; the rest is for that
+  std::vector<std::string> clients = {};
+  int runs_max = 50;
+  bool is_json = false;
 };
 
 // The command's exit status. As with env(1): 125 if the nodes fail, 126 or 127 if it does not start.
 int run_with_nodes(const Places& places, const RunOptions& options);
+
+// The output of one order to the nodes that KRAFTLAB_RUN names.
+Result<std::string> ask_nodes_of_run(const std::string& run, const std::string& order);
 
 // `./lab cluster WORDS` inside that command.
 int order_nodes_of_run(const std::string& run, const std::string& order);

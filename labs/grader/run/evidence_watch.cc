@@ -106,7 +106,7 @@ Result<std::string> EvidenceWatch::read() {
 }
 
 Fired EvidenceWatch::with_sender(const evidence::Entry& fault) const {
-  Fired fired{fault.text};
+  Fired fired{.fault = fault.text, .node = evidence::node_of(fault.connection)};
   for (const evidence::Entry& entry : entries_) {
     if (entry.connection != fault.connection) {
       continue;
@@ -151,10 +151,13 @@ std::vector<Fired> EvidenceWatch::take_fired() {
   std::vector<Fired> fired;
   for (; looked_at_ < entries_.size(); ++looked_at_) {
     const evidence::Entry& entry = entries_[looked_at_];
-    if (entry.type == evidence::Type::Fault &&
-        (kafka::is_rejection(entry.text) ||
-         std::ranges::find(taken_, entry.text) == taken_.end())) {
-      taken_.push_back(entry.text);
+    if (entry.type != evidence::Type::Fault) {
+      continue;
+    }
+    const std::string once =
+        entry.text + (kafka::crash_in(entry.text) ? std::to_string(evidence::node_of(entry.connection)) : "");
+    if (kafka::is_rejection(entry.text) || entry.text.starts_with("rebalance ") || std::ranges::find(taken_, once) == taken_.end()) {
+      taken_.push_back(once);
       fired.push_back(with_sender(entry));
     }
   }

@@ -25,6 +25,7 @@ struct Fired {
   std::string fault;
   std::string client_id;
   int process_group = 0;  // 0: not known
+  int node = 0;
 };
 
 class EvidenceWatch {
@@ -39,8 +40,14 @@ class EvidenceWatch {
   // The whole history so far as one evidence file, head first.
   Result<std::string> read();
 
-  // The faults that fired since the last call, each of the plan once, and every rejection.
+  // The faults that fired since the last call, each of the plan once, every rejection and
+  // rebalance, and each node's crashes.
   std::vector<Fired> take_fired();
+
+  // This fault was planned anew, so take_fired() has it again.
+  void forget(const std::string& fault) {
+    std::erase_if(taken_, [&](const std::string& taken) { return taken == fault || taken.starts_with(fault + ": "); });
+  }
 
   // Waits until the evidence has a new closed connection, and no open one. Gives up after ten
   // seconds: a broker that has stopped recording makes the verdict INCONCLUSIVE.

@@ -5,15 +5,20 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <ranges>
 #include <utility>
 #include <variant>
 
+#include "broker/core/coordinator/partition_of_key.h"
 #include "labs/grader/model/model.h"
+#include "labs/grader/run/fault_search.h"
+#include "labs/grader/run/stored_records.h"
 #include "labs/grader/story/describe.h"
 #include "labs/grader/story/message_json.h"
 #include "labs/grader/story/traffic_model.h"
 #include "labs/local/os/words.h"
 #include "labs/local/services/service_command.h"
+#include "protocol/api/00_produce.h"
 #include "protocol/base64.h"
 
 namespace kraftlab {
@@ -34,19 +39,80 @@ Result<kafka::evidence::History> whole_history(std::string_view file) {
   return history;
 }
 
-Json base64_or_null(const std::optional<std::string>& bytes) {
+Json base64_or_null(const auto& bytes) {
   return bytes ? Json(kafka::to_base64(std::vector<uint8_t>(bytes->begin(), bytes->end())))
                : Json();
 }
 
+struct KnownPartition {
+  int32_t epoch = -1;
+  int32_t leader = -1;
+  int32_t last_leader = -1;  // also if it has none now
+  int64_t start_offset = 0;
+};
+
+// Each in the highest epoch that a node knows.
+std::map<int32_t, KnownPartition> partitions_in(const kafka::evidence::History& history,
+                                                const std::string& topic) {
+  std::map<int32_t, std::map<int, KnownPartition>> seen;  // by partition and node
+  for (const Event& event : history.events) {
+    if (const auto* role = std::get_if<kafka::evidence::LeaderState>(&event.state);
+        role != nullptr && role->partition.topic == topic) {
+      KnownPartition& known = seen[role->partition.partition][event.node];
+      known.epoch = role->leader_epoch;
+      known.leader = role->leader;
+      known.last_leader = role->leader >= 0 ? role->leader : known.last_leader;
+    } else if (const auto* log = std::get_if<kafka::evidence::LogState>(&event.state);
+               log != nullptr && log->partition.topic == topic) {
+      seen[log->partition.partition][event.node].start_offset = log->log_start_offset;
+    }
+  }
+  std::map<int32_t, KnownPartition> partitions;
+  for (auto& [partition, by_node] : seen) {
+    KnownPartition newest = std::ranges::max(std::views::values(by_node), {}, [](const auto& one) {
+      return std::pair(one.epoch, one.leader);
+    });
+    newest.start_offset = by_node[newest.last_leader].start_offset;
+    partitions[partition] = newest;
+  }
+  return partitions;
+}
+
+// Only its answer names all topics of a request that was cut.
+bool may_lack_records_of(const Model& model, const Exchange& exchange, const std::string& topic) {
+  if (!exchange.cut || exchange.header.api_key != std::to_underlying(kafka::ApiKey::Produce)) {
+    return false;
+  }
+  const auto answer = kafka::evidence::decode_body<kafka::ProduceResponse>(
+      exchange.response.value_or(""), exchange.header.api_version);
+  return !answer || std::ranges::any_of(answer->responses, [&](const auto& one) {
+    return model.topic_named(one.name, one.topic_id) == topic;
+  });
+}
+
+Json headers_json(const auto& headers) {
+  Json pairs = Json::array();
+  for (const auto& [name, value] : headers) {
+    pairs.push_back(Json::array({name, base64_or_null(std::optional(value))}));
+  }
+  return pairs;
+}
+
 }  // namespace
 
-Result<std::string> requests_json(std::string_view evidence_file) {
+Result<std::string> requests_json(std::string_view evidence_file, const std::string& api) {
+  const auto* named = std::ranges::find(kafka::api_table, api, &kafka::ApiInfo::name);
+  if (!api.empty() && named == kafka::api_table.end()) {
+    return refusal(fmt::format("Kafka has no API '{}'", api),
+                   "give its name in the protocol, like Produce or OffsetCommit");
+  }
   auto history = TRY(whole_history(evidence_file));
   const Model model = model_of_traffic(std::move(history));
   std::string lines;
   for (const Exchange& exchange : model.exchanges) {
-    if (const Fact fact = model.fact_of(exchange); fact.by_program()) {
+    if (const Fact fact = model.fact_of(exchange);
+        fact.by_program() &&
+        (api.empty() || exchange.header.api_key == std::to_underlying(named->key))) {
       Json line = Json::parse(describe_json(exchange));
       line["node"] = fact.node;
       line["cut"] = exchange.cut;
@@ -59,15 +125,15 @@ Result<std::string> requests_json(std::string_view evidence_file) {
 
 Result<std::string> records_json(std::string_view evidence_file, const std::string& topic) {
   auto history = TRY(whole_history(evidence_file));
-  for (const Exchange& exchange : history.exchanges) {
-    if (exchange.cut && exchange.header.api_key == std::to_underlying(kafka::ApiKey::Produce)) {
+  const Model model = model_of({std::move(history)});
+  for (const Exchange& exchange : model.exchanges) {
+    if (may_lack_records_of(model, exchange, topic)) {
       return refusal(
           fmt::format("the recording has only the beginning of a Produce request of {} KB",
                       exchange.request.size() / 1024),
-          "send requests of at most 64 KB, or read the topic with a consumer");
+          "send requests of at most 64 KB, or ask only for the stored records");
     }
   }
-  const Model model = model_of({std::move(history)});
   const std::vector<Record> records = model.sent(topic);
   if (records.empty() && model.topic(topic) == nullptr) {
     return refusal(fmt::format("there is no topic '{}', and no client has sent to it", topic));
@@ -79,6 +145,7 @@ Result<std::string> records_json(std::string_view evidence_file, const std::stri
                             {"offset", record.offset},
                             {"key", base64_or_null(record.key)},
                             {"value", base64_or_null(record.value)},
+                            {"headers", headers_json(record.headers)},
                             {"timestamp_ms", record.timestamp_ms},
                             {"producer_id", record.producer_id},
                             {"sequence", record.sequence},
@@ -89,24 +156,87 @@ Result<std::string> records_json(std::string_view evidence_file, const std::stri
   return lines;
 }
 
+Result<std::string> stored_json(std::string_view evidence_file, const std::string& topic,
+                                const std::filesystem::path& nodes) {
+  auto history = TRY(whole_history(evidence_file));
+  const Model model = model_of({std::move(history)});
+  const auto partitions = partitions_in(model, topic);
+  if (partitions.empty() && model.sent(topic).empty()) {
+    return refusal(fmt::format("there is no topic '{}', and no client has sent to it", topic));
+  }
+  std::map<std::pair<int32_t, int64_t>, uint64_t> frames;
+  for (const Record& record : model.output(topic)) {
+    frames[{record.partition, record.offset}] = record.frame;
+  }
+  std::string lines;
+  for (const auto& [partition, known] : partitions) {
+    const auto add = [&](const kafka::BatchView& batch, const kafka::RecordView& record) {
+      const int64_t sequence = batch.base_sequence() + (record.offset - batch.base_offset());
+      lines += json_line(Json{{"topic", topic},
+                              {"partition", partition},
+                              {"offset", record.offset},
+                              {"key", base64_or_null(record.key)},
+                              {"value", base64_or_null(record.value)},
+                              {"headers", headers_json(record.headers.to_vector())},
+                              {"timestamp_ms", record.timestamp},
+                              {"producer_id", batch.producer_id()},
+                              {"sequence", batch.base_sequence() < 0 ? -1 : sequence},
+                              {"frame", frames[{partition, record.offset}]},
+                              {"fate", "stored"}}) +
+               "\n";
+    };
+    TRY(visit_stored_records(
+        nodes / fmt::format("{}/data/{}-{}", known.last_leader, topic, partition),
+        known.start_offset, add));
+  }
+  return lines;
+}
+
+Result<std::string> committed_json(std::string_view evidence_file, const std::string& group,
+                                   const std::string& topic, const std::string& partition) {
+  TRY(leader_json(evidence_file, topic, partition));  // a misspelt topic never gets a commit
+  auto history = TRY(whole_history(evidence_file));
+  const Model model = model_of_traffic(std::move(history));
+  const Commit* commit =
+      model.committed(group, topic, number_in(partition, 0, INT32_MAX).value_or(0));
+  return fmt::format("{}\n", commit != nullptr ? commit->offset : -1);
+}
+
+Result<std::string> coordinator_json(std::string_view evidence_file, const std::string& group) {
+  const auto history = TRY(whole_history(evidence_file));
+  auto partitions = partitions_in(history, "__consumer_offsets");
+  if (partitions.empty()) {
+    return refusal(
+        fmt::format("no client has looked for a coordinator yet, so '{}' has none", group));
+  }
+  const int32_t count = partitions.rbegin()->first + 1;
+  return fmt::format("{}\n", partitions[kafka::partition_of_key(group, count)].leader);
+}
+
+Result<std::string> search_json(std::string_view evidence_file, const std::set<int>& supervised,
+                                int nodes) {
+  auto history = TRY(whole_history(evidence_file));
+  const Model model = model_of({std::move(history)});
+  if (std::ranges::none_of(model.requests, &Fact::by_program)) {
+    return "";
+  }
+  Json faults = Json::array();
+  for (const FaultToTry& one : faults_to_try(model, supervised, nodes)) {
+    faults.push_back({{"fault", one.fault}, {"story", one.story}, {"clients", one.clients}});
+  }
+  const bool is_cut = std::ranges::any_of(model.exchanges, &Exchange::cut);
+  return json_line(Json{{"faults", faults}, {"risks", risks_in(model)}, {"is_cut", is_cut}});
+}
+
 Result<std::string> leader_json(std::string_view evidence_file, const std::string& topic,
                                 const std::string& partition) {
-  using kafka::evidence::LeaderState;
   const auto history = TRY(whole_history(evidence_file));
-  const kafka::TopicPartition wanted{topic, number_in(partition, 0, INT32_MAX).value_or(-1)};
-  std::map<int, std::pair<int32_t, int32_t>> latest;  // by node: epoch, leader
-  for (const Event& event : history.events) {
-    const auto* state = std::get_if<LeaderState>(&event.state);
-    if (state != nullptr && state->partition == wanted) {
-      latest[event.node] = {state->leader_epoch, state->leader};
-    }
-  }
-  if (latest.empty()) {
+  const auto partitions = partitions_in(history, topic);
+  const auto known = partitions.find(number_in(partition, 0, INT32_MAX).value_or(-1));
+  if (known == partitions.end()) {
     return refusal(fmt::format("there is no partition {} of a topic '{}'", partition, topic));
   }
-  const auto newest =
-      std::ranges::max_element(latest, {}, [](const auto& one) { return one.second; });
-  return fmt::format("{}\n", newest->second.second);
+  return fmt::format("{}\n", known->second.leader);
 }
 
 }  // namespace kraftlab

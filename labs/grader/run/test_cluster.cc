@@ -9,12 +9,14 @@
 #include <array>
 #include <cerrno>
 #include <chrono>
+#include <random>
 #include <thread>
 
 #include "broker/base/text.h"
 #include "broker/config/config_table.h"
-#include "broker/evidence/faults.h"
+#include "broker/config/legacy.h"
 #include "labs/grader/model/seal.h"
+#include "labs/grader/run/order_words.h"
 #include "labs/grader/run/recorded_json.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/topic_setup.h"
@@ -32,7 +34,11 @@ constexpr int flush_ms_max = 30'000;
 
 // The cluster's ports, folders and recordings depend on these.
 bool is_set_by_cluster(std::string_view name) {
-  constexpr std::array<std::string_view, 13> names = {"process.roles",
+  constexpr std::array<std::string_view, 17> names = {"kraftlab.faults.path",
+                                                      "kraftlab.evidence.path",
+                                                      "kraftlab.live.path",
+                                                      "kraftlab.faults",
+                                                      "process.roles",
                                                       "node.id",
                                                       "broker.id",
                                                       "listeners",
@@ -45,7 +51,7 @@ bool is_set_by_cluster(std::string_view name) {
                                                       "log.dir",
                                                       "log.dirs",
                                                       "metadata.log.dir"};
-  return name.starts_with("kraftlab.") || std::ranges::find(names, name) != names.end();
+  return std::ranges::find(names, name) != names.end();
 }
 
 // A line of server.properties.
@@ -56,7 +62,7 @@ Result<std::string> property_line(const std::string& setting) {
     return refusal(fmt::format("a setting is NAME=VALUE on one line, not '{}'", setting));
   }
   const kafka::ConfigDef* known = kafka::find_broker_config(name);
-  if (known == nullptr) {
+  if (known == nullptr && (kafka::note_on_key(name) || name.starts_with("kraftlab."))) {
     return refusal(
         fmt::format("a broker has no setting '{}'", name),
         adapted("notes/manual/configuration.md lists them; a topic's settings go with the topic"));
@@ -64,7 +70,9 @@ Result<std::string> property_line(const std::string& setting) {
   if (is_set_by_cluster(name)) {
     return refusal(fmt::format("{} cannot be set: a test's nodes get their own", name));
   }
-  TRY(kafka::check_value(*known, setting.substr(mark + 1)));
+  if (known != nullptr) {
+    TRY(kafka::check_value(*known, setting.substr(mark + 1)));
+  }
   std::string line;
   for (const char c : setting) {
     line.append(c == '\\' ? 2 : 1, c);
@@ -100,55 +108,47 @@ void await_pause(pid_t node) {
   }
 }
 
+// As Apache Kafka's, it does not begin with a dash.
+std::string random_cluster_id() {
+  std::random_device device;
+  std::uniform_int_distribution<uint64_t> any;
+  return kafka::Uuid{any(device) >> 1, any(device)}.to_string();
+}
+
+int setting_or(const std::vector<std::string>& settings, const std::string& name, int usual) {
+  for (const std::string& setting : settings) {
+    if (setting.starts_with(name + "=")) {
+      usual = number_in(kafka::trim(setting.substr(name.size() + 1)), 1, INT32_MAX).value_or(usual);
+    }
+  }
+  return usual;
+}
+
 }  // namespace
 
 // --- the start -----------------------------------------------------------------------------------
 
-Result<> TestCluster::plan_faults(const TestClusterPlan& plan) {
-  constexpr std::string_view node_word = "node ";
-  for (const std::string& option : plan.faults) {
-    std::string_view text = kafka::trim(option);
-    int node = 0;
-    if (text.starts_with(node_word)) {
-      const size_t colon = std::min(text.find(':'), text.size());
-      node = number_in(text.substr(0, colon).substr(node_word.size()), 1, plan.nodes).value_or(0);
-      if (node == 0 || colon == text.size()) {
-        return refusal(
-            fmt::format("\"{}\": one node's fault begins with `node N:`, where N is 1 to {}", text,
-                        plan.nodes));
-      }
-      text.remove_prefix(colon + 1);
-    }
-    const auto parsed = kafka::FaultPlan::parse(text);
-    if (!parsed) {
-      const std::string& why = parsed.error().message;  // it begins with the broker's setting
-      return refusal("the fault " + why.substr(why.find('"')),
-                     adapted("notes/manual/your_tests.md has the syntax"));
-    }
-    for (const kafka::Fault& fault : parsed->faults()) {
-      if (fault.action == kafka::FaultAction::Crash) {
-        return refusal(fmt::format("\"{}\": only a lab can crash a program", fault.text));
-      }
-      if (const auto order = Cluster::check_order(fault.deed, plan.nodes);
-          !order && fault.action == kafka::FaultAction::Mark) {
-        return refusal(fmt::format("the fault \"{}\": {}", fault.text, order.error().message),
-                       "after `then` comes kill N, pause N, cut N [M], heal [N] or restart N");
-      }
-      faults_.push_back({node, fault.text, fault.deed});
-    }
-  }
-  return {};
-}
-
 Result<std::unique_ptr<TestCluster>> TestCluster::start(const std::filesystem::path& dist,
                                                         const TestClusterPlan& plan) {
   std::unique_ptr<TestCluster> made(new TestCluster);
-  TRY(made->plan_faults(plan));
+  for (const std::string& option : plan.faults) {
+    const auto faults = TRY(parse_faults(option, plan.nodes));
+    std::ranges::copy(faults, std::back_inserter(made->faults_));
+  }
   ClusterPlan nodes{
       .roles = std::vector<std::string>(static_cast<size_t>(plan.nodes), "broker,controller"),
       .settings = replication_settings(plan.nodes),
-      .cluster_id = std::string(run_cluster_id),
-      .recording = true};
+      .cluster_id = random_cluster_id(),
+      .base_port = plan.port,
+      .recording = true,
+      .takes_faults = true,
+      .is_secure = plan.is_secure};
+  if (const auto taken =
+          plan.port != 0 ? Cluster::taken_port(plan.port, nodes.roles.size()) : std::nullopt) {
+    return refusal(
+        fmt::format("port {} on 127.0.0.1 is already in use", *taken),
+        "stop its program, or choose another port. The nodes also use some of the next 410");
+  }
   for (const std::string& setting : plan.settings) {
     const std::string line = TRY(property_line(setting));
     nodes.settings += line;
@@ -156,7 +156,7 @@ Result<std::unique_ptr<TestCluster>> TestCluster::start(const std::filesystem::p
   for (const PlannedFault& fault : made->faults_) {
     for (int node = 1; node <= plan.nodes; ++node) {
       if (fault.node == 0 || fault.node == node) {
-        nodes.faults[node] += fault.text + ";";
+        nodes.faults[node] += fault.fault.text + ";";
       }
     }
   }
@@ -173,6 +173,10 @@ Result<std::unique_ptr<TestCluster>> TestCluster::start(const std::filesystem::p
     return refusal(why.substr(0, why.rfind("\nits log: ")));  // which goes with the folder
   }
   made->cluster_ = std::move(*cluster);
+  made->topic_maker_ = {
+      .login = plan.is_secure ? (made->logins_folder() / "admin.properties").string() : "",
+      .partitions = setting_or(plan.settings, "num.partitions", 1),
+      .replicas = setting_or(plan.settings, "default.replication.factor", std::min(plan.nodes, 3))};
   TRY(made->create(plan.topics));
   made->began_us_ = realtime_us();
   return made;
@@ -188,8 +192,9 @@ Result<> TestCluster::create(const std::vector<std::string>& topics) {
   }
   const auto cuts = began_us_ == 0 ? Result<std::string>("") : cluster_->cuts();
   const bool reaches_all = cuts && cuts->empty();  // a node that is cut off learns of no topic
-  return create_topics(cluster_->address(awake.front()), topics,
-                       reaches_all ? awake : std::vector<int>());
+  topic_maker_.bootstrap = cluster_->address(awake.front());
+  topic_maker_.brokers = reaches_all ? awake : std::vector<int>();
+  return create_topics(topic_maker_, topics);
 }
 
 // --- what is done to nodes -----------------------------------------------------------------------
@@ -202,6 +207,21 @@ std::vector<int> TestCluster::awake_nodes() const {
     }
   }
   return awake;
+}
+
+Result<std::string> TestCluster::with_node_number(const std::string& order) {
+  const std::vector<std::string> words = split_at(' ', order);
+  if (!names_node_by_role(words)) {
+    return order;
+  }
+  const std::string file = TRY(recording());
+  const std::string node =
+      TRY(words[1] == "leader" ? leader_json(file, words[2], words.size() > 3 ? words[3] : "0")
+                               : coordinator_json(file, rest_after(order, 2)));
+  if (node.starts_with('-')) {
+    return refusal(fmt::format("no node is the {} now", rest_after(order, 1)));
+  }
+  return fmt::format("{} {}", words[0], kafka::trim(node));
 }
 
 Result<> TestCluster::act(const std::string& order) {
@@ -231,29 +251,6 @@ Result<> TestCluster::await_restarts() {
   return {};
 }
 
-int TestCluster::marks_fd() {
-  const bool has_marks =
-      std::ranges::any_of(faults_, [](const PlannedFault& fault) { return !fault.deed.empty(); });
-  return has_marks ? watch().fd() : -1;
-}
-
-Result<> TestCluster::follow_marks() {
-  if (marks_fd() < 0) {
-    return {};
-  }
-  Result<> all;
-  for (const Fired& fired : watch().take_fired()) {
-    const auto fault = std::ranges::find(faults_, fired.fault, &PlannedFault::text);
-    if (fault == faults_.end() || fault->deed.empty()) {
-      continue;
-    }
-    if (const auto done = act(fault->deed); !done) {
-      all = refusal(fmt::format("the fault \"{}\": {}", fault->text, done.error().message));
-    }
-  }
-  return all;
-}
-
 // --- the recording -------------------------------------------------------------------------------
 
 Result<> TestCluster::flush_recordings() {
@@ -280,53 +277,81 @@ Result<std::string> TestCluster::recording() {
   return whole + sealed_end(whole, {.duration_ms = duration_ms, .began_us = began_us_});
 }
 
-Result<std::string> TestCluster::unfired() {
-  if (faults_.empty()) {
-    return "";
-  }
-  const std::string file = TRY(watch().read());  // a node writes out each fault as it fires
-  const auto entries = TRY(kafka::evidence::read_all(file));
-  std::string lines;
-  for (const PlannedFault& fault : faults_) {
-    const bool has_fired = std::ranges::any_of(entries, [&](const kafka::evidence::Entry& entry) {
-      return entry.type == kafka::evidence::Type::Fault && entry.text == fault.text &&
-             (fault.node == 0 || fault.node == kafka::evidence::node_of(entry.connection));
-    });
-    if (!has_fired) {
-      lines += (fault.node == 0 ? "" : fmt::format("node {}: ", fault.node)) + fault.text + "\n";
-    }
-  }
-  return lines;
-}
-
 // --- orders --------------------------------------------------------------------------------------
 
-Result<std::string> TestCluster::answer(const std::string& order) {
+// Nothing if it is another order.
+std::optional<Result<std::string>> TestCluster::answer_from_recording(const std::string& order) {
   const std::vector<std::string> words = split_at(' ', order);
-  const auto is = [&](std::string_view word, size_t arguments) {
-    return words[0] == word && words.size() == arguments + 1;
+  using Answer = std::function<Result<std::string>(const std::string& file)>;
+  struct Question {
+    std::string_view word;
+    size_t arguments_min;
+    size_t arguments_max;
+    Answer answer;
   };
-  if (is("unfired", 0)) {
+  const std::array<Question, 8> questions = {{
+      {"recording", 0, 0, [](const auto& file) { return file; }},
+      {"requests", 0, 1,
+       [&](const auto& file) { return requests_json(file, rest_after(order, 1)); }},
+      {"records", 1, 1, [&](const auto& file) { return records_json(file, words[1]); }},
+      {"stored", 1, 1,
+       [&](const auto& file) { return stored_json(file, words[1], folder_->path()); }},
+      {"leader", 2, 2, [&](const auto& file) { return leader_json(file, words[1], words[2]); }},
+      {"coordinator", 1, SIZE_MAX,
+       [&](const auto& file) { return coordinator_json(file, rest_after(order, 1)); }},
+      {"committed", 3, SIZE_MAX,
+       [&](const auto& file) {
+         return committed_json(file, rest_after(order, 3), words[1], words[2]);
+       }},
+      {"search", 0, 0,
+       [&](const auto& file) { return search_json(file, supervised_, cluster_->size()); }},
+  }};
+  const auto* asked = std::ranges::find(questions, words[0], &Question::word);
+  if (asked == questions.end() || words.size() - 1 < asked->arguments_min ||
+      words.size() - 1 > asked->arguments_max) {
+    return std::nullopt;
+  }
+  const auto file = recording();
+  return file ? asked->answer(*file) : file;
+}
+
+Result<std::string> TestCluster::answer(const std::string& order) {
+  if (auto answered = answer_from_recording(order)) {
+    return std::move(*answered);
+  }
+  const std::vector<std::string> words = split_at(' ', order);
+  const int number = number_in(rest_after(order, 1), 1, INT32_MAX).value_or(0);
+  if (order == "unfired") {
     return unfired();
   }
-  if (is("recording", 0) || is("requests", 0) || is("records", 1) || is("leader", 2)) {
-    std::string file = TRY(recording());
-    return is("requests", 0)  ? requests_json(file)
-           : is("records", 1) ? records_json(file, words[1])
-           : is("leader", 2)  ? leader_json(file, words[1], words[2])
-                              : Result<std::string>(std::move(file));
-  }
   if (words[0] == "create" && words.size() > 1) {
-    TRY(create({order.substr(order.find(' ') + 1)}));
+    TRY(create({rest_after(order, 1)}));
     return "";
   }
-  if (const auto known = Cluster::check_order(order, cluster_->size()); !known) {
-    return refusal(known.error().message,
-                   "a test's nodes take: kill N, pause N, cut N [M], heal [N], restart N, create "
-                   "TOPIC, leader TOPIC PARTITION, requests, records TOPIC, unfired, recording");
+  if ((words[0] == "add-fault" || words[0] == "remove-fault") && words.size() > 1) {
+    TRY(words[0] == "add-fault" ? add_faults(rest_after(order, 1))
+                                : remove_faults(rest_after(order, 1)));
+    return "";
   }
-  TRY(act(order));
-  if (is("restart", 1)) {
+  if (words[0] == "logs") {
+    TRY(Cluster::check_order("kill " + rest_after(order, 1), cluster_->size()));
+    return read_file(cluster_->folder_of(number) / "server.log");
+  }
+  if (words[0] == "supervised" && number > 1) {
+    supervised_.insert(number);
+    return "";
+  }
+  const std::string numbered = TRY(with_node_number(order));
+  if (const auto known = Cluster::check_order(numbered, cluster_->size()); !known) {
+    return refusal(
+        known.error().message,
+        "a test's nodes take: kill N, pause N, cut N [M], heal [N], restart N, logs N, create "
+        "TOPIC, leader TOPIC PARTITION, coordinator GROUP, committed TOPIC PARTITION GROUP, "
+        "requests [API], records TOPIC, stored TOPIC, add-fault FAULT, remove-fault FAULT, "
+        "unfired, recording");
+  }
+  TRY(act(numbered));
+  if (words[0] == "restart") {
     TRY(await_restarts());
   }
   return "";

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "broker/client/admin/topic_admin.h"
+#include "broker/client/common/addresses.h"
 #include "broker/client/common/replica_assignment.h"
 #include "broker/client/producer/producer.h"
 #include "labs/local/os/words.h"
@@ -123,18 +124,38 @@ ToolResult<> await_metadata(kafka::AdminClient& client, const std::vector<std::s
   return {};
 }
 
-ToolResult<> create_and_await(const std::string& bootstrap, const std::vector<std::string>& topics,
-                              const std::vector<int>& brokers) {
-  auto client = TRY(kafka::AdminClient::make(
-      bootstrap, {{"client.id", grader_client_id}, {"default.api.timeout.ms", setup_step_ms_max}}));
+void place_in_turn(kafka::CreateTopicsRequest::CreatableTopic& topic, const TopicMaker& maker) {
+  const int partitions = topic.num_partitions > 0 ? topic.num_partitions : maker.partitions;
+  const int replicas = topic.replication_factor > 0 ? topic.replication_factor : maker.replicas;
+  if (maker.brokers.size() < 2 || replicas > std::ssize(maker.brokers)) {
+    return;
+  }
+  topic.num_partitions = topic.replication_factor = -1;
+  std::vector<int32_t> turn(maker.brokers.begin(), maker.brokers.end());
+  for (int32_t partition = 0; partition < partitions; ++partition) {
+    topic.assignments.push_back({partition, {turn.begin(), turn.begin() + replicas}});
+    std::ranges::rotate(turn, turn.begin() + 1);
+  }
+}
+
+ToolResult<> create_and_await(const TopicMaker& maker, const std::vector<std::string>& topics) {
+  kafka::ClientProperties properties;
+  if (!maker.login.empty()) {
+    properties = TRY(kafka::read_client_properties(maker.login));
+  }
+  properties["client.id"] = grader_client_id;
+  properties["default.api.timeout.ms"] = setup_step_ms_max;
+  auto client = TRY(kafka::AdminClient::make(maker.bootstrap, properties));
   client.suppress_warnings();
+  TRY(await_metadata(client, {}, maker.brokers.size() > 1 ? maker.brokers : std::vector<int>()));
   std::vector<std::string> names;
   for (const std::string& text : topics) {
     auto topic = TRY(parse_topic(text));
+    place_in_turn(topic, maker);
     names.push_back(topic.name);
     TRY(kafka::create_topic(client, std::move(topic)));
   }
-  return await_metadata(client, names, brokers);
+  return await_metadata(client, names, maker.brokers);
 }
 
 // A keyed line without a colon is a tombstone.
@@ -260,9 +281,8 @@ Result<> prepare_topics(const RunData& data, const std::string& bootstrap,
   return with_reason(set_up_run(data, bootstrap, after_step), not_prepared);
 }
 
-Result<> create_topics(const std::string& bootstrap, const std::vector<std::string>& topics,
-                       const std::vector<int>& brokers) {
-  return with_reason(create_and_await(bootstrap, topics, brokers), "a topic could not be created");
+Result<> create_topics(const TopicMaker& maker, const std::vector<std::string>& topics) {
+  return with_reason(create_and_await(maker, topics), "a topic could not be created");
 }
 
 Result<> produce_lines(const std::string& bootstrap, const TopicPlan& topic,

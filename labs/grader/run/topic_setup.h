@@ -18,10 +18,18 @@ Result<> prepare_topics(
     const RunData& data, const std::string& bootstrap,
     const std::function<void()>& after_step = [] {});
 
+struct TopicMaker {
+  std::string bootstrap;
+  std::string login;  // a file with client properties; empty: none is needed
+  // With several, partition P is on these in turn, from the P-th on. Else the controller chooses.
+  std::vector<int> brokers;
+  int partitions = 1;  // the brokers' defaults
+  int replicas = 1;
+};
+
 // As grader_client_id: creates topics given as NAME[:PARTITIONS[:REPLICAS]][:SETTING=VALUE]...
-// Returns once each of `brokers` knows the topics, and the other brokers.
-Result<> create_topics(const std::string& bootstrap, const std::vector<std::string>& topics,
-                       const std::vector<int>& brokers);
+// Returns once each of the brokers knows the topics, and the other brokers.
+Result<> create_topics(const TopicMaker& maker, const std::vector<std::string>& topics);
 
 // During a run, as grader_client_id: writes each line as a record, and waits for the acknowledgments.
 Result<> produce_lines(const std::string& bootstrap, const TopicPlan& topic,

@@ -16,6 +16,7 @@
 #include "labs/local/os/user_settings.h"
 #include "labs/local/services/broker_process.h"
 #include "labs/local/services/daemon.h"
+#include "labs/local/services/secure_broker.h"
 
 namespace kraftlab {
 namespace {
@@ -109,8 +110,9 @@ std::string Cluster::properties(int node) const {
                               port(node, needs_relay() ? link : at));
   };
   const bool is_broker = has_role(roles, "broker");
+  const char* protocol = plan_.is_secure ? "SASL_SSL" : "PLAINTEXT";
   if (is_broker) {
-    listen("PLAINTEXT", clients, clients);
+    listen(protocol, clients, clients);
     listen("INTERNAL", internal, internal_link);
   }
   if (has_role(roles, "controller")) {
@@ -118,14 +120,18 @@ std::string Cluster::properties(int node) const {
   }
   return fmt::format(
       "process.roles={}\nnode.id={}\nlisteners={}\nadvertised.listeners={}\n{}"
-      "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT\n"
+      "listener.security.protocol.map={}\n"
       "controller.listener.names=CONTROLLER\ncontroller.quorum.voters={}\nlog.dirs={}\n"
       "group.initial.rebalance.delay.ms=0\n{}",
       roles, node, listeners, advertised, is_broker ? "inter.broker.listener.name=INTERNAL\n" : "",
-      voters, (folder_of(node) / "data").string(), plan_.settings);
+      fmt::format("{0}:{0},INTERNAL:{0},CONTROLLER:{0}", protocol), voters, (folder_of(node) / "data").string(), plan_.settings);
 }
 
 Result<> Cluster::write_files() {
+  if (plan_.is_secure) {
+    const std::string security = TRY(prepare_security(logins_folder(), bootstrap(), "INTERNAL"));
+    plan_.settings.insert(0, security);
+  }
   for (const auto& [id, node] : nodes_) {
     std::error_code error;  // the write tells
     fs::create_directories(folder_of(id), error);
@@ -255,6 +261,10 @@ Result<> Cluster::launch(int id) {
                                         file.string(), "--override", recording};
   if (plan_.faults.contains(id) && node.starts == 1) {  // a new start would count from 1 again
     arguments.insert(arguments.end(), {"--override", "kraftlab.faults=" + plan_.faults.at(id)});
+  }
+  if (plan_.takes_faults) {
+    TRY(write_run_file(faults_file(id), ""));
+    arguments.insert(arguments.end(), {"--override", "kraftlab.faults.path=" + faults_file(id).string()});
   }
   auto process = TRY(start_daemon({.arguments = arguments,
                                    .environment = {{"KRAFTLAB_LOG_FILE", ""}},

@@ -41,6 +41,8 @@ struct ClusterPlan {
   bool lasting = false;    // it goes on when this program ends
   bool recording = false;  // into evidence-NODE-START in the folder; else live, into live_folder()
   std::map<int, std::string> faults = {};  // kraftlab.faults by node, until its first restart
+  bool takes_faults = false;  // later ones: from faults_file(), which each start empties
+  bool is_secure = false;  // as ./lab up --secure; logins_folder() has the clients' files
 };
 
 // Properties that give topics, also the internal ones, as many replicas as fit that many nodes.
@@ -63,6 +65,8 @@ class Cluster {
   std::string address(int node) const;
   std::string controller_address(int node) const;
   std::filesystem::path live_folder() const { return folder_ / "live"; }  // evidence/live.h
+  std::filesystem::path faults_file(int node) const { return folder_of(node) / "faults"; }
+  std::filesystem::path logins_folder() const { return folder_ / "secure"; }
   std::filesystem::path folder_of(int node) const { return folder_ / std::to_string(node); }
   int size() const { return static_cast<int>(nodes_.size()); }
   bool is_running() const { return links_.has_value(); }

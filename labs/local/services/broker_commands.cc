@@ -122,7 +122,8 @@ Result<> write_broker_properties(const Places& places, uint16_t port, bool is_se
   if (!is_secure) {
     return write_run_file(folder / "server.properties", settings + own_settings);
   }
-  const std::string security = TRY(prepare_security(places, fmt::format("127.0.0.1:{}", port)));
+  const std::string security =
+      TRY(prepare_security(secure_folder(places), fmt::format("127.0.0.1:{}", port)));
   return write_private_file(folder / "server.properties", settings + security + own_settings);
 }
 

@@ -25,7 +25,7 @@ constexpr std::string_view security_properties = R"(ssl.keystore.type=PEM
 ssl.keystore.location={folder}/broker.pem
 ssl.truststore.type=PEM
 ssl.truststore.location={folder}/ca.crt
-inter.broker.listener.name=SASL_SSL
+inter.broker.listener.name={between}
 sasl.mechanism.inter.broker.protocol=PLAIN
 sasl.mechanism.controller.protocol=PLAIN
 sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256,SCRAM-SHA-512
@@ -165,8 +165,8 @@ fs::path admin_properties(const Places& places) {
   return secure_folder(places) / "admin.properties";
 }
 
-Result<std::string> prepare_security(const Places& places, const std::string& address) {
-  const fs::path folder = secure_folder(places);
+Result<std::string> prepare_security(const fs::path& folder, const std::string& address,
+                                     std::string_view inter_broker_listener) {
   fs::create_directories(folder);
   TRY(write_broker_certificate(folder));
   const std::string own = TRY(kept_password(folder, "broker"));
@@ -176,10 +176,18 @@ Result<std::string> prepare_security(const Places& places, const std::string& ad
     TRY(write_client_files(folder, address, user, password));
     plain += fmt::format(" \\\n  user_{}=\"{}\"", user, password);
   }
-  return fmt::format(
-      security_properties, fmt::arg("folder", as_property_value(folder.string())),
-      fmt::arg("plain", plain + ";"),
-      fmt::arg("scram", "org.apache.kafka.common.security.scram.ScramLoginModule required;"));
+  const std::string of_own_listener = inter_broker_listener == "SASL_SSL"
+                                          ? ""
+                                          : fmt::format(
+                                                "listener.name.{0}.sasl.enabled.mechanisms=PLAIN\n"
+                                                "listener.name.{0}.plain.sasl.jaas.config={1};\n",
+                                                kafka::lower_case(inter_broker_listener), plain);
+  return of_own_listener +
+         fmt::format(security_properties, fmt::arg("between", inter_broker_listener),
+                     fmt::arg("folder", as_property_value(folder.string())),
+                     fmt::arg("plain", plain + ";"),
+                     fmt::arg("scram",
+                              "org.apache.kafka.common.security.scram.ScramLoginModule required;"));
 }
 
 std::string secure_first_steps(const Places& places) {

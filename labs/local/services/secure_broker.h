@@ -22,8 +22,10 @@ std::filesystem::path secure_folder(const Places& places);
 // The client properties of the super user.
 std::filesystem::path admin_properties(const Places& places);
 
-// Writes the folder for a broker at `address`. Returns the broker's settings, which hold passwords.
-kafka::Result<std::string> prepare_security(const Places& places, const std::string& address);
+// Writes the folder for brokers at `address`. Returns their settings, which hold passwords.
+kafka::Result<std::string> prepare_security(const std::filesystem::path& folder,
+                                            const std::string& address,
+                                            std::string_view inter_broker_listener = "SASL_SSL");
 
 // What a learner can paste, once $BOOTSTRAP is set.
 std::string secure_first_steps(const Places& places);

@@ -7,7 +7,9 @@ nodes and their folder go when this process ends, however it ends.
 import os
 import socket
 import subprocess
-from collections.abc import Iterable, Mapping
+import time
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TypedDict
@@ -17,7 +19,7 @@ from kraftlab.recording import Record, Request
 
 Settings = Mapping[str, str | int | float | bool]
 
-_WAIT_FOR_PIPE = 'trap "" PIPE; echo "$BOOTSTRAP $KRAFTLAB_RUN"; read -r _; exit 0'
+_WAIT_FOR_PIPE = 'trap "" PIPE; printf "%s\\n" "$BOOTSTRAP $KRAFTLAB_RUN $LOGINS"; read -r _; exit 0'
 
 
 @dataclass(frozen=True)
@@ -44,6 +46,8 @@ class ClusterOptions(TypedDict, total=False):
     topics: Iterable[str | Topic]
     settings: Settings
     faults: Iterable[str]
+    port: int | None
+    secure: bool
 
 
 class Cluster:
@@ -56,6 +60,8 @@ class Cluster:
         topics: Iterable[str | Topic] = (),
         settings: Settings | None = None,
         faults: Iterable[str] = (),
+        port: int | None = None,
+        secure: bool = False,
     ) -> None:
         if isinstance(topics, str) or isinstance(faults, str):
             raise TypeError("topics and faults are lists: put the string in brackets")
@@ -64,6 +70,7 @@ class Cluster:
         options = [f"--nodes={nodes}", *(f"--topic={topic}" for topic in topics)]
         options += [f"--set={setting}" for setting in _assignments(settings or {})]
         options += [f"--fault={fault}" for fault in self.faults]
+        options += [f"--port={port}"] * (port is not None) + ["--secure"] * secure
         self._process = subprocess.Popen(
             [self.program.path, "run", *options, "--", "/bin/sh", "-c", _WAIT_FOR_PIPE],
             env={**os.environ, **self.program.variables},
@@ -74,7 +81,9 @@ class Cluster:
         )
         _running.append(self)
         try:
-            announced = self._process.stdout.readline().decode().split() if self._process.stdout else []
+            announced = (
+                self._process.stdout.readline().decode().rstrip("\n").split(maxsplit=2) if self._process.stdout else []
+            )
         except BaseException:
             self._end()
             raise
@@ -83,6 +92,8 @@ class Cluster:
         self.bootstrap: str = announced[0]
         """The value for a client's `bootstrap.servers`."""
         self._socket_name = announced[1]
+        self.logins = Path(announced[2]) if secure else None
+        """With `secure`: the folder of ca.crt, and of USER.properties and USER.conf for admin, alice and bob."""
 
     def __enter__(self) -> "Cluster":
         return self
@@ -106,6 +117,12 @@ class Cluster:
             raise KraftlabError(f"there is no node {node}; the nodes are 1 to {len(addresses)}")
         return addresses[node - 1]
 
+    def login(self, user: str = "admin") -> dict[str, str]:
+        """The settings of a librdkafka client, with its `bootstrap.servers`."""
+        if self.logins is None or not (file := self.logins / f"{user}.conf").exists():
+            raise KraftlabError(f"there is no user {user}: with secure=True, there are admin, alice and bob")
+        return dict(line.split("=", 1) for line in file.read_text().splitlines() if not line.startswith("#"))
+
     def create_topic(self, topic: str | Topic) -> None:
         self._ask("create", topic)
 
@@ -113,6 +130,30 @@ class Cluster:
         """The leader in the highest epoch that a node knows. That is a killed node until another is elected."""
         node = int(self._ask("leader", topic, partition))
         return None if node < 0 else node
+
+    def coordinator(self, group: str) -> int | None:
+        """The same for a group's coordinator."""
+        node = int(self._ask("coordinator", group))
+        return None if node < 0 else node
+
+    def log(self, node: int = 1) -> str:
+        """What the node has logged since its latest start."""
+        return self._ask("logs", node).decode(errors="replace")
+
+    @contextmanager
+    def supervise(self, command: Sequence[str | os.PathLike[str]]) -> Iterator[subprocess.Popen[bytes]]:
+        """Runs a service with BOOTSTRAP, and again whenever it fails. It gets SIGTERM at the end."""
+        variables = {"BOOTSTRAP": self.bootstrap, "KRAFTLAB_RUN": self._socket_name, "LOGINS": str(self.logins or "")}
+        words = [self.program.path, "supervise", "--", *command]
+        with subprocess.Popen(words, env={**os.environ, **self.program.variables, **variables}) as supervisor:
+            try:
+                yield supervisor
+            finally:
+                supervisor.terminate()
+                try:
+                    supervisor.wait(30)
+                finally:
+                    supervisor.kill()
 
     def kill(self, node: int = 1) -> None:
         """SIGKILL. The node's data stays for restart()."""
@@ -136,8 +177,7 @@ class Cluster:
 
     def requests(self, api: str | None = None) -> list[Request]:
         """What clients have asked so far, in order: everything, or one API such as "Produce"."""
-        requests = map(Request.from_json, self._ask("requests").splitlines())
-        return [request for request in requests if api in (None, request.api)]
+        return [Request.from_json(line) for line in self._ask("requests", api).splitlines()]
 
     def sent(self, topic: str) -> list[Record]:
         """Each record that clients sent, in order: also retries, and what was refused or aborted."""
@@ -145,8 +185,37 @@ class Cluster:
 
     def records(self, topic: str) -> list[Record]:
         """The records that are stored, and in no open or aborted transaction, by partition and offset."""
-        stored = [record for record in self.sent(topic) if record.fate == "stored"]
-        return sorted(stored, key=lambda record: (record.partition, record.offset))
+        return [Record.from_json(line) for line in self._ask("stored", topic).splitlines()]
+
+    def committed(self, group: str, topic: str, partition: int = 0) -> int | None:
+        offset = int(self._ask("committed", topic, partition, group))
+        return None if offset < 0 else offset
+
+    def wait_for_records(self, topic: str, count: int, timeout: float = 30) -> list[Record]:
+        """Returns records() once there are at least that many, or raises TimeoutError."""
+        for _ in _looks(timeout):
+            if len(records := self.records(topic)) >= count:
+                return records
+        raise TimeoutError(f"after {timeout} s, {topic} has {len(records)} of {count} records")
+
+    def wait_for_commit(self, group: str, topic: str, offset: int, partition: int = 0, timeout: float = 30) -> None:
+        """Returns once the group has committed this offset or a later one, or raises TimeoutError."""
+        for _ in _looks(timeout):
+            if (committed := self.committed(group, topic, partition)) is not None and committed >= offset:
+                return
+        raise TimeoutError(
+            f"after {timeout} s, the offset of {group} in {topic}[{partition}] is {committed}, not {offset}"
+        )
+
+    def add_fault(self, fault: str) -> None:
+        """It counts requests from now on."""
+        self._ask("add-fault", fault.replace("\n", ";"))
+        self.faults += (fault,)
+
+    def remove_fault(self, fault: str) -> None:
+        """By the text with which it was planned. What it has done stays."""
+        self._ask("remove-fault", fault.replace("\n", ";"))
+        self.faults = tuple(one for one in self.faults if one != fault)
 
     def unfired_faults(self) -> list[str]:
         return self._ask("unfired").decode().splitlines()
@@ -179,6 +248,15 @@ class Cluster:
 def running_clusters() -> list[Cluster]:
     """Those of this process, the oldest first."""
     return list(_running)
+
+
+def _looks(timeout: float) -> Iterator[None]:
+    """At least one."""
+    deadline = time.monotonic() + timeout
+    yield
+    while time.monotonic() < deadline:
+        time.sleep(0.05)
+        yield
 
 
 def _assignments(settings: Settings) -> list[str]:

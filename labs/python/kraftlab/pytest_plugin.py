@@ -1,7 +1,9 @@
 """The fixtures kafka_broker, kafka_cluster and start_kafka, and the marker `kraftlab`."""
 
+import os
 import re
 import shlex
+import sys
 import warnings
 from collections.abc import Generator, Iterator
 from contextlib import ExitStack
@@ -10,7 +12,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 import pytest
 
 from kraftlab.cluster import Cluster, ClusterOptions, running_clusters
-from kraftlab.program import KraftlabError
+from kraftlab.program import KraftlabError, find_program
 
 if TYPE_CHECKING:
     from typing import Unpack
@@ -26,9 +28,28 @@ class StartKafka(Protocol):
     def __call__(self, **options: "Unpack[ClusterOptions]") -> Cluster: ...
 
 
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption(
+        "--every-fault", action="store_true", help="kraftlab: run one test with each fault that it can meet"
+    )
+
+
+def pytest_cmdline_main(config: pytest.Config) -> None:
+    """With --every-fault, this process becomes the search, which starts pytest for each run."""
+    if config.getoption("every_fault") and "KRAFTLAB_SEARCH" not in os.environ:
+        try:
+            program = find_program()
+        except KraftlabError as error:
+            raise pytest.UsageError(str(error)) from error
+        words = [word for word in config.invocation_params.args if word != "--every-fault"]
+        search = [str(program.path), "run", "--every-fault", "--", sys.executable, "-m", "pytest", *words]
+        os.execve(program.path, search, {**os.environ, **program.variables})
+
+
 def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line(
-        "markers", "kraftlab(nodes, topics, settings, faults): what kafka_broker or kafka_cluster starts with"
+        "markers",
+        "kraftlab(nodes, topics, settings, faults, port, secure): what kafka_broker or kafka_cluster starts with",
     )
 
 
@@ -61,7 +82,7 @@ def _marked_options(request: pytest.FixtureRequest, **options: Any) -> dict[str,
     """An argument of the test's own marker replaces that of its class or module."""
     for marker in reversed(list(request.node.iter_markers("kraftlab"))):
         if marker.args:
-            raise TypeError("@pytest.mark.kraftlab takes keywords: nodes, topics, settings, faults")
+            raise TypeError("@pytest.mark.kraftlab takes keywords: nodes, topics, settings, faults, port, secure")
         options.update(marker.kwargs)
     return options
 

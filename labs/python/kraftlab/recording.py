@@ -37,7 +37,7 @@ class Request:
 
 @dataclass(frozen=True)
 class Record:
-    """One record of a Produce request."""
+    """One record of a Produce request, or of a log."""
 
     topic: str
     partition: int
@@ -50,11 +50,18 @@ class Record:
     """-1 if the producer is not idempotent."""
     sequence: int
     frame: int
+    """Of its request; 0 if that had over 64 KB."""
     fate: Fate
+    headers: tuple[tuple[str, bytes | None], ...] = ()
 
     @classmethod
     def from_json(cls, line: bytes) -> "Record":
         fields = json.loads(line)
         for name in ("key", "value"):
-            fields[name] = None if fields[name] is None else base64.b64decode(fields[name])
+            fields[name] = _decoded(fields[name])
+        fields["headers"] = tuple((name, _decoded(value)) for name, value in fields["headers"])
         return cls(**{name: fields[name] for name in cls.__dataclass_fields__})
+
+
+def _decoded(text: str | None) -> bytes | None:
+    return None if text is None else base64.b64decode(text)

@@ -1,0 +1,80 @@
+#include "labs/grader/run/stored_records.h"
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "labs/local/os/text_file.h"
+#include "labs/local/services/service_command.h"
+#include "protocol/control_records.h"
+
+namespace kraftlab {
+namespace {
+
+std::set<std::filesystem::path> segments_in(const std::filesystem::path& partition) {
+  std::set<std::filesystem::path> segments;
+  std::error_code error;  // its node may not have made the folder yet
+  for (const auto& entry : std::filesystem::directory_iterator(partition, error)) {
+    if (entry.path().extension() == ".log") {
+      segments.insert(entry.path());
+    }
+  }
+  return segments;
+}
+
+// The cleaner or retention may replace segments meanwhile.
+Result<std::string> whole_log_of(const std::filesystem::path& partition) {
+  constexpr int tries_max = 20;
+  for (int tries = 0; tries < tries_max; ++tries) {
+    const auto segments = segments_in(partition);
+    std::string log;
+    for (const auto& segment : segments) {
+      log += read_file(segment);
+    }
+    if (segments == segments_in(partition)) {
+      return log;
+    }
+  }
+  return refusal("the topic's segments change faster than they can be read", "ask again later");
+}
+
+bool is_commit_marker(const kafka::BatchView& batch) {
+  kafka::RecordReader reader;
+  kafka::RecordView marker;
+  return reader.open(batch) && reader.next(marker).value_or(false) && marker.key &&
+         kafka::decode_control_key(*marker.key) == kafka::ControlRecordType::Commit;
+}
+
+}  // namespace
+
+Result<> visit_stored_records(const std::filesystem::path& partition, int64_t start_offset,
+                              const StoredVisitor& visit) {
+  const std::string log = TRY(whole_log_of(partition));
+  std::map<int64_t, kafka::BatchView> kept;                    // by offset
+  std::map<int64_t, std::vector<kafka::BatchView>> undecided;  // by producer
+  TRY(kafka::for_each_batch(kafka::bytes_of(log), [&](const kafka::BatchView& batch) {
+    if (batch.is_control()) {
+      const auto ended = undecided.extract(batch.producer_id());
+      if (ended && is_commit_marker(batch)) {
+        for (const kafka::BatchView& one : ended.mapped()) {
+          kept.emplace(one.base_offset(), one);
+        }
+      }
+    } else if (batch.is_transactional()) {
+      undecided[batch.producer_id()].push_back(batch);
+    } else {
+      kept.emplace(batch.base_offset(), batch);
+    }
+  }));
+  for (const auto& [offset, batch] : kept) {
+    TRY(kafka::for_each_record(batch.bytes(), [&](const kafka::RecordView& record) {
+      if (record.offset >= start_offset) {
+        visit(batch, record);
+      }
+    }));
+  }
+  return {};
+}
+
+}  // namespace kraftlab

@@ -1,0 +1,200 @@
+// TestCluster: the faults of a test's nodes, and what has to follow when they fire.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <csignal>
+
+#include "broker/base/text.h"
+#include "broker/evidence/crashes.h"
+#include "broker/evidence/planned_faults.h"
+#include "labs/grader/run/order_words.h"
+#include "labs/grader/run/run_kit.h"
+#include "labs/grader/run/test_cluster.h"
+#include "labs/local/os/installation.h"
+#include "labs/local/os/text_file.h"
+#include "labs/local/os/words.h"
+#include "labs/local/services/service_command.h"
+
+namespace kraftlab {
+namespace {
+
+// "kill leader": the node that got the Produce request.
+bool names_asked_leader(const kafka::Fault& mark) {
+  return mark.api == kafka::ApiKey::Produce && rest_after(mark.deed, 1) == "leader";
+}
+
+// The evidence adds a step to the text of a crash or a rejection.
+bool is_firing_of(const kafka::Fault& fault, std::string_view recorded) {
+  return fault.is_at_boundaries() ? recorded.starts_with(fault.text + ": ")
+                                  : recorded == fault.text;
+}
+
+bool has_rebalanced(const Cluster& cluster) {
+  for (int node = 1; node <= cluster.size(); ++node) {
+    if (read_file(cluster.folder_of(node) / "server.log")
+            .contains(kafka::planned_rebalance_words)) {
+      return true;
+    }
+  }
+  return false;
+}
+
+Result<> check_deed(const kafka::Fault& mark, int nodes) {
+  const std::vector<std::string> words = split_at(' ', mark.deed);
+  const bool has_role = names_node_by_role(words) || names_asked_leader(mark);
+  if (const auto order = Cluster::check_order(has_role ? words[0] + " 1" : mark.deed, nodes);
+      !order) {
+    return refusal(fmt::format("the fault \"{}\": {}", mark.text, order.error().message),
+                   "after `then` comes kill N, pause N, cut N [M], heal [N] or restart N. For N, "
+                   "write `leader TOPIC`, `coordinator GROUP`, or after a Produce only `leader`");
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<std::vector<TestCluster::PlannedFault>> TestCluster::parse_faults(const std::string& option,
+                                                                         int nodes) {
+  constexpr std::string_view node_word = "node ";
+  std::string_view text = kafka::trim(option);
+  int node = 0;
+  if (text.starts_with(node_word)) {
+    const size_t colon = std::min(text.find(':'), text.size());
+    node = number_in(text.substr(0, colon).substr(node_word.size()), 1, nodes).value_or(0);
+    if (node == 0 || colon == text.size()) {
+      return refusal(fmt::format(
+          "\"{}\": one node's fault begins with `node N:`, where N is 1 to {}", text, nodes));
+    }
+    text.remove_prefix(colon + 1);
+  }
+  const auto parsed = kafka::FaultPlan::parse(text);
+  if (!parsed) {
+    const std::string& why = parsed.error().message;  // it begins with the broker's setting
+    return refusal("the fault " + why.substr(why.find('"')),
+                   adapted("notes/manual/your_tests.md has the syntax"));
+  }
+  std::vector<PlannedFault> faults;
+  for (const kafka::Fault& fault : parsed->faults()) {
+    if (fault.action == kafka::FaultAction::Mark) {
+      TRY(check_deed(fault, nodes));
+    }
+    faults.push_back({.node = node, .fault = fault, .added_us = realtime_us()});
+  }
+  return faults;
+}
+
+Result<> TestCluster::tell_nodes(int node, const std::string& line) {
+  for (int each = 1; each <= cluster_->size(); ++each) {
+    if (node == 0 || node == each) {
+      TRY(write_run_file(cluster_->faults_file(each), line + "\n", true));
+    }
+  }
+  return {};
+}
+
+Result<> TestCluster::add_faults(const std::string& option) {
+  const auto added = TRY(parse_faults(option, cluster_->size()));
+  for (const PlannedFault& planned : added) {
+    if (planned.node != 0 && cluster_->pid(planned.node) == 0) {
+      return refusal(fmt::format("node {0} is not running; restart {0} first", planned.node));
+    }
+    TRY(follow_marks());
+    if (marks_fd() < 0) {
+      std::ignore = watch().take_fired();  // earlier ones with this text are not its own
+    }
+    watch().forget(planned.fault.text);
+    TRY(tell_nodes(planned.node, "add " + planned.fault.text));
+    faults_.push_back(planned);
+  }
+  return {};
+}
+
+Result<> TestCluster::remove_faults(const std::string& option) {
+  const auto removed = TRY(parse_faults(option, cluster_->size()));
+  for (const PlannedFault& one : removed) {
+    const auto is_same = [&](const PlannedFault& planned) {
+      return planned.node == one.node && planned.fault.text == one.fault.text;
+    };
+    if (std::erase_if(faults_, is_same) == 0) {
+      return refusal(fmt::format("the fault \"{}\" is not planned", option),
+                     "give the text with which it was added");
+    }
+    TRY(tell_nodes(one.node, "remove " + one.fault.text));
+  }
+  return {};
+}
+
+int TestCluster::marks_fd() {
+  const bool has_marks = std::ranges::any_of(faults_, [](const PlannedFault& planned) {
+    return !planned.fault.deed.empty() || planned.fault.action == kafka::FaultAction::Crash ||
+           planned.fault.action == kafka::FaultAction::Rebalance;
+  });
+  return has_marks ? watch().fd() : -1;
+}
+
+Result<> TestCluster::follow(const kafka::Fault& fault, const Fired& fired) {
+  if (const auto crash = kafka::crash_in(fired.fault);
+      crash && crash->when != kafka::CrashNote::When::Dropped) {
+    if (!supervised_.contains(fired.process_group)) {
+      return refusal(
+          fmt::format("the client '{}' is not killed, because nothing would start it again",
+                      fired.client_id),
+          "start it with: kraftlab supervise -- COMMAND");
+    }
+    kill(-fired.process_group, SIGKILL);
+  }
+  for (int node = 1; fault.action == kafka::FaultAction::Rebalance && node <= cluster_->size();
+       ++node) {
+    if (node != fired.node) {
+      TRY(tell_nodes(node, "rebalance"));
+    }
+  }
+  if (fault.deed.empty()) {
+    return {};
+  }
+  const std::string order = TRY(with_node_number(
+      names_asked_leader(fault) ? fmt::format("{} {}", split_at(' ', fault.deed)[0], fired.node)
+                                : fault.deed));
+  return act(order);
+}
+
+Result<> TestCluster::follow_marks() {
+  if (marks_fd() < 0) {
+    return {};
+  }
+  Result<> all;
+  for (const Fired& fired : watch().take_fired()) {
+    const auto planned = std::ranges::find_if(
+        faults_, [&](const PlannedFault& one) { return is_firing_of(one.fault, fired.fault); });
+    if (const auto done = planned != faults_.end() ? follow(planned->fault, fired) : Result<>();
+        !done) {
+      planned->has_failed = true;
+      all = refusal(fmt::format("the fault \"{}\": {}", planned->fault.text, done.error().message));
+    }
+  }
+  return all;
+}
+
+Result<std::string> TestCluster::unfired() {
+  if (faults_.empty()) {
+    return "";
+  }
+  TRY(flush_recordings());
+  const std::string file = TRY(watch().read());
+  const auto entries = TRY(kafka::evidence::read_all(file));
+  std::string lines;
+  for (const auto& [node, fault, has_failed, added_us] : faults_) {
+    const bool has_fired = std::ranges::any_of(entries, [&](const kafka::evidence::Entry& entry) {
+      return entry.type == kafka::evidence::Type::Fault && is_firing_of(fault, entry.text) &&
+             entry.time_us >= added_us &&
+             (node == 0 || node == kafka::evidence::node_of(entry.connection));
+    });
+    if (!has_fired || has_failed ||
+        (fault.action == kafka::FaultAction::Rebalance && !has_rebalanced(*cluster_))) {
+      lines += (node == 0 ? "" : fmt::format("node {}: ", node)) + fault.text + "\n";
+    }
+  }
+  return lines;
+}
+
+}  // namespace kraftlab
