@@ -11,6 +11,7 @@
 #include <optional>
 #include <utility>
 
+#include "broker/base/text.h"
 #include "labs/21_dead_letters/attempts.h"
 #include "labs/21_dead_letters/commits.h"
 #include "labs/21_dead_letters/orders.h"
@@ -182,8 +183,43 @@ Message header_line(const Record& record, const std::string& name, const std::st
                    shown(right));
 }
 
+// Whatever crashes came between, the first record after a failure counts one attempt more than the
+// record that its worker has read. That is one which was not committed yet.
+int64_t attempts_by_source(const std::vector<Job>& jobs, const ChargedOrder& order,
+                           const Record& record) {
+  const auto failures = order.failures_before(record);
+  const auto is_between = [&](const Record* write) {
+    return write->is_committed() && write->frame > failures.back()->answer->frame &&
+           write->frame < record.frame;
+  };
+  if (failures.empty() || failures.back()->charge->incarnation != record.incarnation ||
+      std::ranges::any_of(order.writes, is_between)) {
+    return 1;
+  }
+  std::optional<int64_t> fewest;
+  for (const Job& job : jobs) {
+    if (job.order != &order || (job.commit != nullptr && job.commit->effective < record.frame)) {
+      continue;
+    }
+    if (job.topic == "orders") {
+      return 1;
+    }
+    for (const Record* copy : order.stored_in("retry")) {
+      const auto header = copy->headers.find("attempts");
+      if (copy->offset == job.offset && copy->frame < record.frame) {
+        const int64_t count = header != copy->headers.end()
+                                  ? kafka::parse_number<int>(header->second).value_or(0)
+                                  : 0;
+        fewest = std::min(fewest.value_or(count), count);
+      }
+    }
+  }
+  return fewest.value_or(0) + 1;
+}
+
 // Of a record in `retry` or `dead-letters`. `expected` is left empty.
-std::optional<Failure> wrong_header(const ChargedOrder& order, const Record& record) {
+std::optional<Failure> wrong_header(const std::vector<Job>& jobs, const ChargedOrder& order,
+                                    const Record& record) {
   auto headers = record.headers;
   if (const std::string origin = fmt::format("orders/0/{}", order.offset);
       headers["origin"] != origin) {
@@ -199,12 +235,14 @@ std::optional<Failure> wrong_header(const ChargedOrder& order, const Record& rec
   // A crash repeats attempts that no header has counted.
   const int64_t most = std::ssize(order.failures_before(record));
   const bool is_last = record.topic == "dead-letters" && !order.is_declined();
-  const int64_t least = order.is_undisturbed() ? most : is_last ? attempts_max : 1;
+  const int64_t by_source = std::min(attempts_by_source(jobs, order, record), most);
+  const int64_t least =
+      order.is_undisturbed() ? most : std::max<int64_t>(is_last ? attempts_max : 1, by_source);
   const std::string& text = headers["attempts"];
   int64_t count = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
   if (error != std::errc{} || end != text.data() + text.size() || count < least || count > most) {
-    if (order.is_undisturbed() && most > 2 &&
+    if ((order.is_undisturbed() || count < by_source) && most > 2 &&
         order.attempts[1].charge->incarnation != record.incarnation) {
       return Failure{.saw = header_line(record, "attempts", std::to_string(least)),
                      .advice = msg("the worker was restarted, and its memory is gone. Take the "
@@ -226,7 +264,9 @@ std::optional<Failure> wrong_header(const ChargedOrder& order, const Record& rec
 Finding records_tell_their_past(const Model& model) {
   const Message expected =
       msg("records keep the order's key; failed ones have origin, cause and attempts");
-  for (const ChargedOrder& order : charged_orders(model)) {
+  const auto orders = charged_orders(model);
+  const auto jobs = jobs_of(model, orders);
+  for (const ChargedOrder& order : orders) {
     for (const Record* record : order.writes) {
       if (!record->is_committed()) {
         continue;
@@ -238,7 +278,7 @@ Finding records_tell_their_past(const Model& model) {
                        shown(record->value.value_or("")), record->topic, shown(order.customer)),
             .advice = msg("the key chooses the partition. Copy it from the record that you read")};
       } else if (record->topic != "paid") {
-        failure = wrong_header(order, *record);
+        failure = wrong_header(jobs, order, *record);
       }
       if (failure) {
         failure->expected = expected;
