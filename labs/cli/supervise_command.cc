@@ -1,6 +1,7 @@
 #include "labs/cli/supervise_command.h"
 
 #include <fmt/format.h>
+#include <sys/prctl.h>
 
 #include <atomic>
 #include <chrono>
@@ -45,6 +46,7 @@ int supervise(const std::vector<std::string>& command) {
   for (const int signal : ending_signals) {
     std::signal(signal, [](int number) { supervisors_ending = number; });
   }
+  prctl(PR_SET_PDEATHSIG, SIGTERM);  // a test that is killed leaves no service behind
   for (int starts = 1;; ++starts) {
     const auto status = run_supervised_once(run, command);
     if (!status) {
