@@ -112,7 +112,7 @@ std::optional<std::string> repeat_among(const Model& model, const Attempts& atte
 
 std::optional<std::string> refusal_among(const Attempts& attempts) {
   const Record& last = *attempts.back();
-  return last.fate == Fate::NotStored && (last.error > 0 || last.is_dropped)
+  return last.fate == Fate::NotStored && last.error > 0
              ? std::optional(
                    fmt::format("A write to {} was refused, and never sent again (frame {}).",
                                last.topic, uint64_t{last.frame}))
