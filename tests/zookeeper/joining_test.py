@@ -172,12 +172,13 @@ def test_a_formatted_node_stays_its_own_controller(zookeeper, tmp_path):
 
 def test_an_unformatted_node_joins_and_stays_joined(zookeeper, tmp_path):
     broker = OldBroker(tmp_path / "node", zookeeper.address)
-    own = {"zookeeper.connect": zookeeper.address, "node.id": 5, "zookeeper.connection.timeout.ms": 100}
+    own = {"zookeeper.connect": zookeeper.address, "node.id": 5}
     broker.properties = nodes.Kraftlab(broker.folder, own, (broker.port, broker.controller_port)).properties
     with broker:
         broker.restart()
         assert ids(zookeeper) == ["5"]
     zookeeper.stop()
+    broker.properties["zookeeper.connection.timeout.ms"] = 100
     assert "ZooKeeper did not answer within 100 ms" in broker.refusal()
 
 
