@@ -78,6 +78,16 @@ std::map<int32_t, KnownPartition> partitions_in(const kafka::evidence::History& 
   return partitions;
 }
 
+Result<KnownPartition> partition_in(const kafka::evidence::History& history,
+                                    const std::string& topic, const std::string& partition) {
+  const auto partitions = partitions_in(history, topic);
+  const auto known = partitions.find(number_in(partition, 0, INT32_MAX).value_or(-1));
+  if (known == partitions.end()) {
+    return refusal(fmt::format("there is no partition {} of a topic '{}'", partition, topic));
+  }
+  return known->second;
+}
+
 // Only its answer names all topics of a request that was cut.
 bool may_lack_records_of(const Model& model, const Exchange& exchange, const std::string& topic) {
   if (!exchange.cut || exchange.header.api_key != std::to_underlying(kafka::ApiKey::Produce)) {
@@ -194,8 +204,8 @@ Result<std::string> stored_json(std::string_view evidence_file, const std::strin
 
 Result<std::string> committed_json(std::string_view evidence_file, const std::string& group,
                                    const std::string& topic, const std::string& partition) {
-  TRY(leader_json(evidence_file, topic, partition));  // a misspelt topic never gets a commit
   auto history = TRY(whole_history(evidence_file));
+  TRY(partition_in(history, topic, partition));  // a misspelt topic never gets a commit
   const Model model = model_of_traffic(std::move(history));
   const Commit* commit =
       model.committed(group, topic, number_in(partition, 0, INT32_MAX).value_or(0));
@@ -231,12 +241,8 @@ Result<std::string> search_json(std::string_view evidence_file, const std::set<i
 Result<std::string> leader_json(std::string_view evidence_file, const std::string& topic,
                                 const std::string& partition) {
   const auto history = TRY(whole_history(evidence_file));
-  const auto partitions = partitions_in(history, topic);
-  const auto known = partitions.find(number_in(partition, 0, INT32_MAX).value_or(-1));
-  if (known == partitions.end()) {
-    return refusal(fmt::format("there is no partition {} of a topic '{}'", partition, topic));
-  }
-  return fmt::format("{}\n", known->second.leader);
+  const KnownPartition known = TRY(partition_in(history, topic, partition));
+  return fmt::format("{}\n", known.leader);
 }
 
 }  // namespace kraftlab

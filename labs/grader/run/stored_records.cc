@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "broker/core/log/transaction_marker.h"
 #include "labs/local/os/text_file.h"
 #include "labs/local/services/service_command.h"
-#include "protocol/control_records.h"
 
 namespace kraftlab {
 namespace {
@@ -39,13 +39,6 @@ Result<std::string> whole_log_of(const std::filesystem::path& partition) {
   return refusal("the topic's segments change faster than they can be read", "ask again later");
 }
 
-bool is_commit_marker(const kafka::BatchView& batch) {
-  kafka::RecordReader reader;
-  kafka::RecordView marker;
-  return reader.open(batch) && reader.next(marker).value_or(false) && marker.key &&
-         kafka::decode_control_key(*marker.key) == kafka::ControlRecordType::Commit;
-}
-
 }  // namespace
 
 Result<> visit_stored_records(const std::filesystem::path& partition, int64_t start_offset,
@@ -56,7 +49,7 @@ Result<> visit_stored_records(const std::filesystem::path& partition, int64_t st
   TRY(kafka::for_each_batch(kafka::bytes_of(log), [&](const kafka::BatchView& batch) {
     if (batch.is_control()) {
       const auto ended = undecided.extract(batch.producer_id());
-      if (ended && is_commit_marker(batch)) {
+      if (const auto marker = kafka::marker_in(batch); ended && marker && marker->commits) {
         for (const kafka::BatchView& one : ended.mapped()) {
           kept.emplace(one.base_offset(), one);
         }
