@@ -89,10 +89,10 @@ def test_search_by_text_or_json_path(console):
     expect(page.get_by_text("2 matches in 3 messages")).to_be_visible()
     expect(page).to_have_url(re.compile(r"find=apple"))
     page.get_by_role("searchbox").fill("$.customer.id = 7")
-    page.keyboard.press("Enter")
+    with page.expect_response(lambda response: "path=%24.customer.id&equals=7" in response.url):
+        page.keyboard.press("Enter")
     expect(page).to_have_url(re.compile("find=%24.customer.id"))
     expect(page.get_by_text("matches in").first).to_be_visible()
-    assert any("path=%24.customer.id&equals=7" in asked for _, asked, _ in console.asked)
 
 
 def test_message_that_comes_appears_at_the_top(console):

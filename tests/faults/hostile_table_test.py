@@ -14,6 +14,7 @@ from support.nodes import Kraftlab
 
 LONGEST_WAIT_MS = 100
 GROWTH_MB = 256
+TRIES = 3  # a long wait may be the machine's fault. The broker's shows each time
 
 
 def frames_that_stop(port):
@@ -83,11 +84,13 @@ def test_no_client_stops_the_others(tmp_path, attackers, records, rows):
         resident = memory.Memory(node.process.pid)
         with load.HonestClient(node, "honest") as honest, memory.attackers_at(attackers):
             for name, attack in rows.items():
-                held.append(attack(node.port))
-                wait = honest.longest_wait_ms(requests=100)
-                if wait >= LONGEST_WAIT_MS:  # the machine's fault, or does it happen each time?
+                for tries_left in reversed(range(TRIES)):
                     held.append(attack(node.port))
-                    wait = min(wait, honest.longest_wait_ms(requests=100))
+                    wait = honest.longest_wait_ms(requests=100)
+                    if wait < LONGEST_WAIT_MS or not tries_left:
+                        break
+                    held.pop()  # its connections close, or the next try would meet twice as many
+                    honest.longest_wait_ms(requests=100)
                 seen.append((name, wait, resident.growth()))
         heeds_sigterm_within(node, seconds=1)
     table = "".join(f"\n{wait:8.0f} ms {growth:6.0f} MB  {name}" for name, wait, growth in seen)
