@@ -24,32 +24,46 @@ fs::path folder_of(pid_t process) {
 }
 
 // 'R' running, 'T' suspended, and so on; 0: it has ended.
-char state_of(pid_t process) {
-  const std::string line = read_file(folder_of(process) / "stat");
+char state_of(const fs::path& folder) {
+  const std::string line = read_file(folder / "stat");
   const size_t name_end = line.rfind(") ");
   return name_end == std::string::npos ? '\0' : line[name_end + 2];
 }
 
-int64_t waited_ns_of(const fs::path& task) {
-  int64_t ran_ns = 0;
-  int64_t waited_ns = 0;
-  std::istringstream(read_file(task / "schedstat")) >> ran_ns >> waited_ns;
-  return waited_ns;
-}
-
 }  // namespace
 
-// Of its threads, since the last call.
-int64_t StallWatch::longest_wait_ms(pid_t process) {
-  int64_t longest_ns = 0;
+// Since the last call. The kernel counts a wait only when it is over, so it shows nothing of a thread
+// that is ready and never runs.
+int64_t StallWatch::wait_ms(const fs::path& thread, int64_t passed_ms) {
+  ThreadTimes now;
+  std::istringstream(read_file(thread / "schedstat")) >> now.ran_ns >> now.waited_ns;
+  const ThreadTimes before = threads_.try_emplace(thread, now).first->second;
+  now.is_ready = now.ran_ns == before.ran_ns && now.ran_ns > 0 && state_of(thread) == 'R';
+  threads_[thread] = now;
+  return now.is_ready && before.is_ready ? passed_ms
+                                         : (now.waited_ns - before.waited_ns) / 1'000'000;
+}
+
+// Of its threads.
+int64_t StallWatch::longest_wait_ms(pid_t process, int64_t passed_ms) {
+  int64_t longest_ms = 0;
   std::error_code error;  // it may end meanwhile
   for (fs::directory_iterator task(folder_of(process) / "task", error), end; !error && task != end;
        task.increment(error)) {
-    const int64_t waited_ns = waited_ns_of(task->path());
-    int64_t& before_ns = waited_ns_.try_emplace(task->path(), waited_ns).first->second;
-    longest_ns = std::max(longest_ns, waited_ns - std::exchange(before_ns, waited_ns));
+    longest_ms = std::max(longest_ms, wait_ms(task->path(), passed_ms));
   }
-  return longest_ns / 1'000'000;
+  return longest_ms;
+}
+
+void StallWatch::search(const std::vector<std::string>& markers) {
+  markers_ = markers;
+  programs_.clear();
+  std::ranges::transform(markers, std::back_inserter(programs_), processes_with);
+  std::istringstream children(read_file("/proc/thread-self/children"));
+  servers_.assign(std::istream_iterator<pid_t>(children), {});
+  for (const std::vector<pid_t>& program : programs_) {
+    std::erase_if(servers_, [&](pid_t child) { return std::ranges::count(program, child) > 0; });
+  }
 }
 
 void StallWatch::sample(const std::vector<std::string>& markers, int64_t now_ms,
@@ -60,24 +74,25 @@ void StallWatch::sample(const std::vector<std::string>& markers, int64_t now_ms,
     return;
   }
   if (markers != markers_ || now_ms >= next_search_ms_) {
-    markers_ = markers;
     next_search_ms_ = now_ms + search_interval_ms;
-    programs_.clear();
-    std::ranges::transform(markers, std::back_inserter(programs_), processes_with);
+    search(markers);
   }
   bool is_suspended = false;
   std::vector<int64_t> waits_ms;  // of each program
   for (const std::vector<pid_t>& program : programs_) {
-    int64_t& wait_ms = waits_ms.emplace_back();
+    int64_t& waited_ms = waits_ms.emplace_back();
     for (const pid_t process : program) {
-      const char state = state_of(process);
+      const char state = state_of(folder_of(process));
       is_suspended = is_suspended || state == 'T';
       computed_ms_ = state == 'R' ? now_ms : computed_ms_;
-      wait_ms = std::max(wait_ms, longest_wait_ms(process));
+      waited_ms = std::max(waited_ms, longest_wait_ms(process, passed_ms));
     }
   }
   int64_t lost_ms =
       std::max(std::exchange(overslept_ms_, 0), waits_ms.empty() ? 0 : std::ranges::min(waits_ms));
+  for (const pid_t server : servers_) {  // its first thread: others have a low priority on purpose
+    lost_ms = std::max(lost_ms, wait_ms(folder_of(server), passed_ms));
+  }
   const bool was_suspended = std::exchange(was_suspended_, is_suspended);
   lost_ms = is_suspended || was_suspended ? passed_ms : std::min(lost_ms, passed_ms);
   stalled_ms_ += lost_ms;

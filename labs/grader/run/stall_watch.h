@@ -1,5 +1,5 @@
 // StallWatch: for how long the programs of a run could not run, through no fault of theirs. Somebody
-// had suspended one of them or the grader, or they all waited for a processor.
+// had suspended one of them or the grader, they all waited for a processor, or a broker did.
 //
 // Thread: one. Linux (/proc).
 #pragma once
@@ -7,6 +7,7 @@
 #include <sys/types.h>
 
 #include <cstdint>
+#include <filesystem>
 #include <map>
 #include <string>
 #include <vector>
@@ -27,12 +28,21 @@ class StallWatch {
   [[nodiscard]] bool is_computing() const;
 
  private:
-  int64_t longest_wait_ms(pid_t process);
+  struct ThreadTimes {
+    int64_t ran_ns = 0;
+    int64_t waited_ns = 0;  // for a processor
+    bool is_ready = false;
+  };
+
+  void search(const std::vector<std::string>& markers);
+  int64_t wait_ms(const std::filesystem::path& thread, int64_t passed_ms);
+  int64_t longest_wait_ms(pid_t process, int64_t passed_ms);
 
   std::vector<std::string> markers_;
   std::vector<std::vector<pid_t>> programs_;  // the processes of each
+  std::vector<pid_t> servers_;                // the grader's other children: brokers, a database
   int64_t next_search_ms_ = 0;
-  std::map<std::string, int64_t> waited_ns_;  // for a processor, by thread
+  std::map<std::string, ThreadTimes> threads_;
   bool was_suspended_ = false;
   int64_t overslept_ms_ = 0;  // since the last sample
   int64_t sampled_ms_ = 0;
