@@ -13,6 +13,15 @@
 namespace kraftlab {
 namespace {
 
+// A fault still holds back its answer. The run may have ended before a delayed one left.
+bool is_held_at(const Model& model, const Record& write, const Commit& commit) {
+  const std::string& fault = model.exchanges.at(write.frame - 1).fault;
+  const bool never_left = write.answered_us == 0 && fault.starts_with("delay ") &&
+                          write.incarnation == commit.incarnation;
+  return write.transaction < 0 && !fault.empty() &&
+         (never_left || write.answered_us > commit.arrived_us);
+}
+
 Finding too_early(const Model& model, const Commit& commit, const Effect& effect,
                   const std::vector<const Record*>& attempts) {
   Finding finding = fail_with(
@@ -51,9 +60,7 @@ std::optional<Finding> early_commit(const Model& model, std::string_view source,
     const int64_t first = judged[commit.partition];
     judged[commit.partition] = std::max(first, commit.offset);
     const auto is_in_time = [&](const Record* write) {
-      const bool is_held = write->transaction < 0 && write->answered_us > commit.arrived_us &&
-                           !model.exchanges.at(write->frame - 1).fault.empty();
-      return write->is_committed() && write->acks != 0 && !is_held &&
+      return write->is_committed() && write->acks != 0 && !is_held_at(model, *write, commit) &&
              is_done_before(model, *write, commit);
     };
     for (const Record& input : inputs) {
