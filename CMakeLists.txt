@@ -81,6 +81,7 @@ find_package(PkgConfig REQUIRED)
 # Static where the system has both kinds: each shared library delays the broker's start by 0.2 ms.
 set(CMAKE_FIND_LIBRARY_SUFFIXES .a .so)
 find_package(ZLIB REQUIRED)
+pkg_check_modules(PROTOBUF REQUIRED IMPORTED_TARGET protobuf)
 pkg_check_modules(CODECS REQUIRED IMPORTED_TARGET libzstd liblz4 libisal)
 find_library(SNAPPY_LIBRARY snappy REQUIRED)
 find_library(BOOST_URL_LIBRARY boost_url REQUIRED)

@@ -1,6 +1,6 @@
 # Each room links only those before it.
-foreach(room local/os grader/language grader/course grader/model grader/verdict grader/story grader/compose
-        local/services local/cluster grader/sandbox grader/run cli grader/classroom cli/modernize grader/proxy console)
+foreach(room local/os http schema_registry grader/language grader/course grader/model grader/verdict grader/story
+        grader/compose local/services local/cluster grader/sandbox grader/run cli grader/classroom cli/modernize grader/proxy console)
   add_subdirectory(${room})
 endforeach()
 
@@ -8,7 +8,7 @@ endforeach()
 file(GLOB sources CONFIGURE_DEPENDS [0-9]*/*.cc)
 add_library(kraftlab_labs OBJECT registry.cc ${sources})
 compile_together(kraftlab_labs)
-target_link_libraries(kraftlab_labs PUBLIC kraftlab_classroom kraftlab_modernize)
+target_link_libraries(kraftlab_labs PUBLIC kraftlab_classroom kraftlab_modernize kraftlab_schemas)
 add_dependencies(kraftlab_labs kraftlab_catalogs)
 
 add_executable(kraftlab cli/main.cc)

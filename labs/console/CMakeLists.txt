@@ -1,8 +1,7 @@
 add_room(kraftlab_console)
 include(server/page_files.cmake)
 target_sources(kraftlab_console PRIVATE ${CMAKE_BINARY_DIR}/page_files.cc)
-target_link_libraries(kraftlab_console PUBLIC kraftlab_story kafka_client Boost::headers spdlog::spdlog
-                      PRIVATE ${BOOST_URL_LIBRARY})
+target_link_libraries(kraftlab_console PUBLIC kraftlab_story kraftlab_registry)
 
 add_executable(kraftlab-console main.cc)
 target_link_libraries(kraftlab-console PRIVATE kraftlab_console)

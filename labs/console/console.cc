@@ -2,17 +2,11 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <array>
-#include <boost/asio/post.hpp>
-#include <boost/asio/redirect_error.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
-#include <future>
 #include <optional>
-#include <thread>
 
 #include "broker/evidence/format.h"
 #include "broker/evidence/live.h"
@@ -114,11 +108,18 @@ constexpr std::array routes = {
           }},
     Route{"GET", "api/topics/*/records",
           [](ConsoleParts& parts, const Request& request) {
-            return read_records(request.query.contains("recorded") ? parts.writer : parts.client, request.path[2], request);
+            return read_records(request.query.contains("recorded") ? parts.writer : parts.client, Schemas(parts.registry, request.path[2]), request.path[2], request);
           }},
     Route{"POST", "api/topics/*/records",
           [](ConsoleParts& parts, const Request& request) {
-            return produce(parts.writer, request.path[2], object_in(request));
+            return produce(parts.writer, Schemas(parts.registry), request.path[2], object_in(request));
+          }},
+    Route{"GET", "api/schemas",
+          [](ConsoleParts& parts, const Request&) { return Schemas(parts.registry).list(); }},
+    Route{"GET", "api/schemas/*",
+          [](ConsoleParts& parts, const Request& request) {
+            const auto version = static_cast<int32_t>(number_in(request, "version", 0, 1, INT32_MAX));
+            return Schemas(parts.registry).describe(request.path[2], version);
           }},
     Route{"GET", "api/groups",
           [](ConsoleParts& parts, const Request&) { return list_groups(parts.client); }},
@@ -190,6 +191,8 @@ ConsoleParts::ConsoleParts(asio::io_context& context, ConsolePlan chosen)
     : plan(std::move(chosen)),
       client(plan.bootstrap, kafka::evidence::console_client_id, plan.security),
       writer(plan.bootstrap, "console-page", plan.security),
+      registry({client.network()}, *schemas::level_named("BACKWARD"),
+               [](const std::string& text) { spdlog::warn("{}", text); }),
       replication(client, addresses_of(plan.bootstrap)),
       sampler(client, addresses_of(plan.bootstrap)),
       customers(writer, plan.bootstrap, plan.security),
@@ -199,6 +202,11 @@ ConsoleParts::ConsoleParts(asio::io_context& context, ConsolePlan chosen)
       course(context, {.program = plan.labs,
                        .is_read_only = plan.read_only,
                        .is_unguarded = plan.is_unguarded}) {}
+
+std::optional<Answer> Console::admit(Request& request, const Caller& caller) {
+  request.is_of_learner = gate_->is_learner(caller);
+  return gate_->check(request, caller);
+}
 
 asio::awaitable<Answer> Console::answer(Request request) {
   if (request.method == "HEAD") {
@@ -214,25 +222,14 @@ asio::awaitable<Answer> Console::answer(Request request) {
   if (request.method == "GET" && fits("api/live/history", request.path)) {
     co_return Answer{.body = parts_.live.exists() ? parts_.live.history() : "{\"entries\":[]}"};
   }
-  // A thread for each request, so that none waits for another's broker. The server's limit of
-  // connections limits them.
-  const auto server = co_await asio::this_coro::executor;
-  asio::steady_timer done(server, asio::steady_timer::time_point::max());
-  std::packaged_task<Answer()> task([&] {
+  const std::function<Answer()> work = [&] {
     if (!page) {
       return answer_api(std::move(request));
     }
     page->status = parts_.course.has_place(request) ? 200 : 404;
     return *page;
-  });
-  auto answer = task.get_future();
-  const std::jthread thread([&] {
-    task();
-    asio::post(server, [&done] { done.cancel(); });
-  });
-  boost::system::error_code cancelled;
-  co_await done.async_wait(asio::redirect_error(asio::use_awaitable, cancelled));
-  co_return answer.get();
+  };
+  co_return co_await web::in_own_thread(work);
 }
 
 Answer Console::answer_api(Request request) {
@@ -241,8 +238,16 @@ Answer Console::answer_api(Request request) {
   };
   if (is_download(request)) {
     const auto partition = static_cast<int32_t>(number_at(request, 4, INT32_MAX));
-    return download(parts_.client, request.path[2], partition, number_at(request, 5, INT64_MAX - 1),
-                    request.path[6]);
+    Answer whole = download(parts_.client, request.path[2], partition, number_at(request, 5, INT64_MAX - 1),
+                            request.path[6]);
+    if (!request.query.contains("decoded")) {
+      return whole;
+    }
+    const auto decoded = Schemas(parts_.registry).decode(kafka::bytes_of(whole.body));
+    if (!decoded || !decoded->text) {
+      throw Refusal(404, decoded ? decoded->text.error() : "it does not begin with the id of a schema");
+    }
+    return {.body = *decoded->text};
   }
   if (is("POST", "api/runs/read")) {
     check_upload(request.body);
@@ -262,7 +267,7 @@ Answer Console::answer_api(Request request) {
   return answer_of(route->ask(parts_, request));
 }
 
-std::unique_ptr<Feed> Console::follow(const Request& request) {
+std::unique_ptr<web::Feed> Console::follow(const Request& request) {
   if (fits("api/live", request.path) && parts_.live.exists()) {
     return parts_.live.follow();
   }

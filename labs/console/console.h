@@ -12,8 +12,10 @@
 #include "labs/console/course/course.h"
 #include "labs/console/course/runs.h"
 #include "labs/console/live/live_feed.h"
+#include "labs/console/server/gate.h"
 #include "labs/console/server/page_files.h"
-#include "labs/console/server/server.h"
+#include "labs/http/server.h"
+#include "labs/schema_registry/service/replica.h"
 
 namespace kraftlab::console {
 
@@ -38,6 +40,7 @@ struct ConsoleParts {
   ConsolePlan plan;
   KafkaCalls client;  // brokers leave its requests out of a live recording
   KafkaCalls writer;  // what the reader of the page does is recorded as any client's request
+  schemas::Replica registry;
   Replication replication;
   Sampler sampler;
   Customers customers;
@@ -47,12 +50,16 @@ struct ConsoleParts {
   Course course;
 };
 
-class Console : public Application {
+class Console : public web::Application {
  public:
   Console(asio::io_context& context, ConsolePlan plan) : parts_(context, std::move(plan)) {}
 
+  void set_gate(Gate::Plan plan) { gate_.emplace(std::move(plan)); }  // before the first request
+
+  std::optional<Answer> admit(Request& request, const Caller& caller) override;
   asio::awaitable<Answer> answer(Request request) override;
-  std::unique_ptr<Feed> follow(const Request& request) override;
+  Answer refused(const Refusal& refusal) const override { return answer_of(refusal); }
+  std::unique_ptr<web::Feed> follow(const Request& request) override;
   size_t body_max(const Request& request) const override;
 
   void start_charts() { parts_.sampler.start(); }
@@ -63,6 +70,7 @@ class Console : public Application {
   Answer answer_api(Request request);  // blocks; it must not use `page` or follow `live`
 
   ConsoleParts parts_;
+  std::optional<Gate> gate_;
 };
 
 }  // namespace kraftlab::console

@@ -27,6 +27,7 @@ namespace {
 
 constexpr uint16_t usual_port = 8088;
 constexpr uint16_t ports_to_try = 20;
+constexpr int browsers_max = 64;  // connections
 
 struct Options {
   ConsolePlan plan{.bootstrap = "127.0.0.1:9092"};
@@ -57,7 +58,7 @@ bool is_loopback(const std::string& address) {
 }
 
 // The port that was asked for, else the first free one from 8088 on.
-uint16_t listen(HttpServer& server, const Options& options) {
+uint16_t listen(web::HttpServer& server, const Options& options) {
   const uint16_t first = options.port.value_or(usual_port);
   const uint16_t last = options.port ? first : first + ports_to_try;
   for (uint16_t port = first;; ++port) {
@@ -123,7 +124,7 @@ void run(const Options& options) {
   ConsolePlan plan = options.plan;
   plan.is_unguarded = !is_local && options.no_token;
   Console console(context, std::move(plan));
-  HttpServer server(context, console);
+  web::HttpServer server(context, console, browsers_max);
   const uint16_t port = listen(server, options);
   const std::string token = options.no_token ? "" : new_token();
   const std::string host =
@@ -132,7 +133,8 @@ void run(const Options& options) {
   if (is_everywhere) {
     names = names_of_machine();
   }
-  server.serve({.names = names, .port = port, .token = token, .read_only = options.plan.read_only, .is_local = is_local});
+  console.set_gate({.names = names, .port = port, .token = token, .read_only = options.plan.read_only, .is_local = is_local});
+  server.serve();
   const std::string address = fmt::format("http://{}:{}{}", is_local ? host : names.back(), port,
                                           is_local || token.empty() ? "" : "/?token=" + token);
   keep(options.plan.state, "token", token);

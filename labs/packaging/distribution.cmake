@@ -1,11 +1,11 @@
 # The distribution tree, build/kafka, laid out like Apache Kafka's:
 #   bin/     scripts under Kafka's names, a few lines of sh each; in windows/, their .bat files
-#   libs/    the programs that they run, and the console
+#   libs/    the programs that they run, the console and the schema registry
 #   config/  broker.properties, controller.properties, server.properties, ...
 # It holds no absolute path, so that it can be copied to /opt/kafka as it is.
 set(KAFKA_TREE ${CMAKE_BINARY_DIR}/kafka)
 
-set_target_properties(kafka-server kafka-tools kafka-first-tools kraftlab-console PROPERTIES
+set_target_properties(kafka-server kafka-tools kafka-first-tools kraftlab-console kraftlab-registry PROPERTIES
                       RUNTIME_OUTPUT_DIRECTORY ${KAFKA_TREE}/libs)
 
 # Scripts that all are bin/kafka-tool.sh. Those that stand for nothing here say so in one sentence.
@@ -38,6 +38,7 @@ endfunction()
 set(SCRIPTS ${CMAKE_SOURCE_DIR}/broker/tools/bin)
 tree_file(${SCRIPTS}/kafka-server-start.sh bin/kafka-server-start.sh)
 tree_file(${SCRIPTS}/kafka-server-start.sh bin/zookeeper-server-start.sh)
+tree_file(${CMAKE_SOURCE_DIR}/labs/schema_registry/schema-registry-start bin/schema-registry-start)
 foreach(name ${TOOL_SCRIPTS})
   tree_file(${SCRIPTS}/kafka-tool.sh bin/${name}.sh)
 endforeach()
@@ -54,6 +55,6 @@ foreach(config ${CONFIGS})
 endforeach()
 
 add_custom_target(distribution ALL DEPENDS ${TREE_FILES})
-add_dependencies(distribution kafka-server kafka-tools kraftlab-console)
+add_dependencies(distribution kafka-server kafka-tools kraftlab-console kraftlab-registry)
 add_custom_target(first-message DEPENDS ${TREE_FILES})  # all that a first message needs
 add_dependencies(first-message kafka-server kafka-first-tools kraftlab-first)

@@ -74,6 +74,8 @@ set_property(TARGET kafka-server PROPERTY LINK_LIBRARIES
 one_unit(kafka_client)
 one_unit(kafka_first_tools)
 one_unit(kraftlab_console)
+one_unit(kraftlab_schemas)
+one_unit(kraftlab_registry)
 merge(kraftlab_story kraftlab_course kraftlab_model kraftlab_verdict kraftlab_language)
 merge(kraftlab_cli kraftlab_compose kraftlab_run)
 add_options(-O1 kraftlab_story kraftlab_proxy)  # each request that the console shows passes through them
@@ -81,6 +83,7 @@ add_options(-Og kafka_client kafka_first_tools kafka_tools kafka-first-tools kaf
             kraftlab_services kraftlab-first
             kraftlab_cluster kraftlab_sandbox kraftlab_cli kraftlab_classroom kraftlab_modernize kraftlab_labs
             kraftlab_console kraftlab kraftlab-links kraftlab-proxy kraftlab-console)
+add_options(-Og kraftlab_http kraftlab_schemas kraftlab_registry kraftlab-registry)
 add_options(-O0 kafka_inspect)
 add_options(-Og kafka_credentials kafka_zookeeper)
 

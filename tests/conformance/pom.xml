@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- Fetches Apache Kafka, the judge beside us, and what runs on it: Kafka Streams, Kafka Connect with its
-     file connectors, and Debezium. mvn dependency:copy-dependencies does it (tests/run calls it). -->
+     file connectors, Debezium, and Avro. mvn dependency:copy-dependencies does it (tests/run calls it). -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>kraftlab</groupId>
@@ -18,6 +18,12 @@
     </dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>connect-file</artifactId><version>4.3.0</version></dependency>
     <dependency><groupId>io.debezium</groupId><artifactId>debezium-connector-postgres</artifactId><version>3.7.1.Final</version></dependency>
+    <dependency>
+      <groupId>org.apache.avro</groupId><artifactId>avro</artifactId><version>1.12.2</version>
+      <exclusions>  <!-- Kafka's Jackson will do -->
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>1.7.36</version></dependency>
   </dependencies>
 </project>

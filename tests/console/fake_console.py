@@ -32,6 +32,7 @@ class FakeConsole:
                              "live": True, "cluster": False},
             "/api/live/history": {"entries": [], "rows": []},
             "/api/customers": {"state": "none"},
+            "/api/schemas": {"registry": False, "subjects": []},
             "/api/failover": {"slow": False},
         }
         page.on("pageerror", lambda error: self.trouble.append(str(error)))

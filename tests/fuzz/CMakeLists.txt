@@ -29,7 +29,7 @@ target_compile_options(fuzz_zookeeper PRIVATE -fsanitize=fuzzer-no-link -w)
 target_compile_options(fuzz_zookeeper PRIVATE ${SANITIZE} -O0)
 target_link_libraries(fuzz_zookeeper PUBLIC fuzz_protocol fmt::fmt PkgConfig::RE2)
 
-foreach(name frame message batch zookeeper security)
+foreach(name frame message batch zookeeper security schemas)
   add_executable(fuzz-${name} ${name}_fuzz.cc)
   target_compile_options(fuzz-${name} PRIVATE -fsanitize=fuzzer)
   target_link_options(fuzz-${name} PRIVATE -fsanitize=fuzzer)
@@ -41,6 +41,14 @@ target_sources(fuzz-security PRIVATE ${broker}/core/security/sha2.cc ${broker}/c
                ${broker}/core/security/bearer_token.cc ${broker}/core/security/json_web_keys.cc)
 set_target_properties(fuzz-security PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
 target_link_libraries(fuzz-security PRIVATE fuzz_zookeeper OpenSSL::Crypto)
+
+set(labs ${CMAKE_SOURCE_DIR}/labs)
+file(GLOB_RECURSE schemas CONFIGURE_DEPENDS ${labs}/schema_registry/*.cc)
+list(FILTER schemas EXCLUDE REGEX "/service/|/main.cc$")
+target_sources(fuzz-schemas PRIVATE ${schemas} ${labs}/http/message.cc ${labs}/local/os/utf8.cc)
+set_target_properties(fuzz-schemas PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
+target_compile_options(fuzz-schemas PRIVATE -w ${SANITIZE} -O0)
+target_link_libraries(fuzz-schemas PRIVATE fmt::fmt PkgConfig::PROTOBUF ${UTF8PROC_LIBRARY} ${BOOST_URL_LIBRARY})
 
 add_executable(fuzz-seeds seeds.cc)
 target_link_libraries(fuzz-seeds PRIVATE fuzz_protocol)

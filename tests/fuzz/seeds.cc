@@ -115,12 +115,15 @@ int main(int argc, char** argv) {
     return 2;
   }
   const std::filesystem::path root = argv[1];
-  for (const char* name : {"frame", "message", "batch", "zookeeper", "security"}) {
+  for (const char* name : {"frame", "message", "batch", "zookeeper", "security", "schemas"}) {
     std::filesystem::create_directories(root / name);
   }
   kafka::write_seeds(root);
   kafka::write_zookeeper_seeds(root / "zookeeper");
   kafka::write_security_seeds(root / "security");
+  std::filesystem::copy(source_folder() / "tests/fuzz/schemas", root / "schemas",
+                        std::filesystem::copy_options::recursive |
+                            std::filesystem::copy_options::overwrite_existing);
   kafka::write(root / "batch/large_gzip.bin", kafka::large_gzip_batch());
   const auto golden = source_folder() / "tests/golden/record_batches";
   for (const auto& entry : std::filesystem::directory_iterator(golden)) {

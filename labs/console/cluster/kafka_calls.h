@@ -64,6 +64,8 @@ class KafkaCalls {
     return reply;
   }
 
+  // For another client of the same brokers. Call it before any thread does set_bootstrap().
+  const kafka::NetworkConfig& network() const { return network_; }
   // Where any() looks from now on.
   void set_bootstrap(std::vector<HostPort> addresses);
   // A broker that answers, of the bootstrap addresses.

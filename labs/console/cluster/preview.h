@@ -4,6 +4,7 @@
 //   {"text": "...", "size": 12}                UTF-8; the first preview_bytes of it
 //   {"base64": "...", "size": 12}              other bytes, as many
 //   {..., "cut": true}                         the record has more
+//   {..., "schema": {...}, "decoded": {...}}   records.cc adds them to bytes with a schema's id
 #pragma once
 
 #include <cstddef>

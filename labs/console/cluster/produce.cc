@@ -8,6 +8,7 @@
 #include "labs/console/cluster/records.h"
 #include "labs/grader/model/murmur2.h"
 #include "protocol/api/00_produce.h"
+#include "protocol/base64.h"
 
 namespace kraftlab::console {
 namespace {
@@ -55,7 +56,12 @@ int32_t partition_in(const json& wanted, size_t partitions) {
 
 }  // namespace
 
-json produce(KafkaCalls& client, const std::string& topic, json wanted) {
+json produce(KafkaCalls& client, Schemas schemas, const std::string& topic, json wanted) {
+  for (const char* part : {"key", "value"}) {
+    if (wanted[part].contains("subject")) {
+      wanted[part] = {{"base64", kafka::to_base64(kafka::bytes_of(schemas.encode(wanted[part])))}};
+    }
+  }
   kafka::ProduceRequest request{.acks = -1, .timeout_ms = produce_timeout_ms};
   kafka::Bytes batch = batch_in(wanted);
   const auto metadata = client.metadata(std::vector<std::string>(1, topic));

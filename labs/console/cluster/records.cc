@@ -21,11 +21,21 @@ struct RecordQuery {
   int64_t limit = 50;
   bool committed_only = false;
   RecordFilter filter;
+  Schemas& schemas;
   int64_t scanned = 0;
 
   bool takes(const FoundRecord& found) {
     ++scanned;
-    return !(committed_only && found.aborted) && filter.passes(found.record);
+    return !(committed_only && found.aborted) && (filter.is_empty() || finds(found.record));
+  }
+
+  // A key or value with a schema is searched as its JSON.
+  bool finds(kafka::RecordView record) const {
+    const auto key = schemas.decode(record.key);
+    const auto value = schemas.decode(record.value);
+    record.key = key && key->text ? kafka::bytes_of(*key->text) : record.key;
+    record.value = value && value->text ? kafka::bytes_of(*value->text) : record.value;
+    return filter.passes(record);
   }
 };
 
@@ -58,8 +68,21 @@ std::optional<int64_t> offset_in(const Request& request, std::string_view name, 
   return std::nullopt;
 }
 
-json json_of_found(const FoundRecord& found, int32_t partition) {
+void add_decoded(json& preview, const std::optional<Schemas::Decoded>& decoded) {
+  if (decoded) {
+    preview["schema"] = decoded->schema;
+    if (decoded->text) {
+      preview["decoded"] = preview_of(kafka::bytes_of(*decoded->text));
+    } else {
+      preview["schema"]["error"] = decoded->text.error();
+    }
+  }
+}
+
+json json_of_found(const FoundRecord& found, int32_t partition, Schemas& schemas) {
   json record = preview_of(found.record, partition);
+  add_decoded(record["key"], schemas.decode(found.record.key));
+  add_decoded(record["value"], schemas.decode(found.record.value));
   record["producer_id"] = found.producer_id < 0 ? json() : json(found.producer_id);
   record["transactional"] = found.transactional;
   record["aborted"] = found.aborted;
@@ -83,7 +106,7 @@ Stretch read_back(PartitionReader& reader, int64_t low, int64_t to, RecordQuery&
     bool cut = false;
     const PartitionReader::Visit take = [&](const FoundRecord& record) {
       if (query.takes(record)) {
-        found.push_back(json_of_found(record, reader.partition()));
+        found.push_back(json_of_found(record, reader.partition(), query.schemas));
         if (found.size() > missing) {
           found.pop_front();
           cut = true;
@@ -106,7 +129,7 @@ Stretch read_on(PartitionReader& reader, int64_t from, RecordQuery& query) {
   Stretch stretch{.partition = reader.partition(), .from = from, .to = std::max(from, end)};
   const PartitionReader::Visit take = [&](const FoundRecord& record) {
     if (query.takes(record)) {
-      stretch.records.push_back(json_of_found(record, reader.partition()));
+      stretch.records.push_back(json_of_found(record, reader.partition(), query.schemas));
     }
     const bool enough = stretch.records.size() == static_cast<size_t>(query.limit);
     if (enough || query.scanned >= scanned_max) {
@@ -230,20 +253,21 @@ std::vector<PartitionReader> readers_of(KafkaCalls& client, kafka::MetadataRespo
   return readers;
 }
 
-RecordQuery query_in(const Request& request) {
+RecordQuery query_in(const Request& request, Schemas& schemas) {
   const std::string_view isolation = request.parameter("isolation");
   if (!isolation.empty() && isolation != "read_committed" && isolation != "read_uncommitted") {
     throw Refusal(400, "isolation is read_committed or read_uncommitted");
   }
   return {.limit = number_in(request, "limit", 50, 1, limit_max),
           .committed_only = isolation == "read_committed",
-          .filter = RecordFilter::of(request)};
+          .filter = RecordFilter::of(request),
+          .schemas = schemas};
 }
 
 }  // namespace
 
-json read_records(KafkaCalls& client, const std::string& topic, const Request& request) {
-  RecordQuery query = query_in(request);
+json read_records(KafkaCalls& client, Schemas schemas, const std::string& topic, const Request& request) {
+  RecordQuery query = query_in(request, schemas);
   const int64_t partition = number_in(request, "partition", -1, 0, INT32_MAX);
   const int64_t at_ms = number_in(request, "at_ms", -1, 0, INT64_MAX);
   const bool backwards =

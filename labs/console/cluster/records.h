@@ -14,18 +14,20 @@
 #include <string>
 
 #include "labs/console/cluster/kafka_calls.h"
+#include "labs/console/cluster/schemas.h"
 #include "labs/console/server/http.h"
 
 namespace kraftlab::console {
 
-json read_records(KafkaCalls& client, const std::string& topic, const Request& request);
+json read_records(KafkaCalls& client, Schemas schemas, const std::string& topic, const Request& request);
 
 // All bytes of a record's key or value, for a download.
 Answer download(KafkaCalls& client, const std::string& topic, int32_t partition, int64_t offset,
                 const std::string& part);
 
-// {"partition", "key", "value", "headers"}: partition null is chosen as Java producers do.
-json produce(KafkaCalls& client, const std::string& topic, json wanted);
+// {"partition", "key", "value", "headers"}: partition null is chosen as Java producers do. A key or
+// value is what bytes_in() or Schemas::encode() takes.
+json produce(KafkaCalls& client, Schemas schemas, const std::string& topic, json wanted);
 
 // When the first record from that offset on was written; none if there is none.
 std::optional<int64_t> timestamp_at(KafkaCalls& client, const kafka::MetadataResponse& metadata,

@@ -30,7 +30,7 @@ void end_grader(Process& grader) {
 
 }  // namespace
 
-class Grading::Listener : public Feed {
+class Grading::Listener : public web::Feed {
  public:
   explicit Listener(Grading& grading) : grading_(grading), pause_(grading.context_) {
     ++grading_.listeners_;
@@ -54,7 +54,7 @@ class Grading::Listener : public Feed {
   uint64_t seen_ = 0;
 };
 
-std::unique_ptr<Feed> Grading::follow() {
+std::unique_ptr<web::Feed> Grading::follow() {
   return std::make_unique<Listener>(*this);
 }
 

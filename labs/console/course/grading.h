@@ -16,7 +16,8 @@
 #include <thread>
 
 #include "labs/console/course/grader_output.h"
-#include "labs/console/server/server.h"
+#include "labs/console/server/http.h"
+#include "labs/http/server.h"
 #include "labs/local/os/process.h"
 
 namespace kraftlab::console {
@@ -39,7 +40,7 @@ class Grading {
 
   bool is_running(const std::string& lab) const;
   // The state now, and after each change.
-  std::unique_ptr<Feed> follow();
+  std::unique_ptr<web::Feed> follow();
 
  private:
   class Listener;

@@ -66,7 +66,7 @@ json describe_run(const fs::path& run, const json& verdict, const std::string& l
 }
 
 // Looks for a newer run than the last one while a browser listens.
-class LatestRun : public Feed {
+class LatestRun : public web::Feed {
  public:
   LatestRun(asio::io_context& context, fs::path runs)
       : pause_(context), runs_(std::move(runs)), last_(newest()) {}
@@ -246,7 +246,7 @@ void Runs::remove_uploads() const {
   }
 }
 
-std::unique_ptr<Feed> Runs::follow_latest() const {
+std::unique_ptr<web::Feed> Runs::follow_latest() const {
   return std::make_unique<LatestRun>(context_, state_ / "runs");
 }
 

@@ -11,7 +11,8 @@
 #include <mutex>
 #include <string>
 
-#include "labs/console/server/server.h"
+#include "labs/console/server/http.h"
+#include "labs/http/server.h"
 
 namespace kraftlab::console {
 
@@ -35,7 +36,7 @@ class Runs {
   // For the end of the console: the files of document_of() calls that have not returned.
   void remove_uploads() const;
   // {"id"} of each run that is judged from now on.
-  std::unique_ptr<Feed> follow_latest() const;
+  std::unique_ptr<web::Feed> follow_latest() const;
 
  private:
   void require_program() const;

@@ -96,7 +96,7 @@ void BatchQueue::clear() {
 }
 
 // One browser.
-class LiveFeed::Follower : public Feed {
+class LiveFeed::Follower : public web::Feed {
  public:
   Follower(asio::io_context& context, std::shared_ptr<Recording> recording);
   ~Follower() override;
@@ -250,7 +250,7 @@ std::shared_ptr<LiveFeed::Recording> LiveFeed::recording() {
   return recording;
 }
 
-std::unique_ptr<Feed> LiveFeed::follow() {
+std::unique_ptr<web::Feed> LiveFeed::follow() {
   const bool is_new = recording_.expired();
   auto shared = recording();
   auto follower = std::make_unique<Follower>(context_, shared);

@@ -23,7 +23,8 @@
 #include <memory>
 #include <string>
 
-#include "labs/console/server/server.h"
+#include "labs/console/server/http.h"
+#include "labs/http/server.h"
 
 namespace kraftlab::console {
 
@@ -69,7 +70,7 @@ class LiveFeed {
       : context_(context), folder_(std::move(folder)) {}
 
   bool exists() const { return !folder_.empty(); }
-  std::unique_ptr<Feed> follow();
+  std::unique_ptr<web::Feed> follow();
   std::string history();
 
  private:

@@ -11,6 +11,7 @@
 //   /cluster               nodes, leaders, the network  places/cluster.mjs
 //   /runs, /run/ID#f23     graded runs                  places/runs.mjs, places/run.mjs
 //   /acls                  who may do what              places/acls.mjs
+//   /schemas/NAME/VERSION  subjects and their versions  places/schemas.mjs, places/subject.mjs
 //
 // A place is made with (app, parts of the path). It has view(), and may have title, labels,
 // key(name), which is true if it used the key, moved(), for a new #hash, and close().
@@ -28,6 +29,7 @@ const places = {
   cluster: () => styled(import('./places/cluster.mjs')),
   runs: () => styled(import('./places/runs.mjs')),
   acls: () => styled(import('./places/acls.mjs')),
+  schemas: (parts) => styled(parts.length > 0 ? import('./places/subject.mjs') : import('./places/schemas.mjs')),
   run: () => import('./places/run.mjs'),
   labs: () => styled(import('./places/labs.mjs')),
   lab: () => styled(import('./places/lab.mjs')),
@@ -39,7 +41,7 @@ const notArrived = (error) => ({
   error: new ApiError(error.message, 'Reload the page. If the console has ended, start it with ./lab console', 0) });
 const tabOf = { '/run': '/runs', '/lab': '/labs', '/notes': '/labs', '/start': '/labs' };
 const tabs = [['/labs', 'Labs'], ['/', 'Wire'], ['/t', 'Topics'], ['/groups', 'Groups'],
-              ['/cluster', 'Cluster'], ['/runs', 'Runs'], ['/acls', 'ACLs']];
+              ['/cluster', 'Cluster'], ['/runs', 'Runs'], ['/acls', 'ACLs'], ['/schemas', 'Schemas']];
 
 const patience_ms = 300;  // the old place stays so long while the next one asks the server
 const pause = (ms) => new Promise((done) => setTimeout(done, ms));
@@ -189,7 +191,7 @@ addEventListener('popstate', () => {
 addEventListener('keydown', (event) => {
   const isTyping = /^(INPUT|TEXTAREA|SELECT)$/.test(event.target.tagName) && event.target.type !== 'checkbox';
   if (isTyping || event.ctrlKey || event.metaKey || event.altKey || app.help) return;
-  const tab = '0123456'.indexOf(event.key);
+  const tab = '01234567'.indexOf(event.key);
   if (event.key === '?') {
     styled(import('./help.mjs')).then(({ helpDialog }) => {
       app.help = helpDialog;

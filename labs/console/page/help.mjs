@@ -9,7 +9,7 @@ const keys = [
   ['/', 'search in the list or the messages'],
   ['g h', 'in a lab: grade it; show the next hint'],
   ['Ctrl-S Ctrl-Enter Esc', 'in the editor: save; save and grade; leave it'],
-  ['0 1 2 3 4 5 6', 'Labs, Wire, Topics, Groups, Cluster, Runs, ACLs'],
+  ['0 1 2 3 4 5 6 7', 'Labs, Wire, Topics, Groups, Cluster, Runs, ACLs, Schemas'],
   ['d', 'light or dark'],
   ['Tab Enter', 'next link or button, and open it'],
   ['?', 'this list'],

@@ -21,16 +21,6 @@
 
 namespace kraftlab::console {
 
-// The headers that decide.
-struct Caller {
-  std::string_view host;
-  std::string_view origin;
-  std::string_view cookie;
-  std::string_view content_type;
-  bool upgrades = false;  // to a WebSocket
-  std::string_view authorization = {};
-};
-
 class Gate {
  public:
   struct Plan {

@@ -39,13 +39,14 @@ struct PagePlace {
   size_t parts_max;
 };
 
-constexpr std::array<PagePlace, 10> page_places = {{{"start", 1, 1},
+constexpr std::array<PagePlace, 11> page_places = {{{"start", 1, 1},
  {"t", 1, 4},
                                                    {"groups", 1, 2},
                                                    {"cluster", 1, 1},
                                                    {"runs", 1, 1},
                                                    {"run", 2, 2},
                                                    {"acls", 1, 1},
+                                                   {"schemas", 1, 3},
                                                    {"labs", 1, 1},
                                                    {"lab", 2, SIZE_MAX},
                                                    {"notes", 2, SIZE_MAX}}};

@@ -1,6 +1,6 @@
 """All rows of the growth table, in its order."""
 
-from growth import connections, console, coordinators, grader, logs
+from growth import connections, console, coordinators, grader, logs, schemas
 
 ROWS = [
     *coordinators.ROWS,
@@ -8,4 +8,5 @@ ROWS = [
     *logs.ROWS,
     *grader.ROWS,
     *console.ROWS,
+    *schemas.ROWS,
 ]

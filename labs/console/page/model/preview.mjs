@@ -64,6 +64,9 @@ function json(text, isWhole) {
   }
 }
 
+// Text and JSON show what a schema makes of the bytes.
+export const inView = (preview, view) => (view === 'text' || view === 'json') && preview?.decoded || preview;
+
 // { text, kind }: kind is null, empty, text, json, hex or integer. What cannot be read as wanted is
 // shown as text, and what is no text as hex.
 export function shown(preview, view, isWhole = false) {

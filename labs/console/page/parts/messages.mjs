@@ -1,6 +1,6 @@
 // The messages of a page as a table. A click on an offset shows all of one message.
 import { path } from '../api.mjs';
-import { isBinary, shortHex, shown, sizeOfPreview, sizeText } from '../model/preview.mjs';
+import { inView, isBinary, shortHex, shown, sizeOfPreview, sizeText } from '../model/preview.mjs';
 import { clock, count, day } from '../model/text.mjs';
 import { h } from '../view.mjs';
 
@@ -55,8 +55,8 @@ function row(place, record, { hasKeys, hasSeveral, isOpen }) {
                                           title: 'Show all of this message',
                                           onclick: () => place.toggle(idOf(record)) }, offset)),
     h('td', { class: 'soft', title: day(time) }, clock(time)),
-    hasKeys && h('td', { class: 'key' }, keyCell(record.key, format)),
-    h('td', { class: 'wide' }, value(record.value, format), tags(place, record)),
+    hasKeys && h('td', { class: 'key' }, keyCell(inView(record.key, format), format)),
+    h('td', { class: 'wide' }, value(inView(record.value, format), format), tags(place, record)),
     h('td', null, h('a', { href: `/#w=${encodeURIComponent(place.name)}/${idOf(record)}`,
                            title: 'The request that wrote this record' }, 'Produce')));
 }
@@ -69,12 +69,14 @@ function value(preview, format) {
     : cell(preview && { ...preview, cut: false }, format);
 }
 
-function tags({ reader: { topic } }, record) {
-  const { partition, offset, value: preview, headers, aborted, transactional } = record;
+function tags({ reader: { topic }, format }, record) {
+  const { partition, offset, headers, aborted, transactional } = record;
+  const preview = inView(record.value, format);
   const held = topic.partitions.find((each) => each.index === partition)?.stable ?? Infinity;
   return [
     preview?.cut && !isBinary(preview) && h('span', { class: 'soft' }, `… ${sizeText(preview.size)} `),
     headers.length > 0 && h('span', { class: 'soft' }, ` +${count(headers.length + (record.headers_omitted ?? 0), 'header')}`),
+    record.value?.schema && h('span', { class: 'tag' }, `schema ${record.value.schema.id}`),
     aborted && h('span', { class: 'tag bad' }, 'aborted'),
     transactional && offset >= held &&
       h('span', { class: 'tag', title: 'read_committed consumers do not get this record yet' },
@@ -95,13 +97,20 @@ function details(place, record, columns) {
       h('dt', null, 'Value'), h('dd', null, whole(place, record, 'value', value)))));
 }
 
+const schemaLine = ({ id, type, subject, version, error }) =>
+  h('div', { class: 'soft' }, `Schema ${id}`,
+    subject && [`, ${type}: `, h('a', { href: path('schemas', subject, version) }, `version ${version} of ${subject}`)],
+    error && ` · not decoded: ${error}`);
+
 // All of a key or value; a long one only as a download.
 function whole(place, record, part, preview) {
   const size = sizeOfPreview(preview);
   const where = path('api', 'topics', place.name, 'records', record.partition, record.offset, part);
-  const known = place.reader.wholes.get(where) ?? preview;
-  if (known?.cut && size <= download_above) place.reader.whole(where);
-  return [isBinary(known) && binaryTag(known),
+  const start = inView(preview, place.format);
+  const source = start === preview ? where : `${where}?decoded`;
+  const known = place.reader.wholes.get(source) ?? start;
+  if (known?.cut && known.size <= download_above) place.reader.whole(source);
+  return [preview?.schema && schemaLine(preview.schema), isBinary(known) && binaryTag(known),
           h('div', { class: 'content' }, cell(known, place.format, true)),
           preview !== null && size > 0 && h('a', {
             href: where, download: `${place.name}-${record.partition}-${record.offset}-${part}`,

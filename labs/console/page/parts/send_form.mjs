@@ -2,6 +2,24 @@
 import { path, send } from '../api.mjs';
 import { h } from '../view.mjs';
 
+// The subject that serializers take for this topic is chosen at first.
+function schemaChoice(name, topic, subjects) {
+  const usual = subjects.find((subject) => subject.name === `${topic.name}-${name}`);
+  const others = subjects.filter((subject) => subject !== usual).slice(0, 1000);
+  return subjects.length > 0 && h('label', { class: 'top' }, `Schema of the ${name}`,
+    h('select', { name: `${name}_subject` },
+      usual && h('option', { value: usual.name }, usual.name), h('option', { value: '' }, 'none: text'),
+      others.map((subject) => h('option', { value: subject.name }, subject.name))));
+}
+
+// With a schema, the text is JSON for the subject's latest version.
+function partOf(elements, name) {
+  const subject = elements[`${name}_subject`]?.value;
+  if (elements[`no_${name}`].checked) return null;
+  return subject ? { subject, json: elements[name].value, message: name === 'value' && elements.message?.value || '' }
+    : elements[name].value;
+}
+
 const field = (name, title, isNull) => [
   h('label', { class: 'top' }, title,
     h('textarea', { name, rows: name === 'key' ? 1 : 3,
@@ -15,15 +33,15 @@ const headersIn = (text) =>
     return colon < 0 ? [line.trim(), ''] : [line.slice(0, colon).trim(), line.slice(colon + 1).trim()];
   }));
 
-export function sendForm(app, topic, sent) {
+export function sendForm(app, topic, subjects, sent) {
   const submit = async (event) => {
     event.preventDefault();
-    const { partition, key, no_key: noKey, value, no_value: noValue, headers } =
-      event.currentTarget.elements;
+    const { elements } = event.currentTarget;
+    const { partition, headers } = elements;
     await app.try(async () => sent(await send('POST', path('api', 'topics', topic.name, 'records'), {
       partition: partition.value === '' ? null : Number(partition.value),
-      key: noKey.checked ? null : key.value,
-      value: noValue.checked ? null : value.value,
+      key: partOf(elements, 'key'),
+      value: partOf(elements, 'value'),
       headers: headersIn(headers.value),
     })));
   };
@@ -34,5 +52,8 @@ export function sendForm(app, topic, sent) {
     field('key', 'Key', true), field('value', 'Value', false),
     h('label', { class: 'top' }, 'Headers',
       h('textarea', { name: 'headers', rows: 1, placeholder: 'name: value' })),
+    schemaChoice('key', topic, subjects), schemaChoice('value', topic, subjects),
+    subjects.some(({ type }) => type === 'PROTOBUF') && h('label', { class: 'top' }, 'Protobuf message',
+      h('input', { name: 'message', placeholder: 'the first', size: 14 })),
     h('button', { class: 'plain strong' }, 'Send'));
 }

@@ -1,7 +1,7 @@
 // One topic: /t/NAME, /t/NAME/PARTITION, and /t/NAME/PARTITION/OFFSET with that record on top. A page
 // of other messages is in the #hash, as ranges of offsets (model/pages.mjs) or as a time: #at=MS. How
 // messages are shown, and which are open, is in the ?query. So each of these can be a link.
-import { path, send } from '../api.mjs';
+import { get, path, send } from '../api.mjs';
 import { encode, isEmpty, newer, older } from '../model/pages.mjs';
 import { views } from '../model/preview.mjs';
 import { count, number } from '../model/text.mjs';
@@ -15,7 +15,7 @@ import { h } from '../view.mjs';
 
 export default class TopicPlace {
   constructor(app, [name, partition, offset]) {
-    Object.assign(this, { app, name, title: name, layout: 'of-list', isSending: false });
+    Object.assign(this, { app, name, title: name, layout: 'of-list', isSending: false, subjects: [] });
     this.partition = partition === undefined ? undefined : Number(partition);
     this.chosen = offset === undefined ? undefined : Number(offset);
     this.query = new URLSearchParams(location.search);
@@ -85,6 +85,14 @@ export default class TopicPlace {
     });
   }
 
+  async toggleForm() {
+    this.isSending = !this.isSending;
+    this.app.redraw();
+    const answer = this.isSending && await this.app.try(() => get('/api/schemas'));
+    if (answer) this.subjects = answer.subjects.filter(({ type, deleted }) => !deleted && type !== 'JSON');
+    this.app.redraw();
+  }
+
   sent({ partition, offset }) {
     this.isSending = false;
     this.app.go(path('t', this.name, partition, offset));
@@ -109,7 +117,7 @@ export default class TopicPlace {
         Object.entries(topic.config ?? {}).map(([key, value]) => ` · ${key}=${value}`)),
       this.buttons()),
       topicTabs(this.name, 'Messages'),
-      this.isSending && sendForm(this.app, topic, (at) => this.sent(at)),
+      this.isSending && sendForm(this.app, topic, this.subjects, (at) => this.sent(at)),
       topicRails(this),
       this.chart.view(),
       this.transactions(topic),
@@ -120,10 +128,8 @@ export default class TopicPlace {
   buttons() {
     if (this.app.console.read_only) return undefined;
     return h('span', { class: 'aside buttons' },
-      h('button', { class: 'plain', 'aria-expanded': `${this.isSending}`, onclick: () => {
-        this.isSending = !this.isSending;
-        this.app.redraw();
-      } }, 'Send a message'),
+      h('button', { class: 'plain', 'aria-expanded': `${this.isSending}`, onclick: () => this.toggleForm() },
+        'Send a message'),
       h('button', { class: 'plain', onclick: () => this.remove() }, 'Delete the topic'));
   }
 

@@ -10,7 +10,7 @@ using Parts = std::vector<std::string>;
 
 Request read(const std::string& target) {
   Request request;
-  read_target(target, request);
+  web::read_target(target, request);
   return request;
 }
 

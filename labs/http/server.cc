@@ -1,4 +1,4 @@
-#include "labs/console/server/server.h"
+#include "labs/http/server.h"
 
 #include <fmt/format.h>
 #include <malloc.h>
@@ -9,14 +9,17 @@
 #include <boost/asio/experimental/awaitable_operators.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/beast/core.hpp>
 #include <boost/beast/http.hpp>
 #include <boost/beast/websocket.hpp>
+#include <future>
+#include <thread>
 
-namespace kraftlab::console {
+namespace kraftlab::web {
 namespace {
 
 namespace beast = boost::beast;
@@ -32,6 +35,7 @@ constexpr auto idle_max = 60s;
 constexpr auto request_max = 60s;  // to send a body: an evidence file may be long
 constexpr auto write_max = 60s;
 constexpr auto refused_max = 5s;
+constexpr std::string_view may_continue = "HTTP/1.1 100 Continue\r\n\r\n";
 
 using Parser = http::request_parser<http::string_body>;
 
@@ -88,8 +92,8 @@ void check_read(const beast::error_code& error, size_t body_max) {
 // One browser's connection.
 class Session {
  public:
-  Session(tcp::socket socket, const Gate& gate, Application& application)
-      : stream_(std::move(socket)), gate_(gate), application_(application) {}
+  Session(tcp::socket socket, Application& application)
+      : stream_(std::move(socket)), application_(application) {}
 
   asio::awaitable<void> run() {
     stream_.socket().set_option(tcp::no_delay(true));
@@ -129,15 +133,18 @@ class Session {
         co_await push(parser.release(), std::move(feed));
         co_return false;
       }
+      if (!header_of(parser, http::field::expect).empty()) {  // curl waits for it before a long body
+        co_await asio::async_write(stream_, asio::buffer(may_continue), use_awaitable);
+      }
       co_await http::async_read(stream_, buffer_, parser, asio::redirect_error(use_awaitable, error));
       check_read(error, application_.body_max(request));
     } catch (const Refusal& refusal) {
-      answer = answer_of(refusal);
+      answer = application_.refused(refusal);
       refused = true;
     }
     if (!refused) {
       request.body = std::move(parser.get().body());
-      if (answer.status == 200) {  // else the gate has answered
+      if (answer.status == 200) {  // else admit() has answered
         stream_.expires_never();
         answer = co_await answer_for(std::move(request));
       }
@@ -156,7 +163,7 @@ class Session {
     co_return keeps_alive;
   }
 
-  // Fills in the request without its body. Throws the gate's Refusal, or writes its answer.
+  // Fills in the request without its body. Throws the application's Refusal, or writes its answer.
   void admit(Parser& parser, bool upgrades, Request& request, Answer& answer) {
     request.method = std::string(view_of(parser.get().method_string()));
     read_target(view_of(parser.get().target()), request);
@@ -166,8 +173,7 @@ class Session {
                         .content_type = header_of(parser, http::field::content_type),
                         .upgrades = upgrades,
                         .authorization = header_of(parser, http::field::authorization)};
-    request.is_of_learner = gate_.is_learner(caller);
-    if (auto redirection = gate_.check(request, caller)) {
+    if (auto redirection = application_.admit(request, caller)) {
       answer = std::move(*redirection);
     }
     const size_t body_max = application_.body_max(request);
@@ -181,10 +187,10 @@ class Session {
     try {
       co_return co_await application_.answer(std::move(request));
     } catch (const Refusal& refusal) {
-      co_return answer_of(refusal);
+      co_return application_.refused(refusal);
     } catch (const std::exception& trouble) {
       spdlog::error("a request failed: {}", trouble.what());
-      co_return answer_of(Refusal(500, trouble.what()));
+      co_return application_.refused(Refusal(500, trouble.what()));
     }
   }
 
@@ -219,7 +225,6 @@ class Session {
 
   beast::tcp_stream stream_;
   beast::flat_buffer buffer_{header_bytes_max + 64 * 1024};
-  const Gate& gate_;
   Application& application_;
 };
 
@@ -227,8 +232,8 @@ class Session {
 
 class HttpServer::Listener {
  public:
-  Listener(asio::io_context& context, Application& application)
-      : acceptor_(context), application_(application) {}
+  Listener(asio::io_context& context, Application& application, int connections_max)
+      : acceptor_(context), application_(application), connections_max_(connections_max) {}
 
   uint16_t listen(const std::string& address, uint16_t port) {
     const tcp::endpoint endpoint(asio::ip::make_address(address), port);
@@ -239,8 +244,7 @@ class HttpServer::Listener {
     return acceptor_.local_endpoint().port();
   }
 
-  void serve(Gate::Plan plan) {
-    gate_.emplace(std::move(plan));
+  void serve() {
     asio::co_spawn(acceptor_.get_executor(), accept_all(), asio::detached);
   }
 
@@ -254,10 +258,10 @@ class HttpServer::Listener {
         co_return;
       }
       if (error) {  // no descriptor is left: one may be soon
-        spdlog::warn("a browser could not be accepted: {}", error.message());
+        spdlog::warn("a client could not be accepted: {}", error.message());
         asio::steady_timer pause(acceptor_.get_executor(), 100ms);
         co_await pause.async_wait(use_awaitable);
-      } else if (open_ < connections_max) {  // else the socket is closed here
+      } else if (open_ < connections_max_) {  // else the socket is closed here
         ++open_;
         asio::co_spawn(acceptor_.get_executor(), serve_one(std::move(socket)), asio::detached);
       }
@@ -266,7 +270,7 @@ class HttpServer::Listener {
 
   asio::awaitable<void> serve_one(tcp::socket socket) {
     try {
-      Session session(std::move(socket), *gate_, application_);
+      Session session(std::move(socket), application_);
       co_await session.run();
     } catch (const boost::system::system_error& end) {
       spdlog::debug("a connection ended: {}", end.what());
@@ -280,20 +284,34 @@ class HttpServer::Listener {
 
   tcp::acceptor acceptor_;
   Application& application_;
-  std::optional<Gate> gate_;
+  int connections_max_;
   int open_ = 0;
 };
 
-HttpServer::HttpServer(asio::io_context& context, Application& application)
-    : listener_(std::make_unique<Listener>(context, application)) {}
+asio::awaitable<Answer> in_own_thread(const std::function<Answer()>& work) {
+  const auto server = co_await asio::this_coro::executor;
+  asio::steady_timer done(server, asio::steady_timer::time_point::max());
+  std::packaged_task<Answer()> task(work);
+  auto answer = task.get_future();
+  const std::jthread thread([&] {
+    task();
+    asio::post(server, [&done] { done.cancel(); });
+  });
+  boost::system::error_code cancelled;
+  co_await done.async_wait(asio::redirect_error(use_awaitable, cancelled));
+  co_return answer.get();
+}
+
+HttpServer::HttpServer(asio::io_context& context, Application& application, int connections_max)
+    : listener_(std::make_unique<Listener>(context, application, connections_max)) {}
 HttpServer::~HttpServer() = default;
 
 uint16_t HttpServer::listen(const std::string& address, uint16_t port) {
   return listener_->listen(address, port);
 }
 
-void HttpServer::serve(Gate::Plan plan) {
-  listener_->serve(std::move(plan));
+void HttpServer::serve() {
+  listener_->serve();
 }
 
-}  // namespace kraftlab::console
+}  // namespace kraftlab::web

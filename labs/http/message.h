@@ -1,0 +1,62 @@
+// What a request asked and what it is answered, without the library that reads and writes them
+// (server.cc does that). A handler returns an Answer, or throws a Refusal: coroutines have no TRY.
+#pragma once
+
+#include <map>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace kraftlab::web {
+
+using Query = std::map<std::string, std::string, std::less<>>;
+
+struct Request {
+  std::string method;             // "GET"
+  std::vector<std::string> path;  // "/api/topics/a%2Fb" is {"api", "topics", "a/b"}
+  Query query;
+  std::string body;
+  bool is_of_learner = false;  // it came with the token (labs/console/server/gate.h)
+
+  // The value of a name in the query; empty if it is not there.
+  std::string_view parameter(std::string_view name) const;
+};
+
+struct Answer {
+  int status = 200;
+  std::string type = "application/json";
+  std::string body;
+  std::vector<std::pair<std::string, std::string>> headers = {};
+};
+
+// An answer that says why not. `next` is what the reader can do about it; it may be empty.
+class Refusal : public std::runtime_error {
+ public:
+  Refusal(int status, const std::string& message, std::string next = {})
+      : std::runtime_error(message), status_(status), next_(std::move(next)) {}
+
+  int status() const { return status_; }
+  const std::string& next() const { return next_; }
+
+ private:
+  int status_;
+  std::string next_;
+};
+
+// The headers that decide who may ask.
+struct Caller {
+  std::string_view host;
+  std::string_view origin;
+  std::string_view cookie;
+  std::string_view content_type;
+  bool upgrades = false;  // to a WebSocket
+  std::string_view authorization = {};
+};
+
+// Splits and decodes a request's target. Refuses with 400 what is not a path with an optional query,
+// and a path with "." or ".." as a part.
+void read_target(std::string_view target, Request& into);
+
+}  // namespace kraftlab::web

@@ -1,0 +1,406 @@
+// From the JSON of an Avro schema to its types.
+#include <utf8proc.h>
+
+#include <algorithm>
+#include <cmath>
+#include <span>
+#include <utility>
+
+#include "broker/base/text.h"
+#include "labs/local/os/utf8.h"
+#include "labs/local/os/words.h"
+#include "labs/schema_registry/avro/avro_types.h"
+
+namespace kraftlab::schemas::avro {
+namespace {
+
+constexpr int64_t default_steps_max = 1'000'000;
+constexpr std::array<std::string_view, 10> type_keys = {
+    "type", "name", "namespace", "doc", "fields", "items", "values", "symbols", "size", "aliases"};
+constexpr std::array<std::string_view, 6> field_keys = {"name",    "type",  "doc",
+                                                        "default", "order", "aliases"};
+
+SchemaJson members_but(const SchemaJson& object, std::span<const std::string_view> known) {
+  SchemaJson others;
+  for (const auto& [key, value] : object.get_ref<const SchemaJson::object_t&>()) {
+    if (std::ranges::find(known, key) == known.end()) {
+      others[key] = value;
+    }
+  }
+  return others;
+}
+
+std::optional<Kind> primitive_named(std::string_view name) {
+  const auto kind = static_cast<Kind>(std::ranges::find(kind_names, name) - kind_names.begin());
+  return kind <= Kind::String ? std::optional(kind) : std::nullopt;
+}
+
+Name name_in(const std::string& space, const std::string& text) {
+  const size_t dot = text.rfind('.');
+  return dot == std::string::npos ? Name{space, text}
+                                  : Name{text.substr(0, dot), text.substr(dot + 1)};
+}
+
+bool is_identifier(std::string_view name) {
+  for (std::string_view rest = name; !rest.empty();) {
+    const Utf8Character next = first_character(rest).value_or(Utf8Character{' ', 1});
+    const auto category = utf8proc_category(next.code_point);
+    const bool is_letter = category >= UTF8PROC_CATEGORY_LU && category <= UTF8PROC_CATEGORY_LO;
+    const bool is_digit = category == UTF8PROC_CATEGORY_ND && rest.size() < name.size();
+    if (next.code_point > 0xFFFF || !(is_letter || is_digit || next.code_point == '_')) {
+      return false;
+    }
+    rest.remove_prefix(next.bytes);
+  }
+  return !name.empty();
+}
+
+bool has_huge_integer(const SchemaJson& value) {
+  return value.is_structured()
+             ? std::ranges::any_of(value, has_huge_integer)
+             : value.is_binary() || (value.is_number_integer() && !is_integer_of<int64_t>(value));
+}
+
+Checked<std::vector<std::string>> aliases_in(const SchemaJson& object) {
+  std::vector<std::string> aliases;
+  const SchemaJson* listed = member_of(object, "aliases");
+  if (listed == nullptr) {
+    return aliases;
+  }
+  if (!listed->is_array() || !std::ranges::all_of(*listed, &SchemaJson::is_string)) {
+    return invalid("aliases must be a list of names, not {}", excerpt_of(*listed));
+  }
+  std::set<std::string> seen;
+  for (const SchemaJson& alias : *listed) {
+    if (seen.insert(alias.get<std::string>()).second) {
+      aliases.push_back(alias.get<std::string>());
+    }
+  }
+  return aliases;
+}
+
+// JSON has no NaN, so such a default is written as a string.
+Checked<SchemaJson> default_of(const SchemaJson& value, const Type& type) {
+  if (!value.is_string() || (type.kind != Kind::Float && type.kind != Kind::Double)) {
+    return value;
+  }
+  const std::string_view text = kafka::trim(value.get_ref<const std::string&>());
+  const auto number = kafka::parse_number<double>(text.substr(text.starts_with('+') ? 1 : 0));
+  if (!number || !(std::isfinite(*number) || text.ends_with("NaN") || text.ends_with("Infinity"))) {
+    return invalid("its default {} is not a number", excerpt_of(value));
+  }
+  return SchemaJson(*number);
+}
+
+class Parser {
+ public:
+  Parser(Graph& graph, bool is_strict) : graph_(graph), is_strict_(is_strict) {}
+
+  Checked<Type*> parse(const SchemaJson& json, const std::string& space) {
+    if (json.is_string()) {
+      return find(json.get<std::string>(), space);
+    }
+    if (json.is_array()) {
+      Type& type = add(Kind::Union);
+      for (const SchemaJson& branch : json) {
+        Type* parsed = TRY(parse(branch, space));
+        type.parts.push_back(parsed);
+      }
+      return &type;
+    }
+    const auto name = json.is_object() ? text_member(json, "type") : std::nullopt;
+    if (!name) {
+      return invalid("{} is no type: that is a name, a list, or an object whose \"type\" is a word",
+                     excerpt_of(json));
+    }
+    const auto* known = std::ranges::find(kind_names, *name == "error" ? "record" : *name);
+    if (known == kind_names.end() || *name == "union") {
+      return invalid(
+          "the \"type\" of an object must be a primitive type, record, enum, fixed, array or map, "
+          "not \"{}\". A named type is used by its name alone",
+          *name);
+    }
+    Type& type = add(static_cast<Kind>(known - kind_names.begin()));
+    type.is_error = *name == "error";
+    type.properties = members_but(json, type_keys);
+    if (is_strict_ && type.kind >= Kind::Array && type.kind <= Kind::Record &&
+        has_huge_integer(type.properties)) {
+      return invalid("a property of {} has an integer beyond 64 bits, which Java cannot read",
+                     excerpt_of(json));
+    }
+    TRY(type.is_named() ? fill_named(type, json, space) : fill_unnamed(type, json, space));
+    return &type;
+  }
+
+  // Once all definitions are known.
+  Checked<> resolve() {
+    TRY(resolve(graph_.root));
+    for (Type& type : graph_.types) {
+      for (Type*& part : type.parts) {
+        TRY(resolve(part));
+      }
+      for (Field& field : type.fields) {
+        TRY(resolve(field.type));
+      }
+    }
+    for (const Type& type : graph_.types) {
+      TRY(type.kind == Kind::Union ? check_union(type) : check_defaults(type));
+    }
+    return {};
+  }
+
+ private:
+  Type& add(Kind kind) { return graph_.types.emplace_back(Type{.kind = kind}); }
+
+  Type* find(const std::string& name, const std::string& space) {
+    if (const auto kind = primitive_named(name)) {
+      return &add(*kind);
+    }
+    const Name in_space = name_in(space, name);
+    for (const std::string& full : {in_space.full(), name}) {
+      if (const auto found = named_.find(full); found != named_.end()) {
+        return found->second;
+      }
+    }
+    Type& later = add(Kind::Unresolved);
+    later.name = in_space;
+    return &later;
+  }
+
+  Checked<> resolve(Type*& type) const {
+    if (type->kind == Kind::Unresolved) {
+      const auto found = named_.find(type->name.full());
+      if (found == named_.end()) {
+        return invalid("the type {} is not defined, neither here nor in a reference",
+                       type->title());
+      }
+      type = found->second;
+    }
+    return {};
+  }
+
+  Checked<> check_name(std::string_view name) const {
+    if (is_strict_ && !is_identifier(name)) {
+      return invalid("\"{}\" is no name: a name has letters, digits and _, and no digit first",
+                     kafka::shortened(name, 200));
+    }
+    return {};
+  }
+
+  Checked<> fill_unnamed(Type& type, const SchemaJson& json, const std::string& space) {
+    if (type.kind == Kind::Array || type.kind == Kind::Map) {
+      const std::string_view key = type.kind == Kind::Array ? "items" : "values";
+      const SchemaJson* items = member_of(json, key);
+      if (items == nullptr) {
+        return invalid("{} lacks \"{}\"", excerpt_of(json), key);
+      }
+      Type* parsed = TRY(parse(*items, space));
+      type.parts = {parsed};
+    }
+    return {};
+  }
+
+  Checked<> fill_named(Type& type, const SchemaJson& json, const std::string& space) {
+    const auto name = text_member(json, "name");
+    if (!name) {
+      return invalid("{} lacks \"name\"", excerpt_of(json));
+    }
+    type.name = name_in(text_member(json, "namespace").value_or(space), *name);
+    const std::string full = type.name.full();
+    if (primitive_named(full) || full.size() > name_bytes_max) {
+      return invalid("a type cannot have the name of a primitive type, or one of over {} bytes: {}",
+                     name_bytes_max, kafka::shortened(full, 200));
+    }
+    for (const std::string& part : split_at('.', full)) {
+      TRY(check_name(part));
+    }
+    type.doc = text_member(json, "doc");
+    const auto aliases = TRY(aliases_in(json));
+    std::set<Name> seen;
+    for (const std::string& text : aliases) {
+      const Name alias = name_in(type.name.space, text);
+      TRY(check_name(alias.simple));
+      type.aliases.insert(type.aliases.end(), seen.insert(alias).second ? 1 : 0, alias);
+    }
+    TRY(type.kind == Kind::Record ? fill_record(type, json)
+        : type.kind == Kind::Enum ? fill_enum(type, json)
+                                  : fill_fixed(type, json));
+    const Type* earlier = named_.try_emplace(full, &type).first->second;
+    if (earlier != &type) {
+      if (print_alone(*earlier) != print_alone(type)) {
+        return invalid("the type {} has two definitions that differ", full);
+      }
+      type.kind = Kind::Unresolved;  // whoever uses it gets the earlier one
+    }
+    return {};
+  }
+
+  Checked<> fill_record(Type& record, const SchemaJson& json) {
+    const SchemaJson* fields = member_of(json, "fields");
+    if (fields == nullptr || !fields->is_array()) {
+      return invalid("the record {} lacks the list \"fields\"", record.title());
+    }
+    for (const SchemaJson& described : *fields) {
+      const auto name = text_member(described, "name");
+      if (!name) {
+        return invalid("a field of {} lacks \"name\": {}", record.title(), excerpt_of(described));
+      }
+      if (!record.positions.emplace(*name, record.fields.size()).second) {
+        return invalid("the record {} has two fields named {}", record.title(), *name);
+      }
+      Field& field = record.fields.emplace_back(Field{.name = *name});
+      if (const auto filled = fill_field(field, described, record.name.space); !filled) {
+        const bool has_place = filled.error().starts_with("the field ");
+        return has_place
+                   ? filled
+                   : invalid("the field {}.{}: {}", record.name.simple, *name, filled.error());
+      }
+    }
+    return {};
+  }
+
+  Checked<> fill_field(Field& field, const SchemaJson& json, const std::string& space) {
+    TRY(check_name(field.name));
+    const SchemaJson* type = member_of(json, "type");
+    if (type == nullptr) {
+      return invalid("it lacks \"type\"");
+    }
+    field.type = TRY(parse(*type, space));
+    field.doc = text_member(json, "doc");
+    if (const SchemaJson* value = member_of(json, "default")) {
+      field.default_value = TRY(default_of(*value, *field.type));
+    }
+    if (json.contains("order")) {
+      const std::string order = kafka::lower_case(text_member(json, "order").value_or(""));
+      if (order != "ascending" && order != "descending" && order != "ignore") {
+        return invalid("its order must be ascending, descending or ignore");
+      }
+      field.order = order == "ascending" ? "" : order;
+    }
+    field.aliases = TRY(aliases_in(json));
+    field.properties = members_but(json, field_keys);
+    return {};
+  }
+
+  Checked<> fill_enum(Type& type, const SchemaJson& json) const {
+    const SchemaJson* symbols = member_of(json, "symbols");
+    if (symbols == nullptr || !symbols->is_array() ||
+        !std::ranges::all_of(*symbols, &SchemaJson::is_string)) {
+      return invalid("the enum {} lacks \"symbols\", a list of names", type.title());
+    }
+    for (const SchemaJson& symbol : *symbols) {
+      TRY(check_name(type.symbols.emplace_back(symbol.get<std::string>())));
+      if (!type.positions.emplace(type.symbols.back(), type.positions.size()).second) {
+        return invalid("the enum {} has the symbol {} twice", type.title(), type.symbols.back());
+      }
+    }
+    type.default_symbol = text_member(json, "default");
+    if (type.default_symbol && !type.positions.contains(*type.default_symbol)) {
+      return invalid("the default of the enum {}, {}, is none of its symbols", type.title(),
+                     *type.default_symbol);
+    }
+    if (type.properties.contains("default")) {
+      type.properties.erase("default");
+    }
+    return {};
+  }
+
+  static Checked<> fill_fixed(Type& type, const SchemaJson& json) {
+    constexpr int64_t size_max = INT32_MAX - 8;  // of an array in Java
+    const SchemaJson* size = member_of(json, "size");
+    type.size = size != nullptr && is_integer_of<int32_t>(*size) ? size->get<int64_t>() : -1;
+    if (type.size < 0 || type.size > size_max) {
+      return invalid("the fixed type {} lacks \"size\", a number of bytes", type.title());
+    }
+    return {};
+  }
+
+  static Checked<> check_union(const Type& type) {
+    std::set<std::string> titles;
+    for (const Type* branch : type.parts) {
+      if (branch->kind == Kind::Union) {
+        return invalid("a union cannot have a union as a branch");
+      }
+      if (!titles.insert(branch->title()).second) {
+        return invalid("a union has the branch {} twice", branch->title());
+      }
+    }
+    return {};
+  }
+
+  Checked<> check_defaults(const Type& record) {
+    for (const Field& field : record.fields) {
+      if (is_strict_ && field.default_value && !fits(*field.default_value, *field.type, 0)) {
+        return invalid("the field {}.{}: its default {} {} {}", record.name.simple, field.name,
+                       excerpt_of(*field.default_value),
+                       steps_ > default_steps_max ? "is too complex to check for the type"
+                                                  : "does not fit the type",
+                       field.type->title());
+      }
+    }
+    return {};
+  }
+
+  bool fits(const SchemaJson& value, const Type& type, int depth) {
+    if (++steps_ > default_steps_max || depth > nesting_max) {
+      return false;
+    }
+    const auto fits_item = [&](const SchemaJson& item) {
+      return fits(item, *type.parts[0], depth + 1);
+    };
+    const auto fits_field = [&](const Field& field) {
+      const SchemaJson* given = member_of(value, field.name);
+      given = given == nullptr && field.default_value ? &*field.default_value : given;
+      return given != nullptr && fits(*given, *field.type, depth + 1);
+    };
+    switch (type.kind) {
+      case Kind::Null:
+        return value.is_null();
+      case Kind::Boolean:
+        return value.is_boolean();
+      case Kind::Int:
+        return is_integer_of<int32_t>(value);
+      case Kind::Long:
+        return is_integer_of<int64_t>(value);
+      case Kind::Float:
+      case Kind::Double:
+        return value.is_number() || value.is_binary();
+      case Kind::Array:
+        return value.is_array() && std::ranges::all_of(value, fits_item);
+      case Kind::Map:
+        return value.is_object() && std::ranges::all_of(value, fits_item);
+      case Kind::Union:
+        return std::ranges::any_of(
+            type.parts, [&](const Type* branch) { return fits(value, *branch, depth + 1); });
+      case Kind::Record:
+        return value.is_object() && std::ranges::all_of(type.fields, fits_field);
+      default:
+        return value.is_string();
+    }
+  }
+
+  Graph& graph_;
+  bool is_strict_;
+  std::map<std::string, Type*> named_;
+  int64_t steps_ = 0;
+};
+
+}  // namespace
+
+Checked<std::unique_ptr<Graph>> parse(const Sources& sources) {
+  auto graph = std::make_unique<Graph>();
+  Parser parser(*graph, !sources.is_stored);
+  for (const auto& [name, text] : sources.referenced) {
+    const SchemaJson json = TRY(read_schema_json(text));
+    const Type* root = TRY(parser.parse(json, ""));
+    if (root->is_named()) {
+      graph->referenced.insert(root->name.full());
+    }
+  }
+  const SchemaJson json = TRY(read_schema_json(sources.text));
+  graph->root = TRY(parser.parse(json, ""));
+  TRY(parser.resolve());
+  return graph;
+}
+
+}  // namespace kraftlab::schemas::avro

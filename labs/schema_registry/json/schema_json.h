@@ -1,0 +1,44 @@
+// The JSON of a schema, read and written as Java's Jackson does it: with comments, keys in their
+// order, integers of any size, and Java's spelling of a double. Pure.
+#pragma once
+
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "labs/schema_registry/parsed_schema.h"
+
+namespace kraftlab::schemas {
+
+using SchemaJson = nlohmann::ordered_json;
+
+inline constexpr size_t schema_json_depth_max = 1000;
+inline constexpr size_t schema_json_keys_max = 2000;  // of one object: finding a key takes a walk
+
+// An integer beyond 64 bits becomes a binary value that holds its digits.
+Checked<SchemaJson> read_schema_json(std::string_view text);
+
+void write_json(const SchemaJson& value, std::string& out, bool sorts_keys = false);
+void write_json_string(std::string_view text, std::string& out);
+
+// 1.0, 1.0E10, "NaN".
+std::string json_number(double value);
+std::string json_number(float value);
+
+// Null or none if `object` is no object, or has no such member.
+const SchemaJson* member_of(const SchemaJson& object, std::string_view key);
+std::optional<std::string> text_member(const SchemaJson& object, std::string_view key);
+
+template <class Integer>
+bool is_integer_of(const SchemaJson& value) {
+  return value.is_number_unsigned()
+             ? std::in_range<Integer>(value.get<uint64_t>())
+             : value.is_number_integer() && std::in_range<Integer>(value.get<int64_t>());
+}
+
+// For a message: its JSON, cut short.
+std::string excerpt_of(const SchemaJson& value);
+
+}  // namespace kraftlab::schemas

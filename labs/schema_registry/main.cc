@@ -1,0 +1,157 @@
+// kraftlab-registry: the schema registry as a process. bin/schema-registry-start runs it.
+#include <spdlog/spdlog.h>
+
+#include <CLI/CLI.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <csignal>
+#include <list>
+
+#include "broker/client/given_properties.h"
+#include "labs/http/server.h"
+#include "labs/schema_registry/service/registry_config.h"
+#include "labs/schema_registry/service/replica.h"
+
+namespace kraftlab::schemas {
+namespace {
+
+namespace asio = boost::asio;
+
+constexpr size_t request_bytes_max = 4 << 20;
+constexpr int clients_max = 900;  // below the usual limit of descriptors
+
+class Registry : public web::Application {
+ public:
+  Registry(Replica& replica, int64_t timeout_ms) : replica_(replica), timeout_ms_(timeout_ms) {}
+
+  // It has no page of its own, and a browser names the page of every request that may write.
+  std::optional<web::Answer> admit(web::Request& request, const web::Caller& caller) override {
+    if (!caller.origin.empty() && request.method != "GET" && request.method != "HEAD") {
+      throw web::Refusal(
+          403,
+          "A web page may not change this registry. Send the request without the header Origin");
+    }
+    return std::nullopt;
+  }
+
+  asio::awaitable<web::Answer> answer(web::Request request) override {
+    const std::function<web::Answer()> work = [&] {
+      const auto decide = route(request);
+      return answer_of(decide ? replica_.run(*decide, timeout_ms_)
+                              : std::unexpected(decide.error()));
+    };
+    co_return co_await web::in_own_thread(work);
+  }
+
+  web::Answer refused(const web::Refusal& refusal) const override {
+    return answer_of(failure(Code{refusal.status()}, "{}", refusal.what()));
+  }
+
+  std::unique_ptr<web::Feed> follow(const web::Request& /*request*/) override {
+    throw web::Refusal(404, "HTTP 404 Not Found");
+  }
+
+  size_t body_max(const web::Request& /*request*/) const override { return request_bytes_max; }
+
+ private:
+  Replica& replica_;
+  int64_t timeout_ms_;
+};
+
+// It may be started before its broker.
+Checked<> load(Replica& replica, const RegistryConfig& config) {
+  kafka::Patience patience(config.start_timeout_ms, {2, 500});
+  for (int tries = 1;; ++tries) {
+    const auto read = replica.catch_up();
+    if (read) {
+      return {};
+    }
+    if (!is_passing(read.error()) || !patience.wait()) {
+      return invalid("the topic {} cannot be used: {}", config.log.topic, read.error().message);
+    }
+    if (tries == 10) {
+      spdlog::warn("Waiting up to {} s for the topic {}: {}", config.start_timeout_ms / 1000,
+                   config.log.topic, read.error().message);
+    }
+  }
+}
+
+Checked<std::string> listen(web::HttpServer& server, asio::io_context& context,
+                            const kafka::HostPort& address) {
+  try {
+    const auto found = asio::ip::tcp::resolver(context).resolve(address.host, "0");
+    const auto ipv4 = std::ranges::find_if(
+        found, [](const auto& one) { return one.endpoint().address().is_v4(); });
+    const std::string ip =
+        (ipv4 != found.end() ? ipv4 : found.begin())->endpoint().address().to_string();
+    return "http://" + to_string(kafka::HostPort{
+                           address.host, server.listen(ip, static_cast<uint16_t>(address.port))});
+  } catch (const boost::system::system_error& error) {
+    return invalid("cannot listen on {}: {}. Name another address in listeners", to_string(address),
+                   error.code().message());
+  }
+}
+
+Checked<> serve(const RegistryConfig& config) {
+  for (const std::string& name : config.without_effect) {
+    spdlog::warn("The property {} has no effect here", name);
+  }
+  Replica replica(config.log, *config.level,
+                  [](const std::string& text) { spdlog::warn("{}", text); });
+  TRY(load(replica, config));
+  asio::io_context context(1);
+  Registry registry(replica, config.timeout_ms);
+  std::list<web::HttpServer> servers;
+  for (const kafka::HostPort& address : config.listeners) {
+    const std::string url =
+        TRY(listen(servers.emplace_back(context, registry, clients_max), context, address));
+    servers.back().serve();
+    spdlog::info("Schema Registry: {} (subjects in {}: {})", url, config.log.topic,
+                 replica.with_store([](const Store& store) { return store.subjects().size(); }));
+  }
+  spdlog::info("Server started, listening for requests...");  // scripts wait for these words
+  context.run();
+  return {};
+}
+
+Checked<> run(const std::optional<std::string>& file, const std::vector<std::string>& overrides,
+              const std::optional<std::string>& client_file) {
+  const auto from_file = file ? kafka::read_client_properties(*file) : kafka::ClientProperties();
+  const auto client = kafka::file_properties(client_file);
+  if (!from_file || !client) {
+    return std::unexpected((from_file ? client : from_file).error().message);
+  }
+  kafka::ClientProperties properties = kafka::parse_key_values(overrides);
+  properties.insert(from_file->begin(), from_file->end());
+  const RegistryConfig config = TRY(registry_config(properties, *client));
+  return serve(config);
+}
+
+}  // namespace
+}  // namespace kraftlab::schemas
+
+int main(int argc, char** argv) {
+  std::optional<std::string> file;
+  std::optional<std::string> client_file;
+  std::vector<std::string> overrides;
+  CLI::App app{"A schema registry with Confluent's REST API. It keeps its state in a Kafka topic",
+               "schema-registry-start"};
+  app.add_option("FILE", file,
+                 "its properties, such as listeners and kafkastore.bootstrap.servers");
+  app.add_option("--override", overrides, "NAME=VALUE, over those of the file")
+      ->allow_extra_args(false);
+  app.add_option("--command-config", client_file,
+                 "a file of client properties, for a broker with TLS or SASL");
+  CLI11_PARSE(app, argc, argv);
+  // All that it has answered is in the topic. As a container's first process it needs a handler.
+  for (const int signal : {SIGINT, SIGTERM}) {
+    std::signal(signal, [](int /*signal*/) { std::_Exit(0); });
+  }
+  std::signal(SIGPIPE, SIG_IGN);
+  spdlog::set_pattern("[%Y-%m-%d %H:%M:%S,%e] %l %v");
+  const auto ended = kraftlab::schemas::run(file, overrides, client_file);
+  if (!ended) {
+    fmt::print(stderr, "schema-registry: {}\n", ended.error());
+  }
+  return ended ? 0 : 1;
+}

@@ -1,0 +1,199 @@
+#include "labs/schema_registry/protobuf/proto_files.h"
+
+#include <google/protobuf/any.pb.h>
+#include <google/protobuf/api.pb.h>
+#include <google/protobuf/compiler/parser.h>
+#include <google/protobuf/descriptor.pb.h>
+#include <google/protobuf/duration.pb.h>
+#include <google/protobuf/empty.pb.h>
+#include <google/protobuf/field_mask.pb.h>
+#include <google/protobuf/io/tokenizer.h>
+#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
+#include <google/protobuf/source_context.pb.h>
+#include <google/protobuf/struct.pb.h>
+#include <google/protobuf/timestamp.pb.h>
+#include <google/protobuf/type.pb.h>
+#include <google/protobuf/wrappers.pb.h>
+
+#include <algorithm>
+#include <set>
+
+#include "broker/base/text.h"
+#include "protocol/base64.h"
+
+namespace kraftlab::schemas::proto {
+namespace {
+
+constexpr size_t package_bytes_max = 511;
+constexpr size_t import_depth_max = 200;
+
+// Keeps the first error. The library renamed these functions in its version 22.
+struct FirstError : pb::io::ErrorCollector, pb::DescriptorPool::ErrorCollector {
+#if GOOGLE_PROTOBUF_VERSION >= 4022000
+  using Text = absl::string_view;
+  void RecordError(int line, int column, Text message) override { note(line, column, message); }
+  void RecordError(Text /*file*/, Text element, const pb::Message* /*part*/,
+                   ErrorLocation /*where*/, Text message) override {
+    note(element, message);
+  }
+#else
+  using Text = const std::string&;
+  void AddError(int line, int column, Text message) override { note(line, column, message); }
+  void AddError(Text /*file*/, Text element, const pb::Message* /*part*/, ErrorLocation /*where*/,
+                Text message) override {
+    note(element, message);
+  }
+#endif
+
+  void note(int line, int column, std::string_view message) {
+    note(fmt::format("line {}, column {}", line + 1, column + 1), message);
+  }
+  void note(std::string_view place, std::string_view message) {
+    if (text.empty()) {
+      text = fmt::format("{}: {}", kafka::shortened(place, 200), kafka::shortened(message, 500));
+    }
+  }
+
+  std::string text;
+};
+
+// A static program has only those that it names.
+const pb::FileDescriptor* well_known(std::string_view name) {
+  for (const pb::Descriptor* type :
+       {pb::Any::descriptor(), pb::Api::descriptor(), pb::FileDescriptorProto::descriptor(),
+        pb::Duration::descriptor(), pb::Empty::descriptor(), pb::FieldMask::descriptor(),
+        pb::SourceContext::descriptor(), pb::Struct::descriptor(), pb::Timestamp::descriptor(),
+        pb::Type::descriptor(), pb::Int32Value::descriptor()}) {
+    if (type->file()->name() == name) {
+      return type->file();
+    }
+  }
+  return nullptr;
+}
+
+bool nests_too_deeply(std::string_view text) {
+  pb::io::ArrayInputStream input(text.data(), static_cast<int>(text.size()));
+  FirstError left_to_the_parser;
+  pb::io::Tokenizer tokens(&input, &left_to_the_parser);
+  int depth = 0;
+  while (tokens.Next() && depth <= nesting_max) {
+    const std::string& token = tokens.current().text;
+    depth += token == "{" || token == "<" || token == "[" ? 1 : 0;
+    depth -= depth > 0 && (token == "}" || token == ">" || token == "]") ? 1 : 0;
+  }
+  return depth > nesting_max;
+}
+
+// protoc gives each field its name in JSON, and a client's library may or may not keep it.
+void drop_usual_json_names(pb::RepeatedPtrField<pb::FieldDescriptorProto>& fields) {
+  for (pb::FieldDescriptorProto& field : fields) {
+    std::string usual;
+    for (char before = 0; const char c : field.name()) {
+      if (c != '_') {
+        usual += before == '_' ? static_cast<char>(std::toupper(static_cast<unsigned char>(c))) : c;
+      }
+      before = c;
+    }
+    if (field.json_name() == usual) {
+      field.clear_json_name();
+    }
+  }
+}
+
+void drop_usual_json_names(pb::RepeatedPtrField<pb::DescriptorProto>& messages) {
+  for (pb::DescriptorProto& message : messages) {
+    drop_usual_json_names(*message.mutable_field());
+    drop_usual_json_names(*message.mutable_extension());
+    drop_usual_json_names(*message.mutable_nested_type());
+  }
+}
+
+Checked<pb::FileDescriptorProto> parse_file(std::string_view text) {
+  pb::FileDescriptorProto file;
+  const auto bytes = kafka::from_base64(text);
+  if (!bytes || !file.ParseFromString(*bytes)) {
+    if (nests_too_deeply(text)) {
+      return invalid("its brackets nest more than {} levels deep", nesting_max);
+    }
+    file.Clear();
+    pb::io::ArrayInputStream input(text.data(), static_cast<int>(text.size()));
+    FirstError error;
+    pb::io::Tokenizer tokens(&input, &error);
+    pb::compiler::Parser parser;
+    parser.RecordErrorsTo(&error);
+    if (!parser.Parse(&tokens, &file) || !error.text.empty()) {
+      return std::unexpected(error.text);
+    }
+  }
+  if (file.package().size() > package_bytes_max) {
+    return invalid("its package has a name of more than {} bytes", package_bytes_max);
+  }
+  file.clear_source_code_info();
+  drop_usual_json_names(*file.mutable_message_type());
+  drop_usual_json_names(*file.mutable_extension());
+  return file;
+}
+
+class Linker {
+ public:
+  Linker(const Sources& sources, pb::DescriptorPool& pool) : sources_(sources), pool_(pool) {}
+
+  Checked<const pb::FileDescriptor*> build(pb::FileDescriptorProto file, const std::string& name) {
+    if (!importing_.insert(name).second || importing_.size() > import_depth_max) {
+      return invalid("{} imports itself, or more than {} files import each other", name,
+                     import_depth_max);
+    }
+    file.set_name(name);
+    for (const std::string& imported : file.dependency()) {
+      if (pool_.FindFileByName(imported) == nullptr) {
+        auto parsed = TRY(find_import(imported));
+        TRY(build(std::move(parsed), imported));
+      }
+    }
+    importing_.erase(name);
+    FirstError error;
+    const pb::FileDescriptor* built = pool_.BuildFileCollectingErrors(file, &error);
+    if (built == nullptr) {
+      return std::unexpected(error.text);
+    }
+    return built;
+  }
+
+ private:
+  // A client may register its own copy of a well-known file. That of a newer Protobuf may not
+  // parse here.
+  Checked<pb::FileDescriptorProto> find_import(const std::string& name) const {
+    if (const pb::FileDescriptor* known = well_known(name)) {
+      pb::FileDescriptorProto file;
+      known->CopyTo(&file);
+      return file;
+    }
+    const auto referenced =
+        std::ranges::find(sources_.referenced, name, &Sources::Referenced::name);
+    const auto text =
+        referenced != sources_.referenced.end() ? referenced->text : known_import(name);
+    if (!text) {
+      return invalid("it imports {}, and has no reference of that name. Register that file first",
+                     kafka::shortened(name, 200));
+    }
+    return parse_file(*text);
+  }
+
+  const Sources& sources_;
+  pb::DescriptorPool& pool_;
+  std::set<std::string> importing_;
+};
+
+}  // namespace
+
+Checked<ProtoFiles> link(const Sources& sources) {
+#if GOOGLE_PROTOBUF_VERSION < 4022000
+  const pb::LogSilencer of_warnings_about_style;
+#endif
+  ProtoFiles files;
+  auto file = TRY(parse_file(sources.text));
+  files.main = TRY(Linker(sources, *files.pool).build(std::move(file), "default"));
+  return files;
+}
+
+}  // namespace kraftlab::schemas::proto

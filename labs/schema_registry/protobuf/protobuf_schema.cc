@@ -1,0 +1,155 @@
+// A payload begins with the place of its message in the schema: how many indexes follow, and the
+// index on each level of nesting. A single 0 stands for the first message.
+#include <google/protobuf/descriptor.pb.h>
+#include <google/protobuf/dynamic_message.h>
+#include <google/protobuf/util/json_util.h>
+
+#include "labs/schema_registry/json/schema_json.h"
+#include "labs/schema_registry/protobuf/proto_files.h"
+#include "labs/schema_registry/varint.h"
+#include "protocol/base64.h"
+#include "protocol/record_batch.h"
+
+namespace kraftlab::schemas {
+namespace {
+
+namespace pb = google::protobuf;
+
+// The library prints enums first, but KafkaJS's client takes the first type for the message.
+std::string proto_text(const pb::FileDescriptor& file) {
+  std::string text = file.DebugString();
+  if (file.enum_type_count() > 0 && file.message_type_count() > 0) {
+    const size_t enums = text.find("\nenum ") + 1;
+    const size_t messages = text.find("\nmessage ", enums) + 1;
+    text = messages == 0 ? text
+                         : text.substr(0, enums) + text.substr(messages) +
+                               text.substr(enums, messages - enums);
+  }
+  text.resize(text.find_last_not_of('\n') + 1);
+  return text + '\n';
+}
+
+class ProtobufSchema : public ParsedSchema {
+ public:
+  explicit ProtobufSchema(proto::ProtoFiles files) : files_(std::move(files)) {}
+
+  std::string text(Spelling /*spelling*/) const override { return proto_text(*files_.main); }
+
+  std::string serialized() const override {
+    pb::FileDescriptorProto file;
+    files_.main->CopyTo(&file);
+    return kafka::to_base64(kafka::bytes_of(file.SerializeAsString()));
+  }
+
+  std::vector<std::string> obstacles_to_reading(const ParsedSchema& writer) const override {
+    return proto::obstacles(*files_.main, *dynamic_cast<const ProtobufSchema&>(writer).files_.main);
+  }
+
+  // KafkaJS's client writes no indexes.
+  Checked<std::string> decode(std::string_view payload) const override {
+    std::string_view rest = payload;
+    const auto type = take_message_type(rest);
+    auto json = type ? json_of(**type, rest) : std::unexpected(type.error());
+    if (json || payload.starts_with('\0') || files_.main->message_type_count() == 0) {
+      return json;
+    }
+    return json_of(*files_.main->message_type(0), payload);
+  }
+
+  Checked<std::string> encode(std::string_view json, std::string_view name) const override {
+    const pb::Descriptor* type = TRY(message_named(std::string(name)));
+    TRY(read_schema_json(json));  // its limits, and its words for a mistake
+    const auto message = new_message(*type);
+    if (const auto status = pb::util::JsonStringToMessage(std::string(json), message.get());
+        !status.ok()) {
+      return invalid("it is no message {}: {}", type->full_name(), std::string(status.message()));
+    }
+    std::vector<int> indexes;
+    for (; type != nullptr; type = type->containing_type()) {
+      indexes.insert(indexes.begin(), type->index());
+    }
+    if (indexes == std::vector{0}) {
+      indexes.clear();
+    }
+    std::string payload;
+    put_varint(std::ssize(indexes), payload);
+    for (const int index : indexes) {
+      put_varint(index, payload);
+    }
+    return payload + message->SerializePartialAsString();
+  }
+
+ private:
+  Checked<std::string> json_of(const pb::Descriptor& type, std::string_view payload) const {
+    const auto message = new_message(type);
+    if (payload.size() > decoded_bytes_max ||
+        !message->ParsePartialFromArray(payload.data(), static_cast<int>(payload.size())) ||
+        !message->IsInitialized()) {
+      return invalid("the bytes are no message {}, or too many to show", type.full_name());
+    }
+    pb::util::JsonPrintOptions options;
+    options.preserve_proto_field_names = true;
+#if GOOGLE_PROTOBUF_VERSION >= 5026000
+    options.always_print_fields_with_no_presence = true;
+#else
+    options.always_print_primitive_fields = true;
+#endif
+    std::string json;
+    if (const auto status = pb::util::MessageToJsonString(*message, &json, options); !status.ok()) {
+      return std::unexpected(std::string(status.message()));
+    }
+    return json;
+  }
+
+  std::unique_ptr<pb::Message> new_message(const pb::Descriptor& type) const {
+    return std::unique_ptr<pb::Message>(factory_.GetPrototype(&type)->New());
+  }
+
+  Checked<const pb::Descriptor*> take_message_type(std::string_view& payload) const {
+    const int64_t levels = TRY(take_varint(payload));
+    const pb::Descriptor* type = nullptr;
+    for (int64_t level = 0; level < std::max<int64_t>(levels, 1); ++level) {
+      const int64_t index = TRY(levels == 0 ? Checked<int64_t>(0) : take_varint(payload));
+      const int count =
+          type == nullptr ? files_.main->message_type_count() : type->nested_type_count();
+      if (index < 0 || index >= count) {
+        return invalid("the schema has no message with the index {}", index);
+      }
+      const auto at = static_cast<int>(index);
+      type = type == nullptr ? files_.main->message_type(at) : type->nested_type(at);
+    }
+    return type;
+  }
+
+  Checked<const pb::Descriptor*> message_named(const std::string& name) const {
+    if (name.empty() && files_.main->message_type_count() > 0) {
+      return files_.main->message_type(0);
+    }
+    for (const std::string& full : {fmt::format("{}.{}", files_.main->package(), name), name}) {
+      const pb::Descriptor* type = files_.pool->FindMessageTypeByName(full);
+      if (type != nullptr && type->file() == files_.main) {
+        return type;
+      }
+    }
+    return invalid("the schema has no message '{}'", name);
+  }
+
+  proto::ProtoFiles files_;
+  mutable pb::DynamicMessageFactory factory_;
+};
+
+}  // namespace
+
+Parsed parse_protobuf(const Sources& sources) {
+  try {
+    auto files = TRY(proto::link(sources));
+    if (!sources.is_stored) {  // a descriptor can say what no text can, and the text is stored
+      files = TRY(proto::link({proto_text(*files.main), sources.referenced}));
+    }
+    return std::make_unique<ProtobufSchema>(std::move(files));
+  } catch (const std::exception& broken_assumption) {
+    return invalid("libprotobuf cannot take it: {}", broken_assumption.what());
+  }
+}
+
+}  // namespace kraftlab::schemas

@@ -1,0 +1,53 @@
+// Replica: a store that follows the registry's topic. It reads what is new before each decision, and
+// gives an answer only once it has read the decision's records back. It has no thread, and an idle
+// one sends nothing. While the brokers do not answer, it still serves what it knows.
+//
+// Thread: any; each call may block.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <mutex>
+
+#include "labs/schema_registry/api/api.h"
+#include "labs/schema_registry/service/schema_log.h"
+
+namespace kraftlab::schemas {
+
+class Replica {
+ public:
+  using Warn = std::function<void(const std::string& text)>;
+
+  Replica(SchemaLog::Plan plan, const Level& usual_level, Warn warn);
+
+  // One try.
+  kafka::ToolResult<> catch_up();
+
+  // Tries for `timeout_ms`.
+  Outcome<Decision> run(const Decide& decide, int64_t timeout_ms);
+
+  // Calls `look` with the store as it is.
+  auto with_store(const auto& look) const {
+    const std::scoped_lock lock(store_mutex_);
+    return look(store_);
+  }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  Outcome<Decision> decided(const Decide& decide) const;
+  Outcome<Decision> given_up(const kafka::ToolError& error, bool has_sent) const;
+
+  std::string topic_;
+  Warn warn_;
+  mutable std::mutex store_mutex_;
+  Store store_;
+  std::timed_mutex log_mutex_;  // held from a decision until its records are read back
+  SchemaLog log_;
+  std::atomic<Clock::time_point> troubled_until_ = Clock::time_point();
+};
+
+// Whether the same may succeed later.
+bool is_passing(const kafka::ToolError& error);
+
+}  // namespace kraftlab::schemas
