@@ -7,7 +7,7 @@
 #
 #   docker build -t kraftlab -f compose/Dockerfile --build-arg TREE=build/kafka .
 #
-# It can replace the Kafka and ZooKeeper images that image/vendors.txt lists.
+# It can replace the images of Kafka, ZooKeeper and Schema Registry that image/vendors.txt lists.
 
 FROM debian:bookworm-slim AS build
 ARG TREE=

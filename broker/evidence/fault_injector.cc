@@ -1,5 +1,6 @@
 #include "broker/evidence/fault_injector.h"
 
+#include "broker/evidence/registry_client.h"
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <unistd.h>
@@ -108,6 +109,9 @@ FaultInjector::AtRequest FaultInjector::at_request(uint64_t connection, uint64_t
   const Result<RequestFrame> request = decode_request_frame(frame);
   if (!request) {
     return {};  // the dispatcher closes the connection
+  }
+  if (request->header.client_id == evidence::registry_client_id) {
+    return {};
   }
   if (const auto crash =
           crashes_ ? crashes_->at_request(connection, sequence, *request) : std::nullopt) {

@@ -106,6 +106,29 @@ property() {
     END { print value }' "${2:-$properties}"
 }
 
+# as_properties PREFIX: the variables PREFIX_*. Those of the image and of the Java machine are no properties.
+as_properties() {
+  awk -v prefix="$1_" -v patterns="$({ rows ignore; rows own; rows security; } | xargs)" 'BEGIN {
+    gsub(/\*/, ".*", patterns)
+    gsub(/ /, "|", patterns)
+    for (variable in ENVIRON) {
+      if (variable !~ "^" prefix "." || variable ~ "^(" patterns ")$") continue
+      key = tolower(substr(variable, length(prefix) + 1))
+      gsub(/_/, ".", key)
+      gsub(/\.\.\./, "-", key)
+      gsub(/\.\./, "_", key)
+      # A value of several lines, such as a JAAS module in YAML, becomes one line that means the same.
+      value = ENVIRON[variable]
+      sub(/\n+$/, "", value)
+      gsub(/\\\n[ \t]*/, "", value)
+      count = split(value, lines, "\n")
+      value = lines[1]
+      for (i = 2; i <= count; ++i) value = value "\\n" lines[i]
+      print key "=" value
+    }
+  }' | LC_ALL=C sort
+}
+
 # listener NAME KEY: HOST:PORT of that listener in the property KEY.
 listener() { property "$2" | tr -d ' ' | tr , '\n' | sed -n "s|^$1://||Ip"; }
 

@@ -56,6 +56,7 @@ std::vector<std::string> words_of_run(const RunOptions& options, const std::stri
   add_if(plan.nodes > 1, "--nodes", std::to_string(plan.nodes));
   add_if(plan.port != 0, "--port", std::to_string(plan.port));
   words.insert(words.end(), plan.is_secure ? 1 : 0, "--secure");
+  words.insert(words.end(), plan.has_registry ? 1 : 0, "--registry");
   add("--topic", plan.topics);
   add("--set", plan.settings);
   add("--fault", plan.faults);

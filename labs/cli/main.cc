@@ -141,6 +141,7 @@ class CommandLine {
     run->add_option("--port", run_.cluster.port, "of node 1; the others follow (default: free ones)")
         ->check(CLI::Range(1024, 65000));
     run->add_flag("--secure", run_.cluster.is_secure, "TLS, users and ACLs; the clients' files are in LOGINS");
+    run->add_flag("--registry", run_.cluster.has_registry, "a schema registry, at SCHEMA_REGISTRY_URL");
     CLI::Option* search = run->add_flag("--every-fault", run_.tries_every_fault, "run it again with each fault that it can meet")
         ->excludes("--record");
     run->add_option("--client", run_.clients, "only the faults that this client id can meet")

@@ -196,6 +196,9 @@ Result<int> run_wrapped(const Places& places, const RunOptions& options) {
   if (plan.is_secure) {
     setenv("LOGINS", cluster->logins_folder().c_str(), 1);
   }
+  if (plan.has_registry) {
+    setenv("SCHEMA_REGISTRY_URL", cluster->registry_url().c_str(), 1);
+  }
   setenv("PATH", path.c_str(), 1);
   auto command = TRY(start_in_foreground(options.command));
   serve_until_end(command, listener, *cluster);

@@ -69,7 +69,7 @@ def read(engine, name, topic, count, bootstrap="localhost:9092"):
 
 def test_the_image_is_small_and_unprivileged(engine):
     image, base = engine.inspect(IMAGE, "image"), engine.inspect(BASE, "image")
-    assert image["Size"] - base["Size"] < 30 * MEBI
+    assert image["Size"] - base["Size"] < 45 * MEBI
     assert image["Config"]["User"] == "appuser"
     assert set(image["Config"]["Volumes"]) == {"/etc/kafka/secrets", "/var/lib/kafka/data", "/mnt/shared/config"}
     assert image["Config"]["Cmd"] == ["/etc/kafka/docker/run"]

@@ -61,6 +61,21 @@ def test_a_group_reads_and_the_health_check_passes(stack, name):
     working(stack(name))
 
 
+def test_a_schema_registry_keeps_its_schemas_and_passes_its_health_check(stack):
+    running = stack("schema-registry")
+
+    def curl(words):
+        wait_until(lambda: not running.unhealthy(), "the registry is healthy", 60)
+        return running.run("kafka", f"cub sr-ready schema-registry 8085 30 && curl -sf schema-registry:8085/{words}")
+
+    running.up()
+    assert curl("config") == '{"compatibilityLevel":"FULL"}'
+    assert curl("""subjects/a/versions -d '{"schema": "[]"}'""") == '{"id":1}'
+    running.compose("restart", "schema-registry")
+    assert curl("subjects") == '["a"]'
+    assert "warning" not in running.logs("schema-registry").replace("warning Waiting", "")
+
+
 def test_the_commands_and_paths_of_the_vendors_exist(engine):
     commands = "nc netstat ps pgrep wget cub dub ub zkServer.sh zkCli.sh kafka-topics kafka-topics.sh zookeeper-shell"
     paths = [arguments[0] for kind in ("entry", "link", "hook") for _, arguments in rows(kind)]

@@ -8,6 +8,7 @@ import pytest
 from support import nodes, own_tools
 from support.clusters import wait_until
 from support.lab_script import Lab
+from support.registry import RegistryClient
 
 
 @pytest.fixture
@@ -32,6 +33,19 @@ def as_user(lab, user):
 
 def kcat(lab, user, *words, stdin=""):
     return nodes.run(["kcat", "-F", lab.logins / f"{user}.conf", *words], stdin=stdin)
+
+
+def test_a_registry_logs_in_and_keeps_its_schemas_with_the_brokers_data(lab):
+    port = int(lab.port) + 101  # free_block() has found it free
+    url = f"http://127.0.0.1:{port}"
+    assert f"Schema registry: {url}" in up(lab, "--secure", "--registry-port", str(port))
+    assert RegistryClient(url).register("orders-value", '"long"') == 1
+    assert url in lab("status").stdout
+    lab("down")
+    with pytest.raises(ConnectionRefusedError):
+        RegistryClient(url).text(1)
+    up(lab, "--registry-port", str(port))
+    assert RegistryClient(url).text(1) == '"long"'
 
 
 def test_the_printed_commands_work_when_pasted(lab):

@@ -67,7 +67,7 @@ std::string broker_vendor(std::string_view image) {
   const std::string name = image_name(image);
   std::string similar;
   for (const VendorRow& row : vendor_rows()) {
-    if (row.kind != "image" || row.role == "zookeeper") {
+    if (row.kind != "image" || row.role == "zookeeper" || row.role == "registry") {
       continue;
     }
     if (std::ranges::count(row.arguments, name) > 0) {

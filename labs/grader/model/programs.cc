@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "broker/evidence/crashes.h"
+#include "broker/evidence/registry_client.h"
 #include "labs/grader/model/parts.h"
 #include "protocol/api/18_api_versions.h"
 
@@ -42,21 +43,23 @@ bool is_between_nodes(const Model& model, const Exchange& exchange) {
          (exchange.listener == "CONTROLLER" || exchange.listener == "INTERNAL");
 }
 
-// The grader's process is the one that prepared the run. A busy broker may have identified neither it
-// nor this one: then nothing speaks against the client id.
+// The grader's processes are those that prepared the run. A busy broker may have identified neither
+// them nor this one: then nothing speaks against the client id.
 bool may_be_graders_process(const Model& model, const kafka::evidence::PeerProcess& process) {
   if (process.id == 0 || !model.run.nodes.empty() || model.incarnations.empty()) {
     return true;
   }
+  bool knows_one = false;
   for (const Exchange& exchange : model.exchanges) {
     if (exchange.time_us >= model.incarnations[0].started_us) {
       break;
     }
-    if (exchange.process.id != 0) {
-      return exchange.process == process;
+    if (exchange.process == process) {
+      return true;
     }
+    knows_one = knows_one || exchange.process.id != 0;
   }
-  return true;
+  return !knows_one;
 }
 
 // By a connection's first request. The process group decides where the broker could see it.
@@ -80,7 +83,9 @@ std::pair<Sender, int> sender_of(const Model& model, const Exchange& first) {
       model.end ? first.time_us < model.end->began_us
                 : !model.incarnations.empty() && first.time_us < model.incarnations[0].started_us;
   const bool is_between_acts = !model.incarnations.empty() && running.empty() && named.empty();
-  if (is_setup || (client_id == grader_client_id && may_be_graders_process(model, first.process)) ||
+  const bool is_graders_id =
+      client_id == grader_client_id || client_id == kafka::evidence::registry_client_id;
+  if (is_setup || (is_graders_id && may_be_graders_process(model, first.process)) ||
       (client_id == "console-producer" && is_between_acts)) {  // lab 06 of earlier releases
     return {Sender::Grader, -1};
   }

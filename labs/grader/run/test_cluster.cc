@@ -15,6 +15,7 @@
 #include "broker/base/text.h"
 #include "broker/config/config_table.h"
 #include "broker/config/legacy.h"
+#include "broker/evidence/registry_client.h"
 #include "labs/grader/model/seal.h"
 #include "labs/grader/run/order_words.h"
 #include "labs/grader/run/recorded_json.h"
@@ -178,6 +179,14 @@ Result<std::unique_ptr<TestCluster>> TestCluster::start(const std::filesystem::p
       .partitions = setting_or(plan.settings, "num.partitions", 1),
       .replicas = setting_or(plan.settings, "default.replication.factor", std::min(plan.nodes, 3))};
   TRY(made->create(plan.topics));
+  if (plan.has_registry) {
+    auto registry = TRY(start_registry({.dist = dist,
+                                        .folder = made->folder_->path(),
+                                        .bootstrap = made->bootstrap(),
+                                        .login = made->topic_maker_.login,
+                                        .client_id = kafka::evidence::registry_client_id}));
+    made->registry_.emplace(std::move(registry));
+  }
   made->began_us_ = realtime_us();
   return made;
 }

@@ -35,6 +35,7 @@
 #include "labs/grader/run/topic_setup.h"
 #include "labs/local/cluster/cluster.h"
 #include "labs/local/os/temporary_folder.h"
+#include "labs/local/services/registry_process.h"
 
 namespace kraftlab {
 
@@ -46,6 +47,7 @@ struct TestClusterPlan {
   std::vector<std::string> faults;    // broker/evidence/faults.h; `node N:` may come first
   uint16_t port = 0;                  // of node 1; 0: any
   bool is_secure = false;
+  bool has_registry = false;
 };
 
 class TestCluster {
@@ -56,6 +58,7 @@ class TestCluster {
 
   std::string bootstrap() const { return cluster_->bootstrap(); }
   std::filesystem::path logins_folder() const { return cluster_->logins_folder(); }
+  std::string registry_url() const { return registry_ ? registry_->url : ""; }
   // No other test cluster that runs has this name.
   std::string name() const { return folder_->path().filename().string(); }
 
@@ -98,6 +101,7 @@ class TestCluster {
   int64_t began_us_ = 0;
   std::unique_ptr<TemporaryFolder> folder_;  // before the cluster: the nodes end first
   std::unique_ptr<Cluster> cluster_;
+  std::optional<RegistryProcess> registry_;
   std::unique_ptr<EvidenceWatch> watch_;  // made when it is needed: closing one takes milliseconds
 };
 

@@ -17,6 +17,7 @@
 #include "labs/local/services/daemon.h"
 #include "labs/local/services/local_services.h"
 #include "labs/local/services/port_owner.h"
+#include "labs/local/services/registry_process.h"
 #include "labs/local/services/secure_broker.h"
 #include "labs/local/services/service_command.h"
 
@@ -71,6 +72,12 @@ std::string_view security_remark(const Places& places) {
 
 std::string data_folder(const Places& places) {
   return short_path(places, broker_folder(places) / "data");
+}
+
+void print_registry(const Places& places) {
+  if (const auto registry = find_registry(broker_folder(places))) {
+    fmt::print("Schema registry: {}\n", styled("1", registry->url));
+  }
 }
 
 // --- up ------------------------------------------------------------------------------------------
@@ -200,6 +207,7 @@ Result<int> up(const Places& places, const Arguments& arguments) {
     if (changes_security || is_secure) {
       stop_console(places);  // one that outlived its broker has that broker's login, or none
     }
+    stop_registry(broker_folder(places));  // likewise, and its port
     TRY(write_broker_properties(places, port, is_secure));
     TRY(format_once(places));
     TRY(start_broker(places));
@@ -216,10 +224,32 @@ Result<int> up(const Places& places, const Arguments& arguments) {
   return 0;
 }
 
+Result<int> up_registry(const Places& places, const Arguments& arguments) {
+  const auto port = static_cast<uint16_t>(
+      number_in(arguments.empty() ? "" : arguments[0], 1, UINT16_MAX).value_or(0));
+  const fs::path folder = broker_folder(places);
+  if (!find_registry(folder)) {
+    if (!is_free(port)) {
+      return refusal(fmt::format("the broker is up, but the registry's port {} is already in use{}",
+                                 port, port_owner(port)),
+                     adapted("stop it, or use another port: ./lab up --registry-port 18081"));
+    }
+    TRY(start_registry({.dist = places.dist,
+                        .folder = folder,
+                        .bootstrap = broker_address(places),
+                        .login = is_broker_secure(places) ? admin_properties(places) : "",
+                        .port = port,
+                        .lasting = true}));
+  }
+  print_registry(places);
+  return 0;
+}
+
 // --- the others ----------------------------------------------------------------------------------
 
 Result<int> down(const Places& places, const Arguments&) {
   stop_console(places);
+  stop_registry(broker_folder(places));
   auto broker = find_broker(places);
   if (!broker) {
     fmt::print("The broker is not running.\n");
@@ -254,9 +284,11 @@ Result<int> status(const Places& places, const Arguments&) {
     return status_when_down;
   }
   const std::string address = broker_address(places);
-  fmt::print("The broker is up: pid {}, listens on {}{}, since {}, {:.0f} MB of memory\nTopics:\n",
+  fmt::print("The broker is up: pid {}, listens on {}{}, since {}, {:.0f} MB of memory\n",
              broker->pid(), address, security_remark(places),
              time_of_writing(broker_folder(places) / "pid"), memory_mb(broker->pid()));
+  print_registry(places);
+  fmt::print("Topics:\n");
   Arguments list = {places.dist / "bin/kafka-topics.sh", "--bootstrap-server", address, "--list"};
   if (is_broker_secure(places)) {
     list.insert(list.end(), {"--command-config", admin_properties(places)});
@@ -315,9 +347,10 @@ Result<int> has_services(const Places&, const Arguments&) {
 }  // namespace
 
 std::span<const ServiceCommand> broker_commands() {
-  static constexpr std::array<ServiceCommand, 8> commands = {{{"_has-services", has_services},
+  static constexpr std::array<ServiceCommand, 9> commands = {{{"_has-services", has_services},
                                                               {"_check-ports", check_ports},
                                                               {"_up", up},
+                                                              {"_up-registry", up_registry},
                                                               {"_stop-console", close_console},
                                                               {"down", down},
                                                               {"status", status},

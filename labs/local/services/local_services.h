@@ -1,6 +1,7 @@
 // The broker of ./lab up and the console, by their files in .lab:
 //
-//   broker/    server.properties, extra.properties, data/, live/, format.log, server.log, pid, secure/
+//   broker/    server.properties, extra.properties, data/, live/, format.log, server.log, pid, secure/,
+//              registry.log, registry.pid
 //   console/   url, token, log, pid
 //
 // Every release keeps them there, and finds the processes that an earlier one started.

@@ -19,7 +19,9 @@ from kraftlab.recording import Record, Request
 
 Settings = Mapping[str, str | int | float | bool]
 
-_WAIT_FOR_PIPE = 'trap "" PIPE; printf "%s\\n" "$BOOTSTRAP $KRAFTLAB_RUN $LOGINS"; read -r _; exit 0'
+_WAIT_FOR_PIPE = (
+    'trap "" PIPE; printf "%s\\n" "$BOOTSTRAP $KRAFTLAB_RUN $SCHEMA_REGISTRY_URL $LOGINS"; read -r _; exit 0'
+)
 
 
 @dataclass(frozen=True)
@@ -48,6 +50,7 @@ class ClusterOptions(TypedDict, total=False):
     faults: Iterable[str]
     port: int | None
     secure: bool
+    registry: bool
 
 
 class Cluster:
@@ -62,6 +65,7 @@ class Cluster:
         faults: Iterable[str] = (),
         port: int | None = None,
         secure: bool = False,
+        registry: bool = False,
     ) -> None:
         if isinstance(topics, str) or isinstance(faults, str):
             raise TypeError("topics and faults are lists: put the string in brackets")
@@ -70,10 +74,10 @@ class Cluster:
         options = [f"--nodes={nodes}", *(f"--topic={topic}" for topic in topics)]
         options += [f"--set={setting}" for setting in _assignments(settings or {})]
         options += [f"--fault={fault}" for fault in self.faults]
-        options += [f"--port={port}"] * (port is not None) + ["--secure"] * secure
+        options += [f"--port={port}"] * (port is not None) + ["--secure"] * secure + ["--registry"] * registry
         self._process = subprocess.Popen(
             [self.program.path, "run", *options, "--", "/bin/sh", "-c", _WAIT_FOR_PIPE],
-            env={**os.environ, **self.program.variables},
+            env={**os.environ, **self.program.variables, "SCHEMA_REGISTRY_URL": "none"},
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,
@@ -82,7 +86,7 @@ class Cluster:
         _running.append(self)
         try:
             announced = (
-                self._process.stdout.readline().decode().rstrip("\n").split(maxsplit=2) if self._process.stdout else []
+                self._process.stdout.readline().decode().rstrip("\n").split(maxsplit=3) if self._process.stdout else []
             )
         except BaseException:
             self._end()
@@ -92,7 +96,9 @@ class Cluster:
         self.bootstrap: str = announced[0]
         """The value for a client's `bootstrap.servers`."""
         self._socket_name = announced[1]
-        self.logins = Path(announced[2]) if secure else None
+        self.registry_url = announced[2] if registry else None
+        """With `registry`: the address of the schema registry."""
+        self.logins = Path(announced[3]) if secure else None
         """With `secure`: the folder of ca.crt, and of USER.properties and USER.conf for admin, alice and bob."""
 
     def __enter__(self) -> "Cluster":
@@ -144,6 +150,7 @@ class Cluster:
     def supervise(self, command: Sequence[str | os.PathLike[str]]) -> Iterator[subprocess.Popen[bytes]]:
         """Runs a service with BOOTSTRAP, and again whenever it fails. It gets SIGTERM at the end."""
         variables = {"BOOTSTRAP": self.bootstrap, "KRAFTLAB_RUN": self._socket_name, "LOGINS": str(self.logins or "")}
+        variables |= {"SCHEMA_REGISTRY_URL": self.registry_url} if self.registry_url else {}
         words = [self.program.path, "supervise", "--", *command]
         with subprocess.Popen(words, env={**os.environ, **self.program.variables, **variables}) as supervisor:
             try:

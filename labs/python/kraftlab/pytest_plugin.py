@@ -17,6 +17,8 @@ from kraftlab.program import KraftlabError, find_program
 if TYPE_CHECKING:
     from typing import Unpack
 
+_KEYWORDS = ", ".join(ClusterOptions.__annotations__)
+
 
 class UnfiredFaultWarning(UserWarning):
     """A test passed without a fault that it planned, so it may have shown nothing."""
@@ -49,7 +51,7 @@ def pytest_cmdline_main(config: pytest.Config) -> None:
 def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line(
         "markers",
-        "kraftlab(nodes, topics, settings, faults, port, secure): what kafka_broker or kafka_cluster starts with",
+        f"kraftlab({_KEYWORDS}): what kafka_broker or kafka_cluster starts with",
     )
 
 
@@ -82,7 +84,7 @@ def _marked_options(request: pytest.FixtureRequest, **options: Any) -> dict[str,
     """An argument of the test's own marker replaces that of its class or module."""
     for marker in reversed(list(request.node.iter_markers("kraftlab"))):
         if marker.args:
-            raise TypeError("@pytest.mark.kraftlab takes keywords: nodes, topics, settings, faults, port, secure")
+            raise TypeError(f"@pytest.mark.kraftlab takes keywords: {_KEYWORDS}")
         options.update(marker.kwargs)
     return options
 

@@ -1,0 +1,11 @@
+// The client id of the schema registry that a run or a test gets beside its brokers. It belongs to
+// the stage, as the brokers do: no fault counts or meets its requests.
+#pragma once
+
+#include <string_view>
+
+namespace kafka::evidence {
+
+inline constexpr std::string_view registry_client_id = "kraftlab-registry";
+
+}  // namespace kafka::evidence
