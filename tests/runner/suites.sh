@@ -87,12 +87,13 @@ run_parallel_tests() {
   record_report $? "$report"
 }
 
-# run_timing_tests SUITE...
+# run_timing_tests REPORT_NAME WORKERS SUITE...
 run_timing_tests() {
+  local first=$reports/$1.xml second=$reports/$1-again.xml workers=$2 status
+  shift 2
   flock "$state/lint.running" true  # even at idle priority, a linter beside them causes pauses of 100 ms
-  heading "alone: the tests that depend on the machine's speed"
-  local first=$reports/timing.xml second=$reports/timing-again.xml status
-  pytest_to "$first" --durations=5 -m timing "$@"
+  heading "the tests that depend on the machine's speed: $*"
+  pytest_to "$first" --durations=5 -n "$workers" -m timing "$@"
   status=$?
   if ((status != 1)); then record_report "$status" "$first"; return; fi
   heading "a second try for those that failed"
@@ -134,5 +135,11 @@ run_suites() {
     if ((!long)); then grade_solutions; fi
   fi
   if [[ -n $fuzzers ]]; then await_fuzzers; fi
-  if ((has_peers)); then run_timing_tests "${suites[@]}"; fi
+  ((has_peers)) || return 0
+  # Those of faults/ measure milliseconds under load. The others mostly wait for a timeout.
+  local suite others=()
+  for suite in "${suites[@]}"; do
+    if [[ $suite == faults ]]; then run_timing_tests timing-faults 0 faults; else others+=("$suite"); fi
+  done
+  if ((${#others[@]})); then run_timing_tests timing 3 "${others[@]}"; fi
 }
