@@ -22,6 +22,7 @@
 #include "labs/19_queue/rules.h"
 #include "labs/20_security/rules.h"
 #include "labs/21_dead_letters/rules.h"
+#include "labs/22_schemas/rules.h"
 #include "labs/grader/verdict/rule.h"
 
 namespace kraftlab {
@@ -35,6 +36,7 @@ std::span<const LabCode> all_labs() {
       two_brokers_lab(),   unclean_election_lab(), quorum_lab(),
       postgres_lab(),      incident_lab(),         own_broker_lab(),
       queue_lab(),         security_lab(),         dead_letters_lab(),
+      schemas_lab(),
   };
   return labs;
 }

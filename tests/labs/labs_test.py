@@ -134,9 +134,9 @@ def test_a_starter_comes_in_the_language_asked_for(tmp_path):
 
 
 @pytest.mark.parametrize("folder", [folder for folder, _ in LABS], ids=lambda f: f.name)
-def test_every_lab_has_a_starter_in_python_and_go(folder):
+def test_every_lab_has_a_starter_in_python_and_one_more_language(folder):
     listed = {solution["path"] for lab_folder, lab in LABS if lab_folder == folder for solution in lab["solutions"]}
-    for language in ("python", "go"):
+    for language in ("python", "java" if folder.name == "22_schemas" else "go"):
         assert (folder / "app" / language / "run").exists()
         assert f"app/{language}" in listed  # and the matrix runs it
 

@@ -54,6 +54,23 @@ def test_a_late_reading_is_not_held_against_a_program_that_was_suspended(tmp_pat
 
 
 @pytest.mark.long
+def test_a_broker_that_gets_no_processor_is_not_held_against_the_program(tmp_path):
+    """For longer than lab 22's limit of idleness, while the programs run on another processor."""
+    folder, lab = next((folder, lab) for folder, lab in LABS if lab["id"] == "22")
+    main = copy_of_reference(folder, lab, tmp_path) / "main.py"
+    starve = f"""broker=$(pgrep -f "^[^ ]*kafka-server {tmp_path}") &&
+        taskset -cp 0 $broker && chrt --idle -p 0 $broker &&
+        for n in $(seq 30); do env -i setsid timeout 16 taskset -c 0 sh -c "while :; do :; done" & done"""
+    main.write_text(
+        main.read_text().replace(
+            "    for line in", f"    producer.list_topics()\n    os.system({starve!r})\n    for line in"
+        )
+    )
+    _, verdict = grade(tmp_path, "22", main.parent)
+    assert verdict["outcome"] == "PASS", verdict
+
+
+@pytest.mark.long
 def test_a_program_that_hangs_before_its_first_request_fails_long_before_the_time_limit(tmp_path):
     run = tmp_path / "program/run"
     run.parent.mkdir()

@@ -38,6 +38,7 @@ void for_each_listed_member(auto& data, const auto& visit) {
   visit(".share-groups", data.share_groups);
   visit(".expected-errors", data.expected_errors);
   visit(".program-is-broker", data.served_topics);
+  visit(".schemas", data.schemas);
 }
 
 }  // namespace
@@ -62,6 +63,9 @@ std::string to_json(const RunData& data) {
                       {"secret", topic.secret},
                       {"replicas", topic.replicas},
                       {"unbatched", topic.unbatched}});
+    if (topic.in_base64) {
+      topics.back()["in_base64"] = true;
+    }
   }
   auto lists = data.lists;
   for_each_listed_member(data, [&](const char* name, const auto& values) {
@@ -132,7 +136,7 @@ Result<RunData> parse_run_data(std::string_view json) {
       data.topics.push_back({topic.at("name").get<std::string>(), topic.at("partitions").get<int>(),
                              topic.at("fill").get<std::string>(), topic.value("keyed", false),
                              topic.value("secret", false), topic.value("replicas", ""),
-                             topic.value("unbatched", false)});
+                             topic.value("unbatched", false), topic.value("in_base64", false)});
     }
     data.faults = object.value("faults", data.faults);
     data.acts = object.value("acts", data.acts);

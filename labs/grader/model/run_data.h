@@ -25,6 +25,7 @@ struct TopicPlan {
       false;  // LAB_DATA does not have the list: who wants its lines has to read the topic
   std::string replicas;    // of a cluster's topic: "1:2", the leader first; empty: as it comes
   bool unbatched = false;  // each line is a batch: members of a share group acquire whole batches
+  bool in_base64 = false;  // its keys and values, which are any bytes
 
   bool operator==(const TopicPlan&) const = default;
 };
@@ -76,6 +77,7 @@ struct RunData {
   std::vector<std::string> share_groups;   // that begin at the earliest record
   std::vector<int> expected_errors;        // programs whose output and status are not shown
   std::vector<std::string> served_topics;  // by a program that is the broker
+  std::vector<std::string> schemas;  // KEY:VALUE of `_schemas`, in base64; none: the run has no registry
 
   // An empty list where there is none of that name.
   const std::vector<std::string>& list(const std::string& name) const;

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "broker/evidence/registry_client.h"
 #include "labs/grader/course/solution_client.h"
 #include "labs/grader/course/startable.h"
 #include "labs/grader/course/tool_shelf.h"
@@ -29,6 +30,7 @@
 #include "labs/local/os/stderr_tee.h"
 #include "labs/local/os/text_file.h"
 #include "labs/local/services/broker_process.h"
+#include "labs/local/services/registry_process.h"
 
 namespace kraftlab {
 namespace {
@@ -206,6 +208,21 @@ void add_database(CrewPlan& crew, Database& database, const RunData& data,
   };
 }
 
+// None if the lab has no schemas.
+Result<std::optional<Process>> add_registry(ProgramPlan& program, const RunPlan& plan, const RunData& data,
+                                            const std::string& bootstrap) {
+  if (data.schemas.empty()) {
+    return std::nullopt;
+  }
+  auto registry = TRY(start_registry({.dist = plan.dist,
+                                      .folder = program.evidence.parent_path(),
+                                      .bootstrap = bootstrap,
+                                      .client_id = kafka::evidence::registry_client_id}));
+  TRY(produce_lines(bootstrap, {.name = "_schemas", .keyed = true, .in_base64 = true}, data.schemas));
+  program.environment["SCHEMA_REGISTRY_URL"] = registry.url;
+  return std::move(registry.process);
+}
+
 // One broker, and the program beside it.
 Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const RunData& data,
                                  const fs::path& folder) {
@@ -223,8 +240,9 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
   } else {
     TRY(prepare_topics(data, broker.bootstrap, [&] { recorded.await_disconnections(); }));
   }
-  const int64_t began_us = realtime_us();
   ProgramPlan program = program_plan(plan, folder, broker.bootstrap);
+  const auto registry = TRY(add_registry(program, plan, data, broker.bootstrap));
+  const int64_t began_us = realtime_us();
   std::unique_ptr<Database> database;
   if (!data.database.schema.empty()) {
     const int niceness = needs_sandbox(fs::absolute(plan.solution)) ? sandbox_niceness : 0;

@@ -17,6 +17,7 @@
 #include "protocol/api/42_delete_groups.h"
 #include "protocol/api/44_incremental_alter_configs.h"
 #include "protocol/api/49_alter_client_quotas.h"
+#include "protocol/base64.h"
 
 namespace kraftlab {
 namespace {
@@ -180,6 +181,9 @@ ToolResult<> send_records(const std::string& bootstrap, const TopicPlan& topic,
       if (colon != std::string::npos) {
         record.value = line.substr(colon + 1);
       }
+    }
+    for (auto* part : {&record.key, &record.value}) {
+      *part = topic.in_base64 && *part ? kafka::from_base64(**part) : *part;
     }
     if (!producer.send(std::move(record))) {
       break;

@@ -98,8 +98,8 @@ void hide_solutions(Words& words) {
 std::string addresses_in(const Environment& variables) {
   std::string addresses;
   for (const auto& [name, value] : variables) {
-    if (name == "BOOTSTRAP" || name == "BOOTSTRAP_NO_TLS") {
-      addresses += (addresses.empty() ? "" : ",") + value;
+    if (name == "BOOTSTRAP" || name == "BOOTSTRAP_NO_TLS" || name == "SCHEMA_REGISTRY_URL") {
+      addresses += (addresses.empty() ? "" : ",") + value.substr(value.rfind('/') + 1);
     }
   }
   return addresses;

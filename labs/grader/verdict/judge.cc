@@ -166,15 +166,15 @@ OddEnd odd_end(const History& history) {
   return {};
 }
 
-// In some labs, connecting is the lesson, or the program sends no requests. There the rules know more
+// In some labs, connecting is the lesson, or the program sends no requests, or asks a registry first. There the rules know more
 // than the program's error, unless its source was refused.
 bool has_ended_early(const Model& model, const Start& crashed) {
   const auto incarnation = &crashed - model.end->starts.data();
   const bool has_request = std::ranges::any_of(model.requests, [&](const Fact& request) {
     return request.by_program() && (request.incarnation < 0 || request.incarnation == incarnation);
   });
-  const bool is_about_connecting =
-      is_secured(model.run) || !model.run.compose.empty() || model.run.is_program_the_broker();
+  const bool is_about_connecting = is_secured(model.run) || !model.run.compose.empty() ||
+                                   model.run.is_program_the_broker() || !model.run.schemas.empty();
   return is_about_connecting ? model.end->error.is_of_syntax : !has_request;
 }
 
