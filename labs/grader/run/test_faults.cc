@@ -1,4 +1,5 @@
 // TestCluster: the faults of a test's nodes, and what has to follow when they fire.
+#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -11,6 +12,7 @@
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/test_cluster.h"
 #include "labs/local/os/installation.h"
+#include "labs/local/os/local_time.h"
 #include "labs/local/os/text_file.h"
 #include "labs/local/os/words.h"
 #include "labs/local/services/service_command.h"
@@ -29,11 +31,27 @@ bool is_firing_of(const kafka::Fault& fault, std::string_view recorded) {
                                   : recorded == fault.text;
 }
 
-bool has_rebalanced(const Cluster& cluster) {
+// As a line of a node's log begins, so that the two compare as text.
+std::string log_time(int64_t time_us) {
+  return fmt::format("[{:%Y-%m-%d %H:%M:%S},{:03}]", local_time(time_us / 1'000'000),
+                     time_us / 1000 % 1000);
+}
+
+// Some node has found a stable group between this firing of `rebalance` and the next one.
+bool has_rebalanced(const Cluster& cluster, const std::vector<kafka::evidence::Entry>& entries,
+                    int64_t fired_us) {
+  const auto next = std::ranges::find_if(entries, [&](const kafka::evidence::Entry& entry) {
+    return entry.type == kafka::evidence::Type::Fault && entry.text.starts_with("rebalance ") &&
+           entry.time_us > fired_us;
+  });
+  const std::string from = log_time(fired_us);
+  const std::string to = next == entries.end() ? "~" : log_time(next->time_us);
   for (int node = 1; node <= cluster.size(); ++node) {
-    if (read_file(cluster.folder_of(node) / "server.log")
-            .contains(kafka::planned_rebalance_words)) {
-      return true;
+    for (const std::string& line :
+         split_at('\n', read_file(cluster.folder_of(node) / "server.log"))) {
+      if (line.contains(kafka::planned_rebalance_words) && from <= line && line < to) {
+        return true;
+      }
     }
   }
   return false;
@@ -187,10 +205,11 @@ Result<std::string> TestCluster::unfired() {
     const bool has_fired = std::ranges::any_of(entries, [&](const kafka::evidence::Entry& entry) {
       return entry.type == kafka::evidence::Type::Fault && is_firing_of(fault, entry.text) &&
              entry.time_us >= added_us &&
-             (node == 0 || node == kafka::evidence::node_of(entry.connection));
+             (node == 0 || node == kafka::evidence::node_of(entry.connection)) &&
+             (fault.action != kafka::FaultAction::Rebalance ||
+              has_rebalanced(*cluster_, entries, entry.time_us));
     });
-    if (!has_fired || has_failed ||
-        (fault.action == kafka::FaultAction::Rebalance && !has_rebalanced(*cluster_))) {
+    if (!has_fired || has_failed) {
       lines += (node == 0 ? "" : fmt::format("node {}: ", node)) + fault.text + "\n";
     }
   }
