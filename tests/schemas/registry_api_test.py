@@ -63,6 +63,9 @@ def test_normalizing_finds_a_schema_whose_properties_have_another_order(registry
         ("POST", "/subjects/a/versions", body_of(record(("n", "strng"))), "42201 Invalid schema: the type strng"),
         ("POST", "/subjects/a/versions", body_of(record(("n", "string", None))), "the field Order.n: its default"),
         ("POST", "/subjects/a/versions", body_of("message A { x", "PROTOBUF"), "line 1, column"),
+        ("POST", "/subjects/a/versions", body_of(proto("")), '"schemaType": "PROTOBUF"'),
+        ("POST", "/subjects/a/versions", body_of('edition = "2023";', "PROTOBUF"), "not an edition"),
+        ("POST", "/subjects/a/versions", body_of(" ", "PROTOBUF"), "must hold the schema"),
         ("POST", "/subjects/a/versions", body_of("{}", "XML"), "AVRO, PROTOBUF or JSON"),
         ("POST", "/subjects/a/versions", body_of('"int"', id=7), "42205 "),
         ("POST", "/subjects/%FF/versions", body_of('"int"'), "42208 "),
@@ -224,6 +227,7 @@ def test_large_schemas_work_and_what_passes_a_limit_is_refused(registry):
         (chain, "AVRO", "more than 300 levels"),
         (dict.fromkeys(map(str, range(100_000)), 0), "JSON", "more than 2000 keys"),
         ("message A {" * 100_000, "PROTOBUF", "more than 100 levels"),
+        ("message A {" + "reserved 1;" * 100_000 + "}", "PROTOBUF", "more than 1000 ranges"),
         ("x" * 5_000_000, "AVRO", "413 "),
     ]:
         assert said in refusal(registry.register, "bad", schema, kind)

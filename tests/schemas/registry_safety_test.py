@@ -5,6 +5,7 @@ import http.client
 import json
 import random
 import signal
+import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 
@@ -13,7 +14,11 @@ from confluent_kafka import Producer
 
 from support import nodes
 from support.clusters import wait_until
+from support.folders import ROOT
 from support.registry import RefusedError, Registry, body_of, record
+
+sys.path.append(str(ROOT / "labs/python"))
+from kraftlab import Cluster  # noqa: E402
 
 CLEANS_AT_ONCE = {
     "log.cleaner.backoff.ms": "20",
@@ -172,6 +177,25 @@ def test_without_its_broker_it_serves_what_it_knows_and_denies_nothing(how, node
         node.kill()
         node.start()
         assert registry.register("a", '"long"') == 2
+
+
+def test_a_slow_decision_does_not_use_up_the_time_for_the_topic(node, tmp_path):
+    settings = {"kafkastore_timeout_ms": 2, "kafkastore_request_timeout_ms": 30_000}
+    with Registry(node.bootstrap, tmp_path, **settings) as registry:
+        assert registry.register("a", record(*((f"f{number}", "int") for number in range(2000)))) == 1
+
+
+def test_its_user_needs_rights_only_on_its_topic(tmp_path):
+    with Cluster(secure=True) as cluster:
+        login = {f"kafkastore_{name}": value for name, value in cluster.login("alice").items()}
+        del login["kafkastore_bootstrap.servers"]
+        registry = Registry(cluster.bootstrap, tmp_path, **login)
+        assert "uthoriz" in nodes.run(registry.command).stderr
+        rights = [f"--operation={name}" for name in ("Create", "Describe", "DescribeConfigs", "Read", "Write")]
+        admin = ["--bootstrap-server", cluster.bootstrap, "--command-config", cluster.logins / "admin.properties"]
+        nodes.tool("kafka-acls.sh", *admin, "--add", "--allow-principal=User:alice", "--topic=_schemas", *rights)
+        with registry:
+            assert registry.register("a", '"int"') == 1
 
 
 def test_a_topic_that_was_deleted_is_made_anew_without_the_old_ids(node, tmp_path):

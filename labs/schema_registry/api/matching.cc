@@ -47,6 +47,9 @@ Parsed parse(const Store& store, const Schema& schema, bool is_stored) {
   Sources sources = TRY(store.sources_of(schema));
   sources.is_stored = is_stored;
   if (schema.type == "AVRO") {
+    if (schema.text.starts_with("syntax")) {
+      return invalid("it is not Avro. For a .proto file, send \"schemaType\": \"PROTOBUF\"");
+    }
     return parse_avro(sources);
   }
   if (schema.type == "PROTOBUF") {

@@ -26,6 +26,7 @@ namespace {
 
 constexpr size_t package_bytes_max = 511;
 constexpr size_t import_depth_max = 200;
+constexpr int ranges_max = 1000;  // the library compares each with each
 
 // Keeps the first error. The library renamed these functions in its version 22.
 struct FirstError : pb::io::ErrorCollector, pb::DescriptorPool::ErrorCollector {
@@ -108,6 +109,19 @@ void drop_usual_json_names(pb::RepeatedPtrField<pb::DescriptorProto>& messages) 
   }
 }
 
+template <class Scope>
+int ranges_in(const Scope& scope, const pb::RepeatedPtrField<pb::DescriptorProto>& messages) {
+  int most = 0;
+  for (const pb::EnumDescriptorProto& type : scope.enum_type()) {
+    most = std::max(most, type.reserved_range_size());
+  }
+  for (const pb::DescriptorProto& type : messages) {
+    most = std::max({most, type.reserved_range_size() + type.extension_range_size(),
+                     ranges_in(type, type.nested_type())});
+  }
+  return most;
+}
+
 Checked<pb::FileDescriptorProto> parse_file(std::string_view text) {
   pb::FileDescriptorProto file;
   const auto bytes = kafka::from_base64(text);
@@ -122,8 +136,13 @@ Checked<pb::FileDescriptorProto> parse_file(std::string_view text) {
     pb::compiler::Parser parser;
     parser.RecordErrorsTo(&error);
     if (!parser.Parse(&tokens, &file) || !error.text.empty()) {
-      return std::unexpected(error.text);
+      return invalid(
+          "{}{}", error.text,
+          text.contains("edition") ? " Its syntax must be proto2 or proto3, not an edition" : "");
     }
+  }
+  if (ranges_in(file, file.message_type()) > ranges_max) {
+    return invalid("a type has more than {} ranges of reserved numbers or extensions", ranges_max);
   }
   if (file.package().size() > package_bytes_max) {
     return invalid("its package has a name of more than {} bytes", package_bytes_max);

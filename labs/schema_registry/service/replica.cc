@@ -92,7 +92,7 @@ Outcome<Decision> Replica::run(const Decide& decide, int64_t timeout_ms) {
     if (read ? !decision || decision->records.empty() : !sent && needs_no_broker(decision)) {
       return decision;
     }
-    if (read && Clock::now() >= deadline) {
+    if (read && sent && Clock::now() >= deadline) {
       break;
     }
     if (read) {

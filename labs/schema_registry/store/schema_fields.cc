@@ -1,5 +1,7 @@
 #include "labs/schema_registry/store/schema_fields.h"
 
+#include "broker/base/text.h"
+
 namespace kraftlab::schemas {
 
 std::optional<int32_t> integer_in(const SchemaJson& object, std::string_view key) {
@@ -12,7 +14,7 @@ std::optional<int32_t> integer_in(const SchemaJson& object, std::string_view key
 Checked<Schema> schema_in(const SchemaJson& object) {
   Schema schema{.type = text_member(object, "schemaType").value_or("AVRO"),
                 .text = text_member(object, "schema").value_or("")};
-  if (schema.text.empty()) {
+  if (kafka::trim(schema.text).empty()) {
     return invalid(R"("schema" must hold the schema as a string, like {{"schema": "\"long\""}})");
   }
   const SchemaJson* references = member_of(object, "references");
