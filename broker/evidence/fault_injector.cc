@@ -1,6 +1,5 @@
 #include "broker/evidence/fault_injector.h"
 
-#include "broker/evidence/registry_client.h"
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <unistd.h>
@@ -13,6 +12,7 @@
 
 #include "broker/base/check.h"
 #include "broker/evidence/crashes.h"
+#include "broker/evidence/registry_client.h"
 
 namespace kafka {
 
