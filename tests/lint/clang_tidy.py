@@ -15,7 +15,7 @@ from workspace import HERE, PROJECT, Workspace
 
 CONFIG = PROJECT / ".clang-tidy"
 # Files in one of these folders share a unit; any other folder is a unit of its own.
-PARTS = re.compile(r"broker/(tools|client)|broker|protocol|tests/unit/\w+|tests/sim|labs/(?=[a-z])")
+PARTS = re.compile(r"broker/(tools|client)|broker|protocol|tests/unit/\w+|tests/sim|labs/[a-z]\w*")
 
 
 def check(workspace: Workspace, files: list[str]) -> str:
