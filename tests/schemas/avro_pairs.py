@@ -33,9 +33,7 @@ class Maker:
         if space is not None:
             node["namespace"] = space
         if self.sometimes(0.2):
-            node["aliases"] = self.chance.choices(
-                ["T0", "T1", "n.T0", ".T1", "U", "n.m.T2"], k=self.chance.randrange(3)
-            )
+            node["aliases"] = self.chance.choices(ALIASES, k=self.chance.randrange(3))
         self.named.append(f"{space}.{simple}" if space else simple)
         return node
 
