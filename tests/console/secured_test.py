@@ -96,6 +96,7 @@ def test_a_denial_shows_the_command_that_ends_it(tmp_path, new_page):
             command = page.get_by_text(f"admin.properties {flag}").inner_text()
             assert shlex.split(command)[1:3] == list(address)
             own_tools.check("kafka-acls", *address, *shlex.split(command)[5:], stdin="y\n")
+            page.keyboard.press("End")  # the click has held the page, which then shows no new rows
         nodes.run(write, stdin="one\n", check=True)
         page.goto(f"{console.address}/acls")
         expect(page.get_by_text("User:anna")).to_have_count(3)
