@@ -60,6 +60,21 @@ Bytes with_splices_as_zeros(const Writer& answer) {
   return whole;
 }
 
+// `*` stands for each topic that the fault does not name.
+bool is_watched(const Fault& fault, const std::set<std::string>& watched,
+                const std::string& topic) {
+  return watched.contains(topic) ||
+         (watched.contains("*") && !topic.empty() && !fault.reading.contains(topic) &&
+          !fault.writing.contains(topic));
+}
+
+bool is_fetch_of_client(const RequestFrame& request) {
+  const auto key = static_cast<ApiKey>(request.header.api_key);
+  const auto fetch = request_as<FetchRequest>(request);
+  return key == ApiKey::ShareFetch ||
+         (key == ApiKey::Fetch && fetch.replica_id < 0 && fetch.replica_state.replica_id < 0);
+}
+
 }  // namespace
 
 bool CrashNote::is_delivery() const {
@@ -150,7 +165,7 @@ std::vector<std::string> BoundaryCrashes::steps_in(const RequestFrame& request,
   std::vector<std::string> steps;
   const auto add = [&](std::string_view verb, const std::string& topic,
                        const std::set<std::string>& watched) {
-    if (watched.contains(topic)) {
+    if (is_watched(fault, watched, topic)) {
       steps.push_back(fmt::format("{} {}", verb, topic));
     }
   };
@@ -216,8 +231,7 @@ std::optional<CrashNote> BoundaryCrashes::at_request(uint64_t connection, uint64
       return std::nullopt;
     }
   }
-  const auto key = static_cast<ApiKey>(request.header.api_key);
-  if (key == ApiKey::Fetch || key == ApiKey::ShareFetch) {
+  if (is_fetch_of_client(request)) {
     fetches_[{connection, sequence}] = request.header;
   }
   return std::nullopt;
@@ -290,7 +304,8 @@ std::optional<CrashNote> BoundaryCrashes::at_response(uint64_t connection, uint6
     const std::string step = std::string(delivery_words) + topic;
     for (Progress& progress : progress_) {
       const Fault& fault = *progress.fault;
-      if (fault.reading.contains(topic) && has_begun(fault) && progress.crashes[step]++ == 0) {
+      if (is_watched(fault, fault.reading, topic) && has_begun(fault) &&
+          progress.crashes[step]++ == 0) {
         return crashed_[program] = {fault.text, CrashNote::When::After, step};
       }
     }

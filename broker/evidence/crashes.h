@@ -5,6 +5,8 @@
 //   reject THE SAME [times N] [after MS ms]
 //   crash WORKER=mail reading invoices writing mails from record 9 of orders
 //
+// The topic `*` stands for each one that the fault does not name.
+//
 // A program's cycle consists of steps, and its requests show which steps it has:
 //
 //   a delivery           records of a `reading` topic in the answer to a Fetch or ShareFetch

@@ -1,5 +1,6 @@
 // The client id of the schema registry that a run or a test gets beside its brokers. It belongs to
-// the stage, as the brokers do: no fault counts or meets its requests.
+// the stage, as the brokers do: no fault counts or meets its requests. A graded program that takes
+// this id fails its lab's last rule.
 #pragma once
 
 #include <string_view>

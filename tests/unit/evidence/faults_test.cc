@@ -310,17 +310,25 @@ TEST(Rejections, TimesCountsTheTriesOfOneStart) {
 TEST(Crashes, OnlyTheFirstAnswerWithRecordsIsADelivery) {
   const FaultPlan plan = plan_of("crash reading in");
   BoundaryCrashes crashes(plan);
-  const auto fetch = [&](uint64_t connection, const Records& records) {
+  const auto fetch = [&](uint64_t connection, const Records& records, int32_t replica = -1) {
     FetchResponse response{.responses = {{.topic = "in", .partitions = {{.records = records}}}}};
     Writer answer;
     EXPECT_TRUE(encode_response_frame(11, 7, response, answer).has_value());
-    crashes.at_request(connection, 0, Sent(FetchRequest{}, 11));
+    crashes.at_request(connection, 0, Sent(FetchRequest{.replica_id = replica}, 11));
     return crashes.at_response(connection, 0, &answer);
   };
   const Records one = produce("in", 1).topic_data[0].partition_data[0].records;
   EXPECT_FALSE(fetch(1, {}));
+  EXPECT_FALSE(fetch(3, one, 2)) << "a follower is no program";
   EXPECT_TRUE(fetch(1, one).value().is_delivery());
   EXPECT_FALSE(fetch(2, one));
+}
+
+TEST(Crashes, AStarIsEachTopicThatTheFaultDoesNotName) {
+  const FaultPlan plan = plan_of("crash reading in writing *");
+  BoundaryCrashes crashes(plan);
+  EXPECT_FALSE(crashes.at_request(1, 0, Sent(produce("in", 1), 7)));
+  EXPECT_EQ(crashes.at_request(1, 1, Sent(produce("own", 1), 7)).value().step, "Produce own");
 }
 
 TEST(Crashes, APlanNeedsItsTopics) {
