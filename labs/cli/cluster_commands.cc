@@ -232,7 +232,7 @@ int show_node_log(const Cluster& cluster, const std::string& node, bool follow) 
   return refuse(show_log(log, follow).message);
 }
 
-// kill, pause, cut, heal, restart.
+// kill, pause, cut, heal, stop, restart.
 int do_to_nodes(Cluster& cluster, const std::vector<std::string>& words) {
   const std::string order = fmt::format("{}", fmt::join(words, " "));
   const auto show_in_console = [&] {
@@ -298,7 +298,7 @@ int run_cluster(const Places& places, const std::vector<std::string>& words,
   if (action == "logs") {
     return show_node_log(*cluster, words.size() > 1 ? words[1] : "", options.follow);
   }
-  if (action == "stop") {
+  if (action == "stop" && words.size() == 1) {
     stop_cluster(*cluster);
     fmt::print("{}", adapted("Stopped. Its data stays in {}; ./lab cluster {} starts it again.\n",
                              short_path(places, folder), cluster->size()));

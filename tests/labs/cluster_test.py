@@ -139,6 +139,18 @@ def test_a_leader_that_is_killed_is_replaced(whole):
     assert sorted(stream.read()) == sorted(stream.sent)
 
 
+def test_one_node_is_stopped_and_the_others_go_on(whole):
+    stream = Stream(whole, "stopped")
+    stream.send(10)
+    leaving = whole.leaders("stopped")[0]
+    whole.lab("stop", leaving)
+    whole.until(lambda: leaving not in whole.leaders("stopped"), "other leaders")
+    stream.send(10)
+    whole.lab("restart", leaving)
+    whole.until(lambda: whole.in_sync("stopped", 3), "three replicas in sync")
+    assert sorted(stream.read()) == sorted(stream.sent)
+
+
 def test_a_controller_that_is_cut_off_is_replaced(whole):
     stream = Stream(whole, "cut")
     stream.send(100)

@@ -314,10 +314,14 @@ Result<std::unique_ptr<Cluster>> Cluster::start(const fs::path& dist, const fs::
     TRY(cluster->start_links());
   }
   for (const auto& [id, node] : cluster->nodes_) {
-    TRY(cluster->launch(id));
+    if (std::ranges::count(cluster->plan_.spare_nodes, id) == 0) {
+      TRY(cluster->launch(id));
+    }
   }
   for (const auto& [id, node] : cluster->nodes_) {
-    TRY(cluster->await_node(id));
+    if (node.process) {
+      TRY(cluster->await_node(id));
+    }
   }
   return cluster;
 }

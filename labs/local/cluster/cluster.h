@@ -7,6 +7,7 @@
 //   cut I J      no connection between I and J      cut I     from every other node
 //   heal         every cut is mended and every      heal I    of this node
 //                paused node goes on
+//   stop I       SIGTERM: it hands over what it leads, and ends
 //   restart I    it is stopped if it runs, and started with its data
 //
 // Clients reach node I at base + I - 1. What nodes say to each other goes through the relay:
@@ -42,6 +43,7 @@ struct ClusterPlan {
   bool recording = false;  // into evidence-NODE-START in the folder; else live, into live_folder()
   std::map<int, std::string> faults = {};  // kraftlab.faults by node, until its first restart
   bool takes_faults = false;  // later ones: from faults_file(), which each start empties
+  std::vector<int> spare_nodes = {};  // that only `restart` starts
   bool is_secure = false;  // as ./lab up --secure; logins_folder() has the clients' files
 };
 
@@ -108,6 +110,7 @@ class Cluster {
   Result<> pause(int node, int other);
   Result<> cut(int node, int other);
   Result<> heal(int node, int other);
+  Result<> stop_node(int node, int other);
   Result<> restart(int node, int other);
 
   struct Order {

@@ -46,6 +46,7 @@ Result<Cluster::Order> Cluster::parse_order(const std::string& order, int nodes)
       Word{"cut", &Cluster::cut, 1, 2},
       Word{"partition", &Cluster::cut, 1, 2},  // its name before, in `./lab cluster`
       Word{"heal", &Cluster::heal, 0, 1},
+      Word{"stop", &Cluster::stop_node, 1, 1},
       Word{"restart", &Cluster::restart, 1, 1},
   };
   std::istringstream text(order);
@@ -111,12 +112,17 @@ Result<> Cluster::heal(int id, int) {
   return {};
 }
 
-Result<> Cluster::restart(int id, int) {
-  TRY(cuts());  // without the relay it would find no other node
+Result<> Cluster::stop_node(int id, int) {
   if (const auto& process = nodes_.at(id).process) {
     ask_to_stop(*process);
     end_node(id, steady_clock::now() + broker_stop_max);
   }
+  return {};
+}
+
+Result<> Cluster::restart(int id, int) {
+  TRY(cuts());  // without the relay it would find no other node
+  TRY(stop_node(id, 0));
   return launch(id);
 }
 

@@ -113,7 +113,7 @@ export class State {
 
   deed([order, ...nodes]) {
     nodes = nodes.map(Number);
-    if (order === 'kill') this.down.set(nodes[0], 'dead');
+    if (order === 'kill' || order === 'stop') this.down.set(nodes[0], 'dead');
     else if (order === 'pause') this.down.set(nodes[0], 'paused');
     else if (order === 'restart') this.down.delete(nodes[0]);
     else if (order === 'cut') this.cuts.push(nodes);
