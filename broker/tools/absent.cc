@@ -25,10 +25,8 @@ constexpr auto zookeeper_scripts = std::to_array<Absent>({
 });
 
 constexpr auto not_built = std::to_array<Absent>({
-    {"connect-distributed", "Kafka Connect"},
     {"connect-mirror-maker", "MirrorMaker"},
-    {"connect-plugin-path", "Kafka Connect"},
-    {"connect-standalone", "Kafka Connect"},
+    {"connect-plugin-path", "the list of Kafka Connect's plugins"},
     {"kafka-client-metrics", "client metrics subscriptions"},
     {"kafka-e2e-latency", "performance tests of clients"},
     {"kafka-jmx", "JMX"},

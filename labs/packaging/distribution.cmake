@@ -1,6 +1,6 @@
 # The distribution tree, build/kafka, laid out like Apache Kafka's:
 #   bin/     scripts under Kafka's names, a few lines of sh each; in windows/, their .bat files
-#   libs/    the programs that they run, the console and the schema registry
+#   libs/    the programs that they run, the console and the schema registry; in runtime/, what starts Java
 #   config/  broker.properties, controller.properties, server.properties, ...
 # It holds no absolute path, so that it can be copied to /opt/kafka as it is.
 set(KAFKA_TREE ${CMAKE_BINARY_DIR}/kafka)
@@ -21,7 +21,7 @@ set(TOOL_SCRIPTS
     zookeeper-server-stop zookeeper-shell zookeeper-security-migration
     kafka-preferred-replica-election
     # not built
-    connect-distributed connect-mirror-maker connect-plugin-path connect-standalone
+    connect-mirror-maker connect-plugin-path
     kafka-client-metrics kafka-e2e-latency
     kafka-jmx kafka-metadata-shell kafka-mirror-maker kafka-replica-verification
     kafka-run-class kafka-share-consumer-perf-test
@@ -42,13 +42,20 @@ tree_file(${CMAKE_SOURCE_DIR}/labs/schema_registry/schema-registry-start bin/sch
 foreach(name ${TOOL_SCRIPTS})
   tree_file(${SCRIPTS}/kafka-tool.sh bin/${name}.sh)
 endforeach()
-foreach(name kafka-server-start zookeeper-server-start ${TOOL_SCRIPTS})
+set(RUNTIME ${CMAKE_SOURCE_DIR}/labs/runtime)
+foreach(name connect-distributed connect-standalone)
+  tree_file(${RUNTIME}/connect/connect-worker.sh bin/${name}.sh)
+endforeach()
+foreach(file bin/lab-java java/jars.txt java/connect.txt java/streams.txt java/Warmup.java)
+  tree_file(${RUNTIME}/${file} libs/runtime/${file})
+endforeach()
+foreach(name kafka-server-start zookeeper-server-start connect-distributed connect-standalone ${TOOL_SCRIPTS})
   tree_file(${SCRIPTS}/windows/kafka-tool.bat bin/windows/${name}.bat)
 endforeach()
 foreach(name hand-over.cmd from-windows)
   tree_file(${SCRIPTS}/windows/${name} bin/windows/${name})
 endforeach()
-file(GLOB CONFIGS CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/broker/config/dist/*.properties)
+file(GLOB CONFIGS CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/broker/config/dist/*.properties ${RUNTIME}/connect/*.properties)
 foreach(config ${CONFIGS})
   get_filename_component(name ${config} NAME)
   tree_file(${config} config/${name})
