@@ -155,6 +155,13 @@ Result<> check_saved_files(const fs::path& solution, const RunData& data) {
   return {};
 }
 
+// lab-java makes an archive of 30 MB for each path by which it finds its jars.
+fs::path real_path_of(const fs::path& folder) {
+  std::error_code error;  // the first write tells
+  const fs::path real = fs::weakly_canonical(fs::absolute(folder), error);
+  return error ? fs::absolute(folder) : real;
+}
+
 Result<Graded> plan_of(const Places& places, const std::string& wanted,
                        const GradeOptions& options) {
   auto lab = TRY(find(places, wanted));
@@ -168,7 +175,7 @@ Result<Graded> plan_of(const Places& places, const std::string& wanted,
                .solution = options.solution.empty() ? places.work() / lab.work_name()
                                                     : fs::path(options.solution),
                .helpers = fs::absolute(places.labs() / "runtime/bin"),
-               .cache = fs::absolute(places.state / "compiled"),
+               .cache = real_path_of(places.state / "compiled"),
                .hidden_tools = lab.hides,
                .time_limit_s = lab.time_limit_s,
                .seed = 0,
