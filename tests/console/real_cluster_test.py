@@ -11,7 +11,7 @@ from confluent_kafka.admin import AdminClient, NewTopic
 from playwright.sync_api import expect
 from real_console import RealConsole, lab_command
 
-from support import clusters, nodes
+from support import clusters, nodes, own_tools
 from support.clusters import wait_until
 from support.consoles import Console
 
@@ -190,3 +190,17 @@ def test_charts_have_a_past_and_a_gap_while_the_broker_is_dead(tmp_path):
             broker.kill()
             wait_until(lambda: lags()[-1] is None, "a gap", interval=0.2)
             assert console.json("GET", "/api/charts/cluster")["series"]["offline"][-2:] == [0, None]
+
+
+def test_a_reassignment_is_drawn_as_it_proceeds(tmp_path, new_page):
+    page = new_page()
+    with lab_cluster(tmp_path, page) as addresses:
+        lab_command(tmp_path, "cluster", "cut", 1, 3)  # so node 3 cannot copy
+        plan = tmp_path / "plan.json"
+        plan.write_text('{"version":1,"partitions":[{"topic":"payments","partition":0,"replicas":[1,3]}]}')
+        move = ("--bootstrap-server", addresses[1], "--execute", "--reassignment-json-file", str(plan))
+        own_tools.check("kafka-reassign-partitions", *move)
+        expect(page.get_by_role("row").filter(has_text="payments[0]")).to_contain_text("moves from node 2 to 3")
+        expect(cells(page)).to_contain_text(["leader", "leaves after the move", "moves here"])
+        lab_command(tmp_path, "cluster", "heal")
+        expect(cells(page)).to_have_text([re.compile("ends at 10"), "", re.compile("ends at 10")])

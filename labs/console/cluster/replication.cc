@@ -5,6 +5,7 @@
 
 #include "labs/console/cluster/topic_config.h"
 #include "protocol/api/32_describe_configs.h"
+#include "protocol/api/46_list_partition_reassignments.h"
 #include "protocol/api/55_describe_quorum.h"
 #include "protocol/api/75_describe_topic_partitions.h"
 
@@ -106,6 +107,21 @@ MinInSync min_in_sync_at(KafkaCalls& client, const HostPort& broker,
   return least;
 }
 
+Moves moves_at(KafkaCalls& client, const HostPort& broker) {
+  kafka::ListPartitionReassignmentsRequest request;
+  request.topics.reset();
+  const auto reply = client.ask<kafka::ListPartitionReassignmentsResponse>(broker, request);
+  check(reply.message.error_code, "reassignments", reply.message.error_message);
+  Moves moves;
+  for (const auto& topic : reply.message.topics) {
+    for (const auto& partition : topic.partitions) {
+      moves[{topic.name, partition.partition_index}] = {partition.adding_replicas,
+                                                        partition.removing_replicas};
+    }
+  }
+  return moves;
+}
+
 }  // namespace
 
 void Replication::ask_logs(const Survey& survey, const std::set<int32_t>& left_out) {
@@ -135,6 +151,7 @@ void Replication::ask_about_under_replicated(const Survey& survey) {
   min_in_sync_.start(0, [&client = client_, source = survey.source, topics] {
     return min_in_sync_at(client, source, topics);
   });
+  moves_.start(0, [&client = client_, source = survey.source] { return moves_at(client, source); });
 }
 
 void Replication::take_quorum(ReplicationState& state, const std::vector<int32_t>& asked) {
@@ -186,6 +203,7 @@ ReplicationState Replication::look(const std::map<int32_t, HostPort>& known,
   quorums_.await(deadline);
   eligible_.await(deadline);
   min_in_sync_.await(deadline);
+  moves_.await(deadline);
   for (const auto& [node, address] : state.survey.nodes) {
     state.logs[node] = logs_.of(node);
     if (left_out.contains(node)) {
@@ -198,6 +216,9 @@ ReplicationState Replication::look(const std::map<int32_t, HostPort>& known,
   }
   if (const auto least = min_in_sync_.of(0).answer_since(state.oldest)) {
     state.min_in_sync = *least;
+  }
+  if (const auto moves = moves_.of(0).answer_since(state.oldest)) {
+    state.moves = *moves;
   }
   looked_at_ = std::chrono::steady_clock::now();
   return state;

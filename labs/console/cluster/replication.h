@@ -7,6 +7,7 @@
 //   the quorum                  DescribeQuorum through several brokers; the highest epoch is right
 //   eligible leader replicas    DescribeTopicPartitions, for under-replicated partitions only
 //   min.insync.replicas         DescribeConfigs, likewise
+//   replicas that move          ListPartitionReassignments, likewise
 //
 // Thread: any but the server's. Looks take turns.
 #pragma once
@@ -39,6 +40,12 @@ struct NodeLogs {
 using EligibleReplicas = std::map<std::pair<std::string, int32_t>, std::vector<int32_t>>;
 using MinInSync = std::map<std::string, int64_t>;  // by topic
 
+struct Move {
+  std::vector<int32_t> adding;
+  std::vector<int32_t> removing;
+};
+using Moves = std::map<std::pair<std::string, int32_t>, Move>;
+
 struct ReplicationState {
   Survey survey;
   Moment oldest;  // an answer from before is no longer true
@@ -48,6 +55,7 @@ struct ReplicationState {
   std::optional<Refusal> quorum_refusal;
   EligibleReplicas eligible;
   MinInSync min_in_sync;
+  Moves moves;
 };
 
 class Replication {
@@ -72,6 +80,7 @@ class Replication {
   Inquiries<json> quorums_;
   Inquiries<EligibleReplicas> eligible_;
   Inquiries<MinInSync> min_in_sync_;
+  Inquiries<Moves> moves_;
   json last_quorum_;
 };
 

@@ -81,12 +81,16 @@ bool is_deposed_leader(const ReplicationState& state, int32_t node, Placed place
 json partition_json(const ReplicationState& state, Placed place) {
   const PartitionMetadata& partition = *place.partition;
   const auto eligible = state.eligible.find(place.key());
+  const bool is_moving = is_under_replicated(partition) && state.moves.contains(place.key());
+  const Move move = is_moving ? state.moves.at(place.key()) : Move();
   json replicas = json::array();
   for (const int32_t node : partition.replica_nodes) {
     replicas.push_back({{"node", node},
                         {"in_sync", std::ranges::count(partition.isr_nodes, node) > 0},
                         {"eligible", eligible != state.eligible.end() &&
                                          std::ranges::count(eligible->second, node) > 0},
+                        {"adding", std::ranges::count(move.adding, node) > 0},
+                        {"removing", std::ranges::count(move.removing, node) > 0},
                         {"deposed", is_deposed_leader(state, node, place)},
                         {"end", or_null(offset_told(state, node, place))},
                         {"lag", or_null(replica_lag(state, node, place))}});

@@ -1,7 +1,7 @@
 // A column for each node: its card, and below it its replica of each partition. A bar is a log. It is
 // hatched where the replica lacks what the in-sync replicas have.
 import { path } from '../api.mjs';
-import { placeOf, problemsOf, replicaOf } from '../model/cluster.mjs';
+import { moveOf, placeOf, problemsOf, replicaOf } from '../model/cluster.mjs';
 import { count, number } from '../model/text.mjs';
 import { h } from '../view.mjs';
 
@@ -72,6 +72,7 @@ const row = (partition, nodes, changes) => h('tr', { key: placeOf(partition) },
   h('th', { scope: 'row' },
     h('a', { href: path('t', partition.topic, partition.index) }, placeOf(partition)),
     h('small', null, ` epoch ${partition.epoch}`),
+    moveOf(partition) && h('div', { class: 'soft' }, moveOf(partition)),
     problemsOf(partition).map((problem) => h('div', { class: 'bad' }, problem))),
   nodes.map((node) => cell(partition, node, changes)));
 

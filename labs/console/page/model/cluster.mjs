@@ -23,7 +23,7 @@ import { count, number } from './text.mjs';
  * @typedef {{ leader: number | null, voters: Voter[], sentence: string, next?: string, isBad?: boolean }} Quorum
  * @typedef {{ from: number, to: number, cut: boolean }} Link
  * @typedef {{ node: number, in_sync: boolean, eligible: boolean, deposed: boolean, end: number | null,
- *             lag: number | null }} Replica
+ *             lag: number | null, adding?: boolean, removing?: boolean }} Replica
  * @typedef {{ topic: string, index: number, leader: number, epoch: number, high_watermark: number | null,
  *             min_in_sync: number | null, replicas: Replica[] }} Partition
  * @typedef {Record<'count' | 'internal' | 'under_replicated' | 'offline' | 'matching', number>} Counts
@@ -162,7 +162,7 @@ export class Changes {
 export const placeOf = ({ topic, index }) => `${topic}[${index}]`;
 
 /**
- * { kind, role, detail }: kind is leads, follows, behind or silent.
+ * { kind, role, detail }: kind is leads, follows, joins, behind or silent.
  * @param {Partition} partition
  * @param {Replica} replica
  * @param {ClusterNode} node
@@ -176,7 +176,13 @@ export function replicaOf(partition, replica, node, changes) {
     return { kind: 'silent', role: node.word,
              detail: [listed, end !== null && `last seen at ${number(end)}`].filter(Boolean).join(' · ') };
   }
-  const ends = end === null ? 'log end unknown' : `ends at ${number(end)}`;
+  if (replica.adding && !isInSync) {
+    const all = (end ?? 0) + (lag ?? 0);
+    return { kind: 'joins', role: '→ moves here',
+             detail: all > 0 ? `${Math.floor((100 * (end ?? 0)) / all)} % copied` : 'begins to copy' };
+  }
+  const ends = replica.removing ? 'leaves after the move'
+    : end === null ? 'log end unknown' : `ends at ${number(end)}`;
   if (leads) return { kind: 'leads', role: changes.hasNewLeader(partition) ? 'new leader' : 'leader', detail: ends };
   if (deposed) return { kind: 'behind', role: '! thinks it leads', detail: ends };
   const detail = lag ? `${number(lag)} behind` : ends;
@@ -194,8 +200,21 @@ export function problemsOf({ leader, replicas, min_in_sync: least, high_watermar
   if (leader < 0) return ['✕ no leader'];
   const end = replicas.find(({ node }) => node === leader)?.end ?? 0;
   const isShort = inSync < Math.min(least ?? 0, replicas.length);
-  return [inSync < replicas.length && `! ${inSync} of ${replicas.length} in sync`,
+  const due = replicas.filter((replica) => replica.in_sync || !replica.adding).length;
+  return [inSync < due && `! ${inSync} of ${due} in sync`,
           isShort && '✕ acks=all is refused',
           isShort && committed !== null && end > committed && `! ${number(end - committed)} not committed`]
     .filter(Boolean);
+}
+
+/**
+ * The reassignment that goes on, in words.
+ * @param {Partition} partition
+ */
+export function moveOf({ replicas }) {
+  /** @type {(which: 'adding' | 'removing') => string} */
+  const nodes = (which) => replicas.filter((replica) => replica[which]).map(({ node }) => node).join(', ');
+  if (!nodes('adding')) return '';
+  return nodes('removing') ? `moves from node ${nodes('removing')} to ${nodes('adding')}`
+    : `gets a replica on node ${nodes('adding')}`;
 }
