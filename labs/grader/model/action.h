@@ -70,10 +70,14 @@ struct SendList {
   std::string list;
   std::string topic;
 };
-struct AppendList {  // to a file in LAB_DATA of a secured run
+struct AppendList {  // to a file in LAB_DATA
   static constexpr const char* format = "append {} to {}";
   std::string list;
   std::string file;
+};
+struct DeleteRecords {  // of its first partition, as retention would
+  static constexpr const char* format = "delete the records of {}";
+  std::string topic;
 };
 struct RunSql {
   static constexpr const char* format = "sql {}";
@@ -110,6 +114,26 @@ struct RestartNode {
   static constexpr const char* format = "restart {}";
   int node = 0;
 };
+struct StopNode {
+  static constexpr const char* format = "stop {}";
+  int node = 0;
+};
+struct ServeOrder {  // a program's `lab-node`: the deed is its StopNode or RestartNode
+  static constexpr const char* format = "order {}: {}";
+  int number = 0;  // its line in the file
+  std::string action;
+};
+struct SurveyReplicas {  // the deed is Replicas
+  static constexpr const char* format = "survey the replicas";
+};
+struct AddFault {  // in the words of broker/evidence/fault_injector.h
+  static constexpr const char* format = "add {}";
+  std::string fault;
+};
+struct RemoveFault {
+  static constexpr const char* format = "remove {}";
+  std::string fault;
+};
 struct KeepGroupsOn {  // puts their coordinator there
   static constexpr const char* format = "keep groups on {}";
   int node = 0;
@@ -141,6 +165,15 @@ struct Answer {  // of answers.txt
 struct Table {  // table_view.h
   static constexpr const char* format = "table {}";
   std::string json;
+};
+struct FileLine {  // of a watched file
+  static constexpr const char* format = "line in {}: {}";
+  std::string file;
+  std::string text;
+};
+struct Replicas {  // "orders-0 on 1,2,3 in sync 1,3; orders-1 on ..."
+  static constexpr const char* format = "replicas: {}";
+  std::string partitions;
 };
 struct SettingsRefused {
   static constexpr const char* format = "settings refused: {}";
@@ -202,7 +235,8 @@ using Any =
                  RunSql, KillNode, PauseNode, CutLink, CutNode, HealNode, HealAll, RestartNode,
                  KeepGroupsOn, ChangePassword, Intrude, Setting, Answer, Table, SettingsRefused,
                  ComposeRefused, BrokerRefused, ComposeRemark, Listens, Publishes, HiddenToolCalled,
-                 Missing, NoSandbox, LookupFailed, Dialled, Note>;
+                 Missing, NoSandbox, LookupFailed, Dialled, DeleteRecords, StopNode, ServeOrder,
+                 SurveyReplicas, AddFault, RemoveFault, FileLine, Replicas, Note>;
 
 }  // namespace action
 

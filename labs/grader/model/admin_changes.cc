@@ -14,6 +14,7 @@
 #include "protocol/api/33_alter_configs.h"
 #include "protocol/api/37_create_partitions.h"
 #include "protocol/api/44_incremental_alter_configs.h"
+#include "protocol/api/45_alter_partition_reassignments.h"
 
 namespace kraftlab {
 namespace {
@@ -119,6 +120,20 @@ void read_deletions(Model& model, const Exchange& exchange, AdminChange change) 
   }
 }
 
+void read_reassignments(Model& model, const Exchange& exchange, AdminChange change) {
+  using Request = kafka::AlterPartitionReassignmentsRequest;
+  for (const auto& topic : request_in<Request>(exchange).value_or(Request{}).topics) {
+    change.topic = topic.name;
+    change.targets.clear();
+    for (const auto& partition : topic.partitions) {
+      for (const int32_t broker : partition.replicas.value_or(std::vector<int32_t>())) {
+        change.targets[broker].insert(partition.partition_index);
+      }
+    }
+    model.changes.push_back(change);
+  }
+}
+
 using OwnSettings = std::map<std::string, std::string>;
 
 void alter(OwnSettings& config, const kafka::AlterConfigsRequest::AlterConfigsResource& resource) {
@@ -162,7 +177,10 @@ void read_configs(Model& model, const Exchange& exchange, AdminChange change) {
     const auto& resource = request->resources[i];
     change.topic = resource.resource_type == topic_resource ? resource.resource_name : "";
     change.is_broker_config = resource.resource_type == broker_resource;
-    change.config = change.topic.empty() ? OwnSettings{} : model.config_of(change.topic);
+    change.broker = change.is_broker_config ? resource.resource_name : "";
+    change.config = change.is_broker_config ? model.config_of_broker(change.broker)
+                    : change.topic.empty()  ? OwnSettings{}
+                                            : model.config_of(change.topic);
     alter(change.config, resource);
     take_error(change, results, resource.resource_name,
                &Response::AlterConfigsResourceResponse::resource_name);
@@ -171,6 +189,19 @@ void read_configs(Model& model, const Exchange& exchange, AdminChange change) {
 }
 
 }  // namespace
+
+std::map<std::string, std::string> Model::config_of_broker(std::string_view broker,
+                                                           uint64_t frame) const {
+  const auto latest = std::ranges::find_if(changes.rbegin(), changes.rend(), [&](const auto& one) {
+    return one.is_broker_config && one.broker == broker && one.took_effect() && one.frame < frame;
+  });
+  return latest != changes.rend() ? latest->config : OwnSettings{};
+}
+
+bool Model::is_own_topic(std::string_view name) const {
+  return !run.services.empty() && topic(name) != nullptr &&
+         std::ranges::count(run.topics, name, &TopicPlan::name) == 0;
+}
 
 void read_admin_changes(Model& model) {
   for (const Exchange& exchange : model.exchanges) {
@@ -185,6 +216,8 @@ void read_admin_changes(Model& model) {
       read_new_partitions(model, exchange, change);
     } else if (api == ApiKey::DeleteTopics || api == ApiKey::DeleteRecords) {
       read_deletions(model, exchange, change);
+    } else if (api == ApiKey::AlterPartitionReassignments) {
+      read_reassignments(model, exchange, change);
     } else if (api == ApiKey::AlterConfigs) {
       read_configs<kafka::AlterConfigsRequest, kafka::AlterConfigsResponse>(model, exchange,
                                                                             change);

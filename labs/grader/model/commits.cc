@@ -28,6 +28,7 @@ void read_commit(Model& model, const Exchange& exchange) {
                     name_of(topic),          asked.partition_index, asked.committed_offset};
       const Answer* answer = answer_in(response.topics, name_of, &AnsweredTopic::partitions,
                                        &Answer::partition_index, commit.topic, commit.partition);
+      commit.has_metadata = !asked.committed_metadata.value_or("").empty();
       commit.error = answer != nullptr ? answer->error_code : no_answer;
       if constexpr (Request::key == kafka::ApiKey::TxnOffsetCommit) {
         commit.transactional_id = request->transactional_id;

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -61,6 +62,8 @@ struct AdminChange : Fact {
   int32_t partitions = -1;                    // asked for by CreateTopics and CreatePartitions
   int16_t replication_factor = -1;
   bool is_broker_config = false;
+  std::string broker;  // whose configuration it is; empty: the default of all
+  std::map<int32_t, std::set<int32_t>> targets;  // of a reassignment: each broker's partitions
 };
 
 // --- records.cc
@@ -127,6 +130,7 @@ struct Commit : Fact {
   std::string topic;
   int32_t partition = 0;
   int64_t offset = 0;
+  bool has_metadata = false;
   std::string transactional_id;
   int16_t producer_epoch = -1;
   int transaction = -1;  // in Model::transactions
@@ -180,6 +184,11 @@ struct Model : History {
   // The topic's own settings when the broker read that frame.
   std::map<std::string, std::string> config_of(std::string_view topic,
                                                uint64_t frame = UINT64_MAX) const;
+  // The same for a broker: "2", or "" for the default of all.
+  std::map<std::string, std::string> config_of_broker(std::string_view broker,
+                                                      uint64_t frame = UINT64_MAX) const;
+  // A service (run_data.h) has made it for itself.
+  bool is_own_topic(std::string_view name) const;
 
   // The request at which that start of a program crashed, or else was first rejected; null: none.
   const Fact* fault_of(int incarnation) const;

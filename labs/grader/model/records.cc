@@ -58,11 +58,11 @@ bool may_be_appended(const Record& record) {
 class LogFollower {
  public:
   LogFollower(Model& model, const kafka::TopicPartition& partition) : model_(model) {
-    std::map<int, int64_t> log_ends;  // by node
+    std::vector<const Event*> takeovers;
     for (const Event& event : model.events) {
       const auto* log = std::get_if<LogState>(&event.state);
       if (log != nullptr && log->partition == partition) {
-        reports_[event.node][event.after_frame] = log_ends[event.node] = log->log_end_offset;
+        reports_[event.node][event.after_frame] = log->log_end_offset;
       }
       const auto* cut = std::get_if<kafka::evidence::Truncation>(&event.state);
       if (cut != nullptr && cut->partition == partition) {
@@ -70,9 +70,15 @@ class LogFollower {
       }
       const auto* role = std::get_if<kafka::evidence::LeaderState>(&event.state);
       if (role != nullptr && role->partition == partition && role->leader == event.node) {
-        losses_[{.node = event.node, .is_takeover = true, .first = log_ends[event.node]}] =
-            event.after_frame;
+        takeovers.push_back(&event);
       }
+    }
+    // A node may report the last records that it has copied just after its new role.
+    for (const Event* event : takeovers) {
+      const auto& reports = reports_[event->node];
+      const auto later = reports.upper_bound(event->after_frame);
+      const int64_t end = later == reports.begin() ? 0 : std::prev(later)->second;
+      losses_[{.node = event->node, .is_takeover = true, .first = end}] = event->after_frame;
     }
   }
 

@@ -39,6 +39,11 @@ void for_each_listed_member(auto& data, const auto& visit) {
   visit(".expected-errors", data.expected_errors);
   visit(".program-is-broker", data.served_topics);
   visit(".schemas", data.schemas);
+  visit(".services", data.services);
+  visit(".watched-files", data.watched_files);
+  visit(".ports", data.ports);
+  visit(".customers", data.customers);
+  visit(".spare-nodes", data.spare_nodes);
 }
 
 }  // namespace
@@ -65,6 +70,9 @@ std::string to_json(const RunData& data) {
                       {"unbatched", topic.unbatched}});
     if (topic.in_base64) {
       topics.back()["in_base64"] = true;
+    }
+    if (topic.timed) {
+      topics.back()["timed"] = true;
     }
   }
   auto lists = data.lists;
@@ -136,7 +144,8 @@ Result<RunData> parse_run_data(std::string_view json) {
       data.topics.push_back({topic.at("name").get<std::string>(), topic.at("partitions").get<int>(),
                              topic.at("fill").get<std::string>(), topic.value("keyed", false),
                              topic.value("secret", false), topic.value("replicas", ""),
-                             topic.value("unbatched", false), topic.value("in_base64", false)});
+                             topic.value("unbatched", false), topic.value("in_base64", false),
+                             topic.value("timed", false)});
     }
     data.faults = object.value("faults", data.faults);
     data.acts = object.value("acts", data.acts);

@@ -26,6 +26,7 @@ struct TopicPlan {
   std::string replicas;    // of a cluster's topic: "1:2", the leader first; empty: as it comes
   bool unbatched = false;  // each line is a batch: members of a share group acquire whole batches
   bool in_base64 = false;  // its keys and values, which are any bytes
+  bool timed = false;      // a line begins with its record's timestamp and a space
 
   bool operator==(const TopicPlan&) const = default;
 };
@@ -64,7 +65,7 @@ struct RunData {
   std::map<std::string, std::vector<std::string>> lists;
   std::vector<TopicPlan> topics;
   std::vector<std::string> faults;  // faults.h. A stall or mute kills the program, which is
-                                    // started again
+                                    // started again. On a cluster, the cue adds each
   std::vector<Environment> acts;    // the program is started once for each; none: once
   bool together = false;            // the acts run at the same time (labs/grader/run/crew.h)
   std::vector<std::string> nodes;   // a cluster: what each node is, "broker", "controller" or both
@@ -78,6 +79,13 @@ struct RunData {
   std::vector<int> expected_errors;        // programs whose output and status are not shown
   std::vector<std::string> served_topics;  // by a program that is the broker
   std::vector<std::string> schemas;  // KEY:VALUE of `_schemas`, in base64; none: the run has no registry
+  // Programs that keep their state in Kafka. They may have topics of their own, and each restart is
+  // as on a new machine (labs/grader/run/program_host.h).
+  std::vector<int> services;
+  std::vector<std::string> watched_files;  // in LAB_OUT: the evidence gets each of their lines
+  std::vector<std::string> ports;          // variables that each get a free port
+  std::vector<std::string> customers;      // topics of a cluster that the grader writes all the time
+  std::vector<int> spare_nodes;            // that do not run at first
 
   // An empty list where there is none of that name.
   const std::vector<std::string>& list(const std::string& name) const;

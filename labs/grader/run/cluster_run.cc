@@ -10,11 +10,14 @@
 #include "broker/config/config_table.h"
 #include "labs/grader/language/recorded_text.h"
 #include "labs/grader/run/crew.h"
+#include "labs/grader/run/node_keeper.h"
+#include "labs/grader/run/program_host.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/topic_setup.h"
 #include "labs/local/cluster/cluster.h"
 #include "labs/local/os/learner_file.h"
 #include "labs/local/os/text_file.h"
+#include "labs/local/os/user_settings.h"
 #include "labs/local/services/broker_process.h"
 
 namespace kraftlab {
@@ -81,6 +84,23 @@ Result<std::vector<Setting>> cluster_settings(const fs::path& file) {
   return settings;
 }
 
+// Each sends ten numbered records a second, with acks=all.
+Result<std::vector<Process>> start_customers(const RunPlan& plan, const RunData& data,
+                                             const fs::path& folder, const std::string& bootstrap) {
+  std::vector<Process> customers;
+  const fs::path settings = folder / "customers.properties";
+  for (const std::string& topic : data.customers) {
+    TRY(write_run_file(settings, fmt::format("client.id={}\nretries=1000\n", grader_client_id)));
+    auto started = TRY(Process::start(
+        {.arguments = {plan.dist / "bin/kafka-verifiable-producer.sh", "--bootstrap-server",
+                       bootstrap, "--topic", topic, "--throughput", "10", "--command-config", settings},
+         .output = folder / "customers.log",
+         .drops = points_elsewhere}));
+    customers.push_back(std::move(started));
+  }
+  return customers;
+}
+
 template <class Kind>
 std::map<std::string, std::string> noted_values(const History& history) {
   std::map<std::string, std::string> values;
@@ -125,30 +145,20 @@ Result<RunEnd> run_beside_cluster(const RunPlan& plan, const LabCode& lab, const
                                     {.roles = data.nodes,
                                      .settings = all,
                                      .cluster_id = std::string(run_cluster_id),
-                                     .recording = true}));
-  const auto carry_out = [&](const Action& due) -> Result<> {
-    using namespace action;
-    if (const auto* groups = std::get_if<KeepGroupsOn>(&due)) {
-      return keep_groups_on(cluster->bootstrap(), groups->node);
-    }
-    if (is_one_of<KillNode>(due)) {  // the others may elect a new leader before obey() returns
-      TRY(add_deed(folder, due));
-      return cluster->obey(to_text(due));
-    }
-    if (is_one_of<PauseNode, CutLink, CutNode, HealNode, HealAll, RestartNode>(due)) {
-      TRY(cluster->obey(to_text(due)));
-      return add_deed(folder, due);
-    }
-    return send_input(cluster->bootstrap(), data, due);
-  };
+                                     .recording = true,
+                                     .takes_faults = !data.faults.empty(),
+                                     .spare_nodes = data.spare_nodes}));
+  NodeKeeper keeper(*cluster, data, folder);
   TRY(prepare_topics(data, cluster->bootstrap()));
+  auto customers = TRY(start_customers(plan, data, folder, cluster->bootstrap()));
   const int64_t began_us = realtime_us();
-  const ProgramPlan program = program_plan(plan, folder, cluster->bootstrap());
-  auto end = run_crew({.program = program,
-                       .carry_out = carry_out,
-                       .cue = lab.cue,
-                       .idle_limit_s = lab.idle_limit_s},
-                      data);
+  CrewPlan crew{.program = program_plan(plan, folder, cluster->bootstrap()),
+                .carry_out = [&](const Action& due) { return keeper.carry_out(due); },
+                .cue = lab.cue,
+                .idle_limit_s = lab.idle_limit_s};
+  TRY(add_program_host(crew, data, cluster->bootstrap(), [&] { return keeper.is_whole(); }));
+  auto end = run_crew(crew, data);
+  customers.clear();
   if (end) {
     end->began_us = began_us;
   }

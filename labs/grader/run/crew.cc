@@ -47,11 +47,36 @@ int64_t dead_sessions_end_us(const Model& model) {
   return end_us;
 }
 
+// A client may sit out a timeout after an error in its transaction. And once a node is lost, nobody
+// ends a dead service's session for it (program_host.h).
+int64_t service_timeouts_end_us(const Model& model) {
+  int64_t end_us = 0;
+  for (const Transaction& open : model.transactions) {
+    const auto init = std::ranges::find(model.producer_inits, open.transactional_id,
+                                        &ProducerInit::transactional_id);
+    if (open.end == Transaction::End::Open && init != model.producer_inits.end() &&
+        std::ranges::any_of(open.records, [&](size_t at) { return model.records[at].error > 0; })) {
+      end_us = std::max(end_us, open.began.arrived_us + int64_t{init->timeout_ms} * 1000);
+    }
+  }
+  const int64_t cut_us = deed_time_us<action::CutNode>(model);
+  for (const Join& join : joins_of(model)) {
+    const int64_t ended_us = join.incarnation < 0
+                                 ? INT64_MAX
+                                 : model.incarnations[static_cast<size_t>(join.incarnation)].ended_us;
+    if (ended_us > cut_us && ended_us != INT64_MAX) {
+      end_us = std::max(end_us, ended_us + int64_t{join.session_timeout_ms} * 1000);
+    }
+  }
+  return model.run.services.empty() ? 0 : end_us;
+}
+
 class Crew {
  public:
   Crew(const CrewPlan& plan, const RunData& data)
       : plan_(plan),
         programs_(plan.program, data),
+        supervisor_(plan, programs_, !data.services.empty()),
         watch_(plan.program.evidence),
         monitor_(plan.program.time_limit_s) {
     for (const std::string& fault : data.faults) {
@@ -175,7 +200,8 @@ class Crew {
     if (plan_.idle_limit_s == 0 || milliseconds(monitor_.idle_ms()) <= limit) {
       return false;
     }
-    const std::chrono::microseconds wait_left(dead_sessions_end_us(model) - realtime_us());
+    const std::chrono::microseconds wait_left(
+        std::max(dead_sessions_end_us(model), service_timeouts_end_us(model)) - realtime_us());
     const auto time_left = deadline() - steady_clock::now();
     return wait_left < -limit || wait_left > time_left;
   }
@@ -230,7 +256,7 @@ class Crew {
 
   const CrewPlan& plan_;
   Programs programs_;
-  Supervisor supervisor_{plan_, programs_};
+  Supervisor supervisor_;
   EvidenceWatch watch_;
   RunMonitor monitor_;
   StallWatch stalls_;

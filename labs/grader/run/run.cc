@@ -21,6 +21,7 @@
 #include "labs/grader/run/dead_members.h"
 #include "labs/grader/run/evidence_watch.h"
 #include "labs/grader/run/program_error.h"
+#include "labs/grader/run/program_host.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/run_security.h"
 #include "labs/grader/run/topic_setup.h"
@@ -262,6 +263,7 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
   if (database) {
     add_database(crew, *database, data, broker.bootstrap);
   }
+  TRY(add_program_host(crew, data, broker.bootstrap));
   crew.carry_out = [&](const Action& due) -> Result<> {
     if (const auto* sql = std::get_if<action::RunSql>(&due); sql != nullptr && database) {
       return database->change(sql->statement);
@@ -270,8 +272,11 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
       TRY(add_deed(folder, due));
       return abort_transaction(broker.bootstrap, abort->transactional_id);
     }
-    const bool is_of_security =
-        is_one_of<action::ChangePassword, action::Intrude, action::AppendList>(due);
+    if (const auto* more = std::get_if<action::AppendList>(&due)) {
+      return write_run_file(folder / "lab-data" / more->file,
+                            fmt::format("{}\n", fmt::join(data.list(more->list), "\n")), true);
+    }
+    const bool is_of_security = is_one_of<action::ChangePassword, action::Intrude>(due);
     return security && is_of_security ? security->carry_out(due)
                                       : send_input(broker.bootstrap, data, due);
   };

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/evidence/live.h"
+#include "labs/grader/course/jdk.h"
 #include "labs/grader/course/tool_shelf.h"
 #include "labs/local/os/text_file.h"
 
@@ -87,7 +88,14 @@ void compile_ahead(const RunPlan& plan) {
       call(arguments);
     }
   }
-  if (run.contains("lab-java")) {
+  if (calls_java(run)) {
+    auto fetch = Process::start({.arguments = {(plan.helpers / "lab-java").string(), "--fetch"},
+                                 .environment = {{"LAB_CACHE", plan.cache.string()}},
+                                 .folder = plan.solution,
+                                 .output = plan.quiet ? "/dev/null" : ""});
+    if (fetch) {
+      fetch->wait_until(steady_clock::now() + first_build_max);
+    }
     std::error_code error;
     for (const auto& file : fs::directory_iterator(plan.solution, error)) {
       const std::string name = file.path().filename().string();

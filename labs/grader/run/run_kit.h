@@ -26,7 +26,7 @@ Result<> add_event(const std::filesystem::path& folder, const kafka::evidence::S
 // A deed in the folder of a live recording (broker/evidence/live.h), where it has its own file.
 Result<> add_live_deed(const std::filesystem::path& live, const std::string& text);
 
-// Compiles a solution in Go, C++ or Java before the lab's time runs: on a slow machine that would
+// Fetches a solution's jars, and compiles it, before the lab's time runs: on a slow machine that would
 // count as no progress. Not for a program that needs the sandbox. If it fails, the run says why.
 void compile_ahead(const RunPlan& plan);
 

@@ -50,8 +50,9 @@ size_t steps_of(const Model& model) {
   for (const Deed& deed : model.deeds) {
     deeds.insert(deed.text);
   }
-  const auto appended =
-      std::ranges::count_if(model.records, [](const Record& record) { return record.offset >= 0; });
+  const auto appended = std::ranges::count_if(model.records, [&](const Record& record) {
+    return record.offset >= 0 && (record.by_program() || model.run.customers.empty());
+  });
   return deliveries.size() + commits.size() + connected + static_cast<size_t>(appended) +
          model.changes.size() + deeds.size();
 }

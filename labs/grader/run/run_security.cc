@@ -304,16 +304,11 @@ Result<> RunSecurity::carry_out(const Action& due) {
   if (const auto* change = std::get_if<action::ChangePassword>(&due)) {
     return change_password(change->user);
   }
-  if (const auto* intrusion = std::get_if<action::Intrude>(&due)) {
-    const auto attempt = [&]() -> kafka::ToolResult<> {
-      auto client = TRY(client_of(intruders_user));
-      return intrude(client, data_->topics, intrusion->group);
-    };
-    return as_step(attempt(), "act as the intruder");
-  }
-  const auto& [list, file] = std::get<action::AppendList>(due);
-  return write_run_file(folder_ / "lab-data" / file,
-                        fmt::format("{}\n", fmt::join(data_->list(list), "\n")), true);
+  const auto attempt = [&]() -> kafka::ToolResult<> {
+    auto client = TRY(client_of(intruders_user));
+    return intrude(client, data_->topics, std::get<action::Intrude>(due).group);
+  };
+  return as_step(attempt(), "act as the intruder");
 }
 
 }  // namespace kraftlab

@@ -93,7 +93,7 @@ Result<> Supervisor::obey(const Fired& fired) {
   if (const auto note = kafka::crash_in(fired.fault)) {
     return note->when == kafka::CrashNote::When::Dropped ? Result<>{} : crash_at(fired, *note);
   }
-  if (kafka::is_rejection(fired.fault)) {
+  if (kafka::is_rejection(fired.fault) || (has_services_ && fired.fault.starts_with("error "))) {
     const Members senders = TRY(senders_of(fired));
     rejected_.insert(senders.begin(), senders.end());
     return {};
@@ -120,7 +120,11 @@ Result<> Supervisor::carry_out(const Action& due) {
     std::this_thread::sleep_for(std::chrono::milliseconds(pause->ms));
     return each_of(meant, &Programs::resume);
   }
-  if (!is_one_of<RunSql, SendLines, SendList, AppendList, Intrude, AbortTransaction>(due)) {
+  if (is_one_of<CutNode>(due) && has_services_) {
+    restarts_left_ = restarts_after_node_loss;
+  }
+  if (!is_one_of<RunSql, SendLines, SendList, AppendList, Intrude, AbortTransaction, DeleteRecords,
+                 ServeOrder, SurveyReplicas, AddFault, RemoveFault>(due)) {
     announce(plan_.program,
              msg("planned step: {}. Errors from your client are expected now", to_text(due)));
   }
@@ -146,7 +150,9 @@ Result<> Supervisor::restart_rejected() {
   for (size_t i = 0; i < programs_.members().size(); ++i) {
     const Member& one = programs_.members()[i];
     const bool is_done = plan_.in_turn && one.start.exit_code == 0;
-    if (one.ended && !one.start.killed && !is_done && rejected_.erase(i) > 0) {
+    if (one.ended && !one.start.killed && !is_done && !restarted_.contains(i) &&
+        (rejected_.erase(i) > 0 || restarts_left_ > 0)) {
+      restarts_left_ = std::max(restarts_left_ - 1, 0);
       announce(plan_.program, msg("the program ended after that error, and starts again"));
       restarted_.insert(i);
       signal_all_with(one.marker, SIGKILL);

@@ -22,12 +22,13 @@ void announce(const ProgramPlan& plan, const Message& line);
 
 class Supervisor {
  public:
-  Supervisor(const CrewPlan& plan, Programs& programs) : plan_(plan), programs_(programs) {}
+  Supervisor(const CrewPlan& plan, Programs& programs, bool has_services)
+      : plan_(plan), programs_(programs), has_services_(has_services) {}
 
   Result<> obey(const Fired& fired);
   Result<> carry_out(const Action& due);
 
-  // Starts each program again that has ended after a rejection.
+  // Starts each program again that has ended after a rejection, and a service that has lost a node.
   Result<> restart_rejected();
   bool has_restarted(size_t member) const { return restarted_.contains(member); }
 
@@ -44,8 +45,12 @@ class Supervisor {
   Result<> crash_at(const Fired& fired, const kafka::CrashNote& note);
   Result<> restart(size_t member);
 
+  static constexpr int restarts_after_node_loss = 5;
+
   const CrewPlan& plan_;
   Programs& programs_;
+  bool has_services_;
+  int restarts_left_ = 0;
   std::set<size_t> rejected_;  // members
   std::set<size_t> restarted_;
 };

@@ -14,6 +14,7 @@
 #include "labs/local/os/words.h"
 #include "protocol/api/03_metadata.h"
 #include "protocol/api/16_list_groups.h"
+#include "protocol/api/21_delete_records.h"
 #include "protocol/api/42_delete_groups.h"
 #include "protocol/api/44_incremental_alter_configs.h"
 #include "protocol/api/49_alter_client_quotas.h"
@@ -173,7 +174,9 @@ ToolResult<> send_records(const std::string& bootstrap, const TopicPlan& topic,
   kafka::Producer producer(std::move(config), topic.name, [&](const auto&, const auto& delivery) {
     failure = failure ? failure : delivery.error;
   });
-  for (const std::string& line : lines) {
+  for (const std::string& whole : lines) {
+    const size_t time_end = topic.timed ? whole.find(' ') : std::string::npos;
+    const std::string line = whole.substr(time_end + 1);
     kafka::ProducerRecord record{.value = line};
     if (topic.keyed) {
       const size_t colon = line.find(':');
@@ -181,6 +184,9 @@ ToolResult<> send_records(const std::string& bootstrap, const TopicPlan& topic,
       if (colon != std::string::npos) {
         record.value = line.substr(colon + 1);
       }
+    }
+    if (topic.timed) {
+      record.timestamp_ms = std::stoll(whole.substr(0, time_end));
     }
     for (auto* part : {&record.key, &record.value}) {
       *part = topic.in_base64 && *part ? kafka::from_base64(**part) : *part;
@@ -194,6 +200,22 @@ ToolResult<> send_records(const std::string& bootstrap, const TopicPlan& topic,
   }
   producer.flush();
   return failure ? std::unexpected(*failure) : ToolResult<>{};
+}
+
+ToolResult<> delete_records_of(const std::string& bootstrap, const std::string& topic) {
+  constexpr int64_t high_watermark = -1;
+  auto client = TRY(kafka::AdminClient::make(bootstrap, {{"client.id", grader_client_id}}));
+  const kafka::DeleteRecordsRequest request{.topics = {{topic, {{0, high_watermark}}}},
+                                            .timeout_ms = client.request_timeout_ms()};
+  const auto response = TRY(client.ask<kafka::DeleteRecordsResponse>(kafka::any_node, request));
+  for (const auto& result : response.topics) {
+    for (const auto& partition : result.partitions) {
+      if (partition.error_code != 0) {
+        return std::unexpected(kafka::server_error(partition.error_code));
+      }
+    }
+  }
+  return {};
 }
 
 ToolResult<> set_default_quota(const std::string& bootstrap, const std::string& quota) {
@@ -305,6 +327,9 @@ Result<> send_input(const std::string& bootstrap, const RunData& data, const Act
   }
   if (const auto* listed = std::get_if<action::SendList>(&due)) {
     return send(listed->topic, data.list(listed->list));
+  }
+  if (const auto* old = std::get_if<action::DeleteRecords>(&due)) {
+    return with_reason(delete_records_of(bootstrap, old->topic), not_prepared);
   }
   return kafka::fail(kafka::ErrorCode::InvalidRequest,
                      fmt::format("lab {} asks for '{}', but its runs have no means to do that",

@@ -34,7 +34,7 @@ Result<> create_topics(const TopicMaker& maker, const std::vector<std::string>& 
 // During a run, as grader_client_id: writes each line as a record, and waits for the acknowledgments.
 Result<> produce_lines(const std::string& bootstrap, const TopicPlan& topic,
                        const std::vector<std::string>& lines);
-// SendLines and SendList. Every run can do these, so any other action that gets here is refused.
+// SendLines, SendList and DeleteRecords. Any other action that gets here is refused.
 Result<> send_input(const std::string& bootstrap, const RunData& data, const Action& due);
 
 // During a run: makes this broker the coordinator of all groups, unless a program has used one already.

@@ -1,6 +1,7 @@
 #include <chrono>
 
 #include "broker/base/text.h"
+#include "labs/grader/course/jdk.h"
 #include "labs/grader/sandbox/sandbox.h"
 #include "labs/local/os/process.h"
 #include "labs/local/os/text_file.h"
@@ -24,7 +25,7 @@ std::vector<std::filesystem::path> folders_of_jdk(const std::filesystem::path& j
 bool calls_lab_java(const std::filesystem::path& run) {
   std::error_code error;  // what is not a regular file has no size, and is not read
   return std::filesystem::file_size(run, error) <= sandbox_limits.file_bytes &&
-         read_file(run).contains("lab-java");
+         calls_java(read_file(run));
 }
 
 }  // namespace
@@ -38,7 +39,8 @@ Result<std::vector<std::filesystem::path>> prepare_java(const std::filesystem::p
   }
   const auto [exit_code, text] =
       TRY(output_of({.arguments = {(helpers / "lab-java").string(), "--prepare"},
-                     .environment = {{"LAB_CACHE", homes.string()}, {"LAB_JAVA", ""}}},
+                     .environment = {{"LAB_CACHE", homes.string()}, {"LAB_JAVA", ""}},
+                     .folder = solution},
                     std::chrono::steady_clock::now() + first_fetch_max));
   std::error_code error;
   const std::filesystem::path jdk = std::filesystem::canonical(homes / "java/jdk", error);

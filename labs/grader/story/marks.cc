@@ -18,6 +18,7 @@
 #include "labs/grader/story/group_marks.h"
 #include "labs/grader/story/speakers.h"
 #include "labs/grader/verdict/check.h"
+#include "labs/local/os/words.h"
 
 namespace kraftlab {
 namespace {
@@ -67,6 +68,19 @@ struct ActionMark {
   }
   Mark operator()(const action::RestartNode& restart) const {
     return step(fmt::format("Node {} restarts", restart.node));
+  }
+  Mark operator()(const action::StopNode& stop) const {
+    return {.text = fmt::format("Node {} shuts down", stop.node), .icon = "dead"};
+  }
+  Mark operator()(const action::FileLine& line) const {
+    return {.text = line.file, .more = shown(line.text), .is_minor = true};
+  }
+  Mark operator()(const action::Replicas& replicas) const {
+    Mark mark{.text = "The grader looks at the replicas", .is_minor = true};
+    for (const std::string& partition : split_at(';', replicas.partitions)) {
+      mark.list.emplace_back(kafka::trim(partition));
+    }
+    return mark;
   }
   Mark operator()(const action::HealNode& heal) const {
     return step(fmt::format("Node {} is back", heal.node));

@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "broker/evidence/registry_client.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/terms.h"
@@ -180,7 +181,8 @@ Finding check_scope(const Model& model, const Scope& scope) {
   const Message expected = msg("the program changes only what the task names");
   const Message remove = msg("the task does not call for this change: remove it from your program");
   for (const AdminChange& change : model.changes) {
-    if (change.by_program() && change.took_effect() && !is_in_scope(change, scope)) {
+    if (change.by_program() && change.took_effect() && !is_in_scope(change, scope) &&
+        !model.is_own_topic(change.topic)) {
       const std::string_view api = kafka::name(
           static_cast<kafka::ApiKey>(model.exchanges.at(change.frame - 1).header.api_key));
       const Message request = joined({verbatim(api), verbatim(told(change.topic))}, " ");
@@ -190,7 +192,8 @@ Finding check_scope(const Model& model, const Scope& scope) {
     }
   }
   for (const Record& record : model.records) {
-    if (record.by_program() && record.offset >= 0 && !is_listed(scope.writes, record.topic)) {
+    if (record.by_program() && record.offset >= 0 && !is_listed(scope.writes, record.topic) &&
+        !model.is_own_topic(record.topic)) {
       return fail_with({expected,
                         msg("frame {}: the program wrote {} to the topic {}", record.frame,
                             shown_record(record.key, record.value), shown(record.topic)),
@@ -202,7 +205,7 @@ Finding check_scope(const Model& model, const Scope& scope) {
   }
   for (const Commit& commit : model.commits) {
     const bool is_other_group = !scope.groups.empty() && !is_listed(scope.groups, commit.group);
-    if (commit.by_program() && commit.effective != 0 &&
+    if (commit.by_program() && commit.effective != 0 && !model.is_own_topic(commit.topic) &&
         (is_other_group || !is_listed(scope.commits, commit.topic))) {
       return fail_with(
           {expected,
@@ -210,6 +213,16 @@ Finding check_scope(const Model& model, const Scope& scope) {
                commit.offset, commit.topic, shown(commit.group)),
            is_other_group ? msg("set {} to {}", terms::group_id, scope.groups.front()) : remove},
           commit.error == 0);
+    }
+  }
+  for (const Fact& request : model.requests) {
+    if (request.by_program() && request.client_id == kafka::evidence::registry_client_id) {
+      return fail_with({expected,
+                        msg("frame {}: the program has the client id of the grader's registry, "
+                            "which no fault meets",
+                            request.frame),
+                        msg("choose another {}", terms::client_id)},
+                       true);
     }
   }
   for (const Exchange& exchange : model.exchanges) {

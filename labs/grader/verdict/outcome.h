@@ -58,7 +58,7 @@ Finding check_topic(const Model& model, const ExpectedTopic& wanted, Message exp
                     const Diagnose& diagnose = nullptr,
                     const std::vector<Difference::Kind>& kinds = {});
 
-// All that the task calls for.
+// All that the task calls for. A service may also do anything to topics of its own.
 struct Scope {
   std::vector<std::string> writes;           // topics
   std::vector<std::string> manages = {};     // topics that a program may create and configure

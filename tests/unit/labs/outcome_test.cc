@@ -73,6 +73,26 @@ TEST_F(ClosedOutcome, EveryLabRefusesAChangeThatItsTaskDoesNotName) {
   }
 }
 
+TEST_F(ClosedOutcome, NoProgramMayTakeTheClientIdThatFaultsSpare) {
+  produce("p", "out", {"a"});
+  EXPECT_EQ(scoped({.writes = {"out"}}).outcome, Outcome::Pass);
+  produce("kraftlab-registry", "out", {"b"});
+  EXPECT_EQ(scoped({.writes = {"out"}}).advice.english(), "choose another client.id");
+}
+
+TEST_F(ClosedOutcome, ANewLeaderHasWhatItReportsTogetherWithItsRole) {
+  const auto fate_with_log_end = [&](int64_t end) {
+    const kafka::TopicPartition partition{"out", 0};
+    history_.events = {{now_us_, 2, kafka::evidence::LeaderState{partition, 2, 1}, 1},
+                       {now_us_, 2, kafka::evidence::LogState{partition, end}, 1}};
+    return model_of(history_).records.at(0).fate;
+  };
+  node_ = 1;
+  produce("p", "out", {"a"});
+  EXPECT_EQ(fate_with_log_end(1), Fate::Stored);
+  EXPECT_EQ(fate_with_log_end(0), Fate::Truncated);
+}
+
 TEST_F(ClosedOutcome, OnlyCommitsThatTookEffectAreOutOfScope) {
   commit("p", "in", 0, 5, kafka::ErrorCode::UnknownMemberId);
   EXPECT_EQ(scoped({}).outcome, Outcome::Pass);

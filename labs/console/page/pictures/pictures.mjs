@@ -6,6 +6,7 @@ import { lag } from './lag.mjs';
 import { segments } from './segments.mjs';
 import { tables } from './tables.mjs';
 import { transactions } from './transactions.mjs';
+import { windows } from './windows.mjs';
 
 /**
  * @typedef {import('./scene.mjs').Scene} Scene
@@ -26,7 +27,7 @@ import { transactions } from './transactions.mjs';
  */
 
 /** @type {Record<string, (picture: any, scene: Scene) => unknown>} */
-const kinds = { deliveries, lag, segments, tables, transactions };
+const kinds = { deliveries, lag, segments, tables, transactions, windows };
 
 /** @type {WeakMap<Run, Map<number | undefined, string | undefined>>} */
 const senders = new WeakMap();

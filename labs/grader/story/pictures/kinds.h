@@ -22,6 +22,7 @@ void add_segments(Json& pictures, const Model& model);
 void add_transactions(Json& pictures, const Model& model);
 void add_tables(Json& pictures, const Model& model);
 void add_lag(Json& pictures, const Model& model);
+void add_windows(Json& pictures, const Model& model);
 void add_deliveries(Json& pictures, const Model& model);
 
 // The beginning of a key or value; null stays null.

@@ -7,6 +7,7 @@
 //   tables        a database                                 tables.cc
 //   lag           a quota or a throttled consumer            lag.cc
 //   deliveries    records that a share group acquired        deliveries.cc
+//   windows       a topic with event times, and windows      windows.cc
 //
 // A picture covers the whole run. Whatever changes is a list in the order of `time_us`, so the page
 // only selects what had happened at its cursor. A `frame` of 0 means that no request caused it.

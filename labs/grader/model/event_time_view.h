@@ -1,0 +1,34 @@
+// A topic's records by event time, in the tumbling windows that the run's variables WINDOW_MS and
+// GRACE_MS describe. The topic has one partition.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include "labs/grader/model/model.h"
+
+namespace kraftlab {
+
+struct Windowing {
+  int64_t size_ms = 0;  // 0: the run has no windows
+  int64_t grace_ms = 0;
+
+  [[nodiscard]] bool is_closed(int64_t start_ms, int64_t stream_time_ms) const {
+    return start_ms + size_ms + grace_ms <= stream_time_ms;
+  }
+};
+Windowing windowing_of(const RunData& run);
+
+struct WindowedRecord : Record {
+  int64_t window_ms = 0;       // its window's start
+  int64_t stream_time_ms = 0;  // the highest timestamp up to this record
+  bool is_late = false;        // its window had closed
+
+  [[nodiscard]] bool is_out_of_order() const { return timestamp_ms < stream_time_ms; }
+};
+
+// Those that the grader wrote, by offset.
+std::vector<WindowedRecord> windowed_records(const Model& model, std::string_view topic);
+
+}  // namespace kraftlab
