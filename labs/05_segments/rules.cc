@@ -19,7 +19,7 @@ namespace kraftlab {
 namespace {
 
 constexpr const char* topic_name = "decoded";
-constexpr int lab_version = 4;
+constexpr int lab_version = 5;
 constexpr int segment_count = 3;
 constexpr int batches_each = 8;
 constexpr size_t damaged_count = 3;  // so many that their places cannot be guessed
@@ -47,7 +47,7 @@ struct Batch {
 
 // The batch at `offset`: some records, now and then a gap as compaction leaves it.
 Batch make_batch(WordMaker& make, int64_t& offset, bool compressed, bool has_flag,
-                 const Message& place) {
+                 int64_t gap_ms, const Message& place) {
   kafka::BatchBuilder builder({.base_offset = offset,
                                .partition_leader_epoch = 0,
                                .codec = compressed ? kafka::Codec::Gzip : kafka::Codec::None});
@@ -58,7 +58,8 @@ Batch make_batch(WordMaker& make, int64_t& offset, bool compressed, bool has_fla
   for (uint64_t i = 0; i < count; ++i) {
     const std::string value =
         fmt::format("{} pays {} to {}", make.word(7), make.number(2, 8999), make.word(9));
-    builder.add_at(offset, 1'700'000'000'000 + offset, std::nullopt, kafka::bytes_of(value));
+    builder.add_at(offset, 1'700'000'000'000 + offset * gap_ms, std::nullopt,
+                   kafka::bytes_of(value));
     batch.records.push_back({offset, value,
                              compressed ? joined({place, verbatim("(gzip)")}, " ") : place,
                              base_offset, compressed});
@@ -101,6 +102,7 @@ MadeLog make_log(uint64_t seed, int version) {
       const bool is_compressed = i + 1 == batches_each || has_damaged_header ||
                                  (i > 0 && !is_damaged && make.number(0, 2) == 0);
       Batch batch = make_batch(make, offset, is_compressed, version >= 4 && segment == 1,
+                               version >= 5 ? 47 : 1,  // so some varints have two bytes
                                msg("{}, the batch at byte {}", name, file.size()));
       for (LogRecord& record : batch.records) {
         record.batch = number;

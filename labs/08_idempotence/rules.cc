@@ -31,7 +31,7 @@ constexpr Term delivery_timeout{.usual = "delivery.timeout.ms",
                                 .franz_go = "kgo.RecordDeliveryTimeout"};
 
 // No request is lost in it.
-RunData make_earlier_data(uint64_t seed, int /*version*/) {
+RunData first_data(uint64_t seed) {
   WordMaker make(seed);
   RunData data{.lab = "08", .seed = seed};
   const uint64_t count = make.number(100, 140);
@@ -48,12 +48,23 @@ RunData make_earlier_data(uint64_t seed, int /*version*/) {
 }
 
 // The request is lost first: after a lost answer, a client may have nothing more to send.
-RunData make_data(uint64_t seed) {
-  RunData data = make_earlier_data(seed, 1);
-  data.lab_version = 2;
-  const std::string lost_request = fmt::format("refuse Produce of payments at record {}", WordMaker(seed).number(35, 48));
-  data.faults.insert(data.faults.begin() + 1, lost_request);
+RunData data_of(uint64_t seed, int version) {
+  RunData data = first_data(seed);
+  data.lab_version = std::max(version, 1);
+  if (version >= 2) {
+    data.faults.insert(data.faults.begin() + 1,
+                       fmt::format("refuse Produce of payments at record {}{}",
+                                   WordMaker(seed).number(35, 48), version >= 3 ? " times 2" : ""));
+  }
+  if (version >= 3) {
+    data.faults.insert(data.faults.begin() + 1, 
+                       "error NOT_ENOUGH_REPLICAS Produce of payments at record 25 after 1200 ms");
+  }
   return data;
+}
+
+RunData make_data(uint64_t seed) {
+  return data_of(seed, 3);
 }
 
 const Exchange* lost_answer(const Model& model) {
@@ -290,7 +301,7 @@ constexpr Rule lab_rules[] = {
 }  // namespace
 
 LabCode idempotence_lab() {
-  return {.id = "08", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 35, .make_earlier_data = make_earlier_data};
+  return {.id = "08", .make_data = make_data, .rules = lab_rules, .idle_limit_s = 35, .make_earlier_data = data_of};
 }
 
 }  // namespace kraftlab

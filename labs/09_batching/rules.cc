@@ -40,9 +40,9 @@ constexpr Term batch_limit{.usual = "batch.size, batch.num.messages",
                            .franz_go = "kgo.ProducerBatchMaxBytes",
                            .java = "batch.size"};
 
-RunData make_data(uint64_t seed) {
+RunData data_of(uint64_t seed, int version) {
   WordMaker make(seed);
-  RunData data{.lab = "09", .seed = seed};
+  RunData data{.lab = "09", .seed = seed, .lab_version = std::max(version, 1)};
   const uint64_t count = make.number(260, 290);
   for (uint64_t i = 0; i < count; ++i) {
     data.lists["readings"].push_back(
@@ -51,7 +51,14 @@ RunData make_data(uint64_t seed) {
   }
   data.topics = {{.name = topic_name}};
   data.acts = {{{"GAP_MS", std::to_string(gap_ms)}}};
+  if (version >= 2) {
+    data.faults = {fmt::format("delay Produce of readings at record {} after 400 ms", count)};
+  }
   return data;
+}
+
+RunData make_data(uint64_t seed) {
+  return data_of(seed, 2);
 }
 
 // The program stands still for a moment. Timestamps from a clock then have a gap.
@@ -125,8 +132,24 @@ Finding all_are_stored(const Model& model) {
               terms::flush);
     }
   };
-  return check_topic(model, wanted, expected, diagnose,
-                     {Kind::Repeated, Kind::Missing, Kind::Misordered});
+  const Finding finding = check_topic(model, wanted, expected, diagnose,
+                                      {Kind::Repeated, Kind::Missing, Kind::Misordered});
+  if (finding.outcome != Outcome::Pass || model.run.faults.empty()) {
+    return finding;
+  }
+  // Its answer is late, so only a program that waits gets it.
+  const Record last = model.output(topic_name).back();
+  const Event* end = find_program(model, 1, ProgramState::Is::Ended);
+  if (last.acks == 0 || (last.answered_us != 0 && (end == nullptr || last.answered_us <= end->time_us))) {
+    return finding;
+  }
+  return end == nullptr
+             ? not_reached(expected)
+             : fail_with({expected,
+                          msg("the program ended before the answer to frame {}", last.frame),
+                          msg("the last readings arrived only by luck. Call {} once after the loop",
+                              terms::flush)},
+                         true);
 }
 
 // The first reading that came too soon after the first of all. A client that keeps to a clock makes
@@ -373,7 +396,8 @@ constexpr Rule lab_rules[] = {
 }  // namespace
 
 LabCode batching_lab() {
-  return {.id = "09", .make_data = make_data, .rules = lab_rules, .cue = cue, .idle_limit_s = 20};
+  return {.id = "09", .make_data = make_data, .rules = lab_rules, .cue = cue, .idle_limit_s = 20,
+          .make_earlier_data = data_of};
 }
 
 }  // namespace kraftlab

@@ -26,6 +26,7 @@ using kafka::ErrorCode;
 
 constexpr const char* topic_name = "payments";
 constexpr const char* min_isr_name = "min.insync.replicas";
+constexpr int64_t outage_us_min = 5'200'000;
 constexpr const char* question_name = "writes_with_one_broker";
 
 RunData make_data(uint64_t seed) {
@@ -82,7 +83,8 @@ std::optional<Record> sent_to_survivor(const Model& model) {
 
 // 1. The morning is over and copied: the network between the brokers is cut, the afternoon begins.
 // 2. The follower is out of the ISR, and the leader has taken or refused a payment since: it dies.
-// 3. The other has shown what it can do alone: the dead one is restarted and the network healed.
+// 3. The other has shown what it can do alone, and the outage has outlasted a flush(5): the dead one
+//    is restarted and the network healed.
 std::vector<Action> cue(const Model& model) {
   const int leader = leader_of(model);
   const Deed* cut = find_deed<action::CutLink>(model);
@@ -101,7 +103,11 @@ std::vector<Action> cue(const Model& model) {
     return deeds;
   }
   deeds.emplace_back(action::KillNode{leader});
-  if (sent_to_survivor(model)) {
+  const auto sent = model.sent(topic_name);
+  const auto first = std::ranges::find_if(sent, [&](const Record& one) { return one.arrived_us >= cut->time_us; });
+  if (sent_to_survivor(model) && first != sent.end() &&
+      (find_deed<action::RestartNode>(model) != nullptr || model.end ||
+       model.requests.back().arrived_us > first->arrived_us + outage_us_min)) {
     deeds.insert(deeds.end(), {action::HealAll{}, action::RestartNode{leader}});
   }
   return deeds;

@@ -23,7 +23,7 @@ namespace {
 // Fewer than those of noon, so that even a client without leader epochs gets an error.
 Action early_clicks_deed(const RunData& run) {
   WordMaker make(~run.seed);
-  const uint64_t count = make.number(4, std::max<size_t>(run.list("clicks-noon").size(), 5) - 1);
+  const uint64_t count = std::max<size_t>(run.list("clicks-noon").size(), 5) - make.number(1, 2);
   action::SendLines send{.topic = clicks_topic};
   for (uint64_t i = 0; i < count; ++i) {
     send.lines += fmt::format("{}early click {}", i > 0 ? "\n" : "", make.word(9));

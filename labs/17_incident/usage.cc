@@ -41,7 +41,8 @@ RunData data_of(uint64_t seed, int version) {
       newcomer = make.word(7);
     }
     usage.back() = newcomer + ":used 1 MB";
-    data.faults = {"delay Produce of bills at record 200 after 700 ms"};
+    data.faults = {
+        fmt::format("delay Produce of bills at record 200 after {} ms", version >= 3 ? 1500 : 700)};
   }
   data.topics = {{.name = std::string(usage_topic),
                   .partitions = partition_count,
@@ -58,7 +59,7 @@ RunData data_of(uint64_t seed, int version) {
 }
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 2);
+  return data_of(seed, 3);
 }
 
 std::vector<Use> uses_of(const RunData& run) {

@@ -261,8 +261,10 @@ class Stages {
     exam_.post(connection, requests_.fetch({{first_, end_of(first_)}}, short_wait_ms));
     exam_.post(connection, requests_.api_versions());  // it must wait, too
     exam_.pause(milliseconds(50));
-    exam_.ask({requests_.produce({{other_, requests_.batch(1)}})});  // that ends no wait
-    exam_.await_answers(connection);
+    while (!exam_.is_over() && recorder().is_waiting(connection)) {
+      exam_.ask({requests_.produce({{other_, requests_.batch(1)}})});  // it ends or renews no wait
+      exam_.pause(milliseconds(short_wait_ms / 3));
+    }
     exam_.post(connection, requests_.fetch({{first_, end_of(first_)}, {second_, end_of(second_)}},
                                            long_wait_ms));
     exam_.pause(milliseconds(50));

@@ -35,6 +35,24 @@ std::optional<Holdup> shortest_holdup(const std::vector<ChargedOrder>& orders) {
   return shortest;
 }
 
+// What the next order waits for a paid one, as the median: the pace of this worker on this machine.
+int64_t usual_holdup_us(const std::vector<ChargedOrder>& orders) {
+  std::vector<int64_t> all;
+  for (size_t i = 0; i + 1 < orders.size(); ++i) {
+    if (!orders[i].refusal.empty() || orders[i].attempts.empty() ||
+        orders[i + 1].attempts.empty()) {
+      continue;
+    }
+    const Attempt& last = orders[i].attempts.back();
+    const Record& next = *orders[i + 1].attempts[0].charge;
+    if (last.answer != nullptr && last.charge->incarnation == next.incarnation) {
+      all.push_back(next.arrived_us - last.answer->arrived_us);
+    }
+  }
+  std::ranges::sort(all);
+  return all.empty() ? 0 : all[(all.size() - 1) / 2];
+}
+
 // The retry that a worker of both topics made first, although the first order of `.last` had come long before.
 const Record* retry_before_new_order(const Model& model, const std::vector<ChargedOrder>& orders) {
   constexpr int64_t long_before_us = retry_pause_ms * 400;
@@ -89,11 +107,11 @@ std::optional<Finding> needless_retry(const std::vector<ChargedOrder>& orders) {
   const Message expected = msg("an order goes to retry only after the answer \"busy\"");
   for (const ChargedOrder& order : orders) {
     for (const Record* copy : order.stored_in("retry")) {
-      if (order.is_declined() && !order.failures_before(*copy).empty()) {
+      if (order.is_declined_for(*copy) && !order.failures_before(*copy).empty()) {
         return fail_with(
             {expected,
              msg("frame {}: {} goes to retry after {}", copy->frame, shown(order.value),
-                 shown(order.refusal)),
+                 shown(order.refusal_for(*copy))),
              msg("no retry changes this answer. Write the order to dead-letters at once"),
              {},
              {as_found(*copy)}},
@@ -117,7 +135,7 @@ std::optional<Finding> early_dead_letter(const ChargedOrder& order, const Messag
   for (const Record* letter : order.stored_in("dead-letters")) {
     const auto failures = order.failures_before(*letter);
     const int count = count_with_pauses(failures);
-    if (count >= (order.is_declined() ? 1 : attempts_max)) {
+    if (count >= (order.is_declined_for(*letter) ? 1 : attempts_max)) {
       continue;
     }
     return fail_with(
@@ -167,7 +185,8 @@ Finding failed_orders_step_aside(const Model& model) {
         true);
   }
   const auto holdup = shortest_holdup(orders);
-  if (holdup && holdup->duration_us < shortest_pause_us) {
+  if (holdup && holdup->duration_us <
+                    std::max(shortest_pause_us, usual_holdup_us(orders) + shortest_pause_us / 2)) {
     return pass_with(expected,
                      msg("frame {} charges the next order while {} waits",
                          holdup->next_charge->frame, shown(holdup->order->value)),

@@ -12,7 +12,7 @@
 namespace kraftlab {
 namespace {
 
-enum class Course : uint8_t { Paid, BusyOnce, BusyTwice, AlwaysBusy, Declined };
+enum class Course : uint8_t { Paid, BusyOnce, BusyTwice, AlwaysBusy, Declined, BusyThenDeclined };
 
 // An outage ends before the shortest pauses do, so a worker that waits gets the order paid in time.
 constexpr int64_t outage_ms = retry_pause_ms * 9 / 10;
@@ -37,13 +37,19 @@ std::map<std::string, std::vector<std::string>> make_order_lists(uint64_t seed, 
     const std::string customer = make.word(5);
     for (const Course course : {first, Paid}) {
       const std::string name = make.word(6);
-      const bool is_paid = course != AlwaysBusy && course != Declined;
-      const int64_t outages = course == BusyOnce ? 1 : course == BusyTwice ? 2 : 0;
+      const bool is_paid = course == Paid || course == BusyOnce || course == BusyTwice;
+      const int64_t outages = course == BusyOnce || course == BusyThenDeclined ? 1
+                              : course == BusyTwice                            ? 2
+                                                                               : 0;
       lists[list].push_back(fmt::format("{}:{}: {} EUR", customer, name, make.number(2, 900)));
       lists[".receipts"].push_back(
           is_paid ? fmt::format("paid: {}, receipt {}", name, make.number(100'000, 999'999)) : "");
       lists[".refusals"].push_back(refusal_of(course, make));
       lists[".busy-ms"].push_back(std::to_string(outages * outage_ms));
+      if (version >= 3) {
+        lists[".later-refusals"].push_back(course == BusyThenDeclined ? refusal_of(Declined, make)
+                                                                      : "");
+      }
     }
   };
   add_customer("orders", Paid);  // the crashes around a commit come at these two
@@ -54,7 +60,7 @@ std::map<std::string, std::vector<std::string>> make_order_lists(uint64_t seed, 
   for (const Course course : courses) {
     add_customer("orders", course);
   }
-  add_customer(".later", BusyOnce);
+  add_customer(".later", version >= 3 ? BusyThenDeclined : BusyOnce);
   add_customer(".later", AlwaysBusy);  // last, so that no other retry can stand in for its pauses
   if (version >= 2) {
     add_customer(".last", AlwaysBusy);
@@ -71,6 +77,9 @@ std::vector<OrderPlan> order_plans(const RunData& run) {
       plans.push_back({std::ssize(plans), line.substr(0, colon), line.substr(colon + 1),
                        run.list(".receipts").at(i), run.list(".refusals").at(i),
                        std::stoll(run.list(".busy-ms").at(i))});
+      if (const auto& later = run.list(".later-refusals"); !later.empty()) {
+        plans.back().later_refusal = later.at(i);
+      }
     }
   }
   return plans;
@@ -79,6 +88,7 @@ std::vector<OrderPlan> order_plans(const RunData& run) {
 std::vector<Action> bank_answers(const Model& model) {
   const std::vector<OrderPlan> plans = order_plans(model.run);
   std::map<int64_t, int64_t> first_charged_us;  // by order
+  const std::vector<Record> retries = model.output("retry");
   std::vector<Action> deeds;
   for (const Record& charge : model.output("charges")) {
     const auto order = std::ranges::find(plans, charge.value, &OrderPlan::value);
@@ -91,10 +101,14 @@ std::vector<Action> bank_answers(const Model& model) {
     if (is_slow && model.requests.back().arrived_us < first_us + slow_answer_us) {
       continue;
     }
-    const bool is_paid =
-        !order->receipt.empty() && charge.arrived_us - first_us >= order->busy_ms * 1000;
+    const bool was_in_retry = std::ranges::any_of(retries, [&](const Record& copy) {
+      return copy.value == charge.value && copy.frame < charge.frame;
+    });
+    const std::string& at_last =
+        order->receipt.empty() && was_in_retry ? order->later_refusal : order->receipt;
+    const bool is_over = !at_last.empty() && charge.arrived_us - first_us >= order->busy_ms * 1000;
     deeds.emplace_back(action::SendLines{
-        "answers", fmt::format("{}:{}", charge.offset, is_paid ? order->receipt : order->refusal)});
+        "answers", fmt::format("{}:{}", charge.offset, is_over ? at_last : order->refusal)});
   }
   return deeds;
 }

@@ -23,15 +23,17 @@ struct OrderPlan {
   int64_t offset = 0;  // in `orders`
   std::string customer;
   std::string value;
-  std::string receipt;  // the answer once it is paid; empty: it never is
-  std::string refusal;  // the answer until then; empty: it is paid at once
-  int64_t busy_ms = 0;  // after its first charge
+  std::string receipt;        // the answer once it is paid; empty: it never is
+  std::string refusal;        // the answer until then; empty: it is paid at once
+  int64_t busy_ms = 0;        // after its first charge
+  std::string later_refusal;  // the answer after that time, once the order is in `retry`
 
   bool is_declined() const { return refusal.starts_with("declined"); }
 };
 
 // `orders` is in the topic at the start. `.later` follows when the workers have finished those, and so
-// after their crashes: the rules can count the attempts of these orders exactly. `.last` comes
+// after their crashes: the rules can count the attempts of these orders exactly. One is busy, and
+// then declined. `.last` comes
 // during a pause: an order that stays busy, and one for which the bank takes longer than
 // auto.commit.interval.ms.
 std::map<std::string, std::vector<std::string>> make_order_lists(uint64_t seed, int version);

@@ -108,12 +108,23 @@ std::vector<const Record*> ChargedOrder::stored_in(std::string_view topic) const
 std::vector<const Attempt*> ChargedOrder::failures_before(const Fact& request) const {
   std::vector<const Attempt*> failures;
   for (const Attempt& attempt : attempts) {
-    if (attempt.answer != nullptr && attempt.answer->value == refusal &&
-        attempt.answer->frame < request.frame) {
+    if (attempt.answer != nullptr && attempt.answer->frame < request.frame &&
+        (attempt.answer->value == refusal || attempt.answer->value == later_refusal)) {
       failures.push_back(&attempt);
     }
   }
   return failures;
+}
+
+std::string ChargedOrder::refusal_for(const Record& write) const {
+  std::string latest = refusal;
+  for (const Attempt* failure : failures_before(write)) {
+    if (failure->charge->incarnation == write.incarnation || write.incarnation < 0 ||
+        failure->charge->incarnation < 0) {
+      latest = failure->answer->value.value_or("");
+    }
+  }
+  return latest;
 }
 
 bool ChargedOrder::is_undisturbed() const {

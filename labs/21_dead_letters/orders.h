@@ -29,6 +29,11 @@ struct ChargedOrder : OrderPlan {
   std::vector<const Record*> stored_in(std::string_view topic) const;
   // The bank's refusals that it had sent when that request arrived.
   std::vector<const Attempt*> failures_before(const Fact& request) const;
+  // The latest refusal that the writer of this record has got.
+  std::string refusal_for(const Record& write) const;
+  bool is_declined_for(const Record& write) const {
+    return refusal_for(write).starts_with("declined");
+  }
   // No crash or rebalance can have repeated one of its attempts.
   bool is_undisturbed() const;
 };

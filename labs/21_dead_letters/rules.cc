@@ -54,7 +54,7 @@ RunData data_of(uint64_t seed, int version) {
 }
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 2);
+  return data_of(seed, 3);
 }
 
 std::vector<Action> cue(const Model& model) {
@@ -227,14 +227,14 @@ std::optional<Failure> wrong_header(const std::vector<Job>& jobs, const ChargedO
                    .advice = msg("origin names the original order. Set it for a record of "
                                  "orders, and copy it from a record of retry")};
   }
-  if (!headers["cause"].contains(order.refusal)) {
-    return Failure{.saw = header_line(record, "cause", order.refusal),
+  if (const std::string cause = order.refusal_for(record); !headers["cause"].contains(cause)) {
+    return Failure{.saw = header_line(record, "cause", cause),
                    .advice = msg("whoever repairs the order must know why it failed. Put the "
                                  "bank's answer into the header cause")};
   }
   // A crash repeats attempts that no header has counted.
   const int64_t most = std::ssize(order.failures_before(record));
-  const bool is_last = record.topic == "dead-letters" && !order.is_declined();
+  const bool is_last = record.topic == "dead-letters" && !order.is_declined_for(record);
   const int64_t by_source = std::min(attempts_by_source(jobs, order, record), most);
   const int64_t least =
       order.is_undisturbed() ? most : std::max<int64_t>(is_last ? attempts_max : 1, by_source);

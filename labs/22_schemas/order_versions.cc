@@ -57,6 +57,11 @@ class OldProducer {
     }
   }
 
+  // Alone, and no text: somebody has compressed it.
+  void write_last() {
+    data_.lists[".last"] = {in_base64("\x1f\x8b\x08" + make_.word(9))};
+  }
+
  private:
   std::string unreadable() {
     const std::string id = make_.word(6);
@@ -91,6 +96,7 @@ RunData make_data(uint64_t seed) {
   old.register_versions();
   old.write(".early");
   old.write(".late");
+  old.write_last();
   for (uint64_t i = 0, count = make.number(6, 12); i < count; ++i) {
     const std::string id = make.word(6);
     const std::string price =
@@ -103,7 +109,8 @@ RunData make_data(uint64_t seed) {
                  {.name = "unreadable"}};
   data.acts = {{{"WORKER", "shop"}}, {{"WORKER", "billing"}}};
   data.together = true;
-  data.faults = {"delay Produce of invoices at record 1 after 1500 ms"};
+  data.faults = {"delay Produce of invoices at record 1 after 1500 ms",
+                 "delay Produce of unreadable at record 3 after 500 ms"};
   return data;
 }
 

@@ -11,6 +11,7 @@
 #include "labs/grader/verdict/effects.h"
 #include "labs/grader/verdict/outcome.h"
 #include "labs/local/os/words.h"
+#include "protocol/base64.h"
 
 namespace kraftlab {
 namespace order_versions {
@@ -37,6 +38,9 @@ std::vector<Action> cue(const Model& model) {
   std::vector<Action> due = {action::StartProgram{billing}};
   if (!model.output("orders").empty()) {
     due.emplace_back(action::SendList{".late", "orders"});
+  }
+  if (model.output("unreadable").size() >= 2) {
+    due.emplace_back(action::SendList{".last", "orders"});
   }
   return due;
 }
@@ -187,11 +191,16 @@ Finding unreadable_is_set_aside(const Model& model) {
                                "schema of its own id, "
                                "not with the latest one");
   };
-  return check_topic(model,
-                     {.topic = "unreadable",
-                      .records = with_values(model.run.list(".unreadable")),
-                      .ordering = Ordering::Any},
-                     expected, diagnose);
+  ExpectedTopic wanted{.topic = "unreadable",
+                       .records = with_values(model.run.list(".unreadable")),
+                       .ordering = Ordering::Any};
+  wanted.records.push_back({kafka::from_base64(model.run.list(".last").at(0))});
+  const Finding finding = check_topic(model, wanted, expected, diagnose);
+  // A commit that does not wait for the last answer is still to come.
+  return finding.outcome == Outcome::Pass && !model.end &&
+                 model.output("unreadable").back().answered_us == 0
+             ? not_reached(expected)
+             : finding;
 }
 
 Finding orders_are_billed(const Model& model) {

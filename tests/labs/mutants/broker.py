@@ -57,6 +57,11 @@ SWITCHES = {
         "ready() or changed.wait(max_wait_ms / 1000)",
     ),
     "each wait is 500 ms": (8, "changed.wait_for(ready, max_wait_ms / 1000)", "changed.wait_for(ready, 0.5)"),
+    "each append renews the wait": (
+        8,
+        "changed.wait_for(ready, max_wait_ms / 1000)",
+        "while not ready() and changed.wait(max_wait_ms / 1000): pass",
+    ),
     "an offset beyond the end waits": (8, ".end_offset == offset", ".end_offset <= offset"),
     "only the first partition wakes": (
         8,

@@ -122,9 +122,9 @@ class Threaded(Producer):
             self.jobs.pop().result()
         return super().flush(*timeout)
 
-    def commit_transaction(self):
+    def commit_transaction(self, *timeout):
         self.flush()
-        super().commit_transaction()
+        super().commit_transaction(*timeout)
 
 
 def swallowing(base, *methods):
@@ -146,9 +146,9 @@ mutant("swallow_exceptions", "")(swallowing(Consumer, "commit"))
 
 @mutant("skip_after_an_abort", "transactional.id")
 class Skipping(swallowing(Producer, "produce", "send_offsets_to_transaction")):
-    def commit_transaction(self):
+    def commit_transaction(self, *timeout):
         try:
-            super().commit_transaction()
+            super().commit_transaction(*timeout)
         except KafkaException:
             self.abort_transaction()
 
