@@ -23,6 +23,10 @@
 #include "labs/20_security/rules.h"
 #include "labs/21_dead_letters/rules.h"
 #include "labs/22_schemas/rules.h"
+#include "labs/23_windows/rules.h"
+#include "labs/24_connect/rules.h"
+#include "labs/25_operate/rules.h"
+#include "labs/26_shop/rules.h"
 #include "labs/grader/verdict/rule.h"
 
 namespace kraftlab {
@@ -36,7 +40,8 @@ std::span<const LabCode> all_labs() {
       two_brokers_lab(),   unclean_election_lab(), quorum_lab(),
       postgres_lab(),      incident_lab(),         own_broker_lab(),
       queue_lab(),         security_lab(),         dead_letters_lab(),
-      schemas_lab(),
+      schemas_lab(),       windows_lab(),          connect_lab(),
+      operate_lab(),       shop_lab(),
   };
   return labs;
 }

@@ -1,6 +1,7 @@
 """The pictures of a run page, drawn from the grader's documents of stored runs."""
 
 import json
+import re
 import subprocess
 import tarfile
 
@@ -9,6 +10,7 @@ from playwright.sync_api import expect
 from real_console import LABS
 
 from support.folders import ROOT
+from support.grading import grade
 from support.learner import environment_of
 
 MARKUP = "<img src=x onerror=alert(1)>"
@@ -78,3 +80,16 @@ def test_learners_text_stays_text_and_fits_a_narrow_window(documents, console):
     expect(page.get_by_role("figure")).to_contain_text([MARKUP] * len(RUNS))
     assert page.locator("img").count() == 0
     assert page.locator(".state").evaluate("panel => panel.scrollWidth <= panel.clientWidth")
+
+
+def test_windows_show_event_time_and_the_late_record(console, tmp_path):
+    _, verdict = grade(tmp_path, "23", ROOT / "labs/23_windows/author/wrong_endless_grace.patch")
+    command = [LABS, "evidence", verdict["run"], "--document", "--packed"]
+    console.answers["/api/runs/1"] = json.loads(subprocess.check_output(command, env=environment_of(tmp_path)))
+    console.open("/run/1")
+    picture = console.page.get_by_role("figure", name="windows")
+    expect(picture).to_be_visible()
+    console.page.keyboard.press("End")
+    expect(picture.get_by_role("img")).to_have_accessible_name(re.compile(r"records in windows, 1 late"))
+    expect(picture.locator(".delayed")).to_have_count(2)
+    expect(picture.locator(".window.closed").first).to_contain_text("Σ")

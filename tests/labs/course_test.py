@@ -42,7 +42,9 @@ def test_no_rule_decodes_a_request(folder, lab):
 def test_references_use_three_libraries_and_old_protocol_versions(folder, lab):
     sources = "".join(file.read_text() for file in folder.glob("author/reference_*/*") if file.is_file())
     used = {name for name, pattern in LIBRARIES.items() if re.search(pattern, sources)}
-    if lab["id"] == "19":  # the others have no share consumer
+    if lab["id"] in ("24", "25"):  # the learner runs Apache Kafka's own programs
+        assert re.search("connect-distributed.sh|kafka-reassign-partitions.sh", sources)
+    elif lab["id"] == "19":  # the others have no share consumer
         assert used >= {"librdkafka", "franz-go"}
     else:
         assert len(used) >= 3 and ("aiokafka" in used or "api_version" in sources)

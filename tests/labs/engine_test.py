@@ -47,9 +47,9 @@ def test_a_lab_judges_alike_on_apache_kafka(folder, lab, expect, scratch, tmp_pa
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("lab, folder, solution", [each for each in grading.solutions() if each.values[0] == "19"])
-def test_the_queue_judges_alike_on_apache_kafka(lab, folder, solution, tmp_path, compiled):
-    """Its short locks are properties of the broker."""
+@pytest.mark.parametrize("lab, folder, solution", [each for each in grading.solutions() if each.values[0] in ("19", "23", "24")])
+def test_each_solution_is_judged_alike_on_a_new_apache_kafka(lab, folder, solution, tmp_path, compiled):
+    """These labs need properties of the broker, or one without earlier groups."""
     grading.skip_without(solution["needs"])
     (tmp_path / "compiled").symlink_to(compiled)
     done = grading.kraftlab(tmp_path, "grade", lab, "--json", "--engine", "kafka",

@@ -134,9 +134,10 @@ def test_a_starter_comes_in_the_language_asked_for(tmp_path):
 
 
 @pytest.mark.parametrize("folder", [folder for folder, _ in LABS], ids=lambda f: f.name)
-def test_every_lab_has_a_starter_in_python_and_one_more_language(folder):
+def test_every_lab_has_the_starters_that_its_subject_allows(folder):
     listed = {solution["path"] for lab_folder, lab in LABS if lab_folder == folder for solution in lab["solutions"]}
-    for language in ("python", "java" if folder.name == "22_schemas" else "go"):
+    others = {"22": ("python", "java"), "23": ("python", "java"), "24": ("sh",), "25": ("sh",)}
+    for language in others.get(folder.name[:2], ("python", "go")):
         assert (folder / "app" / language / "run").exists()
         assert f"app/{language}" in listed  # and the matrix runs it
 

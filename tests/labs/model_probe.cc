@@ -113,9 +113,14 @@ int main(int argc, char** argv) {
     return 0;
   }
   for (const auto& [name, topic] : model.topics) {
-    if (!model.output(name).empty()) {
+    if (!model.output(name).empty() && !model.is_own_topic(name)) {
       try_mutants_of(model, name);
     }
+  }
+  if (!model.run.customers.empty()) {
+    try_mutant(model, "a customer's order is lost", [](Model& mutant) {
+      std::ranges::find_if(mutant.records, &Fact::is_acknowledged)->fate = Fate::Truncated;
+    });
   }
   return 0;
 }

@@ -99,8 +99,8 @@ def needs_cluster(commands):
 
 
 def skip_without_tools(commands):
-    for tool in ("kcat", "faketime", "openssl"):
-        if any(tool in command for command, _ in commands) and not shutil.which(tool):
+    for tool, word in (("kcat", "kcat"), ("faketime", "faketime"), ("openssl", "openssl"), ("javac", "bin/connect-")):
+        if any(word in command for command, _ in commands) and not shutil.which(tool):
             pytest.skip(f"{tool} is not installed")
 
 
@@ -110,13 +110,14 @@ def notes(on_a_cluster):
 
 
 @pytest.mark.parametrize("name", notes(on_a_cluster=False))
-def test_a_note_shows_what_one_broker_does(name, tmp_path):
+def test_a_note_shows_what_one_broker_does(name, tmp_path, compiled):
     skip_without_tools(NOTES[name])
     with nodes.Kraftlab(tmp_path / "broker", {"log.retention.check.interval.ms": 500,
                                               "log.initial.task.delay.ms": 500,
                                               "log.cleaner.backoff.ms": 500}) as node:
         folder = tmp_path / "kafka"
-        environment = shell_of(folder, tmp_path / "state", B=node.bootstrap)
+        environment = shell_of(folder, tmp_path / "state", B=node.bootstrap, LAB_CACHE=str(compiled),
+                               REST_PORT=str(nodes.free_ports(1)[0]))
         (folder / "data").symlink_to(node.data)
         compare(name, NOTES[name], typed(NOTES[name], environment, folder))
 

@@ -12,6 +12,7 @@ from support.grading import LABS, grade, skip_without
 SUSPEND = """import os, subprocess
 subprocess.Popen(["sh", "-c", "while kill -STOP $0; do sleep 0.4; kill -CONT $0; sleep 0.1; done", str(os.getpid())])
 """
+SUSPEND_ALL = """setsid sh -c 'while kill -STOP -$0; do sleep 0.4; kill -CONT -$0; sleep 0.1; done' $$ &\n"""
 TIMED = ("09", "10", "19", "21")  # their subject is time, so a run may be INCONCLUSIVE
 
 
@@ -22,8 +23,8 @@ def labs(in_ci):
 
 def copy_of_reference(folder, lab, place):
     skip_without(lab.get("needs", ""))
-    reference = next(name for name in ("python", "confluent_kafka") if (folder / f"author/reference_{name}").exists())
-    return shutil.copytree(folder / f"author/reference_{reference}", place / "program")
+    references = (folder / f"author/reference_{name}" for name in ("python", "confluent_kafka", "sh"))
+    return shutil.copytree(next(one for one in references if one.exists()), place / "program")
 
 
 @pytest.mark.timeout(900)
@@ -39,7 +40,11 @@ def test_a_reference_passes_with_twelve_seconds_before_each_start(folder, lab, t
 @pytest.mark.parametrize(("folder", "lab"), list(labs("09")))
 def test_a_reference_that_is_suspended_four_fifths_of_the_time_does_not_fail(folder, lab, tmp_path):
     main = copy_of_reference(folder, lab, tmp_path) / "main.py"
-    main.write_text(SUSPEND + main.read_text())
+    if main.exists():
+        main.write_text(SUSPEND + main.read_text())
+    else:
+        run = main.with_name("run")
+        run.write_text(run.read_text().replace("\n", "\n" + SUSPEND_ALL, 1))
     _, verdict = grade(tmp_path, lab["id"], main.parent, timeout=800)
     assert verdict["outcome"] == "PASS" or (lab["id"] in TIMED and "could not run" in verdict["trouble"]), verdict
 

@@ -1,5 +1,5 @@
-"""Follows the steps of each lab's text on its Python starter (author/steps.toml). Each step must lead to the
-verdict that the next one assumes."""
+"""Follows the steps of each lab's text on its starter in Python, or its only one (author/steps.toml).
+Each step must lead to the verdict that the next one assumes."""
 
 import re
 import shutil
@@ -16,6 +16,11 @@ IN_CI = ("01", "02", "04", "13")
 
 def steps_of(folder):
     return tomllib.loads((folder / "author/steps.toml").read_text())["steps"]
+
+
+def copy_of_starter(folder, place):
+    starter = folder / "app/python"
+    return shutil.copytree(starter if starter.exists() else folder / "app/sh", place / "solution")
 
 
 def take(step, folder, work):
@@ -39,7 +44,7 @@ def each_step():
 @pytest.mark.parametrize("folder, lab, steps", list(each_step()))
 def test_a_step_leads_to_the_verdict_that_the_next_one_assumes(folder, lab, steps, tmp_path):
     skip_without(lab.get("needs", ""))
-    work = shutil.copytree(folder / "app/python", tmp_path / "solution")
+    work = copy_of_starter(folder, tmp_path)
     for step in steps:
         take(step, folder, work)
     _, verdict = grade(tmp_path, lab["id"], work)
@@ -51,7 +56,7 @@ def test_a_step_leads_to_the_verdict_that_the_next_one_assumes(folder, lab, step
 @pytest.mark.parametrize("folder", dict(WITH_STEPS), ids=lambda folder: folder.name)
 def test_the_steps_are_those_of_the_text_and_lead_to_a_pass(folder, tmp_path):
     steps = steps_of(folder)
-    work = shutil.copytree(folder / "app/python", tmp_path / "solution")
+    work = copy_of_starter(folder, tmp_path)
     for step in steps:
         take(step, folder, work)
     assert "PASS" in [step["verdict"] for step in steps]

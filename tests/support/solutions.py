@@ -7,7 +7,7 @@ KINDS = {"app": "fail", "reference": "pass", "wrong": "fail", "mistake": "fail",
 FIRST_LANGUAGES = ("sh", "console", "tools", "cpp", "python")
 HEAD_LINE = re.compile(r"(?m)^(?:# )?(Rule|Says): (.+)$")
 # What a `run` calls, and the `needs` of support.grading.skip_without.
-NEEDS = {"lab-go": "go", "lab-java": "java", "kcat ": "kcat"}
+NEEDS = {"lab-go": "go", "lab-java": "java", "connect-distributed": "java", "kcat ": "kcat"}
 
 
 def kind_of(path):

@@ -1,0 +1,189 @@
+#include "labs/23_windows/sales.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "labs/grader/model/group_view.h"
+#include "labs/grader/verdict/check.h"
+#include "labs/local/os/words.h"
+
+namespace kraftlab::windows {
+namespace {
+
+constexpr int64_t minute_ms = 60'000;
+constexpr int closing_rounds = 4;  // some programs emit a result only when a later record comes
+constexpr int64_t round_us = 700'000;
+
+// Writes the lines "TIMESTAMP SHOP:AMOUNT". Its times are seconds since the story's first minute.
+class SalesMaker {
+ public:
+  explicit SalesMaker(uint64_t seed) : make_(seed) {
+    constexpr int64_t year_2026_ms = 1'767'225'600'000;
+    start_ms_ = year_2026_ms + (static_cast<int64_t>(make_.number(0, 50'000)) * 10 * minute_ms);
+    for (uint64_t i = make_.number(2, 3); i > 0; --i) {
+      shops_.push_back(make_.word(6));
+    }
+  }
+
+  void of_one_shop(uint64_t from, uint64_t to) {
+    const std::string& shop = shops_[make_.number(0, shops_.size() - 1)];
+    add(shop, make_.number(from * 1000, to * 1000));
+  }
+  void of_each_shop(uint64_t from, uint64_t to) {
+    std::multimap<uint64_t, std::string> by_time;
+    for (const std::string& shop : shops_) {
+      by_time.emplace(make_.number(from * 1000, to * 1000), shop);
+    }
+    for (const auto& [ms, shop] : by_time) {
+      add(shop, ms);
+    }
+  }
+  std::vector<std::string> take() { return std::exchange(lines_, {}); }
+
+ private:
+  void add(const std::string& shop, uint64_t ms) {
+    const std::vector<int> all = {1, 10, 100, 1'000, 10'000, 100'000};
+    auto& unused = amounts_.try_emplace({shop, ms / minute_ms}, all).first->second;
+    const auto amount = unused.begin() + static_cast<int>(make_.number(0, unused.size() - 1));
+    lines_.push_back(fmt::format("{} {}:{}", start_ms_ + static_cast<int64_t>(ms), shop, *amount));
+    unused.erase(amount);
+  }
+
+  WordMaker make_;
+  int64_t start_ms_ = 0;
+  std::vector<std::string> shops_;
+  std::map<std::pair<std::string, uint64_t>, std::vector<int>> amounts_;
+  std::vector<std::string> lines_;
+};
+
+std::string closing_list(int round) {
+  return fmt::format(".closing-{}", round);
+}
+
+std::vector<int> digits_of(const Total& total) {
+  constexpr int base = 10;
+  auto rest = number_in(total.record.value.value_or(""), 1, INT32_MAX);
+  const int sum = rest.value_or(0);
+  std::vector<int> times;
+  for (const WindowedRecord& sale : total.sales) {
+    const int amount = number_in(sale.value.value_or(""), 1, INT32_MAX).value_or(1);
+    times.push_back(sale.frame < total.record.frame ? sum / amount % base : 0);
+    rest = rest.value_or(-1) - (times.back() * amount);
+  }
+  return rest == 0 ? times : std::vector<int>();
+}
+
+}  // namespace
+
+// The first minute closes at second 90, the second at 150, and the third at 210.
+RunData make_data(uint64_t seed) {
+  SalesMaker sales(seed);
+  RunData data{.lab = "23", .seed = seed};
+  sales.of_each_shop(2, 25);
+  sales.of_each_shop(26, 55);
+  sales.of_each_shop(62, 75);
+  sales.of_each_shop(84, 88);
+  sales.of_one_shop(5, 40);    // more than the grace behind, but its window is open
+  sales.of_each_shop(90, 90);  // of each, because Quix Streams has a stream time for each key
+  sales.of_one_shop(50, 58);   // late
+  sales.of_one_shop(100, 110);
+  data.lists["sales"] = sales.take();
+  sales.of_each_shop(112, 118);
+  sales.of_each_shop(122, 135);
+  sales.of_one_shop(70, 119);
+  sales.of_each_shop(140, 175);
+  data.lists[".more"] = sales.take();
+  for (int round = 1; round <= closing_rounds; ++round) {
+    const uint64_t second = 240 + (static_cast<uint64_t>(round) * 10);
+    sales.of_each_shop(second, second + 5);
+    data.lists[closing_list(round)] = sales.take();
+  }
+  data.topics = {{.name = "sales", .fill = "sales", .keyed = true, .secret = true, .timed = true},
+                 {.name = "totals"}};
+  data.faults = {fmt::format("crash reading sales writing totals from record {} of sales",
+                             data.list("sales").size() + 1)};
+  data.broker = with_session_timeout(2'000);
+  data.broker["group.streams.min.session.timeout.ms"] = "2000";
+  data.broker["group.streams.session.timeout.ms"] = "2000";
+  data.broker["group.streams.min.heartbeat.interval.ms"] = "400";
+  data.broker["group.streams.heartbeat.interval.ms"] = "400";
+  data.broker["group.streams.initial.rebalance.delay.ms"] = "0";
+  for (const char* pause : {"log.initial.task.delay.ms", "log.cleaner.backoff.ms"}) {
+    data.broker[pause] = "3600000";  // retention would delete such old records, also in a changelog
+  }
+  data.together = true;
+  data.acts = {{{"WINDOW_MS", "60000"}, {"GRACE_MS", "30000"}}};
+  data.services = {1};
+  return data;
+}
+
+std::vector<Action> cue(const Model& model) {
+  int64_t sent = std::ssize(model.run.list("sales"));
+  if (commit_of_sales(model, sent) == nullptr) {
+    return {};
+  }
+  std::vector<Action> due = {action::DeleteRecords{"sales"},
+                             action::CrashProgram{.program = 1, .why = "its machine is lost"},
+                             action::SendList{.list = ".more", .topic = "sales"}};
+  sent += std::ssize(model.run.list(".more"));
+  for (int round = 1; round <= closing_rounds; ++round) {
+    const Commit* commit = commit_of_sales(model, sent);
+    if (commit == nullptr ||
+        (round > 1 && (!first_uncounted(model) ||
+                       model.requests.back().arrived_us < commit->arrived_us + round_us))) {
+      break;
+    }
+    due.emplace_back(action::SendList{.list = closing_list(round), .topic = "sales"});
+    sent += std::ssize(model.run.list(closing_list(round)));
+  }
+  return due;
+}
+
+std::string key_of(const WindowedRecord& sale) {
+  return fmt::format("{} {}", sale.key.value_or(""), sale.window_ms);
+}
+
+std::vector<Total> totals_of(const Model& model) {
+  std::map<std::string, std::vector<WindowedRecord>> by_window;
+  for (const WindowedRecord& sale : windowed_records(model, "sales")) {
+    by_window[key_of(sale)].push_back(sale);
+  }
+  std::vector<Total> totals;
+  for (const Record& record : model.output("totals")) {
+    totals.push_back({.record = record, .sales = by_window[record.key.value_or("")]});
+    totals.back().times = digits_of(totals.back());
+  }
+  return totals;
+}
+
+std::optional<WindowedRecord> first_uncounted(const Model& model) {
+  std::map<int64_t, int> times;  // by a sale's offset
+  for (const Total& total : totals_of(model)) {
+    for (size_t i = 0; i < total.times.size(); ++i) {
+      times[total.sales[i].offset] = total.times[i];
+    }
+  }
+  const auto sales = windowed_records(model, "sales");
+  const auto found = std::ranges::find_if(sales, [&](const WindowedRecord& sale) {
+    return !sale.is_late && times[sale.offset] == 0 &&
+           windowing_of(model.run).is_closed(sale.window_ms, sales.back().stream_time_ms);
+  });
+  return found != sales.end() ? std::optional(*found) : std::nullopt;
+}
+
+const Commit* commit_of_sales(const Model& model, int64_t count) {
+  const auto found = std::ranges::find_if(model.commits, [&](const Commit& commit) {
+    return commit.topic == "sales" && commit.effective != 0 && commit.offset >= count;
+  });
+  return found != model.commits.end() ? &*found : nullptr;
+}
+
+bool has_closing_sales(const Model& model) {
+  return model.log("sales").size() >
+         model.run.list("sales").size() + model.run.list(".more").size();
+}
+
+}  // namespace kraftlab::windows

@@ -1,0 +1,10 @@
+// Lab 25: the run's data and the rules it is judged by.
+#pragma once
+
+#include "labs/grader/verdict/rule.h"
+
+namespace kraftlab {
+
+LabCode operate_lab();
+
+}  // namespace kraftlab

@@ -1,0 +1,250 @@
+#include "labs/26_shop/waves.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <climits>
+#include <utility>
+
+#include "labs/grader/model/group_view.h"
+#include "labs/grader/verdict/check.h"
+#include "labs/local/os/words.h"
+
+namespace kraftlab::shop {
+namespace {
+
+constexpr size_t first_wave_of_crashes = 3;
+constexpr size_t first_wave_of_errors = 5;
+constexpr size_t wave_of_the_cut = 7;
+constexpr int64_t cut_us_max = 1'500'000;
+
+std::string list_of(const char* topic, size_t wave) {
+  return wave == 0 ? topic : fmt::format(".{}-{}", topic, wave);
+}
+
+// Writes the lists of one wave after the other.
+class Customers {
+ public:
+  Customers(WordMaker& make, RunData& data) : make_(make), data_(data) {}
+
+  std::string new_id() { return make_.word(8); }
+  std::string place(const std::string& item, uint64_t quantity, std::string id = "") {
+    id = id.empty() ? new_id() : id;
+    add("orders", fmt::format("{}:{} {} for {}", id, quantity, item, make_.word(6)));
+    return id;
+  }
+  std::string pay(const std::string& id, const char* result = "paid") {
+    add("payments", fmt::format("{}:{}", id, result));
+    return id;
+  }
+  std::string buy(const std::string& item, uint64_t quantity) { return pay(place(item, quantity)); }
+  void buy_some(const std::string& item) {
+    for (uint64_t i = make_.number(1, 3); i > 0; --i) {
+      buy(item, make_.number(1, 5));
+    }
+  }
+  void next_wave() { ++wave_; }
+
+ private:
+  void add(const char* topic, std::string line) {
+    data_.lists[list_of(topic, wave_)].push_back(std::move(line));
+  }
+
+  WordMaker& make_;
+  RunData& data_;
+  size_t wave_ = 0;
+};
+
+void add_waves(WordMaker& make, RunData& data) {
+  std::array<std::string, 6> items = {"lamp", "chair", "kettle", "clock", "mirror", "basket"};
+  std::ranges::rotate(items, items.begin() + static_cast<int>(make.number(0, items.size() - 1)));
+  const std::string& plenty = items[0];
+  const std::string& scarce = items[1];
+  const std::string& remembered = items[2];
+  const uint64_t few = make.number(6, 9);
+  const uint64_t some = make.number(6, 9);
+  data.lists["stock"] = {
+      fmt::format("{}:{}", scarce, few - 2), fmt::format("{}:{}", remembered, some),
+      fmt::format("{}:{}", plenty, make.number(500, 900)), fmt::format("{}:2", scarce)};
+  Customers customers(make, data);
+  const std::string early = customers.pay(customers.new_id());
+  const std::string forgetful = customers.place(plenty, 2);
+  const std::string declined = customers.pay(customers.place(plenty, 1), "declined");
+  const std::string first = customers.pay(customers.buy(plenty, 3));
+  customers.buy_some(plenty);
+  customers.next_wave();
+  customers.pay(customers.place(plenty, 4), "declined");
+  customers.pay(declined);
+  customers.place(plenty, 1, early);
+  customers.buy_some(plenty);
+  customers.next_wave();
+  customers.place(scarce, 3);  // it is never paid, so it holds nothing
+  customers.buy(scarce, few - 3);
+  const std::string refunded = customers.buy(scarce, 4);
+  customers.buy(scarce, 2);
+  customers.buy(scarce, 1);
+  customers.buy(remembered, some - 2);
+  const std::string very_early = customers.pay(customers.new_id());
+  customers.next_wave();
+  customers.pay(first);
+  customers.pay(forgetful);
+  customers.buy(remembered, 3);
+  customers.place(plenty, 2, very_early);
+  customers.buy_some(plenty);
+  customers.next_wave();
+  customers.pay(refunded);
+  customers.buy(remembered, 2);  // exactly what is left, if no crash has counted a shipment twice
+  for (size_t wave = first_wave_of_errors; wave < stage_of_wave.size(); ++wave) {
+    customers.next_wave();
+    customers.buy_some(plenty);
+    customers.buy(wave % 2 == 0 ? scarce : remembered, 1);
+    customers.buy_some(plenty);
+  }
+}
+
+int doomed_node(const RunData& run) {
+  return number_in(run.list(".doomed").at(0), 1, INT_MAX).value_or(1);
+}
+
+// It has acknowledged a record that no other node has, or the shop has had time to try.
+bool is_time_to_kill(const Model& model, const Books& books) {
+  const int64_t began_us = model.requests.at(books.waves.at(wave_of_the_cut) - 1).arrived_us;
+  return books.first_unsettled() == nullptr ||
+         model.requests.back().arrived_us > began_us + cut_us_max;
+}
+
+}  // namespace
+
+RunData make_data(uint64_t seed) {
+  WordMaker make(seed);
+  RunData data{.lab = "26", .seed = seed};
+  add_waves(make, data);
+  std::array nodes = {1, 2, 3};
+  std::ranges::rotate(nodes, nodes.begin() + static_cast<int>(make.number(0, 2)));
+  data.lists[".doomed"] = {std::to_string(nodes[0])};
+  for (const char* topic : {"stock", "orders", "payments"}) {
+    data.topics.push_back({.name = topic,
+                           .fill = topic,
+                           .keyed = true,
+                           .secret = true,
+                           .replicas = fmt::format("{}:{}", nodes[1], nodes[2])});
+  }
+  for (const char* topic : {"shipments", "refunds", "__consumer_offsets", "__transaction_state"}) {
+    data.topics.push_back({.name = topic, .replicas = fmt::format("{}", fmt::join(nodes, ":"))});
+  }
+  data.faults = {"crash reading orders,payments writing shipments,refunds,*",
+                 "error POLICY_VIOLATION Produce of shipments at request 1 after 6000 ms",
+                 "reject reading orders,payments writing shipments,refunds"};
+  data.nodes.assign(nodes.size(), "broker,controller");
+  data.broker = with_session_timeout(2'000);
+  data.broker.insert({{"default.replication.factor", "3"},
+                      {"min.insync.replicas", "2"},
+                      {"offsets.topic.num.partitions", "1"},
+                      {"transaction.state.log.num.partitions", "1"},
+                      {"replica.fetch.backoff.ms", "100"},
+                      {"broker.session.timeout.ms", "3000"},
+                      {"broker.heartbeat.interval.ms", "300"}});
+  data.services = {1};
+  return data;
+}
+
+std::vector<Action> cue(const Model& model) {
+  const Books books = books_of(model);
+  const size_t next = books.waves.size();
+  if (!books.is_wave_whole || next == stage_of_wave.size()) {
+    return {};
+  }
+  if (next == wave_of_the_cut + 1 && find_deed<action::KillNode>(model) == nullptr) {
+    return is_time_to_kill(model, books)
+               ? std::vector<Action>{action::KillNode{doomed_node(model.run)}}
+               : std::vector<Action>();
+  }
+  if (books.first_unsettled() != nullptr) {
+    return {};
+  }
+  const std::vector<std::string>& faults = model.run.faults;
+  std::vector<Action> due;
+  if (next == first_wave_of_crashes) {
+    due = {action::AddFault{faults.at(0)}};
+  } else if (next == first_wave_of_errors) {
+    due = {action::AddFault{faults.at(1)}, action::AddFault{faults.at(2)}};
+  } else if (next == wave_of_the_cut) {
+    for (const std::string& fault : faults) {
+      due.emplace_back(action::RemoveFault{fault});
+    }
+    due.emplace_back(action::CutNode{doomed_node(model.run)});
+  }
+  for (const char* topic : {"orders", "payments"}) {
+    due.emplace_back(action::SendList{.list = list_of(topic, next), .topic = topic});
+  }
+  return due;
+}
+
+uint64_t Order::due_frame() const {
+  return paid ? std::max<uint64_t>(placed.frame, paid->frame) : UINT64_MAX;
+}
+
+size_t Books::wave_at(uint64_t frame) const {
+  const auto later = std::ranges::count_if(waves, [&](Frame first) { return first <= frame; });
+  return static_cast<size_t>(std::max<ptrdiff_t>(later, 1) - 1);
+}
+
+const Order* Books::first_unsettled() const {
+  const Order* first = nullptr;
+  for (const auto& [id, order] : orders) {
+    if (order.paid && order.outcomes.empty() &&
+        (first == nullptr || order.paid->offset < first->paid->offset)) {
+      first = &order;
+    }
+  }
+  return first;
+}
+
+Books books_of(const Model& model) {
+  Books books;
+  const auto given = [&](const char* topic) {
+    std::vector<Record> log = model.log(topic);
+    std::erase_if(log, [](const Record& record) { return record.by_program(); });
+    return log;
+  };
+  for (const Record& delivery : given("stock")) {
+    books.delivered[delivery.key.value_or("")] +=
+        number_in(delivery.value.value_or(""), 1, INT16_MAX).value_or(0);
+  }
+  const std::vector<Record> placed = given("orders");
+  for (const Record& order : placed) {
+    const auto words = split_at(' ', order.value.value_or(""));
+    books.orders[order.key.value_or("")] = {
+        .placed = order,
+        .quantity = number_in(words[0], 1, INT16_MAX).value_or(0),
+        .item = words.at(1)};
+  }
+  const std::vector<Record> payments = given("payments");
+  for (const Record& payment : payments) {
+    const auto order = books.orders.find(payment.key.value_or(""));
+    if (order != books.orders.end() && !order->second.paid && payment.value == "paid") {
+      order->second.paid = payment;
+    }
+  }
+  size_t payments_listed = 0;
+  for (size_t at = 0; at < placed.size() && books.waves.size() < stage_of_wave.size();) {
+    payments_listed += model.run.list(list_of("payments", books.waves.size())).size();
+    const size_t count = model.run.list(list_of("orders", books.waves.size())).size();
+    books.waves.push_back(placed[at].frame);
+    at += count;
+  }
+  books.is_wave_whole = !placed.empty() && payments.size() >= payments_listed;
+  for (const Record& record : model.records) {
+    if (record.is_committed() && (record.topic == "shipments" || record.topic == "refunds")) {
+      books.outcomes.push_back(record);
+      if (const auto order = books.orders.find(record.key.value_or(""));
+          order != books.orders.end()) {
+        order->second.outcomes.push_back(record);
+      }
+    }
+  }
+  return books;
+}
+
+}  // namespace kraftlab::shop

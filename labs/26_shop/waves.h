@@ -1,0 +1,51 @@
+// Lab 26: the orders of a run, and what the grader does in it.
+//
+// Orders and payments come in waves, each when the shop has settled all that is paid. A stage has one
+// or two waves, and its own faults. One node leads the outputs and coordinates groups and transactions,
+// so it sees each transaction's steps. That node dies. The inputs are on the other two, so orders
+// still arrive while it is cut off.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "labs/grader/model/action.h"
+#include "labs/grader/model/model.h"
+
+namespace kraftlab::shop {
+
+inline constexpr std::array stage_of_wave = {1, 1, 2, 3, 3, 4, 4, 5, 5};
+inline constexpr int stage_count = 5;
+
+RunData make_data(uint64_t seed);
+std::vector<Action> cue(const Model& model);
+
+struct Order {
+  Record placed;
+  std::optional<Record> paid;  // the first payment that is not declined
+  int quantity = 0;
+  std::string item;
+  std::vector<Record> outcomes;  // its committed shipments and refunds, oldest first
+
+  // Both the order and its payment were there. UINT64_MAX: they are not.
+  [[nodiscard]] uint64_t due_frame() const;
+};
+
+// What the shop has been given, and what it has made of it.
+struct Books {
+  std::map<std::string, int> delivered;  // by item
+  std::map<std::string, Order> orders;   // by id
+  std::vector<Record> outcomes;          // also those of no order, oldest first
+  std::vector<Frame> waves;              // the first frame of each that has begun
+  bool is_wave_whole = false;            // the last of them
+
+  [[nodiscard]] size_t wave_at(uint64_t frame) const;
+  [[nodiscard]] const Order* first_unsettled() const;  // null: none
+};
+Books books_of(const Model& model);
+
+}  // namespace kraftlab::shop
