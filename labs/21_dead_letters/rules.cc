@@ -242,15 +242,17 @@ std::optional<Failure> wrong_header(const std::vector<Job>& jobs, const ChargedO
   int64_t count = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
   if (error != std::errc{} || end != text.data() + text.size() || count < least || count > most) {
-    const Message how_to_count = msg("write the number of failed attempts as decimal text: 1 after "
-                                     "the first, and one more after each retry");
+    const Message how_to_count =
+        msg("write the number of failed attempts as decimal text: 1 after "
+            "the first, and one more after each retry");
     if ((order.is_undisturbed() || count < by_source) && most > 2 &&
         order.attempts[1].charge->incarnation != record.incarnation) {
-      return Failure{.saw = header_line(record, "attempts", std::to_string(least)),
-                     .advice = joined({count == 1 ? how_to_count : Message(),  // it may never count
-                                       msg("the worker was restarted, and its memory is gone. Take the "
-                                           "count from the header attempts of the record in retry")},
-                                      "; ")};
+      return Failure{
+          .saw = header_line(record, "attempts", std::to_string(least)),
+          .advice = joined({count == 1 ? how_to_count : Message(),  // it may never count
+                            msg("the worker was restarted, and its memory is gone. Take the "
+                                "count from the header attempts of the record in retry")},
+                           "; ")};
     }
     if (is_last && count > 1 && count < attempts_max) {  // a restart has hidden that from rule 5
       return Failure{

@@ -58,9 +58,7 @@ class OldProducer {
   }
 
   // Alone, and no text: somebody has compressed it.
-  void write_last() {
-    data_.lists[".last"] = {in_base64("\x1f\x8b\x08" + make_.word(9))};
-  }
+  void write_last() { data_.lists[".last"] = {in_base64("\x1f\x8b\x08" + make_.word(9))}; }
 
  private:
   std::string unreadable() {
