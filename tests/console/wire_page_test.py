@@ -44,6 +44,28 @@ def test_answer_that_comes_later_completes_its_request(console):
     expect(console.page.locator(".row .got")).to_have_text(["stored at 0"])
 
 
+def test_a_request_that_comes_during_a_drawing_is_shown_although_none_follows(console):
+    made = Recording()
+    made.produce(["one"])
+    console.answers["/api/live/history"] = made.message()
+    console.open("/")
+    page = console.page
+    expect(talk_of(console)).to_contain_text("stored at 0")
+    page.evaluate("""() => {
+        window.held = [];
+        window.usual = requestAnimationFrame;
+        requestAnimationFrame = (draw) => held.push(draw);
+    }""")
+    for value in ("two", "three"):
+        made.wait(400)
+        since = made.now
+        made.produce([value])
+        console.send(**made.message(since))
+        page.wait_for_timeout(700)
+    page.evaluate("() => { requestAnimationFrame = usual; held.forEach((draw) => draw()); }")
+    expect(talk_of(console)).to_contain_text("stored at 2")
+
+
 def test_page_stands_still_after_a_step_back_and_says_what_came(console):
     made = Recording()
     for number in range(3):

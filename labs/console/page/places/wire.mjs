@@ -43,14 +43,17 @@ export default class WirePlace {
 
   // Reading the recording anew gets a part of the time, so that a key finds the page idle.
   showSoon() {
+    this.isStale = true;
     if (this.isWaiting) return;
     this.isWaiting = true;
     setTimeout(() => {
       const began = performance.now();
+      this.isStale = false;
       if (this.follows) this.show();
       requestAnimationFrame(() => {  // behind the drawing
         this.isWaiting = false;
         this.restsUntil = performance.now() + rest_factor * (performance.now() - began);
+        if (this.isStale) this.showSoon();
       });
     }, Math.min(this.restsUntil - performance.now(), rest_ms_max));
   }
