@@ -1,6 +1,7 @@
 # The distribution tree, build/kafka, laid out like Apache Kafka's:
-#   bin/     scripts under Kafka's names, a few lines of sh each; in windows/, their .bat files
-#   libs/    the programs that they run, the console and the schema registry; in runtime/, what starts Java
+#   bin/     scripts under Kafka's names, a few lines of sh each; in windows/, their .bat files;
+#            in runtime/, what starts Java
+#   libs/    the programs that they run, the console and the schema registry
 #   config/  broker.properties, controller.properties, server.properties, ...
 # It holds no absolute path, so that it can be copied to /opt/kafka as it is.
 set(KAFKA_TREE ${CMAKE_BINARY_DIR}/kafka)
@@ -47,7 +48,7 @@ foreach(name connect-distributed connect-standalone)
   tree_file(${RUNTIME}/connect/connect-worker.sh bin/${name}.sh)
 endforeach()
 foreach(file bin/lab-java java/jars.txt java/connect.txt java/streams.txt java/Warmup.java)
-  tree_file(${RUNTIME}/${file} libs/runtime/${file})
+  tree_file(${RUNTIME}/${file} bin/runtime/${file})
 endforeach()
 foreach(name kafka-server-start zookeeper-server-start connect-distributed connect-standalone ${TOOL_SCRIPTS})
   tree_file(${SCRIPTS}/windows/kafka-tool.bat bin/windows/${name}.bat)

@@ -24,7 +24,6 @@ foreach(program ${programs})
 endforeach()
 install(DIRECTORY ${KAFKA_TREE}/bin ${KAFKA_TREE}/config DESTINATION ${INSTALLED_ROOT}/build/kafka
         USE_SOURCE_PERMISSIONS)
-install(DIRECTORY ${KAFKA_TREE}/libs/runtime DESTINATION ${INSTALLED_ROOT}/build/kafka/libs USE_SOURCE_PERMISSIONS)
 install(DIRECTORY ${CMAKE_BINARY_DIR}/locale DESTINATION ${INSTALLED_ROOT}/build)
 
 # The notes and the labs send their readers to the broker's code and to the compose files.

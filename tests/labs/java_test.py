@@ -13,7 +13,8 @@ from support.learner import environment_of
 
 LAB_JAVA = ROOT / "labs/runtime/bin/lab-java"
 STARTER = ROOT / "labs/02_first_program/app/java"
-JARS = [line.split()[1] for line in (ROOT / "labs/runtime/java/jars.txt").read_text().splitlines()[1:]]
+LISTS = [ROOT / f"labs/runtime/java/{name}.txt" for name in ("jars", "streams")]
+JARS = [line.split()[1] for listed in LISTS for line in listed.read_text().splitlines()[1:]]
 
 
 def run(*command, variables, folder=None):

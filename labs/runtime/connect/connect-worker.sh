@@ -16,7 +16,7 @@ fi
 
 export LAB_CACHE=${LAB_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/kraftlab}
 read -ra options <<<"${KAFKA_HEAP_OPTS:--Xmx512M} ${KAFKA_OPTS:-}"
-worker=("${self%/*/*}/libs/runtime/bin/lab-java" --connect
+worker=("${self%/*}/runtime/bin/lab-java" --connect
   -Dorg.slf4j.simpleLogger.log.org.apache.kafka.connect.runtime.Connect=info
   "${options[@]}" "org.apache.kafka.connect.cli.$main")
 if [[ $1 != -daemon ]]; then exec "${worker[@]}" "$@"; fi
