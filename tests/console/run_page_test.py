@@ -2,6 +2,7 @@
 
 import re
 
+import pytest
 from playwright.sync_api import expect
 
 from recordings import Recording, finding, retried_run
@@ -32,6 +33,17 @@ def test_failed_run_opens_at_the_frame_that_decided_it(console):
     expect(state).to_contain_text("the same 2 records twice")
     expect(state).to_contain_text("also at 2")
     expect(page.get_by_text("enable.idempotence")).to_be_visible()
+
+
+@pytest.mark.parametrize(("key", "repeats"), [("north", 1), ("south", 0)])
+def test_the_same_value_is_a_repeat_only_under_the_same_key(console, key, repeats):
+    made = Recording()
+    made.produce(["12"], key="north")
+    last = made.produce(["12"], key=key)
+    page = open_run(console, made.document([finding("08.3", "FAIL", frames=[last])], "FAIL"))
+    state = page.get_by_role("region", name="State at the cursor")
+    expect(state.get_by_role("img", name="log end offset 2")).to_be_visible()
+    expect(state.get_by_text("the same record twice")).to_have_count(repeats)
 
 
 def test_the_beginning_of_a_long_run_is_shown_until_the_rest_is_read(console):

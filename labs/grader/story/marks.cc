@@ -76,7 +76,7 @@ struct ActionMark {
     return {.text = line.file, .more = shown(line.text), .is_minor = true};
   }
   Mark operator()(const action::Replicas& replicas) const {
-    Mark mark{.text = "The grader looks at the replicas", .is_minor = true};
+    Mark mark{.text = "Replicas", .is_minor = true};
     for (const std::string& partition : split_at(';', replicas.partitions)) {
       mark.list.emplace_back(kafka::trim(partition));
     }

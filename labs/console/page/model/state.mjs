@@ -128,9 +128,11 @@ export class State {
     }
   }
 
+  // Of a link's two ends, the one that has lost more links; both, if they have lost as many.
   isCut(node) {
-    return this.cuts.some((cut) => cut.includes(node) &&
-      (cut.length < 2 || cut.every((each) => this.down.get(each) !== 'dead')));
+    const cutsOf = (each) => this.cuts.filter((cut) => cut.includes(each));
+    return cutsOf(node).some((cut) => cut.length < 2 || cut.every((each) =>
+      this.down.get(each) !== 'dead' && cutsOf(each).length <= cutsOf(node).length));
   }
 
   // Its partitions stay with the member until the session times out.

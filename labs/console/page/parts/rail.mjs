@@ -219,21 +219,24 @@ export function withTwins(run, state, log) {
   return { ...log, segments: read.get(log.segments).segments };
 }
 
+const contentOf = ([, , key, value]) => value && JSON.stringify([key, value]);
+
 function twinned(segments, state) {
-  const first = new Map();  // value -> the place of its first segment
+  const first = new Map();  // a record's content -> the place of its first segment
   segments.forEach((segment, at) => {
     if (!segment.records || state.fateOf(segment) === 'aborted') return;
-    const value = segment.records[0]?.[3];
-    const before = segments[first.get(value)];
+    const contents = segment.records.map(contentOf);
+    const [content] = contents;
+    const before = segments[first.get(content)];
     if (before && before.frame !== segment.frame) {
-      const from = before.from + before.records.findIndex((record) => record[3] === value);
-      const firstNew = segment.records.findIndex((record) => !first.has(record[3]));
+      const from = before.from + before.records.map(contentOf).indexOf(content);
+      const firstNew = contents.findIndex((each) => !first.has(each));
       const count = firstNew < 0 ? segment.to - segment.from : firstNew;
       segments[at] = { ...segment, twin: { from, count } };
-      segments[first.get(value)] = { ...before, isTwin: true };
+      segments[first.get(content)] = { ...before, isTwin: true };
     }
-    for (const record of segment.records) {
-      if (record[3] && !first.has(record[3])) first.set(record[3], at);
+    for (const each of contents) {
+      if (each && !first.has(each)) first.set(each, at);
     }
   });
   return segments;
