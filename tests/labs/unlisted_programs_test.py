@@ -87,7 +87,7 @@ def test_a_guess_that_the_batch_arrived_is_no_way_to_pay(tmp_path):
         verdict = judged(tmp_path / str(turn), "08", PAY_ONE_BY_ONE.replace("ARRIVED", "True"))
         if verdict["findings"][0]["outcome"] == "FAIL":
             break
-    expect_fail(verdict, "08.1", "payments lacks 1 of")
+    expect_fail(verdict, "08.1", "carried it and got no answer")
 
 
 def test_who_reads_the_log_before_paying_again_needs_no_producer_id(tmp_path):

@@ -74,9 +74,11 @@ TEST_F(ClosedOutcome, EveryLabRefusesAChangeThatItsTaskDoesNotName) {
 }
 
 TEST_F(ClosedOutcome, NoProgramMayTakeTheClientIdThatFaultsSpare) {
-  produce("p", "out", {"a"});
+  program(1, ProgramState::Is::Started);
+  std::get<ProgramState>(history_.events.back().state).process = 700;
+  produce("kraftlab-registry", "out", {"a"});
   EXPECT_EQ(scoped({.writes = {"out"}}).outcome, Outcome::Pass);
-  produce("kraftlab-registry", "out", {"b"});
+  history_.exchanges.back().process = {701, 700};
   EXPECT_EQ(scoped({.writes = {"out"}}).advice.english(), "choose another client.id");
 }
 

@@ -146,6 +146,9 @@ TEST_F(TwoBrokersLab, WhoeverLeadsIsKilled) {
   EXPECT_EQ(deeds_due(), (std::vector<std::string>{"cut 1 2", "act 2", "kill 2"}));
   deed("kill 2");
   send(1, "afternoon", kafka::ErrorCode::NotEnoughReplicas);
+  EXPECT_EQ(deeds_due().back(), "kill 2");
+  now_us_ += 6'000'000;  // the outage outlasts a flush(5)
+  send(1, "afternoon", kafka::ErrorCode::NotEnoughReplicas);
   EXPECT_EQ(deeds_due(),
             (std::vector<std::string>{"cut 1 2", "act 2", "kill 2", "heal", "restart 2"}));
 }
