@@ -57,6 +57,19 @@ RunData make_data(uint64_t seed) {
   return data_of(seed, 3);
 }
 
+// A worker has the order's second copy. One that makes none, or fetches it late, gets some time.
+bool is_in_second_pause(const Model& model, const ChargedOrder& order) {
+  const Fact& now = model.requests.back();
+  const auto failures = order.failures_before(now);
+  if (failures.size() < 2) {
+    return false;
+  }
+  const auto copies = order.stored_in("retry");
+  const auto has_copy = [&](const Fetch& fetch) { return fetch.delivered(copies[1]->offset); };
+  return (copies.size() > 1 && std::ranges::any_of(model.fetches_from("retry"), has_copy)) ||
+         now.arrived_us - failures[1]->answer->arrived_us > shortest_pause_us / 2;
+}
+
 std::vector<Action> cue(const Model& model) {
   std::vector<Action> deeds = bank_answers(model);
   deeds.emplace_back(action::StartProgram{2});
@@ -65,10 +78,9 @@ std::vector<Action> cue(const Model& model) {
   if (!jobs.empty() && std::ranges::count(jobs, nullptr, &Job::commit) == 0) {
     deeds.emplace_back(action::SendList{".later", "orders"});
   }
-  // A list's last order but one stays busy. Its second pause has begun when it has failed twice.
+  // A list's last order but one stays busy.
   const size_t hopeless = model.run.list("orders").size() + model.run.list(".later").size() - 2;
-  if (hopeless < orders.size() &&
-      orders[hopeless].failures_before(model.requests.back()).size() > 1) {
+  if (hopeless < orders.size() && is_in_second_pause(model, orders[hopeless])) {
     deeds.emplace_back(action::SendList{".last", "orders"});
   }
   if (hopeless + 2 < orders.size() && orders[hopeless + 2].attempts.size() == 2) {
