@@ -168,7 +168,10 @@ std::vector<Action> cue(const Model& model) {
   if (next == first_wave_of_crashes) {
     due = {action::AddFault{faults.at(0)}};
   } else if (next == first_wave_of_errors) {
-    due = {action::AddFault{faults.at(1)}, action::AddFault{faults.at(2)}};
+    due = {
+        action::AddFault{faults.at(1)}};  // alone: a rejection would stop a commit that runs ahead
+  } else if (next == first_wave_of_errors + 1) {
+    due = {action::AddFault{faults.at(2)}};
   } else if (next == wave_of_the_cut) {
     for (const std::string& fault : faults) {
       due.emplace_back(action::RemoveFault{fault});

@@ -24,6 +24,7 @@ IN_CI = {
     ("19", "ignore_delivery_errors"),
     ("21", "sleep_for_a_wait"),
     ("22", "sleep_for_a_wait"),
+    ("23", "read_uncommitted"),
     ("18", "frames above 64 KiB close"),
     ("18", "a batch that does not fit is skipped"),
     ("18", "the offset 0 counts as none"),

@@ -75,6 +75,7 @@ while True:  # the grader stops the program; an error ends it, too
             order["payment"] = "paid"
         if "value" in order and "payment" in order and "outcome" not in order:
             settle(key, order)
-        producer.produce(STATE, json.dumps(order), key, partition=0)
+    for key in {text(record.key()) for record in records}:
+        producer.produce(STATE, json.dumps(orders[key]), key, partition=0)
     producer.send_offsets_to_transaction(consumer.position(inputs), consumer.consumer_group_metadata())
     producer.commit_transaction(10)  # after a failed write, it may wait for all of this time
