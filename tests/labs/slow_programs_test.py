@@ -13,6 +13,12 @@ SUSPEND = """import os, subprocess
 subprocess.Popen(["sh", "-c", "while kill -STOP $0; do sleep 0.4; kill -CONT $0; sleep 0.1; done", str(os.getpid())])
 """
 SUSPEND_ALL = """setsid sh -c 'while kill -STOP -$0; do sleep 0.4; kill -CONT -$0; sleep 0.1; done' $$ &\n"""
+COMPUTE = """import concurrent.futures, time
+def compute(end):
+    while time.monotonic() < end:
+        pass
+concurrent.futures.ThreadPoolExecutor().submit(compute, time.monotonic() + 45).result()
+"""
 TIMED = ("09", "10", "19", "21")  # their subject is time, so a run may be INCONCLUSIVE
 
 
@@ -72,6 +78,16 @@ def test_a_broker_that_gets_no_processor_is_not_held_against_the_program(tmp_pat
         )
     )
     _, verdict = grade(tmp_path, "22", main.parent)
+    assert verdict["outcome"] == "PASS", verdict
+
+
+@pytest.mark.long
+def test_a_start_that_computes_in_a_second_thread_is_awaited(tmp_path):
+    """As a JVM does, whose first thread only waits; for longer than a sleeping start may take."""
+    folder, lab = next((folder, lab) for folder, lab in LABS if lab["id"] == "02")
+    main = copy_of_reference(folder, lab, tmp_path) / "main.py"
+    main.write_text(COMPUTE + main.read_text())
+    _, verdict = grade(tmp_path, "02", main.parent, timeout=280)
     assert verdict["outcome"] == "PASS", verdict
 
 

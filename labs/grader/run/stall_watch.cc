@@ -30,6 +30,18 @@ char state_of(const fs::path& folder) {
   return name_end == std::string::npos ? '\0' : line[name_end + 2];
 }
 
+std::vector<fs::path> threads_of(const std::vector<pid_t>& processes) {
+  std::vector<fs::path> threads;
+  for (const pid_t process : processes) {
+    std::error_code error;  // it may end meanwhile
+    for (fs::directory_iterator task(folder_of(process) / "task", error), end;
+         !error && task != end; task.increment(error)) {
+      threads.push_back(task->path());
+    }
+  }
+  return threads;
+}
+
 }  // namespace
 
 // Since the last call. The kernel counts a wait only when it is over, so it shows nothing of a thread
@@ -42,17 +54,6 @@ int64_t StallWatch::wait_ms(const fs::path& thread, int64_t passed_ms) {
   threads_[thread] = now;
   return now.is_ready && before.is_ready ? passed_ms
                                          : (now.waited_ns - before.waited_ns) / 1'000'000;
-}
-
-// Of its threads.
-int64_t StallWatch::longest_wait_ms(pid_t process, int64_t passed_ms) {
-  int64_t longest_ms = 0;
-  std::error_code error;  // it may end meanwhile
-  for (fs::directory_iterator task(folder_of(process) / "task", error), end; !error && task != end;
-       task.increment(error)) {
-    longest_ms = std::max(longest_ms, wait_ms(task->path(), passed_ms));
-  }
-  return longest_ms;
 }
 
 void StallWatch::search(const std::vector<std::string>& markers) {
@@ -81,11 +82,11 @@ void StallWatch::sample(const std::vector<std::string>& markers, int64_t now_ms,
   std::vector<int64_t> waits_ms;  // of each program
   for (const std::vector<pid_t>& program : programs_) {
     int64_t& waited_ms = waits_ms.emplace_back();
-    for (const pid_t process : program) {
-      const char state = state_of(folder_of(process));
+    for (const fs::path& thread : threads_of(program)) {  // a JVM's first thread only waits
+      const char state = state_of(thread);
       is_suspended = is_suspended || state == 'T';
       computed_ms_ = state == 'R' ? now_ms : computed_ms_;
-      waited_ms = std::max(waited_ms, longest_wait_ms(process, passed_ms));
+      waited_ms = std::max(waited_ms, wait_ms(thread, passed_ms));
     }
   }
   int64_t lost_ms =

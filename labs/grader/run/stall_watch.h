@@ -36,7 +36,6 @@ class StallWatch {
 
   void search(const std::vector<std::string>& markers);
   int64_t wait_ms(const std::filesystem::path& thread, int64_t passed_ms);
-  int64_t longest_wait_ms(pid_t process, int64_t passed_ms);
 
   std::vector<std::string> markers_;
   std::vector<std::vector<pid_t>> programs_;  // the processes of each
