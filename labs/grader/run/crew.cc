@@ -50,20 +50,21 @@ int64_t dead_sessions_end_us(const Model& model) {
 // A client may sit out a timeout after an error in its transaction. And once a node is lost, nobody
 // ends a dead service's session for it (program_host.h).
 int64_t service_timeouts_end_us(const Model& model) {
+  const int64_t cut_us = deed_time_us<action::CutNode>(model);
+  const auto has_failed = [&](size_t at) { return model.records[at].error > 0; };
   int64_t end_us = 0;
   for (const Transaction& open : model.transactions) {
     const auto init = std::ranges::find(model.producer_inits, open.transactional_id,
                                         &ProducerInit::transactional_id);
     if (open.end == Transaction::End::Open && init != model.producer_inits.end() &&
-        std::ranges::any_of(open.records, [&](size_t at) { return model.records[at].error > 0; })) {
+        (cut_us != INT64_MAX || std::ranges::any_of(open.records, has_failed))) {
       end_us = std::max(end_us, open.began.arrived_us + int64_t{init->timeout_ms} * 1000);
     }
   }
-  const int64_t cut_us = deed_time_us<action::CutNode>(model);
   for (const Join& join : joins_of(model)) {
-    const int64_t ended_us = join.incarnation < 0
-                                 ? INT64_MAX
-                                 : model.incarnations[static_cast<size_t>(join.incarnation)].ended_us;
+    const int64_t ended_us =
+        join.incarnation < 0 ? INT64_MAX
+                             : model.incarnations[static_cast<size_t>(join.incarnation)].ended_us;
     if (ended_us > cut_us && ended_us != INT64_MAX) {
       end_us = std::max(end_us, ended_us + int64_t{join.session_timeout_ms} * 1000);
     }

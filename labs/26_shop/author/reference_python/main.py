@@ -77,5 +77,5 @@ while True:  # the grader stops the program; an error ends it, too
             settle(key, order)
     for key in {text(record.key()) for record in records}:
         producer.produce(STATE, json.dumps(orders[key]), key, partition=0)
-    producer.send_offsets_to_transaction(consumer.position(inputs), consumer.consumer_group_metadata())
-    producer.commit_transaction(10)  # after a failed write, it may wait for all of this time
+    producer.send_offsets_to_transaction(consumer.position(inputs), consumer.consumer_group_metadata(), 10)
+    producer.commit_transaction(10)  # after a failed write or a dead node, each may wait for all of this time
