@@ -31,7 +31,7 @@ constexpr Term delivery_timeout{.usual = "delivery.timeout.ms",
                                 .franz_go = "kgo.RecordDeliveryTimeout"};
 
 // No request is lost in it.
-RunData first_data(uint64_t seed) {
+RunData first_data(uint64_t seed, uint64_t refused_record_max) {
   WordMaker make(seed);
   RunData data{.lab = "08", .seed = seed};
   const uint64_t count = make.number(100, 140);
@@ -42,14 +42,15 @@ RunData first_data(uint64_t seed) {
   data.topics = {{.name = std::string(topic_name)}};
   data.faults = {
       fmt::format("error NOT_ENOUGH_REPLICAS Produce of payments at record {} after 300 ms",
-                  make.number(3, 12)),
+                  make.number(3, refused_record_max)),
       fmt::format("lose Produce of payments at record {}", make.number(55, 75))};
   return data;
 }
 
 // The request is lost first: after a lost answer, a client may have nothing more to send.
 RunData data_of(uint64_t seed, int version) {
-  RunData data = first_data(seed);
+  // In the starter's first batch, so that its second overtakes it before the next fault.
+  RunData data = first_data(seed, version >= 3 ? 10 : 12);
   data.lab_version = std::max(version, 1);
   if (version >= 2) {
     data.faults.insert(data.faults.begin() + 1,
@@ -57,7 +58,7 @@ RunData data_of(uint64_t seed, int version) {
                                    WordMaker(seed).number(35, 48), version >= 3 ? " times 2" : ""));
   }
   if (version >= 3) {
-    data.faults.insert(data.faults.begin() + 1, 
+    data.faults.insert(data.faults.begin() + 1,
                        "error NOT_ENOUGH_REPLICAS Produce of payments at record 25 after 1200 ms");
   }
   return data;
