@@ -76,7 +76,8 @@ TEST_F(ClosedOutcome, EveryLabRefusesAChangeThatItsTaskDoesNotName) {
 TEST_F(ClosedOutcome, NoProgramMayTakeTheClientIdThatFaultsSpare) {
   program(1, ProgramState::Is::Started);
   std::get<ProgramState>(history_.events.back().state).process = 700;
-  produce("kraftlab-registry", "out", {"a"});
+  produce("p", "out", {"a"});  // the witness
+  produce("kraftlab-registry", "out", {"b"});
   EXPECT_EQ(scoped({.writes = {"out"}}).outcome, Outcome::Pass);
   history_.exchanges.back().process = {701, 700};
   EXPECT_EQ(scoped({.writes = {"out"}}).advice.english(), "choose another client.id");
