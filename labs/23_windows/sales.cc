@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <utility>
 
@@ -44,12 +45,23 @@ class SalesMaker {
   std::vector<std::string> take() { return std::exchange(lines_, {}); }
 
  private:
+  // A shop's first amount is in no other first minute, and in none of its later windows. So a sum
+  // that mixes shops or windows is never mistaken for a sum of one.
   void add(const std::string& shop, uint64_t ms) {
-    const std::vector<int> all = {1, 10, 100, 1'000, 10'000, 100'000};
-    auto& unused = amounts_.try_emplace({shop, ms / minute_ms}, all).first->second;
-    const auto amount = unused.begin() + static_cast<int>(make_.number(0, unused.size() - 1));
-    lines_.push_back(fmt::format("{} {}:{}", start_ms_ + static_cast<int64_t>(ms), shop, *amount));
-    unused.erase(amount);
+    const std::vector<int> firsts = {10'000, 100'000, 1'000'000};
+    const int own =
+        firsts.at(static_cast<size_t>(std::ranges::find(shops_, shop) - shops_.begin()));
+    const auto [window, is_new] = amounts_.try_emplace({shop, ms / minute_ms});
+    std::vector<int>& unused = window->second;
+    if (is_new) {
+      unused = {1, 10, 100, 1'000};
+    }
+    if (is_new && ms >= minute_ms) {
+      std::ranges::remove_copy(firsts, std::back_inserter(unused), own);
+    }
+    const int amount = is_new && ms < minute_ms ? own : unused[make_.number(0, unused.size() - 1)];
+    lines_.push_back(fmt::format("{} {}:{}", start_ms_ + static_cast<int64_t>(ms), shop, amount));
+    std::erase(unused, amount);
   }
 
   WordMaker make_;
