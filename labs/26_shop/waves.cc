@@ -168,15 +168,13 @@ std::vector<Action> cue(const Model& model) {
   if (next == first_wave_of_crashes) {
     due = {action::AddFault{faults.at(0)}};
   } else if (next == first_wave_of_errors) {
-    due = {
-        action::AddFault{faults.at(1)}};  // alone: a rejection would stop a commit that runs ahead
+    // Alone: a crash or a rejection would stop a commit that runs ahead of the held write.
+    due = {action::RemoveFault{faults.at(0)}, action::AddFault{faults.at(1)}};
   } else if (next == first_wave_of_errors + 1) {
     due = {action::AddFault{faults.at(2)}};
   } else if (next == wave_of_the_cut) {
-    for (const std::string& fault : faults) {
-      due.emplace_back(action::RemoveFault{fault});
-    }
-    due.emplace_back(action::CutNode{doomed_node(model.run)});
+    due = {action::RemoveFault{faults.at(1)}, action::RemoveFault{faults.at(2)},
+           action::CutNode{doomed_node(model.run)}};
   }
   for (const char* topic : {"orders", "payments"}) {
     due.emplace_back(action::SendList{.list = list_of(topic, next), .topic = topic});
