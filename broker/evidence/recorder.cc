@@ -23,13 +23,6 @@ void complain(const std::string& sentence) {
 constexpr size_t flush_bytes = 64 * 1024;
 constexpr int64_t flush_ms = 50;
 
-// Evidence orders events finer than milliseconds, so it reads the clock itself.
-int64_t now_us() {
-  timespec now{};
-  clock_gettime(CLOCK_REALTIME, &now);
-  return static_cast<int64_t>(now.tv_sec) * 1'000'000 + now.tv_nsec / 1000;
-}
-
 std::string_view view_of(std::span<const uint8_t> bytes) {
   return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
 }
@@ -131,6 +124,12 @@ EvidenceRecorder::~EvidenceRecorder() {
   }
 }
 
+int64_t EvidenceRecorder::now_us() {
+  timespec now{};
+  clock_gettime(CLOCK_REALTIME, &now);
+  return static_cast<int64_t>(now.tv_sec) * 1'000'000 + now.tv_nsec / 1000;
+}
+
 evidence::Entry& EvidenceRecorder::new_entry(evidence::Type type, uint64_t connection,
                                              uint64_t sequence) {
   entry_.type = type;
@@ -194,9 +193,12 @@ void EvidenceRecorder::on_state(const evidence::Denial& denial, uint64_t connect
   add(entry);
 }
 
-void EvidenceRecorder::add_place(evidence::Type type, uint64_t connection, uint64_t sequence) {
+void EvidenceRecorder::add_place(evidence::Type type, uint64_t connection, uint64_t sequence,
+                                 int64_t time_us) {
   if (is_recorded(connection)) {
-    add(new_entry(type, connection, sequence));
+    evidence::Entry& entry = new_entry(type, connection, sequence);
+    entry.time_us = time_us;
+    add(entry);
   }
 }
 

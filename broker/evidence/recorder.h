@@ -43,6 +43,9 @@ class EvidenceRecorder {
   EvidenceRecorder& operator=(const EvidenceRecorder&) = delete;
   ~EvidenceRecorder();
 
+  // Evidence orders events finer than milliseconds, so it reads the clock itself.
+  static int64_t now_us();
+
   void on_connection(uint64_t connection, std::string_view listener,
                      const evidence::ConnectionEnds& ends, evidence::PeerProcess process = {});
   // The whole request without its length prefix, before a handler changes it.
@@ -50,13 +53,14 @@ class EvidenceRecorder {
   // The whole response as it is sent, with its length prefix; file ranges are inserted in between.
   void on_response(uint64_t connection, uint64_t sequence, std::span<const uint8_t> bytes,
                    std::span<const Splice> splices);
-  // The response left now, later than on_response() said.
-  void on_sent(uint64_t connection, uint64_t sequence) {
-    add_place(evidence::Type::Sent, connection, sequence);
+  // The response left later than on_response() said. `time_us` is from before the write: the client
+  // that it wakes may act on it before the write returns.
+  void on_sent(uint64_t connection, uint64_t sequence, int64_t time_us) {
+    add_place(evidence::Type::Sent, connection, sequence, time_us);
   }
   // The connection ends, and the responses from `sequence` on have not left.
   void on_unsent(uint64_t connection, uint64_t sequence) {
-    add_place(evidence::Type::Unsent, connection, sequence);
+    add_place(evidence::Type::Unsent, connection, sequence, now_us());
   }
   void on_close(uint64_t connection);
 
@@ -99,7 +103,7 @@ class EvidenceRecorder {
     return !live_ || live_->connections.is_recorded(connection);
   }
   void add_connection(uint64_t id, const evidence::LiveConnections::Connection& connection);
-  void add_place(evidence::Type type, uint64_t connection, uint64_t sequence);
+  void add_place(evidence::Type type, uint64_t connection, uint64_t sequence, int64_t time_us);
   // Prepares entry_ for this moment; the caller sets its texts and frame.
   evidence::Entry& new_entry(evidence::Type type, uint64_t connection, uint64_t sequence = 0);
   template <class State>

@@ -235,9 +235,10 @@ void Connection::send() {
     return note_unsent(true);
   }
   const uint64_t first = outbox_.first_unsent();
+  const int64_t began_us = some_wait_ ? EvidenceRecorder::now_us() : 0;
   const Outbox::Status status = outbox_.flush(*transport_.stream);
   const int error = errno;
-  note_sent(first);
+  note_sent(first, began_us);
   errno = error;
   switch (status) {
     case Outbox::Status::Done:
@@ -260,12 +261,12 @@ void Connection::send() {
 }
 
 // The evidence says when responses left, unless they did so when they were made.
-void Connection::note_sent(uint64_t first) {
+void Connection::note_sent(uint64_t first, int64_t began_us) {
   if (recorder_ == nullptr) {
     return;
   }
   for (; some_wait_ && first < outbox_.first_unsent(); ++first) {
-    recorder_->on_sent(info_.id, first);
+    recorder_->on_sent(info_.id, first, began_us);
   }
   some_wait_ = outbox_.responses_sent() < recorded_;
 }

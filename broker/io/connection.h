@@ -150,7 +150,7 @@ class Connection : public ReadyHandler, public RequestHolder {
   void handle_frames();
   void finish_turn();
   void send();
-  void note_sent(uint64_t first);
+  void note_sent(uint64_t first, int64_t began_us);
   void note_unsent(bool progress);
   void await_input();
   bool is_paused() const {

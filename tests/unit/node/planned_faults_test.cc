@@ -322,5 +322,25 @@ TEST_F(PlannedFaultsTest, TheEvidenceSaysWhoAskedAndWhenTheAnswerLeft) {
   EXPECT_EQ(asked[2].sent_time_us, 0);
 }
 
+// The client that an answer wakes often runs before the broker goes on.
+TEST_F(PlannedFaultsTest, NoClientHasAnAnswerBeforeTheEvidenceSaysThatItLeft) {
+  start_with("delay Produce of orders at request 1 times 1000 after 1 ms");
+  TestClient client = connect();
+  std::vector<int64_t> received_us;
+  for (int i = 0; i < 1000; ++i) {
+    EXPECT_EQ(produce(client).error_code, 0);
+    received_us.push_back(std::chrono::system_clock::now().time_since_epoch() /
+                          std::chrono::microseconds(1));
+  }
+  stop();
+  const auto history = evidence::history_of(entries());
+  ASSERT_TRUE(history && history->exchanges.size() >= received_us.size());
+  const auto asked = std::span(history->exchanges).last(received_us.size());
+  for (size_t i = 0; i < asked.size(); ++i) {
+    ASSERT_GT(asked[i].sent_time_us, asked[i].response_time_us);
+    ASSERT_LE(asked[i].sent_time_us, received_us[i]);
+  }
+}
+
 }  // namespace
 }  // namespace kafka
