@@ -142,3 +142,20 @@ def test_neither_editor_overwrites_the_others_change(has_codemirror, tmp_path, p
             button(page, choice).click()
             expect(editor(page).get_by_role("status")).to_have_text("Saved")
             assert run.read_text() == kept
+
+
+def test_the_links_below_a_pass_come_with_it(tmp_path, page):
+    """A link that came later would take the place of the one that the learner is about to click."""
+    with CourseConsole(tmp_path) as course:
+        course.write(REFERENCE)
+        page.goto(f"{course.address}/lab/01?token={course.token}")
+        expect(editor(page)).to_be_visible()
+        held = []
+        page.route("**/api/labs/01?*", lambda route: held.append(route))
+        button(page, "Grade").click()
+        expect(verdict(page)).to_contain_text(re.compile("Reading the verdict|Passed"))
+        page.wait_for_timeout(1000)
+        expect(page.get_by_role("link", name="See what the broker saw")).to_have_count(0)
+        page.unroute("**/api/labs/01?*")
+        expect(verdict(page)).to_contain_text("Passed")
+        assert held and page.get_by_role("link", name="Compare with the solutions").is_visible()

@@ -76,9 +76,12 @@ export class CoursePlace {
   graded(state) {
     const hasEnded = this.grading?.running && !state.running;
     this.grading = state;
-    if (hasEnded) this.load();
+    if (hasEnded) this.load();  // so that a verdict is drawn together with the progress that it made
+    else this.advanced();
     this.app.redraw();
   }
+
+  advanced() {}
 
   // A console that has ended runs nothing. Asking it says so at the head of the page.
   /** @param {boolean} isOpen */

@@ -93,9 +93,7 @@ export default class LabPlace extends CoursePlace {
     return h('a', { href: `/lab/${id}/result`, title: code }, t('Result'));
   }
 
-  /** @param {import('../course/types.mjs').Grading} state */
-  graded(state) {
-    super.graded(state);
+  advanced() {
     const { answer: lab } = this;
     if (lab) this.app.try(() => this.updateResult(lab), this.result);
   }
