@@ -76,6 +76,7 @@ void add_waves(WordMaker& make, RunData& data) {
   customers.next_wave();
   customers.pay(customers.place(plenty, 4), "declined");
   customers.pay(declined);
+  customers.pay(first);  // it is shipped by now, in whichever order the shop read its topics
   customers.place(plenty, 1, early);
   customers.buy_some(plenty);
   customers.next_wave();
