@@ -36,7 +36,7 @@ junit_results() {
       if (file != "" && file != name) name = file "::" name
       if (attribute("status") == "disabled") { outcome = "skipped"; reason = "disabled" }
     }
-    /^(failure|error)[ \t\n>\/]/ { outcome = "failed"; reason = "" }
+    /^(failure|error)[ \t\n>\/]/ { outcome = "failed"; reason = substr(attribute("message"), 1, 300) }
     /^skipped[ \t\n>\/]/ && outcome != "failed" { outcome = "skipped"; reason = attribute("message") }
     END { flush() }' "$1"
 }

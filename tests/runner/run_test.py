@@ -84,7 +84,7 @@ def test_a_unit_test_that_fails_once_fails_the_run(project):
 def test_a_python_test_that_fails_once_fails_the_run(project):
     project.python_tests(FAILS_ONCE)
     status, summary = project.run("--all")
-    assert status == 1 and "FAILED: clients.some_test::test_flaky\n" in summary
+    assert status == 1 and "FAILED: clients.some_test::test_flaky: assert not True\n" in summary
     assert summary.endswith("\n2 passed, 1 failed, 0 skipped\n")
 
 
@@ -108,7 +108,7 @@ def test_a_timing_test_waits_for_the_linters(project):
 def test_a_timing_test_must_pass_its_second_try(second_try, project):
     project.python_tests(f"@pytest.mark.timing{FAILS_ONCE}    {second_try}")
     status, summary = project.run("--all")
-    assert status == 1 and "FAILED: clients.some_test::test_flaky\n" in summary
+    assert status == 1 and "FAILED: clients.some_test::test_flaky: assert not True\n" in summary
 
 
 def test_a_finding_of_the_fuzzers_fails_the_run(project):

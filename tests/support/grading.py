@@ -115,7 +115,10 @@ def verdicts_in(text):
 
 
 def check_verdict(verdict, solution):
-    detail = json.dumps(verdict, indent=1)
+    saw = next((f"{f['rule']}: {f['saw']}" for f in verdict["findings"] if f["outcome"] == "FAIL"), "")
+    detail = (
+        f"{verdict['outcome']} {saw or verdict['trouble']} (seed {verdict['seed']})\n{json.dumps(verdict, indent=1)}"
+    )
     for finding in verdict["findings"]:
         named = {int(frame) for frame in re.findall(r"\b[Ff]rames? (\d+)", finding["saw"])} - {0}
         assert named <= set(finding["frames"]), f"a frame is named, but not as a Frame: {detail}"
