@@ -27,6 +27,8 @@ constexpr milliseconds look_interval{100};
 constexpr seconds first_cue_max{3};  // so long may pass without a program before the first cue
 constexpr seconds cue_max{10};       // and before the next
 constexpr milliseconds pass_margin{200};
+// Each node writes its evidence by itself, so a look may see an effect before its cause.
+constexpr milliseconds cluster_fail_margin{400};
 constexpr milliseconds own_end_max{2000};
 
 // When the last session ends of the members that were killed and stay dead; 0: there is none.
@@ -191,7 +193,9 @@ class Crew {
     } else if (is_stuck(model)) {
       why_over_ = &Start::idle;
     }
-    return plan_.cue != nullptr && why_over_ == nullptr ? follow_cue(model) : Result<>{};
+    const bool is_failing = !plan_.in_turn && outcome_ == Outcome::Fail;
+    return plan_.cue != nullptr && why_over_ == nullptr && !is_failing ? follow_cue(model)
+                                                                       : Result<>{};
   }
 
   // A group waits for a dead member until its session ends. That wait does not count, unless it lasts
@@ -215,6 +219,7 @@ class Crew {
     }
     const milliseconds margin = plan_.in_turn              ? own_end_max
                                 : outcome == Outcome::Pass ? pass_margin
+                                : watch_.has_nodes()       ? cluster_fail_margin
                                                            : milliseconds(0);
     return outcome != Outcome::Inconclusive && now - outcome_since_ >= margin;
   }

@@ -95,7 +95,7 @@ Result<std::string> EvidenceWatch::read() {
   for (const evidence::Entry& entry : entries_) {
     in_order.push_back(&entry);
   }
-  if (files_.size() > 1) {
+  if (has_nodes()) {
     std::ranges::stable_sort(in_order, comes_before);
   }
   std::string file(evidence::magic);

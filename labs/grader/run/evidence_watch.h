@@ -36,6 +36,7 @@ class EvidenceWatch {
   EvidenceWatch& operator=(const EvidenceWatch&) = delete;
 
   int fd() const { return fd_; }  // readable when something was written
+  bool has_nodes() const { return files_.size() > 1; }  // that write files of their own
 
   // The whole history so far as one evidence file, head first.
   Result<std::string> read();
