@@ -206,7 +206,9 @@ Finding orders_and_events_agree(const Model& model) {
   Orders orders = orders_in(latest_table(model, "orders"));
   if (events_of(model, late_order(model.run)).empty()) {
     std::erase(orders, late_order(model.run));  // the next rule is about them
-    std::erase(orders, second_late_order(model.run));
+    if (events_of(model, second_late_order(model.run)).empty()) {
+      std::erase(orders, second_late_order(model.run));
+    }
   }
   const auto diagnose = [&](const Difference& difference, Finding& finding) {
     if (difference.kind == Difference::Kind::Missing) {

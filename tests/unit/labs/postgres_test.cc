@@ -15,14 +15,16 @@ class PostgresLab : public HandMadeHistory {
 
   PostgresLab() : HandMadeHistory("16") {}
 
-  void invoices(const postgres::Orders& orders) {
+  void invoices(const postgres::Orders& orders) { table("invoices", "order_id", orders); }
+
+  void table(const char* name, const char* key, const postgres::Orders& orders) {
     std::string rows;
     for (const std::string& order : orders) {
       rows += fmt::format(R"({}["{}",{}])", rows.empty() ? "" : ",", postgres::id_of(order),
                           order.substr(order.find(' ')));
     }
-    deed(R"(table {"name": "invoices", "columns": ["order_id", "amount"], "rows": [)" + rows +
-         "]}");
+    deed(fmt::format(R"(table {{"name": "{}", "columns": ["{}", "amount"], "rows": [{}]}})", name,
+                     key, rows));
   }
 
   postgres::Orders all_orders() const {
@@ -64,6 +66,13 @@ TEST_F(PostgresLab, TheBranchRepeatsAnEventOnlyIfTheRelayDoes) {
   EXPECT_FALSE(is_cued("send ")) << "the sink has not had its first invoice";
   deed(to_text(action::CrashAtCommit{3, "after", "invoices"}));
   EXPECT_TRUE(is_cued("send "));
+}
+
+TEST_F(PostgresLab, ASlowRelayMayPublishTheLowestNumberBeforeTheLateOrder) {
+  const std::string& lowest = postgres::second_late_order(history_.run);
+  table("orders", "id", {postgres::late_order(history_.run), lowest});
+  produce("relay", "events", {lowest});
+  EXPECT_NE(found_by("16.3").outcome, Outcome::Fail) << found_by("16.3").saw.english();
 }
 
 TEST_F(PostgresLab, ASinkThatNeverCrashedHasNotPassed) {
