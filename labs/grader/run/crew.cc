@@ -27,8 +27,8 @@ constexpr milliseconds look_interval{100};
 constexpr seconds first_cue_max{3};  // so long may pass without a program before the first cue
 constexpr seconds cue_max{10};       // and before the next
 constexpr milliseconds pass_margin{200};
-// Each node writes its evidence by itself, so a look may see an effect before its cause.
-constexpr milliseconds cluster_fail_margin{400};
+// Nodes, tables and files are read one after the other, so a look may see an effect without its cause.
+constexpr milliseconds fail_margin{400};
 constexpr milliseconds own_end_max{2000};
 
 // When the last session ends of the members that were killed and stay dead; 0: there is none.
@@ -217,9 +217,10 @@ class Crew {
     if (std::exchange(outcome_, outcome) != outcome) {
       outcome_since_ = now;
     }
+    const bool has_several_sources = watch_.has_nodes() || plan_.before_look != nullptr;
     const milliseconds margin = plan_.in_turn              ? own_end_max
                                 : outcome == Outcome::Pass ? pass_margin
-                                : watch_.has_nodes()       ? cluster_fail_margin
+                                : has_several_sources      ? fail_margin
                                                            : milliseconds(0);
     return outcome != Outcome::Inconclusive && now - outcome_since_ >= margin;
   }
