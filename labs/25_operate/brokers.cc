@@ -15,6 +15,7 @@ namespace kraftlab::operate {
 namespace {
 
 constexpr int64_t second_look_us = 1'500'000;
+constexpr int64_t first_move_us_max = 5'000'000;  // the spared broker may lead no partition
 constexpr int64_t slow_us_max = 20'000'000;
 
 std::set<int> brokers_in(std::string_view list) {
@@ -64,7 +65,8 @@ void cut_off(const Model& model, std::vector<Action>& due, int broker) {
   }
 }
 
-// When it got something to copy; INT64_MAX: it has not.
+// From then on, a look at the cluster shows that it is behind; INT64_MAX: not yet. Of the new broker,
+// the look should also show that some partitions have moved.
 int64_t slow_since_us(const Model& model, int broker) {
   if (broker != variable(model, "NEW_BROKER")) {
     return deed_time_us(model, action::RestartNode{broker});
@@ -72,9 +74,17 @@ int64_t slow_since_us(const Model& model, int broker) {
   const auto move = std::ranges::find_if(model.changes, [&](const AdminChange& change) {
     return change.took_effect() && change.targets.contains(broker);
   });
-  return move != model.changes.end()
-             ? std::max(move->arrived_us, deed_time_us(model, action::RestartNode{broker}))
-             : INT64_MAX;
+  const int64_t started_us = deed_time_us(model, action::RestartNode{broker});
+  if (move == model.changes.end() || started_us == INT64_MAX) {
+    return INT64_MAX;
+  }
+  const auto moved = std::ranges::find_if(model.events, [&](const Event& event) {
+    const auto* state = std::get_if<kafka::evidence::LeaderState>(&event.state);
+    return state != nullptr && std::ranges::count(state->isr, broker) > 0 &&
+           event.time_us > move->arrived_us;
+  });
+  return std::min(std::max(move->arrived_us, started_us) + first_move_us_max,
+                  moved != model.events.end() ? moved->time_us : INT64_MAX);
 }
 
 }  // namespace
