@@ -58,13 +58,16 @@ def test_a_reference_that_is_suspended_four_fifths_of_the_time_does_not_fail(fol
 def test_a_late_reading_is_not_held_against_a_program_that_was_suspended(tmp_path):
     folder, lab = next((folder, lab) for folder, lab in LABS if lab["id"] == "09")
     main = copy_of_reference(folder, lab, tmp_path) / "main.py"
+    produce = """    producer.produce("readings", reading)\n"""
+    begin_a_batch = "    if reading is readings[250]:\n        producer.flush()\n"
     stop = "    if reading is readings[250]:\n        os.system('kill -STOP $PPID; sleep 3; kill -CONT $PPID')\n"
-    main.write_text(main.read_text().replace("    time.sleep(gap)\n", stop + "    time.sleep(gap)\n"))
+    main.write_text(main.read_text().replace(produce, begin_a_batch + produce + stop))
     status, verdict = grade(tmp_path, "09", main.parent)
     assert status == 2 and "could not run" in verdict["trouble"], verdict
 
 
 @pytest.mark.long
+@pytest.mark.timing  # the broker keeps its idle priority, so on a busy machine it cannot end its evidence
 def test_a_broker_that_gets_no_processor_is_not_held_against_the_program(tmp_path):
     """For longer than lab 22's limit of idleness, while the programs run on another processor."""
     folder, lab = next((folder, lab) for folder, lab in LABS if lab["id"] == "22")
