@@ -12,7 +12,7 @@
 namespace kraftlab::postgres {
 namespace {
 
-constexpr size_t late_index = 3;  // in other_orders()
+constexpr size_t late_from_end = 3;  // in other_orders()
 
 // labs/grader/run/database_schema.h explains the schema `grader`.
 constexpr const char* tables = R"sql(
@@ -62,11 +62,12 @@ insert into grader.watched values
 
 // The shop crashes before its first commit and after its last, so it need not know where to resume.
 // The relay's crashes at Produce come first: a held commit would hide that it does not wait for the
-// broker's answer.
+// broker's answer. Its crashes at commits wait for the second of other_orders(), and so for the
+// rejection: a rollback would undo what the relay did about that.
 constexpr const char* crashes_due = R"sql(
 create or replace function grader.is_due(who text, moment text) returns boolean language sql as $$
   select case who when 'shop' then moment = 'before' or (select count(*) from public.orders) >= {}
-                  when 'relay' then (select count(*) from grader.crashes where program = who) >= 2
+                  when 'relay' then (select count(*) from grader.crashes where program = who) >= 2{}
                   else true end $$;
 )sql";
 
@@ -98,6 +99,11 @@ end $$;
 
 int amount_of(const std::string& order) {
   return std::stoi(order.substr(order.find(' ')));
+}
+
+const std::string& order_after_late(const RunData& run, size_t places) {
+  const Orders& others = run.list(".others");
+  return others.at(others.size() - late_from_end + places);
 }
 
 // `row` is its number in outbox, if that was drawn earlier.
@@ -149,15 +155,15 @@ Orders other_orders(const RunData& run) {
 }
 
 const std::string& late_order(const RunData& run) {
-  return run.list(".others").at(late_index);
+  return order_after_late(run, 0);
 }
 
 const std::string& second_late_order(const RunData& run) {
-  return run.list(".others").at(late_index + 1);
+  return order_after_late(run, 1);
 }
 
 const std::string& last_order(const RunData& run) {
-  return run.list(".others").at(late_index + 2);
+  return order_after_late(run, 2);
 }
 
 std::vector<const Record*> events_of(const Model& model, const std::string& order) {
@@ -186,10 +192,15 @@ RunData data_of(uint64_t seed, int version) {
   add("orders", 1, 1000, 5000);
   add("orders", make.number(5, 8));
   add("branch", make.number(3, 4));
-  add(".others", late_index + 3);
+  add(".others", (version >= 6 ? 5 : 3) + late_from_end);
+  const std::string after_rejection =
+      version >= 6 ? fmt::format(" and exists (select from public.orders where id = '{}')",
+                                 id_of(data.list(".others").at(1)))
+                   : "";
   data.lists[".repeated"] = {data.list("branch").front()};
   data.database.schema = {tables, second_invoices,
-                          fmt::format(crashes_due, accepted_orders(data).size()), slow_commit,
+                          fmt::format(crashes_due, accepted_orders(data).size(), after_rejection),
+                          slow_commit,
                           begin_order(late_order(data)) + " prepare transaction 'late';"};
   data.database.consumers = {sink_program};
   data.topics = {{.name = events_topic, .fill = "branch", .secret = true}};
@@ -211,7 +222,7 @@ RunData data_of(uint64_t seed, int version) {
 }
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 5);
+  return data_of(seed, 6);
 }
 
 std::vector<Action> cue(const Model& model) {
