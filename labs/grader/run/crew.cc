@@ -127,12 +127,14 @@ class Crew {
     return why_over_ == nullptr ? supervisor_.restart_rejected() : Result<>{};
   }
 
-  // Everything that is due and not done.
+  // Everything that is due and not done. The program's reaction may be the next cue, so the next look
+  // comes soon, also on a busy machine.
   Result<> follow_cue(const Model& model) {
     for (const Action& due : plan_.cue(model)) {
       if (done_.insert(to_text(due)).second) {
         last_sign_ = steady_clock::now();
         TRY(supervisor_.carry_out(due));
+        next_look_ = std::min(next_look_, steady_clock::now() + look_interval);
       }
     }
     return {};
