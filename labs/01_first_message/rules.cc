@@ -8,7 +8,6 @@
 #include "labs/01_first_message/rules.h"
 
 #include <algorithm>
-#include <random>
 #include <set>
 #include <string>
 #include <vector>
@@ -17,6 +16,7 @@
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/random_line.h"
 
 namespace kraftlab {
 namespace {
@@ -48,14 +48,14 @@ RunData make_data(uint64_t seed) {
   static constexpr const char* word_middles[] = {"a", "e", "i", "o", "u", "ara", "eli", "oni"};
   static constexpr const char* word_tails[] = {"grad", "ville", "burg", "polis",
                                                "stad", "mouth", "by"};
-  std::mt19937_64 random(seed);
-  auto pick = [&](const auto& choices) { return choices[random() % std::size(choices)]; };
+  WordMaker make(seed);
   RunData data{.lab = "01", .seed = seed, .lists = {}};
   std::set<std::string> used;
   for (const char* list : {"cities", "more-cities"}) {
     auto& cities = data.lists[list];
     while (cities.size() < city_count) {
-      std::string city = std::string(pick(word_heads)) + pick(word_middles) + pick(word_tails);
+      std::string city = random_line(
+          make, "{}{}{}", {a_choice(word_heads), a_choice(word_middles), a_choice(word_tails)});
       if (used.insert(city).second) {
         cities.push_back(std::move(city));
       }

@@ -13,6 +13,7 @@
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/effects.h"
 #include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/random_line.h"
 #include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
@@ -41,14 +42,14 @@ RunData data_of(uint64_t seed, int version) {
   for (uint64_t i = 0; i < count; ++i) {
     const std::string id = make.word(8);
     // By hand: a JSON library would not keep two decimals of an amount.
-    data.lists["orders"].push_back(fmt::format(R"({{"order":"{}","item":"{}","amount":{}.{:02}}})",
-                                               id, make.word(6), make.number(1, 400),
-                                               make.number(0, 99)));
+    data.lists["orders"].push_back(
+        random_line(make, R"({{"order":"{}","item":"{}","amount":{}.{:0>2}}})",
+                    {the_text(id), a_word(6), a_number(1, 400), a_number(0, 99)}));
   }
   const uint64_t payments = make.number(20, 45);
   for (uint64_t i = 0; i < payments; ++i) {
     data.lists["payments"].push_back(
-        fmt::format(R"({{"payment":"{}","from":"{}"}})", make.word(8), make.word(6)));
+        random_line(make, R"({{"payment":"{}","from":"{}"}})", {a_word(8), a_word(6)}));
   }
   data.topics = {{.name = std::string(topic_name)},
                  {.name = std::string(payments_topic), .fill = "payments", .secret = true},

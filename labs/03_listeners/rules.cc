@@ -16,6 +16,7 @@
 #include "labs/grader/verdict/basic_mistakes.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/random_line.h"
 #include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
@@ -30,8 +31,8 @@ RunData make_data(uint64_t seed) {
   for (const char* place : place_names) {
     const uint64_t count = make.number(8, 15);
     for (uint64_t i = 0; i < count; ++i) {
-      data.lists[place].push_back(
-          fmt::format("order from {}: {} of {}", place, make.number(1, 40), make.word(8)));
+      data.lists[place].push_back(random_line(make, "order from {}: {} of {}",
+                                              {the_text(place), a_number(1, 40), a_word(8)}));
     }
     data.acts.push_back({{"PLACE", place}, {"CLIENT_ID", place}});
   }

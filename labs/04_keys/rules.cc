@@ -16,6 +16,7 @@
 #include "labs/grader/verdict/basic_mistakes.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/random_line.h"
 #include "labs/grader/verdict/read_back.h"
 #include "labs/grader/verdict/terms.h"
 
@@ -68,8 +69,9 @@ RunData data_of(uint64_t seed, int version) {
   for (uint64_t i = 0; i < count; ++i) {
     const std::string& customer =
         i < customer_count ? customers[i] : customers[make.number(0, customer_count - 1)];
-    data.lists["orders"].push_back(fmt::format("{}\t{} orders {} of {}", customer, customer,
-                                               make.number(1, 20), make.word(8)));
+    data.lists["orders"].push_back(
+        random_line(make, "{}\t{} orders {} of {}",
+                    {the_text(customer), the_text(customer), a_number(1, 20), a_word(8)}));
   }
   for (const std::string& customer : customers) {
     for (uint64_t i = make.number(1, earlier_max); i > 0; --i) {

@@ -12,6 +12,7 @@
 #include "labs/grader/course/tool_shelf.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/random_line.h"
 #include "labs/grader/verdict/terms.h"
 #include "protocol/record_batch.h"
 
@@ -57,7 +58,7 @@ Batch make_batch(WordMaker& make, int64_t& offset, bool compressed, bool has_fla
   const uint64_t count = make.number(3, 7);
   for (uint64_t i = 0; i < count; ++i) {
     const std::string value =
-        fmt::format("{} pays {} to {}", make.word(7), make.number(2, 8999), make.word(9));
+        random_line(make, "{} pays {} to {}", {a_word(7), a_number(2, 8999), a_word(9)});
     builder.add_at(offset, 1'700'000'000'000 + offset * gap_ms, std::nullopt,
                    kafka::bytes_of(value));
     batch.records.push_back({offset, value,

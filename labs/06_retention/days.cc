@@ -9,6 +9,7 @@
 
 #include "labs/grader/run/calendar.h"
 #include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/random_line.h"
 
 namespace kraftlab::days {
 namespace {
@@ -51,7 +52,7 @@ class Customers {
 
  private:
   std::string moved(const std::string& name) {
-    return fmt::format("moved {} {} {}", name, make_.number(1, 99), make_.word(9));
+    return random_line(make_, "moved {} {} {}", {the_text(name), a_number(1, 99), a_word(9)});
   }
   // Not the first: that one moves every day. Nor the last, who never does.
   const std::string& pick() { return names_[make_.number(1, names_.size() - 2)]; }

@@ -14,6 +14,7 @@
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/random_line.h"
 #include "labs/grader/verdict/read_back.h"
 #include "labs/grader/verdict/terms.h"
 
@@ -44,7 +45,7 @@ constexpr Term no_idempotence{.usual = "enable.idempotence=false",
 RunData with_orders(RunData data, WordMaker& make, uint64_t count) {
   for (uint64_t i = 0; i < count; ++i) {
     data.lists["orders"].push_back(
-        fmt::format("order {} for {} EUR", make.word(8), make.number(1, 900)));
+        random_line(make, "order {} for {} EUR", {a_word(8), a_number(1, 900)}));
   }
   data.topics = {{.name = orders_topic}, {.name = ledger_topic}};
   return data;

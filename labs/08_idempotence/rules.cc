@@ -12,6 +12,7 @@
 #include "labs/grader/model/offset_lookups.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/random_line.h"
 #include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
@@ -37,7 +38,7 @@ RunData first_data(uint64_t seed, uint64_t refused_record_max) {
   const uint64_t count = make.number(100, 140);
   for (uint64_t i = 0; i < count; ++i) {
     data.lists["payments"].push_back(
-        fmt::format("payment {} of {} EUR", make.word(8), make.number(1, 900)));
+        random_line(make, "payment {} of {} EUR", {a_word(8), a_number(1, 900)}));
   }
   data.topics = {{.name = std::string(topic_name)}};
   data.faults = {

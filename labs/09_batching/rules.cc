@@ -13,6 +13,7 @@
 
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/random_line.h"
 #include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
@@ -46,8 +47,8 @@ RunData data_of(uint64_t seed, int version) {
   const uint64_t count = make.number(260, 290);
   for (uint64_t i = 0; i < count; ++i) {
     data.lists["readings"].push_back(
-        fmt::format("{{\"sensor\":\"{}\",\"celsius\":{}.{},\"state\":\"in range\"}}", make.word(8),
-                    make.number(2, 39), make.number(0, 9)));
+        random_line(make, "{{\"sensor\":\"{}\",\"celsius\":{}.{},\"state\":\"in range\"}}",
+                    {a_word(8), a_number(2, 39), a_number(0, 9)}));
   }
   data.topics = {{.name = topic_name}};
   data.acts = {{{"GAP_MS", std::to_string(gap_ms)}}};

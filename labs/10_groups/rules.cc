@@ -17,6 +17,7 @@
 #include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/effects.h"
 #include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/random_line.h"
 #include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
@@ -46,8 +47,10 @@ RunData data_of(uint64_t seed, int version) {
     int& place = have[static_cast<size_t>(partition)];
     if (place < parcels_each) {
       const bool slow = partition == slow_partition && place == slow_place;
-      parcels.push_back(fmt::format("{}:parcel {} takes {} ms", street, make.word(8),
-                                    slow ? slowest_ms : make.number(10, 25)));
+      parcels.push_back(
+          random_line(make, "{}:parcel {} takes {} ms",
+                      {the_text(street), a_word(8),
+                       slow ? the_text(std::to_string(slowest_ms)) : a_number(10, 25)}));
       ++place;
     }
   }

@@ -19,6 +19,7 @@
 #include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/effects.h"
 #include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/random_line.h"
 #include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
@@ -34,8 +35,8 @@ RunData data_of(uint64_t seed, int version) {
   const uint64_t count = make.number(30, 44);
   for (uint64_t i = 0; i < count; ++i) {
     data.lists["invoices"].push_back(
-        fmt::format("invoice {} for {} EUR", make.word(8), make.number(1, 900)));
-    data.lists["adverts"].push_back(fmt::format("advert {} to {}", make.word(6), make.word(8)));
+        random_line(make, "invoice {} for {} EUR", {a_word(8), a_number(1, 900)}));
+    data.lists["adverts"].push_back(random_line(make, "advert {} to {}", {a_word(6), a_word(8)}));
   }
   data.topics = {{.name = "invoices", .fill = "invoices", .secret = true},
                  {.name = "adverts", .fill = "adverts", .secret = true},

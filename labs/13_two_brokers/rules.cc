@@ -17,6 +17,7 @@
 #include "labs/grader/verdict/cluster_checks.h"
 #include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/random_line.h"
 #include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
@@ -35,8 +36,8 @@ RunData make_data(uint64_t seed) {
   for (const char* part : {"morning", "afternoon"}) {
     const uint64_t count = make.number(12, 20);
     for (uint64_t i = 0; i < count; ++i) {
-      data.lists[part].push_back(
-          fmt::format("{} payment {} of {} EUR", part, make.word(8), make.number(1, 900)));
+      data.lists[part].push_back(random_line(make, "{} payment {} of {} EUR",
+                                             {the_text(part), a_word(8), a_number(1, 900)}));
     }
     data.acts.push_back({{"STEP", part}, {"CLIENT_ID", part}});
   }
