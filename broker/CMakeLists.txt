@@ -1,7 +1,8 @@
-# Each room links only those before it; node and handlers call each other.
-foreach(room base config core zookeeper evidence credentials io node handlers client tools)
+# Each room links only those before it.
+foreach(room base config core zookeeper evidence credentials io node client tools)
   add_subdirectory(${room})
 endforeach()
 
 add_executable(kafka-server main.cc)
 target_link_libraries(kafka-server PRIVATE kafka_node)
+target_compile_definitions(kafka-server PRIVATE BUILD_NAME="${BUILD_NAME}")

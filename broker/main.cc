@@ -38,6 +38,7 @@ constexpr std::string_view usage =
     "  --log-level LEVEL    leaves out log lines below DEBUG, INFO (default), WARN, ERROR or FATAL\n"
     "  --zookeeper          reads a zookeeper.properties, and serves ZooKeeper's interface\n"
     "  --version            prints the version\n"
+    "  --build              prints which build this is: quick or release\n"
     "  --help               prints this\n";
 
 struct Arguments {
@@ -64,6 +65,11 @@ std::optional<Arguments> parse_arguments(int count, char** values, int& exit_cod
     }
     if (argument == "--version") {
       fmt::print("{} (kraftlab {})\n", kafka_level, kraftlab_version);
+      exit_code = EXIT_SUCCESS;
+      return std::nullopt;
+    }
+    if (argument == "--build") {
+      fmt::print("{}\n", BUILD_NAME);
       exit_code = EXIT_SUCCESS;
       return std::nullopt;
     }

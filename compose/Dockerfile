@@ -2,6 +2,8 @@
 #
 #   docker build -t kraftlab -f compose/Dockerfile .
 #
+# That makes the quick build. For the fully optimized one, add --build-arg PRESET=release.
+#
 # TREE names a distribution tree in the build context that was built on Debian 12 already; without
 # it one is built here, unless the context is a release (an unpacked archive, or lib/kraftlab):
 #
@@ -11,6 +13,7 @@
 
 FROM debian:bookworm-slim AS build
 ARG TREE=
+ARG PRESET=quick
 WORKDIR /src
 COPY . .
 RUN set -eu; \
@@ -18,10 +21,10 @@ RUN set -eu; \
     if [ -z "$TREE" ]; then \
       apt-get update; \
       DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-        $(awk '/^[^#]/ && $2 ~ /build/ { print $1 }' labs/packaging/packages.txt); \
-      cmake -S . -B /build -G Ninja -DCMAKE_BUILD_TYPE=Release -DKRAFTLAB_JUMBO=ON -DCMAKE_EXE_LINKER_FLAGS=-s \
+        $(awk '/^[^#]/ && $2 ~ /build|quick/ { print $1 }' labs/packaging/packages.txt); \
+      cmake --preset "$PRESET" -B /build -DCMAKE_EXE_LINKER_FLAGS=-s \
         -DKRAFTLAB_TESTS=OFF -DKRAFTLAB_BENCH=OFF; \
-      cmake --build /build --target distribution -j "$(./lab _jobs)"; \
+      cmake --build /build --target distribution -j "$(KRAFTLAB_BUILD=/build ./lab _jobs)"; \
       TREE=/build/kafka; \
     fi; \
     mkdir -p /image/opt /image/etc/kafka/secrets /image/var/lib/kafka/live /image/mnt/shared/config; \

@@ -1,16 +1,27 @@
 # Each room links only those before it.
-foreach(room local/os http schema_registry grader/language grader/course grader/model grader/verdict grader/story
-        grader/compose local/services local/cluster grader/sandbox grader/run cli grader/classroom cli/modernize grader/proxy console)
+foreach(room local/os http schema_registry grader/language grader/model grader/compose local/services local/cluster
+        cli grader/classroom cli/modernize grader/proxy console)
   add_subdirectory(${room})
 endforeach()
 
-# The rules of every lab. The files in a lab's app/ and author/ are a learner's programs.
-file(GLOB sources CONFIGURE_DEPENDS [0-9]*/*.cc)
-add_library(kraftlab_labs OBJECT registry.cc ${sources})
-compile_together(kraftlab_labs)
-target_link_libraries(kraftlab_labs PUBLIC kraftlab_classroom kraftlab_modernize kraftlab_schemas)
-add_dependencies(kraftlab_labs kraftlab_catalogs)
+# The rules of the labs. The files in a lab's app/ and author/ are a learner's programs.
+file(GLOB first_rules CONFIGURE_DEPENDS 01_*/*.cc)
+add_library(kraftlab_first_rules STATIC ${first_rules})
+target_link_libraries(kraftlab_first_rules PUBLIC kraftlab_cli)
+add_dependencies(kraftlab_first_rules kraftlab_catalogs)
 
-add_executable(kraftlab cli/main.cc)
+file(GLOB sources CONFIGURE_DEPENDS [0-9]*/*.cc)
+list(REMOVE_ITEM sources ${first_rules})
+add_library(kraftlab_labs OBJECT registry.cc ${sources})
+compile_together(kraftlab_labs BY_FOLDER)  # the labs use the same names for their own rules
+target_link_libraries(kraftlab_labs PUBLIC kraftlab_first_rules kraftlab_classroom kraftlab_modernize kraftlab_schemas)
+
+add_library(kraftlab_main OBJECT cli/main.cc)
+target_link_libraries(kraftlab_main PUBLIC kraftlab_cli)
+
+add_executable(kraftlab $<TARGET_OBJECTS:kraftlab_main>)
 target_link_libraries(kraftlab PRIVATE kraftlab_labs)
-add_dependencies(kraftlab kraftlab-names kraftlab-links kraftlab-proxy kraftlab-console)
+add_dependencies(kraftlab kraftlab-names kraftlab-links kraftlab-proxy kraftlab-console kraftlab-registry kafka-tools)
+
+add_executable(kraftlab-first-lab first_lab.cc)
+target_link_libraries(kraftlab-first-lab PRIVATE kraftlab_main kraftlab_first_rules)

@@ -46,4 +46,13 @@ std::span<const LabCode> all_labs() {
   return labs;
 }
 
+const LabCode* find_lab(std::string_view id) {
+  for (const LabCode& lab : all_labs()) {
+    if (lab.id == id) {
+      return &lab;
+    }
+  }
+  return nullptr;
+}
+
 }  // namespace kraftlab

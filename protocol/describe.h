@@ -31,8 +31,8 @@
 #include "protocol/uuid.h"
 #include "protocol/wire.h"
 
-// Inlined, a field's options become constants. Where speed does not matter, calls compile sooner.
-#ifdef KRAFTLAB_COLD
+// Inlined, a field's options become constants. In the quick build, calls compile sooner.
+#if defined(KRAFTLAB_COLD) || !defined(__OPTIMIZE__)
 #define INLINE_FIELD
 #else
 #define INLINE_FIELD [[gnu::always_inline]]

@@ -34,6 +34,12 @@ using Result = std::expected<T, Error>;
   return std::unexpected<Error>(Error{code, std::move(message)});
 }
 
+// The value of a TRY. Unlike the result of operator*, it may be discarded.
+template <class Tried>
+[[gnu::always_inline]] inline decltype(auto) tried_value(Tried&& tried) {
+  return *std::forward<Tried>(tried);
+}
+
 }  // namespace kafka
 
 #define TRY(...)                                                                \
@@ -42,5 +48,5 @@ using Result = std::expected<T, Error>;
     if (!tried) [[unlikely]] {                                                  \
       return ::std::unexpected(::std::forward<decltype(tried)>(tried).error()); \
     }                                                                           \
-    *::std::forward<decltype(tried)>(tried);                                    \
+    ::kafka::tried_value(::std::forward<decltype(tried)>(tried));               \
   })

@@ -9,14 +9,21 @@ add_library(transcript STATIC support/transcript.cc)
 target_link_libraries(transcript PRIVATE source_folder GTest::gtest)
 target_compile_options(transcript PRIVATE -O0)
 
+file(GLOB group_fixtures CONFIGURE_DEPENDS unit/core/group/*_fixture.cc)
+add_library(unit_group_fixtures STATIC ${group_fixtures})
+compile_together(unit_group_fixtures)
+target_link_libraries(unit_group_fixtures PUBLIC transcript kafka_core GTest::gtest)
+target_compile_options(unit_group_fixtures PRIVATE -O0)
+
 function(room_tests name library)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${ARGN}/*_test.cc
        ${CMAKE_CURRENT_SOURCE_DIR}/${ARGN}/*_fixture.cc)
+  list(REMOVE_ITEM sources ${group_fixtures})
   add_executable(${name} ${sources})
   target_link_libraries(${name} PRIVATE ${library} source_folder GTest::gtest GTest::gtest_main)
-  # What they test is optimized; they themselves need not be, and they read GoogleTest once.
+  # The tests themselves need not be optimized, and they read GoogleTest once.
   target_compile_options(${name} PRIVATE -O0)
-  compile_together(${name})
+  compile_together(${name} BY_FOLDER)
   if(NOT KRAFTLAB_JUMBO)
     target_precompile_headers(${name} PRIVATE <map> <memory> <string> <vector> <gtest/gtest.h>)
     if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
@@ -48,16 +55,13 @@ set_target_properties(log-files PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINA
 
 # Files in memory, with the faults of a disk.
 add_library(simulated_files STATIC sim/sim_files.cc sim/sim_faults.cc)
+compile_together(simulated_files)
 target_link_libraries(simulated_files PUBLIC kafka_core)
 
 room_tests(unit_core kafka_core unit/core)
 room_tests(unit_evidence kafka_node unit/evidence)
-target_sources(unit_evidence PRIVATE unit/core/group/transcript_fixture.cc
-               unit/core/group/streams_transcript_fixture.cc
-               unit/core/group/share_transcript_fixture.cc
-               unit/core/group/consumer_transcript_fixture.cc)
 foreach(tests unit_core unit_evidence)
-  target_link_libraries(${tests} PRIVATE transcript)
+  target_link_libraries(${tests} PRIVATE unit_group_fixtures)
 endforeach()
 room_tests(unit_zookeeper kafka_zookeeper unit/zookeeper)
 room_tests(unit_node kafka_node unit/node)

@@ -55,7 +55,7 @@ struct Deletion {
 };
 
 // Fills in what has happened, or what stands in its way; true when nothing is left to wait for.
-bool settle(Node& node, Deletion& deletion, const Wait& wait, bool expired) {
+bool settle_deletion(Node& node, Deletion& deletion, const Wait& wait, bool expired) {
   auto& answer = deletion.response.topics[wait.topic_index].partitions[wait.partition_index];
   const Result<Partition*> partition =
       find_partition(node, wait.partition.topic_id, wait.partition.partition);
@@ -89,12 +89,12 @@ Task delete_records(Node& node, ReplyTo to, Access access, DeleteRecordsRequest 
     }
   }
   std::erase_if(deletion.waits, [&](const Wait& wait) {
-    return settle(node, deletion, wait, message.timeout_ms <= 0);
+    return settle_deletion(node, deletion, wait, message.timeout_ms <= 0);
   });
   if (deletion.waits.empty()) {
     node.reply(to, deletion.response);
   } else {
-    park_until_settled(node, to, message.timeout_ms, std::move(deletion), &settle);
+    park_until_settled(node, to, message.timeout_ms, std::move(deletion), &settle_deletion);
   }
 }
 

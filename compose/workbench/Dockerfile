@@ -5,7 +5,7 @@ COPY labs/packaging/packages.txt /tmp/
 RUN set -eu; \
     apt-get update; \
     DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-      $(awk '/^[^#]/ && $2 ~ /build|checkout|workbench/ { print $1 }' /tmp/packages.txt); \
+      $(awk '/^[^#]/ && $2 ~ /build|quick|checkout|workbench/ { print $1 }' /tmp/packages.txt); \
     rm -rf /tmp/packages.txt /var/lib/apt/lists/* /var/cache/apt/*
 COPY compose/workbench/certificates/ /usr/local/share/ca-certificates/
 ENV PIP_CERT=/etc/ssl/certs/ca-certificates.crt

@@ -1,2 +1,2 @@
-add_room(kraftlab_cli EXCEPT modernize)
-target_link_libraries(kraftlab_cli PUBLIC kraftlab_run PRIVATE ${MD4C_HTML_LIBRARY})
+add_room(kraftlab_cli WITH ../grader/run ../grader/sandbox EXCEPT modernize)
+target_link_libraries(kraftlab_cli PUBLIC kraftlab_cluster kraftlab_compose PRIVATE kafka_client ${MD4C_HTML_LIBRARY})

@@ -1,19 +1,35 @@
 # shellcheck shell=bash disable=SC2154  # ./lab sets the folders, and install.sh $compiler
-# The builder of ./lab: configures the quick build (labs/packaging/quick_build.cmake), runs it, and
-# says how far it is.
+# The builder of ./lab: configures a preset of CMakePresets.json, runs the build, and says how far it is.
 
-# CMake reads CXX only when it configures a folder for the first time.
-forget_other_compiler() {
-  [[ -n ${CXX:-} && -f $build/CMakeCache.txt ]] || return 0
+cached() {  # cached CMAKE_VARIABLE
+  if [[ -f $build/CMakeCache.txt ]]; then sed -n "s/^$1:[A-Z]*=//p" "$build/CMakeCache.txt"; fi
+}
+
+# A build keeps its preset until ./lab build asks for the other one.
+wanted_preset=''
+preset() {
+  local name=${wanted_preset:-$(cached KRAFTLAB_PRESET)}
+  echo "${name:-quick}"
+}
+
+# CMake chooses the compiler only when it configures a folder for the first time. A folder without a
+# preset keeps a compiler that its user chose.
+needs_other_compiler() {
   local known
-  known=$(sed -n 's/^CMAKE_CXX_COMPILER:[A-Z]*=//p' "$build/CMakeCache.txt")
-  if [[ ! $known -ef $(command -v "${compiler[0]}") ]]; then
-    note "CXX names another compiler than $known: configuring anew ..."
-    rm -f "$build/CMakeCache.txt" "$build/build.ninja" "$build"/CMakeFiles/[0-9]*/CMakeCXXCompiler.cmake
+  known=$(cached CMAKE_CXX_COMPILER)
+  [[ -n $known ]] || return 1
+  if [[ -n ${CXX:-} ]]; then [[ ! $known -ef $(command -v "${compiler[0]}") ]]
+  elif [[ -z $(cached KRAFTLAB_PRESET) ]]; then [[ $known == */c++ ]]
+  else [[ $(cached KRAFTLAB_PRESET) != "$(preset)" ]]
   fi
 }
 
-cached() { sed -n "s/^$1:[A-Z]*=//p" "$build/CMakeCache.txt"; }  # cached CMAKE_VARIABLE
+# Prints the options that the next configuration keeps.
+forget_compiler() {
+  sed -nE 's/^(KRAFTLAB_(TESTS|BENCH|PORTABLE|SANITIZE)|CMAKE_(CXX_FLAGS|PREFIX_PATH|INSTALL_PREFIX)):[A-Z]*=./-D&/p' \
+    "$build/CMakeCache.txt"
+  rm -f "$build/CMakeCache.txt" "$build/build.ninja" "$build"/CMakeFiles/[0-9]*/CMakeCXXCompiler.cmake
+}
 
 # The sources that compile outside their large units, as a list of CMake. One that was edited since the
 # last build joins them, and stays. An update of many files is no edit.
@@ -34,23 +50,25 @@ files_alone() {
 
 # shellcheck disable=SC2120  # ./lab and the tests pass options
 configure() {  # configure [-DNAME=VALUE...]
-  local option options=(-DKRAFTLAB_QUICK_BUILD=ON) is_new=1 differs=0
+  local option options=() name command=(cmake -S "$root" -B "$build") is_new=1 differs=0
+  name=$(preset)
   mkdir -p "$build" "$state"
-  forget_other_compiler
-  if [[ -f $build/build.ninja && $(cached KRAFTLAB_QUICK_BUILD) == ON ]]; then is_new=0; fi
+  if needs_other_compiler; then mapfile -t options < <(forget_compiler); fi
+  if [[ -f $build/build.ninja && $(cached KRAFTLAB_PRESET) == "$name" ]]; then is_new=0; fi
   if ((is_new || $#)); then
     options+=("-DKRAFTLAB_JUMBO=${KRAFTLAB_JUMBO:-ON}" "-DKRAFTLAB_WERROR=${KRAFTLAB_WERROR:-OFF}" "$@")
   fi
   : >"$build/.configured.new"
   if ((is_new)); then
-    options+=(-DCMAKE_BUILD_TYPE=Release "-DKRAFTLAB_AMPLE_MEMORY=$(($(memory_for_building) > 11000000))")
+    command+=(--preset "$name")
+    rm -f "$build"/.built-*
   else
     options+=("-DKRAFTLAB_ALONE=$(files_alone)")
     for option in "${options[@]#-D}"; do
       [[ $(cached "${option%%=*}") == "${option#*=}" ]] || differs=1
     done
   fi
-  if ((is_new || differs)) && ! cmake -S "$root" -B "$build" -G Ninja "${options[@]}" >"$state/configure.log" 2>&1; then
+  if ((is_new || differs)) && ! "${command[@]}" "${options[@]}" >"$state/configure.log" 2>&1; then
     tail -20 "$state/configure.log" >&2
     die "cmake could not configure the build" "see $state/configure.log"
   fi
@@ -70,53 +88,83 @@ memory_for_building() {
   echo "$memory"
 }
 
-# A compiler takes up to 3 GB: with little memory fewer of them run at a time.
+# With little memory, fewer compilers run at a time.
 build_jobs() {
-  local cores memory
-  cores=$(nproc) memory=$(($(memory_for_building) / 3000000))
+  local cores memory each=3000000
+  if [[ $(cached CMAKE_CXX_COMPILER) == *clang* && $(preset) == quick ]]; then each=1900000; fi
+  cores=$(nproc) memory=$(($(memory_for_building) / each))
   echo $((memory < 1 ? 1 : memory < cores ? memory : cores))
 }
 
 # Until its input ends: a line that is rewritten each second, or without a terminal a new one now and then.
 show_progress() {  # show_progress JOBS
-  local began=$SECONDS next=2 left line has_named_note=0
+  local next=$((SECONDS + 2)) left line
   while read -r -t 1 || (($? > 128)); do
-    ((SECONDS - began >= next)) || continue
-    read -r left line < <(awk -v jobs="$1" -v elapsed=$((SECONDS - began)) \
-      -f "$root/labs/cli/build_progress.awk" "$root/labs/cli/build_seconds.txt" "$build/plan.txt" "$build/.ninja_log")
-    if ((left > 120 && !has_named_note)); then
-      has_named_note=1
-      if [[ -t 1 ]]; then printf '\r\e[K'; fi
-      say "Meanwhile, read notes/topic.md: how Kafka names and keeps your messages."
-    fi
-    if [[ -t 1 ]]; then printf '\r\e[K%s' "$line"
-    elif ((left > 20 || next > 2)); then say "$line"; next=$((next + 30))
-    else next=30
-    fi
+    ((SECONDS >= next)) || continue
+    read -r left line < <(progress "$1")
+    if [[ -t 1 ]]; then printf '\r\e[K%s' "$line"; continue; fi
+    if ((left > 20)); then say "$line"; fi
+    next=$((SECONDS + 30))
   done
   if [[ -t 1 ]]; then printf '\r\e[K'; fi
 }
 
-# Writes plan.txt: how many lines ninja's log has now, and the steps that it will take.
-plan_build() {  # plan_build TARGET...
-  ninja -C "$build" build.ninja && ninja -C "$build" -t recompact && touch "$build/.ninja_log" &&
-    cp "$build/build.ninja" "$build/plan.ninja" &&  # under its own name, a dry run ends at CMake's look for new files
-    { wc -l <"$build/.ninja_log" && ninja -C "$build" -f plan.ninja -n "$@"; } >"$build/plan.txt"
+# The seconds that the planned build still needs, and a line for its user.
+progress() {  # progress JOBS
+  awk -v jobs="$1" -v elapsed=$((SECONDS - build_began)) -f "$root/labs/cli/build_progress.awk" \
+    "$root/labs/cli/build_seconds.txt" "$build/plan.txt" "$build/.ninja_log"
 }
 
-run_ninja() {  # run_ninja TARGET...
-  local log=$state/build.log jobs
+build_failed() {
+  tail -40 "$state/build.log" >&2
+  die "the build failed" "see $state/build.log"
+}
+
+# Writes plan.txt: how many lines ninja's log has now, and the steps that it will take.
+plan_build() {  # plan_build TARGET...
+  local left
+  build_began=$SECONDS
+  touch "$build/.planned"
+  {
+    ninja -C "$build" build.ninja && ninja -C "$build" -t recompact && touch "$build/.ninja_log" &&
+      cp "$build/build.ninja" "$build/plan.ninja" &&  # under its own name, a dry run ends at CMake's look for new files
+      { wc -l <"$build/.ninja_log" && ninja -C "$build" -f plan.ninja -n "$@"; } >"$build/plan.txt"
+  } >"$state/build.log" 2>&1 || build_failed
+  read -r left _ < <(progress "$(build_jobs)")
+  if ((left > 120)); then say "Meanwhile, read notes/topic.md: how Kafka names and keeps your messages."; fi
+}
+
+# Builds a part of the plan. The progress that it shows is that of the whole plan.
+build_stage() {  # build_stage TARGET...
+  local log=$state/build.log jobs target
   jobs=$(build_jobs)
   # The pipe, on descriptor 3, carries nothing: its end tells that ninja has ended.
-  if ! plan_build "$@" >"$log" 2>&1 || ! ninja -C "$build" -j "$jobs" "$@" 3>&1 >"$log" 2>&1 | show_progress "$jobs"; then
-    tail -40 "$log" >&2
-    die "the build failed" "see $log"
-  fi
+  ninja -C "$build" -j "$jobs" "$@" 3>&1 >>"$log" 2>&1 | show_progress "$jobs" || build_failed
+  for target in "$@"; do touch -r "$build/.planned" "$build/.built-$target"; done
   if [[ -n $(cached KRAFTLAB_ALONE) ]] && grep -q ': warning: ' "$log"; then
     grep -vE '^(\[[0-9]+/|ninja: )' "$log" >&2
     say "CI takes these warnings as errors." >&2
   fi
 }
+
+run_ninja() {  # run_ninja TARGET...
+  plan_build "$@"
+  build_stage "$@"
+}
+
+# One build at a time: takes the lock, on descriptor 9. Returns 1 without the lock if the other build
+# has made the targets meanwhile.
+lock_build() {  # lock_build [TARGET...]
+  mkdir -p "$build"
+  exec 9>"$build/.lock"
+  flock -n 9 && return
+  note "waiting for the build that is running ..."
+  until flock -w 1 9; do
+    if (($#)) && up_to_date "$@"; then return 1; fi
+  done
+}
+
+unlock_build() { exec 9>&-; }
 
 check_writable() {
   local folder
@@ -135,17 +183,18 @@ check_writable() {
 prepare_build() {
   [[ -f $root/CMakeLists.txt ]] || die "this copy of the labs has no sources to build; ask your teacher for the programs"
   check_writable
-  install_missing build checkout
-  check_compiler
-  configure
+  install_build_packages
 }
 
 # A no-op build is decided here, without starting anything slow, when no source is newer than it.
-up_to_date() {  # up_to_date distribution|kraftlab
+up_to_date() {  # up_to_date TARGET...
   if [[ ! -f $root/CMakeLists.txt ]]; then unpack_programs; return; fi
-  local stamp=$build/.built-$1
-  [[ -f $stamp && -x $dist/bin/kafka-server-start.sh ]] || return 1
-  [[ -z $(find "$root/protocol" "$root/broker" "$root/labs" "$root/CMakeLists.txt" -newer "$stamp" -print -quit) ]]
+  local target stamp
+  for target in "$@"; do
+    stamp=$build/.built-$target
+    [[ -f $stamp && -x $dist/bin/kafka-server-start.sh ]] || return 1
+    [[ -z $(find "$root/protocol" "$root/broker" "$root/labs" "$root/CMakeLists.txt" -newer "$stamp" -print -quit) ]] || return 1
+  done
 }
 
 # A class's template (./lab class new) has programs instead of sources.
@@ -157,22 +206,16 @@ unpack_programs() {
   tar -xzf "$root/grader.tar.gz" -C "$build" --strip-components=1
 }
 
-# distribution: the broker and its tools; first-message: what a new machine needs of them at first.
-# kraftlab: the program behind the commands; kraftlab-first: only the broker's commands, in seconds.
-build_if_needed() {  # build_if_needed distribution|first-message|kraftlab|kraftlab-first
-  up_to_date "$1" && return
-  local began=$SECONDS what
-  case $1 in
-    kraftlab) what="the labs" ;;
-    kraftlab-first) what="the broker's commands" ;;
-    first-message) what="the broker" ;;
-    *) what="the broker and its tools" ;;
-  esac
+# distribution: the broker and its tools. kraftlab: the program behind the commands.
+# first-message, first-lab: the stages of the first build. kraftlab-first: only the broker's commands.
+build_if_needed() {  # build_if_needed TARGET...
+  up_to_date "$@" && return
   prepare_build
-  note "building $what ..."
-  local stamp=$build/.built-$1
-  touch "$stamp.new"
-  run_ninja "$1"
-  mv "$stamp.new" "$stamp"
-  note "built in $((SECONDS - began)) s"
+  if lock_build "$@"; then
+    configure
+    note "building ..."
+    run_ninja "$@"
+    note "built in $((SECONDS - build_began)) s"
+  fi
+  unlock_build
 }

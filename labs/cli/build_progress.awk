@@ -4,7 +4,7 @@
 # time, so each step counts with its usual seconds. The steps that have ended show how fast this machine is.
 function usual_seconds(step,    part) {
   for (part in table) if (index(step, part)) return table[part]
-  return step ~ /\.o$/ ? 4 : 0.2
+  return step ~ /\.o$/ ? 3 : 0.05
 }
 
 FILENAME == ARGV[1] && /^[0-9]/ { table[$2] = $1 }

@@ -52,7 +52,7 @@ Result<> start_console(const Places& places, const Arguments& options) {
   std::error_code has_no_modes;
   fs::permissions(folder, fs::perms::owner_all, has_no_modes);  // its log and url have the token
   Arguments line = {places.dist / "libs/kraftlab-console", "--state", places.state, "--labs",
-                    program_beside("kraftlab")};
+                    fs::read_symlink("/proc/self/exe")};
   for (const Arguments& more : {console_source(places, options), options}) {
     line.insert(line.end(), more.begin(), more.end());
   }

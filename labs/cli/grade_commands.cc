@@ -6,7 +6,9 @@
 #include <cstdio>
 #include <optional>
 #include <random>
+#include <stdexcept>
 
+#include "broker/base/text.h"
 #include "labs/cli/command_kit.h"
 #include "labs/cli/commands.h"
 #include "labs/cli/grade_events.h"
@@ -224,7 +226,13 @@ Result<Graded> plan_of(const Places& places, const std::string& wanted,
 
 uint64_t seed_of_run(const GradeOptions& options, int run) {
   static std::random_device device;
-  return options.seed ? *options.seed + static_cast<uint64_t>(run) : device() % 1'000'000;
+  const std::string fixed = from_environment("KRAFTLAB_GRADE_SEED");
+  const auto seed = options.seed ? options.seed : kafka::parse_number<uint64_t>(fixed);
+  if (!seed && !fixed.empty()) {
+    throw std::invalid_argument(
+        fmt::format("KRAFTLAB_GRADE_SEED is '{}': set it to a number, or unset it", fixed));
+  }
+  return seed ? *seed + static_cast<uint64_t>(run) : device() % 1'000'000;
 }
 
 int report_no_sandbox(const Places& places, const Graded& graded, const GradeOptions& options,

@@ -180,6 +180,21 @@ install_missing() {
   fi
 }
 
+# install_build_packages [GROUP...]: also Clang, for a new quick build. The build works without it.
+install_build_packages() {
+  local clang=()
+  if [[ -z ${CXX:-} && $(preset) == quick && $(cached KRAFTLAB_PRESET) != quick ]] &&
+    command -v apt-get >/dev/null && ! sh "$root/labs/packaging/find_clang" >/dev/null; then
+    if [[ -n $(lacking build checkout "$@") ]]; then
+      if apt_offers clang-19; then clang=(quick); fi
+    elif ! (apt_offers clang-19 && install_missing quick); then
+      note "Without Clang 19 the build uses GCC, and takes longer."
+    fi
+  fi
+  install_missing build checkout "${clang[@]}" "$@"
+  check_compiler
+}
+
 # lacking GROUP...: the lines of packages_of whose packages are missing.
 lacking() {
   local line
@@ -194,6 +209,7 @@ name_missing() {
   command -v apt-get >/dev/null || refuse_without_apt "${missing[@]}"
   apt_lists_done=1
   missing=("${missing[@]/1.81-dev/$(boost_version)-dev}")
+  if apt_offers clang-19; then mapfile -t -O "${#missing[@]}" missing < <(lacking quick); fi
   die "building kraftlab needs these packages of the system:" "${missing[@]}" \
     "install them, then run the same command again: apt-get install ${missing[*]%%:*}"
 }

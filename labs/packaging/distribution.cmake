@@ -6,7 +6,7 @@
 # It holds no absolute path, so that it can be copied to /opt/kafka as it is.
 set(KAFKA_TREE ${CMAKE_BINARY_DIR}/kafka)
 
-set_target_properties(kafka-server kafka-tools kafka-first-tools kraftlab-console kraftlab-registry PROPERTIES
+set_target_properties(kafka-server kafka-tools kraftlab-console kraftlab-registry PROPERTIES
                       RUNTIME_OUTPUT_DIRECTORY ${KAFKA_TREE}/libs)
 
 # Scripts that all are bin/kafka-tool.sh. Those that stand for nothing here say so in one sentence.
@@ -64,5 +64,10 @@ endforeach()
 
 add_custom_target(distribution ALL DEPENDS ${TREE_FILES})
 add_dependencies(distribution kafka-server kafka-tools kraftlab-console kraftlab-registry)
-add_custom_target(first-message DEPENDS ${TREE_FILES})  # all that a first message needs
+
+# The stages of the first ./lab up. A command that needs a later stage runs through when-built.
+add_custom_target(first-message DEPENDS ${TREE_FILES})
 add_dependencies(first-message kafka-server kafka-first-tools kraftlab-first)
+add_custom_target(first-lab)
+add_dependencies(first-lab first-message kraftlab-first-lab kraftlab-console)
+configure_file(${CMAKE_CURRENT_LIST_DIR}/when-built.in when-built @ONLY)

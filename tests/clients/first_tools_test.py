@@ -6,12 +6,16 @@ import subprocess
 import pytest
 
 from support import nodes
+from support.first_build import stand_in_for_the_build
+from support.folders import BUILD
 
 
 @pytest.fixture
 def young_tree(tmp_path):
     """A distribution tree as it is when the first message is sent."""
     shutil.copytree(nodes.dist(), tmp_path / "kafka", symlinks=True, ignore=shutil.ignore_patterns("logs", "kafka-tools"))
+    shutil.copy(BUILD / "kafka-first-tools", tmp_path)
+    stand_in_for_the_build(tmp_path, "kafka/libs/kafka-tools")
     return tmp_path / "kafka/bin"
 
 
@@ -25,6 +29,7 @@ def test_a_first_message_needs_no_more(young_tree, tmp_path, monkeypatch):
         assert run("kafka-console-producer", "--topic", "hello", said="Hello, Kafka\n").returncode == 0
         read = run("kafka-console-consumer", "--topic", "hello", "--from-beginning", "--max-messages", "1")
         assert read.stdout == "Hello, Kafka\n"
-        later = run("kafka-topics", "--list")
-        assert (later.returncode, later.stderr) == (
-            1, "kafka-topics is not built yet: `./lab build` builds what is missing.\n")
+        assert "hello\n" in run("kafka-topics", "--list").stdout
+        assert not (young_tree / "../libs/kafka-tools").exists()
+        later = run("kafka-get-offsets", "--topic", "hello")
+        assert (later.stdout, later.stderr) == ("hello:0:1\n", "lab build\n")

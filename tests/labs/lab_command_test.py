@@ -338,7 +338,7 @@ def test_what_a_build_says_is_not_in_the_json(tmp_path):
     build = tmp_path / "build"
     programs = {"ninja": "echo some work", "build/kraftlab": "echo '{}'",
                 "build/kafka/bin/kafka-server-start.sh": "", "build/build.ninja": "",
-                "build/CMakeCache.txt": "KRAFTLAB_QUICK_BUILD:BOOL=ON"}
+                "build/CMakeCache.txt": "KRAFTLAB_PRESET:STRING=quick"}
     for name, text in programs.items():
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")

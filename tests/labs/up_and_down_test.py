@@ -46,6 +46,7 @@ def test_the_first_program_has_the_brokers_commands_until_the_labs_are_built(lab
     (lab.build / "kraftlab").unlink()
     (lab.build / "kraftlab-first").symlink_to(BUILD / "kraftlab-first")
     assert f"listens on {address}" in lab("status").stdout
+    assert {"Build: quick", "Build: release"} & set(lab("status").stdout.splitlines())
     assert "Kafka Server started" in lab("logs").stdout
     refused = lab("reset-broker")
     assert refused.returncode == 1 and "run again with --yes" in refused.stderr

@@ -9,6 +9,7 @@ target_link_libraries(kraftlab-sim PRIVATE simulation)
 set_target_properties(kraftlab-sim PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 
 add_executable(simulation_test ${simulation_tests})
+compile_together(simulation_test)
 target_link_libraries(simulation_test PRIVATE simulation GTest::gtest GTest::gtest_main)
 gtest_discover_tests(simulation_test TEST_PREFIX "simulation." DISCOVERY_TIMEOUT 60)
 

@@ -19,6 +19,12 @@ uint64_t seeds_wanted() {
   return text == nullptr ? 60 : std::strtoull(text, nullptr, 10);
 }
 
+// An unoptimized build runs this in place of the tests of Simulation (tests/runner/suites.sh).
+TEST(OneSeed, BreaksNoRule) {
+  const Outcome outcome = run_seed({.seed = 9, .shape = {}, .without = {}});
+  EXPECT_TRUE(outcome.ok()) << outcome.rule << ": " << outcome.what;
+}
+
 TEST(Simulation, NoRuleIsBroken) {
   ASSERT_GT(seeds_wanted(), 0U) << "KRAFTLAB_SIM_SEEDS must be a number of seeds";
   for (uint64_t seed = 1; seed <= seeds_wanted(); ++seed) {

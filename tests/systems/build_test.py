@@ -17,7 +17,8 @@ FILES = [f"broker/core/part_{number}.cc" for number in range(12)]
 class Project:
     def __init__(self, root):
         self.root = root
-        shutil.copy(ROOT / "lab", root)
+        for name in ("lab", "CMakePresets.json"):
+            shutil.copy(ROOT / name, root)
         for folder in ("labs/cli", "labs/packaging"):
             shutil.copytree(ROOT / folder, root / folder, ignore=shutil.ignore_patterns("*.cc"))
         for name in ("protocol", "tests", "broker/core"):
@@ -27,9 +28,8 @@ class Project:
         # Its options, its warnings, its rooms and the files that compile alone are the real ones.
         real = (ROOT / "CMakeLists.txt").read_text()
         head = real[: real.index("find_package(Threads")]
-        rooms = real[real.index("function(compile_together") : real.index("set(CMAKE_RUNTIME_OUTPUT_DIRECTORY")]
-        alone = real[real.index("function(compile_alone") :]
-        (root / "CMakeLists.txt").write_text(f"{head}{rooms}add_subdirectory(broker/core)\n{alone}")
+        rooms = "include(labs/packaging/units.cmake)\nadd_subdirectory(broker/core)\n"
+        (root / "CMakeLists.txt").write_text(head + rooms)
         (root / "broker/core/CMakeLists.txt").write_text("add_room(core)\n")
 
     def edit(self, name, text=""):
@@ -55,17 +55,34 @@ def project(tmp_path):
 
 
 def test_an_edited_file_compiles_alone_with_warnings_and_an_update_in_its_unit(project):
-    unit, unused = "unity_broker_core_cxx", "void work() { int unused = 0; }"
+    unit, unused = "core", "void work() { int unused = 0; }"
     project.edit(FILES[0], unused)
     assert project.build() == ([unit], "")
     project.edit(FILES[1])
-    assert sorted(project.build()[0]) == ["part_1", unit]
+    assert sorted(project.build()[0]) == [unit, "part_1"]
     project.edit(FILES[1], unused)
     compiled, said = project.build()
     assert compiled == ["part_1"] and "unused variable" in said
     for name in FILES:
         project.edit(name)
-    assert sorted(project.build()[0]) == ["part_1", unit]
+    assert sorted(project.build()[0]) == [unit, "part_1"]
+
+
+def test_a_build_keeps_its_preset_and_each_preset_has_its_compiler(project):
+    def command_after(*words):
+        project.lab(*words)
+        return json.loads((project.root / "build/compile_commands.json").read_text())[0]["command"]
+
+    with open(project.root / "CMakeLists.txt", "a") as file:
+        file.write("add_custom_target(distribution)\nadd_custom_target(kraftlab)\n")
+    earlier = ["cmake", "-G", "Ninja", "-B", "build", "-DCMAKE_CXX_FLAGS=-DMINE"]  # without a preset
+    subprocess.run(earlier, cwd=project.root, check=True)
+    quick = command_after("build")
+    assert "clang++" in quick and "-DMINE" in quick
+    release = command_after("build", "--release")
+    assert "clang++" not in release and "-DMINE" in release
+    assert command_after("build") == release
+    assert command_after("build", "--quick") == quick
 
 
 def test_a_long_build_says_how_far_it_is_and_names_a_note(project):

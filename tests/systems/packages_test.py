@@ -8,9 +8,8 @@ import pytest
 
 from support.folders import ROOT
 
-TOOLS = (
-    "bash sh env readlink dirname awk sed grep tail id mkdir rm mv nproc g++ cmake ninja pkg-config msgfmt patch ccache"
-)
+TOOLS = "bash sh env readlink dirname awk sed grep tail id mkdir rm mv nproc flock"
+TOOLS += " g++ cmake ninja pkg-config msgfmt patch ccache"
 
 
 @pytest.fixture
@@ -79,7 +78,7 @@ def test_another_cxx_configures_the_build_anew(path):
     build.mkdir()
     (build / "build.ninja").touch()
     compiler = os.path.realpath(shutil.which("g++"))
-    (build / "CMakeCache.txt").write_text(f"CMAKE_CXX_COMPILER:FILEPATH={compiler}\nKRAFTLAB_QUICK_BUILD:BOOL=ON\n")
+    (build / "CMakeCache.txt").write_text(f"CMAKE_CXX_COMPILER:FILEPATH={compiler}\nKRAFTLAB_PRESET:STRING=quick\n")
     script(path / "cmake", 'echo "$CXX" >"$KRAFTLAB_BUILD/configured"')
     script(path / "other++", "")
     assert lab(path, "_configure", CXX="g++").returncode == 0 and not (build / "configured").exists()

@@ -133,17 +133,17 @@ Result<Filter> filter_of(const DescribeClientQuotasRequest& request) {
 using Entry = AlterClientQuotasRequest::EntryData;
 using Kinds = std::set<std::string_view>;
 
-enum class QuotaType { Integer, Long, Double };
+enum class QuotaValueType { Integer, Long, Double };
 
-std::optional<QuotaType> quota_type(std::string_view key, bool of_ip) {
+std::optional<QuotaValueType> quota_type(std::string_view key, bool of_ip) {
   if (of_ip) {
-    return key == "connection_creation_rate" ? std::optional(QuotaType::Integer) : std::nullopt;
+    return key == "connection_creation_rate" ? std::optional(QuotaValueType::Integer) : std::nullopt;
   }
   if (key == "producer_byte_rate" || key == "consumer_byte_rate") {
-    return QuotaType::Long;
+    return QuotaValueType::Long;
   }
   const bool known = key == "request_percentage" || key == "controller_mutation_rate";
-  return known ? std::optional(QuotaType::Double) : std::nullopt;
+  return known ? std::optional(QuotaValueType::Double) : std::nullopt;
 }
 
 Result<> check_value(const std::string& key, double value, bool of_ip) {
@@ -154,10 +154,10 @@ Result<> check_value(const std::string& key, double value, bool of_ip) {
   if (!(value > 0)) {  // nor what is no number
     return invalid_quota(fmt::format("Quota {} must be greater than 0", key));
   }
-  if (*type == QuotaType::Double) {
+  if (*type == QuotaValueType::Double) {
     return {};
   }
-  const bool is_integer = *type == QuotaType::Integer;
+  const bool is_integer = *type == QuotaValueType::Integer;
   if (value > (is_integer ? static_cast<double>(INT32_MAX) : static_cast<double>(INT64_MAX))) {
     return invalid_quota(fmt::format("Proposed value for {} is too large for {}.", key,
                                      is_integer ? "an INT" : "a LONG"));

@@ -13,5 +13,12 @@ if [ "${self##*/} $1" = "kafka-run-class.sh kafka.Kafka" ]; then  # as test fixt
   exec "$bin/kafka-server-start.sh" "$@"
 fi
 program=$bin/../libs/kafka-tools
-[ -x "$program" ] || program=$bin/../libs/kafka-first-tools  # while the first build goes on
+if [ ! -x "$program" ]; then  # the first build goes on
+  case "${self##*/} $*" in
+    *--zookeeper*) ;;
+    kafka-topics.sh* | kafka-console-producer.sh* | kafka-console-consumer.sh* | kafka-storage.sh* | *-server-stop.sh*)
+      exec "$bin/../../kafka-first-tools" "${self##*/}" "$@" ;;
+  esac
+  exec "$bin/../../when-built" "$program" "${self##*/}" "$@"
+fi
 exec "$program" "${self##*/}" "$@"

@@ -6,7 +6,6 @@ namespace kafka {
 
 std::span<const Tool> more_tools() {
   static constexpr auto tools = std::to_array<Tool>({
-      {"kafka-topics", run_topics, "create, list, describe, alter and delete topics"},
       {"kafka-metadata-quorum", run_metadata_quorum, "describe the metadata quorum"},
       {"kafka-cluster", run_cluster, "the cluster's id and its nodes"},
       {"kafka-console-share-consumer", run_console_share_consumer, "read a topic in a share group"},

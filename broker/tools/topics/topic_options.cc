@@ -35,7 +35,7 @@ const std::vector<Rule>& rules() {
   return all;
 }
 
-std::optional<std::string> missing_argument(const Options& options) {
+std::optional<std::string> missing_topic_argument(const Options& options) {
   if ((options.has("create") || options.has("alter") || options.has("delete")) &&
       !options.has("topic")) {
     return missing_option(options, {"topic"});
@@ -93,7 +93,7 @@ std::optional<std::string> topic_options_complaint(const Options& options) {
     return "Command must include exactly one action: --list, --describe, --create, --alter or "
            "--delete";
   }
-  if (auto missing = missing_argument(options)) {
+  if (auto missing = missing_topic_argument(options)) {
     return missing;
   }
   for (const Rule& rule : rules()) {

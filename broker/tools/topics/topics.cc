@@ -24,7 +24,7 @@ namespace kafka {
 
 namespace {
 
-constexpr std::string_view logger = "org.apache.kafka.tools.TopicCommand";
+constexpr std::string_view topics_logger = "org.apache.kafka.tools.TopicCommand";
 constexpr std::string_view collision_warning =
     "WARNING: Due to limitations in metric names, topics with a period ('.') or underscore ('_') "
     "could collide. To avoid issues it is best to use either, but not both.";
@@ -274,7 +274,7 @@ ToolResult<> run(AdminClient& client, const Options& options) {
 
 int report(const ToolError& error) {
   fmt::print("Error while executing topic command : {}\n", error.message);
-  tool_log(Severity::Error, error.to_string() + "\n", logger);
+  tool_log(Severity::Error, error.to_string() + "\n", topics_logger);
   return 1;
 }
 

@@ -1,2 +1,3 @@
-add_room(kraftlab_model)
-target_link_libraries(kraftlab_model PUBLIC kraftlab_course kraftlab_language kafka_evidence PRIVATE OpenSSL::Crypto)
+# From a recording to its verdict and its story. These folders share most of their templates.
+add_room(kraftlab_model WITH ../course ../verdict ../story)
+target_link_libraries(kraftlab_model PUBLIC kraftlab_language kafka_evidence kafka_inspect PRIVATE OpenSSL::Crypto)

@@ -12,18 +12,9 @@
 
 namespace kraftlab {
 
-const LabCode* find_lab(std::string_view id) {
-  for (const LabCode& lab : all_labs()) {
-    if (lab.id == id) {
-      return &lab;
-    }
-  }
-  return nullptr;
-}
-
 const Rule* find_rule(std::string_view rule_id) {
-  for (const LabCode& lab : all_labs()) {
-    for (const Rule& rule : lab.rules) {
+  if (const LabCode* lab = find_lab(rule_id.substr(0, rule_id.find('.')))) {
+    for (const Rule& rule : lab->rules) {
       if (rule.id == rule_id) {
         return &rule;
       }

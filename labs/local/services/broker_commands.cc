@@ -277,6 +277,14 @@ std::string time_of_writing(const fs::path& file) {
   return text.data();
 }
 
+// It asks the running program, because a later build may have replaced the file.
+void print_build(pid_t broker) {
+  const auto said = output_of({.arguments = {fmt::format("/proc/{}/exe", broker), "--build"}},
+                              steady_clock::now() + broker_start_max);
+  // A broker of an earlier release does not have the option.
+  fmt::print("Build: {}", said && said->exit_code == 0 ? said->text : "unknown\n");
+}
+
 Result<int> status(const Places& places, const Arguments&) {
   const auto broker = find_broker(places);
   if (!broker) {
@@ -287,6 +295,7 @@ Result<int> status(const Places& places, const Arguments&) {
   fmt::print("The broker is up: pid {}, listens on {}{}, since {}, {:.0f} MB of memory\n",
              broker->pid(), address, security_remark(places),
              time_of_writing(broker_folder(places) / "pid"), memory_mb(broker->pid()));
+  print_build(broker->pid());
   print_registry(places);
   fmt::print("Topics:\n");
   Arguments list = {places.dist / "bin/kafka-topics.sh", "--bootstrap-server", address, "--list"};

@@ -96,7 +96,7 @@ const std::vector<Room> rooms = {
 };
 
 // Inside labs/, a folder includes only those before it. The labs themselves come after all of them:
-// they include no other lab, and only labs/registry.cc includes them.
+// they include no other lab, and only the files directly in labs/ include them.
 constexpr std::array<std::string_view, 18> lab_rooms = {
     "labs/local/os/",       "labs/http/",            "labs/schema_registry/",
     "labs/grader/language/", "labs/grader/course/",
@@ -113,7 +113,7 @@ bool may_include_in_labs(std::string_view file, std::string_view included) {
     return last == lab_rooms.rend() ? lab_rooms.end() : last.base() - 1;
   };
   const auto folder = [](std::string_view path) { return path.substr(0, path.rfind('/')); };
-  return file == "labs/registry.cc" || folder(file) == folder(included) ||
+  return folder(file) == "labs" || folder(file) == folder(included) ||
          (room(included) != lab_rooms.end() && room(included) <= room(file));
 }
 

@@ -10,13 +10,15 @@
 #include "tests/support/codecs/golden_lines.h"
 
 namespace kafka {
-namespace {
 
 struct Forgetful {
   int32_t described = 0;
   std::optional<std::string> forgotten;
   static constexpr void wire(auto& m, auto& w) { w("described", m.described); }
 };
+
+namespace {
+
 static_assert(!is_described<Forgetful>);
 static_assert(is_described<FetchRequest>);
 static_assert(is_described<FetchResponse::PartitionData>);

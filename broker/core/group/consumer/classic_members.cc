@@ -63,7 +63,8 @@ MemberMetadata classic_metadata(MemberMetadata metadata, const JoinGroupRequest&
   metadata.rebalance_timeout_ms = request.rebalance_timeout_ms;
   metadata.subscribed_topic_names = subscription.topics;
   metadata.subscribed_topic_regex = "";
-  auto& classic = metadata.classic_member_metadata.emplace();
+  auto& classic = metadata.classic_member_metadata.emplace(
+      ConsumerGroupMemberMetadataValue::ClassicMemberMetadata{});
   classic.session_timeout_ms = request.session_timeout_ms;
   for (const auto& protocol : request.protocols) {
     classic.supported_protocols.push_back({protocol.name, protocol.metadata});

@@ -57,7 +57,8 @@ Result<ConsumerMember> upgraded(const Group& group, const Member& member,
   made.metadata.rebalance_timeout_ms = member.rebalance_timeout_ms;
   made.metadata.subscribed_topic_names = subscription->topics;
   std::ranges::sort(made.metadata.subscribed_topic_names);
-  auto& classic = made.metadata.classic_member_metadata.emplace();
+  auto& classic = made.metadata.classic_member_metadata.emplace(
+      ConsumerGroupMemberMetadataValue::ClassicMemberMetadata{});
   classic.session_timeout_ms = member.session_timeout_ms;
   for (const auto& protocol : member.protocols) {
     classic.supported_protocols.push_back({protocol.name, protocol.metadata});

@@ -12,7 +12,7 @@ struct Crash {};
 class CleaningCrashTest : public CleaningFixture {
  protected:
   void put_by_chance(SeededRandom& random) {
-    std::vector<KeyAndValue> batch;
+    std::vector<KeyedText> batch;
     for (uint64_t n = random.below(5) + 1; n > 0; --n) {
       const std::string key = "key" + std::to_string(random.below(12));
       batch.push_back({key, random.below(4) == 0

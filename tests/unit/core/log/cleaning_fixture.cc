@@ -10,7 +10,7 @@ CleaningFixture::CleaningFixture() {
   config_->retention_ms = -1;
 }
 
-void CleaningFixture::put(const std::vector<KeyAndValue>& records, Codec codec) {
+void CleaningFixture::put(const std::vector<KeyedText>& records, Codec codec) {
   BatchBuilder builder(BatchFields{.codec = codec});
   for (const auto& [key, value] : records) {
     builder.add(now, bytes_of(key), value ? std::optional(bytes_of(*value)) : std::nullopt);

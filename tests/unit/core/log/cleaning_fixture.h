@@ -13,14 +13,14 @@
 
 namespace kafka {
 
-using KeyAndValue = std::pair<std::string, std::optional<std::string>>;
+using KeyedText = std::pair<std::string, std::optional<std::string>>;
 
 class CleaningFixture : public LogTest {
  protected:
   CleaningFixture();
 
   // One batch.
-  void put(const std::vector<KeyAndValue>& records, Codec codec = Codec::None);
+  void put(const std::vector<KeyedText>& records, Codec codec = Codec::None);
   void put(std::string key, std::string value) { put({{std::move(key), std::move(value)}}); }
   void remove(std::string key) { put({{std::move(key), std::nullopt}}); }
   void roll() { value_of(log_->roll(now)); }

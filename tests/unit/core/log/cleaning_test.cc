@@ -164,7 +164,7 @@ TEST_F(CleaningTest, AFullKeyMapCompactsUpToWhereItReached) {
 TEST_F(CleaningTest, ABatchThatFillsTheWholeKeyMapIsReported) {
   settings_.key_map_bytes_max = 0;
   create();
-  std::vector<KeyAndValue> many;
+  std::vector<KeyedText> many;
   for (int i = 0; i < 100; ++i) {
     many.push_back({"key" + std::to_string(i), "1"});
   }

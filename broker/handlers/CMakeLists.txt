@@ -1,2 +1,0 @@
-add_room(kafka_handlers)
-target_link_libraries(kafka_handlers PUBLIC kafka_node)

@@ -1,2 +1,0 @@
-add_room(kraftlab_course)
-target_link_libraries(kraftlab_course PUBLIC kraftlab_language kafka_base)

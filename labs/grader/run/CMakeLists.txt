@@ -1,2 +1,0 @@
-add_room(kraftlab_run)
-target_link_libraries(kraftlab_run PUBLIC kraftlab_story kraftlab_compose kraftlab_sandbox PRIVATE kafka_client)

@@ -1,2 +1,0 @@
-add_room(kraftlab_sandbox)
-target_link_libraries(kraftlab_sandbox PUBLIC kraftlab_cluster)

@@ -1,2 +1,0 @@
-add_room(kraftlab_story)
-target_link_libraries(kraftlab_story PUBLIC kraftlab_verdict kafka_inspect)

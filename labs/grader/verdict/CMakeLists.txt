@@ -1,2 +1,0 @@
-add_room(kraftlab_verdict)
-target_link_libraries(kraftlab_verdict PUBLIC kraftlab_model)

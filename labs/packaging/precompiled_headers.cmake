@@ -1,0 +1,37 @@
+# Precompiled headers with their machine code, for Clang at -O0. target_precompile_headers() would only save the
+# parsing. Here the header's inline functions and instantiated templates are compiled into one object file,
+# and the units that use the header leave them out.
+
+# A header and its users must agree on these. The header stores paths relative to -isysroot, and no times, so
+# that ccache can hand it to another checkout.
+set(precompiled_options -O0 -pthread "SHELL:-Xclang \"-isysroot${CMAKE_BINARY_DIR}\"")
+# Unoptimized code has very many small functions. These options leave less to write for each.
+list(APPEND precompiled_options -fno-asynchronous-unwind-tables -fno-unique-section-names -fno-addrsig -fomit-frame-pointer)
+
+function(use_precompiled_header target name)
+  get_target_property(file ${name} PRECOMPILED_FILE)
+  get_target_property(folder ${target} SOURCE_DIR)
+  get_target_property(sources ${target} SOURCES)
+  list(FILTER sources EXCLUDE REGEX TARGET_OBJECTS)
+  list(TRANSFORM sources PREPEND ${folder}/ REGEX "^[^/]")
+  set_property(SOURCE ${sources} TARGET_DIRECTORY ${target} APPEND PROPERTY OBJECT_DEPENDS ${file})
+  target_compile_options(${target} PRIVATE ${precompiled_options} -include-pch ${file})
+endfunction()
+
+function(add_precompiled_header name header)
+  add_library(${name} OBJECT ${header})
+  set_property(SOURCE ${header} PROPERTY LANGUAGE CXX)
+  set_property(TARGET ${name} PROPERTY PRECOMPILED_FILE ${CMAKE_BINARY_DIR}/CMakeFiles/${name}.dir/${header}.o)
+  target_link_libraries(${name} PRIVATE fmt::fmt Boost::headers)
+  target_compile_options(${name} PRIVATE ${precompiled_options} -xc++-header -fpch-instantiate-templates
+                         -relocatable-pch "SHELL:-Xclang -fno-pch-timestamp")
+endfunction()
+
+# Each user of the header NAME must link this library.
+function(add_precompiled_code library name)
+  target_compile_options(${name} PRIVATE -fpch-codegen)
+  file(CONFIGURE OUTPUT ${library}.cc CONTENT "")
+  add_library(${library} STATIC ${CMAKE_BINARY_DIR}/${library}.cc)
+  use_precompiled_header(${library} ${name})
+  target_compile_options(${library} PRIVATE "SHELL:-Xclang -building-pch-with-obj")
+endfunction()
