@@ -1,13 +1,18 @@
 """Fixtures for the tests that need a running node: see support/nodes.py."""
 
 import os
+import random
+import zlib
 
 import pytest
 
-from support import nodes
+from support import cache, nodes
 from support.java_tools import JavaTools
 
 os.environ["KRAFTLAB_LOG_FILE"] = ""  # all nodes share one tree, and each test keeps its nodes' output
+
+pytest_plugins = ["support.kafka_side", "support.scheduling"]
+ON_THE_OPTIMIZED_BROKER = ("clients/", "faults/")
 
 
 def pytest_addoption(parser):
@@ -23,6 +28,35 @@ def pytest_collection_modifyitems(config, items):
             item.add_marker(pytest.mark.timeout(300))
         if item.get_closest_marker("long") and not (lab or os.environ.get("KRAFTLAB_LONG")):
             item.add_marker(pytest.mark.skip(reason="too slow for CI: ./lab test --long runs it"))
+
+
+@pytest.fixture(scope="module", autouse=True)
+def broker_and_seed_of_the_file(request):
+    """For the fixtures that a file's tests share."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("KRAFTLAB_GRADE_SEED", str(seed_of(request.node)))
+        if request.node.nodeid.startswith(ON_THE_OPTIMIZED_BROKER) and "KRAFTLAB_OPTIMIZED_DIST" in os.environ:
+            patch.setenv("KRAFTLAB_DIST", os.environ["KRAFTLAB_OPTIMIZED_DIST"])
+        yield
+
+
+def seed_of(test):
+    if os.environ.get("KRAFTLAB_SEED"):
+        return int(os.environ["KRAFTLAB_SEED"])
+    if os.environ.get("KRAFTLAB_LONG"):
+        return random.randrange(1_000_000)
+    return zlib.crc32(test.name.encode()) % 1_000_000
+
+
+@pytest.fixture(autouse=True)
+def seed(request, monkeypatch):
+    """It follows from the test's name; only the long run draws new seeds. Each grade of the test gets it.
+
+    To keep a seed that found a bug: @pytest.mark.parametrize("seed", [None, 4711], indirect=True)."""
+    chosen = getattr(request, "param", None) or seed_of(request.node)
+    print(f"to repeat this test: KRAFTLAB_SEED={chosen}")
+    monkeypatch.setenv("KRAFTLAB_GRADE_SEED", str(chosen))
+    return chosen
 
 
 @pytest.fixture
@@ -43,7 +77,8 @@ def shared_node(tmp_path_factory):
 def compiled(tmp_path_factory, worker_id):
     """One cache of compiled solutions for all tests, whichever worker runs them."""
     own = tmp_path_factory.getbasetemp()
-    folder = (own if worker_id == "master" else own.parent) / "compiled"
+    of_this_run = (own if worker_id == "master" else own.parent) / "compiled"
+    folder = cache.entry("compiled", cache.checksum("labs/runtime")) or of_this_run
     folder.mkdir(exist_ok=True)
     return folder
 

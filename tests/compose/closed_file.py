@@ -7,8 +7,8 @@ import ipaddress
 import re
 
 import yaml
-from vendors import is_replaceable
 
+from compose.vendors import is_replaceable
 from support.engine import IMAGE
 
 HOST = "users-machine"

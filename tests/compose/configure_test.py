@@ -6,9 +6,9 @@ import subprocess
 
 import pytest
 import yaml
-from closed_file import HOST, closed_file
-from vendors import rows
 
+from compose.closed_file import HOST, closed_file
+from compose.vendors import rows
 from support.folders import ROOT
 
 IMAGE = ROOT / "compose/image"

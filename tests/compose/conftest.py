@@ -5,7 +5,7 @@ import pytest
 from support.engine import Engine, Unavailable
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture(scope="package")
 def engine(tmp_path_factory):
     """A Docker engine that has the image."""
     try:

@@ -6,7 +6,7 @@ import os
 import re
 import time
 
-from closed_file import HOST, closed_file
+from compose.closed_file import HOST, closed_file
 
 numbers = itertools.count()
 

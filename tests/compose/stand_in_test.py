@@ -5,10 +5,10 @@ import pathlib
 import re
 
 import pytest
-from closed_file import HOST
-from stack import Stack, StoppedError
-from vendors import rows
 
+from compose.closed_file import HOST
+from compose.stack import Stack, StoppedError
+from compose.vendors import rows
 from support.clusters import wait_until
 from support.engine import IMAGE
 

@@ -5,8 +5,8 @@ import pathlib
 import subprocess
 
 import pytest
-from compose_test import receive, send
 
+from compose.compose_test import receive, send
 from support.engine import IMAGE, state
 from support.folders import ROOT
 

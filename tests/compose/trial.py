@@ -18,8 +18,7 @@ import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
-from stack import Stack, StoppedError  # noqa: E402
-
+from compose.stack import Stack, StoppedError  # noqa: E402
 from support.engine import Engine  # noqa: E402
 from support.folders import BUILD  # noqa: E402
 

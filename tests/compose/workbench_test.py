@@ -10,7 +10,6 @@ import subprocess
 
 import pytest
 
-from support.engine import Engine, Unavailable
 from support.folders import ROOT
 
 WORKBENCH = ROOT / "compose/workbench"
@@ -26,20 +25,8 @@ def test_it_has_what_the_build_needs():
 
 @pytest.mark.timeout(1800)
 @pytest.mark.long
-def test_a_lab_is_graded_in_it(tmp_path):
-    try:
-        engine = Engine()
-        engine.have_base()
-    except Unavailable as reason:
-        pytest.skip(f"Docker: {reason}")
-    try:
-        grade_in(engine, tmp_path)
-    finally:
-        engine.close()
-
-
-def grade_in(engine, folder):
-    checkout, built = folder / "checkout", folder / "build"
+def test_a_lab_is_graded_in_it(engine, tmp_path):
+    checkout, built = tmp_path / "checkout", tmp_path / "build"
     subprocess.run(["git", "clone", "-q", ROOT, checkout], check=True)
     shutil.copytree(WORKBENCH, checkout / "compose/workbench", dirs_exist_ok=True)
     for own in pathlib.Path("/usr/local/share/ca-certificates").glob("*.crt"):

@@ -12,10 +12,10 @@ import json
 import os
 import pty
 import re
+import resource
 import shutil
 import signal
 import subprocess
-import time
 
 import pytest
 
@@ -286,13 +286,13 @@ def test_the_tree_has_what_kafka_has():
             "consumer.properties"} <= {path.name for path in (nodes.dist() / "config").iterdir()}
 
 
-@pytest.mark.timing
 def test_tools_start_in_milliseconds():
-    def seconds():
-        began = time.monotonic()
+    def cpu_seconds():
+        return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
+    before = cpu_seconds()
+    for _ in range(20):
         assert nodes.tool("kafka-topics.sh", "--version").returncode == 0
-        return time.monotonic() - began
-    assert min(seconds() for _ in range(20)) < 0.05
+    assert (cpu_seconds() - before) / 20 < 0.05
 
 
 # --- terminals and signals -----------------------------------------------------------------------

@@ -12,8 +12,18 @@ import shutil
 import pytest
 
 from fake_console import FakeConsole
+from support.fixed_ports import networks
 
 PATIENCE_MS = 60_000
+
+
+@pytest.hookimpl(wrapper=True, tryfirst=True)
+def pytest_runtest_protocol(item):
+    """Waits for the tests with Docker before the test's timeout begins."""
+    if "browser" not in item.fixturenames:
+        return (yield)
+    with networks(changes=False):
+        return (yield)
 
 
 @pytest.fixture(scope="session")

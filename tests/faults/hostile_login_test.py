@@ -112,10 +112,6 @@ def test_no_stranger_stops_the_others(tmp_path, address, rows):
         with load.HonestClient(node, "honest", lambda: strangers.log_in(port)) as honest:
             for name, row in rows.items():
                 wait, login = measure(row)
-                if (
-                    wait >= LONGEST_WAIT_MS or LOGIN_S[address] <= login
-                ):  # the machine's fault, or does it happen each time?
-                    wait, login = measure(row)
                 seen[name] = wait, login, resident.growth()
         lines = node.log_text().count("Closing the connection") / (time.monotonic() - began + 1)
     table = "".join(f"\n{wait:6.0f} ms {login:5.1f} s {mb:5.0f} MB  {name}" for name, (wait, login, mb) in seen.items())

@@ -14,7 +14,6 @@ from support.nodes import Kraftlab
 
 LONGEST_WAIT_MS = 100
 GROWTH_MB = 256
-TRIES = 3  # a long wait may be the machine's fault. The broker's shows each time
 
 
 def frames_that_stop(port):
@@ -60,10 +59,17 @@ MEMORY = {
 }
 
 
-def heeds_sigterm_within(node, seconds):
+def heeds_sigterm_within(node, cpu_seconds):
     """It begins to shut down; how long that takes is up to the disk."""
+    limit = load.scheduler_seconds(node.process.pid)[0] + cpu_seconds
     node.process.send_signal(signal.SIGTERM)
-    wait_until(lambda: "due to signal SIGTERM" in node.log_text(), "SIGTERM is heeded", seconds)
+
+    def is_heeded():
+        worked = load.scheduler_seconds(node.process.pid)[0]
+        heeded = "due to signal SIGTERM" in node.log_text()
+        assert heeded or worked < limit
+        return heeded
+    wait_until(is_heeded, "SIGTERM is heeded")
 
 
 # Whoever shares the attackers' address is as well off as others.
@@ -74,7 +80,6 @@ def heeds_sigterm_within(node, seconds):
     ("127.0.0.2", False, MEMORY | {"fetch sessions of 100,000 unknown partitions":
                                    lambda port: memory.sessions_of_unknown_partitions(port, sessions=5)}),
 ], ids=["from the same address", "with a recording", "from another address"])
-@pytest.mark.timing
 def test_no_client_stops_the_others(tmp_path, attackers, records, rows):
     held, seen = [], []
     with Kraftlab(tmp_path / "node", {"kraftlab.live.path": tmp_path / "live"} if records else {}) as node:
@@ -84,14 +89,9 @@ def test_no_client_stops_the_others(tmp_path, attackers, records, rows):
         resident = memory.Memory(node.process.pid)
         with load.HonestClient(node, "honest") as honest, memory.attackers_at(attackers):
             for name, attack in rows.items():
-                for tries_left in reversed(range(TRIES)):
-                    held.append(attack(node.port))
-                    wait = honest.longest_wait_ms(requests=100)
-                    if wait < LONGEST_WAIT_MS or not tries_left:
-                        break
-                    held.pop()  # its connections close, or the next try would meet twice as many
-                    honest.longest_wait_ms(requests=100)
-                seen.append((name, wait, resident.growth()))
-        heeds_sigterm_within(node, seconds=1)
+                held.append(attack(node.port))
+                seen.append((name, honest.longest_wait_ms(requests=100), resident.growth()))
+        heeds_sigterm_within(node, cpu_seconds=1)
     table = "".join(f"\n{wait:8.0f} ms {growth:6.0f} MB  {name}" for name, wait, growth in seen)
+    print(table)
     assert all(wait < LONGEST_WAIT_MS and growth <= GROWTH_MB for _, wait, growth in seen), table

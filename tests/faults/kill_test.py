@@ -15,7 +15,6 @@ from confluent_kafka.admin import AdminClient, NewTopic
 from support import nodes
 
 ROUNDS = int(os.environ.get("KRAFTLAB_KILL_ROUNDS", "200" if os.environ.get("KRAFTLAB_LONG") else "60"))
-SEED = int(os.environ.get("KRAFTLAB_SEED", random.randrange(1_000_000)))
 READ_EVERY = 20
 QUIET = logging.Logger("librdkafka", logging.CRITICAL)  # it says at length that a broker was killed
 TOPIC = "ledger"
@@ -94,8 +93,8 @@ def check(found, acknowledged, starts, context):
 
 
 @pytest.mark.timeout(900)
-def test_kill_9_loses_no_acknowledged_record(tmp_path):
-    chance = random.Random(SEED)
+def test_kill_9_loses_no_acknowledged_record(tmp_path, seed):
+    chance = random.Random(seed)
     node = nodes.Kraftlab(tmp_path / "node", {"log.segment.bytes": "1048576"})
     node.start()
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
@@ -103,7 +102,7 @@ def test_kill_9_loses_no_acknowledged_record(tmp_path):
     acknowledged = {p: [] for p in range(PARTITIONS)}
     number, total, starts = 0, 0, []
     for round_number in range(1, ROUNDS + 1):
-        context = f"seed {SEED}, round {round_number}"
+        context = f"seed {seed}, round {round_number}"
         partition = round_number % PARTITIONS
         starts.append(number)
         load = Load(node.bootstrap, number, partition, idempotent=round_number % 2 == 0)
@@ -120,4 +119,4 @@ def test_kill_9_loses_no_acknowledged_record(tmp_path):
         if round_number % READ_EVERY == 0 or round_number == ROUNDS:
             check(read_all(node.bootstrap), acknowledged, starts, context)
     node.stop()
-    print(f"{ROUNDS} rounds, {total} acknowledged records, all there (seed {SEED})")
+    print(f"{ROUNDS} rounds, {total} acknowledged records, all there (seed {seed})")

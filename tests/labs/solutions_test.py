@@ -1,5 +1,7 @@
 """Every solution of every lab, graded for real: starters fail, references pass, and each wrong solution
-fails on its own rule (support/solutions.py). Each verdict is then given again by replay."""
+fails on its own rule (support/solutions.py). Each verdict is then given again by replay.
+
+Where the cache has the recording of a run (support/recordings.py), only the replay takes place."""
 
 import gettext
 import json
@@ -8,45 +10,51 @@ import subprocess
 
 import pytest
 
+from support import cache, recordings
 from support.folders import BUILD
 from support.grading import LABS, check_verdict, kraftlab, languages_of, skip_without, solutions, verdicts_in
 
 RUNS = int(os.environ.get("KRAFTLAB_RUNS") or 1)
 NEEDS = {lab["id"]: lab.get("needs", "") for _, lab in LABS}
+ALWAYS_LIVE = {lab["id"]: next(one for one in lab["solutions"] if one["expect"] == "pass") for _, lab in LABS}
+STATUS = {"pass": 0, "fail": 1}
 
 
-@pytest.mark.timeout(300 + 20 * RUNS)
-@pytest.mark.parametrize("lab, folder, solution", list(solutions()))
-def test_solution_is_judged_as_its_lab_says(lab, folder, solution, tmp_path, compiled):
-    skip_without(NEEDS[lab])
-    skip_without(solution.get("needs", ""))
+def grade_live(lab, folder, solution, state):
     runs = RUNS if solution["expect"] == "pass" else max(min(RUNS, 5), RUNS // 5)
-    (tmp_path / "compiled").symlink_to(compiled)
-    done = kraftlab(
-        tmp_path,
-        "grade",
-        lab,
-        "--json",
-        "--runs",
-        str(runs),
-        "--solution",
-        str(folder / solution["path"]),
-        timeout=240 + 20 * runs,
-    )
+    options = ["--json", "--runs", str(runs), "--solution", str(folder / solution["path"])]
+    done = kraftlab(state, "grade", lab, *options, timeout=240 + 20 * runs)
     verdicts = list(verdicts_in(done.stdout))
     assert len(verdicts) == runs, done.stderr
     for verdict in verdicts:
         check_verdict(verdict, solution)
-    assert done.returncode == (0 if solution["expect"] == "pass" else 1)
+    assert done.returncode == STATUS[solution["expect"]]
+    return verdicts
+
+
+@pytest.mark.timeout(300 + 20 * RUNS)
+@pytest.mark.parametrize("lab, folder, solution", list(solutions()))
+def test_solution_is_judged_as_its_lab_says(lab, folder, solution, tmp_path, compiled, seed, request):
+    skip_without(NEEDS[lab])
+    skip_without(solution.get("needs", ""))
+    (tmp_path / "compiled").symlink_to(compiled)
+    entry = recordings.entry_of(folder, solution, seed) if RUNS == 1 and solution != ALWAYS_LIVE[lab] else None
+    if entry and entry.exists():
+        cache.count_as_cached(request.node, "recordings that were judged again")
+        verdicts = [recordings.restore(entry, tmp_path)]
+    else:
+        verdicts = grade_live(lab, folder, solution, tmp_path)
     for verdict in verdicts:
         again = kraftlab(tmp_path, "replay", verdict["run"], "--json")
-        assert again.returncode == done.returncode
+        assert again.returncode == STATUS[solution["expect"]]
         assert json.loads(again.stdout) == verdict
     check_fits(tmp_path, verdicts[-1])
     if solution["expect"] == "pass":
         check_mutants(tmp_path, verdicts[-1])
     for language in languages_of(folder):
         check_translation(tmp_path, verdicts[-1], language)
+    if entry and not entry.exists():
+        recordings.store(entry, tmp_path, verdicts[0])
 
 
 def check_mutants(state, verdict):

@@ -56,5 +56,6 @@ def halves(unit: list[str]) -> tuple[list[str], list[str]]:
 def fingerprint(workspace: Workspace, unit: list[str], source: str, flags: list[str]) -> str:
     """A checksum of everything that decides the unit's result."""
     included = workspace.run("clang++-19", "-E", "-P", "-dD", *flags, source).stdout
+    included = included.replace(str(workspace.root), "")  # from __FILE__: each checkout has another path
     texts = [included, CONFIG.read_text(), *unit, *((workspace.root / name).read_text("latin-1") for name in unit)]
     return hashlib.sha256("\0".join(texts).encode()).hexdigest()

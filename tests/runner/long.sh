@@ -18,7 +18,7 @@ long_forms() {
 
 # Each solution on several seeds.
 long_solutions() {
-  local -x KRAFTLAB_RUNS=${KRAFTLAB_RUNS:-3}
+  local -x KRAFTLAB_LONG=1 KRAFTLAB_RUNS=${KRAFTLAB_RUNS:-3}
   lab=all run_solutions
 }
 
@@ -31,7 +31,7 @@ long_bugs() {
 # leaves the optimizer out, which would take hours; its warnings come from the usual build.
 long_warnings() {
   heading "a build file by file, with all warnings"
-  record_command "a build file by file, with all warnings" \
+  CXX=${CXX:-g++} record_command "a build file by file, with all warnings" \
     build_in "$state/long/warnings" all -DKRAFTLAB_JUMBO=OFF -DKRAFTLAB_WERROR=ON -DCMAKE_BUILD_TYPE=None
 }
 
@@ -56,9 +56,9 @@ long_sanitizers() {
 
 # The usual tools and labs, with the sanitized broker. That broker is too slow for the timing tests.
 run_sanitized_clients() {
-  local -x KRAFTLAB_DIST=$1/distribution
-  rm -rf "$KRAFTLAB_DIST"
-  if cp -r "$build/kafka" "$KRAFTLAB_DIST" && cp "$1/kafka/libs/kafka-server" "$KRAFTLAB_DIST/libs/"; then
+  local -x KRAFTLAB_DIST=$1/distribution KRAFTLAB_CACHE=  # a recording would not test this broker
+  unset KRAFTLAB_OPTIMIZED_DIST
+  if tree_with_broker "$1"; then
     run_parallel_tests sanitized-pytest clients faults labs
   else
     record failed "the distribution with the sanitized broker could not be copied"

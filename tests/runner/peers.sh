@@ -3,9 +3,21 @@
 
 source "$root/tests/support/install.sh"
 
+link_peers_to_cache() {
+  local name
+  for name in peers twin docker; do link_to_cache "$state/$name"; done
+  # Outside CI it is also the environment of a learner, who installs other packages there.
+  if [[ ${CI:-} == true ]]; then
+    link_to_cache "$state/venv" "venv-$({ python3 -VV; cat "$root/tests/clients/requirements.txt"; } | sha256sum | cut -c1-16)"
+  fi
+  mkdir -p "$KRAFTLAB_CACHE/results"
+  find "$KRAFTLAB_CACHE/results" -mindepth 2 -maxdepth 2 -mtime +30 -exec rm -rf {} +
+}
+
 # Sets KRAFTLAB_KAFKA_LIBS; unsets it and returns 1 if the jars cannot be fetched.
 fetch_apache_kafka() {
-  export KRAFTLAB_KAFKA_LIBS=$state/peers/kafka-4.3.0
+  KRAFTLAB_KAFKA_LIBS=$(readlink -m "$state/peers/kafka-4.3.0")  # the class archive holds for one path
+  export KRAFTLAB_KAFKA_LIBS
   install_jars "$root/tests/conformance/pom.xml" "$KRAFTLAB_KAFKA_LIBS" &&
     install_jars "$root/tests/zookeeper/pom.xml" "$state/peers/kafka-2.8.2" &&
     compgen -G "$KRAFTLAB_KAFKA_LIBS/*.jar" >/dev/null && return

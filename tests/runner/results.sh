@@ -1,7 +1,9 @@
 # shellcheck shell=bash disable=SC2154  # tests/run sets $reports
 # The results of a test run. They are lines of $reports/results.tsv, one for each test:
 #
-#   OUTCOME <tab> NAME <tab> REASON      OUTCOME: passed, failed, skipped, or retried (passed at last)
+#   OUTCOME <tab> NAME <tab> REASON <tab> SECONDS <tab> CPU_SECONDS
+#
+# OUTCOME is passed, failed, skipped, retried (passed at last), or cached (passed with something from the cache).
 
 begin_results() {
   rm -rf "$reports"
@@ -9,7 +11,21 @@ begin_results() {
   : >"$reports/results.tsv"
 }
 
-heading() { printf '\n== %s  (%d s)\n' "$*" "$SECONDS"; }
+# Begins a phase. Its CPU time is that of the whole machine, because many programs of the tests are daemons.
+heading() {
+  printf '\n== %s  (%d s)\n' "$*" "$SECONDS"
+  awk -v name="$*" -v now="$SECONDS" '/^cpu / { print name "\t" now "\t" ($2 + $3 + $4 + $7 + $8) / 100 }' \
+    /proc/stat >>"$reports/phases.tsv"
+}
+
+print_times() {
+  printf '%7s %7s  %s\n' 'wall s' 'CPU s' phase
+  awk -F'\t' 'NR > 1 { printf "%7d %7d  %s\n", $2 - wall, $3 - cpu, name } { name = $1; wall = $2; cpu = $3 }' "$reports/phases.tsv"
+  awk -F'\t' '$5 != "" { sub(/::.*/, "", $2); wall[$2] += $4; cpu[$2] += $5 }
+    END { for (file in wall) printf "%7d %7d  %s\n", wall[file], cpu[file], file }' "$reports/results.tsv" |
+    sort -rn | awk 'NR == 1 { printf "\n%7s %7s  %s\n", "wall s", "CPU s", "the slowest files" } NR <= 15'
+  echo
+}
 
 # record OUTCOME NAME [REASON]
 record() { printf '%s\t%s\t%s\n' "$1" "$2" "${3:-}" >>"$reports/results.tsv"; }
@@ -29,10 +45,16 @@ junit_results() {
       gsub(/&#[0-9]+;|[\t\n]/, " ", value); gsub(/&amp;/, "\\&", value)
       return value
     }
-    function flush() { if (name != "") print outcome "\t" name "\t" reason }
+    function flush() {
+      if (cached != "" && outcome != "failed") { outcome = "cached"; reason = cached }
+      if (name != "") print outcome "\t" name "\t" reason "\t" seconds "\t" cpu
+    }
+    /^property name="cached"/ { cached = attribute("value") }
+    /^property name="cpu"/ { cpu = attribute("value") }
     /^testcase[ \t\n]/ {
       flush()
-      name = attribute("name"); file = attribute("classname"); outcome = "passed"; reason = ""
+      name = attribute("name"); file = attribute("classname"); outcome = "passed"; reason = cached = cpu = ""
+      seconds = attribute("time")
       if (file != "" && file != name) name = file "::" name
       if (attribute("status") == "disabled") { outcome = "skipped"; reason = "disabled" }
     }
@@ -72,14 +94,17 @@ record_two_tries() {
 finish() {
   if [[ ! -s $reports/results.tsv ]]; then record failed "no test ran" "check the name after -k"; fi
   heading "summary"
+  print_times
   awk -F'\t' -v seconds="$SECONDS" '
     { count[$1]++ }
     $1 == "skipped" && $3 ~ /^too slow for CI/ { long++; next }
     $1 == "skipped" { if (!skips[$3]++) reasons[++reason_count] = $3; names[$3] = names[$3] "  " $2 "\n" }
+    $1 == "cached" { cached[$3]++ }
     $1 == "retried" { retried = retried "PASSED ONLY AT THE SECOND TRY: " $2 "\n" }
     $1 == "failed" { failed = failed "FAILED: " $2 ($3 == "" ? "" : ": " $3) "\n" }
     END {
       for (i = 1; i <= reason_count; i++) printf "SKIPPED %d: %s\n%s", skips[reasons[i]], reasons[i], names[reasons[i]]
+      for (kind in cached) printf "CACHED %d, not counted below: %s\n", cached[kind], kind
       if (long) printf "SKIPPED %d: too slow for CI: ./lab test --long runs them\n", long
       printf "%s%s\ntotal time: %d s\n", retried, failed, seconds
       printf "%d passed, %d failed, %d skipped\n", count["passed"] + count["retried"], count["failed"], count["skipped"]

@@ -1,6 +1,7 @@
 """tests/run, on a small project of its own: real ctest and pytest, and scripts in place of the build."""
 
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -14,6 +15,16 @@ def test_flaky():
     first = not Path("tried").exists()
     Path("tried").touch()
     assert not first
+"""
+ON_BOTH_BROKERS = """
+pytestmark = pytest.mark.parametrize("broker", ["kraftlab", "kafka"])
+@pytest.fixture(scope="module")
+def our_node(): os.system("true")
+def test_side_alone(broker): pass
+def test_side_that_fails(broker): assert False
+def test_side_with_our_tool(broker): os.system("true")
+def test_side_that_starts_our_node(broker, our_node): pass
+def test_side_that_shares_our_node(broker, our_node): pass
 """
 
 
@@ -35,6 +46,10 @@ class Project:
             self.write(name, "")
         self.write("tests/zookeeper/pom.xml", "")
         self.write("tests/labs/solutions_test.py", "")
+        self.write("build/kafka/libs/kafka-server", "usual")
+        self.write("build-release/kafka/libs/kafka-server", "optimized")
+        self.write("build-release/CTestTestfile.cmake", "add_test(simulation.Simulation.Seeds true)\n")
+        self.write("tests/conformance/java/Some.java", "")
         self.unit_test("true")
         self.python_tests("def test_fine(): pass")
 
@@ -62,6 +77,7 @@ class Project:
     def run(self, *arguments, **variables):
         """The exit status, and the summary."""
         environment = {"PATH": f"{self.root}/bin:{os.environ['PATH']}", "KRAFTLAB_RETRY_SECONDS": "0", **variables}
+        environment["KRAFTLAB_CACHE"] = str(self.root / "cache")
         done = subprocess.run(
             [self.root / "tests/run", *arguments], cwd=self.root, env=environment, text=True, capture_output=True
         )
@@ -85,14 +101,14 @@ def test_a_python_test_that_fails_once_fails_the_run(project):
     project.python_tests(FAILS_ONCE)
     status, summary = project.run("--all")
     assert status == 1 and "FAILED: clients.some_test::test_flaky: assert not True\n" in summary
-    assert summary.endswith("\n2 passed, 1 failed, 0 skipped\n")
+    assert summary.endswith("\n3 passed, 1 failed, 0 skipped\n")
 
 
 def test_a_timing_test_runs_last_and_is_named_if_it_needs_a_second_try(project):
     project.python_tests(f"@pytest.mark.timing{FAILS_ONCE}\ndef test_other(): assert not Path('tried').exists()")
     status, summary = project.run("--all")
     assert status == 0 and "PASSED ONLY AT THE SECOND TRY: clients.some_test::test_flaky\n" in summary
-    assert summary.endswith("\n4 passed, 0 failed, 0 skipped\n")
+    assert summary.endswith("\n5 passed, 0 failed, 0 skipped\n")
 
 
 def test_a_timing_test_waits_for_the_linters(project):
@@ -160,6 +176,41 @@ def test_a_name_must_select_a_test_of_some_suite(project):
     assert status == 1 and "no test ran" in summary
 
 
+def test_a_name_selects_a_test_in_a_subfolder(project):
+    project.write("tests/clients/deep/deep_test.py", "def test_below(): pass")
+    status, summary = project.run("-k", "below")
+    assert status == 0 and re.search(r"(?m)^ +\d+ +\d+  clients.deep.deep_test$", summary)
+    assert re.search(r"(?m)^ +\d+ +\d+  the suites in Python$", summary)
+
+
+def test_only_a_pass_of_apache_kafka_alone_is_cached(project):
+    project.python_tests(ON_BOTH_BROKERS)
+
+    def counts(*options):
+        summary = project.run("-k", "side", *options)[1]
+        return re.findall(r"CACHED \d+|\d+ passed, \d+ failed", summary)
+
+    assert counts() == ["8 passed, 2 failed"]
+    assert counts() == ["CACHED 1", "7 passed, 2 failed"]
+    assert counts("--no-cache") == ["8 passed, 2 failed"]
+    project.write("tests/conformance/pom.xml", "another version")
+    assert counts() == ["8 passed, 2 failed"]
+
+
+def test_a_test_has_the_same_seed_except_in_the_long_run(project):
+    project.python_tests("def test_seed(): print(os.environ['KRAFTLAB_GRADE_SEED'], file=open('../seeds', 'a'))")
+    for variables in ({}, {}, {"KRAFTLAB_LONG": "1"}):
+        project.run("-k", "test_seed", **variables)
+    first, second, new = (project.root / "seeds").read_text().split()
+    assert first == second != new
+
+
+def test_a_compilers_warning_fails_ci(project):
+    project.write(".lab/build.log", "a.cc:1:2: warning: unused variable\n")
+    assert project.run()[0] == 0
+    assert "FAILED: the compiler's warnings" in project.run(CI="true")[1]
+
+
 def test_a_name_builds_only_the_programs_of_its_tests(project):
     project.write("tests/unit/core/group/a_test.cc", "TEST_F(Groups, Rebalance) {}\nTEST(Log, Append) {}\n")
     project.write("tests/unit/core/group/transcripts/a_member_leaves.txt", "")
@@ -186,20 +237,20 @@ def test_a_lab_grades_all_of_its_solutions_and_installs_no_more_than_they_need(p
 def test_the_long_run_has_every_part_and_a_sanitizers_report_fails_it(project):
     sanitized = ".lab/long/sanitizers"
     project.unit_test("true", sanitized)
-    project.write("build/kafka/libs/kafka-server", "usual")
     project.write(f"{sanitized}/kafka/libs/kafka-server", "sanitized")
     project.script(f"{sanitized}/kraftlab-sim", 'log=${ASAN_OPTIONS#log_path=}; echo overflow >"${log%%:*}.1"')
     project.python_tests(
         "def test_broker():\n"
         "    broker = Path(os.environ['KRAFTLAB_DIST'], 'libs/kafka-server').read_text()\n"
-        "    assert broker == ('sanitized' if 'ASAN_OPTIONS' in os.environ else 'usual')"
+        "    usual = 'usual' if Path(__file__).parent.name == 'labs' else 'optimized'\n"
+        "    assert broker == ('sanitized' if 'ASAN_OPTIONS' in os.environ else usual)"
     )
     for folder in ("faults", "labs"):
         project.write(f"tests/{folder}/{folder}_test.py", (project.root / "tests/clients/some_test.py").read_text())
     project.with_solutions()
     status, summary = project.run("--long")
     assert status == 1 and "FAILED: the sanitizers' reports" in summary
-    assert summary.endswith("\n14 passed, 1 failed, 2 skipped\n")
+    assert summary.endswith("\n15 passed, 1 failed, 2 skipped\n")
     calls = (project.root / "lab-calls").read_text()
     for call in ("sim --bugs", "-DKRAFTLAB_JUMBO=OFF -DKRAFTLAB_WERROR=ON", "-DKRAFTLAB_SANITIZE=ON"):
         assert call in calls

@@ -1,6 +1,9 @@
 # shellcheck shell=bash disable=SC2154  # tests/run sets the folders, $all, $long, $lab and $pattern
 # Builds the programs and runs the suites: ctest, the fuzzers, pytest.
 
+# Without optimization these take five times as long, so they run on the release build, or by name.
+searches='^(simulation\.Simulation|settings\.ExtremeSettings)\.'
+
 # build_in FOLDER TARGETS [CMAKE_OPTION...]
 build_in() {
   local -x KRAFTLAB_BUILD=$1
@@ -14,7 +17,29 @@ build_in() {
 build_or_stop() {
   heading "build: ${1:-nothing}"
   build_in "$build" "$1" || stop "the build failed"
-  echo "built in $SECONDS s"
+  check_warnings
+}
+
+# CI and contributors compile with the same flags, and so share one cache. ccache repeats a file's warnings.
+check_warnings() {
+  if [[ ${CI:-} == true ]] && grep -s -A4 ': warning: ' "$state/build.log"; then record failed "the compiler's warnings"; fi
+}
+
+# tree_with_broker BUILD: makes BUILD/distribution, which has the usual tools and the broker of that build.
+tree_with_broker() {
+  rm -rf "$1/distribution" && cp -r "$build/kafka" "$1/distribution" && cp "$1/kafka/libs/kafka-server" "$1/distribution/libs/"
+}
+
+# The broker of the packages: for the simulation's many seeds, the stock clients and the hostile ones.
+test_release_build() {
+  local folder=$build-release
+  heading "build: the optimized broker"
+  KRAFTLAB_BUILD=$folder "$root/lab" _build-release kafka-server simulation_test settings_test || stop "the optimized build failed"
+  check_warnings
+  tree_with_broker "$folder" || stop "the tree with the optimized broker could not be copied"
+  export KRAFTLAB_OPTIMIZED_DIST=$folder/distribution
+  heading "the simulation, on the optimized broker"
+  run_ctest optimized-ctest "$folder" -R "$searches"
 }
 
 # run_ctest REPORT_NAME FOLDER [OPTION...]
@@ -33,7 +58,7 @@ start_fuzzers() {
 }
 
 await_fuzzers() {
-  heading "fuzzing (one minute)"
+  heading "fuzzing"
   wait "$fuzzers"
   case $? in
     0) record passed fuzzing ;;
@@ -47,6 +72,7 @@ await_fuzzers() {
 fetch_peers() {
   heading "peers: Apache Kafka and the Python clients"
   export_folders
+  link_peers_to_cache
   # Outside CI, each test that needs the jars skips itself.
   if ! fetch_apache_kafka && [[ ${CI:-} == true ]]; then record failed "Apache Kafka's jars could not be fetched"; fi
   if [[ -z $lab ]] && ! fetch_servers && [[ ${CI:-} == true ]]; then
@@ -62,8 +88,8 @@ fetch_peers() {
   fi
   local name
   while read -r name; do
-    record skipped "${name/:def /::}" "the Python clients could not be fetched"
-  done < <(cd "$root/tests" && grep -oH '^def test_\w*' -- */*_test.py)
+    record skipped "$name" "the Python clients could not be fetched"
+  done < <(python_tests)
   return 1
 }
 
@@ -83,7 +109,7 @@ python_suites() {
 # run_parallel_tests REPORT_NAME SUITE...
 run_parallel_tests() {
   local report=$reports/$1.xml
-  pytest_to "$report" --durations=10 -n 4 --dist loadfile -m 'not timing' "${@:2}"
+  pytest_to "$report" -n 6 --dist loadscope --no-loadscope-reorder -m 'not timing' "${@:2}"
   record_report $? "$report"
 }
 
@@ -91,9 +117,9 @@ run_parallel_tests() {
 run_timing_tests() {
   local first=$reports/$1.xml second=$reports/$1-again.xml workers=$2 status
   shift 2
+  heading "the tests that depend on the machine's speed, $((workers ? workers : 1)) at a time"
   flock "$state/lint.running" true  # even at idle priority, a linter beside them causes pauses of 100 ms
-  heading "the tests that depend on the machine's speed: $*"
-  pytest_to "$first" --durations=5 -n "$workers" -m timing "$@"
+  pytest_to "$first" -n "$workers" -m timing "$@"
   status=$?
   if ((status != 1)); then record_report "$status" "$first"; return; fi
   heading "a second try for those that failed"
@@ -102,37 +128,31 @@ run_timing_tests() {
   record_two_tries "$status" "$first" $? "$second"
 }
 
-# Those of $lab; without one, those that CI grades. The workers share this one file.
-grade_solutions() {
+# Those of $lab. The workers share this one file.
+run_solutions() {
   local report=$reports/solutions.xml
+  build_or_stop "distribution kraftlab model-probe"
+  fetch_peers || return 0
   heading "the labs' solutions"
-  pytest_to "$report" --durations=5 -n 4 ${lab:+--lab "$lab"} labs/solutions_test.py
+  pytest_to "$report" -n 4 --lab "$lab" labs/solutions_test.py
   record_report $? "$report"
 }
 
-run_solutions() {
-  build_or_stop "distribution kraftlab model-probe"
-  if fetch_peers; then grade_solutions; fi
-}
-
 run_suites() {
-  local suites fuzzers='' has_peers=0
+  local suites fuzzers='' has_peers=0 left_out=()
   build_or_stop "$(needed_targets)"
   heading "unit, golden, socket and simulation tests"
-  run_ctest ctest "$build" ${pattern:+-R "$pattern"}
+  if [[ -n $pattern ]]; then run_ctest ctest "$build" -R "$pattern"; else run_ctest ctest "$build" -E "$searches"; fi
+  if [[ -z $pattern ]] && ((!all)); then record skipped "the simulation's many seeds" "./lab test --all runs them, optimized"; fi
   ((all)) || return 0
+  if [[ -z $pattern ]]; then test_release_build; fi
   if [[ -z $pattern || fuzzing == *"$pattern"* ]]; then start_fuzzers; fi
   if fetch_peers; then has_peers=1; fi
   mapfile -t suites < <(python_suites)
   if ((has_peers)); then
-    heading "the suites in Python: ${suites[*]}"
-    run_parallel_tests pytest "${suites[@]}" --ignore=labs/solutions_test.py --ignore-glob='console/*'
-    # Not beside Docker: Chromium drops its requests whenever the machine gains or loses a network.
-    if [[ " ${suites[*]} " == *" console "* ]]; then
-      heading "the console in a browser"
-      run_parallel_tests console console
-    fi
-    if ((!long)); then grade_solutions; fi
+    heading "the suites in Python"
+    if ((long)); then left_out=(--ignore=labs/solutions_test.py); fi
+    run_parallel_tests pytest "${suites[@]}" "${left_out[@]}"
   fi
   if [[ -n $fuzzers ]]; then await_fuzzers; fi
   ((has_peers)) || return 0

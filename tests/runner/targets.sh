@@ -19,15 +19,18 @@ programs_with_test() {
   tests_in_sources | pattern=$pattern awk '$2 ~ ENVIRON["pattern"] && !seen[$1]++ { print $1 }'
 }
 
-has_python_test() {
-  (cd "$root/tests" && grep -oH '^def test_\w*' -- */*_test.py) | grep -iF -- "$pattern" >/dev/null
+# "FILE::FUNCTION" for each test in Python.
+python_tests() {
+  (cd "$root/tests" && grep -roH --include='*_test.py' '^def test_\w*' -- */) | sed 's/:def /::/'
 }
+
+has_python_test() { python_tests | grep -iF -- "$pattern" >/dev/null; }
 
 # The targets to build, in one line.
 needed_targets() {
   local targets=()
   if [[ -z $pattern ]]; then echo all; return; fi
   mapfile -t targets < <(programs_with_test)
-  if ((all)); then targets+=(distribution kraftlab model-probe log-files protocol-schema-dump); fi
+  if ((all)); then targets+=(distribution kraftlab first-lab model-probe log-files protocol-schema-dump); fi
   echo "${targets[*]}"
 }

@@ -6,6 +6,7 @@
 What is made by hand stands in .lab/docker, so that a second run starts at once.
 """
 
+import contextlib
 import fcntl
 import json
 import os
@@ -13,6 +14,8 @@ import pathlib
 import shutil
 import subprocess
 import time
+
+from support.fixed_ports import networks
 
 BASE = "debian:bookworm-slim"
 IMAGE = "kraftlab:latest"
@@ -27,14 +30,22 @@ class Unavailable(Exception):
 
 def state():
     root = pathlib.Path(os.environ["KRAFTLAB_ROOT"])
-    return pathlib.Path(os.environ.get("KRAFTLAB_STATE", root / ".lab")) / "docker"
+    return (pathlib.Path(os.environ.get("KRAFTLAB_STATE", root / ".lab")) / "docker").resolve()
 
 
 class Engine:
     def __init__(self):
         self.daemon = self.lock = None
-        self.host = self.running() or self.started()
-        self.compose_command = self.find_compose()
+        self.held = contextlib.ExitStack()
+        with contextlib.ExitStack() as held:
+            held.enter_context(networks(changes=True))
+            self.host = self.running() or self.started()
+            self.compose_command = self.find_compose()
+            self.held = held.pop_all()
+        if self.daemon is not None:  # its data outlives a run, also one that was interrupted
+            for container in self.docker("ps", "-aq").stdout.split():
+                self.docker("rm", "-f", container)
+            self.docker("system", "prune", "-f", "--volumes")
 
     def running(self):
         """None when no engine answers; DOCKER_HOST as it is set otherwise."""
@@ -129,14 +140,14 @@ class Engine:
         arguments = []
         if 'VERSION_CODENAME=bookworm' in pathlib.Path("/etc/os-release").read_text():
             shutil.copytree(tree, context / "build/kafka", symlinks=True,
-                            ignore=shutil.ignore_patterns("logs", "kafka-first-tools"))
+                            ignore=shutil.ignore_patterns("logs"))
             for program in (context / "build/kafka/libs").iterdir():
                 subprocess.run(["strip", program], check=True)
             (context / "labs/packaging").mkdir(parents=True)
             shutil.copy(root / "labs/packaging/packages.txt", context / "labs/packaging")
             arguments = ["--build-arg", "TREE=build/kafka"]
         else:
-            for part in ("CMakeLists.txt", "broker", "labs", "protocol"):
+            for part in ("CMakeLists.txt", "CMakePresets.json", "lab", "broker", "labs", "protocol"):
                 copy = shutil.copytree if (root / part).is_dir() else shutil.copy
                 copy(root / part, context / part)
         self.docker("build", "-t", IMAGE, "-f", root / "compose/Dockerfile", *arguments, context, timeout=1200)
@@ -151,3 +162,4 @@ class Engine:
                 self.daemon.wait()
             self.daemon = None
             self.lock.close()
+        self.held.close()

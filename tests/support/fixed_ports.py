@@ -9,7 +9,16 @@ import tempfile
 
 
 @contextlib.contextmanager
-def fixed_ports():
-    with open(pathlib.Path(tempfile.gettempdir()) / "kraftlab-fixed-ports.lock", "w") as file:
-        fcntl.flock(file, fcntl.LOCK_EX)
+def machine_lock(name, mode):
+    with open(pathlib.Path(tempfile.gettempdir()) / f"kraftlab-{name}.lock", "w") as file:
+        fcntl.flock(file, mode)
         yield
+
+
+def fixed_ports():
+    return machine_lock("fixed-ports", fcntl.LOCK_EX)
+
+
+def networks(changes):
+    """Chromium drops its requests whenever Docker adds a network to the machine, or removes one."""
+    return machine_lock("networks", fcntl.LOCK_EX if changes else fcntl.LOCK_SH)

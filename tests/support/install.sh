@@ -2,6 +2,20 @@
 # Installs what the tests and the linters take from package registries. Each function does nothing
 # if its list of versions is the one that it installed last, and returns 1 if it cannot install.
 
+export KRAFTLAB_CACHE=${KRAFTLAB_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/kraftlab}
+
+# link_to_cache FOLDER [NAME]: makes it a link into the cache, which every checkout shares. A real folder stays.
+link_to_cache() {
+  local target=$KRAFTLAB_CACHE/${2:-${1##*/}}
+  if [[ -L $1 || ! -e $1 ]]; then mkdir -p "${1%/*}" "$target" && ln -sfn "$target" "$1"; fi
+}
+
+# use_empty_cache STATE: for --no-cache.
+use_empty_cache() {
+  export KRAFTLAB_CACHE=$1/empty-cache CCACHE_DISABLE=true
+  rm -rf "$KRAFTLAB_CACHE"
+}
+
 # with_retry LOG COMMAND...: a registry that fails once often answers a moment later.
 with_retry() {
   local log=$1
@@ -18,7 +32,7 @@ with_retry() {
 # install_python_packages REQUIREMENTS VENV
 install_python_packages() {
   cmp -s "$1" "$2/requirements.txt" && return
-  python3 -m venv "$2" &&
+  python3 -m venv "$(readlink -m "$2")" &&
     with_retry "$2/pip.log" "$2/bin/pip" -q --disable-pip-version-check install -r "$1" &&
     cp "$1" "$2/requirements.txt"
 }

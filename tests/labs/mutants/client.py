@@ -111,8 +111,10 @@ class Threaded(Producer):
         self.pool, self.jobs = ThreadPoolExecutor(4), []
 
     def produce(self, *arguments, **named):
+        delay = random.Random(len(self.jobs)).random() / 50
+
         def send():
-            time.sleep(random.random() / 50)
+            time.sleep(delay)
             Producer.produce(self, *arguments, **named)
 
         self.jobs.append(self.pool.submit(send))
