@@ -45,7 +45,7 @@ if(NOT CMAKE_CXX_COMPILER_LAUNCHER)
   if(CCACHE)  # one cache serves every checkout, and also holds the precompiled headers
     list(APPEND CMAKE_CXX_COMPILER_LAUNCHER CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=true CCACHE_DEPEND=true
          CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
-         CCACHE_IGNOREOPTIONS=-isysroot* ${CCACHE})
+         CCACHE_IGNOREOPTIONS=-Xclang=-isysroot* ${CCACHE})
   endif()
 endif()
 

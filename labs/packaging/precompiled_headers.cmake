@@ -4,7 +4,7 @@
 
 # A header and its users must agree on these. The header stores paths relative to -isysroot, and no times, so
 # that ccache can hand it to another checkout.
-set(precompiled_options -O0 -pthread "SHELL:-Xclang \"-isysroot${CMAKE_BINARY_DIR}\"")
+set(precompiled_options -O0 -pthread -Xclang=-isysroot${CMAKE_SOURCE_DIR})
 # Unoptimized code has very many small functions. These options leave less to write for each.
 list(APPEND precompiled_options -fno-asynchronous-unwind-tables -fno-unique-section-names -fno-addrsig -fomit-frame-pointer)
 
@@ -14,15 +14,16 @@ function(use_precompiled_header target name)
   get_target_property(sources ${target} SOURCES)
   list(FILTER sources EXCLUDE REGEX TARGET_OBJECTS)
   list(TRANSFORM sources PREPEND ${folder}/ REGEX "^[^/]")
-  set_property(SOURCE ${sources} TARGET_DIRECTORY ${target} APPEND PROPERTY OBJECT_DEPENDS ${file})
-  target_compile_options(${target} PRIVATE ${precompiled_options} -include-pch ${file})
+  set_property(SOURCE ${sources} TARGET_DIRECTORY ${target} APPEND PROPERTY OBJECT_DEPENDS ${CMAKE_BINARY_DIR}/${file})
+  # A header stores the absolute path of the header that it continues. With Ninja, this one fits every checkout.
+  target_compile_options(${target} PRIVATE ${precompiled_options} -include-pch /proc/self/cwd/${file})
 endfunction()
 
 function(add_precompiled_header name header)
   add_library(${name} OBJECT ${header})
   set_property(SOURCE ${header} PROPERTY LANGUAGE CXX)
-  set_property(TARGET ${name} PROPERTY PRECOMPILED_FILE ${CMAKE_BINARY_DIR}/CMakeFiles/${name}.dir/${header}.o)
-  target_link_libraries(${name} PRIVATE fmt::fmt Boost::headers)
+  set_property(TARGET ${name} PROPERTY PRECOMPILED_FILE CMakeFiles/${name}.dir/${header}.o)
+  target_link_libraries(${name} PRIVATE fmt::fmt)
   target_compile_options(${name} PRIVATE ${precompiled_options} -xc++-header -fpch-instantiate-templates
                          -relocatable-pch "SHELL:-Xclang -fno-pch-timestamp")
 endfunction()

@@ -22,7 +22,7 @@ function(targets_below folder result)
 endfunction()
 
 targets_below(${CMAKE_SOURCE_DIR} unoptimized)
-if(NOT CMAKE_CXX_COMPILER_ID STREQUAL Clang)
+if(NOT CMAKE_CXX_COMPILER_ID STREQUAL Clang OR NOT CMAKE_GENERATOR STREQUAL Ninja)
   foreach(target ${unoptimized})
     target_compile_options(${target} PRIVATE -Og -DKRAFTLAB_COLD)  # GCC takes longer with -O0
   endforeach()
