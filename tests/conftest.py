@@ -30,6 +30,13 @@ def pytest_collection_modifyitems(config, items):
             item.add_marker(pytest.mark.skip(reason="too slow for CI: ./lab test --long runs it"))
 
 
+def pytest_runtest_logreport(report):
+    """A parallel run takes many minutes, so it names a failure at once."""
+    if report.failed and hasattr(report, "node"):
+        errors = [line[:200] for line in report.longreprtext.splitlines() if line.startswith("E ")]
+        print(f"\n{report.nodeid} failed", *errors[:5], sep="\n", flush=True)
+
+
 @pytest.fixture(scope="module", autouse=True)
 def broker_and_seed_of_the_file(request):
     """For the fixtures that a file's tests share."""
