@@ -55,10 +55,6 @@ int run(std::string_view name, const Words& words) {
   if (explain_absent_tool(name, words)) {
     return 1;
   }
-  if (more_tools().empty()) {
-    fmt::print(stderr, "{} is not built yet: `./lab build` builds what is missing.\n", name);
-    return 1;
-  }
   fmt::print(stderr, "{} is not a tool of this distribution.\n", name);
   return list_tools();
 }
