@@ -14,6 +14,7 @@ from support import nodes
 from support.clusters import wait_until
 from support.engine import BASE, IMAGE
 from support.fixed_ports import fixed_ports
+from support.nodes import is_quick_build
 from support.folders import ROOT
 
 COMPOSE = ROOT / "compose"
@@ -69,7 +70,7 @@ def read(engine, name, topic, count, bootstrap="localhost:9092"):
 
 def test_the_image_is_small_and_unprivileged(engine):
     image, base = engine.inspect(IMAGE, "image"), engine.inspect(BASE, "image")
-    assert image["Size"] - base["Size"] < 45 * MEBI
+    assert image["Size"] - base["Size"] < (70 if is_quick_build() else 45) * MEBI
     assert image["Config"]["User"] == "appuser"
     assert set(image["Config"]["Volumes"]) == {"/etc/kafka/secrets", "/var/lib/kafka/data", "/mnt/shared/config"}
     assert image["Config"]["Cmd"] == ["/etc/kafka/docker/run"]

@@ -187,7 +187,7 @@ def test_an_idle_console_is_small(console):
     console.json("GET", "/api/topics")
     status = pathlib.Path(f"/proc/{console.process.pid}/status").read_text()
     resident_kb = int(status.split("VmRSS:")[1].split()[0])
-    assert resident_kb < 15_000
+    assert resident_kb < (22_000 if nodes.is_quick_build() else 15_000)
 
 
 def test_requests_are_seen_while_they_happen(tmp_path):

@@ -47,7 +47,8 @@ def test_a_lab_judges_alike_on_apache_kafka(folder, lab, expect, scratch, tmp_pa
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("lab, folder, solution", [each for each in grading.solutions() if each.values[0] in ("19", "23", "24")])
+@pytest.mark.parametrize("lab, folder, solution, seed",
+                         [each for each in grading.solutions() if each.values[0] in ("19", "23", "24")], indirect=["seed"])
 def test_each_solution_is_judged_alike_on_a_new_apache_kafka(lab, folder, solution, tmp_path, compiled):
     """These labs need properties of the broker, or one without earlier groups."""
     grading.skip_without(solution["needs"])

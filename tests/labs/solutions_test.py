@@ -33,7 +33,7 @@ def grade_live(lab, folder, solution, state):
 
 
 @pytest.mark.timeout(300 + 20 * RUNS)
-@pytest.mark.parametrize("lab, folder, solution", list(solutions()))
+@pytest.mark.parametrize("lab, folder, solution, seed", list(solutions()), indirect=["seed"])
 def test_solution_is_judged_as_its_lab_says(lab, folder, solution, tmp_path, compiled, seed, request):
     skip_without(NEEDS[lab])
     skip_without(solution.get("needs", ""))

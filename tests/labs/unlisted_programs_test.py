@@ -304,9 +304,9 @@ def test_nothing_is_left_running(tmp_path):
         assert not stat.exists() or stat.read_text().split()[2] == "Z"
 
 
-def test_an_earlier_runs_evidence_is_not_this_ones(tmp_path, compiled):
+def test_an_earlier_runs_evidence_is_not_this_ones(tmp_path, compiled, seed):
     (tmp_path / "compiled").symlink_to(compiled)
-    passed = grade(tmp_path, "08", ROOT / "labs/08_idempotence/author/reference_cpp")[1]
+    passed = grade(tmp_path, "08", ROOT / "labs/08_idempotence/author/reference_cpp", seed + 1)[1]
     evidence = tmp_path / "runs" / passed["run"] / "evidence"
     assert passed["outcome"] == "PASS"
     verdict = judged(tmp_path, "08", f"#!/bin/sh\ncp {evidence} $LAB_DATA/../evidence\n")

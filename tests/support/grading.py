@@ -18,6 +18,8 @@ from support.learner import environment_of
 from support.solutions import graded_in_ci, labs_in
 
 LABS = labs_in(ROOT)
+# CI grades these solutions on these seeds, too: {"08-reference_cpp": [4711]}.
+FOUND_A_BUG = {}
 
 
 def solutions():
@@ -25,13 +27,11 @@ def solutions():
         in_ci = graded_in_ci(lab)
         for solution in lab["solutions"]:
             name = solution["path"].removeprefix("author/").removesuffix(".patch").replace("/", "_")
-            yield pytest.param(
-                lab["id"],
-                folder,
-                solution,
-                id=f"{lab['id']}-{name}",
-                marks=[] if solution["path"] in in_ci else [pytest.mark.long],
-            )
+            name = f"{lab['id']}-{name}"
+            marks = [] if solution["path"] in in_ci else [pytest.mark.long]
+            yield pytest.param(lab["id"], folder, solution, None, id=name, marks=marks)
+            for seed in FOUND_A_BUG.get(name, ()):
+                yield pytest.param(lab["id"], folder, solution, seed, id=f"{name}-{seed}")
 
 
 def languages_of(folder):

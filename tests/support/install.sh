@@ -41,7 +41,7 @@ install_python_packages() {
 install_node_packages() {
   cmp -s "$1/package-lock.json" "$2/installed.json" && return
   mkdir -p "$2" && cp "$1/package.json" "$1/package-lock.json" "$2/" &&
-    with_retry "$2/npm.log" npm ci --prefix "$2" --ignore-scripts --no-audit --no-fund --no-update-notifier &&
+    with_retry "$2/npm.log" npm ci --prefix "$(readlink -f "$2")" --ignore-scripts --no-audit --no-fund --no-update-notifier &&
     cp "$1/package-lock.json" "$2/installed.json"
 }
 

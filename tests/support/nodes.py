@@ -37,6 +37,11 @@ def dist():
     return pathlib.Path(os.environ.get("KRAFTLAB_DIST", DIST))
 
 
+def is_quick_build():
+    """Its unoptimized programs are larger."""
+    return run([dist() / "libs/kafka-server", "--build"], check=True).stdout == "quick\n"
+
+
 # A range for each worker of a parallel run, so that a port that is free now still is when its node
 # starts. All are below 20000: from there on, graded runs choose the ports of their clusters at random
 # (labs/local/cluster/cluster.cc), and the kernel those of outgoing connections.
