@@ -6,6 +6,9 @@ if(NOT status EQUAL 0)
   message(FATAL_ERROR "${advice}")
 endif()
 
+# Where the user has not set CXX, scikit-build-core sets it to the compiler that built Python.
+set(ENV{CXX} "${USERS_CXX}")
+
 # Ninja alone would start more compilers than the memory can hold.
 execute_process(COMMAND ${CMAKE_SOURCE_DIR}/lab _jobs OUTPUT_VARIABLE jobs
                 OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
