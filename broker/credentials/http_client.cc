@@ -1,230 +1,213 @@
 #include "broker/credentials/http_client.h"
 
+#include <curl/curl.h>
+#include <dlfcn.h>
 #include <fmt/format.h>
-#include <netdb.h>
-#include <openssl/err.h>
+#include <openssl/pem.h>
 #include <openssl/ssl.h>
-#include <poll.h>
-#include <re2/re2.h>
-#include <sys/socket.h>
 
 #include <array>
-#include <boost/beast/http/parser.hpp>
-#include <boost/beast/http/string_body.hpp>
-#include <cerrno>
 #include <chrono>
-#include <system_error>
+#include <cstdlib>
+#include <map>
 #include <utility>
 
-#include "broker/base/text.h"
 #include "broker/config/config_def.h"
-#include "broker/core/security/certificate.h"
-#include "broker/core/security/tls_settings.h"
 
 namespace kafka {
 namespace {
 namespace http_client {
 
-namespace http = boost::beast::http;
 using Clock = std::chrono::steady_clock;
 
-struct Url {
-  std::string scheme;
-  std::string authority;
-  std::string host;
-  std::string port;
-  std::string target;
+// libcurl needs thirty other libraries, which would delay every start. So the first call loads it.
+struct Curl {
+  template <class Function>
+  Function* find(const char* name) const {
+    return reinterpret_cast<Function*>(::dlsym(library, name));
+  }
+
+  void* library = ::dlopen("libcurl.so.4", RTLD_NOW);
+  decltype(&curl_easy_init) init = find<decltype(curl_easy_init)>("curl_easy_init");
+  decltype(&curl_easy_setopt) setopt = find<decltype(curl_easy_setopt)>("curl_easy_setopt");
+  decltype(&curl_easy_perform) perform = find<decltype(curl_easy_perform)>("curl_easy_perform");
+  decltype(&curl_easy_getinfo) getinfo = find<decltype(curl_easy_getinfo)>("curl_easy_getinfo");
+  decltype(&curl_easy_cleanup) cleanup = find<decltype(curl_easy_cleanup)>("curl_easy_cleanup");
 };
 
-Result<Url> parse_url(const std::string& text) {
-  const RE2 syntax(R"((?i:(https?))://((\[[\w:.]+\]|[\w.-]+)(?::(\d+))?)([/?][!-"$-~]*)?(?:#.*)?)");
-  Url url;
-  if (!RE2::FullMatch(text, syntax, &url.scheme, &url.authority, &url.host, &url.port,
-                      &url.target)) {
-    return invalid_config("it is no URL such as https://HOST:PORT/PATH");
-  }
-  url.scheme = lower_case(url.scheme);
-  std::erase_if(url.host, [](char c) { return c == '[' || c == ']'; });
-  url.port = !url.port.empty() ? url.port : url.scheme == "https" ? "443" : "80";
-  url.target.insert(0, url.target.starts_with('/') ? "" : "/");
-  return url;
-}
-
-std::unexpected<Error> network_failure(std::string cause) {
-  return fail(ErrorCode::NetworkException, std::move(cause));
-}
-
-class Connection {
+class Transfer {
  public:
-  Connection(const HttpCall& call, std::stop_token stop) : call_(call), stop_(std::move(stop)) {}
+  Transfer(const Curl& curl, const HttpCall& call, std::stop_token stop)
+      : curl_(curl), call_(call), stop_(std::move(stop)), handle_(curl.init(), curl.cleanup) {}
 
-  Result<> open(const Url& url) {
-    const addrinfo wanted{.ai_socktype = SOCK_STREAM};
-    addrinfo* found = nullptr;
-    if (const int error = ::getaddrinfo(url.host.c_str(), url.port.c_str(), &wanted, &found)) {
-      return network_failure(fmt::format("{}: {}", url.host, ::gai_strerror(error)));
+  Result<HttpAnswer> run() {
+    // libcurl leaves out a header that has no value.
+    std::array<std::string, 3> lines = {"Accept: application/json", "Cache-Control: no-cache",
+                                        "Authorization: " + call_.authorization};
+    std::array<curl_slist, 3> headers{};
+    headers = {{{lines[0].data(), &headers[1]}, {lines[1].data(), &headers[2]}, {lines[2].data()}}};
+    set(CURLOPT_HTTPHEADER, headers.data());
+    set_request();
+    set_callbacks();
+    if (call_.tls) {
+      set_stores();
+      set_algorithms();
     }
-    const std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)> addresses(found, ::freeaddrinfo);
-    Result<> connected = connect(*found);
-    while (!connected && (found = found->ai_next) != nullptr) {
-      connected = connect(*found);
+    if (!has_all_options_) {
+      return invalid_config("it needs libcurl 7.85 or later, built with OpenSSL");
     }
-    limit_time(call_.read_timeout_ms);
-    if (connected && url.scheme == "https") {
-      bio_.reset(BIO_push(BIO_new_ssl(call_.tls.get(), 1), bio_.release()));
-      BIO_get_ssl(bio_.get(), &session_);
-      SSL_set_options(session_, SSL_OP_IGNORE_UNEXPECTED_EOF);
-      set_tls_host(*session_, url.host, true);
+    if (const CURLcode code = curl_.perform(handle_.get()); code != CURLE_OK) {
+      return failure(code);
     }
-    return connected;
-  }
-
-  Result<> send(std::string_view bytes) {
-    while (!bytes.empty()) {
-      const int sent = BIO_write(bio_.get(), bytes.data(), static_cast<int>(bytes.size()));
-      if (sent <= 0) {
-        TRY(await_retry());
-      }
-      bytes.remove_prefix(static_cast<size_t>(std::max(sent, 0)));
-    }
-    return {};
-  }
-
-  Result<http::response<http::string_body>> receive() {
-    http::response_parser<http::string_body> parser;
-    parser.body_limit(http_answer_bytes_max);
-    parser.header_limit(header_bytes_max);
-    boost::beast::error_code error;
-    std::string unparsed;
-    while (!parser.is_done() && (!error || error == http::error::need_more)) {
-      if (unparsed.empty() || error) {
-        const std::string more = TRY(read_some());
-        unparsed += more;
-        if (more.empty() && !parser.got_some()) {
-          return network_failure("it closed the connection without an answer");
-        }
-        if (more.empty()) {
-          parser.put_eof(error);
-          break;
-        }
-      }
-      if (unparsed.size() > http_answer_bytes_max) {
-        error = http::error::buffer_overflow;
-        break;
-      }
-      unparsed.erase(0, parser.put(boost::asio::buffer(unparsed), error));
-    }
-    if (error) {
-      return network_failure(fmt::format("its answer is not HTTP of at most {} bytes ({})",
-                                         http_answer_bytes_max, error.message()));
-    }
-    return parser.release();
+    long status = 0;
+    curl_.getinfo(handle_.get(), CURLINFO_RESPONSE_CODE, &status);
+    return HttpAnswer{static_cast<unsigned>(status), std::move(body_)};
   }
 
  private:
-  static constexpr uint32_t header_bytes_max = 64U << 10U;
-  static constexpr int stop_check_ms = 50;
-
-  void limit_time(int64_t timeout_ms) {
-    timeout_ms_ = timeout_ms;
-    deadline_ = Clock::now() + std::chrono::milliseconds(timeout_ms);
+  void set(CURLoption option, auto value) {
+    has_all_options_ = has_all_options_ && curl_.setopt(handle_.get(), option, value) == CURLE_OK;
   }
 
-  Result<> connect(const addrinfo& address) {
-    limit_time(call_.connect_timeout_ms);
-    fd_ = ::socket(address.ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    int error = errno;
-    if (fd_ >= 0) {
-      bio_.reset(BIO_new_socket(fd_, BIO_CLOSE));
-      error = ::connect(fd_, address.ai_addr, address.ai_addrlen) == 0 ? 0 : errno;
+  void set_request() {
+    constexpr long redirects_max = 20;
+    set(CURLOPT_URL, call_.url.c_str());
+    set(CURLOPT_DEFAULT_PROTOCOL, "https");  // so a URL without a scheme is refused
+    set(CURLOPT_PROTOCOLS_STR, call_.tls ? "https" : "http");
+    set(CURLOPT_FOLLOWLOCATION, 1L);
+    set(CURLOPT_MAXREDIRS, redirects_max);
+    set(CURLOPT_PROXY, "");
+    set(CURLOPT_USERAGENT, "kraftlab");
+    set(CURLOPT_NOSIGNAL, 1L);
+    set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(call_.connect_timeout_ms));
+    set(CURLOPT_ERRORBUFFER, error_.data());
+    if (!call_.form.empty()) {
+      set(CURLOPT_POSTFIELDS, call_.form.c_str());
     }
-    if (error == EINPROGRESS) {
-      TRY(await(POLLOUT));
-      socklen_t size = sizeof error;
-      ::getsockopt(fd_, SOL_SOCKET, SO_ERROR, &error, &size);
-    }
-    return error == 0 ? Result<>() : network_failure(std::generic_category().message(error));
   }
 
-  // Empty at the end.
-  Result<std::string> read_some() {
-    std::array<char, 16384> bytes{};
-    for (;;) {
-      const int size = BIO_read(bio_.get(), bytes.data(), bytes.size());
-      if (size > 0 || (size == 0 && ERR_peek_error() == 0)) {
-        return std::string(bytes.data(), static_cast<size_t>(size));
+  void set_callbacks() {
+    for (const CURLoption data : {CURLOPT_WRITEDATA, CURLOPT_PREREQDATA, CURLOPT_XFERINFODATA}) {
+      set(data, this);
+    }
+    set(
+        CURLOPT_WRITEFUNCTION, +[](char* bytes, size_t, size_t size, void* self) {
+          std::string& body = static_cast<Transfer*>(self)->body_;
+          return body.append(bytes, size).size() > http_answer_bytes_max ? 0 : size;
+        });
+    set(
+        CURLOPT_PREREQFUNCTION, +[](void* self, char*, char*, int, int) {
+          auto& transfer = *static_cast<Transfer*>(self);
+          transfer.deadline_ =
+              Clock::now() + std::chrono::milliseconds(transfer.call_.read_timeout_ms);
+          return CURL_PREREQFUNC_OK;
+        });
+    set(CURLOPT_NOPROGRESS, 0L);
+    set(
+        CURLOPT_XFERINFOFUNCTION, +[](void* self, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
+          const auto& transfer = *static_cast<Transfer*>(self);
+          return transfer.stop_.stop_requested() || Clock::now() > transfer.deadline_ ? 1 : 0;
+        });
+  }
+
+  // They go as PEM text, because libcurl may use another copy of OpenSSL than this program.
+  void set_stores() {
+    const std::unique_ptr<BIO, decltype(&BIO_vfree)> pem(BIO_new(BIO_s_mem()), BIO_vfree);
+    const auto set_written = [&](CURLoption option) {
+      curl_blob blob{.flags = CURL_BLOB_COPY};
+      blob.len = static_cast<size_t>(BIO_get_mem_data(pem.get(), &blob.data));
+      set(option, &blob);
+      BIO_reset(pem.get());
+    };
+    if (call_.trusted) {
+      for (const Certificate& certificate : *call_.trusted) {
+        PEM_write_bio_X509(pem.get(), certificate.get());
       }
-      TRY(await_retry());
+      set_written(CURLOPT_CAINFO_BLOB);
+      set(CURLOPT_CAPATH, nullptr);
+    } else if (const char* file = std::getenv("SSL_CERT_FILE")) {
+      set(CURLOPT_CAINFO, file);
     }
-  }
-
-  Result<> await_retry() {
-    if (BIO_should_retry(bio_.get())) {
-      return await(BIO_should_read(bio_.get()) ? POLLIN : POLLOUT);
-    }
-    const std::string cause =
-        ERR_peek_error() != 0 ? openssl_reason() : std::generic_category().message(errno);
-    if (session_ == nullptr || SSL_get_verify_result(session_) == X509_V_OK) {
-      return network_failure(cause);
-    }
-    return invalid_config(
-        fmt::format("its certificate is refused ({}). Name a trust store in the JAAS option "
-                    "ssl.truststore.location, or with -Djavax.net.ssl.trustStore",
-                    X509_verify_cert_error_string(SSL_get_verify_result(session_))));
-  }
-
-  Result<> await(int16_t events) {
-    pollfd watched{.fd = fd_, .events = events};
-    while (!stop_.stop_requested() && Clock::now() < deadline_) {
-      if (::poll(&watched, 1, stop_check_ms) > 0) {
-        return {};
+    SSL_CTX* context = call_.tls.get();
+    if (const X509* own = SSL_CTX_get0_certificate(context)) {
+      STACK_OF(X509)* chain = nullptr;
+      SSL_CTX_get0_chain_certs(context, static_cast<void*>(&chain));
+      PEM_write_bio_X509(pem.get(), own);
+      for (int i = 0; i < sk_X509_num(chain); ++i) {
+        PEM_write_bio_X509(pem.get(), sk_X509_value(chain, i));
       }
+      set_written(CURLOPT_SSLCERT_BLOB);
+      PEM_write_bio_PrivateKey(pem.get(), SSL_CTX_get0_privatekey(context), nullptr, nullptr, 0,
+                               nullptr, nullptr);
+      set_written(CURLOPT_SSLKEY_BLOB);
     }
-    return network_failure(fmt::format("no answer within {} ms", timeout_ms_));
   }
 
+  void set_algorithms() {
+    SSL_CTX* context = call_.tls.get();
+    const long oldest = SSL_CTX_get_min_proto_version(context) == TLS1_3_VERSION
+                            ? CURL_SSLVERSION_TLSv1_3
+                            : CURL_SSLVERSION_TLSv1_2;
+    const long newest = SSL_CTX_get_max_proto_version(context) == TLS1_2_VERSION
+                            ? CURL_SSLVERSION_MAX_TLSv1_2
+                            : CURL_SSLVERSION_MAX_DEFAULT;
+    set(CURLOPT_SSLVERSION, oldest + newest);
+    std::map<CURLoption, std::string> lists;
+    const auto* suites = SSL_CTX_get_ciphers(context);
+    for (int i = 0; i < sk_SSL_CIPHER_num(suites); ++i) {
+      const std::string name = SSL_CIPHER_get_name(sk_SSL_CIPHER_value(suites, i));
+      auto& list =
+          lists[name.starts_with("TLS_") ? CURLOPT_TLS13_CIPHERS : CURLOPT_SSL_CIPHER_LIST];
+      list += (list.empty() ? "" : ":") + name;
+    }
+    for (const auto& [option, list] : lists) {
+      set(option, list.c_str());
+    }
+  }
+
+  std::unexpected<Error> failure(CURLcode code) const {
+    switch (code) {
+      case CURLE_URL_MALFORMAT:
+      case CURLE_UNSUPPORTED_PROTOCOL:
+        return invalid_config(fmt::format(
+            "use a URL such as https://HOST:PORT/PATH, whose redirects keep the scheme ({})",
+            error_.data()));
+      case CURLE_PEER_FAILED_VERIFICATION:
+      case CURLE_SSL_CACERT_BADFILE:
+        return invalid_config(
+            fmt::format("its certificate is refused ({}). Name a trust store in the JAAS option "
+                        "ssl.truststore.location, or with -Djavax.net.ssl.trustStore",
+                        error_.data()));
+      case CURLE_WRITE_ERROR:
+        return fail(ErrorCode::NetworkException,
+                    fmt::format("its response has more than {} bytes", http_answer_bytes_max));
+      case CURLE_ABORTED_BY_CALLBACK:
+        return fail(ErrorCode::NetworkException,
+                    fmt::format("no response within {} ms", call_.read_timeout_ms));
+      default:
+        return fail(ErrorCode::NetworkException, error_.data());
+    }
+  }
+
+  const Curl& curl_;
   const HttpCall& call_;
   std::stop_token stop_;
-  std::unique_ptr<BIO, decltype(&BIO_free_all)> bio_{nullptr, BIO_free_all};
-  int fd_ = -1;             // belongs to bio_
-  SSL* session_ = nullptr;  // so does this
-  int64_t timeout_ms_ = 0;
-  Clock::time_point deadline_;
+  bool has_all_options_ = true;
+  Clock::time_point deadline_ = Clock::time_point::max();  // set once it is connected
+  std::string body_;
+  std::array<char, CURL_ERROR_SIZE> error_{};
+  std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> handle_;
 };
-
-std::string request_text(const HttpCall& call, const Url& url) {
-  const std::string form_headers =
-      fmt::format("Content-Type: application/x-www-form-urlencoded\r\nContent-Length: {}\r\n",
-                  call.form.size());
-  return fmt::format(
-      "{} {} HTTP/1.1\r\nHost: {}\r\nUser-Agent: kraftlab\r\nAccept: application/json\r\n"
-      "Cache-Control: no-cache\r\nConnection: close\r\n{}{}\r\n{}",
-      call.form.empty() ? "GET" : "POST", url.target, url.authority, call.headers,
-      call.form.empty() ? "" : form_headers, call.form);
-}
 
 }  // namespace http_client
 }  // namespace
 
 Result<HttpAnswer> call_http(const HttpCall& call, const std::stop_token& stop) {
-  using namespace http_client;
-  constexpr int redirections_max = 5;
-  Url url = TRY(parse_url(call.url));
-  for (int redirections = 0;; ++redirections) {
-    http_client::Connection connection(call, stop);
-    TRY(connection.open(url));
-    TRY(connection.send(request_text(call, url)));
-    auto response = TRY(connection.receive());
-    const std::string origin = fmt::format("{}://{}", url.scheme, url.authority);
-    const std::string location(response[http::field::location]);
-    const auto next = parse_url(location.starts_with('/') ? origin + location : location);
-    // As in Java, a redirection cannot change the scheme.
-    if (response.result_int() / 100 != 3 || !call.form.empty() ||
-        redirections == redirections_max || !next || next->scheme != url.scheme) {
-      return HttpAnswer{response.result_int(), std::move(response.body())};
-    }
-    url = *next;
+  static const http_client::Curl curl;
+  if (curl.library == nullptr) {
+    return invalid_config("libcurl.so.4 is missing. Install it; Debian's package is libcurl4");
   }
+  return http_client::Transfer(curl, call, stop).run();
 }
 
 }  // namespace kafka

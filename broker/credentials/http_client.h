@@ -1,4 +1,7 @@
-// One request by HTTP or HTTPS. It blocks, so it is not for the core thread.
+// One request by HTTP or HTTPS, with libcurl. It blocks, so it is not for the core thread.
+//
+// As in Java, it follows redirects that keep the scheme, and ignores proxy variables. Only the URL's
+// own host and port get the Authorization header.
 #pragma once
 
 #include <cstddef>
@@ -7,9 +10,8 @@
 #include <stop_token>
 #include <string>
 
+#include "broker/credentials/tls_context.h"
 #include "protocol/result.h"
-
-struct ssl_ctx_st;
 
 namespace kafka {
 
@@ -17,9 +19,10 @@ inline constexpr size_t http_answer_bytes_max = size_t{1} << 20U;
 
 struct HttpCall {
   std::string url;
-  std::string headers;              // whole lines
-  std::string form;                 // to POST; empty: GET, which follows redirections
-  std::shared_ptr<ssl_ctx_st> tls;  // for https
+  std::string authorization;        // the header's value, if any
+  std::string form;                 // to POST; empty: GET
+  std::shared_ptr<ssl_ctx_st> tls;  // for https: versions, cipher suites and the client's key
+  TrustedCertificates trusted;
   int64_t connect_timeout_ms = 0;
   int64_t read_timeout_ms = 0;  // for the whole answer
 };

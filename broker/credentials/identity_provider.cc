@@ -1,7 +1,6 @@
 #include "broker/credentials/identity_provider.h"
 
 #include <fmt/format.h>
-#include <openssl/ssl.h>
 
 #include <algorithm>
 #include <cctype>
@@ -68,8 +67,7 @@ Result<HttpCall> call_to(const std::string& url, const Settings& module) {
   HttpCall call{.url = url, .connect_timeout_ms = timeout_ms, .read_timeout_ms = timeout_ms};
   if (lower_case(url).starts_with("https:")) {
     call.tls = TRY(make_tls_context(module, TlsSide::Client));
-    TRY(load_trust(*call.tls, module, TlsSide::Client));
-    SSL_CTX_set_verify(call.tls.get(), SSL_VERIFY_PEER, nullptr);
+    call.trusted = TRY(read_trust(module, TlsSide::Client));
   }
   return call;
 }
@@ -157,7 +155,7 @@ Result<HttpCall> token_call(const std::string& url, const Settings& settings,
   }
   HttpCall call = TRY(call_to(url, module));
   const std::string pair = id + ":" + secret;
-  call.headers = fmt::format("Authorization: Basic {}\r\n", to_base64(kafka::bytes_of(pair)));
+  call.authorization = "Basic " + to_base64(kafka::bytes_of(pair));
   call.form = "grant_type=client_credentials" + (scope.empty() ? "" : "&scope=" + scope);
   const auto limit_ms = [](const std::string& text) {
     return !text.empty() && to_int(text) > 0 ? to_int(text) : timeout_ms;
@@ -258,7 +256,7 @@ Result<IdentityProviders::TextSource> IdentityProviders::open_token(const Settin
                         const std::string& body) { return token_in(body, share); };
   const Refresher::Backoff backoff{to_int(settings.text("sasl.login.retry.backoff.ms")),
                                    to_int(settings.text("sasl.login.retry.backoff.max.ms"))};
-  const auto token = TRY(refresher(url + call.headers + call.form, [&] {
+  const auto token = TRY(refresher(url + call.authorization + call.form, [&] {
     return std::make_shared<Refresher>(fetch_of(token_url, call, read), backoff, settings.warn);
   }));
   return [token] { return token->text(); };

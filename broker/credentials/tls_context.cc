@@ -128,17 +128,21 @@ Result<std::shared_ptr<ssl_ctx_st>> make_tls_context(const Settings& settings, T
   return context;
 }
 
-Result<> load_trust(ssl_ctx_st& context, const Settings& settings, TlsSide side) {
+Result<TrustedCertificates> read_trust(const Settings& settings, TlsSide side) {
   const std::optional<StoreSource> source = trust_source(settings, side);
   if (!source) {
-    use_system_trust(context);
-    return {};
+    return std::nullopt;
   }
-  const KeyStore store = TRY(source->open(settings.warn));
+  KeyStore store = TRY(source->open(settings.warn));
   if (store.trusted.empty()) {
     settings.warn(source->name + " trusts nobody. Add the CA with keytool -importcert, or use PEM");
   }
-  use_trust(context, store.trusted);
+  return std::move(store.trusted);
+}
+
+Result<> load_trust(ssl_ctx_st& context, const Settings& settings, TlsSide side) {
+  const TrustedCertificates trusted = TRY(read_trust(settings, side));
+  trusted ? use_trust(context, *trusted) : use_system_trust(context);
   return {};
 }
 

@@ -83,9 +83,15 @@ Checked<> check_signature(std::string_view token, const Json& header, const Bear
     return refused(keys.error().message);
   }
   const std::string* id = text_member(header, "kid");
+  const auto fits = [&](const char* name, const std::string& thumbprint) {
+    const std::string* wanted = text_member(header, name);
+    return wanted == nullptr || thumbprint.empty() || *wanted == thumbprint;
+  };
   // Only the first key that fits is tried, as in Apache Kafka.
   const auto key = std::ranges::find_if(*keys, [&](const JsonWebKey& one) {
-    return (id == nullptr || *id == one.id) && std::ranges::count(one.algorithms, *algorithm) > 0;
+    return (id == nullptr || *id == one.id) && fits("x5t", one.sha1_thumbprint) &&
+           fits("x5t#S256", one.sha256_thumbprint) &&
+           std::ranges::count(one.algorithms, *algorithm) > 0;
   });
   if (key == keys->end()) {
     if (rules.on_unknown_key) {

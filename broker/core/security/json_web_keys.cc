@@ -100,6 +100,19 @@ std::string curve_pem(const nlohmann::json& key, const std::string& curve) {
   return is_fit ? pem_of("EC", builder.get()) : "";
 }
 
+// If the key does not state it, it follows from the first certificate of "x5c".
+std::string thumbprint(const nlohmann::json& key, const char* name, const EVP_MD* algorithm) {
+  const auto chain = key.find("x5c");
+  if (key.contains(name) || chain == key.end() || chain->empty() || !chain->front().is_string()) {
+    return member(key, name);
+  }
+  const std::string der = from_base64(chain->front().get<std::string>()).value_or("");
+  std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
+  unsigned size = 0;
+  EVP_Digest(der.data(), der.size(), digest.data(), &size, algorithm, nullptr);
+  return to_base64url(std::string(digest.begin(), digest.begin() + size));
+}
+
 std::optional<JsonWebKey> usable_key(const nlohmann::json& entry) {
   const std::string type = member(entry, "kty");
   const std::string use = member(entry, "use");
@@ -110,7 +123,9 @@ std::optional<JsonWebKey> usable_key(const nlohmann::json& entry) {
        std::count(operations->begin(), operations->end(), "verify") == 0)) {
     return std::nullopt;
   }
-  JsonWebKey key{.id = member(entry, "kid")};
+  JsonWebKey key{.id = member(entry, "kid"),
+                 .sha1_thumbprint = thumbprint(entry, "x5t", EVP_sha1()),
+                 .sha256_thumbprint = thumbprint(entry, "x5t#S256", EVP_sha256())};
   const std::string only = member(entry, "alg");
   for (const Algorithm& algorithm : algorithms) {
     if (algorithm.curve == curve && (only.empty() || only == algorithm.name)) {

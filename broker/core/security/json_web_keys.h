@@ -15,6 +15,9 @@ struct JsonWebKey {
   std::string id;                       // "kid"; may be empty
   std::vector<std::string> algorithms;  // that it may check: RS256, ES256, ...
   std::string pem;
+  // Of the key's certificate, in base64url: "x5t" and "x5t#S256". They may be empty.
+  std::string sha1_thumbprint;
+  std::string sha256_thumbprint;
 };
 
 // Keeps the keys for signatures that are RSA of 2048 bits or more, or on P-256, P-384 or P-521.

@@ -28,7 +28,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def do_POST(self):
         form = self.rfile.read(int(self.headers["Content-Length"])).decode()
-        client = base64.b64decode(self.headers["Authorization"].split()[1])
+        client = base64.b64decode(self.headers.get("Authorization", "").removeprefix("Basic "))
         if client == b"anna:open-sesame" and form.startswith("grant_type=client_credentials"):
             self.answer(200, json.dumps({"access_token": self.server.provider.sign(claims(exp=self.server.life))}))
         else:
@@ -39,7 +39,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.server.awake.wait()
         status, body = self.server.trouble or (status, body)
         with contextlib.suppress(OSError):  # the node has given up
-            self.send_response(status)
+            self.wfile.write(self.server.interim)
+            location = self.server.moved.get(self.path)
+            self.send_response(307 if location else status)
+            if location:
+                self.send_header("Location", location)
             self.send_header("Content-Length", str(len(body)))
             self.end_headers()
             self.wfile.write(body.encode())
@@ -54,6 +58,7 @@ class Mock(http.server.ThreadingHTTPServer):
     def __init__(self, provider, keys=None):
         super().__init__(("127.0.0.1", nodes.free_ports(1)[0]), Handler)
         self.provider, self.asked, self.awake, self.trouble, self.life = provider, [], threading.Event(), None, 600
+        self.moved, self.interim = {}, b""
         if keys:
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
             context.load_cert_chain(keys / "broker.pem", keys / "broker.key")
@@ -143,6 +148,24 @@ def test_a_bad_answer_stops_a_start_and_not_a_running_node(mock, admits, tmp_pat
     assert cause in refusal_of(mock.node(tmp_path / "starting")).split(mock.keys_url)[-1]
 
 
+def test_keys_arrive_after_a_relative_redirect_and_an_interim_response(mock, admits, tmp_path):
+    mock.moved, mock.interim = {"/keys": "v2/keys"}, b"HTTP/1.1 100 Continue\r\n\r\n"
+    with mock.node(tmp_path) as node:
+        assert admits(node, "rsa")
+    assert mock.asked == ["/keys", "/v2/keys"]
+
+
+@pytest.mark.parametrize("kind", BOTH, ids=lambda kind: kind.name)
+def test_a_thumbprint_selects_the_key(kafka_libs, mock, connect, tmp_path, kind):
+    keys = [mock.provider.keys[name] | {"x5t": name, "x5t#S256": name} for name in ("rsa", "next")]
+    mock.provider.jwks.write_text(json.dumps({"keys": keys}))
+    with mock.node(tmp_path, kind) as node:
+        for header in ("x5t", "x5t#S256"):
+            for named in ("next", "rsa"):
+                token = mock.provider.sign(claims(), "next", kid=None, **{header: named})
+                assert bool(connect(node, "SIGNED").with_bearer(token)["AuthBytes"]) == (named != "next")
+
+
 def test_a_url_that_is_not_allowed_is_never_asked(mock, tmp_path):
     assert "the URL is not allowed" in refusal_of(mock.node(tmp_path, more={KEYS_URL: f"{mock.keys_url}/more"}))
     assert mock.asked == []
@@ -190,6 +213,14 @@ def test_a_tool_fetches_its_token(mock, tmp_path, monkeypatch):
         assert run(more=CREDENTIALS)[0] == 0
         assert run('clientId="anna" clientSecret="open-sesame"')[0] == 0
         assert "status 401 invalid_client" in run('clientId="anna" clientSecret="wrong"')[1]
+        mock.moved = {"/token": "next"}
+        assert (run(more=CREDENTIALS)[0], mock.asked[-1]) == (0, "/next")
+        with Mock(mock.provider) as other:  # it gets no credentials
+            mock.moved = {"/token": other.token_url}
+            assert "status 401" in run(more=CREDENTIALS)[1]
+            assert other.asked
+        mock.moved = {"/token": f"file://{mock.provider.jwks}"}
+        assert "redirects keep the scheme" in run(more=CREDENTIALS)[1]
         mock.awake.clear()
         assert "200 ms" in run(more=CREDENTIALS | {"sasl.login.read.timeout.ms": 200})[1]
 
