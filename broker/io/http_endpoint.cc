@@ -81,7 +81,11 @@ class HttpEndpoint::Client : public ReadyHandler {
     } else if (method != http::verb::get && method != http::verb::head) {
       refuse("405 Method Not Allowed");
     } else {
-      send("200 OK", endpoint_.page_.content_type, endpoint_.page_.text());
+      endpoint_.page_.make([&endpoint = endpoint_, id = id_](auto text) {
+        if (const auto client = endpoint.clients_.find(id); client != endpoint.clients_.end()) {
+          client->second->send("200 OK", endpoint.page_.content_type, std::move(text));
+        }
+      });
     }
   }
 

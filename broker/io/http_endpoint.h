@@ -23,10 +23,11 @@ class HttpEndpoint : public ReadyHandler {
   static constexpr uint32_t request_bytes_max = 8192;
   static constexpr int64_t client_ms_max = 10'000;
 
+  using Send = std::function<void(std::shared_ptr<const std::string>)>;
   struct Page {
     std::string path;
     std::string content_type;
-    std::function<std::shared_ptr<const std::string>()> text;
+    std::function<void(Send)> make;  // it sends the text now or in a later event
   };
 
   HttpEndpoint(EventLoop& loop, Timers& timers, const int64_t& now_ms, Page page);

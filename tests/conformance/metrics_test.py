@@ -9,7 +9,7 @@ import pytest
 from confluent_kafka import Consumer, Producer
 from confluent_kafka.admin import AdminClient, NewTopic
 
-from support import nodes
+from support import nodes, own_tools
 from support.clusters import Cluster, broker, controller, wait_until
 from support.folders import ROOT
 from support.grading import skip_without
@@ -20,7 +20,7 @@ TOPICS = "kafka_server_brokertopicmetrics_"
 REPLICAS = "kafka_server_replicamanager_"
 CONTROLLER = "kafka_controller_kafkacontroller_"
 REQUESTS = "kafka_network_requestmetrics_"
-WITHOUT_MBEAN = ("process_", "kafka_consumergroup_", "kafka_topic_partition_", REQUESTS + "totaltimems_sum")
+WITHOUT_MBEAN = ("process_", "kafka_broker_info", "kafka_consumergroup_", "kafka_topic_partition_", REQUESTS + "totaltimems_sum")
 
 
 @pytest.fixture
@@ -186,6 +186,24 @@ def test_a_cluster_shows_a_follower_that_hangs_and_an_unclean_election(tmp_path)
         cluster[3].start()
         shows(1, "kafka_controller_controllerstats_uncleanleaderelections_total", 1)
         shows(1, CONTROLLER + "fencedbrokercount", 1)
+
+
+def test_the_lag_covers_partitions_of_which_the_coordinator_has_no_replica(tmp_path):
+    parts = {1: controller(nodes.Kraftlab), 2: broker(nodes.Kraftlab), 3: broker(nodes.Kraftlab)}
+    cluster = Cluster(tmp_path, parts, properties={"offsets.topic.num.partitions": 1})
+    for one in cluster.brokers:
+        with_metrics(one)
+    with cluster:
+        own_tools.create_topic(cluster.bootstrap, "t", "--replica-assignment", "2,3,2:3")
+        producer = Producer({"bootstrap.servers": cluster.bootstrap})
+        for number in range(1800):
+            producer.produce("t", b"x", partition=number % 3)
+        assert producer.flush(30) == 0
+        reset = ("--reset-offsets", "--group", "g", "--topic", "t", "--to-offset", 100, "--execute")
+        own_tools.check("kafka-consumer-groups", "--bootstrap-server", cluster.bootstrap, *reset)
+        samples = [sample for one in cluster.brokers for sample in scrape(one).items()]
+    assert [value for (name, _), value in samples if name == "kafka_consumergroup_lag"] == [500] * 3
+    assert (series("kafka_broker_info", id=3, address=cluster[3].bootstrap), 1) in samples
 
 
 def status_of(node, request):

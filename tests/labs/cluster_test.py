@@ -3,6 +3,7 @@ acknowledged stays, whatever happens to one of them."""
 
 import os
 import re
+import socket
 import subprocess
 import time
 
@@ -10,17 +11,18 @@ import confluent_kafka
 import pytest
 
 from support import nodes
+from support.metrics import http_get
 from support.traffic import metadata
 from support.consoles import Requests
 
 
 class LabCluster:
-    def __init__(self, folder, size, cluster_id=None):
+    def __init__(self, folder, size, cluster_id=None, settings=""):
         self.environment = {**os.environ, "KRAFTLAB_STATE": str(folder), "CI": "true",
                             "KRAFTLAB_CONSOLE_PORT": "0"}
         self.state = folder
         (folder / "cluster").mkdir()
-        (folder / "cluster/extra.properties").write_text("broker.session.timeout.ms=3000\n")
+        (folder / "cluster/extra.properties").write_text("broker.session.timeout.ms=3000\n" + settings)
         if cluster_id:
             (folder / "cluster/cluster.id").write_text(cluster_id + "\n")
         self.port = nodes.free_block(size)
@@ -239,3 +241,17 @@ def test_the_console_shows_and_does_the_same(whole):
     assert states() == ["running"] * 3
     refused = console.json("POST", "/api/cluster/kill", {"node": 9}, status=409)
     assert "no node" in refused["error"]
+
+
+def test_each_node_gets_its_own_port_for_metrics(tmp_path):
+    first = nodes.free_block(2)
+    nodes.free_ports(2)  # so that the cluster's own ports come after these
+    cluster = LabCluster(tmp_path, 2, settings=f"kraftlab.metrics.port={first}\n")
+    try:
+        for node in (1, 2):
+            assert f'kafka_broker_info{{id="{node}"' in http_get("127.0.0.1", first + node - 1, "/metrics")
+        cluster.lab("down")
+        with socket.create_server(("127.0.0.1", first + 1)), pytest.raises(AssertionError, match="node 2 did not start"):
+            cluster.lab(2, "--port", cluster.port)
+    finally:
+        cluster.lab("reset")

@@ -20,7 +20,7 @@ Metrics::Metrics(NodeParts& parts)
       endpoint_(parts.loop, parts.timers, parts.now_ms,
                 {.path = "/metrics",
                  .content_type = std::string(Exposition::content_type),
-                 .text = [this] { return page(); }}) {}
+                 .make = [this](HttpEndpoint::Send send) { scrape(std::move(send)); }}) {}
 
 Result<> Metrics::listen() {
   const BrokerConfig& config = parts_.config;
@@ -64,11 +64,24 @@ void Metrics::on_metadata(const MetadataDelta& delta) {
   }
 }
 
-std::shared_ptr<const std::string> Metrics::page() {
-  const int64_t began_us = parts_.host->work_clock_us();
-  if (page_ && began_us < page_expires_us_) {
-    return page_;
+void Metrics::scrape(HttpEndpoint::Send send) {
+  if (page_ && parts_.host->work_clock_us() < page_expires_us_) {
+    send(page_);
+    return;
   }
+  waiting_.push_back(std::move(send));
+  if (waiting_.size() > HttpEndpoint::clients_max) {
+    waiting_.pop_front();  // its connection has given way
+  } else if (waiting_.size() == 1) {
+    ask_high_watermarks(
+        *parts_.node,
+        parts_.logs_open ? partitions_with_offsets(*parts_.groups) : std::set<TopicPartition>(),
+        [this](const HighWatermarks& found) { make_page(found); });
+  }
+}
+
+void Metrics::make_page(const HighWatermarks& high_watermarks) {
+  const int64_t began_us = parts_.host->work_clock_us();
   parts_.slow_events.note("the page of metrics");
   Exposition exposition;
   requests_.expose(exposition);
@@ -81,16 +94,22 @@ std::shared_ptr<const std::string> Metrics::page() {
         .add(unclean_elections_);
   }
   if (parts_.logs_open) {
-    expose_broker(exposition);
+    expose_broker(high_watermarks, exposition);
   }
   expose_process(exposition);
   page_ = std::make_shared<std::string>(exposition.text());
   const int64_t ended_us = parts_.host->work_clock_us();
   page_expires_us_ = ended_us + ((ended_us - began_us) * page_life_factor);
-  return page_;
+  for (const HttpEndpoint::Send& send : std::exchange(waiting_, {})) {
+    send(page_);
+  }
 }
 
-void Metrics::expose_broker(Exposition& page) const {
+void Metrics::expose_broker(const HighWatermarks& high_watermarks, Exposition& page) const {
+  const Endpoint first = parts_.metadata.kraft().endpoints(false).front();
+  page.gauge("kafka_broker_info", "This broker's id, and the address of its first listener.")
+      .add(1, {{"id", std::to_string(parts_.config.node_id)},
+               {"address", fmt::format("{}:{}", first.host, first.port)}});
   topics_.expose(page);
   page.counter("kafka_server_replicamanager_isrshrinks_total", "ISRs that this leader shrank.")
       .add(isr_shrinks_);
@@ -99,7 +118,7 @@ void Metrics::expose_broker(Exposition& page) const {
   page.gauge("kafka_log_logmanager_offlinelogdirectorycount", "Log directories that have failed.")
       .add(std::ranges::count(parts_.storage.directories(), true, &Storage::Directory::offline));
   expose_replicas(parts_.replicas, page);
-  expose_groups(*parts_.groups, parts_.replicas, page);
+  expose_groups(*parts_.groups, parts_.replicas, high_watermarks, page);
 }
 
 void Metrics::expose_process(Exposition& page) const {

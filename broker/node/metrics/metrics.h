@@ -11,12 +11,14 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <memory>
 #include <set>
 #include <string>
 
 #include "broker/base/types.h"
 #include "broker/io/http_endpoint.h"
+#include "broker/node/metrics/high_watermarks.h"
 #include "broker/node/metrics/request_metrics.h"
 #include "broker/node/metrics/topic_metrics.h"
 #include "protocol/result.h"
@@ -44,8 +46,9 @@ class Metrics {
   void on_metadata(const MetadataDelta& delta);
 
  private:
-  std::shared_ptr<const std::string> page();
-  void expose_broker(Exposition& page) const;
+  void scrape(HttpEndpoint::Send send);
+  void make_page(const HighWatermarks& high_watermarks);
+  void expose_broker(const HighWatermarks& high_watermarks, Exposition& page) const;
   void expose_process(Exposition& page) const;
 
   NodeParts& parts_;
@@ -61,6 +64,7 @@ class Metrics {
   int64_t busy_us_ = 0;
   std::shared_ptr<const std::string> page_;
   int64_t page_expires_us_ = 0;
+  std::deque<HttpEndpoint::Send> waiting_;  // for the next page
   HttpEndpoint endpoint_;
 };
 

@@ -155,7 +155,24 @@ void expose_quorum(const Kraft& kraft, Exposition& page) {
   family("log_end_offset", "Of this node's metadata log.").add(raft.end_offset());
 }
 
-void expose_groups(const GroupCoordinator& groups, ReplicaTable& replicas, Exposition& page) {
+std::set<TopicPartition> partitions_with_offsets(const GroupCoordinator& groups) {
+  std::set<TopicPartition> found;
+  for (const auto& group : groups.list({}).groups) {
+    const auto* shard = groups.shard(partition_of_key(group.group_id, groups.partition_count()));
+    if (shard == nullptr) {
+      continue;
+    }
+    for (const auto& [topic, partitions] : shard->offsets().of(group.group_id)) {
+      for (const auto& [index, committed] : partitions) {
+        found.insert({std::string(topic), index});
+      }
+    }
+  }
+  return found;
+}
+
+void expose_groups(const GroupCoordinator& groups, ReplicaTable& replicas,
+                   const HighWatermarks& high_watermarks, Exposition& page) {
   MetricFamily& ends = page.gauge("kafka_topic_partition_current_offset",
                                   "The high watermark of a partition that this broker leads.");
   replicas.for_each([&](const Partition& partition) {
@@ -171,9 +188,8 @@ void expose_groups(const GroupCoordinator& groups, ReplicaTable& replicas, Expos
   expose_group_counts(listed, page);
   MetricFamily& members = page.gauge("kafka_consumergroup_members", "Members of a group.");
   MetricFamily& offsets = page.gauge("kafka_consumergroup_current_offset", "A committed offset.");
-  MetricFamily& lags =
-      page.gauge("kafka_consumergroup_lag",
-                 "High watermark less committed offset, if the coordinator has a replica.");
+  MetricFamily& lags = page.gauge("kafka_consumergroup_lag",
+                                  "The leader's high watermark less the committed offset.");
   for (const auto& group : listed.groups) {
     const std::string& id = group.group_id;
     const GroupShard* shard = groups.shard(partition_of_key(id, groups.partition_count()));
@@ -188,8 +204,9 @@ void expose_groups(const GroupCoordinator& groups, ReplicaTable& replicas, Expos
         const MetricLabels labels = {
             {"consumergroup", id}, {"topic", topic}, {"partition", number}};
         offsets.add(committed.offset, labels);
-        if (const Partition* here = replicas.find(topic, index); here && committed.offset >= 0) {
-          lags.add(std::max<int64_t>(here->high_watermark() - committed.offset, 0), labels);
+        const auto end = high_watermarks.find({std::string(topic), index});
+        if (end != high_watermarks.end() && committed.offset >= 0) {
+          lags.add(std::max<int64_t>(end->second - committed.offset, 0), labels);
         }
       }
     }

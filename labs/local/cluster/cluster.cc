@@ -9,6 +9,7 @@
 #include <random>
 
 #include "broker/base/text.h"
+#include "broker/config/properties.h"
 #include "labs/local/os/installation.h"
 #include "labs/local/os/places.h"
 #include "labs/local/os/process.h"
@@ -48,6 +49,24 @@ uint16_t port_at(uint16_t base, int node, PortOffset offset) {
 
 bool has_role(const std::string& roles, std::string_view role) {
   return roles.find(role) != std::string::npos;
+}
+
+std::unexpected<kafka::Error> start_failure(int node, const fs::path& log) {
+  return kafka::fail(
+      kafka::ErrorCode::BrokerNotAvailable,
+      fmt::format("node {} did not start: {}\nits log: {}", node, last_lines(log), log.string()));
+}
+
+// All nodes share the settings, but each needs its own port for metrics.
+std::string own_metrics_port(const std::string& settings, int node) {
+  const std::string name = "kraftlab.metrics.port";
+  int first = 0;
+  if (const auto properties = kafka::parse_properties(settings)) {  // the broker reports mistakes
+    for (const kafka::Property& property : *properties) {
+      first = property.key == name ? std::atoi(property.value.c_str()) : first;
+    }
+  }
+  return first > 0 && node > 1 ? fmt::format("\n{}={}\n", name, first + node - 1) : "";
 }
 
 }  // namespace
@@ -124,7 +143,8 @@ std::string Cluster::properties(int node) const {
       "controller.listener.names=CONTROLLER\ncontroller.quorum.voters={}\nlog.dirs={}\n"
       "group.initial.rebalance.delay.ms=0\n{}",
       roles, node, listeners, advertised, is_broker ? "inter.broker.listener.name=INTERNAL\n" : "",
-      fmt::format("{0}:{0},INTERNAL:{0},CONTROLLER:{0}", protocol), voters, (folder_of(node) / "data").string(), plan_.settings);
+      fmt::format("{0}:{0},INTERNAL:{0},CONTROLLER:{0}", protocol), voters, (folder_of(node) / "data").string(),
+      plan_.settings + own_metrics_port(plan_.settings, node));
 }
 
 Result<> Cluster::write_files() {
@@ -279,11 +299,26 @@ Result<> Cluster::launch(int id) {
 
 Result<> Cluster::await_node(int id) {
   const fs::path log = folder_of(id) / "server.log";
-  const auto ready = await_broker(*nodes_.at(id).process, log);
-  return ready ? Result<>{}
-               : kafka::fail(ready.error().code,
-                             fmt::format("node {} did not start: {}\nits log: {}", id,
-                                         ready.error().message, log.string()));
+  return await_broker(*nodes_.at(id).process, log) ? Result<>{} : start_failure(id, log);
+}
+
+// A node that has exited is the cause, although others may still wait for it.
+Result<> Cluster::await_all() {
+  const Deadline deadline = steady_clock::now() + broker_start_max;
+  for (int waiting = -1; waiting != 0;) {
+    waiting = 0;
+    for (auto& [id, node] : nodes_) {
+      if (!node.process || is_ready(id)) {
+        continue;
+      }
+      ++waiting;
+      const auto now = steady_clock::now();
+      if (now >= deadline || node.process->wait_until(now + std::chrono::milliseconds(2))) {
+        return start_failure(id, folder_of(id) / "server.log");
+      }
+    }
+  }
+  return {};
 }
 
 bool Cluster::is_ready(int id) const {
@@ -318,11 +353,7 @@ Result<std::unique_ptr<Cluster>> Cluster::start(const fs::path& dist, const fs::
       TRY(cluster->launch(id));
     }
   }
-  for (const auto& [id, node] : cluster->nodes_) {
-    if (node.process) {
-      TRY(cluster->await_node(id));
-    }
-  }
+  TRY(cluster->await_all());
   return cluster;
 }
 

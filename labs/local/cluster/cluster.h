@@ -104,6 +104,7 @@ class Cluster {
   Result<> start_links();
   Result<std::string> ask_links(const std::string& order);
   Result<> launch(int node);
+  Result<> await_all();
   bool end_node(int node, Deadline deadline);
 
   Result<> kill(int node, int other);
