@@ -153,6 +153,15 @@ Result<std::unique_ptr<Node>> start_node(const ConfigMap& given) {
   return node;
 }
 
+int run(Node& node) {
+  const int exit_code = node.run();
+  if (const std::optional<Error>& failure = node.start_failure()) {
+    log_fatal("kafka.Kafka$", "Exiting Kafka due to a failed start");
+    return complain(failure->message);
+  }
+  return exit_code;
+}
+
 int serve(const Arguments& arguments) {
   end_at_signals();
   if (const char* file = std::getenv("KRAFTLAB_LOG_FILE"); file != nullptr && *file != '\0') {
@@ -164,7 +173,7 @@ int serve(const Arguments& arguments) {
   }
   const Result<std::unique_ptr<Node>> node =
       arguments.is_zookeeper ? start_zookeeper(*properties) : start_node(*properties);
-  return node ? (*node)->run() : complain(node.error().message);
+  return node ? run(**node) : complain(node.error().message);
 }
 
 }  // namespace

@@ -173,16 +173,30 @@ Result<> check_connection_limits(const BrokerConfig& before, const BrokerConfig&
   return {};
 }
 
-Result<> check_reconfiguration(const BrokerConfig& before, const BrokerConfig& after) {
-  TRY(check_connection_limits(before, after));
-  for (std::string_view name : {"listeners", "listener.security.protocol.map"}) {
-    if (before.text(name) != after.text(name)) {
+// Listeners can be added and removed. The registration stays as it is until the next start.
+Result<> check_listener_changes(const BrokerConfig& before, const BrokerConfig& after) {
+  for (const Listener& old : before.listeners) {
+    const auto kept = std::ranges::find(after.listeners, old.name, &Listener::name);
+    if (kept != after.listeners.end() && kept->protocol != old.protocol) {
+      return refuse(
+          fmt::format("Security protocol cannot be updated for existing listener {}", old.name));
+    }
+    if (kept == after.listeners.end() && before.advertised(old.name) != nullptr) {
       return refuse(fmt::format(
-          "{} cannot be changed while the broker runs yet: change server.properties and restart",
-          name));
+          "Advertised listeners must be a subset of listeners. To remove {}, first leave it out of "
+          "advertised.listeners, and restart the broker",
+          old.name));
     }
   }
-  if (before.text("metric.reporters") != after.text("metric.reporters")) {
+  return {};
+}
+
+Result<> check_reconfiguration(const BrokerConfig& before, const BrokerConfig& after) {
+  TRY(check_connection_limits(before, after));
+  TRY(check_listener_changes(before, after));
+  const auto reporters = after.text("metric.reporters");
+  if (reporters != before.text("metric.reporters") && reporters != "" &&
+      reporters != find_broker_config("metric.reporters")->default_value) {
     return refuse("metric.reporters names Java classes, which this broker cannot load");
   }
   constexpr int64_t dedupe_bytes_min = 1 << 20;
@@ -231,6 +245,17 @@ Result<> check_client_metrics_configs(const ConfigMap& values) {
                       fmt::format("Illegal client matching pattern: {}", pattern));
         }
       }
+    }
+  }
+  return {};
+}
+
+Result<> check_dynamic_syntax(const ConfigMap& values, bool cluster_wide) {
+  TRY(check_dynamic_names(values, cluster_wide));
+  for (const auto& [name, value] : values) {
+    const ConfigDef* def = find_broker_config(name);
+    if (const Result<> valid = def != nullptr ? check_value(*def, value) : Result<>(); !valid) {
+      return refuse(valid.error().message);
     }
   }
   return {};

@@ -14,6 +14,9 @@ Result<> check_group_configs(const ConfigMap& values, const BrokerConfig& broker
 // INVALID_REQUEST for names and intervals, INVALID_CONFIG for patterns, as in Apache Kafka.
 Result<> check_client_metrics_configs(const ConfigMap& values);
 
+// INVALID_REQUEST for names and values that no running broker can take, whatever its settings are.
+Result<> check_dynamic_syntax(const ConfigMap& values, bool cluster_wide);
+
 // INVALID_REQUEST when a running broker cannot take these values: names that need a restart or
 // cannot hold for all brokers at once, bad texts, contradictions between values, thread counts that
 // jump too far. `values` takes the place of this broker's dynamic layer, or of the cluster's

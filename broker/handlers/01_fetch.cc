@@ -305,7 +305,7 @@ std::optional<FollowerFetch> claimed_follower(const FetchRequest& message, int16
 
 bool is_broker(const Node& node, const Request& request, const FollowerFetch& follower) {
   const bool has_epoch = request.version() >= replica_state_since;
-  return may_replicate(node, *request.caller, follower.id,
+  return may_replicate(node, follower.id,
                        has_epoch ? std::optional(follower.broker_epoch) : std::nullopt);
 }
 

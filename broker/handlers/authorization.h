@@ -11,9 +11,8 @@
 namespace kafka {
 
 // Without an authorizer: whether the caller may fetch as this follower (nullopt: the version of its request has no broker
-// epoch). It has to come through the listener of the brokers, as a broker of the cluster.
-bool may_replicate(const Node& node, const Caller& caller, int32_t follower,
-                   std::optional<int64_t> broker_epoch);
+// epoch). It must be a broker of the cluster. Any listener will do, because brokers can differ in inter.broker.listener.name.
+bool may_replicate(const Node& node, int32_t follower, std::optional<int64_t> broker_epoch);
 
 // A token speaks for somebody, so only somebody who is known gets one: no anonymous client, and nobody
 // who has only a token.

@@ -70,21 +70,6 @@ Result<> check_ops(const std::vector<ConfigOp>& ops) {
   return {};
 }
 
-// What the resource's own values would be, had this been written.
-ConfigMap configs_after(const ConfigMap& before, const std::vector<MetadataRecord>& records) {
-  ConfigMap after = before;
-  for (const MetadataRecord& record : records) {
-    if (const auto* config = std::get_if<ConfigRecord>(&record)) {
-      if (config->value) {
-        after[config->name] = *config->value;
-      } else {
-        after.erase(config->name);
-      }
-    }
-  }
-  return after;
-}
-
 // Loggers live in the process, not in the metadata. There is one, and it always has a level.
 Result<> alter_logger(const ConfigAlteration& alteration, bool validate_only) {
   std::optional<LogLevel> level;
@@ -112,29 +97,15 @@ Result<> alter_logger(const ConfigAlteration& alteration, bool validate_only) {
   return {};
 }
 
-// What a broker checks of the values for itself before it passes them on; appended and subtracted
-// ones are known to the controller alone.
-ConfigMap own_values_after(const ConfigAlteration& alteration, const Node& node) {
-  ConfigMap after =
-      alteration.replace_all ? ConfigMap{} : node.image().configs(alteration.resource);
-  for (const ConfigOp& op : alteration.ops) {
-    if (op.kind == ConfigOp::Kind::Set) {
-      after[op.name] = *op.value;
-    } else if (op.kind == ConfigOp::Kind::Delete) {
-      after.erase(op.name);
-    }
-  }
-  return after;
-}
-
 // Only the broker itself has the files that its settings name.
-Result<> check_own_security(const ConfigAlteration& alteration, const Node& node) {
+Result<> check_own_security(const ConfigAlteration& alteration, const ConfigMap& values,
+                            const Node& node) {
   if (alteration.resource.name != std::to_string(node.config().node_id) ||
       std::ranges::none_of(alteration.ops, is_security_property, &ConfigOp::name)) {
     return {};
   }
-  const BrokerConfig after = TRY(node.config().with_dynamic(node.config().layers().cluster_dynamic,
-                                                            own_values_after(alteration, node)));
+  const BrokerConfig after =
+      TRY(node.config().with_dynamic(node.config().layers().cluster_dynamic, values));
   const Result<> usable = node.check_security(after);
   return usable ? usable : refuse_resource(usable.error().message);
 }
@@ -172,11 +143,13 @@ Result<> check_first(AskedAt where, const ConfigAlteration& alteration, Node& no
   if (!of_broker) {
     return {};
   }
-  TRY(node.is_active_controller()
-          ? check_broker_alteration(alteration, node.controller(), node.config())
-          : check_dynamic_configs(own_values_after(alteration, node),
-                                  alteration.resource.name.empty(), node.config()));
-  return check_own_security(alteration, node);
+  const ConfigMap values = TRY(altered_configs(alteration, node.image(), node.config()));
+  const std::string& name = alteration.resource.name;
+  if (where == AskedAt::Controller && name != std::to_string(node.config().node_id)) {
+    return check_dynamic_syntax(values, name.empty());  // its own settings say nothing about others
+  }
+  TRY(check_dynamic_configs(values, name.empty(), node.config()));
+  return check_own_security(alteration, values, node);
 }
 
 // The alterations that a broker let through, as it asks the active controller for them.
@@ -364,17 +337,6 @@ Result<> check_own_id(std::string_view name, const BrokerConfig& config, std::st
 Result<> check_alteration(const ConfigAlteration& alteration, const BrokerConfig& config) {
   const Result<> resource = check_resource(alteration, config);
   return resource ? check_ops(alteration.ops) : resource;
-}
-
-Result<> check_broker_alteration(const ConfigAlteration& alteration, const Controller& controller,
-                                 const BrokerConfig& config) {
-  const auto decision = controller.decide_alter_configs({alteration}, false);
-  if (!decision.reply.front()) {
-    return decision.reply.front();
-  }
-  const ConfigMap& before = controller.state().configs(alteration.resource);
-  return check_dynamic_configs(configs_after(before, decision.records),
-                               alteration.resource.name.empty(), config);
 }
 
 void alter_configs(Node& node, const ReplyTo& to, Access access, AskedAt where,

@@ -30,10 +30,6 @@ Result<> check_own_id(std::string_view name, const BrokerConfig& config, std::st
 // unknown kinds of resources, names that cannot be, keys given twice, sets without a value.
 Result<> check_alteration(const ConfigAlteration& alteration, const BrokerConfig& config);
 
-// What is wrong with the values for this broker; also for those of all brokers.
-Result<> check_broker_alteration(const ConfigAlteration& alteration, const Controller& controller,
-                                 const BrokerConfig& config);
-
 // Where a request was received decides who checks what. A broker's listener: resources of brokers
 // and loggers must be this broker's own, loggers change here, the rest goes to the active
 // controller. A controller's listener: any broker's configurations may change; loggers are not

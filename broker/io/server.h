@@ -93,6 +93,7 @@ class Server : public ConnectionOwner {
 
   // Binds now. start() begins to serve clients, start_controller_listeners() other nodes.
   Result<int32_t> listen(const ListenAddress& address, bool is_controller_listener);
+  void close_listener(const std::string& name);  // and its connections
   void start_controller_listeners();
   void start();
   void stop();  // closes listeners and connections

@@ -130,7 +130,22 @@ Result<int32_t> Server::listen(const ListenAddress& address, bool is_controller_
   const auto socket = TRY(loop_.network().listen(address));
   acceptors_.push_back(
       std::make_unique<Acceptor>(*this, socket.fd, address.listener, is_controller_listener));
+  resume_accepting();
   return socket.port;
+}
+
+void Server::close_listener(const std::string& name) {
+  std::erase_if(acceptors_, [&](const auto& acceptor) { return acceptor->name == name; });
+  std::vector<Connection*> open;
+  for (const auto& [id, connection] : connections_) {
+    if (connection->info().listener == name) {
+      open.push_back(connection.get());
+    }
+  }
+  for (Connection* connection : open) {
+    connection->close_at_once();
+  }
+  security_.erase(name);
 }
 
 void Server::start_controller_listeners() {

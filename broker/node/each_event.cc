@@ -47,7 +47,7 @@ void NodeParts::note_slow_event() {
   }
   const int64_t began_ms = now_ms;
   read_clock();
-  if (now_ms - began_ms >= SlowEvents::slow_ms) {  // and not asleep in between
+  if (serving && now_ms - began_ms >= SlowEvents::slow_ms) {  // and not asleep in between
     if (const auto line = slow_events.describe(now_ms - began_ms, now_ms)) {
       log_warn("kafka.server.KafkaRequestHandler", "{}", *line);
     }

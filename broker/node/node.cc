@@ -18,6 +18,14 @@ void Node::stop() {
   parts_->loop.post([this] { parts_->begin_stop(); });
 }
 
+bool Node::is_serving() const {
+  return parts_->serving;
+}
+
+const std::optional<Error>& Node::start_failure() const {
+  return parts_->start_failure;
+}
+
 int32_t Node::port_of(std::string_view listener) const {
   const auto found = parts_->ports.find(listener);
   return found == parts_->ports.end() ? -1 : found->second;
@@ -163,7 +171,7 @@ int32_t Node::broker_id() const {
   return config().is_broker ? config().node_id : -1;
 }
 int64_t Node::broker_epoch() const {
-  return parts_->alone ? kraft().broker_epoch() : parts_->lifecycle->epoch();
+  return parts_->lifecycle->epoch();
 }
 
 void Node::count_errors(const ReplyTo& to, std::span<const int16_t> error_codes) {
@@ -216,8 +224,8 @@ void Node::close_connection(const ReplyTo& to, std::string_view reason) {
 }
 
 Result<> Node::check_security(const BrokerConfig& changed) const {
-  TRY(read_security_settings(changed, parts_->security));
-  return {};
+  const SecuritySettings settings = TRY(read_security_settings(changed, parts_->security));
+  return check_rotation(changed.inter_broker_listener_name, parts_->security, settings);
 }
 
 Caller* Node::connection(const ReplyTo& to) {

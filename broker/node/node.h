@@ -84,9 +84,8 @@ using TimerId = uint64_t;
 
 class Node {
  public:
-  // Starts a node. If it is the quorum's only voter, it serves clients when this returns.
-  // Otherwise this does what needs no other node, and run() does the rest. The error is one
-  // sentence for the operator.
+  // Binds the listeners and reads the metadata log. The node joins its cluster in run(). The error
+  // is one sentence for the operator.
   static Result<std::unique_ptr<Node>> start(BrokerConfig config);  // on this computer
   static Result<std::unique_ptr<Node>> start(BrokerConfig config, std::unique_ptr<Host> host);
   ~Node();
@@ -101,6 +100,9 @@ class Node {
   // Returns the exit code of the process.
   int run();
   void stop();  // any thread
+  bool is_serving() const;  // any thread
+  // Why run() returned before the node could serve clients.
+  const std::optional<Error>& start_failure() const;
   // The end of run(), for callers that run the host's loop themselves; returns the exit code.
   int shut_down();
 

@@ -130,9 +130,7 @@ void NodeParts::on_metadata(const MetadataDelta& delta) {
   }
   purgatory.moved(Departures::news);
   lifecycle->on_metadata(delta);
-  if (alone && serving && metadata.kraft().image().broker(config.node_id) == nullptr) {
-    loop.post([this] { register_alone_again(); });
-  }
+  failures->on_metadata(delta);
   controller_registration->on_metadata();
   if (metrics) {
     metrics->on_metadata(delta);

@@ -11,10 +11,11 @@
 //   server --- dispatch --- handlers --- groups
 //
 // process.roles decides the shape. A controller has no logs, groups and lifecycle. A broker's kraft
-// only observes. A node with both roles has everything. If such a node is the only voter, it is
-// `alone`: it starts and stops without other nodes (kraft.h).
+// only observes. A node with both roles has everything. A single node is a cluster of one: its
+// broker registers, sends heartbeats and shuts down like any other.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -113,13 +114,12 @@ struct NodeParts : public RequestSink {
   // failed_directories.cc
   void look_after_directories();
   void look_after_full_directory();
-  void report_directories();
   void await_report_of_failure();
   [[noreturn]] void halt(std::string_view logger, const std::string& reason);
 
   // startup.cc, in this order
   Result<> open_storage();
-  Result<> bind_listeners();
+  Result<> bind_listeners();  // listeners.cc
   Result<> open_recorder();
   Result<> start_metadata();
   Result<> start_roles();
@@ -192,9 +192,9 @@ struct NodeParts : public RequestSink {
 
   std::map<std::string, std::vector<std::function<void(Result<>)>>> topics_on_demand;
   std::map<std::string, int32_t, std::less<>> ports;  // by listener, as they really are
-  bool alone = false;
+  std::optional<Error> start_failure;
   bool logs_open = false;
-  bool serving = false;
+  std::atomic<bool> serving = false;
   bool heeds_signals = false;
   bool stopping = false;
   int exit_code = 0;
@@ -221,12 +221,14 @@ struct NodeParts : public RequestSink {
   void start_share_changes();
   void close_share_sessions(uint64_t connection_id);
 
+  // listeners.cc
+  Result<> bind_listener(const Listener& listener);
+  void update_listeners(const BrokerConfig& before);
+
   // startup.cc
   KraftIdentity identity() const;
   void start_coordinators();
   Result<> open_broker();
-  Result<> unfence_alone();
-  void register_alone_again();
   void join_cluster();
   BrokerRegistrationRequest broker_registration();
   ControllerRegistrationRequest controller_registration_request() const;
@@ -240,6 +242,7 @@ struct NodeParts : public RequestSink {
   void warn_of_anonymous_nodes() const;
 
   // shutdown.cc
+  void await_brokers(int64_t began_ms, int64_t offset);
   void leave_quorum(int64_t began_ms);
   void close_broker();
 

@@ -298,6 +298,8 @@ void NodeParts::reconfigure(BrokerConfig changed) {
   if (sets_security(before) || sets_security(config)) {
     if (const Result<> loaded = load_security(); !loaded) {
       log_error(publisher_logger, "TLS and SASL stay as they were: {}", loaded.error().message);
+    } else {
+      update_listeners(before);
     }
   }
   if (groups) {
@@ -310,11 +312,7 @@ void NodeParts::reconfigure(BrokerConfig changed) {
   }
   if (config.cordoned_log_dirs != before.cordoned_log_dirs) {
     storage.set_cordoned(config);
-    loop.post([this] {  // not while the metadata is being published
-      if (serving && !stopping && config.is_broker) {
-        report_directories();
-      }
-    });
+    lifecycle->report_now();
   }
 }
 

@@ -1,9 +1,9 @@
 // Stops the node cleanly after a signal. Clients get no message:
 // their connections close, and they look for another broker.
 //
-//   alone:   leadership away and fenced (metadata log) -> logs flushed, checkpoints -> marker
-//   cluster: ask the controller to move leaderships away, serve on meanwhile  (broker_lifecycle.h)
-//            -> hand over the metadata quorum -> the same
+//   ask the controller to move leaderships away, and serve meanwhile  (broker_lifecycle.h)
+//   -> the other brokers have read that -> hand over the metadata quorum
+//   -> flush the logs, write the checkpoints and the marker of a clean stop
 //
 // Every wait has a time limit: if the cluster does not answer, the node stops without its consent.
 // A second signal ends all waits, but only a second later, because `timeout` and a closed terminal
@@ -22,6 +22,7 @@ namespace kafka {
 namespace {
 
 constexpr int64_t same_signal_ms = 1000;
+constexpr int64_t report_wait_ms = 2000;   // for the heartbeats of the other brokers
 constexpr int64_t hand_over_ms = 300;      // what a successor may take to be elected
 constexpr int64_t hand_over_look_ms = 10;  // between two looks whether it was
 
@@ -56,13 +57,23 @@ void NodeParts::begin_stop() {
     return;
   }
   log_info(server_logger, "[KafkaRaftServer nodeId={}] Shutting down", config.node_id);
-  if (alone) {
-    loop.stop();
-  } else if (config.is_broker && config.controlled_shutdown_enable) {
-    lifecycle->begin_shutdown();  // then leave_quorum()
+  if (config.is_broker && config.controlled_shutdown_enable) {
+    lifecycle->begin_shutdown();  // then await_brokers()
   } else {
     leave_quorum(now_ms);
   }
+}
+
+// The quorum may end with this node. A broker that has not read the metadata up to `offset` by then
+// would wait for this node's replicas until it is back.
+void NodeParts::await_brokers(int64_t began_ms, int64_t offset) {
+  if (!node->is_active_controller() || node->controller().brokers_have_read(offset) ||
+      now_ms - began_ms >= report_wait_ms) {
+    leave_quorum(now_ms);
+    return;
+  }
+  timers.run_at(now_ms + hand_over_look_ms, now_ms,
+                [this, began_ms, offset] { await_brokers(began_ms, offset); });
 }
 
 // A leader of the metadata quorum hands over to its best follower; the others of the quorum may
@@ -105,9 +116,7 @@ void NodeParts::shut_down() {
     remove_unpublished_logs();
     close_broker();
   }
-  const Result<> closed =
-      alone ? metadata.kraft().finish_shutdown(now_ms) : metadata.kraft().close();
-  if (!closed) {
+  if (const Result<> closed = metadata.kraft().close(); !closed) {
     log_error(server_logger, "The metadata log was not closed cleanly: {}", closed.error().message);
     exit_code = 1;
   }
@@ -120,12 +129,6 @@ void NodeParts::shut_down() {
 void NodeParts::close_broker() {
   log_info(broker_logger, "[BrokerServer id={}] Transition from STARTED to SHUTTING_DOWN",
            config.node_id);
-  if (alone) {
-    if (const Result<> left = metadata.kraft().begin_shutdown(now_ms); !left) {
-      log_error(broker_logger, "The controlled shutdown failed: {}", left.error().message);
-      exit_code = 1;
-    }
-  }
   if (const Result<> closed = storage.close(node->broker_epoch()); !closed) {
     log_error(broker_logger, "The logs were not closed cleanly: {}", closed.error().message);
     exit_code = 1;

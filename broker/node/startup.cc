@@ -1,9 +1,8 @@
 // From a configuration to open listeners. If a step fails, the start ends with one sentence.
 //
 //   lock and read the directories -> bind the listeners -> metadata log
-//     alone:   elect, register -> open the logs -> unfence -> serve        all in start()
-//     cluster: serve controllers -> find the leader, catch up; register
-//              -> open the logs -> ask to be unfenced -> serve             the rest in run()
+//   -> serve controllers                                                   so far in start()
+//   -> find the leader, catch up; register -> open the logs -> ask to be unfenced -> serve
 //
 // Clients that connect meanwhile wait in the listen queue for some milliseconds. A controller
 // without a broker serves its cluster at once. It counts as started when it knows the quorum's
@@ -32,7 +31,6 @@
 #include "broker/node/coordinators/coordinator_settings.h"
 #include "broker/node/coordinators/share_partitions.h"
 #include "broker/node/coordinators/share_state_calls.h"
-#include "broker/node/metrics/metrics.h"
 #include "broker/node/network_settings.h"
 #include "broker/node/node.h"
 #include "broker/node/parts.h"
@@ -60,20 +58,6 @@ Result<std::unique_ptr<Node>> Node::start(BrokerConfig config, std::unique_ptr<H
 
 Result<> NodeParts::open_storage() {
   return storage.open(config);
-}
-
-Result<> NodeParts::bind_listeners() {
-  for (const Listener& listener : config.listeners) {
-    const auto port = TRY(server.listen(listen_address(config, listener),
-                                        config.is_controller_listener(listener.name)));
-    ports[listener.name] = port;
-  }
-  if (config.is_set("kraftlab.metrics.port")) {
-    metrics = std::make_unique<Metrics>(*this);
-    TRY(metrics->listen());
-  }
-  apply_limits();
-  return open_recorder();
 }
 
 Result<> NodeParts::open_recorder() {
@@ -121,8 +105,6 @@ KraftIdentity NodeParts::identity() const {
   KraftIdentity identity;
   identity.cluster_id = storage.cluster_id();
   identity.metadata_directory_id = storage.metadata_directory_id();
-  identity.log_directory_ids = storage.directory_ids();
-  identity.previous_broker_epoch = storage.previous_broker_epoch();
   for (Listener listener : config.advertised_listeners) {
     if (const auto bound = ports.find(listener.name); listener.port == 0 && bound != ports.end()) {
       listener.port = bound->second;
@@ -166,10 +148,7 @@ Result<> NodeParts::start_metadata() {
   if (zookeeper::has_joined(config)) {  // a ZooKeeper does not know the name that others use for it
     metadata.ignore_advertised_endpoints();
   }
-  TRY(metadata.kraft().start(now_ms));
-  alone = config.is_broker && metadata.kraft().is_only_voter() &&
-          metadata.kraft().is_active_controller();
-  return {};
+  return metadata.kraft().start(now_ms);
 }
 
 // This node's requests to itself need no rights, so alone it would not notice.
@@ -196,16 +175,9 @@ Result<> NodeParts::start_roles() {
     log_info(broker_logger, "[BrokerServer id={}] Transition from SHUTDOWN to STARTING",
              config.node_id);
   }
-  if (alone) {
-    metadata.finish_event();
-    TRY(open_broker());
-    TRY(unfence_alone());
-    start_serving();
-  } else {
-    server.start_controller_listeners();
-    join_cluster();
-    watch_startup_time();
-  }
+  server.start_controller_listeners();
+  join_cluster();
+  watch_startup_time();
   finish_event();
   return {};
 }
@@ -250,41 +222,6 @@ Result<> NodeParts::open_broker() {
   return {};
 }
 
-Result<> NodeParts::unfence_alone() {
-  TRY(metadata.kraft().unfence_broker(now_ms));
-  if (!config.cordoned_log_dirs.empty()) {
-    report_directories();
-  }
-  metadata.touch();
-  metadata.finish_event();
-  log_info("kafka.server.BrokerLifecycleManager",
-           "[BrokerLifecycleManager id={}] The broker has been unfenced. Transitioning from "
-           "RECOVERY to RUNNING.",
-           config.node_id);
-  return {};
-}
-
-// See BrokerLifecycle::register_again().
-void NodeParts::register_alone_again() {
-  if (stopping || metadata.kraft().image().broker(config.node_id) != nullptr) {
-    return;
-  }
-  log_warn("kafka.server.BrokerLifecycleManager",
-           "[BrokerLifecycleManager id={}] The broker was unregistered, but it is running: it "
-           "registers again.",
-           config.node_id);
-  if (const Result<> registered = metadata.kraft().register_broker_again(now_ms); !registered) {
-    log_error("kafka.server.BrokerLifecycleManager",
-              "[BrokerLifecycleManager id={}] The broker could not register again: {}",
-              config.node_id, registered.error().message);
-  } else if (!config.cordoned_log_dirs.empty()) {
-    report_directories();
-  }
-  metadata.touch();
-}
-
-// --- in a cluster
-
 void NodeParts::join_cluster() {
   if (config.is_controller) {
     controller_registration->start(controller_registration_request());
@@ -293,7 +230,7 @@ void NodeParts::join_cluster() {
     lifecycle->start(broker_registration(), {.open_logs = [this] { return open_broker(); },
                                              .running = [this] { start_serving(); },
                                              .fatal = [this](const Error& e) { fail_start(e); },
-                                             .stopped = [this] { leave_quorum(now_ms); }});
+                                             .stopped = [this] { await_brokers(now_ms, node->image().offset()); }});
   }
 }
 
@@ -312,7 +249,7 @@ BrokerRegistrationRequest NodeParts::broker_registration() {
   BrokerRegistrationRequest request;
   request.broker_id = config.node_id;
   request.cluster_id = storage.cluster_id();
-  request.incarnation_id = storage.clean_stop_id().value_or(random_uuid(random));
+  request.incarnation_id = random_uuid(random);
   request.rack = config.broker_rack;
   request.log_dirs = storage.directory_ids();
   request.previous_broker_epoch = storage.previous_broker_epoch();
@@ -341,14 +278,14 @@ ControllerRegistrationRequest NodeParts::controller_registration_request() const
 }
 
 void NodeParts::fail_start(const Error& error) {
-  log_fatal(server_logger, "Exiting Kafka due to a failed start: {}", error.message);
+  start_failure = error;
   exit_code = 1;
   stopping = true;
   loop.stop();
 }
 
 void NodeParts::start_serving() {
-  if (std::exchange(serving, true)) {
+  if (serving.exchange(true)) {
     return;
   }
   if (authorizer) {
@@ -362,8 +299,10 @@ void NodeParts::start_serving() {
   start_upkeep();
   server.start();
   for (const Listener& listener : config.listeners) {
-    log_info("kafka.network.SocketServer", "Listening on {}://{}:{}", listener.name,
-             listener.host.empty() ? "*" : listener.host, ports[listener.name]);
+    if (ports.contains(listener.name)) {
+      log_info("kafka.network.SocketServer", "Listening on {}://{}:{}", listener.name,
+               listener.host.empty() ? "*" : listener.host, ports.at(listener.name));
+    }
   }
   if (config.is_broker) {
     log_info(broker_logger, "[BrokerServer id={}] Transition from STARTING to STARTED",

@@ -268,9 +268,6 @@ DIFFERENT = [
     ("alter BROKER_LOGGER:1 root=WARN\ndescribe BROKER_LOGGER:1",
      "  root=WARN DYNAMIC_BROKER_LOGGER_CONFIG UNKNOWN documented",
      "it has a logger for each Java class, we have one"),
-    ("validate BROKER:1 listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,X:SSL",
-     "  refused: InvalidRequestException",
-     "listeners cannot be changed while our broker runs yet"),
     ("alter BROKER: leader.replication.throttled.rate=100\n"
      "describe BROKER: leader.replication.throttled.rate",
      "  leader.replication.throttled.rate=100 DYNAMIC_DEFAULT_BROKER_CONFIG LONG documented | "

@@ -268,8 +268,7 @@ def test_the_quorum_tool_says_soon_that_there_is_no_leader(tmp_path):
 
 @pytest.mark.parametrize("parts", [{1: combined(Kraftlab)}, {1: controller(Kraftlab), 2: broker(Kraftlab)}],
                          ids=["alone", "one of two"])
-def test_a_living_broker_that_is_unregistered_registers_again(tmp_path, parts):
-    """Apache Kafka's stays outside, and its partitions without a leader, until it is restarted."""
+def test_a_living_broker_that_is_unregistered_stays_outside_until_it_restarts(tmp_path, parts):
     with Cluster(tmp_path, parts) as cluster:
         create_topic(cluster.bootstrap, "numbers")
         node = cluster.brokers[0]
@@ -278,9 +277,11 @@ def test_a_living_broker_that_is_unregistered_registers_again(tmp_path, parts):
             traffic.more(20)
             done = tool("kafka-cluster.sh", "unregister", "--bootstrap-server", cluster.bootstrap, "--id", node_id)
             assert done.returncode == 0, done.stderr
+            wait_until(lambda: "The broker was unregistered" in node.log_text(), "the broker warns")
+            assert node.log_text().count("Successfully registered broker") == 1
+            node.restart()
             traffic.more(20)
         traffic.check()
-        wait_until(lambda: "it registers again" in node.log_text(), "the broker registers again")
         wait_until(lambda: f"Unregistering broker {node_id} because client" in cluster[1].log_text(),
                    "the controller names the reason")
 

@@ -32,6 +32,7 @@
 #include <vector>
 
 #include "broker/base/types.h"
+#include "broker/core/raft/raft.h"
 #include "tests/sim/cluster.h"
 #include "tests/sim/history.h"
 #include "tests/sim/transaction_checker.h"
@@ -114,6 +115,7 @@ class Checker {
     int64_t raft_high_watermark = -1;
     int64_t image_offset = -1;
     int64_t synced = -1;  // of its metadata log
+    VoterSet voters;      // before its last event, which may have changed them
   };
 
   // Of a partition, as the controllers have it.
@@ -126,7 +128,7 @@ class Checker {
 
   void check_raft(SimMachine& machine, SeenNode& seen);
   void check_voters(const SimMachine& leader) const;
-  bool is_synced_on_a_majority(int64_t offset) const;
+  bool is_synced_on_a_majority(const VoterSet& voters, int64_t offset) const;
   void check_image(SimMachine& machine, SeenNode& seen);
   SimMachine* process_of(const MetadataImage& image, int32_t id);
   void check_brokers(const MetadataImage& image);

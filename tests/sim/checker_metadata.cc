@@ -110,8 +110,12 @@ void Checker::check_raft(SimMachine& machine, SeenNode& seen) {
   seen.raft_high_watermark = raft.high_watermark();
   seen.synced = raft.durable_end();
   if (raft.high_watermark() > metadata_committed_ &&
-      !is_synced_on_a_majority(raft.high_watermark())) {
+      !is_synced_on_a_majority(raft.voters(), raft.high_watermark()) &&
+      !is_synced_on_a_majority(seen.voters, raft.high_watermark())) {
     fail_with("committed metadata is on the disks of a majority", "it is not");
+  }
+  if (seen.voters != raft.voters()) {
+    seen.voters = raft.voters();
   }
   metadata_committed_ = std::max(metadata_committed_, raft.high_watermark());
 }
@@ -140,16 +144,13 @@ void Checker::check_voters(const SimMachine& leader) const {
 }
 
 // A process that has ended may have synced in its last event: it has the benefit of the doubt.
-bool Checker::is_synced_on_a_majority(int64_t offset) const {
-  size_t voters = 0;
+bool Checker::is_synced_on_a_majority(const VoterSet& voters, int64_t offset) const {
   size_t synced = 0;
-  for (const auto& [id, machine] : cluster_->machines()) {
+  for (const auto& [id, voter] : voters) {
     const auto seen = nodes_.find(id);
-    voters += machine.is_controller ? 1 : 0;
-    const bool unknown = !machine.node || seen == nodes_.end();
-    synced += machine.is_controller && (unknown || seen->second.synced >= offset);
+    synced += !cluster_->machine(id).node || seen == nodes_.end() || seen->second.synced >= offset;
   }
-  return 2 * synced > voters;
+  return 2 * synced > voters.size();
 }
 
 void Checker::check_image(SimMachine& machine, SeenNode& seen) {

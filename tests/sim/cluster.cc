@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "broker/config/broker_config.h"
@@ -16,7 +17,6 @@ namespace {
 
 constexpr std::string_view cluster_id = "c2ltdWxhdGVkLWNsdXN0ZQ";
 constexpr int64_t day_ms = 86'400'000;
-constexpr const char* clean_shutdown_marker = "/data/.kafka_cleanshutdown";
 
 }  // namespace
 
@@ -72,8 +72,41 @@ Cluster::Cluster(World& world, Wire& wire, const ClusterSettings& settings)
     } else {
       p["controller.quorum.voters"] = fmt::format("{}", fmt::join(voters, ","));
     }
+    if (settings_.nodes_differ && machine.is_broker && world_.one_in(3)) {
+      p["log.dirs"] = "/data,/more";
+    }
+    vary(machine);
   }
   format(initial);
+}
+
+// Clients use PLAINTEXT. Nobody can reach EXTERNAL at its advertised port.
+void Cluster::vary(SimMachine& machine) {
+  if (!settings_.nodes_differ || !machine.is_broker) {
+    return;
+  }
+  std::vector<std::pair<std::string, int>> ports = {{"PLAINTEXT", 9092}, {"INTERNAL", 9094}};
+  if (world_.one_in(2)) {
+    ports.emplace_back("EXTERNAL", 9095);
+  }
+  if (machine.is_controller) {
+    ports.emplace_back("CONTROLLER", 9093);
+  }
+  std::ranges::rotate(ports, ports.begin() + world_.between(0, std::ssize(ports) - 1));
+  std::vector<std::string> bound;
+  std::vector<std::string> advertised;
+  for (const auto& [name, port] : ports) {
+    const std::string prefix = fmt::format("{}://{}:", name, address_of(machine.id));
+    bound.push_back(prefix + std::to_string(port));
+    advertised.push_back(prefix + std::to_string(name == "EXTERNAL" ? 29092 : port));
+  }
+  ConfigMap& p = machine.properties;
+  p["listeners"] = fmt::format("{}", fmt::join(bound, ","));
+  p["advertised.listeners"] = fmt::format("{}", fmt::join(advertised, ","));
+  p["listener.security.protocol.map"] =
+      "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,INTERNAL:PLAINTEXT,EXTERNAL:PLAINTEXT";
+  p["inter.broker.listener.name"] = world_.one_in(2) ? "PLAINTEXT" : "INTERNAL";
+  p["num.replica.fetchers"] = std::to_string(world_.between(1, 3));
 }
 
 Cluster::~Cluster() = default;
@@ -87,7 +120,9 @@ void Cluster::format(const std::vector<std::string>& initial_controllers) {
     FormatOptions options;
     options.cluster_id = cluster_id;
     if (settings_.dynamic_voters) {
-      if (machine.is_controller) {
+      if (settings_.standalone && initial_controllers[0].starts_with(fmt::format("{}@", id))) {
+        options.standalone = true;
+      } else if (machine.is_controller && !settings_.standalone) {
         options.initial_controllers = fmt::format("{}", fmt::join(initial_controllers, ","));
       } else {
         options.no_initial_controllers = true;
@@ -232,9 +267,7 @@ void Cluster::power_loss(int32_t id, int64_t down_us) {
   if (!machine.node) {
     return;
   }
-  if (!machine.files.exists(clean_shutdown_marker)) {  // else it has not opened its logs yet
-    lose_claims(machine);
-  }
+  lose_claims(machine);
   wire_.power_fails(id);
   machine.is_off = true;
   end_process(machine);

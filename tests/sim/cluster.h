@@ -39,6 +39,8 @@ struct ClusterSettings {
   int64_t sync_us_max = 2'000;
   bool second_directory = false;  // for logs, /more, of each broker
   ConfigMap properties;           // of every node
+  bool standalone = false;        // of dynamic voters, only the first is one at the start
+  bool nodes_differ = false;      // in listeners, directories and settings
 };
 
 struct SimMachine {
@@ -77,6 +79,8 @@ class Cluster {
   void power_loss(int32_t id, int64_t down_us);
   void stop(int32_t id, int64_t down_us);
   void pause(int32_t id, int64_t for_us);
+  // Draws new listeners and settings for the next start, if nodes may differ.
+  void vary(SimMachine& machine);
 
   // Until its next registration the controller believes that the broker has what it had.
   void lose_claims(SimMachine& machine);

@@ -15,6 +15,8 @@ namespace kafka::sim {
 
 void FaultInjector::strike(const Fault& fault) {
   world_.trace("** " + to_string(fault));
+  ++strikes_;
+  const bool is_calm = calm_from_us_ <= world_.now_us();
   if (fault.kind != FaultKind::DataDiskFull && fault.kind != FaultKind::SetWallClock) {
     const int64_t recovery_us = fault.for_us > 0 ? 5'000'000 : 0;
     calm_from_us_ = std::max(calm_from_us_, world_.now_us() + fault.for_us + recovery_us);
@@ -31,8 +33,17 @@ void FaultInjector::strike(const Fault& fault) {
         kill(fault);
       }
       break;
+    case FaultKind::RollOut:
+      cluster_.vary(cluster_.machine(fault.node));
+      [[fallthrough]];
     case FaultKind::Stop:
-      cluster_.stop(fault.node, fault.for_us);
+      stop(fault, is_calm);
+      break;
+    case FaultKind::ChangeVoter:
+      operator_.change_voter(fault.node);
+      break;
+    case FaultKind::RemoveBroker:
+      remove_broker(fault);
       break;
     case FaultKind::Pause:
       cluster_.pause(fault.node, fault.for_us);
@@ -85,6 +96,47 @@ void FaultInjector::strike(const Fault& fault) {
       open_many_connections(fault);
       break;
   }
+}
+
+// Without other faults, the brokers know that an active controller's broker has left, also if the
+// quorum ends with it.
+void FaultInjector::stop(const Fault& fault, bool is_calm) {
+  const auto& node = cluster_.machine(fault.node).node;
+  if (is_calm && node && node->is_active_controller()) {
+    world_.at(world_.now_us() + fault.for_us - 1, nobody, [this, fault, strikes = strikes_] {
+      if (strikes != strikes_ || cluster_.machine(fault.node).node) {
+        return;
+      }
+      for (const int32_t id : cluster_.brokers()) {
+        const auto& other = cluster_.machine(id).node;
+        const BrokerImage* left = other ? other->image().broker(fault.node) : nullptr;
+        if (left != nullptr && left->usable() && other->is_serving()) {
+          throw Violation("all brokers learn of a clean stop",
+                          fmt::format("node {} still counts on node {}", id, fault.node));
+        }
+      }
+    });
+  }
+  cluster_.stop(fault.node, fault.for_us);
+}
+
+// Not by a request: one that is delayed or repeated would unregister the broker's next start.
+void FaultInjector::remove_broker(const Fault& fault) {
+  cluster_.stop(fault.node, fault.for_us);
+  world_.at(world_.now_us() + fault.for_us / 2, nobody, [this, id = fault.node] {
+    Node* active = who_knows();
+    if (active == nullptr) {
+      return;
+    }
+    cluster_.machine(active->config().node_id).loop->post([this, active, id] {
+      if (!active->is_active_controller() || cluster_.machine(id).node || !may_lose_power(id)) {
+        return;
+      }
+      for (auto& batch : active->controller().decide_unregister_broker(id).value_or(RecordBatches())) {
+        active->commit(std::move(batch), [](const Result<>&) {});
+      }
+    });
+  });
 }
 
 void FaultInjector::cut(const Fault& fault, bool both_ways) {

@@ -11,6 +11,7 @@
 #include "broker/core/controller/image.h"
 #include "tests/sim/cluster.h"
 #include "tests/sim/faults.h"
+#include "tests/sim/operator.h"
 #include "tests/sim/wire.h"
 #include "tests/sim/world.h"
 
@@ -29,6 +30,8 @@ class FaultInjector {
 
  private:
   void kill(const Fault& fault);
+  void stop(const Fault& fault, bool is_calm);
+  void remove_broker(const Fault& fault);
   void cut(const Fault& fault, bool both_ways);
   void isolate(const Fault& fault);
   void hurt_disk(const Fault& fault);
@@ -47,6 +50,8 @@ class FaultInjector {
   Wire& wire_;
   Cluster& cluster_;
   const std::vector<Machine>& clients_;
+  SimOperator operator_{world_, wire_, cluster_};
+  int strikes_ = 0;
   bool power_was_lost_ = false;
   int64_t calm_from_us_ = 5'000'000;  // no fault but a full data disk has an effect by then
 };

@@ -36,6 +36,9 @@ constexpr std::array<KindInfo, fault_kinds> kinds{{
     {"full data disk", 2, 500'000, 7'000'000},
     {"half close", 6, 0, 0},
     {"many connections", 2, 500'000, 6'000'000},
+    {"changed voter", 6, 0, 0},
+    {"removed broker", 1, 2'000'000, 5'000'000},
+    {"changed settings", 2, 300'000, 2'000'000},
 }};
 
 // Until a broker whose disk has room again is back (broker/node/storage/failed_directories.cc).

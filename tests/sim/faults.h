@@ -34,8 +34,12 @@ enum class FaultKind : uint8_t {
   DataDiskFull,  // the metadata log has room; then space is freed, and nobody restarts the node
   HalfClose,     // the connections from a client or a node
   ManyConnections,
+  // An operator changes the cluster's shape.
+  ChangeVoter,   // a controller joins or leaves a dynamic quorum
+  RemoveBroker,  // it is stopped and unregistered, and joins again later
+  RollOut,       // a restart with other listeners and settings
 };
-inline constexpr size_t fault_kinds = 19;
+inline constexpr size_t fault_kinds = 22;
 
 struct Fault {
   int64_t at_us = 0;

@@ -30,7 +30,7 @@ constexpr std::string_view usage =
     "  --seed S       one seed, with what happened in it\n"
     "  --seconds T    simulated seconds of each (60)\n"
     "  --nodes N      3 or 5 combined nodes; else the seed decides\n"
-    "  --shape NAME   three, five, separate or two-brokers\n"
+    "  --shape NAME   three, five, separate, two-brokers or mixed\n"
     "  --moves        replicas move between two log directories all the time\n"
     "  --replays      the only faults are clean stops and repeated requests\n"
     "  --jobs N       seeds at the same time, each job a process (1)\n"

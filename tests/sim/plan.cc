@@ -11,7 +11,25 @@ namespace kafka::sim {
 
 namespace {
 
-const Shape& draw_shape(Random& draw, const std::string& name) {
+// One to four nodes, each with any roles.
+Shape draw_mixed_shape(Random& draw) {
+  Shape shape;
+  while (shape.broker_count() == 0 || shape.combined + shape.controllers == 0) {
+    shape = {};
+    for (int64_t nodes = draw_between(draw, 1, 4); nodes > 0; --nodes) {
+      const uint64_t role = draw.below(4);
+      ++(role < 2 ? shape.combined : role == 2 ? shape.brokers : shape.controllers);
+    }
+  }
+  shape.name = fmt::format("{} combined, {} brokers, {} controllers", shape.combined, shape.brokers,
+                           shape.controllers);
+  return shape;
+}
+
+Shape draw_shape(Random& draw, const std::string& name) {
+  if (name == "mixed" || (name.empty() && draw.below(2) == 0)) {
+    return draw_mixed_shape(draw);
+  }
   if (!name.empty()) {
     const auto named = std::ranges::find(shapes(), name, &Shape::name);
     if (named == shapes().end()) {
@@ -35,6 +53,8 @@ ClusterPlan draw_cluster(Random& draw, const std::string& shape, bool power_loss
   ClusterSettings& settings = plan.settings;
   settings.shape = draw_shape(draw, shape);
   settings.dynamic_voters = draw.below(2) == 0;
+  settings.standalone = draw.below(2) == 0;
+  settings.nodes_differ = draw.below(2) == 0;
   settings.clock_skew_ms_max = draw.below(2) == 0 ? 0 : 5'000;
   settings.clock_drift_ppm_max = 4 * settings.clock_skew_ms_max;
   static constexpr int64_t sync_us[] = {3'000, 3'000, 3'000, 60'000, 60'000, 300'000};

@@ -117,7 +117,7 @@ void Simulation::make_clients() {
   const auto drawn = [this](int64_t low, int64_t high) { return draw_between(draw_, low, high); };
   plans_.push_back(
       {"orders", 3, static_cast<int16_t>(copies), draw_min_insync(draw_, has_power_losses())});
-  plans_.push_back({"events", 2, static_cast<int16_t>(drawn(2, copies)),
+  plans_.push_back({"events", 2, static_cast<int16_t>(drawn(std::min(2, copies), copies)),
                     draw_min_insync(draw_, has_power_losses())});
   const TopicPlan ledger{"ledger", 3, static_cast<int16_t>(copies),
                          draw_min_insync(draw_, has_power_losses())};

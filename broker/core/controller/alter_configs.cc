@@ -130,27 +130,6 @@ Result<> check_result(const ConfigAlteration& alteration, const ConfigMap& confi
   }
 }
 
-// The whole set after the alteration. AlterConfigs starts from nothing.
-Result<ConfigMap> altered(const ConfigAlteration& alteration, const MetadataImage& image,
-                          const BrokerConfig& config) {
-  const ConfigResource& resource = alteration.resource;
-  if (resource.name.empty() && resource.type != ConfigResourceType::Broker) {
-    return fail(ErrorCode::InvalidRequest, "Only brokers have default resources.");
-  }
-  const ConfigMap& current = image.configs(resource);
-  ConfigMap configs = alteration.replace_all ? ConfigMap{} : current;
-  std::set<std::string_view> seen;
-  for (const ConfigOp& op : alteration.ops) {
-    if (!seen.insert(op.name).second) {
-      return fail(ErrorCode::InvalidRequest,
-                  fmt::format("{} appears twice in the request.", op.name));
-    }
-    TRY(apply_op(resource, op, configs));
-  }
-  TRY(check_result(alteration, configs, image, config));
-  return configs;
-}
-
 ConfigRecord config_record(const ConfigResource& resource, const std::string& name,
                            std::optional<std::string> value) {
   ConfigRecord record;
@@ -193,6 +172,26 @@ void add_difference(const ConfigAlteration& alteration, const ConfigMap& before,
 
 }  // namespace
 
+Result<ConfigMap> altered_configs(const ConfigAlteration& alteration, const MetadataImage& image,
+                                  const BrokerConfig& config) {
+  const ConfigResource& resource = alteration.resource;
+  if (resource.name.empty() && resource.type != ConfigResourceType::Broker) {
+    return fail(ErrorCode::InvalidRequest, "Only brokers have default resources.");
+  }
+  const ConfigMap& current = image.configs(resource);
+  ConfigMap configs = alteration.replace_all ? ConfigMap{} : current;
+  std::set<std::string_view> seen;
+  for (const ConfigOp& op : alteration.ops) {
+    if (!seen.insert(op.name).second) {
+      return fail(ErrorCode::InvalidRequest,
+                  fmt::format("{} appears twice in the request.", op.name));
+    }
+    TRY(apply_op(resource, op, configs));
+  }
+  TRY(check_result(alteration, configs, image, config));
+  return configs;
+}
+
 Decision<std::vector<Result<>>> Controller::decide_alter_configs(
     const std::vector<ConfigAlteration>& alterations, bool validate_only) const {
   Decision<std::vector<Result<>>> decision;
@@ -206,7 +205,7 @@ Decision<std::vector<Result<>>> Controller::decide_alter_configs(
           fail(ErrorCode::InvalidRequest, "Each resource must appear at most once."));
       continue;
     }
-    const auto configs = altered(alteration, state_, config_);
+    const auto configs = altered_configs(alteration, state_, config_);
     if (!configs) {
       decision.reply.push_back(std::unexpected(configs.error()));
       continue;

@@ -282,32 +282,6 @@ Result<Controller::Registered> Controller::decide_register_broker(
 
 // --- Fencing and the way back ---
 
-Result<RecordBatches> Controller::decide_unfence_broker(int32_t broker_id,
-                                                        int64_t broker_epoch) const {
-  const auto broker = TRY(registered(broker_id, broker_epoch));
-  RecordBatches batches;
-  if (!broker->fenced) {
-    return batches;
-  }
-  add_unfencing(*broker, batches);
-  if (state_.metadata_version() >= metadata_version::cordoned_dirs && !broker->cordoned_log_dirs) {
-    BrokerRegistrationChangeRecord cordoned = registration_change(*broker);
-    cordoned.cordoned_log_dirs.emplace();
-    add_record(batches, std::move(cordoned));
-  }
-  return batches;
-}
-
-Result<RecordBatches> Controller::decide_begin_shutdown(int32_t broker_id,
-                                                        int64_t broker_epoch) const {
-  const auto broker = TRY(registered(broker_id, broker_epoch));
-  RecordBatches batches;
-  if (!broker->in_controlled_shutdown) {
-    add_stopping(*broker, batches);
-  }
-  return batches;
-}
-
 Result<RecordBatches> Controller::decide_fence_broker(int32_t broker_id,
                                                       int64_t broker_epoch) const {
   const auto broker = TRY(registered(broker_id, broker_epoch));

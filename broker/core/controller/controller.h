@@ -149,20 +149,21 @@ class Controller {
   };
   Result<Registered> decide_register_broker(const BrokerRegistration& registration,
                                             int64_t next_offset, int64_t now_ms) const;
-  // The broker has read its registration and opened its logs: it may lead.
-  Result<RecordBatches> decide_unfence_broker(int32_t broker_id, int64_t broker_epoch) const;
-  // Controlled shutdown: moves leaderships away; the broker is fenced once all brokers know that.
-  Result<RecordBatches> decide_begin_shutdown(int32_t broker_id, int64_t broker_epoch) const;
   // Fences at once: the broker is known to be dead.
   Result<RecordBatches> decide_fence_broker(int32_t broker_id, int64_t broker_epoch) const;
   Result<RecordBatches> decide_unregister_broker(int32_t broker_id) const;
 
-  // --- heartbeats (heartbeats.cc). They request all of the above. Call note_heartbeat() right
+  // --- heartbeats (heartbeats.cc). They unfence, fence and stop a broker.
+  // Call note_heartbeat() right
   // after the records were appended and applied, even if there were none. STALE_BROKER_EPOCH if the
   // broker is not registered or has another epoch.
   using Heartbeat = BatchedDecision<BrokerHeartbeatResponse>;
   Result<Heartbeat> decide_heartbeat(const BrokerHeartbeatRequest& request) const;
   void note_heartbeat(const BrokerHeartbeatRequest& request, int64_t now_ms);
+  // Whether each broker that serves clients has reported this offset of the metadata log.
+  bool brokers_have_read(int64_t offset) const {
+    return offset <= sessions_.lowest_active_offset(state_);
+  }
 
   // --- controllers (controllers.cc)
   Decision<ControllerRegistrationResponse> decide_register_controller(
@@ -264,5 +265,9 @@ class Controller {
 
 // Appends to the last batch; starts a new one if that is full.
 void add_record(RecordBatches& batches, MetadataRecord record);
+
+// A resource's own values after the alteration. AlterConfigs starts from nothing.
+Result<ConfigMap> altered_configs(const ConfigAlteration& alteration, const MetadataImage& image,
+                                  const BrokerConfig& config);
 
 }  // namespace kafka

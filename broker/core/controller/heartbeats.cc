@@ -73,7 +73,7 @@ Result<Controller::Heartbeat> Controller::decide_heartbeat(
   const BrokerState current = state_of(broker, *session);
   const BrokerState next = next_state(
       current, request, may_return, [&] { return has_leaderships(broker.id); },
-      [&] { return session->shutdown_offset <= sessions_.lowest_active_offset(state_); });
+      [&] { return brokers_have_read(session->shutdown_offset); });
   Heartbeat decision;
   if (next != current) {
     if (next == BrokerState::Unfenced) {

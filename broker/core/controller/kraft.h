@@ -55,8 +55,6 @@ namespace kafka {
 struct KraftIdentity {
   std::string cluster_id;                           // meta.properties
   Uuid metadata_directory_id;                       // directory.id of metadata.log.dir
-  std::vector<Uuid> log_directory_ids;              // directory.id of each of log.dirs
-  int64_t previous_broker_epoch = no_broker_epoch;  // .kafka_cleanshutdown; -1 without it
   // The listeners with their real ports, if a configured port was 0 (empty: as configured).
   std::vector<Listener> bound_advertised_listeners;
 };
@@ -87,8 +85,7 @@ class Kraft {
                                              int64_t now_ms);
   ~Kraft();
 
-  // Blocks on fsync if this node is the only voter. Then the image is complete when it returns,
-  // and the broker of this process, if there is one, is registered (and fenced).
+  // Blocks on fsync if this node is the only voter. Then the image is complete when it returns.
   Result<> start(TimeMs now_ms);
 
   // -- What happened. `id` is the caller's for requests, and RaftSend::id for answers.
@@ -112,20 +109,12 @@ class Kraft {
   bool handed_over() const { return raft_->handed_over(); }
   Result<> close();  // the log is flushed and closed
 
-  // -- The broker of this process, while this node is the active controller and the only voter.
-  // Other brokers send requests for this. Each call blocks on fsync.
-  Result<> unfence_broker(TimeMs now_ms);
-  Result<> register_broker_again(TimeMs now_ms);  // after it was unregistered
-  Result<> begin_shutdown(TimeMs now_ms);
-  Result<> finish_shutdown(TimeMs now_ms);  // fences the broker, resigns, closes the log
-
   // The committed metadata, and the controller that decides the next records.
   const MetadataImage& image() const { return image_; }
   Controller& controller() { return controller_; }
   const Raft& raft() const { return *raft_; }
   bool is_active_controller() const { return active_; }
   bool is_only_voter() const { return raft_->is_only_voter(); }
-  int64_t broker_epoch() const { return broker_epoch_; }
   // The first offset that the log skipped when it was opened.
   std::optional<int64_t> first_gap() const { return first_gap_; }
   Uuid controller_incarnation_id() const { return controller_incarnation_id_; }
@@ -164,12 +153,10 @@ class Kraft {
   static Result<> check_features(const MetadataImage& image);
 
   // start, stop, upkeep (kraft_lifecycle.cc)
-  Result<> start_alone(TimeMs now_ms);
   Result<> activate(TimeMs now_ms);
   Result<std::vector<MetadataRecord>> read_bootstrap();
   Result<> bootstrap(TimeMs now_ms);
   Result<> register_controller(TimeMs now_ms);
-  Result<> register_broker(TimeMs now_ms);
   Result<> write_snapshot(TimeMs now_ms);
   bool snapshot_due(int64_t now_ms) const;
 
@@ -218,9 +205,7 @@ class Kraft {
   int64_t truncations_ = 0;  // of the log, and when the flush began
   int64_t flushing_truncations_ = 0;
 
-  int64_t broker_epoch_ = no_broker_epoch;
   std::optional<int64_t> first_gap_;
-  Uuid broker_incarnation_id_;
   Uuid controller_incarnation_id_;
   std::optional<QuorumState> late_state_;  // to be written at late_state_ms_
   int64_t late_state_ms_ = 0;

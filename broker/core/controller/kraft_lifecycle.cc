@@ -18,24 +18,16 @@ namespace kafka {
 
 Result<> Kraft::start(TimeMs now_ms) {
   controller_incarnation_id_ = random_uuid(random_);
-  broker_incarnation_id_ = random_uuid(random_);
   if (!log_->snapshots().empty()) {
     TRY(step(raft_event::Compacted{log_->start(), log_->snapshots().back()}, now_ms));
   }
   // The previous process's last writes may not be on disk yet, and this one will acknowledge them.
   TRY(raft_->is_only_voter() ? Result<>{} : log_->flush());
   TRY(step(raft_event::Start{}, now_ms));
-  return raft_->is_leader() ? start_alone(now_ms) : Result<>{};
-}
-
-// Appends everything up to the broker's registration, then flushes once: a single voter needs no
-// other vote in between. Apache Kafka waits for each step to be committed; the resulting log is the
-// same.
-Result<> Kraft::start_alone(TimeMs now_ms) {
-  TRY(activate(now_ms));
-  if (config_.is_broker) {
-    TRY(register_broker(now_ms));
+  if (!raft_->is_leader()) {
+    return {};
   }
+  TRY(activate(now_ms));  // the only voter needs no other vote, so one flush commits everything
   return flush_now(now_ms);
 }
 
@@ -119,34 +111,6 @@ Result<> Kraft::register_controller(TimeMs now_ms) {
   return committed ? Result<>{} : std::unexpected(std::move(committed.error()));
 }
 
-Result<> Kraft::register_broker(TimeMs now_ms) {
-  BrokerRegistration registration;
-  registration.broker_id = config_.node_id;
-  registration.incarnation_id = broker_incarnation_id_;
-  registration.endpoints = endpoints(false);
-  registration.features = registered_features();
-  registration.rack = config_.broker_rack;
-  registration.log_dirs = identity_.log_directory_ids;
-  registration.previous_broker_epoch = identity_.previous_broker_epoch;
-  registration.holds_directory_lock = true;
-  auto registered =
-      TRY(controller_.decide_register_broker(registration, log_->end_offset(), now_ms));
-  broker_epoch_ = registered.broker_epoch;
-  return commit_all(std::move(registered.batches), now_ms);
-}
-
-Result<> Kraft::unfence_broker(TimeMs now_ms) {
-  auto batches = TRY(controller_.decide_unfence_broker(config_.node_id, broker_epoch_));
-  TRY(commit_all(std::move(batches), now_ms));
-  return flush_now(now_ms);
-}
-
-Result<> Kraft::register_broker_again(TimeMs now_ms) {
-  identity_.previous_broker_epoch = broker_epoch_;
-  TRY(register_broker(now_ms));
-  return unfence_broker(now_ms);
-}
-
 // --- Upkeep ---
 
 bool Kraft::snapshot_due(int64_t now_ms) const {
@@ -214,25 +178,6 @@ Result<> Kraft::write_snapshot(TimeMs now_ms) {
 }
 
 // --- Stop ---
-
-Result<> Kraft::begin_shutdown(TimeMs now_ms) {
-  if (!config_.is_broker || !config_.controlled_shutdown_enable) {
-    return {};
-  }
-  auto batches = TRY(controller_.decide_begin_shutdown(config_.node_id, broker_epoch_));
-  TRY(commit_all(std::move(batches), now_ms));
-  return flush_now(now_ms);
-}
-
-Result<> Kraft::finish_shutdown(TimeMs now_ms) {
-  if (config_.is_broker && config_.controlled_shutdown_enable) {
-    auto batches = TRY(controller_.decide_fence_broker(config_.node_id, broker_epoch_));
-    TRY(commit_all(std::move(batches), now_ms));
-  }
-  TRY(flush_now(now_ms));
-  TRY(resign(now_ms));
-  return close();
-}
 
 Result<> Kraft::resign(TimeMs now_ms) {
   return step(raft_event::Resign{}, now_ms);

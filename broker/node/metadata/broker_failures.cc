@@ -24,6 +24,39 @@ BrokerFailures::BrokerFailures(Node& node, Peers& peers, MetadataDriver& metadat
   peers_.on_disconnect([this](const PeerAddress& address) { on_peer_disconnect(address); });
 }
 
+// --- which listener of a broker this controller can reach
+
+void BrokerFailures::on_metadata(const MetadataDelta& delta) {
+  if (!node_.config().is_controller) {
+    return;
+  }
+  for (const int32_t id : delta.changed_brokers) {
+    const BrokerImage* broker = node_.image().broker(id);
+    if (broker == nullptr) {
+      reached_.erase(id);
+    } else if (id != node_.broker_id() && broker->usable()) {
+      find_listener(id, broker->epoch, 0);
+    }
+  }
+}
+
+void BrokerFailures::find_listener(int32_t broker_id, int64_t broker_epoch, size_t index) {
+  const BrokerImage* broker = node_.image().broker(broker_id);
+  if (broker == nullptr || broker->epoch != broker_epoch || index >= broker->endpoints.size() ||
+      reached_[broker_id].broker_epoch == broker_epoch) {
+    return;
+  }
+  const Endpoint& endpoint = broker->endpoints[index];
+  const HostPort address{endpoint.host, endpoint.port};
+  peers_.probe(endpoint.host, endpoint.port, probe_timeout_ms, [=, this](bool accepted) {
+    if (accepted) {
+      reached_[broker_id] = {broker_epoch, address};
+    } else {
+      find_listener(broker_id, broker_epoch, index + 1);
+    }
+  });
+}
+
 // --- brokers, as the active controller sees them
 
 void BrokerFailures::on_contact(const ReplyTo& from, int32_t broker_id, int64_t broker_epoch) {
@@ -56,13 +89,12 @@ void BrokerFailures::on_active() {
 }
 
 void BrokerFailures::probe(int32_t broker_id, int64_t broker_epoch) {
-  const BrokerImage* broker = node_.image().broker(broker_id);
-  if (broker == nullptr || broker->endpoints.empty() || broker_id == node_.broker_id()) {
+  const auto reached = reached_.find(broker_id);
+  if (reached == reached_.end() || reached->second.broker_epoch != broker_epoch) {
     return;
   }
-  const Endpoint& endpoint = broker->endpoints.front();
   probe(
-      {endpoint.host, endpoint.port}, 0,
+      reached->second.address, 0,
       [this, broker_id, broker_epoch] { return is_suspect(broker_id, broker_epoch); },
       [this, broker_id, broker_epoch] { fence(broker_id, broker_epoch); });
 }

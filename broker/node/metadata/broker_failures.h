@@ -9,6 +9,10 @@
 //        -> the node connects to the leader's controller listener; if that is refused, the
 //           election begins at once
 //
+// A refusal counts only at a listener that this controller has reached before. A broker may advertise
+// addresses that work only for its clients. So every controller tries a broker's listeners when the
+// broker is unfenced, and remembers the first one that accepts.
+//
 // If the listener accepts the connection, now and again a moment later, nothing is
 // decided: the session timeout and the fetch timeout apply, as in Apache Kafka. They also
 // apply to paused processes and broken networks, which close no connection. A broker that
@@ -30,6 +34,7 @@ namespace kafka {
 class MetadataDriver;
 class Node;
 struct BrokerImage;
+struct MetadataDelta;
 
 class BrokerFailures {
  public:
@@ -44,6 +49,7 @@ class BrokerFailures {
   void on_disconnect(const Caller& connection);
   // This controller became active.
   void on_active();
+  void on_metadata(const MetadataDelta& delta);
 
   // Whether the broker's last connection closed and it has been silent since. A registration under
   // its id then comes from a restart, not from a second process. The same holds for a registration
@@ -59,6 +65,12 @@ class BrokerFailures {
     bool lost = false;
   };
 
+  struct Reached {
+    int64_t broker_epoch = -1;
+    HostPort address;
+  };
+
+  void find_listener(int32_t broker_id, int64_t broker_epoch, size_t index);
   void on_peer_disconnect(const PeerAddress& address);
   void probe(int32_t broker_id, int64_t broker_epoch);
   bool is_suspect(int32_t broker_id, int64_t broker_epoch) const;
@@ -73,6 +85,7 @@ class BrokerFailures {
   Timers& timers_;
   const int64_t& now_ms_;
   std::map<int32_t, Contact> contacts_;  // by broker
+  std::map<int32_t, Reached> reached_;   // by broker
 };
 
 }  // namespace kafka

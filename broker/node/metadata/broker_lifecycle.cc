@@ -19,7 +19,7 @@ namespace {
 
 constexpr std::string_view channel = "lifecycle";
 constexpr int64_t registration_retry_ms = 100;
-constexpr int64_t shutdown_heartbeat_ms = 20;  // between the heartbeats of a controlled shutdown
+constexpr int64_t shutdown_heartbeat_ms = 20;  // the longest pause in a controlled shutdown
 constexpr int64_t shutdown_silence_ms = 600;   // without an answer: no controller to wait for
 
 std::string said_by(ErrorCode code) {
@@ -73,24 +73,6 @@ void BrokerLifecycle::on_registered(const Result<BrokerRegistrationResponse>& an
   look_at_image();
 }
 
-// Anybody may have a broker unregistered (kafka-cluster.sh unregister), which is meant for one that
-// never comes back. This one is alive. (Apache Kafka's broker stays outside until it is restarted.)
-void BrokerLifecycle::register_again() {
-  if (state_ != State::Running && state_ != State::Recovering) {
-    return;
-  }
-  log_warn(lifecycle_logger,
-           "[BrokerLifecycleManager id={}] The broker was unregistered, but it is running: it "
-           "registers again.",
-           registration_.broker_id);
-  timers_.cancel(timer_);
-  timer_ = 0;
-  registration_.previous_broker_epoch = epoch_;
-  state_ = State::Registering;
-  give_up_ms_ = INT64_MAX;
-  register_broker();
-}
-
 void BrokerLifecycle::try_again(const std::string& why) {
   const int32_t id = node_.config().node_id;
   if (now_ms_ >= give_up_ms_ - registration_retry_ms) {
@@ -115,11 +97,7 @@ void BrokerLifecycle::try_again(const std::string& why) {
 
 void BrokerLifecycle::look_at_image() {
   const BrokerImage* self = node_.image().broker(registration_.broker_id);
-  if (self == nullptr) {
-    register_again();
-    return;
-  }
-  if (self->incarnation_id != registration_.incarnation_id) {
+  if (self == nullptr || self->incarnation_id != registration_.incarnation_id) {
     return;
   }
   if (state_ == State::CatchingUp) {
@@ -128,8 +106,7 @@ void BrokerLifecycle::look_at_image() {
              "to RECOVERY.",
              registration_.broker_id);
     state_ = State::Recovering;
-    const bool first = !std::exchange(logs_open_, true);
-    if (const Result<> opened = first ? callbacks_.open_logs() : Result<>{}; !opened) {
+    if (const Result<> opened = callbacks_.open_logs(); !opened) {
       callbacks_.fatal(opened.error());
       return;
     }
@@ -154,8 +131,8 @@ void BrokerLifecycle::on_metadata(const MetadataDelta& delta) {
   look_at_image();
   for (const int32_t id : delta.changed_brokers) {
     const BrokerImage* other = node_.image().broker(id);
-    if (id != registration_.broker_id && other != nullptr && !other->fenced &&
-        other->in_controlled_shutdown && state_ == State::Running) {
+    if (id != registration_.broker_id && other != nullptr && !other->usable() &&
+        state_ == State::Running) {
       heartbeat_now();
       return;
     }
@@ -208,11 +185,14 @@ void BrokerLifecycle::heartbeat() {
 void BrokerLifecycle::on_heartbeat(const Result<BrokerHeartbeatResponse>& answer) {
   in_flight_ = false;
   const bool again = std::exchange(again_, false);
-  if (state_ == State::Registering || state_ == State::CatchingUp) {
-    return;  // it spoke for an earlier registration
-  }
   const bool accepted = answer && answer->error_code == 0;
-  if (!accepted) {
+  const bool is_unregistered = node_.image().broker(registration_.broker_id) == nullptr;
+  if (is_unregistered) {
+    log_warn(lifecycle_logger,
+             "[BrokerLifecycleManager id={}] The broker was unregistered, and serves no partition. "
+             "Stop it, or restart it to join the cluster again.",
+             registration_.broker_id);
+  } else if (!accepted) {
     log_warn(lifecycle_logger, "[BrokerLifecycleManager id={}] A heartbeat was not accepted: {}",
              registration_.broker_id,
              answer ? said_by(ErrorCode{answer->error_code}) : answer.error().message);
@@ -227,7 +207,7 @@ void BrokerLifecycle::on_heartbeat(const Result<BrokerHeartbeatResponse>& answer
   const int64_t interval = std::max(node_.config().broker_heartbeat_interval_ms, 1);
   const bool hurry = again || (accepted && answer->is_fenced && !wants_fence_);
   const int64_t soon = accepted ? 1 : registration_retry_ms;
-  heartbeat_at(now_ms_ + (hurry || !accepted ? soon : interval));
+  heartbeat_at(now_ms_ + (hurry || (!accepted && !is_unregistered) ? soon : interval));
 }
 
 // --- farewell
@@ -257,7 +237,8 @@ void BrokerLifecycle::note_shutdown_answer(const BrokerHeartbeatResponse* answer
              registration_.broker_id);
     finish_shutdown();
   } else {
-    heartbeat_at(now_ms_ + shutdown_heartbeat_ms);
+    heartbeat_at(now_ms_ + shutdown_pause_ms_);
+    shutdown_pause_ms_ = std::min(2 * shutdown_pause_ms_, shutdown_heartbeat_ms);
   }
 }
 

@@ -5,8 +5,6 @@
 //       v too long, or a newer release: fatal                heartbeats ask to be unfenced
 //                                                                               v
 //   Stopped <--should shut down-- Stopping <--begin_shutdown()-- Running <--own unfencing read
-//                                                                   |
-//   Registering <--its registration is gone: an operator unregistered it
 //
 // All requests go to the active controller on one connection (channel "lifecycle"), heartbeats
 // every broker.heartbeat.interval.ms. If the connection closes without a controlled shutdown, the
@@ -81,7 +79,6 @@ class BrokerLifecycle {
  private:
   void register_broker();
   void on_registered(const Result<BrokerRegistrationResponse>& answer);
-  void register_again();
   void try_again(const std::string& why);
   void look_at_image();
   void heartbeat();
@@ -99,7 +96,7 @@ class BrokerLifecycle {
   Callbacks callbacks_;
   int64_t epoch_ = no_broker_epoch;
   int64_t give_up_ms_ = 0;  // registering
-  bool logs_open_ = false;
+  int64_t shutdown_pause_ms_ = 1;
   bool wants_fence_ = false;
   std::string last_refusal_;    // said once, however often it comes
   int64_t last_answer_ms_ = 0;  // of a controller

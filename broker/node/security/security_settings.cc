@@ -91,8 +91,26 @@ Result<SecuritySettings> read_security_settings(const BrokerConfig& config,
   return settings;
 }
 
+Result<> check_rotation(const std::string& listener, const SecuritySettings& running,
+                        const SecuritySettings& changed) {
+  if (!running.to_brokers.tls || !running.listeners.contains(listener)) {
+    return {};
+  }
+  for (const auto& [client, server] : {std::pair(&running, &changed), {&changed, &running}}) {
+    const Result<> accepted =
+        check_handshake(*client->to_brokers.tls, *server->listeners.at(listener).tls, listener);
+    if (!accepted) {
+      return invalid_config(fmt::format(
+          "The new stores do not work with the old ones, which the other brokers still use. First "
+          "add the new CA to all trust stores, then replace the key stores. {}",
+          accepted.error().message));
+    }
+  }
+  return {};
+}
+
 bool is_security_property(std::string_view name) {
-  return name.contains("ssl.") || name.contains("sasl.");
+  return name.contains("ssl.") || name.contains("sasl.") || name == "listeners";
 }
 
 }  // namespace kafka

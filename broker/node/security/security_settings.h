@@ -26,7 +26,11 @@ struct SecuritySettings {
 Result<SecuritySettings> read_security_settings(const BrokerConfig& config,
                                                 const SecuritySettings& running);
 
-// Whether a property is one of TLS or SASL.
+// Brokers change their stores one at a time, so the old and the new ones must accept each other.
+Result<> check_rotation(const std::string& listener, const SecuritySettings& running,
+                        const SecuritySettings& changed);
+
+// Whether a property can change the TLS or SASL of a node.
 bool is_security_property(std::string_view name);
 
 }  // namespace kafka

@@ -15,7 +15,6 @@
 
 #include "broker/base/loggers.h"
 #include "broker/base/saturating.h"
-#include "broker/handlers/controller_decision.h"
 #include "broker/io/log_format.h"
 #include "broker/node/node.h"
 #include "broker/node/parts.h"
@@ -54,13 +53,13 @@ void NodeParts::look_after_full_directory() {
               "space: this broker then returns by itself. {}",
               full->files->path(), refusal.message);
     lifecycle->set_wants_fence(true);
-    report_directories();
+    lifecycle->report_now();
   }
   timers.cancel(room_timer_);
   room_timer_ = timers.run_at(now_ms + room_ms, now_ms, [this] {
     log_info(log_manager_logger, "No write was refused for {} ms: the broker returns", room_ms);
     lifecycle->set_wants_fence(false);
-    report_directories();
+    lifecycle->report_now();
   });
 }
 
@@ -88,7 +87,7 @@ void NodeParts::look_after_directories() {
       }
     });
     directory_moves->on_failed_directory();
-    report_directories();
+    lifecycle->report_now();
     await_report_of_failure();
   }
 }
@@ -96,9 +95,6 @@ void NodeParts::look_after_directories() {
 // Until the controller knows, the partitions of the directory keep a leader that cannot serve them.
 // If this process ends, the controller notices that.
 void NodeParts::await_report_of_failure() {
-  if (alone) {
-    return;
-  }
   const size_t offline = storage.offline_directory_ids().size();
   timers.run_at(add_sat(now_ms, config.log_dir_failure_timeout_ms), now_ms, [this, offline] {
     if (!stopping && lifecycle->reported_offline_directories() < offline) {
@@ -107,34 +103,6 @@ void NodeParts::await_report_of_failure() {
                        "log.dir.failure.timeout.ms={}. Start the broker again when the controllers "
                        "can be reached",
                        config.log_dir_failure_timeout_ms));
-    }
-  });
-}
-
-// Tells the controller which directories are offline, cordoned or full: with the next heartbeat, which
-// comes at once. A node that is the whole cluster sends none.
-void NodeParts::report_directories() {
-  if (!alone) {
-    lifecycle->report_now();
-    return;
-  }
-  BrokerHeartbeatRequest request;
-  request.broker_id = config.node_id;
-  request.broker_epoch = node->broker_epoch();
-  request.current_metadata_offset = metadata.kraft().image().offset();
-  request.want_fence = lifecycle->wants_fence();
-  request.offline_log_dirs = storage.offline_directory_ids();
-  request.cordoned_log_dirs = storage.cordoned_directory_ids();
-  auto decision = node->controller().decide_heartbeat(request);
-  if (!decision) {
-    log_error(log_manager_logger, "The controller refuses the state of the log directories: {}",
-              decision.error().message);
-    return;
-  }
-  commit_batches(*node, std::move(decision->batches), [](const Result<>& committed) {
-    if (!committed) {
-      log_error(log_manager_logger, "The state of the log directories could not be recorded: {}",
-                committed.error().message);
     }
   });
 }

@@ -88,8 +88,6 @@ class Storage {
   Uuid metadata_directory_id() const { return metadata_directory_id_; }
   // The epoch of a clean stop, -1 if not all directories were left that way.
   int64_t previous_broker_epoch() const;
-  // The same for all processes that start from that stop. Nothing after an unclean one.
-  std::optional<Uuid> clean_stop_id() const;
   // From now on a crash is seen as one.
   Result<> remove_clean_shutdown_markers();
 

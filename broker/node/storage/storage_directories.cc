@@ -85,20 +85,6 @@ int64_t Storage::previous_broker_epoch() const {
   return clean ? epoch : -1;
 }
 
-// The incarnation id of the registration. The logs do not change between a clean stop and their
-// next opening. But a process may register and end in that time, perhaps before it gets the answer.
-// If the next process had another id, the controller would assume a crash, and the broker would no
-// longer be eligible to lead (KIP-966). Apache Kafka's brokers draw a new id at each start.
-std::optional<Uuid> Storage::clean_stop_id() const {
-  const int64_t epoch = previous_broker_epoch();
-  if (epoch < 0) {
-    return std::nullopt;
-  }
-  Uuid id = directories_.front().properties.directory_id;
-  id.low += static_cast<uint64_t>(epoch) + 1;
-  return id;
-}
-
 // --- at the start
 
 // Apache Kafka before 3.7 gave directories no id. They get one at their first start.

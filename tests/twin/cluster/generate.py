@@ -1,4 +1,4 @@
-"""The history of a seed: a few topics, then one or two outages, with an operator and clients at work throughout.
+"""The history of a seed: a shape, a few topics, changes of the shape, and outages. An operator and clients are at work.
 
 A step may be one that the cluster refuses. The generator does not know leaders or replicas.
 
@@ -9,24 +9,29 @@ removes as eligible to lead, and kraftlab's broker does not (notes/manual/compat
 import random
 from typing import NamedTuple
 
+from twin.cluster.shape import Shape, draw_shape
 from twin.history import Step, step
 
-NODES = (1, 2, 3)
-UNKNOWN_NODE = 4
+UNKNOWN_NODE = 9
 
 
 class History(NamedTuple):
     seed: int
+    shape: Shape
     steps: list[Step]
 
     def __str__(self):
-        return "\n".join([f"seed {self.seed}", *(f"{number:4} {one}" for number, one in enumerate(self.steps))])
+        lines = [f"seed {self.seed}: a {self.shape.quorum} quorum"]
+        lines += [f"     node {node}: {one}" for node, one in self.shape.nodes.items()]
+        return "\n".join(lines + [f"{number:4} {one}" for number, one in enumerate(self.steps)])
 
 
 class Generator:
     def __init__(self, seed):
         self.random = random.Random(seed)
         self.steps = []
+        self.shape = draw_shape(self.random)
+        self.brokers, self.voters = self.shape.having("broker"), self.shape.voters
         self.topics = {}  # name: its partitions and their replicas, by count, if nothing was refused
         self.min_isr = {}  # by topic: the largest that it may have
 
@@ -40,7 +45,7 @@ class Generator:
         return self.random.choice(list(self.topics))
 
     def replicas(self, count):
-        chosen = self.random.sample(NODES, count)
+        chosen = self.random.sample(self.brokers, min(count, len(self.brokers)))
         return [*chosen[1:], UNKNOWN_NODE] if self.chance(0.04) else chosen
 
     # ---- Work ----
@@ -48,10 +53,11 @@ class Generator:
     def create(self):
         topic = self.topic() if self.topics and self.chance(0.05) else f"t{len(self.topics)}"
         partitions, factor = self.random.randint(1, 3), self.random.choice((1, 1, 2, 2, 3, 3, 3))
+        factor = min(factor, len(self.brokers))
         if self.chance(0.5):
             placement = {"assignment": [self.replicas(factor) for _ in range(partitions)]}
         else:
-            placement = {"partitions": partitions, "factor": 4 if self.chance(0.05) else factor}
+            placement = {"partitions": partitions, "factor": 5 if self.chance(0.05) else factor}
         min_isr = min(self.random.choice((1, 1, 2)), factor, self.min_isr.get(topic, 2))
         self.add("create", topic=topic, min_isr=min_isr, **placement)
         self.min_isr.setdefault(topic, min_isr)
@@ -89,29 +95,54 @@ class Generator:
         for action in self.random.choices(list(weights), list(weights.values()), k=count):
             action()
 
+    # ---- Changes of the shape ----
+
+    def reshape(self):
+        for node in self.shape.having("controller"):
+            if node not in self.voters:
+                self.add("add_voter", node=node)
+                self.voters.append(node)
+        if self.shape.quorum != "static" and len(self.voters) > 1 and self.chance(0.7):
+            self.add("remove_voter", node=self.voters.pop(0))
+        if self.shape.spare:
+            self.add("add_broker", node=self.shape.spare)
+            self.brokers.append(self.shape.spare)
+        node = self.random.choice(self.brokers)
+        self.add("set_fetchers", node=node, count=self.shape.nodes[node].fetchers * self.random.choice((2, 2, 3)))
+        if "INTERNAL" in self.shape.nodes[node].listeners and self.chance(0.4):
+            self.add("roll_out", name="inter.broker.listener.name", value="INTERNAL")
+
     # ---- Outages ----
+
+    def works_without(self, node):
+        return self.brokers != [node] and 2 * len(set(self.voters) - {node}) > len(self.voters)
 
     def end(self, node):
         self.add(self.random.choice(("stop", "stop", "kill")), node=node)
 
     def bring_back(self, node):
-        self.add("wipe" if self.chance(0.35) else "restart", node=node)
+        self.add("wipe" if node in self.brokers and self.chance(0.35) else "restart", node=node)
 
     def outage(self, overlapping):
         """If a second node ends before the first is back, a partition may have only replicas that are behind. Then
         nothing is reassigned: the result would depend on the order in which followers catch up."""
-        first, second = self.random.sample(NODES, 2)
+        first = self.random.choice(list(self.shape.nodes))
         self.end(first)
-        self.work(self.random.randint(3, 6), may_reassign=not overlapping)
+        if not self.works_without(first):
+            self.add("restart", node=first)
+            return
+        others = [node for node in self.brokers if node != first and self.works_without(node)]
+        second = self.random.choice(others) if overlapping and others else None
+        self.work(self.random.randint(3, 6), may_reassign=not second)
         if self.chance(0.4):  # often the cluster's first group
             self.read()
-        if overlapping:
+        if second:
             self.produce()
             self.end(second)
             self.bring_back(first)
             self.elect()
             self.work(self.random.randint(1, 3), may_reassign=False)
-        self.bring_back(second if overlapping else first)
+        self.bring_back(second or first)
         self.work(self.random.randint(1, 3))
 
 
@@ -120,9 +151,15 @@ def generate(seed):
     for _ in range(3):
         generator.create()
     generator.produce()
+    if generator.shape.spare:  # so that __consumer_offsets, which is placed at random, is on all other brokers
+        generator.read()
+    generator.reshape()
     generator.work(generator.random.randint(0, 2))
     for overlapping in generator.random.choice(([False], [False, False], [True])):  # restarts take the most time
         generator.outage(overlapping)
     generator.produce()
     generator.read()
-    return History(seed, generator.steps)
+    if generator.shape.spare:
+        generator.add("remove_broker", node=generator.shape.spare)
+        generator.produce()
+    return History(seed, generator.shape, generator.steps)

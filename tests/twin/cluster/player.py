@@ -1,4 +1,4 @@
-"""Plays a history on three nodes, each a broker and a controller. After each step it observes the quiet cluster."""
+"""Plays a history on a cluster of its shape. After each step it observes the quiet cluster."""
 
 import collections
 import contextlib
@@ -10,12 +10,13 @@ import time
 from confluent_kafka import Consumer, KafkaError, TopicPartition
 
 from support import nodes
-from support.clusters import Cluster, combined, wait_until
+from support.clusters import wait_until
 from support.members import ask_coordinator
 from support.traffic import QUIET
 from twin import batches
-from twin.cluster.generate import NODES
-from twin.cluster.view import OFFSETS_TOPIC, PATIENCE_S, View, eventually, require
+from twin.cluster.reshaping import Reshaping
+from twin.cluster.shape import make_cluster
+from twin.cluster.view import NO_LEADER, OFFSETS_TOPIC, PATIENCE_S, View, eventually, require
 from twin.history import Record
 
 TIMEOUT_MS = PATIENCE_S * 1000
@@ -45,24 +46,25 @@ def play(history, kind, folder):
     """The observations, as compare.py takes them."""
     for session_ms in SESSIONS_MS[kind]:
         settings = SETTINGS | {"broker.session.timeout.ms": session_ms}
-        cluster = Cluster(folder / f"session-{session_ms}", dict.fromkeys(NODES, combined(kind)), properties=settings)
-        for node in cluster.nodes.values():  # a node keeps its vote and its metadata when it loses its data disk
-            node.properties["metadata.log.dir"] = node.folder / "metadata"
-            node.format_options.append("--ignore-formatted")
-        with cluster:
-            player = Player(cluster)
+        cluster = make_cluster(history.shape, kind, folder / f"session-{session_ms}", settings)
+        with contextlib.ExitStack() as stack:
+            stack.callback(cluster.kill)
+            first = [node for number, node in cluster.nodes.items() if number != history.shape.spare]
+            cluster.each(first, kind.start)
+            player = Player(cluster, history.shape)
             player.play(history)
             if not player.is_disturbed():
                 return player.observations
     raise TimeoutError("a running node has lost its session: run the test on a machine with less load")
 
 
-class Player:
-    def __init__(self, cluster):
+class Player(Reshaping):
+    def __init__(self, cluster, shape):
+        self.brokers, self.voters = shape.having("broker"), shape.voters
         self.cluster, self.view = cluster, View(cluster)
         self.step = 0
         self.observations = {}
-        self.expiries_at_start = dict.fromkeys(NODES, 0)
+        self.expiries_at_start = dict.fromkeys(cluster.nodes, 0)
 
     def play(self, history):
         """A cluster that does not become quiet, or stops answering, ends its history, visibly."""
@@ -71,8 +73,12 @@ class Player:
             while self.step < len(history.steps) and not self.is_disturbed():
                 action, arguments = history.steps[self.step]
                 getattr(self, action)(**arguments)
-                if len(self.view.running) > len(NODES) // 2:
+                up = [node for node in self.voters if self.cluster[node].process]
+                if self.view.running and 2 * len(up) > len(self.voters):
                     self.look()
+                elif self.view.running and action == "stop" and self.voters == [arguments["node"]]:
+                    self.view.partitions = eventually(self.view.quiet_partitions)  # brokers work without a controller
+                    self.produce(1)
                 self.step += 1
         except (AssertionError, OSError) as failure:
             self.observe("stuck", "the play", reason=str(failure))
@@ -109,12 +115,16 @@ class Player:
 
     # ---- Nodes ----
 
+    def disconnect(self, node):
+        if node in self.view.sessions:
+            self.view.sessions[node].close()
+
     def stop(self, node):
-        self.view.sessions[node].close()
+        self.disconnect(node)
         self.cluster[node].stop()
 
     def kill(self, node):
-        self.view.sessions[node].close()
+        self.disconnect(node)
         self.cluster[node].kill()
 
     def restart(self, node):
@@ -124,7 +134,8 @@ class Player:
     def wipe(self, node):
         """Starts the node with a new data disk. Whether a partition that has only this replica gets its leader
         without an election is a race in Apache Kafka, so the step ends with one."""
-        shutil.rmtree(self.cluster[node].data)
+        for directory in self.cluster[node].directories:
+            shutil.rmtree(directory)
         self.restart(node)
         self.view.settle()
         self.send_election("unclean", self.view.partitions)
@@ -155,7 +166,7 @@ class Player:
         new = {key: one for key, one in self.view.partitions.items() if key not in old}
         replicas = collections.Counter(node for one in new.values() for node in one["replicas"])
         leaders = collections.Counter(one["leader"] for one in new.values())
-        stopped = [node for node in NODES if node not in running]
+        stopped = [node for node in self.brokers if node not in running]
         counts = {"on_running": sorted(replicas[node] for node in running), "leaders": sorted(leaders.values())}
         self.observe("placement", topic, on_stopped=[replicas[node] for node in stopped], **counts)
         for (_, index), one in new.items():
@@ -199,7 +210,8 @@ class Player:
     def read(self, protocol):
         """The only member of this protocol's group, a librdkafka consumer, reads on to the end and commits."""
         records, ends = {key: [] for key in self.view.readable()}, {}
-        if not records:
+        offsets = [one for (topic, _), one in self.view.partitions.items() if topic == OFFSETS_TOPIC]
+        if not records or any(one["leader"] == NO_LEADER for one in offsets):
             return
         settings = {"group.id": protocol, "group.protocol": protocol, "enable.auto.commit": False, **QUIET}
         settings |= {"auto.offset.reset": "earliest", "enable.partition.eof": True, "fetch.wait.max.ms": 50}

@@ -1,4 +1,4 @@
-"""Plays the histories of seeds on three nodes of kraftlab and on three of Apache Kafka, and reports the differences."""
+"""Plays the histories of seeds on a cluster of kraftlab and on one of Apache Kafka, and reports the differences."""
 
 import argparse
 import ast

@@ -4,7 +4,6 @@ import itertools
 import time
 
 from twin import observe
-from twin.cluster.generate import NODES
 from twin.session import LATEST, Session
 
 PATIENCE_S = 45
@@ -36,7 +35,8 @@ def eventually(attempt):
 
 class View:
     def __init__(self, cluster):
-        self.sessions = {node: Session(cluster[node], "", 0) for node in NODES}
+        brokers = {number: node for number, node in cluster.nodes.items() if node in cluster.brokers}
+        self.sessions = {number: Session(node, "", 0) for number, node in brokers.items()}
         self.marks = itertools.count(50_000)
         self.min_isr = {}  # by topic
         self.partitions = {}  # (topic, index): its leader, replicas and ISR, when the cluster was last quiet

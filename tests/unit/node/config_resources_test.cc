@@ -1,3 +1,4 @@
+#include "broker/config/check_configs.h"
 #include "broker/handlers/config_resources.h"
 
 #include <gtest/gtest.h>
@@ -52,11 +53,11 @@ TEST(Alterations, LoggersAreAlteredIncrementallyOnly) {
 
 TEST(BrokerAlterations, LookAtWhatTheValuesWouldBe) {
   const BrokerConfig config = node_config();
-  SeededRandom random(1);
-  const Controller controller(config, random);
   auto refused = [&](std::vector<ConfigOp> ops) {
-    const Result<> valid = check_broker_alteration(
-        {{ConfigResourceType::Broker, "1"}, std::move(ops), false}, controller, config);
+    const auto values =
+        altered_configs({{ConfigResourceType::Broker, "1"}, std::move(ops), false}, {}, config);
+    const Result<> valid =
+        values ? check_dynamic_configs(*values, false, config) : std::unexpected(values.error());
     return valid ? "" : valid.error().message;
   };
   EXPECT_EQ(refused({{"log.retention.ms", "5"}}), "");

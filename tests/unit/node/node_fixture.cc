@@ -8,6 +8,7 @@
 
 #include <chrono>
 #include <cstdlib>
+#include <future>
 
 #include "broker/core/controller/format.h"
 #include "broker/io/files.h"
@@ -168,7 +169,13 @@ void NodeTest::start(const ConfigMap& properties, Formatted formatted) {
   Result<std::unique_ptr<Node>> node = Node::start(std::move(*config));
   ASSERT_TRUE(node) << node.error().message;
   node_ = std::move(*node);
-  thread_ = std::thread([this] { EXPECT_EQ(node_->run(), 0); });
+  std::packaged_task<void()> run([this] { EXPECT_EQ(node_->run(), 0); });
+  const std::future<void> exited = run.get_future();
+  thread_ = std::thread(std::move(run));
+  while (!node_->is_serving()) {
+    ASSERT_EQ(exited.wait_for(std::chrono::milliseconds(1)), std::future_status::timeout)
+        << node_->start_failure().value_or(Error{}).message;
+  }
 }
 
 std::string NodeTest::start_error(const ConfigMap& properties, Formatted formatted) {
@@ -180,7 +187,12 @@ std::string NodeTest::start_error(const ConfigMap& properties, Formatted formatt
     format(*config);
   }
   const Result<std::unique_ptr<Node>> node = Node::start(std::move(*config));
-  return node ? "" : node.error().message;
+  if (!node) {
+    return node.error().message;
+  }
+  (*node)->run_at((*node)->now_ms() + wait_ms, [&] { (*node)->stop(); });  // if it does start
+  (*node)->run();
+  return (*node)->start_failure().value_or(Error{}).message;
 }
 
 void NodeTest::stop() {

@@ -11,6 +11,7 @@
 #include "broker/core/controller/features.h"
 #include "broker/zookeeper/client.h"
 #include "broker/zookeeper/service.h"
+#include "tests/unit/core/controller/heartbeats.h"
 #include "tests/unit/core/test_time.h"
 
 namespace kafka::zookeeper {
@@ -44,7 +45,7 @@ class Harness {
                                    .log_dirs = {{static_cast<uint64_t>(id), 1}},
                                    .holds_directory_lock = true};
     commit(controller.decide_register_broker(asked, image.offset() + 1, now_ms).value().batches);
-    commit(controller.decide_unfence_broker(id, image.broker(id)->epoch).value());
+    commit(unfencing_of(controller, id));
   }
   void fence(int32_t id) {
     commit(controller.decide_fence_broker(id, image.broker(id)->epoch).value());

@@ -8,6 +8,7 @@
 
 #include "broker/core/controller/features.h"
 #include "tests/support/source_folder.h"
+#include "tests/unit/core/controller/heartbeats.h"
 
 namespace kafka {
 namespace {
@@ -196,7 +197,7 @@ void ControllerTest::fence(int32_t broker_id) {
 }
 
 void ControllerTest::unfence(int32_t broker_id) {
-  apply(must(controller_.decide_unfence_broker(broker_id, epoch_of(broker_id))));
+  apply(unfencing_of(controller_, broker_id));
 }
 
 Uuid ControllerTest::create_topic(const std::string& topic_name,

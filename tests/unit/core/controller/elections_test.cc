@@ -1,6 +1,7 @@
 // Who leads when brokers come and go (broker/core/controller/partition_change.h, brokers.cc).
 #include "broker/core/controller/features.h"
 #include "tests/unit/core/controller/controller_fixture.h"
+#include "tests/unit/core/controller/heartbeats.h"
 
 namespace kafka {
 namespace {
@@ -56,7 +57,7 @@ TEST_F(Elections, AnEligibleReplicaLeadsWithoutLossWhenItReturns) {
 
 TEST_F(Elections, ACleanStopAndStartOfTheOnlyReplica) {
   create_topic("t", {{1}});
-  auto stopping = must(controller_.decide_begin_shutdown(1, epoch_of(1)));
+  auto stopping = stopping_of(controller_, 1);
   EXPECT_EQ(texts_of(stopping), (Lines{"BrokerRegistrationChange 1 stopping",
                                        "PartitionChange 0 isr - leader -1 elr 1 last 1"}));
   apply(stopping);
@@ -68,7 +69,7 @@ TEST_F(Elections, ACleanStopAndStartOfTheOnlyReplica) {
   EXPECT_EQ(texts_of(registered.batches), Lines{"RegisterBroker 1 fenced"});
   EXPECT_EQ(registered.broker_epoch, next_offset_);
   apply(registered.batches);
-  auto unfencing = must(controller_.decide_unfence_broker(1, epoch_of(1)));
+  auto unfencing = unfencing_of(controller_, 1);
   EXPECT_EQ(texts_of(unfencing), (Lines{"BrokerRegistrationChange 1 unfenced",
                                         "PartitionChange 0 isr 1 leader 1 elr - last -",
                                         "BrokerRegistrationChange 1 cordoned"}));
@@ -83,7 +84,7 @@ TEST_F(Elections, AKilledBrokerReplacesItsOwnRegistrationAtOnce) {
             (Lines{"PartitionChange 0 isr - leader -1 last 1", "RegisterBroker 1 fenced"}));
   EXPECT_EQ(registered.broker_epoch, next_offset_);
   apply(registered.batches);
-  auto unfencing = must(controller_.decide_unfence_broker(1, epoch_of(1)));
+  auto unfencing = unfencing_of(controller_, 1);
   EXPECT_EQ(texts_of(unfencing), (Lines{"BrokerRegistrationChange 1 unfenced",
                                         "PartitionChange 0 isr 1 leader 1 last - recovery 1",
                                         "BrokerRegistrationChange 1 cordoned"}));
@@ -163,14 +164,14 @@ TEST_F(Elections, WithoutEligibleReplicasTheIsrKeepsItsLastMember) {
 TEST_F(Elections, AnOldMetadataVersionHasNoCordonedDirectories) {
   set_feature(metadata_version_feature, metadata_version::cordoned_dirs - 1);
   fence(1);
-  EXPECT_EQ(texts_of(must(controller_.decide_unfence_broker(1, epoch_of(1)))),
+  EXPECT_EQ(texts_of(unfencing_of(controller_, 1)),
             Lines{"BrokerRegistrationChange 1 unfenced"});
 }
 
 TEST_F(Elections, ThousandsOfPartitionsAreSplitOverBatches) {
   create_topic("a", std::vector<std::vector<int32_t>>(6000, {1}));
   create_topic("b", std::vector<std::vector<int32_t>>(6000, {1}));
-  const auto batches = must(controller_.decide_begin_shutdown(1, epoch_of(1)));
+  const auto batches = stopping_of(controller_, 1);
   ASSERT_EQ(batches.size(), 2u);
   EXPECT_EQ(batches[0].size(), max_records_per_batch);
   EXPECT_EQ(batches[1].size(), 12'001 - max_records_per_batch);

@@ -90,7 +90,6 @@ class Quorum {
     KraftIdentity identity;
     identity.cluster_id = quorum_cluster_id;
     identity.metadata_directory_id = directories.begin()->second.directory_id;
-    identity.log_directory_ids = {identity.metadata_directory_id};
     node.kraft = must(Kraft::open(node.files, random_, node.config, std::move(identity), now_ms_));
     must(node.kraft->start(now_ms_));
     drain(id);

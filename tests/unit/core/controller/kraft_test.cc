@@ -1,10 +1,13 @@
 // A node's metadata from format to restart, on a disk in memory: first records, replay, snapshots,
 // crashes and power loss.
+#include "broker/core/controller/features.h"
 #include "broker/core/controller/kraft.h"
 
 #include "broker/core/controller/format.h"
 #include "broker/core/controller/metadata_loader.h"
+#include "broker/core/controller/uuids.h"
 #include "tests/unit/core/controller/controller_fixture.h"
+#include "tests/unit/core/controller/heartbeats.h"
 #include "tests/unit/core/test_time.h"
 
 namespace kafka {
@@ -17,6 +20,33 @@ const ConfigMap dynamic_voters = {{"controller.quorum.voters", "(unset)"},
 
 // Whether a clean stop came before a start.
 enum class Before { Clean, Crash };
+
+void commit_durably(Kraft& kraft, RecordBatches batches, TimeMs now_ms) {
+  for (std::vector<MetadataRecord>& batch : batches) {
+    must(kraft.commit(std::move(batch), now_ms));
+  }
+  if (auto sync = must(kraft.begin_flush())) {
+    must(sync->run());
+    must(kraft.flushed(now_ms));
+  }
+}
+
+// Does what the requests of broker 1 would cause, and returns its epoch.
+int64_t join_broker(Kraft& kraft, Random& random, Uuid directory, int64_t clean_epoch, TimeMs now_ms) {
+  BrokerRegistration registration;
+  registration.broker_id = 1;
+  registration.incarnation_id = random_uuid(random);
+  registration.endpoints = kraft.endpoints(false);
+  registration.features = registered_features();
+  registration.log_dirs = {directory};
+  registration.previous_broker_epoch = clean_epoch;
+  registration.holds_directory_lock = true;
+  const auto registered =
+      must(kraft.controller().decide_register_broker(registration, kraft.end_offset(), now_ms));
+  commit_durably(kraft, registered.batches, now_ms);
+  commit_durably(kraft, unfencing_of(kraft.controller(), 1), now_ms);
+  return registered.broker_epoch;
+}
 
 class KraftTest : public ::testing::TestWithParam<bool> {
  protected:
@@ -31,31 +61,29 @@ class KraftTest : public ::testing::TestWithParam<bool> {
     must(format_storage(files_, random_, config_, options, now_ms_));
   }
 
-  void open(Before before = Before::Crash) {
+  void open() {
     const auto directories = must(load_meta_properties(files_, config_));
     KraftIdentity identity;
     identity.cluster_id = directories.begin()->second.cluster_id;
     identity.metadata_directory_id = directories.begin()->second.directory_id;
-    identity.log_directory_ids = {identity.metadata_directory_id};
-    if (before == Before::Clean) {
-      identity.previous_broker_epoch = last_broker_epoch_;
-    }
+    directory_ = identity.metadata_directory_id;
     kraft_.reset();
     kraft_ = must(Kraft::open(files_, random_, config_, std::move(identity), now_ms_));
   }
   MetadataDelta start(Before before = Before::Crash) {
-    open(before);
+    open();
     must(kraft_->start(now_ms_));
     KraftOutput output = kraft_->take_output();
     EXPECT_TRUE(output.sends.empty());  // one voter has nobody to talk to
     MetadataDelta delta = std::move(output.delta);
-    must(kraft_->unfence_broker(now_ms_));
-    last_broker_epoch_ = kraft_->broker_epoch();
+    last_broker_epoch_ = join_broker(*kraft_, random_, directory_,
+                                     before == Before::Clean ? last_broker_epoch_ : -1, now_ms_);
     return delta;
   }
   void stop() {
-    must(kraft_->begin_shutdown(now_ms_));
-    must(kraft_->finish_shutdown(now_ms_));
+    commit_durably(*kraft_, stopping_of(kraft_->controller(), 1), now_ms_);
+    commit_durably(*kraft_, stopping_of(kraft_->controller(), 1), now_ms_);  // fences it
+    must(kraft_->close());
     kraft_.reset();
   }
   void flush() {
@@ -115,6 +143,7 @@ class KraftTest : public ::testing::TestWithParam<bool> {
   TestTime now_ms_{1'700'000'000'000};
   BrokerConfig config_;
   std::unique_ptr<Kraft> kraft_;
+  Uuid directory_;
   int64_t last_broker_epoch_ = -1;
 };
 
@@ -130,7 +159,7 @@ TEST_P(KraftTest, TheFirstRecordsOfACluster) {
              "1: RegisterController 1", "1: RegisterBroker 1 fenced",
              "1: BrokerRegistrationChange 1 unfenced | BrokerRegistrationChange 1 cordoned"}));
   EXPECT_EQ(kraft_->high_watermark(), GetParam() ? 16 : 14);
-  EXPECT_EQ(kraft_->broker_epoch(), GetParam() ? 13 : 11);
+  EXPECT_EQ(last_broker_epoch_, GetParam() ? 13 : 11);
   EXPECT_TRUE(image().broker(1)->usable());
   EXPECT_EQ(image().cluster_id(), cluster_id);
 }
@@ -198,10 +227,10 @@ TEST_P(KraftTest, AKilledNodeComesBackAtOnce) {
 
 TEST_P(KraftTest, BrokerEpochsGrow) {
   start();
-  const int64_t first = kraft_->broker_epoch();
+  const int64_t first = last_broker_epoch_;
   start();
-  EXPECT_GT(kraft_->broker_epoch(), first);
-  EXPECT_EQ(image().broker(1)->epoch, kraft_->broker_epoch());
+  EXPECT_GT(last_broker_epoch_, first);
+  EXPECT_EQ(image().broker(1)->epoch, last_broker_epoch_);
 }
 
 TEST_P(KraftTest, AnIdleLeaderWritesNoOps) {
@@ -380,12 +409,11 @@ TEST_P(KafkasDirectoryLedOn, KeepsItsTopicsAndGoesOn) {
   KraftIdentity identity;
   identity.cluster_id = json_value("cluster_id");
   identity.metadata_directory_id = *Uuid::parse(json_value("directory_id"));
-  identity.log_directory_ids = {identity.metadata_directory_id};
   constexpr TestTime now_ms{1'800'000'000'000};
   auto kraft = must(Kraft::open(files, random, config, identity, now_ms));
   EXPECT_EQ(kraft->image().topic("alpha")->id.to_string(), json_value("alpha"));
   must(kraft->start(now_ms));
-  must(kraft->unfence_broker(now_ms));
+  join_broker(*kraft, random, identity.metadata_directory_id, -1, now_ms);
   EXPECT_EQ(kraft->raft().epoch(), 4);
   EXPECT_EQ(kraft->image().partition("beta", 1)->leader, 1);
   EXPECT_EQ(kraft->image().acls().size(), 1u);

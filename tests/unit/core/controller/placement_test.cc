@@ -6,6 +6,7 @@
 #include <set>
 
 #include "tests/unit/core/controller/controller_fixture.h"
+#include "tests/unit/core/controller/heartbeats.h"
 
 namespace kafka {
 namespace {
@@ -88,7 +89,7 @@ TEST_F(PlacementTest, AFencedBrokerHoldsReplicasButIsNeverFirst) {
 TEST_F(PlacementTest, ABrokerThatHasStoppedHoldsReplicasLikeADeadOne) {
   add_broker(1);
   add_broker(2);
-  apply(must(controller_.decide_begin_shutdown(2, epoch_of(2))));
+  apply(stopping_of(controller_, 2));
   apply(must(controller_.decide_fence_broker(2, epoch_of(2))));
   EXPECT_EQ(place(1, 2).front(), (std::vector<int32_t>{1, 2}));
 }
@@ -96,7 +97,7 @@ TEST_F(PlacementTest, ABrokerThatHasStoppedHoldsReplicasLikeADeadOne) {
 TEST_F(PlacementTest, ABrokerThatIsStoppingGetsNothing) {
   add_broker(1);
   add_broker(2);
-  apply(must(controller_.decide_begin_shutdown(2, epoch_of(2))));
+  apply(stopping_of(controller_, 2));
   EXPECT_EQ(refused(2), ErrorCode::InvalidReplicationFactor);
   EXPECT_EQ(place(1, 1).front(), std::vector<int32_t>{1});
 }
