@@ -11,10 +11,15 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <charconv>
+#include <climits>
+#include <cstdlib>
 #include <fstream>
+#include <iterator>
 #include <map>
 #include <memory>
+#include <sstream>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -53,6 +58,59 @@ bool fill(DiagRequest& request, const ConnectionEnds& ends) {
   const int family = request.about.sdiag_family;
   return inet_pton(family, ends.peer_host.c_str(), id.idiag_src) == 1 &&
          inet_pton(family, ends.local_host.c_str(), id.idiag_dst) == 1;
+}
+
+// For a kernel without sock_diag. It reads all sockets of the computer.
+uint32_t inode_of_connection(const ConnectionEnds& ends) {
+  if (ends.peer_host != "127.0.0.1") {
+    return 0;
+  }
+  const std::string near = fmt::format("0100007F:{:04X}", ends.peer_port);
+  const std::string far = fmt::format("0100007F:{:04X}", ends.local_port);
+  std::ifstream table("/proc/net/tcp");
+  std::string line;
+  while (std::getline(table, line)) {
+    std::istringstream words(line);
+    const std::vector<std::string> fields(std::istream_iterator<std::string>(words), {});
+    if (fields.size() > 9 && fields[1] == near && fields[2] == far && fields[9] != "0") {
+      return static_cast<uint32_t>(std::stoul(fields[9]));
+    }
+  }
+  return 0;
+}
+
+// Our own programs: all descendants of the grader or the test that has started this node. A node
+// that runs in a session of its own has none.
+std::vector<pid_t> launched_processes() {
+  std::vector<pid_t> found;
+  if (getppid() > 0 && getsid(getppid()) == getsid(0)) {
+    found.push_back(getppid());
+  }
+  for (size_t i = 0; i < found.size(); ++i) {
+    const std::string path = fmt::format("/proc/{}/task", found[i]);
+    const Folder threads(opendir(path.c_str()));  // none: it has exited
+    for (const dirent* thread = threads ? readdir(threads.get()) : nullptr; thread != nullptr;
+         thread = readdir(threads.get())) {
+      std::ifstream children(fmt::format("{}/{}/children", path, thread->d_name));
+      for (pid_t child = 0; children >> child;) {
+        found.push_back(child);
+      }
+    }
+  }
+  std::ranges::reverse(found);
+  return found;
+}
+
+// `timeout` and `setsid` start a new process group, but pass on the variable that names the first one.
+pid_t group_of(pid_t process) {
+  constexpr std::string_view prefix = "LAB_PROCESS_GROUP=";
+  std::ifstream variables(fmt::format("/proc/{}/environ", process));
+  for (std::string variable; std::getline(variables, variable, '\0');) {
+    if (variable.starts_with(prefix)) {
+      return std::atoi(variable.c_str() + prefix.size());
+    }
+  }
+  return getpgid(process);
 }
 
 // The last word of /proc/loadavg; 0 if it cannot be read.
@@ -101,20 +159,26 @@ bool find_link(pid_t process, int& links, auto is_last) {
 }  // namespace
 
 uint32_t socket_of_peer(const ConnectionEnds& ends) {
+  static std::atomic<bool> has_sock_diag = false;
   DiagRequest request{};
   if (!fill(request, ends)) {
     return 0;
   }
   const int kernel = socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG);
   if (kernel < 0) {
-    return 0;  // a sandbox forbids it: the program stays unknown
+    return inode_of_connection(ends);
   }
   DiagAnswer answer{};
-  const bool is_answered = send(kernel, &request, sizeof request, 0) == sizeof request &&
-                           recv(kernel, &answer, sizeof answer, 0) == sizeof answer;
+  const ssize_t size = send(kernel, &request, sizeof request, 0) == sizeof request
+                           ? recv(kernel, &answer, sizeof answer, 0)
+                           : -1;
   close(kernel);
-  return is_answered && answer.header.nlmsg_type == SOCK_DIAG_BY_FAMILY ? answer.socket.idiag_inode
-                                                                        : 0;
+  if (size == sizeof answer && answer.header.nlmsg_type == SOCK_DIAG_BY_FAMILY) {
+    has_sock_diag = true;
+    return answer.socket.idiag_inode;
+  }
+  // A kernel without the module reports the same error as for a socket that is closed.
+  return has_sock_diag ? 0 : inode_of_connection(ends);
 }
 
 bool owns_socket(pid_t process, uint32_t socket, int& links) {
@@ -130,19 +194,22 @@ std::vector<PeerProcess> processes_of_peers(std::span<const ConnectionEnds> conn
       wanted[link_to(socket)] = &found[i];
     }
   }
-  int links = links_max + static_cast<int>(wanted.size());
-  for (const pid_t process : wanted.empty() ? std::vector<pid_t>() : newest_processes()) {
-    const bool has_all = find_link(process, links, [&](std::string_view link) {
-      if (const auto owned = wanted.find(link); owned != wanted.end()) {
-        *owned->second = {.id = process, .group = getpgid(process)};
-        wanted.erase(owned);
+  const auto search = [&](std::vector<pid_t> (*processes)(), int links) {
+    for (const pid_t process : wanted.empty() ? std::vector<pid_t>() : processes()) {
+      const bool has_all = find_link(process, links, [&](std::string_view link) {
+        if (const auto owned = wanted.find(link); owned != wanted.end()) {
+          *owned->second = {.id = process, .group = group_of(process)};
+          wanted.erase(owned);
+        }
+        return wanted.empty();
+      });
+      if (has_all || links == 0) {
+        break;
       }
-      return wanted.empty();
-    });
-    if (has_all || links == 0) {
-      break;
     }
-  }
+  };
+  search(launched_processes, INT_MAX);
+  search(newest_processes, links_max + static_cast<int>(wanted.size()));
   return found;
 }
 

@@ -102,7 +102,7 @@ Result<> NodeParts::apply_partition(const TopicImage& topic, int32_t index) {
   partition->set_role(
       {image->leader, image->leader_epoch, image->partition_epoch, image->replicas, image->isr},
       now_ms);
-  if (events) {
+  if (events && !(stopping && image->leader == no_leader)) {  // a recording ends with the last roles
     events->on_role(*partition, image->eligible_leader_replicas);
     if (!config.kraftlab_live_path.empty()) {
       events->on_moved(*partition);  // the console shows what was in the log before this start, too

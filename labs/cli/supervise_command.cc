@@ -23,7 +23,7 @@ std::atomic<int> supervisors_ending = 0;
 
 Result<int> run_supervised_once(const std::string& run, std::vector<std::string> command) {
   command.insert(command.begin(), "/usr/bin/env");
-  auto process = TRY(Process::start({.arguments = command}));
+  auto process = TRY(Process::start({.arguments = command, .names_its_group = true}));
   TRY(ask_nodes_of_run(run, fmt::format("supervised {}", process.pid())));
   for (bool is_told = false;
        !process.wait_until(std::chrono::steady_clock::now() + std::chrono::milliseconds(20));) {

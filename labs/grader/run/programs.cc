@@ -61,7 +61,8 @@ Command Programs::command_of(std::vector<std::string> arguments, Environment var
           .environment = std::move(variables),
           .folder = folder,
           .output = plan_.output,
-          .drops = points_elsewhere};
+          .drops = points_elsewhere,
+          .names_its_group = true};
 }
 
 Result<> Programs::start(size_t act) {

@@ -17,6 +17,7 @@
 #include <array>
 #include <atomic>
 #include <cerrno>
+#include <charconv>
 #include <cstdlib>
 #include <cstring>
 #include <sstream>
@@ -139,6 +140,11 @@ void release_endings_in_child() {
 Result<Process> Process::start(const Command& command) {
   std::vector<std::string> arguments = command.arguments;
   std::vector<std::string> environment = merged_environment(command);
+  constexpr std::string_view group_prefix = "LAB_PROCESS_GROUP=";
+  if (command.names_its_group) {
+    std::erase_if(environment, [&](const auto& one) { return one.starts_with(group_prefix); });
+    environment.emplace_back(group_prefix).append(10, '\0');  // the child fills in its id
+  }
   const std::vector<char*> argv = as_argv(arguments);
   const std::vector<char*> envp = as_argv(environment);
   int output = -1;
@@ -156,6 +162,10 @@ Result<Process> Process::start(const Command& command) {
   const pid_t pid = fork();
   if (pid == 0) {
     command.lasting ? void(setsid()) : end_with(parent);
+    if (command.names_its_group) {
+      std::string& variable = environment.back();
+      std::to_chars(&variable[group_prefix.size()], &variable.back(), getpid());
+    }
     become(argv.data(), envp.data(), command, output);
   }
   if (pid > 0 && !command.lasting) {

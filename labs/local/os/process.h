@@ -36,6 +36,7 @@ struct Command {
   bool shares_stderr = false;                      // only stdout goes to `output`
   int input = -1;                                  // the descriptor of its stdin; -1: empty
   bool (*drops)(std::string_view name) = nullptr;  // which of our variables it does not inherit
+  bool names_its_group = false;  // in LAB_PROCESS_GROUP, by which a broker knows all its descendants
 };
 
 inline constexpr std::array ending_signals = {SIGINT, SIGTERM, SIGHUP};

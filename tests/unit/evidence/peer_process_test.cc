@@ -3,10 +3,14 @@
 
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include "broker/evidence/process_order.h"
+
+#include <algorithm>
+#include <utility>
 
 namespace kafka::evidence {
 namespace {
@@ -47,6 +51,18 @@ TEST_F(PeerProcessTest, IsFoundByTheSocketThatItHas) {
   int links = links_max;
   EXPECT_TRUE(owns_socket(getpid(), socket, links));
   EXPECT_FALSE(owns_socket(getppid(), socket, links));
+}
+
+TEST_F(PeerProcessTest, OurOwnProgramIsFoundBehindAnyNumberOfDescriptors) {
+  rlimit limit{};
+  getrlimit(RLIMIT_NOFILE, &limit);
+  limit.rlim_cur = limit.rlim_max;
+  setrlimit(RLIMIT_NOFILE, &limit);
+  std::vector<int> others(links_max + 100);
+  std::ranges::generate(others, [this] { return dup(listener_); });
+  close(std::exchange(client_, dup(client_)));
+  EXPECT_EQ(processes_of_peers({&ends_, 1}).at(0).id, getpid());
+  std::ranges::for_each(others, close);
 }
 
 TEST_F(PeerProcessTest, IsUnknownWhereNoDescriptorMayBeLookedAt) {

@@ -1,7 +1,6 @@
 #include <fmt/core.h>
 
 #include <climits>
-#include <fstream>
 #include <string>
 
 #include "broker/evidence/peer_process.h"
@@ -13,27 +12,6 @@ namespace kraftlab {
 namespace {
 
 constexpr int64_t node_max = 1000;
-
-// The inode of the socket at 127.0.0.1:from that is connected to 127.0.0.1:to. A cut must work on every
-// computer, and not all have sock_diag (broker/evidence/peer_process.h).
-uint32_t inode_of_connection(uint16_t from, uint16_t to) {
-  const std::string near = fmt::format("0100007F:{:04X}", from);
-  const std::string far = fmt::format("0100007F:{:04X}", to);
-  std::ifstream table("/proc/net/tcp");
-  std::string line;
-  while (std::getline(table, line)) {
-    std::vector<std::string> fields;
-    for (const std::string& field : split_at(' ', line)) {
-      if (!field.empty()) {
-        fields.push_back(field);
-      }
-    }
-    if (fields.size() > 9 && fields[1] == near && fields[2] == far && fields[9] != "0") {
-      return static_cast<uint32_t>(std::stoul(fields[9]));
-    }
-  }
-  return 0;
-}
 
 }  // namespace
 
@@ -64,7 +42,7 @@ std::string Cuts::to_string() const {
 }
 
 int owner_of_connection(uint16_t from, uint16_t to, const std::map<int, pid_t>& processes) {
-  const uint32_t inode = inode_of_connection(from, to);
+  const uint32_t inode = kafka::evidence::socket_of_peer({"127.0.0.1", from, "127.0.0.1", to});
   for (const auto& [node, process] : processes) {
     int links = INT_MAX;
     if (inode != 0 && kafka::evidence::owns_socket(process, inode, links)) {

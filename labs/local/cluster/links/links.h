@@ -7,7 +7,7 @@
 // answered, and what was sent waits until it heals, as it would in the sender's kernel. Nothing is
 // refused and nothing is closed, because a lost network tells nobody anything.
 //
-// Who dials is found by its socket: the kernel lists each with its inode (/proc/net/tcp), and a
+// Who dials is found by its socket: the kernel names its inode (sock_diag), and a
 // node's process shows which are its own (/proc/PID/fd). Whoever is no node is never cut off.
 // While a node's process is gone its links do not listen: dialling it is refused, as without them.
 #pragma once

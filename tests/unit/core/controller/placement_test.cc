@@ -89,6 +89,7 @@ TEST_F(PlacementTest, AFencedBrokerHoldsReplicasButIsNeverFirst) {
 TEST_F(PlacementTest, ABrokerThatHasStoppedHoldsReplicasLikeADeadOne) {
   add_broker(1);
   add_broker(2);
+  create_topic("led", {{2}});  // a broker that leads nothing is fenced at once
   apply(stopping_of(controller_, 2));
   apply(must(controller_.decide_fence_broker(2, epoch_of(2))));
   EXPECT_EQ(place(1, 2).front(), (std::vector<int32_t>{1, 2}));
@@ -97,6 +98,7 @@ TEST_F(PlacementTest, ABrokerThatHasStoppedHoldsReplicasLikeADeadOne) {
 TEST_F(PlacementTest, ABrokerThatIsStoppingGetsNothing) {
   add_broker(1);
   add_broker(2);
+  create_topic("led", {{2}});  // a broker that leads nothing is fenced at once
   apply(stopping_of(controller_, 2));
   EXPECT_EQ(refused(2), ErrorCode::InvalidReplicationFactor);
   EXPECT_EQ(place(1, 1).front(), std::vector<int32_t>{1});
