@@ -194,7 +194,7 @@ def test_the_lag_covers_partitions_of_which_the_coordinator_has_no_replica(tmp_p
     for one in cluster.brokers:
         with_metrics(one)
     with cluster:
-        own_tools.create_topic(cluster.bootstrap, "t", "--replica-assignment", "2,3,2:3")
+        own_tools.create_topic(cluster.bootstrap, "t", "--replica-assignment", "2,3,2")
         producer = Producer({"bootstrap.servers": cluster.bootstrap})
         for number in range(1800):
             producer.produce("t", b"x", partition=number % 3)

@@ -70,6 +70,8 @@ def test_a_broker_is_not_fenced_for_a_listener_that_the_controller_cannot_reach(
             own_tools.create_topic(cluster.bootstrap, f"t{number}")
         assert "Fencing broker" not in cluster[1].log_text()
         if cluster[1].name == "kraftlab":
+            cluster[2].restart()  # so this controller has had its heartbeat
+            own_tools.create_topic(cluster.bootstrap, "last")
             cluster[2].kill()
             wait_until(lambda: "nothing listens" in cluster[1].log_text(), "fast failover uses the other listener", 30)
 

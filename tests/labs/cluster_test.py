@@ -250,7 +250,7 @@ def test_each_node_gets_its_own_port_for_metrics(tmp_path):
     try:
         for node in (1, 2):
             assert f'kafka_broker_info{{id="{node}"' in http_get("127.0.0.1", first + node - 1, "/metrics")
-        cluster.lab("down")
+        cluster.lab("stop")
         with socket.create_server(("127.0.0.1", first + 1)), pytest.raises(AssertionError, match="node 2 did not start"):
             cluster.lab(2, "--port", cluster.port)
     finally:

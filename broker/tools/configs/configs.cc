@@ -274,7 +274,10 @@ ToolResult<> alter(AdminClient& client, const ConfigEntity& entity, const Option
   IncrementalAlterConfigsRequest request;
   request.resources = {
       {static_cast<int8_t>(resource_type(entity.type)), *entity.name, std::move(changes)}};
-  auto response = TRY(client.ask<IncrementalAlterConfigsResponse>(node_for(entity), request));
+  // The active controller also changes the settings of a broker that is down.
+  const bool is_direct = client.endpoint() == EndpointKind::Controller && entity.type != "broker-loggers";
+  auto response = TRY(client.ask<IncrementalAlterConfigsResponse>(
+      is_direct ? controller_node : node_for(entity), request));
   for (const auto& result : response.responses) {
     if (result.error_code != 0) {
       return std::unexpected(server_error(result.error_code, result.error_message));

@@ -86,7 +86,7 @@ class Player(Reshaping):
             session.close()
 
     def expiries(self, node):
-        log = "".join(one.log_text() for one in self.cluster.nodes.values())
+        log = "".join(one.log_text() for one in self.cluster.nodes.values() if one.log.exists())
         return len(re.findall(rf"Fencing broker {node} at epoch \d+ because its session has timed out", log))
 
     def is_disturbed(self):
