@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "labs/grader/model/durations.h"
 #include "labs/grader/model/model.h"
 
 namespace kraftlab {
@@ -16,7 +17,7 @@ inline constexpr std::string_view parcels_topic = "parcels";
 inline constexpr std::string_view packed_topic = "packed";
 inline constexpr int partition_count = 4;  // of parcels
 
-inline constexpr int32_t slow_ms = 5200;
+inline constexpr int32_t slow_ms = timer_pause_ms;
 inline constexpr int32_t slow_ms_min = 4500;  // of earlier versions
 
 struct Parcel {

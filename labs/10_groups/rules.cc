@@ -67,6 +67,14 @@ RunData data_of(uint64_t seed, int version) {
     data.lists[".later"] = {fmt::format("{}:parcel {} takes {} ms", street, make.word(8), slow_ms)};
     data.faults.emplace_back("delay Produce of packed at record 1 after 700 ms");
   }
+  // The probe: the last poll of each packer returns records of all its partitions.
+  for (int partition = 0; version >= 4 && partition < partition_count;) {
+    if (const std::string street = make.word(6); partition_of(street, partition_count) == partition) {
+      auto& later = data.lists[".later"];
+      later.insert(later.begin(), fmt::format("{}:parcel {} takes 10 ms", street, make.word(8)));
+      ++partition;
+    }
+  }
   data.together = true;
   data.broker = with_session_timeout(3'000);
   data.acts = {
@@ -75,7 +83,7 @@ RunData data_of(uint64_t seed, int version) {
 }
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 3);
+  return data_of(seed, 4);
 }
 
 bool has_joined(const std::vector<Join>& joins, const std::string& client, uint64_t before) {

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "labs/grader/model/action.h"
+#include "labs/grader/model/durations.h"
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/check.h"
 
@@ -15,7 +16,7 @@ namespace {
 constexpr size_t suspend_fault = 0;
 // The successor's first crash waits for auto.commit.interval.ms, so a consumer that commits by itself
 // does so in every run.
-constexpr int64_t undisturbed_us = 5'200'000;
+constexpr int64_t undisturbed_us = timer_pause_us;
 
 // When the program that replaced the suspended one wrote its first committed output.
 std::optional<int64_t> takeover_time_us(const Model& model) {

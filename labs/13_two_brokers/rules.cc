@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "labs/grader/model/action.h"
+#include "labs/grader/model/durations.h"
 #include "labs/grader/model/replica_view.h"
 #include "labs/grader/run/cluster_run.h"
 #include "labs/grader/verdict/check.h"
@@ -27,7 +28,7 @@ using kafka::ErrorCode;
 
 constexpr const char* topic_name = "payments";
 constexpr const char* min_isr_name = "min.insync.replicas";
-constexpr int64_t outage_us_min = 5'200'000;
+constexpr int64_t outage_us_min = timer_pause_us;
 constexpr const char* question_name = "writes_with_one_broker";
 
 RunData make_data(uint64_t seed) {

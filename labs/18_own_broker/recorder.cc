@@ -152,6 +152,12 @@ void Recorder::send(uint64_t connection, std::string bytes) {
   links_.at(connection).to_broker.push_back(std::move(bytes));
 }
 
+void Recorder::reset(uint64_t connection) {
+  const linger at_once{.l_onoff = 1, .l_linger = 0};
+  setsockopt(links_.at(connection).broker.get(), SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
+  close(connection);
+}
+
 void Recorder::close(uint64_t connection) {
   write(Type::Disconnection, links_.at(connection), 0, "");
   links_.erase(connection);

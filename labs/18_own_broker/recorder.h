@@ -49,6 +49,7 @@ class Recorder {
   void announce(uint64_t connection, std::string_view request, const char* fault = nullptr);
   void send(uint64_t connection, std::string bytes);
   void close(uint64_t connection);
+  void reset(uint64_t connection);  // closes it with RST
   void close_all();
 
   bool is_waiting(uint64_t connection) const;

@@ -164,6 +164,10 @@ class Stages {
     recorder().send(connection, split.substr(0, cuts[2]));  // a client dies within a frame
     exam_.await_answers(connection);
     recorder().close(connection);
+    const uint64_t broken = recorder().open();
+    exam_.post(broken, requests_.api_versions());
+    exam_.await_answers(broken);
+    recorder().reset(broken);
     exam_.pause(milliseconds(50));
     exam_.ask({requests_.newer_api_versions(3, INT16_MAX), requests_.api_versions()});
   }

@@ -36,7 +36,7 @@ constexpr Term max_records{.usual = "max.poll.records",
 
 RunData data_of(uint64_t seed, int version) {
   RunData data{.lab = "19", .seed = seed, .lab_version = std::max(version, 2)};
-  data.lists = make_queued_orders(seed);
+  data.lists = make_queued_orders(seed, version);
   data.share_groups = {group_name};
   data.topics = {{.name = "orders", .fill = "orders", .secret = true, .unbatched = true},
                  {.name = "done"},
@@ -45,6 +45,10 @@ RunData data_of(uint64_t seed, int version) {
                  "crash reading orders writing done,rejected from record 7 of done"};
   if (version >= 3) {
     data.faults.emplace_back("reject writing done from record 7 of done times 2");
+  }
+  if (version >= 4) {
+    data.faults.push_back(fmt::format("reject writing rejected from record {} of orders",
+                                      data.list("orders").size() + 1));
   }
   data.together = true;
   for (const char* worker : {"worker-1", "worker-2", "worker-3"}) {
@@ -64,7 +68,7 @@ RunData data_of(uint64_t seed, int version) {
 }
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 3);
+  return data_of(seed, 4);
 }
 
 std::vector<Action> cue(const Model& model) {
@@ -204,16 +208,15 @@ Finding work_comes_first(const Model& model) {
   return pass_with(expected, msg("no order was accepted early"), accepted);
 }
 
-Finding poison_is_rejected(const Model& model) {
+// `poison` is null if the run has none.
+Finding judge_poison(const Model& model, const QueuedOrder* poison) {
   const Message expected =
       msg("a worker copies the order without a price to rejected, and then rejects it");
   const Message advice =
       msg("no retry gives this order a price. Write it to rejected unchanged, wait for the "
           "broker's answer, "
           "and acknowledge with REJECT");
-  const auto orders = queued_orders(model);
-  const auto poison = std::ranges::find_if(orders, &QueuedOrder::is_poison);
-  if (poison == orders.end() || poison->deliveries.empty()) {
+  if (poison == nullptr || poison->deliveries.empty()) {
     return not_reached(expected);
   }
   const std::string value = shown(poison->value);
@@ -244,6 +247,16 @@ Finding poison_is_rejected(const Model& model) {
   return fail_with({expected,
                     msg("no worker rejected {} (deliveries: {})", value, poison->deliveries.size()),
                     advice});
+}
+
+Finding poison_is_rejected(const Model& model) {
+  Finding finding = judge_poison(model, nullptr);
+  for (const QueuedOrder& order : queued_orders(model)) {
+    if (order.is_poison() && (finding = judge_poison(model, &order)).outcome != Outcome::Pass) {
+      break;
+    }
+  }
+  return finding;
 }
 
 Message advice_on_unaccepted(const QueuedOrder& order) {

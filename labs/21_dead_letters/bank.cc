@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "labs/grader/model/action.h"
+#include "labs/grader/model/durations.h"
 #include "labs/grader/verdict/check.h"
 
 namespace kraftlab {
@@ -16,7 +17,7 @@ enum class Course : uint8_t { Paid, BusyOnce, BusyTwice, AlwaysBusy, Declined, B
 
 // An outage ends before the shortest pauses do, so a worker that waits gets the order paid in time.
 constexpr int64_t outage_ms = retry_pause_ms * 9 / 10;
-constexpr int64_t slow_answer_us = 5'200'000;
+constexpr int64_t slow_answer_us = timer_pause_us;
 static_assert(outage_ms * 1000 < shortest_pause_us);
 
 std::string refusal_of(Course course, WordMaker& make) {

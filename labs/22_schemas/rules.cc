@@ -203,6 +203,26 @@ Finding unreadable_is_set_aside(const Model& model) {
              : finding;
 }
 
+// Every other reader of the new version gives the old orders this currency, whatever billing does.
+std::optional<Finding> wrong_default(const RegistryHistory& registry) {
+  const schemas::Subject* orders = registry.store.subject(subject);
+  const auto* stored = orders != nullptr && !orders->live.empty()
+                           ? registry.store.schema(orders->versions.at(*orders->live.rbegin()).id)
+                           : nullptr;
+  const nlohmann::json schema = parse_json(stored != nullptr ? stored->schema.text : "{}");
+  for (const auto& field : schema.contains("fields") ? schema["fields"] : nlohmann::json::array()) {
+    if (field.contains("default") && field["default"].is_string() && field["name"] == "currency" &&
+        field["default"] != "EUR") {
+      return fail_with(
+          {.expected = msg("a reader of the new version gets EUR for an old order"),
+           .saw = msg("the default of currency is {}", shown(field["default"])),
+           .advice = msg("other services use this default, too. Set it to EUR in order.avsc")},
+          true);
+    }
+  }
+  return std::nullopt;
+}
+
 Finding orders_are_billed(const Model& model) {
   const RegistryHistory registry(model);
   const std::vector<std::string>& invoices = model.run.list(".invoices");
@@ -227,9 +247,9 @@ Finding orders_are_billed(const Model& model) {
     return invoice != invoices.end() ? Effect{"invoices", *invoice}
                                      : Effect{"unreadable", record.value};
   };
-  return finding.outcome == Outcome::Pass
-             ? early_commit(model, "orders", effect_of).value_or(finding)
-             : finding;
+  return finding.outcome == Outcome::Pass ? early_commit(model, "orders", effect_of)
+                                                .value_or(wrong_default(registry).value_or(finding))
+                                          : finding;
 }
 
 Finding nothing_else_changes(const Model& model) {

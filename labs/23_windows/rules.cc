@@ -335,5 +335,6 @@ kraftlab::LabCode kraftlab::windows_lab() {
           .make_data = windows::make_data,
           .rules = windows::lab_rules,
           .cue = windows::cue,
-          .idle_limit_s = 12};
+          .idle_limit_s = 12,
+          .make_earlier_data = windows::data_of};
 }

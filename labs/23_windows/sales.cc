@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <iterator>
 #include <map>
 #include <utility>
@@ -17,6 +18,9 @@ namespace {
 constexpr int64_t minute_ms = 60'000;
 constexpr int closing_rounds = 4;  // some programs emit a result only when a later record comes
 constexpr int64_t round_us = 700'000;
+// The lists after the first sales, each with the crash before it.
+constexpr auto waves = std::to_array<std::pair<const char*, const char*>>(
+    {{".more", "its machine is lost"}, {".overlap", nullptr}, {".probe", "two windows are open"}});
 
 // Writes the lines "TIMESTAMP SHOP:AMOUNT". Its times are seconds since the story's first minute.
 class SalesMaker {
@@ -91,9 +95,9 @@ std::vector<int> digits_of(const Total& total) {
 }  // namespace
 
 // The first minute closes at second 90, the second at 150, and the third at 210.
-RunData make_data(uint64_t seed) {
+RunData data_of(uint64_t seed, int version) {
   SalesMaker sales(seed);
-  RunData data{.lab = "23", .seed = seed};
+  RunData data{.lab = "23", .seed = seed, .lab_version = std::max(version, 1)};
   sales.of_each_shop(2, 25);
   sales.of_each_shop(26, 55);
   sales.of_each_shop(62, 75);
@@ -108,6 +112,13 @@ RunData make_data(uint64_t seed) {
   sales.of_one_shop(70, 119);
   sales.of_each_shop(140, 175);
   data.lists[".more"] = sales.take();
+  if (version >= 2) {
+    sales.of_each_shop(182, 190);
+    data.lists[".overlap"] = sales.take();
+    sales.of_each_shop(176, 179);
+    sales.of_each_shop(191, 195);
+    data.lists[".probe"] = sales.take();
+  }
   for (int round = 1; round <= closing_rounds; ++round) {
     const uint64_t second = 240 + (static_cast<uint64_t>(round) * 10);
     sales.of_each_shop(second, second + 5);
@@ -117,6 +128,10 @@ RunData make_data(uint64_t seed) {
                  {.name = "totals"}};
   data.faults = {fmt::format("crash reading sales writing totals from record {} of sales",
                              data.list("sales").size() + 1)};
+  if (version >= 2) {
+    data.faults.push_back(fmt::format("reject writing totals from record {} of sales",
+                                      data.list("sales").size() + data.list(".more").size() + 1));
+  }
   data.broker = with_session_timeout(2'000);
   data.broker["group.streams.min.session.timeout.ms"] = "2000";
   data.broker["group.streams.session.timeout.ms"] = "2000";
@@ -132,15 +147,26 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
+RunData make_data(uint64_t seed) {
+  return data_of(seed, 2);
+}
+
 std::vector<Action> cue(const Model& model) {
   int64_t sent = std::ssize(model.run.list("sales"));
   if (commit_of_sales(model, sent) == nullptr) {
     return {};
   }
-  std::vector<Action> due = {action::DeleteRecords{"sales"},
-                             action::CrashProgram{.program = 1, .why = "its machine is lost"},
-                             action::SendList{.list = ".more", .topic = "sales"}};
-  sent += std::ssize(model.run.list(".more"));
+  std::vector<Action> due = {action::DeleteRecords{"sales"}};
+  for (const auto& [list, crash] : waves) {
+    if (commit_of_sales(model, sent) == nullptr) {
+      return due;
+    }
+    if (crash != nullptr) {
+      due.emplace_back(action::CrashProgram{.program = 1, .why = crash});
+    }
+    due.emplace_back(action::SendList{.list = list, .topic = "sales"});
+    sent += std::ssize(model.run.list(list));
+  }
   for (int round = 1; round <= closing_rounds; ++round) {
     const Commit* commit = commit_of_sales(model, sent);
     if (commit == nullptr ||
@@ -194,8 +220,11 @@ const Commit* commit_of_sales(const Model& model, int64_t count) {
 }
 
 bool has_closing_sales(const Model& model) {
-  return model.log("sales").size() >
-         model.run.list("sales").size() + model.run.list(".more").size();
+  size_t earlier = model.run.list("sales").size();
+  for (const auto& [list, crash] : waves) {
+    earlier += model.run.list(list).size();
+  }
+  return model.log("sales").size() > earlier;
 }
 
 }  // namespace kraftlab::windows

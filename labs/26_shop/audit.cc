@@ -149,6 +149,7 @@ Finding unsettled(const Model& model, const Books& books, const Order& order,
   if (last != model.records.rend() && last->fate == Fate::Truncated && last->acks != -1) {
     finding.saw = msg("{}, but only the node that died had that record", named(*last));
     finding.advice = msg("wait for the other replicas: set {}", terms::acks_all);
+    finding.final = true;  // a restart could hide it
   } else if (last != model.records.rend() && !has_waited) {
     finding.saw = msg("{}, but that record was not committed, and no other came", named(*last));
     finding.advice =
@@ -175,11 +176,11 @@ std::optional<Violation> audit(const Model& model, const Books& books) {
   std::map<std::string, int> stock = books.delivered;
   for (const Record& outcome : books.outcomes) {
     if (auto failure = wrong_outcome(model, books, outcome, stock)) {
-      return Violation{.stage = stage_of_wave.at(books.wave_at(outcome.frame)),
+      return Violation{.stage = books.stage_of_wave.at(books.wave_at(outcome.frame)),
                        .finding = fail_with(std::move(*failure), true)};
     }
   }
-  const int stage = stage_of_wave.at(books.wave_at(UINT64_MAX));
+  const int stage = books.stage_of_wave.at(books.wave_at(UINT64_MAX));
   for (const auto& [name, topic] : model.topics) {
     if (stage == stage_count && model.is_own_topic(name) && topic.replicas.size() == 1) {
       return Violation{

@@ -25,17 +25,17 @@ Finding judge_stage(const Model& model, int stage) {
         {stage > 1 ? passed : Message(), msg("stage {} of {} fails", stage, stage_count)}, "; ");
     return violation->finding;
   }
-  const bool is_done = books.waves.size() == stage_of_wave.size() && books.is_wave_whole;
+  const bool is_done = books.waves.size() == books.stage_of_wave.size() && books.is_wave_whole;
   const int reached = violation ? violation->stage
                       : is_done ? stage_count + 1
-                                : stage_of_wave.at(books.wave_at(UINT64_MAX));
+                                : books.stage_of_wave.at(books.wave_at(UINT64_MAX));
   if (reached <= stage) {
     return not_reached(expected,
                        reached < stage ? msg("an earlier stage must pass first") : Message());
   }
   std::vector<Record> settled = books.outcomes;
   std::erase_if(settled, [&](const Record& one) {
-    return stage_of_wave.at(books.wave_at(one.frame)) != stage;
+    return books.stage_of_wave.at(books.wave_at(one.frame)) != stage;
   });
   return pass_with(expected, plural("{} order settled", "{} orders settled", settled.size()),
                    settled);
@@ -90,5 +90,6 @@ kraftlab::LabCode kraftlab::shop_lab() {
           .make_data = shop::make_data,
           .rules = shop::lab_rules,
           .cue = shop::cue,
-          .idle_limit_s = 20};
+          .idle_limit_s = 20,
+          .make_earlier_data = shop::data_of};
 }

@@ -16,7 +16,8 @@ namespace {
 
 constexpr size_t first_wave_of_crashes = 3;
 constexpr size_t first_wave_of_errors = 5;
-constexpr size_t wave_of_the_cut = 7;
+constexpr size_t first_probe = 7;
+constexpr size_t wave_of_the_cut = 9;
 constexpr int64_t cut_us_max = 1'500'000;
 
 std::string list_of(const char* topic, size_t wave) {
@@ -31,6 +32,7 @@ class Customers {
   std::string new_id() { return make_.word(8); }
   std::string place(const std::string& item, uint64_t quantity, std::string id = "") {
     id = id.empty() ? new_id() : id;
+    ordered_[item] += quantity;
     add("orders", fmt::format("{}:{} {} for {}", id, quantity, item, make_.word(6)));
     return id;
   }
@@ -44,6 +46,7 @@ class Customers {
       buy(item, make_.number(1, 5));
     }
   }
+  uint64_t ordered(const std::string& item) { return ordered_[item]; }
   void next_wave() { ++wave_; }
 
  private:
@@ -53,6 +56,7 @@ class Customers {
 
   WordMaker& make_;
   RunData& data_;
+  std::map<std::string, uint64_t> ordered_;
   size_t wave_ = 0;
 };
 
@@ -96,12 +100,25 @@ void add_waves(WordMaker& make, RunData& data) {
   customers.next_wave();
   customers.pay(refunded);
   customers.buy(remembered, 2);  // exactly what is left, if no crash has counted a shipment twice
-  for (size_t wave = first_wave_of_errors; wave < stage_of_wave.size(); ++wave) {
+  const auto add_two_waves = [&](const std::string& item) {
+    for (const std::string& sold_out : {remembered, scarce}) {
+      customers.next_wave();
+      customers.buy_some(item);
+      customers.buy(sold_out, 1);
+      customers.buy_some(item);
+    }
+  };
+  const std::string& probed = data.lab_version >= 2 ? items[3] : plenty;
+  add_two_waves(probed);
+  if (data.lab_version >= 2) {
+    data.lists["stock"].push_back(fmt::format("{}:{}", probed, customers.ordered(probed) + few));
     customers.next_wave();
-    customers.buy_some(plenty);
-    customers.buy(wave % 2 == 0 ? scarce : remembered, 1);
+    customers.buy(probed, few);
+    customers.next_wave();
+    customers.buy(probed, 1);
     customers.buy_some(plenty);
   }
+  add_two_waves(plenty);
 }
 
 int doomed_node(const RunData& run) {
@@ -117,9 +134,9 @@ bool is_time_to_kill(const Model& model, const Books& books) {
 
 }  // namespace
 
-RunData make_data(uint64_t seed) {
+RunData data_of(uint64_t seed, int version) {
   WordMaker make(seed);
-  RunData data{.lab = "26", .seed = seed};
+  RunData data{.lab = "26", .seed = seed, .lab_version = std::max(version, 1)};
   add_waves(make, data);
   std::array nodes = {1, 2, 3};
   std::ranges::rotate(nodes, nodes.begin() + static_cast<int>(make.number(0, 2)));
@@ -137,6 +154,10 @@ RunData make_data(uint64_t seed) {
   data.faults = {"crash reading orders,payments writing shipments,refunds,*",
                  "error POLICY_VIOLATION Produce of shipments at request 1 after 6000 ms",
                  "reject reading orders,payments writing shipments,refunds"};
+  if (version >= 2) {
+    data.faults.emplace_back("lose Produce of shipments at request 1");
+    data.faults.emplace_back("lose Produce of refunds at request 1");
+  }
   data.nodes.assign(nodes.size(), "broker,controller");
   data.broker = with_session_timeout(2'000);
   data.broker.insert({{"default.replication.factor", "3"},
@@ -150,10 +171,14 @@ RunData make_data(uint64_t seed) {
   return data;
 }
 
+RunData make_data(uint64_t seed) {
+  return data_of(seed, 2);
+}
+
 std::vector<Action> cue(const Model& model) {
   const Books books = books_of(model);
   const size_t next = books.waves.size();
-  if (!books.is_wave_whole || next == stage_of_wave.size()) {
+  if (!books.is_wave_whole || next == books.stage_of_wave.size()) {
     return {};
   }
   if (next == wave_of_the_cut + 1 && find_deed<action::KillNode>(model) == nullptr) {
@@ -173,9 +198,15 @@ std::vector<Action> cue(const Model& model) {
     due = {action::RemoveFault{faults.at(0)}, action::AddFault{faults.at(1)}};
   } else if (next == first_wave_of_errors + 1) {
     due = {action::AddFault{faults.at(2)}};
-  } else if (next == wave_of_the_cut) {
+  } else if (next == first_probe) {
     due = {action::RemoveFault{faults.at(1)}, action::RemoveFault{faults.at(2)},
-           action::CutNode{doomed_node(model.run)}};
+           action::AddFault{faults.at(3)}, action::AddFault{faults.at(4)}};
+  } else if (next == first_probe + 1) {
+    // It is not among the faults that must fire: a shop need not read the stock again.
+    due = {action::AddFault{"delay Fetch of stock at request 1 after 1500 ms"},
+           action::CrashProgram{.program = 1, .why = "its next start reads slowly"}};
+  } else if (next == wave_of_the_cut) {
+    due = {action::CutNode{doomed_node(model.run)}};
   }
   for (const char* topic : {"orders", "payments"}) {
     due.emplace_back(action::SendList{.list = list_of(topic, next), .topic = topic});
@@ -204,7 +235,10 @@ const Order* Books::first_unsettled() const {
 }
 
 Books books_of(const Model& model) {
-  Books books;
+  Books books{.stage_of_wave = {1, 1, 2, 3, 3, 4, 4, 5, 5}};
+  if (model.run.lab_version >= 2) {
+    books.stage_of_wave.insert(books.stage_of_wave.begin() + first_probe, {4, 4});
+  }
   const auto given = [&](const char* topic) {
     std::vector<Record> log = model.log(topic);
     std::erase_if(log, [](const Record& record) { return record.by_program(); });
@@ -230,7 +264,7 @@ Books books_of(const Model& model) {
     }
   }
   size_t payments_listed = 0;
-  for (size_t at = 0; at < placed.size() && books.waves.size() < stage_of_wave.size();) {
+  for (size_t at = 0; at < placed.size() && books.waves.size() < books.stage_of_wave.size();) {
     payments_listed += model.run.list(list_of("payments", books.waves.size())).size();
     const size_t count = model.run.list(list_of("orders", books.waves.size())).size();
     books.waves.push_back(placed[at].frame);

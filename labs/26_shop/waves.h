@@ -1,7 +1,7 @@
 // Lab 26: the orders of a run, and what the grader does in it.
 //
 // Orders and payments come in waves, each when the shop has settled all that is paid. A stage has one
-// or two waves, and its own faults. One node leads the outputs and coordinates groups and transactions,
+// or more waves, and its own faults. The last two of stage 4 are probes: they order exactly the rest of an item, and then one more. One node leads the outputs and coordinates groups and transactions,
 // so it sees each transaction's steps. That node dies. The inputs are on the other two, so orders
 // still arrive while it is cut off.
 #pragma once
@@ -18,9 +18,9 @@
 
 namespace kraftlab::shop {
 
-inline constexpr std::array stage_of_wave = {1, 1, 2, 3, 3, 4, 4, 5, 5};
 inline constexpr int stage_count = 5;
 
+RunData data_of(uint64_t seed, int version);
 RunData make_data(uint64_t seed);
 std::vector<Action> cue(const Model& model);
 
@@ -40,8 +40,9 @@ struct Books {
   std::map<std::string, int> delivered;  // by item
   std::map<std::string, Order> orders;   // by id
   std::vector<Record> outcomes;          // also those of no order, oldest first
-  std::vector<Frame> waves;              // the first frame of each that has begun
-  bool is_wave_whole = false;            // the last of them
+  std::vector<int> stage_of_wave;
+  std::vector<Frame> waves;    // the first frame of each that has begun
+  bool is_wave_whole = false;  // the last of them
 
   [[nodiscard]] size_t wave_at(uint64_t frame) const;
   [[nodiscard]] const Order* first_unsettled() const;  // null: none

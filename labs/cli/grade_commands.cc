@@ -261,7 +261,7 @@ VerdictLine next_after(const Places& places, const Graded& graded) {
 }
 
 // A pass, or the rule and the stage that the next hints are about. False if it cannot be written.
-bool note_progress(const Places& places, const Verdict& verdict) {
+bool note_progress(const Places& places, const Verdict& verdict, const fs::path& solution) {
   Progress progress = progress_of(places);
   if (verdict.outcome == Outcome::Pass) {
     return progress.note_passed(verdict.lab, verdict.run_id) &&
@@ -273,7 +273,30 @@ bool note_progress(const Places& places, const Verdict& verdict) {
   }
   const int stage = static_cast<int>(failed - verdict.findings.data()) + 1;
   return progress.note_failed_rule(verdict.lab, failed->rule) &&
+         progress.note_failing_seed(verdict.lab, checksum_of_solution(solution), verdict.seed) &&
          (failed->stages.empty() || progress.note_stage(verdict.lab, stage));
+}
+
+// Files that have failed may pass by luck. Then they must also pass on that seed and on new ones.
+Judged run_and_confirm(const Places& places, const Graded& graded, const Translation& words) {
+  const Progress progress = progress_of(places);
+  RunPlan plan = graded.plan;
+  const auto failing = progress.failing_seed(graded.lab.id, checksum_of_solution(plan.solution));
+  Judged judged = run_and_judge(places, *graded.code, plan);
+  if (!failing || progress.passed(graded.lab.id)) {
+    return judged;
+  }
+  for (const uint64_t seed : {*failing, plan.seed + 1, plan.seed + 2}) {
+    if (judged.verdict.outcome != Outcome::Pass) {
+      break;
+    }
+    print_error(words(msg("this run passed, but the same files have failed before. Confirming the pass with seed {}", seed)));
+    judged.verdict.title = graded.lab.name;
+    keep_verdict(places, graded.lab, judged.verdict);
+    plan.seed = seed;
+    judged = run_and_judge(places, *graded.code, plan);
+  }
+  return judged;
 }
 
 }  // namespace
@@ -305,7 +328,9 @@ int grade_lab(const Places& places, const std::string& wanted, const GradeOption
       fmt::print("{}\n\n", folded(words(graded->lab.notice), columns_of_output(), 0));
       std::fflush(stdout);
     }
-    auto [verdict, history] = run_and_judge(places, *graded->code, graded->plan);
+    auto [verdict, history] = options.solution.empty()
+                                  ? run_and_confirm(places, *graded, words)
+                                  : run_and_judge(places, *graded->code, graded->plan);
     if (!graded->plan.quiet) {
       fmt::print("\n");  // above it is what the program printed
     }
@@ -328,7 +353,7 @@ int grade_lab(const Places& places, const std::string& wanted, const GradeOption
       show_verdict(places, verdict, options.json, more);
     }
     worst = verdict.outcome == Outcome::Pass || worst == Outcome::Fail ? worst : verdict.outcome;
-    if (options.solution.empty() && !note_progress(places, verdict)) {
+    if (options.solution.empty() && !note_progress(places, verdict, graded->plan.solution)) {
       print_error(fmt::format("your progress could not be written to {}", places.state.string()));
     }
   }

@@ -1,4 +1,4 @@
-"""Each lab's reference with one general mistake must fail, unless mutants/harmless.toml says why it need not."""
+"""Each lab's reference with one general mistake must fail, unless mutants/survivors.toml says why it need not."""
 
 import itertools
 import re
@@ -10,8 +10,12 @@ import pytest
 
 from support.grading import LABS, grade, skip_without
 
-LISTED = tomllib.loads((Path(__file__).parent / "mutants/harmless.toml").read_text())["harmless"]
-HARMLESS = {pair for one in LISTED for pair in itertools.product(one["labs"], one["mutants"])}
+LISTED = tomllib.loads((Path(__file__).parent / "mutants/survivors.toml").read_text())
+EQUIVALENT, UNDETECTED = (
+    {pair for one in LISTED[kind] for pair in itertools.product(one["labs"], one["mutants"])}
+    for kind in ("equivalent", "undetected")
+)
+SURVIVORS = EQUIVALENT | UNDETECTED
 IN_CI = {
     ("02", "commit_first"),
     ("07", "waits_of_five_seconds"),
@@ -25,6 +29,8 @@ IN_CI = {
     ("21", "sleep_for_a_wait"),
     ("22", "sleep_for_a_wait"),
     ("23", "read_uncommitted"),
+    ("23", "skip_after_an_abort"),
+    ("18", "a reset connection ends the broker"),
     ("18", "frames above 64 KiB close"),
     ("18", "a batch that does not fit is skipped"),
     ("18", "the offset 0 counts as none"),
@@ -36,7 +42,7 @@ BROKERS = [(folder, lab, name) for folder, lab in LABS if lab["id"] == "18" for 
 
 def cases(everything):
     for folder, lab, name in everything:
-        if (lab["id"], name) not in HARMLESS:
+        if (lab["id"], name) not in SURVIVORS:
             marks = [] if (lab["id"], name) in IN_CI else [pytest.mark.long]
             yield pytest.param(folder, lab, name, id=f"{lab['id']}-{name}", marks=marks)
 
@@ -46,13 +52,22 @@ def failed_rule(tmp_path, lab, program):
     _, verdict = grade(tmp_path, lab["id"], program)
     assert verdict["outcome"] == "FAIL", verdict
     output = (tmp_path / "runs" / verdict["run"] / "program.log").read_text(errors="replace")
-    assert not re.search("(Name|Attribute|Syntax|Import)Error", output), f"the mutant itself is broken: {output}"
+    assert not re.search("(Name|Attribute|Syntax|Import)Error|Failed to create", output), f"a broken mutant: {output}"
     return next(finding["rule"] for finding in verdict["findings"] if finding["outcome"] == "FAIL")
 
 
 @pytest.mark.parametrize(("folder", "lab", "name"), list(cases(CLIENTS)))
 def test_a_client_with_a_general_mistake_fails(folder, lab, name, tmp_path):
     assert failed_rule(tmp_path, lab, mutants.make_client_mutant(folder, name, tmp_path / "program"))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("number", "name"), sorted(EQUIVALENT))
+def test_an_equivalent_mutant_passes(number, name, tmp_path):
+    [(folder, lab)] = [(folder, lab) for folder, lab in LABS if lab["id"] == number]
+    skip_without(lab.get("needs", ""))
+    _, verdict = grade(tmp_path, number, mutants.make_client_mutant(folder, name, tmp_path / "program"))
+    assert verdict["outcome"] == "PASS", verdict
 
 
 @pytest.mark.parametrize(("folder", "lab", "name"), list(cases(BROKERS)))
@@ -63,7 +78,7 @@ def test_a_broker_fails_the_stage_whose_text_it_breaks(folder, lab, name, tmp_pa
 
 def test_the_lists_name_only_mutants_that_exist(tmp_path):
     existing = {(lab["id"], name) for _, lab, name in CLIENTS + BROKERS}
-    assert HARMLESS | IN_CI <= existing and not HARMLESS & IN_CI
+    assert SURVIVORS | IN_CI <= existing and not SURVIVORS & IN_CI
     for number, (folder, _, name) in enumerate(BROKERS):
         compile(
             (mutants.make_broker_mutant(folder, name, tmp_path / str(number)) / "main.py").read_text(), name, "exec"

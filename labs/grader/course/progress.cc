@@ -9,6 +9,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "broker/base/text.h"
 #include "labs/local/os/text_file.h"
 #include "labs/local/os/words.h"
 
@@ -74,6 +75,36 @@ std::string Progress::failed_rule(const std::string& lab) const {
 
 bool Progress::note_failed_rule(const std::string& lab, const std::string& rule) {
   return rule == failed_rule(lab) || append(fmt::format("failed\t{}\t{}", lab, rule));
+}
+
+std::string checksum_of_solution(const std::filesystem::path& folder) {
+  namespace fs = std::filesystem;
+  constexpr uintmax_t source_bytes_max = 1U << 20U;
+  size_t sum = 0;
+  std::error_code error;  // what cannot be read is not part of the program
+  for (fs::recursive_directory_iterator file(folder, error); file != end(file); file.increment(error)) {
+    const std::string name = file->path().filename();
+    if (name.starts_with('.') || name == "__pycache__" || name == "node_modules") {
+      file.disable_recursion_pending();
+    } else if (file->is_regular_file(error) && file->file_size(error) <= source_bytes_max) {
+      sum += std::hash<std::string>()(name + '/' + read_file(file->path()));
+    }
+  }
+  return fmt::format("{:x}", sum);
+}
+
+std::optional<uint64_t> Progress::failing_seed(const std::string& lab, const std::string& checksum) const {
+  for (const auto& row : rows_) {
+    if (row.size() > 3 && row[0] == "failed-files" && row[1] == lab && row[2] == checksum) {
+      return kafka::parse_number<uint64_t>(row[3]);
+    }
+  }
+  return std::nullopt;
+}
+
+bool Progress::note_failing_seed(const std::string& lab, const std::string& checksum, uint64_t seed) {
+  return failing_seed(lab, checksum) ||
+         append(fmt::format("failed-files\t{}\t{}\t{}", lab, checksum, seed));
 }
 
 int Progress::stage(const std::string& lab) const {

@@ -6,11 +6,14 @@
 //   hint<TAB>01<TAB>2
 //   stage<TAB>18<TAB>4
 //   failed<TAB>13<TAB>13.2
+//   failed-files<TAB>13<TAB>checksum of the solution<TAB>seed
 //
 // Lines of an unknown kind are kept.
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -23,6 +26,9 @@ struct Passed {
   std::string run;
 };
 
+// Of the names and contents of its files, without hidden files and caches.
+std::string checksum_of_solution(const std::filesystem::path& folder);
+
 class Progress {
  public:
   explicit Progress(std::filesystem::path file);
@@ -32,12 +38,14 @@ class Progress {
   bool passed_with(const std::string& lab, const std::string& run_id) const;
   std::set<int> hints_read(const std::string& lab) const;  // with stages: of the current one
   std::string failed_rule(const std::string& lab) const;   // in the latest run; empty: none
+  std::optional<uint64_t> failing_seed(const std::string& lab, const std::string& checksum) const;
   int stage(const std::string& lab) const;       // that failed last; at first 1
 
   // These write the file at once; false when it cannot be written.
   bool note_passed(const std::string& lab, const std::string& run_id);
   bool note_hint(const std::string& lab, int number);
   bool note_stage(const std::string& lab, int number);
+  bool note_failing_seed(const std::string& lab, const std::string& checksum, uint64_t seed);
   bool note_failed_rule(const std::string& lab, const std::string& rule);
 
  private:

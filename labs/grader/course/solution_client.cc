@@ -64,20 +64,6 @@ std::map<std::string, std::string> unchecked_calls_in(const std::filesystem::pat
   return found;
 }
 
-bool may_seek_in(const std::filesystem::path& solution) {
-  static constexpr std::array words = {"seek",       "Seek",      "assign",        "earliest",
-                                       "eginning",   "BEGINNING", "--offset",      "AtStart",
-                                       "SetOffsets", "smallest",  "reset-offsets", "kcat "};
-  std::error_code error;  // then there is no source
-  for (const auto& file : std::filesystem::directory_iterator(solution, error)) {
-    const std::string text = file.path().extension() == ".md" ? "" : source_in(file);
-    if (std::ranges::any_of(words, [&](const char* word) { return text.contains(word); })) {
-      return true;
-    }
-  }
-  return client_in(solution) == Client::Unknown;
-}
-
 Client client_in(const std::filesystem::path& solution) {
   struct Import {
     std::string_view text;

@@ -11,9 +11,6 @@ namespace kraftlab {
 
 Client client_in(const std::filesystem::path& solution);
 
-// False only if no word in the files of a known client could take a consumer back in the log.
-bool may_seek_in(const std::filesystem::path& solution);
-
 // By API, the first line that ignores how such a request ends, as the starters before 0.4 did:
 // "main.py:23: producer.flush()".
 std::map<std::string, std::string> unchecked_calls_in(const std::filesystem::path& solution);

@@ -52,6 +52,10 @@ struct CrashProgram {  // it is killed, and started again
   std::string why;  // tells one crash from another
 };
 
+struct RestartSilent {  // as a liveness probe would
+  static constexpr const char* format = "restart the silent program {}";
+  int program = 0;
+};
 struct AbortTransaction {  // that its program has abandoned, as its timeout would
   static constexpr const char* format = "abort the transaction of frame {}: {}";
   int frame = 0;  // in which it began
@@ -236,7 +240,7 @@ using Any =
                  KeepGroupsOn, ChangePassword, Intrude, Setting, Answer, Table, SettingsRefused,
                  ComposeRefused, BrokerRefused, ComposeRemark, Listens, Publishes, HiddenToolCalled,
                  Missing, NoSandbox, LookupFailed, Dialled, DeleteRecords, StopNode, ServeOrder,
-                 SurveyReplicas, AddFault, RemoveFault, FileLine, Replicas, Note>;
+                 SurveyReplicas, AddFault, RemoveFault, FileLine, Replicas, RestartSilent, Note>;
 
 }  // namespace action
 

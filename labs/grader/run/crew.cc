@@ -7,9 +7,8 @@
 #include <set>
 #include <utility>
 
-#include "labs/grader/course/solution_client.h"
-#include "labs/grader/model/group_view.h"
 #include "labs/grader/run/evidence_watch.h"
+#include "labs/grader/run/phases.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/run_monitor.h"
 #include "labs/grader/run/stall_watch.h"
@@ -26,53 +25,6 @@ using std::chrono::steady_clock;
 constexpr milliseconds look_interval{100};
 constexpr seconds first_cue_max{3};  // so long may pass without a program before the first cue
 constexpr seconds cue_max{10};       // and before the next
-constexpr milliseconds pass_margin{200};
-// Nodes, tables and files are read one after the other, so a look may see an effect without its cause.
-constexpr milliseconds fail_margin{400};
-constexpr milliseconds own_end_max{2000};
-
-// When the last session ends of the members that were killed and stay dead; 0: there is none.
-int64_t dead_sessions_end_us(const Model& model) {
-  std::map<int, const Incarnation*> latest;  // by program
-  for (const Incarnation& incarnation : model.incarnations) {
-    latest[incarnation.program] = &incarnation;
-  }
-  int64_t end_us = 0;
-  for (const Join& join : joins_of(model)) {
-    const Incarnation* member = latest[join.program];
-    if (member != nullptr && member->is == ProgramState::Is::Killed) {
-      const int64_t session_ms =
-          join.session_timeout_ms > 0 ? join.session_timeout_ms : session_timeout_of(model.run);
-      end_us = std::max(end_us, member->ended_us + session_ms * 1000);
-    }
-  }
-  return end_us;
-}
-
-// A client may sit out a timeout after an error in its transaction. And once a node is lost, nobody
-// ends a dead service's session for it (program_host.h).
-int64_t service_timeouts_end_us(const Model& model) {
-  const int64_t cut_us = deed_time_us<action::CutNode>(model);
-  const auto has_failed = [&](size_t at) { return model.records[at].error > 0; };
-  int64_t end_us = 0;
-  for (const Transaction& open : model.transactions) {
-    const auto init = std::ranges::find(model.producer_inits, open.transactional_id,
-                                        &ProducerInit::transactional_id);
-    if (open.end == Transaction::End::Open && init != model.producer_inits.end() &&
-        (cut_us != INT64_MAX || std::ranges::any_of(open.records, has_failed))) {
-      end_us = std::max(end_us, open.began.arrived_us + int64_t{init->timeout_ms} * 1000);
-    }
-  }
-  for (const Join& join : joins_of(model)) {
-    const int64_t ended_us =
-        join.incarnation < 0 ? INT64_MAX
-                             : model.incarnations[static_cast<size_t>(join.incarnation)].ended_us;
-    if (ended_us > cut_us && ended_us != INT64_MAX) {
-      end_us = std::max(end_us, ended_us + int64_t{join.session_timeout_ms} * 1000);
-    }
-  }
-  return model.run.services.empty() ? 0 : end_us;
-}
 
 class Crew {
  public:
@@ -190,41 +142,22 @@ class Crew {
          monitor_.look(model, standing.awaited, now_ms, stalls_.is_computing())) {
       announce(plan_.program, line);
     }
-    if (is_certain(standing.waits_at_end && !may_seek_ ? Outcome::Fail : standing.outcome, now)) {
-      why_over_ = &Start::stopped;
-    } else if (is_stuck(model)) {
-      why_over_ = &Start::idle;
+    if (!standing.hint.empty() && !std::exchange(has_hinted_, true)) {
+      announce(plan_.program, standing.hint);
     }
-    const bool is_failing = !plan_.in_turn && outcome_ == Outcome::Fail;
+    phases_.has_several_sources = watch_.has_nodes() || plan_.before_look != nullptr;
+    const Phases::Next next = phases_.decide(
+        model, standing.outcome,
+        {realtime_us(), (now - began_) / milliseconds(1), monitor_.idle_ms(), -milliseconds_since(deadline())});
+    if (next == Phases::Next::Heal) {
+      return supervisor_.carry_out(action::RestartSilent{model.run.services.front()});
+    }
+    if (next != Phases::Next::GoOn) {
+      why_over_ = next == Phases::Next::StopIdle ? &Start::idle : &Start::stopped;
+    }
+    const bool is_failing = !plan_.in_turn && phases_.outcome == Outcome::Fail;
     return plan_.cue != nullptr && why_over_ == nullptr && !is_failing ? follow_cue(model)
                                                                        : Result<>{};
-  }
-
-  // A group waits for a dead member until its session ends. That wait does not count, unless it lasts
-  // beyond the time limit.
-  bool is_stuck(const Model& model) const {
-    const milliseconds limit = seconds(plan_.idle_limit_s);
-    if (plan_.idle_limit_s == 0 || milliseconds(monitor_.idle_ms()) <= limit) {
-      return false;
-    }
-    const std::chrono::microseconds wait_left(
-        std::max(dead_sessions_end_us(model), service_timeouts_end_us(model)) - realtime_us());
-    const auto time_left = deadline() - steady_clock::now();
-    return wait_left < -limit || wait_left > time_left;
-  }
-
-  // A program may still spoil a pass, with a surplus record. One that should end by itself gets longer,
-  // also to print the error that explains a failure.
-  bool is_certain(Outcome outcome, steady_clock::time_point now) {
-    if (std::exchange(outcome_, outcome) != outcome) {
-      outcome_since_ = now;
-    }
-    const bool has_several_sources = watch_.has_nodes() || plan_.before_look != nullptr;
-    const milliseconds margin = plan_.in_turn              ? own_end_max
-                                : outcome == Outcome::Pass ? pass_margin
-                                : has_several_sources      ? fail_margin
-                                                           : milliseconds(0);
-    return outcome != Outcome::Inconclusive && now - outcome_since_ >= margin;
   }
 
   void wait() {
@@ -250,7 +183,7 @@ class Crew {
     RunEnd end;
     end.duration_ms = milliseconds_since(began_);
     end.was_advancing =
-        why_over_ == &Start::timed_out && outcome_ != Outcome::Fail && monitor_.advances();
+        why_over_ == &Start::timed_out && phases_.outcome != Outcome::Fail && monitor_.advances();
     end.stalled_ms = stalls_.is_severe() ? stalls_.stalled_ms() : 0;
     TRY(programs_.stop_all(why_over_ != nullptr ? why_over_ : &Start::stopped));
     for (const Member& member : programs_.members()) {
@@ -269,15 +202,14 @@ class Crew {
   EvidenceWatch watch_;
   RunMonitor monitor_;
   StallWatch stalls_;
-  bool may_seek_ = may_seek_in(plan_.program.solution);
+  Phases phases_{.programs_exit = plan_.in_turn, .idle_limit_ms = plan_.idle_limit_s * 1000L};
+  bool has_hinted_ = false;
   std::vector<size_t> awaited_;  // acts that a fault starts
   steady_clock::time_point began_ = steady_clock::now();
   steady_clock::time_point looked_ = began_;
   steady_clock::time_point next_look_ = began_;
   steady_clock::time_point last_sign_ = began_;  // when a program ran, or a cue came
   std::set<std::string> done_;                   // actions
-  Outcome outcome_ = Outcome::Inconclusive;
-  steady_clock::time_point outcome_since_ = began_;
   bool Start::* why_over_ = nullptr;  // null: the run goes on
 };
 

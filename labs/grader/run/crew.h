@@ -18,8 +18,8 @@
 // With a `cue` only the first act is started at once. The actions that the cue names
 // (labs/grader/model/action.h) are done in their order, each once.
 //
-// The run ends when every program has ended (and no cue came for a while), when the verdict is
-// certain, when the programs have made no progress for `idle_limit_s`, or at the time limit.
+// The run ends when every program has ended (and no cue came for a while), when phases.h says
+// so, or at the time limit.
 // The time that a program takes to start (run_monitor.h) or cannot run (stall_watch.h) counts for
 // neither.
 #pragma once

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/evidence/crashes.h"
+#include "labs/grader/model/action.h"
 
 namespace kraftlab {
 namespace {
@@ -57,6 +58,15 @@ size_t steps_of(const Model& model) {
          model.changes.size() + deeds.size();
 }
 
+// A running broker has a write of a running program, and has not responded yet.
+bool is_held(const Model& model, const Fact& write) {
+  const auto connection = model.connections.find(write.connection);
+  return write.by_program() && write.answered_us == 0 && write.incarnation >= 0 &&
+         model.incarnations[static_cast<size_t>(write.incarnation)].ended_us == INT64_MAX &&
+         (connection == model.connections.end() || !connection->second.is_closed) &&
+         deed_time_us(model, action::KillNode{write.node}) == INT64_MAX;
+}
+
 // No client reports it.
 bool is_unnoticed(const std::string& recorded_fault) {
   const auto plan = kafka::FaultPlan::parse(recorded_fault);
@@ -98,7 +108,12 @@ std::vector<Message> RunMonitor::look(const Model& model, const Message& awaited
   }
   start_up_ms_ += std::min(now_ms, excused_until_ms) - looked_ms_;
   looked_ms_ = now_ms;
-  idle_ms_ = is_starting ? 0 : now_ms - progress_ms_;
+  if (std::ranges::any_of(model.records,
+                          [&](auto& one) { return one.acks != 0 && is_held(model, one); }) ||
+      std::ranges::any_of(model.commits, [&](auto& one) { return is_held(model, one); })) {
+    held_ms_ = now_ms;
+  }
+  idle_ms_ = is_starting ? 0 : now_ms - std::max(progress_ms_, held_ms_);
 
   std::vector<Message> lines;
   for (const Exchange& exchange : model.exchanges) {

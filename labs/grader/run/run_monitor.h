@@ -22,7 +22,7 @@ class RunMonitor {
   std::vector<Message> look(const Model& model, const Message& awaited, int64_t now_ms,
                             bool is_computing);
 
-  // Since a record was last written, delivered or committed, or the grader did something.
+  // Since a record was last written, delivered or committed, a broker held a write, or the grader acted.
   // 0 while a program that has just started may still be compiling: for 30 s, and then while it computes.
   int64_t idle_ms() const { return idle_ms_; }
 
@@ -37,6 +37,7 @@ class RunMonitor {
   int time_limit_s_;
   size_t steps_ = 0;
   int64_t progress_ms_ = 0;
+  int64_t held_ms_ = 0;
   int64_t idle_ms_ = 0;
   int64_t looked_ms_ = 0;
   int64_t start_up_ms_ = 0;

@@ -134,6 +134,10 @@ Result<> Supervisor::carry_out(const Action& due) {
   if (const auto* once = std::get_if<CrashProgram>(&due)) {
     return crash(running_program(once->program));
   }
+  if (const auto* silent = std::get_if<RestartSilent>(&due)) {
+    TRY(add_deed(plan_.program.evidence.parent_path(), due));
+    return crash(running_program(silent->program));
+  }
   if (const auto* commit = std::get_if<CrashAtCommit>(&due)) {
     return crash(running_program(commit->program));
   }

@@ -8,6 +8,7 @@
 
 #include "labs/grader/course/startable.h"
 #include "labs/grader/model/access_view.h"
+#include "labs/grader/verdict/disturbances.h"
 #include "labs/grader/verdict/rule.h"
 
 namespace kraftlab {
@@ -49,7 +50,7 @@ void note_cut_request(const History& history, Verdict& verdict) {
 }
 
 // What is missing might have come a moment later, and what is late may be late because of the machine.
-void note_slow_run(const RunEnd& end, Verdict& verdict) {
+void note_slow_run(const Model& model, const RunEnd& end, Verdict& verdict) {
   if (verdict.outcome != Outcome::Fail) {
     return;
   }
@@ -62,6 +63,8 @@ void note_slow_run(const RunEnd& end, Verdict& verdict) {
     verdict.trouble =
         msg("the program was still making progress at the time limit. Either this machine is too "
             "busy, or the program waits longer than it must");
+  } else if (Message failover = unplanned_failover(model); !failover.empty()) {
+    verdict.trouble = std::move(failover);
   } else {
     return;
   }
@@ -175,10 +178,11 @@ Standing standing_of(const Model& model) {
   const LabCode* lab = find_lab(model.run.lab);
   Standing standing{lab != nullptr ? Outcome::Pass : Outcome::Inconclusive};
   for (size_t i = 0; lab != nullptr && i < lab->rules.size(); ++i) {
-    const Finding finding = finding_of(lab->rules[i], model);
+    Finding finding = finding_of(lab->rules[i], model);
+    spell_terms(finding, model.client);
     if (finding.outcome != Outcome::Pass && !finding.is_unreached) {
       return {finding.final ? Outcome::Fail : Outcome::Inconclusive, finding.expected,
-              finding.waits_at_end};
+              finding.waits_at_end ? finding.advice : Message()};
     }
     if (finding.is_unreached && standing.awaited.empty()) {
       standing = {Outcome::Inconclusive, finding.expected};
@@ -225,12 +229,12 @@ Verdict judge(const History& history, std::string run_id) {
     }
     verdict.outcome = outcome_of(verdict.findings);
     const OddEnd odd = odd_end(model);
-    verdict.program = odd.text;
+    verdict.program = joined({restart_after_hang(model), odd.text}, "; ");
     verdict.crashed = odd.crashed != nullptr;
     verdict.error = verdict.crashed ? history.end->error : ProgramError();
     verdict.has_plain_picture = lab->has_plain_picture;
     note_unfired_fault(history, verdict);
-    note_slow_run(*history.end, verdict);
+    note_slow_run(model, *history.end, verdict);
     note_cut_request(history, verdict);
     note_failed_start(history, verdict);
     verdict.ended_early = verdict.outcome == Outcome::Fail && odd.crashed != nullptr &&

@@ -64,7 +64,7 @@ const Rule* find_rule(std::string_view rule_id);
 struct Standing {
   Outcome outcome = Outcome::Inconclusive;  // Fail only if nothing that may come can undo it
   Message awaited;                          // what the first rule that does not pass expects
-  bool waits_at_end = false;                // see Finding
+  Message hint = {};                        // a likely mistake, which the program can still correct
 };
 Standing standing_of(const Model& model);
 

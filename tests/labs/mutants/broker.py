@@ -2,6 +2,11 @@
 sentence of that stage's text. The patches in the lab's author/ folder break the others."""
 
 SWITCHES = {
+    "a reset connection ends the broker": (
+        1,
+        "        except (OSError, ValueError) as error:",
+        "        except ConnectionResetError:\n            os._exit(1)\n        except (OSError, ValueError) as error:",
+    ),
     "frames above 64 KiB close": (1, "if size < 0 or", "if size < 0 or size > 65536 or"),
     "a thread for each request": (
         8,

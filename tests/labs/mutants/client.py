@@ -34,7 +34,8 @@ def with_settings(base, changes):
     return Changed
 
 
-mutant("acks_0", r"Producer\(")(with_settings(Producer, {"acks": 0, "enable.idempotence": False}))
+PLAIN_PRODUCER = r"(?s)\A(?!.*transactional\.id).*Producer\("  # a transactional one refuses acks=0
+mutant("acks_0", PLAIN_PRODUCER)(with_settings(Producer, {"acks": 0, "enable.idempotence": False}))
 mutant("acks_1", r'"acks"|idempotence')(with_settings(Producer, {"acks": 1, "enable.idempotence": False}))
 mutant("idempotence_off", "idempotence")(with_settings(Producer, {"enable.idempotence": False}))
 mutant("read_uncommitted", r"\bConsumer\(")(with_settings(Consumer, {"isolation.level": "read_uncommitted"}))

@@ -2,7 +2,6 @@
 
 import json
 import os
-import signal
 from collections import Counter
 from collections.abc import Iterator
 
@@ -61,7 +60,6 @@ consumer = Consumer(reading | {"fetch.wait.max.ms": 50})
 inputs = [TopicPartition("orders", 0), TopicPartition("payments", 0)]
 consumer.assign(inputs)  # at the group's offsets; the transactional id keeps a second shop out
 while True:  # the grader stops the program; an error ends it, too
-    signal.alarm(30)  # so does a step that hangs: after its coordinator's death, the client may ignore a timeout
     records = consumer.consume(100, 0.1)
     if not records:
         continue
