@@ -1,6 +1,8 @@
 """lab-java: where its jars come from, how it starts a program, and what it says when a machine lacks something."""
 
 import json
+import os
+import pathlib
 import shutil
 import subprocess
 
@@ -60,7 +62,7 @@ def test_all_starters_and_references_compile_without_a_warning(ready_machine, tm
 def test_the_jars_come_from_mavens_mirror_once(new_machine, tmp_path):
     fill_mirror(tmp_path / "mirror")
     (tmp_path / ".m2").mkdir()
-    (tmp_path / ".m2/settings.xml").write_text(f"""<settings><mirrors>
+    (tmp_path / ".m2/settings.xml").write_text(f"""<settings><localRepository>{tmp_path}/empty</localRepository><mirrors>
       <!-- <mirror><mirrorOf>*</mirrorOf><url>file:///in/a/comment</url></mirror> -->
       <mirror><mirrorOf>snapshots</mirrorOf><url>file:///of/another/repository</url></mirror>
       <mirror>
@@ -74,6 +76,26 @@ def test_the_jars_come_from_mavens_mirror_once(new_machine, tmp_path):
     shutil.rmtree(tmp_path / "mirror")
     second = run(LAB_JAVA, "--classpath", variables=new_machine)
     assert (second.stdout, second.stderr) == (first.stdout, "")
+
+
+def test_maven_reads_its_own_settings(new_machine, tmp_path):
+    """The exact mirror wins over an earlier wildcard, and its URL comes from a variable."""
+    known = pathlib.Path.home() / ".m2/repository"
+    if not shutil.which("mvn") or not (known / JARS[0]).exists():
+        pytest.skip("the mirror is a copy of what Maven has fetched for the tests, and that is missing")
+    mirror = shutil.copytree(known, tmp_path / "mirror", copy_function=os.symlink)
+    for path in JARS:
+        if not (mirror / path).exists():
+            (mirror / path).parent.mkdir(parents=True, exist_ok=True)
+            (mirror / path).symlink_to(nodes.libs() / (mirror / path).name)
+    (tmp_path / ".m2").mkdir()
+    (tmp_path / ".m2/settings.xml").write_text(f"""<settings><localRepository>{tmp_path}/empty</localRepository><mirrors>
+      <mirror><id>any</id><mirrorOf>*</mirrorOf><url>file://{tmp_path}/nowhere</url></mirror>
+      <mirror><id>exact</id><mirrorOf>central</mirrorOf><url>${{env.MIRROR}}</url></mirror>
+    </mirrors></settings>""")
+    new_machine["MIRROR"] = new_machine.pop("LAB_MAVEN_URL")
+    done = run(LAB_JAVA, "--classpath", variables=new_machine)
+    assert done.returncode == 0 and "fetching" not in done.stderr, done.stderr
 
 
 def test_a_jar_with_a_wrong_checksum_is_not_kept(new_machine, tmp_path):

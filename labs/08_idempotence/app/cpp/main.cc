@@ -8,38 +8,9 @@
 #include <memory>
 #include <string>
 
+#include "setup.h"  // configuration(), set(), create(), check(), stop_on_error
+
 namespace {
-
-std::string environment(const char* name) {
-  const char* value = std::getenv(name);
-  return value != nullptr ? value : "";
-}
-
-void set(RdKafka::Conf& conf, const std::string& name, const auto& value) {
-  std::string why;
-  if (conf.set(name, value, why) != RdKafka::Conf::CONF_OK) {
-    std::cerr << why << "\n";
-    std::exit(1);
-  }
-}
-
-void check(RdKafka::ErrorCode error) {
-  if (error != RdKafka::ERR_NO_ERROR) {
-    std::cerr << RdKafka::err2str(error) << "\n";
-    std::_Exit(1);
-  }
-}
-
-template <class Client>
-std::unique_ptr<Client> create(RdKafka::Conf& conf) {
-  std::string why;
-  std::unique_ptr<Client> client(Client::create(&conf, why));
-  if (!client) {
-    std::cerr << why << "\n";
-    std::exit(1);
-  }
-  return client;
-}
 
 // Called for each message when the broker has stored it, or the client gives up.
 class Reports : public RdKafka::DeliveryReportCb {
@@ -58,8 +29,7 @@ class Reports : public RdKafka::DeliveryReportCb {
 
 int main() {
   Reports reports;
-  std::unique_ptr<RdKafka::Conf> conf(RdKafka::Conf::create(RdKafka::Conf::CONF_GLOBAL));
-  set(*conf, "bootstrap.servers", environment("BOOTSTRAP"));
+  auto conf = configuration();
   set(*conf, "batch.num.messages", "10");  // small batches: a payment does not wait for many others
   // TODO: which settings make a retry harmless?
   set(*conf, "dr_cb", &reports);

@@ -1,0 +1,85 @@
+// Lab 23. Sum the sales of each shop and minute, and write each new sum to `totals`.
+#include <algorithm>
+#include <ctime>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "setup.h"  // configuration(), set(), create(), check(), stop_on_error
+
+using Sums = std::map<std::string, int64_t>;
+
+Sums read_all(const std::string& topic);
+std::unique_ptr<RdKafka::KafkaConsumer> new_consumer(bool reports_end);
+void look_up_topics(RdKafka::Handle& client);
+
+int64_t number_in(const RdKafka::Message& record) {
+  return std::stoll(std::string(static_cast<const char*>(record.payload()), record.len()));
+}
+
+int main() {
+  const int64_t window_ms = std::stoll(environment("WINDOW_MS"));
+  [[maybe_unused]] const int64_t grace_ms = std::stoll(environment("GRACE_MS"));
+  auto conf = configuration();
+  set(*conf, "linger.ms", "0");
+  set(*conf, "dr_cb", &stop_on_error);
+  auto producer = create<RdKafka::Producer>(*conf);
+  look_up_topics(*producer);
+  Sums sums;  // TODO 3: a new start has forgotten them
+  int64_t stream_time = 0;
+  auto consumer = new_consumer(false);
+  check(consumer->subscribe({"sales"}));
+  while (true) {  // the grader stops the program; an error ends it, too
+    const std::unique_ptr<RdKafka::Message> sale(consumer->consume(-1));
+    check(sale->err());
+    const int64_t sold_ms = std::time(nullptr) * 1000;  // TODO 1: when did the sale happen?
+    const int64_t start = sold_ms - (sold_ms % window_ms);
+    stream_time = std::max(stream_time, sold_ms);
+    if (stream_time < start + window_ms) {  // TODO 2: when does the window close?
+      const std::string key = *sale->key() + " " + std::to_string(start);
+      std::string sum = std::to_string(sums[key] += number_in(*sale));
+      check(producer->produce("totals", RdKafka::Topic::PARTITION_UA,
+                              RdKafka::Producer::RK_MSG_COPY, sum.data(), sum.size(), key.data(),
+                              key.size(), 0, nullptr));
+    }
+    std::vector offsets = {RdKafka::TopicPartition::create("sales", 0, sale->offset() + 1)};
+    check(producer->flush(-1));  // TODO 4: what if the program crashes between these two lines?
+    check(consumer->commitSync(offsets));
+    RdKafka::TopicPartition::destroy(offsets);
+  }
+}
+
+std::unique_ptr<RdKafka::KafkaConsumer> new_consumer(bool reports_end) {
+  auto conf = configuration();
+  set(*conf, "group.id", "totals");
+  set(*conf, "auto.offset.reset", "earliest");
+  set(*conf, "enable.auto.commit", "false");
+  set(*conf, "enable.partition.eof", reports_end ? "true" : "false");
+  set(*conf, "fetch.wait.max.ms", reports_end ? "10" : "500");
+  return create<RdKafka::KafkaConsumer>(*conf);
+}
+
+// Otherwise a client's first request can wait a second for the metadata.
+void look_up_topics(RdKafka::Handle& client) {
+  RdKafka::Metadata* metadata = nullptr;
+  check(client.metadata(true, nullptr, &metadata, -1));
+  delete metadata;
+}
+
+// The last committed value of each key.
+Sums read_all(const std::string& topic) {
+  auto reader = new_consumer(true);
+  look_up_topics(*reader);
+  std::vector partitions = {RdKafka::TopicPartition::create(topic, 0, 0)};
+  check(reader->assign(partitions));
+  RdKafka::TopicPartition::destroy(partitions);
+  for (Sums values;;) {
+    const std::unique_ptr<RdKafka::Message> record(reader->consume(-1));
+    if (record->err() == RdKafka::ERR__PARTITION_EOF) {
+      check(reader->close());
+      return values;
+    }
+    check(record->err());
+    values[*record->key()] = number_in(*record);
+  }
+}
