@@ -11,6 +11,7 @@
 #include "labs/cli/cluster_watch.h"
 #include "labs/cli/command_kit.h"
 #include "labs/cli/commands.h"
+#include "labs/cli/layouts.h"
 #include "labs/cli/run_command.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/local/cluster/cluster.h"
@@ -20,6 +21,7 @@
 #include "labs/local/os/text_file.h"
 #include "labs/local/services/broker_process.h"
 #include "labs/local/services/daemon.h"
+#include "labs/local/services/local_services.h"
 #include "labs/local/services/port_owner.h"
 
 namespace kraftlab {
@@ -33,7 +35,7 @@ constexpr uint16_t base_port_max = 64999;  // the highest ports are 409 above it
 constexpr std::chrono::seconds stop_patience{10};
 
 fs::path folder_of(const Places& places) {
-  return places.state / "cluster";
+  return cluster_folder(places);
 }
 
 // --- start ---------------------------------------------------------------------------------------
@@ -45,7 +47,8 @@ std::string settings_of(const Places& places, int nodes) {
 }
 
 // Empty when it may start.
-std::string refuse_start(const Places& places, const std::string& size, const std::string& port) {
+std::string refuse_start(const Places& places, const fs::path& folder, const std::string& size,
+                         const std::string& port) {
   const auto number = [](const std::string& word) {
     const bool is_number = !word.empty() && word.size() < 6 && word[0] != '0' &&
                            word.find_first_not_of("0123456789") == std::string::npos;
@@ -57,11 +60,11 @@ std::string refuse_start(const Places& places, const std::string& size, const st
   if (number(port) < 1 || number(port) > base_port_max) {
     return fmt::format("--port takes a number from 1 to {}, not '{}'", base_port_max, port);
   }
-  if (const auto there = Cluster::find(places.dist, folder_of(places))) {
-    if (there->is_running()) {
-      return adapted(
-          "a cluster is already up\n     see ./lab cluster status; stop it: ./lab cluster stop");
-    }
+  if (is_cluster_running(places)) {
+    return adapted(
+        "a cluster is already up\n     see ./lab cluster status; stop it: ./lab cluster stop");
+  }
+  if (const auto there = Cluster::find(places.dist, folder)) {
     if (std::to_string(there->size()) != size) {
       return adapted(
           "data from a {0}-node cluster already exists\n     delete it: ./lab cluster reset; or "
@@ -71,52 +74,16 @@ std::string refuse_start(const Places& places, const std::string& size, const st
   }
   const auto base = static_cast<uint16_t>(number(port));
   if (const auto taken = Cluster::taken_port(base, static_cast<size_t>(number(size)))) {
+    if (find_broker(places) && broker_address(places).ends_with(fmt::format(":{}", *taken))) {
+      return adapted("port {} is already in use by the broker of ./lab up\n     stop it first: ./lab down; "
+                     "or replace it: ./lab switch three-nodes", *taken);
+    }
     return adapted(
         "port {} on 127.0.0.1 is already in use{}\n     stop it, or use other ports: ./lab cluster "
         "{} --port 19092",
         *taken, port_owner(*taken), size);
   }
   return {};
-}
-
-int start_cluster(const Places& places, const std::string& size, const std::string& port) {
-  if (const std::string why = refuse_start(places, size, port); !why.empty()) {
-    return refuse(why);
-  }
-  const int nodes = std::atoi(size.c_str());
-  const std::string kept(kafka::trim(read_file(folder_of(places) / "cluster.id")));
-  const auto id = kept.empty() ? new_cluster_id(places.dist) : kept;
-  if (!id) {
-    return refuse(id.error().message);
-  }
-  const auto own_settings = learner_text(folder_of(places) / "extra.properties");
-  if (!own_settings) {
-    return refuse(own_settings.error().message);
-  }
-  const auto cluster = Cluster::start(
-      places.dist, folder_of(places),
-      {.roles = std::vector<std::string>(static_cast<size_t>(nodes), "broker,controller"),
-       .settings = settings_of(places, nodes) + *own_settings,
-       .cluster_id = *id,
-       .base_port = static_cast<uint16_t>(std::atoi(port.c_str())),
-       .lasting = true});
-  if (!cluster) {
-    return refuse(cluster.error().message);
-  }
-  const bool colour = style_of_output().colour;
-  fmt::print(
-      "{}",
-      adapted(
-          "\n{0}a cluster of {2} is up{1}: {3}\n\n"
-          "  {4}/kafka-topics.sh --bootstrap-server {5} --create --topic orders --partitions 3\n"
-          "  {4}/kafka-topics.sh --bootstrap-server {5} --describe --topic orders\n"
-          "  {4}/kafka-metadata-quorum.sh --bootstrap-controller {6} describe --status\n"
-          "  ./lab cluster watch         shows leaders, replicas and the quorum as they change\n"
-          "  ./lab cluster kill 1        in another terminal\n",
-          colour ? "\x1b[1;32m" : "", colour ? "\x1b[0m" : "", nodes, (*cluster)->bootstrap(),
-          short_path(places, places.dist / "bin"), (*cluster)->address(1),
-          (*cluster)->controller_address(1)));
-  return 0;
 }
 
 // --- status --------------------------------------------------------------------------------------
@@ -128,6 +95,7 @@ int print_nodes(Cluster& cluster) {
     const pid_t pid = cluster.pid(node);
     nodes.push_back({{"id", node},
                      {"address", cluster.address(node)},
+                     {"roles", cluster.roles(node)},
                      {"state", pid == 0         ? "killed"
                                : is_paused(pid) ? "paused"
                                                 : "running"}});
@@ -147,7 +115,8 @@ std::string node_line(const Cluster& cluster, int node) {
   const std::string state = pid == 0 ? "down"
                                      : fmt::format("pid {}, {:.0f} MB{}", pid, memory_mb(pid),
                                                    is_paused(pid) ? ", paused" : "");
-  return fmt::format("node {}   {}   {}", node, cluster.address(node), state);
+  return fmt::format("node {}   {}   {}{}", node, cluster.address(node), state,
+                     cluster.roles(node) == "controller" ? "   (controller)" : "");
 }
 
 // What a node says about the quorum, and the epoch of the leader that it knows.
@@ -183,7 +152,8 @@ Result<std::string> quorum_status(const Places& places, const Cluster& cluster) 
     TRY(write_run_file(says, ""));
     auto process = TRY(Process::start(
         {.arguments = {(places.dist / "bin/kafka-metadata-quorum.sh").string(),
-                       "--bootstrap-server", cluster.address(node), "--command-config",
+                       cluster.roles(node) == "controller" ? "--bootstrap-controller" : "--bootstrap-server",
+                       cluster.address(node), "--command-config",
                        patience.string(), "describe", "--status"},
          .environment = {},
          .folder = {},
@@ -267,6 +237,60 @@ int do_to_nodes(Cluster& cluster, const std::vector<std::string>& words) {
 
 }  // namespace
 
+int start_cluster(const Places& places, const std::string& size, const std::string& port) {
+  const bool is_pair = size == "two-brokers";
+  const std::string name = is_pair ? size : "cluster";
+  if (!is_cluster_running(places)) {  // from now on, the commands mean this cluster
+    fs::create_directories(places.state);
+    if (const auto noted = write_run_file(places.state / "layout", name); !noted) {
+      return refuse(noted.error().message);
+    }
+  }
+  if (const auto why = refuse_start(places, places.state / name, is_pair ? "3" : size, port); !why.empty()) {
+    return refuse(why);
+  }
+  const int nodes = is_pair ? 2 : std::atoi(size.c_str());
+  std::vector<std::string> roles(static_cast<size_t>(nodes), is_pair ? "broker" : "broker,controller");
+  if (is_pair) {
+    roles.emplace_back("controller");
+  }
+  const std::string kept(kafka::trim(read_file(folder_of(places) / "cluster.id")));
+  const auto id = kept.empty() ? new_cluster_id(places.dist) : kept;
+  if (!id) {
+    return refuse(id.error().message);
+  }
+  const auto own_settings = learner_text(folder_of(places) / "extra.properties");
+  if (!own_settings) {
+    return refuse(own_settings.error().message);
+  }
+  const auto cluster = Cluster::start(
+      places.dist, folder_of(places),
+      {.roles = roles,
+       .settings = settings_of(places, nodes) + *own_settings,
+       .cluster_id = *id,
+       .base_port = static_cast<uint16_t>(std::atoi(port.c_str())),
+       .lasting = true});
+  if (!cluster) {
+    return refuse(cluster.error().message);
+  }
+  const bool colour = style_of_output().colour;
+  fmt::print(
+      "{}",
+      adapted(
+          "\n{0}a cluster of {2} is up{1}: {3}\n\n"
+          "  {4}/kafka-topics.sh --bootstrap-server {5} --create --topic orders --partitions 3\n"
+          "  {4}/kafka-topics.sh --bootstrap-server {5} --describe --topic orders\n"
+          "  {4}/kafka-metadata-quorum.sh --bootstrap-controller {6} describe --status\n"
+          "  ./lab cluster watch         shows leaders, replicas and the quorum as they change\n"
+          "  ./lab cluster kill 1        in another terminal\n",
+          colour ? "\x1b[1;32m" : "", colour ? "\x1b[0m" : "", is_pair ? "two brokers and a controller" : size,
+          (*cluster)->bootstrap(),
+          short_path(places, places.dist / "bin"), (*cluster)->address(1),
+          (*cluster)->controller_address(is_pair ? 3 : 1)));
+  return 0;
+}
+
+
 int run_cluster(const Places& places, const std::vector<std::string>& words,
                 const ClusterOptions& options) {
   if (const std::string run = from_environment("KRAFTLAB_RUN"); !run.empty()) {
@@ -300,8 +324,10 @@ int run_cluster(const Places& places, const std::vector<std::string>& words,
   }
   if (action == "stop" && words.size() == 1) {
     stop_cluster(*cluster);
-    fmt::print("{}", adapted("Stopped. Its data stays in {}; ./lab cluster {} starts it again.\n",
-                             short_path(places, folder), cluster->size()));
+    fmt::print("{}", adapted("Stopped. Its data stays in {}; ./lab {} starts it again.\n",
+                             short_path(places, folder),
+                             folder.filename() == "two-brokers" ? "switch two-brokers"
+                                                                : fmt::format("cluster {}", cluster->size())));
     return 0;
   }
   if (action == "reset") {

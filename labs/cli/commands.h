@@ -33,6 +33,7 @@ struct GradeOptions {
   bool sandbox = false;             // the learner's program is not trusted
   std::string engine = "kraftlab";  // or "kafka": Apache Kafka, through a proxy
   bool for_page = false;            // the verdict is an event for the console (grade_events.h)
+  bool holds = false;               // ./lab try: the learner starts the program
 };
 
 int list_labs(const Places& places, bool json);
@@ -44,6 +45,7 @@ int show_progress(const Places& places);
 int export_progress(const Places& places, const std::string& format);
 
 int grade_lab(const Places& places, const std::string& lab, const GradeOptions& options);
+int try_lab(const Places& places, const std::string& wanted, const GradeOptions& options);
 // The folder that grade_lab would run, or why it would refuse.
 Result<std::filesystem::path> folder_to_grade(const Places& places, const std::string& lab,
                                               const GradeOptions& options);

@@ -1,5 +1,6 @@
 // ./lab console and ./lab tap.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -8,6 +9,7 @@
 #include "broker/base/text.h"
 #include "broker/evidence/format.h"
 #include "labs/cli/command_kit.h"
+#include "labs/cli/layouts.h"
 #include "labs/local/cluster/cluster.h"
 #include "labs/local/os/installation.h"
 #include "labs/local/os/text_file.h"
@@ -25,7 +27,7 @@ using std::chrono::steady_clock;
 
 // The console shows ./lab cluster if that runs, else the broker of ./lab up.
 Arguments console_source(const Places& places, const Arguments& options) {
-  const auto cluster = Cluster::find(places.dist, places.state / "cluster");
+  const auto cluster = Cluster::find(places.dist, cluster_folder(places));
   if (cluster != nullptr && cluster->is_running()) {
     return {"--cluster", "--live", cluster->live_folder(), "--bootstrap", cluster->bootstrap()};
   }
@@ -45,7 +47,8 @@ Arguments console_source(const Places& places, const Arguments& options) {
 }
 
 // Replaces the one that runs. `options` are those of kraftlab-console.
-Result<> start_console(const Places& places, const Arguments& options) {
+Result<> start_console(const Places& places, const Arguments& options,
+                       const std::map<std::string, std::string>& variables = {}) {
   const fs::path folder = console_folder(places);
   stop_console(places);
   fs::create_directories(folder);
@@ -53,11 +56,21 @@ Result<> start_console(const Places& places, const Arguments& options) {
   fs::permissions(folder, fs::perms::owner_all, has_no_modes);  // its log and url have the token
   Arguments line = {places.dist / "libs/kraftlab-console", "--state", places.state, "--labs",
                     fs::read_symlink("/proc/self/exe")};
+  const bool names_broker = std::ranges::any_of(
+      options, [](const std::string& option) { return option.starts_with("--bootstrap"); });
+  // The login of a secured broker goes only to a new console, so its page does not switch.
+  if (const std::string layout = running_layout(places);
+      !names_broker && !is_broker_secure(places)) {
+    line.insert(line.end(), {"--layout", layout.empty() ? "none" : layout});
+  }
+  TRY(write_run_file(folder / "options",
+                     names_broker ? "" : fmt::format("{}", fmt::join(options, "\n"))));
   for (const Arguments& more : {console_source(places, options), options}) {
     line.insert(line.end(), more.begin(), more.end());
   }
-  auto console = TRY(
-      start_daemon({.arguments = line, .output = folder / "log", .lasting = true}, folder / "pid"));
+  auto console = TRY(start_daemon(
+      {.arguments = line, .environment = variables, .output = folder / "log", .lasting = true},
+      folder / "pid"));
   if (wait_for_text(folder / "log", "Console: ", console, steady_clock::now() + broker_start_max)) {
     return {};
   }
@@ -95,15 +108,32 @@ std::string labs_line(const Places& places) {
                      styled("1", learners_address_of(places, "/labs")));
 }
 
-// The last lines of what brings a broker up.
+// The last line of what brings a broker up.
 Result<int> show_console(const Places& places, const Arguments&) {
-  const bool is_running = find_console(places) || start_console(places, {});
-  if (is_running && !fs::exists(places.work())) {
-    fmt::print("New to Kafka? Start here: {}\n",
-               styled("1", learners_address_of(places, "/start")));
+  if (find_console(places) || start_console(places, {})) {
+    const char* place = is_cluster_running(places)  ? "/cluster"
+                        : fs::exists(places.work()) ? "/labs"
+                                                    : "/start";
+    fmt::print("Open the labs and the cluster in your browser.\nConsole: {}\n",
+               styled("1", learners_address_of(places, place)));
+  } else {
+    print_console(places, false, adapted(", then ./lab console"));
   }
-  fmt::print("{}", is_running ? labs_line(places) : "");
-  print_console(places, is_running, adapted(", then ./lab console"));
+  return 0;
+}
+
+// After a change of the layout. A console that runs keeps its options, its port and its token.
+Result<int> restart_console(const Places& places, const Arguments&) {
+  const fs::path folder = console_folder(places);
+  if (find_console(places)) {
+    const std::string url = read_file(folder / "url");
+    Arguments options = split_at('\n', read_file(folder / "options"));
+    std::erase(options, "");
+    TRY(start_console(
+        places, options,
+        {{"KRAFTLAB_CONSOLE_PORT", std::to_string(std::atoi(&url[url.rfind(':') + 1]))},
+         {"KRAFTLAB_CONSOLE_TOKEN", std::string(kafka::trim(read_file(folder / "token")))}}));
+  }
   return 0;
 }
 
@@ -209,8 +239,10 @@ Result<int> run_tap(const Places& places, const Arguments& arguments) {
 }  // namespace
 
 std::span<const ServiceCommand> console_commands() {
-  static constexpr std::array<ServiceCommand, 3> commands = {
-      {{"_show-console", show_console}, {"console", run_console}, {"tap", run_tap}}};
+  static constexpr std::array<ServiceCommand, 4> commands = {{{"_show-console", show_console},
+                                                              {"_restart-console", restart_console},
+                                                              {"console", run_console},
+                                                              {"tap", run_tap}}};
   return commands;
 }
 

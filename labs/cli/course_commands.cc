@@ -12,6 +12,7 @@
 #include "labs/cli/command_kit.h"
 #include "labs/cli/commands.h"
 #include "labs/cli/lab_material.h"
+#include "labs/cli/python_client.h"
 #include "labs/grader/course/chapters.h"
 #include "labs/grader/course/client_text.h"
 #include "labs/grader/course/jdk.h"
@@ -68,7 +69,8 @@ Result<fs::path> starter_of(const LabFiles& lab, const std::string& language) {
             "lab {} has only one starter, but its `run` may start a program in any language",
             lab.id));
   }
-  const std::string usual = fs::exists(app / "cpp")  ? "cpp"
+  const std::string usual = !lab.starter.empty()     ? lab.starter
+                            : fs::exists(app / "cpp") ? "cpp"
                             : fs::exists(app / "sh") ? "sh"
                                                      : "python";
   const std::string wanted = language.empty() ? usual : language;
@@ -109,6 +111,9 @@ Result<> copy_starter(const Places& places, const LabFiles& lab, const fs::path&
   }
   if (!error && fs::exists(making / "main.go") && !fs::exists(making / "go.mod")) {
     fs::copy(places.labs() / "runtime/go", making, error);  // go.mod and go.sum
+  }
+  if (!error && read_file(making / "main.cc").contains("#include \"setup.h\"")) {
+    fs::copy(places.labs() / "runtime/cpp/setup.h", making, error);
   }
   const fs::path readme = in_language(lab.folder / "README.md", places.language);
   if (!error && fs::is_regular_file(readme, error) &&
@@ -241,6 +246,9 @@ int start_lab(const Places& places, const std::string& wanted, const std::string
     return refuse(copied.error().message);
   }
   print_first_steps(places, *lab);
+  if (lacks_python_client(places, folder)) {
+    print_error(translation_of(places)(msg("Python's Kafka client is not installed. Run: ./lab install-python")));
+  }
   return 0;
 }
 

@@ -9,9 +9,11 @@
 #include <stdexcept>
 
 #include "broker/base/text.h"
+#include "labs/cli/checklist.h"
 #include "labs/cli/command_kit.h"
 #include "labs/cli/commands.h"
 #include "labs/cli/grade_events.h"
+#include "labs/cli/try_command.h"
 #include "labs/grader/course/chapters.h"
 #include "labs/grader/course/first_answers.h"
 #include "labs/grader/course/mistake.h"
@@ -96,7 +98,7 @@ Result<std::optional<ScratchHome>> enclose(const Places& places, const LabCode& 
   TRY(prepare_go(plan.solution, homes / "go", fs::absolute(places.labs())));
   const fs::path common = plan.helpers.parent_path();
   std::vector<fs::path> readable = {plan.dist, plan.helpers, common / "go", common / "notebook.py"};
-  readable.push_back(common / "java");
+  readable.insert(readable.end(), {common / "java", common / "cpp"});
   const auto of_java = TRY(prepare_java(plan.solution, homes, plan.helpers));
   readable.insert(readable.end(), of_java.begin(), of_java.end());
   const fs::path venv = fs::absolute(places.state) / "venv";
@@ -181,7 +183,8 @@ Result<Graded> plan_of(const Places& places, const std::string& wanted,
                .hidden_tools = lab.hides,
                .time_limit_s = lab.time_limit_s,
                .seed = 0,
-               .quiet = options.json || options.runs > 1 || options.sandbox};
+               .quiet = options.json || options.runs > 1 || options.sandbox,
+               .separates_output = options.for_page};
   if (options.sandbox && !code->make_data(0).compose.empty()) {
     return kafka::fail(kafka::ErrorCode::InvalidRequest,
                        fmt::format("lab {} starts a broker from the learner's own file, and that "
@@ -349,15 +352,30 @@ int grade_lab(const Places& places, const std::string& wanted, const GradeOption
     if (verdict.outcome == Outcome::Pass && options.runs == 1) {
       more.push_back(next_after(places, *graded));
     }
+    if (options.solution.empty() && !note_progress(places, verdict, graded->plan.solution)) {
+      print_error(fmt::format("your progress could not be written to {}", places.state.string()));
+    }
+    if (options.solution.empty() && !graded->plan.quiet && !options.for_page &&
+        verdict.outcome != Outcome::Inconclusive && !verdict.ended_early) {
+      print_checklist(places, graded->lab);
+    }
     if (!events.take(places, verdict)) {
       show_verdict(places, verdict, options.json, more);
     }
     worst = verdict.outcome == Outcome::Pass || worst == Outcome::Fail ? worst : verdict.outcome;
-    if (options.solution.empty() && !note_progress(places, verdict, graded->plan.solution)) {
-      print_error(fmt::format("your progress could not be written to {}", places.state.string()));
-    }
   }
   return exit_status(worst);
+}
+
+int try_lab(const Places& places, const std::string& wanted, const GradeOptions& options) {
+  GradeEvents events(options.for_page);
+  auto graded = plan_of(places, wanted, options);
+  if (!graded) {
+    return refuse(graded.error().message);
+  }
+  graded->plan.seed = seed_of_run(options, 0);
+  const auto status = try_solution(places, *graded->code, graded->plan, options.holds);
+  return status ? *status : refuse(status.error().message);
 }
 
 Result<fs::path> folder_to_grade(const Places& places, const std::string& wanted,

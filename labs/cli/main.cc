@@ -11,7 +11,9 @@
 #include "broker/base/versions.h"
 #include "labs/cli/command_kit.h"
 #include "labs/cli/commands.h"
+#include "labs/cli/layouts.h"
 #include "labs/cli/page_commands.h"
+#include "labs/cli/python_client.h"
 #include "labs/cli/run_command.h"
 #include "labs/cli/supervise_command.h"
 #include "labs/grader/language/language.h"
@@ -109,6 +111,9 @@ class CommandLine {
     cluster->add_flag("-f,--follow", cluster_.follow, "logs: follow the log");
     cluster->add_flag("--json", cluster_.json, "status: as JSON, without the quorum");
     cluster->add_flag("--yes,-y", yes_, "install what is missing without asking");
+    CLI::App* layout = add("switch", [this] { return switch_layout(places_, what_); });
+    layout->add_option("layout", what_, "what to run")->required()->check(CLI::IsMember(layout_names));
+    add("install-python", [this] { return install_python_client(places_); });
     add_modernize();
     add("doctor", [this] { return examine_machine(places_); });
   }
@@ -200,6 +205,10 @@ class CommandLine {
       command->add_option("--engine", options_.engine, "kafka: on Apache Kafka, through a proxy")
           ->check(CLI::IsMember({"kraftlab", "kafka"}));
     }
+    CLI::App* trial = add_for_current_lab("try", [this] { return try_lab(places_, what_, options_); });
+    trial->add_option("--seed", options_.seed, "repeat a run's data")->check(refuse_seed);
+    trial->add_option("--solution", options_.solution, "a folder with a different `run`");
+    trial->add_flag("--hold", options_.holds, "start no program: keep the broker running, and print its variables");
     grade->add_option("--runs", options_.runs, "how many runs")->check(CLI::Range(1, 1000));
     grade->add_flag("--json", options_.json, "the verdict as JSON");
     grade->add_flag("--sandbox", options_.sandbox,

@@ -9,9 +9,11 @@
 #include <cstdlib>
 #include <nlohmann/json.hpp>
 
+#include "labs/cli/checklist.h"
 #include "labs/cli/command_kit.h"
 #include "labs/cli/lab_material.h"
 #include "labs/cli/page_texts.h"
+#include "labs/cli/python_client.h"
 #include "labs/grader/course/chapters.h"
 #include "labs/grader/course/client_text.h"
 #include "labs/grader/course/current_lab.h"
@@ -243,6 +245,7 @@ class CoursePage {
     for (const auto& [rule, help] : files.rules) {
       reading[rule] = help.reading;
     }
+    const Checklist checklist = checklist_of(places_, files);
     nlohmann::json answer = summary(files);
     answer.update(text("/lab/" + files.id + (word("text").empty() ? "" : "/" + word("text")),
                        client_in(is_begun ? work : starter)));
@@ -252,6 +255,10 @@ class CoursePage {
          {"starters", choices},
          {"starter", choices.empty() ? "" : starter.filename().string()},
          {"missing", missing_packages(files)},
+         {"lacks_python", lacks_python_client(places_, is_begun ? work : starter)},
+         {"steps", checklist.steps},
+         {"steps_done", checklist.done},
+         {"can_try", find_lab(files.id) != nullptr && find_lab(files.id)->run == nullptr},
          {"explanations", explanations(files)},
          {"hints", hints},
          {"hint_count", offered.texts.size()},
@@ -318,7 +325,9 @@ Result<int> grade_for_page(const Places& usual, const Arguments& arguments) {
   }
   const std::string lab = TRY(select_lab(places, asked.value("lab", "")));
   try {
-    return (asked.value("watch", false) ? watch_lab : grade_lab)(places, lab, {.for_page = true});
+    return (asked.value("try", false)     ? try_lab
+            : asked.value("watch", false) ? watch_lab
+                                          : grade_lab)(places, lab, {.for_page = true});
   } catch (const std::exception& trouble) {
     return refusal(trouble.what());
   }

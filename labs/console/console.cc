@@ -31,6 +31,7 @@ json describe_console(ConsoleParts& parts, const Request&) {
           {"live", parts.live.exists()},
           {"labs", !parts.plan.labs.empty()},
           {"why_no_grading", parts.course.why_no_orders()},
+          {"layout", parts.plan.layout},
           {"cluster", parts.plan.is_cluster}};
 }
 
@@ -62,6 +63,13 @@ constexpr std::array routes = {
     Route{"POST", "api/cluster/*",
           [](ConsoleParts& parts, const Request& request) {
             return order_cluster(parts.cluster_program(), request.path[2], object_in(request));
+          }},
+    Route{"POST", "api/layout",
+          [](ConsoleParts& parts, const Request& request) {
+            if (parts.plan.layout.empty() || !parts.course.why_no_orders().empty()) {
+              throw Refusal(403, "this console cannot start brokers", "use a terminal: ./lab switch");
+            }
+            return change_layout(parts.plan.labs, object_in(request));
           }},
     Route{"GET", "api/failover",
           [](ConsoleParts& parts, const Request&) { return describe_failover(parts.client); }},

@@ -30,6 +30,7 @@ struct ConsolePlan {
   bool is_unguarded = false;           // other machines can reach it, and need no token
   kafka::NetworkConfig security = {};  // TLS and SASL, from --command-config
   std::filesystem::path command_config = {};
+  std::string layout = {};  // empty: the page cannot switch it
 };
 
 struct ConsoleParts {

@@ -39,6 +39,11 @@ struct Options {
 };
 
 std::string new_token() {
+  if (const char* kept = std::getenv("KRAFTLAB_CONSOLE_TOKEN"); kept != nullptr && *kept != '\0') {
+    const std::string token = kept;
+    unsetenv("KRAFTLAB_CONSOLE_TOKEN");  // a learner's program must not inherit it
+    return token;
+  }
   std::random_device device;  // the kernel's
   std::string token;
   for (int i = 0; i < 4; ++i) {
@@ -176,6 +181,7 @@ void describe(CLI::App& app, Options& options) {
   app.add_option("--labs", plan.labs, "the program kraftlab, which prints those runs")
       ->check(CLI::ExistingFile);
   app.add_flag("--cluster", plan.is_cluster, "the brokers are those of ./lab cluster");
+  app.add_option("--layout", plan.layout, "what runs now, in the words of ./lab switch");
   app.add_option("--page", plan.page, "for work on the page: its files are read from this folder")
       ->check(CLI::ExistingDirectory);
 }

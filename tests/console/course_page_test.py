@@ -62,7 +62,7 @@ def press(page, target):
 def test_from_lab_up_to_a_passed_lab_with_the_keyboard_alone(lab, page):
     """With one's own editor, so without the token."""
     up = lab("up", "--port", str(nodes.free_block(2)))
-    page.goto(re.search(r"The labs in your browser: (\S+)\?", up.stdout)[1])
+    page.goto(re.search(r"Console: (\S+)/start\?", up.stdout)[1] + "/labs")
     expect(page.get_by_role("heading", name="First steps")).to_be_visible()
     press(page, page.get_by_role("link", name="Open lab 01"))
     expect(page.get_by_role("article")).to_contain_text("In the shell:")

@@ -52,7 +52,7 @@ def type_file(page, text):
 
 def test_from_lab_up_through_a_first_message_to_two_passed_labs(lab, page):
     up = lab("up", "--port", str(nodes.free_block(2)))
-    page.goto(re.search(r"Start here: (\S+)", up.stdout)[1])
+    page.goto(re.search(r"Console: (\S+)", up.stdout)[1])
     page.get_by_label("Your message").fill("<b>my first</b>")
     button(page, "Send").click()
     button(page, "Read the topic").click()

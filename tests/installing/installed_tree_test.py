@@ -101,7 +101,7 @@ def test_lab_01_is_passed_in_the_learners_folder(shell):
 
 @pytest.mark.long
 def test_lab_01_is_passed_in_the_console(shell):
-    address = re.search(r"in your browser: (\S+)/labs", shell(f"kraftlab up --port {nodes.free_block(2)}"))[1]
+    address = re.search(r"Console: (\S+)/start", shell(f"kraftlab up --port {nodes.free_block(2)}"))[1]
     console = Requests(address)
     console.json("POST", "/api/labs/01/start", {})
     lab = console.json("GET", "/api/labs/01")

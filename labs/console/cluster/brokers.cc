@@ -6,12 +6,15 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <mutex>
 #include <set>
 
 #include "labs/console/cluster/replication_json.h"
 #include "labs/console/server/labs_program.h"
 #include "labs/grader/model/json_text.h"
 #include "labs/local/os/installation.h"
+#include "labs/local/os/text_file.h"
+#include "labs/local/os/words.h"
 
 namespace kraftlab::console {
 namespace {
@@ -70,7 +73,7 @@ std::vector<HostPort> in_order_of_use(const LocalNodes& local) {
   std::vector<HostPort> addresses;
   for (const char* state : {"running", "cut", "paused", "killed"}) {
     for (const json& node : local.nodes) {
-      if (local.state_of(node) == state) {
+      if (local.state_of(node) == state && node["roles"] != "controller") {
         addresses.push_back(addresses_of(node["address"].get_ref<const std::string&>()).at(0));
       }
     }
@@ -90,6 +93,7 @@ json with_local_nodes(const json& brokers, const LocalNodes& local) {
                                                 {"port", address.port},
                                                 {"rack", nullptr}};
     broker["state"] = local.state_of(node);
+    broker["roles"] = node["roles"];
     broker["alive"] = broker["state"] != "killed";
     all.push_back(std::move(broker));
   }
@@ -113,6 +117,9 @@ ReplicationState look_at(Replication& replication, const LocalNodes& local) {
   std::map<int32_t, HostPort> known;
   std::set<int32_t> left_out;
   for (const json& node : local.nodes) {
+    if (node["roles"] == "controller") {
+      continue;  // it answers no client
+    }
     const int32_t id = node["id"];
     known[id] = addresses_of(node["address"].get_ref<const std::string&>()).at(0);
     if (node["state"] != "running") {
@@ -189,6 +196,27 @@ json describe_cluster(KafkaCalls& client, Replication& replication,
   answer["links"] = links_of(local);
   answer["commands"] = is_local;
   return answer;
+}
+
+json change_layout(const std::filesystem::path& program, const json& wanted) {
+  const json layout = wanted.value("layout", json());
+  if (layout != "single" && layout != "two-brokers" && layout != "three-nodes") {
+    throw Refusal(400, "'layout' has to be single, two-brokers or three-nodes");
+  }
+  static std::mutex one_change;
+  const std::scoped_lock lock(one_change);
+  const ProgramOutput end = run_labs_program({.arguments = {program, "switch", layout}});
+  if (end.exit_code != 0) {
+    std::string why;
+    for (const std::string& line : split_at('\n', end.text)) {
+      why += line.contains("lab: ") || line.starts_with("     ") ? line + " " : "";
+    }
+    throw Refusal(409, why.empty() ? end.text : why);
+  }
+  if (const auto next = Process::start({.arguments = {program, "_restart-console"}, .lasting = true}); !next) {
+    throw Refusal(500, next.error().message, "./lab console stop, then ./lab console");
+  }
+  return {{"layout", layout}};
 }
 
 json order_cluster(std::filesystem::path program, const std::string& order, json wanted) {

@@ -19,4 +19,7 @@ json describe_cluster(KafkaCalls& client, Replication& replication, const std::f
 // same and what it said.
 json order_cluster(std::filesystem::path program, const std::string& order, json wanted);
 
+// Runs ./lab switch. Then a new console takes over this one's address and token.
+json change_layout(const std::filesystem::path& program, const json& wanted);
+
 }  // namespace kraftlab::console

@@ -32,6 +32,7 @@ struct CustomerPlan {
   int64_t replicas = 0;
   bool is_idempotent = false;
   bool has_slow_followers = false;
+  int64_t min_in_sync = 0;  // 0: the cluster's default
   std::string topic;
 };
 
@@ -43,7 +44,10 @@ CustomerPlan customer_plan_in(const json& wanted) {
   return {.acks = acks,
           .replicas = number_field(wanted, "replicas", 1, INT16_MAX),
           .is_idempotent = flag_field(wanted, "idempotent").value_or(true) && acks == "all",
-          .has_slow_followers = flag_field(wanted, "slow_followers").value_or(true)};
+          .has_slow_followers = flag_field(wanted, "slow_followers").value_or(true),
+          .min_in_sync = wanted.contains("min_in_sync")
+                             ? number_field(wanted, "min_in_sync", 0, INT16_MAX)
+                             : 0};
 }
 
 // The delivery timeout outlasts a failover of Apache Kafka. One request at a time keeps the order.
@@ -118,6 +122,7 @@ class Customers::Run {
                   {"replicas", plan_.replicas},
                   {"idempotent", plan_.is_idempotent},
                   {"slow_followers", plan_.has_slow_followers},
+                  {"min_in_sync", plan_.min_in_sync},
                   {"leader", leader_.load()},
                   {"refusal", refusal_},
                   {"problem", problem_}});
@@ -241,7 +246,11 @@ json Customers::start(const json& wanted) {
   const std::scoped_lock one_start(start_mutex_);
   plan.topic = customer_topic_in(admin_.metadata());
   create_topic(admin_,
-               {{"name", plan.topic}, {"partitions", 1}, {"replication_factor", plan.replicas}});
+               {{"name", plan.topic},
+                {"partitions", 1},
+                {"replication_factor", plan.replicas},
+                {"config", plan.min_in_sync > 0 ? json{{"min.insync.replicas", plan.min_in_sync}}
+                                                : json::object()}});
   std::unique_lock lock(run_mutex_);
   const auto before = std::exchange(run_, nullptr);
   lock.unlock();

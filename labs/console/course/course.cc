@@ -87,7 +87,9 @@ json Course::run(std::vector<std::string> words, const std::string& lab, const j
   if (const std::string starter = word_field(body, "in"); !starter.empty()) {
     words.push_back("--in=" + starter);
   }
-  words.push_back(lab);
+  if (!lab.empty()) {
+    words.push_back(lab);
+  }
   const ProgramOutput end = run_labs_program({.arguments = words});
   std::string_view said = kafka::trim(end.text);
   if (end.exit_code != 0) {
@@ -142,6 +144,12 @@ json Course::order(const Request& request) {
   if (what == "grade") {
     return grading_.begin(id, word_field(body, "lang"), flag_field(body, "watch"));
   }
+  if (what == "try") {
+    return grading_.begin(id, word_field(body, "lang"), false, true);
+  }
+  if (what == "install-python") {
+    return run({what}, "", body);
+  }
   if (what == "unwatch") {
     return grading_.stop_watching(id);
   }
@@ -149,7 +157,7 @@ json Course::order(const Request& request) {
     return grading_.stop(id);
   }
   throw Refusal(404, fmt::format("a lab has no order '{}'", what),
-                "it takes start, reset, hint, grade, unwatch and stop");
+                "it takes start, reset, hint, try, grade, unwatch, stop and install-python");
 }
 
 }  // namespace kraftlab::console

@@ -61,7 +61,10 @@ std::unique_ptr<web::Feed> Grading::follow() {
 json Grading::state() const {
   const std::lock_guard lock(state_mutex_);
   json state = output_.describe();
-  state.update({{"lab", lab_}, {"watching", is_watching_}, {"stopped", is_stopped_}});
+  state.update({{"lab", lab_},
+                {"watching", is_watching_},
+                {"stopped", is_stopped_},
+                {"trying", is_trying_}});
   return state;
 }
 
@@ -71,7 +74,7 @@ bool Grading::is_running(const std::string& lab) const {
 }
 
 json Grading::begin(const std::string& lab, const std::string& language,
-                    std::optional<bool> watches) {
+                    std::optional<bool> watches, bool tries) {
   const std::lock_guard one_order(orders_mutex_);
   std::unique_lock lock(state_mutex_);
   if (output_.is_running() && lab_ != lab) {
@@ -79,7 +82,7 @@ json Grading::begin(const std::string& lab, const std::string& language,
                   "wait for its verdict, or stop it on its page");
   }
   const bool will_watch = watches.value_or(is_watching_ && lab_ == lab);
-  const bool joins = output_.is_running() && will_watch == is_watching_;
+  const bool joins = output_.is_running() && will_watch == is_watching_ && tries == is_trying_;
   lock.unlock();
   if (joins) {
     return state();
@@ -88,13 +91,14 @@ json Grading::begin(const std::string& lab, const std::string& language,
   lock.lock();
   lab_ = lab;
   is_watching_ = will_watch;
+  is_trying_ = tries;
   is_stopped_ = false;
   listened_ = Clock::now();
   output_ = GraderOutput();
   output_.begin();
   ++version_;
   lock.unlock();
-  const json asked = {{"lab", lab}, {"lang", language}, {"watch", will_watch}};
+  const json asked = {{"lab", lab}, {"lang", language}, {"watch", will_watch}, {"try", tries}};
   // The page folds lines itself. Python would keep what it prints into a pipe until it ends.
   Command command{.arguments = {program_.string(), "_grade", json_line(asked)},
                   .environment = {{"COLUMNS", "1000"}, {"PYTHONUNBUFFERED", "1"}}};

@@ -31,8 +31,9 @@ class Grading {
   // fields of GraderOutput.
 
   // Joins a run of this lab that goes on, and refuses with 409 during one of another lab.
-  // `watches`: grade again on each save; none: as before.
-  json begin(const std::string& lab, const std::string& language, std::optional<bool> watches);
+  // `watches`: grade again on each save; none: as before. `tries`: ./lab try in place of a grade.
+  json begin(const std::string& lab, const std::string& language, std::optional<bool> watches,
+             bool tries = false);
   // A run that goes on gets its verdict.
   json stop_watching(const std::string& lab);
   // Returns when the processes have ended. Without a lab: whichever is graded.
@@ -61,6 +62,7 @@ class Grading {
   mutable std::mutex state_mutex_;
   std::string lab_;
   bool is_watching_ = false;
+  bool is_trying_ = false;
   bool is_stopped_ = false;
   Clock::time_point listened_;
   GraderOutput output_;

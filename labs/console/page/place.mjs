@@ -2,7 +2,8 @@
 
 /**
  * @typedef {object} App
- * @property {{ read_only?: boolean, live?: boolean, labs?: boolean, bootstrap?: string }} console
+ * @property {{ read_only?: boolean, live?: boolean, labs?: boolean, bootstrap?: string,
+ *              layout?: string, why_no_grading?: string }} console
  *   empty until the server has answered
  * @property {() => void} redraw
  * @property {(text: string) => unknown} waiting

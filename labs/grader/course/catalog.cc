@@ -37,6 +37,7 @@ Result<LabFiles> load_lab(const fs::path& folder) {
     lab.notice = text_of(table, "notice");
     lab.time_limit_s = table["time_limit_s"].value_or(lab.time_limit_s);
     lab.proved = text_of(table, "proved");
+    lab.starter = text_of(table, "starter");
     lab.folder = folder;
     if (const toml::table* rules = table["rules"].as_table()) {
       for (const auto& [id, row] : *rules) {
@@ -107,6 +108,16 @@ std::vector<fs::path> reference_folders(const LabFiles& lab) {
     }
   }
   return references;
+}
+
+std::vector<StepOutcome> step_outcomes(const LabFiles& lab) {
+  const fs::path file = lab.folder / "author/steps.toml";
+  const toml::table table = fs::exists(file) ? toml::parse_file(file.string()) : toml::table();
+  std::vector<StepOutcome> outcomes;
+  for (size_t i = 0; const auto row = table["steps"][i]; ++i) {
+    outcomes.push_back({row["step"].value_or(0), row["verdict"].value_or(std::string{})});
+  }
+  return outcomes;
 }
 
 const LabFiles* find_by_name(const std::vector<LabFiles>& catalog, const std::string& wanted) {

@@ -32,6 +32,7 @@ struct LabFiles {
   std::vector<std::filesystem::path> listed_solutions;  // of [[solutions]], which few labs have
   std::string proved = {};                              // what a PASS shows
   std::map<std::string, RuleHelp, std::less<>> rules = {};
+  std::string starter = {};  // the default language; empty: the first of cpp, sh and python
 
   std::string work_name() const { return id + "-" + name; }
 };
@@ -42,6 +43,13 @@ Result<std::vector<LabFiles>> load_catalog(const std::filesystem::path& labs_fol
 // The folders `reference*` in author/ or among the listed solutions. Where two have the same client,
 // the one that comes first is shown.
 std::vector<std::filesystem::path> reference_folders(const LabFiles& lab);
+
+// A row of author/steps.toml: the rule that fails after a step of the text, or "PASS".
+struct StepOutcome {
+  int step = 0;
+  std::string verdict;
+};
+std::vector<StepOutcome> step_outcomes(const LabFiles& lab);
 
 // "1", "01" and "first-message" all name lab 01.
 const LabFiles* find_by_name(const std::vector<LabFiles>& catalog, const std::string& wanted);

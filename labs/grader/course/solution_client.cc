@@ -1,6 +1,7 @@
 #include "labs/grader/course/solution_client.h"
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 
 #include <algorithm>
 #include <array>
@@ -48,6 +49,8 @@ std::map<std::string, std::string> unchecked_calls_in(const std::filesystem::pat
                             {"Produce", "producer_->flush(", "dr_cb"},
                             {"Produce", "producer->flush(", "dr_cb"},
                             {"OffsetCommit", "consumer_->commitSync(", ""}};
+  const RE2 fixed_address(
+      R"(^(?:[^#/*]|/[^/]|[ (]\*)*?((?:localhost|127\.0\.0\.1):\d+|[\w.-]+:[12]?909\d))");
   std::map<std::string, std::string> found;
   for (const auto& [name, text] : sources_of(solution)) {
     for (int number = 1; const auto line : std::views::split(text, '\n')) {
@@ -57,6 +60,10 @@ std::map<std::string, std::string> unchecked_calls_in(const std::filesystem::pat
           found.try_emplace(
               api, fmt::format("{}:{}: {}", name, number, code.substr(0, code.find(')') + 1)));
         }
+      }
+      if (std::string address; !code.contains("BOOTSTRAP") &&
+                               RE2::PartialMatch(std::string(code), fixed_address, &address)) {
+        found.try_emplace(fixed_address_key, fmt::format("{}:{}: {}", name, number, address));
       }
       ++number;
     }

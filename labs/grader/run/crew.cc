@@ -25,6 +25,7 @@ using std::chrono::steady_clock;
 constexpr milliseconds look_interval{100};
 constexpr seconds first_cue_max{3};  // so long may pass without a program before the first cue
 constexpr seconds cue_max{10};       // and before the next
+constexpr int64_t trial_idle_ms = 7000;  // longer than the slowest work of any lab
 
 class Crew {
  public:
@@ -133,7 +134,7 @@ class Crew {
       return {};  // a node is writing its first bytes
     }
     const Model model = model_of(std::move(*history));
-    const Standing standing = standing_of(model);
+    const Standing standing = plan_.program.is_trial ? Standing() : standing_of(model);
     const auto took = steady_clock::now() - now;
     looked_ = now;
     next_look_ = now + took + std::max<steady_clock::duration>(look_interval, 3 * took);
@@ -202,7 +203,7 @@ class Crew {
   EvidenceWatch watch_;
   RunMonitor monitor_;
   StallWatch stalls_;
-  Phases phases_{.programs_exit = plan_.in_turn, .idle_limit_ms = plan_.idle_limit_s * 1000L};
+  Phases phases_{.programs_exit = plan_.in_turn, .idle_limit_ms = plan_.program.is_trial ? trial_idle_ms : plan_.idle_limit_s * 1000L};
   bool has_hinted_ = false;
   std::vector<size_t> awaited_;  // acts that a fault starts
   steady_clock::time_point began_ = steady_clock::now();
@@ -216,6 +217,10 @@ class Crew {
 }  // namespace
 
 Result<RunEnd> run_crew(const CrewPlan& plan, const RunData& data) {
+  if (plan.program.hold) {
+    plan.program.hold(plan.program.environment, data);
+    return RunEnd{};
+  }
   return Crew(plan, data).run();
 }
 

@@ -1,5 +1,7 @@
 #include "labs/grader/run/program_error.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <charconv>
 #include <optional>
@@ -45,32 +47,39 @@ std::optional<ProgramError> place_named_in(std::string_view line,
   return std::nullopt;
 }
 
-// Python names the innermost call last, and the error below it.
-ProgramError end_of_traceback(ProgramError error, OutputLines lines,
-                              const std::vector<std::string>& files) {
+// Python names the innermost call last, and the error below it. Other threads may print in between.
+// The last traceback has ended the program, but a SystemError only wraps the error of a callback.
+std::optional<ProgramError> last_traceback(OutputLines lines,
+                                           const std::vector<std::string>& files) {
+  const RE2 exception(R"((\w+\.)*[A-Z]\w*[a-z]\w*(: .*)?|(\w+\.)+\w+: .*)");
+  std::optional<ProgramError> open;
+  std::optional<ProgramError> last;
   for (const std::string& line : lines) {
-    if (!is_indented(line)) {
-      error.text = line;
-      break;
+    if (line.starts_with("  File \"")) {
+      open = place_named_in(line, files).value_or(open.value_or(ProgramError()));
+    } else if (open && RE2::FullMatch(line, exception)) {
+      open->text = line;
+      open->is_of_syntax = RE2::PartialMatch(line, "^(Syntax|Indentation|Tab)Error");
+      last = last && (open->file.empty() || line.starts_with("SystemError")) ? last : open;
+      open.reset();
     }
-    error = place_named_in(line, files).value_or(error);
   }
-  error.is_of_syntax = has_any(error.text, {"SyntaxError", "IndentationError", "TabError"});
-  return error;
+  return last;
 }
 
 std::optional<ProgramError> error_with_place(OutputLines lines,
                                              const std::vector<std::string>& files) {
-  std::string thrown;  // Java and Go name the error above the calls
+  std::string thrown;  // Java, Go and C++ name the error above the calls
   for (size_t at = 0; at < lines.size(); ++at) {
     const std::string& line = lines[at];
-    thrown = line.starts_with("Exception in ") || line.starts_with("panic: ") ? line : thrown;
-    auto error = place_named_in(line, files);
-    if (!error) {
-      continue;
+    const bool explains_abort = thrown.starts_with("what():") && line.starts_with("crash: ");
+    if (RE2::PartialMatch(line, R"(^(Exception in |panic: |crash: |  what\(\):))") &&
+        !explains_abort) {
+      thrown = kafka::trim(line);
     }
-    if (line.starts_with("  File \"")) {
-      return end_of_traceback(*error, lines.subspan(at), files);
+    auto error = place_named_in(line, files);
+    if (!error || error->file.ends_with(".py")) {  // without a traceback, that is a line of a log
+      continue;
     }
     if (is_indented(line) && !thrown.empty()) {
       error->text = thrown;
@@ -79,7 +88,8 @@ std::optional<ProgramError> error_with_place(OutputLines lines,
     if (!is_indented(line) && !error->text.empty() &&
         !has_any(error->text, {"arning:", "note:", "required from"})) {
       error->is_of_syntax =
-          error->file.ends_with(".go") || has_any(error->text, {"error: ", "yntax error"});
+          RE2::PartialMatch(line, R"(\.go:\d+:\d+: )") ||
+          RE2::PartialMatch(error->text, "^(fatal )?error: |^[Ss]yntax error|^unexpected EOF");
       return error;
     }
   }
@@ -89,15 +99,19 @@ std::optional<ProgramError> error_with_place(OutputLines lines,
 ProgramError error_without_place(std::vector<std::string> lines) {
   std::erase_if(lines, [](const std::string& line) {
     return line.empty() || is_indented(line) || line.starts_with("lab: ") ||
-           line.starts_with("kraftlab: ");
+           line.starts_with("--- program ") || line.starts_with("kraftlab: ");
   });
-  const auto named = std::ranges::find_if(lines, [](const std::string& line) {
-    return has_any(line, {"error", "Error", "ERROR", "Exception"});
-  });
-  if (lines.empty()) {
-    return {};
+  const RE2 certain(
+      "not a recognized option|[Mm]issing required|requires an argument|undefined "
+      "reference|^crash: |"
+      R"(^(\S+ )?(\S+\] )?(ERROR|Error|error|FATAL)\b|^[\w.]+(Exception|Error)\b)");
+  const auto named = std::ranges::find_if(
+      lines, [&](const std::string& line) { return RE2::PartialMatch(line, certain); });
+  if (named != lines.end()) {
+    return {.text = *named, .is_of_syntax = named->contains("undefined reference")};
   }
-  return {.text = named != lines.end() ? *named : lines.back()};
+  return {.text =
+              lines.size() == 1 ? lines.front() : ""};  // otherwise the learner reads the output
 }
 
 }  // namespace
@@ -105,7 +119,9 @@ ProgramError error_without_place(std::vector<std::string> lines) {
 ProgramError first_error_in(std::string_view output, const std::vector<std::string>& files) {
   constexpr size_t text_bytes_max = 200;
   const std::vector<std::string> lines = split_at('\n', std::string(output));
-  ProgramError error = error_with_place(lines, files).value_or(error_without_place(lines));
+  ProgramError error =
+      last_traceback(lines, files)
+          .value_or(error_with_place(lines, files).value_or(error_without_place(lines)));
   if (error.text.size() > text_bytes_max) {
     error.text = error.text.substr(0, text_bytes_max) + "...";
   }

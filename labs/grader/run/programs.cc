@@ -9,6 +9,7 @@
 #include "labs/grader/course/startable.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/sandbox/sandbox.h"
+#include "labs/local/os/text_file.h"
 #include "labs/local/os/user_settings.h"
 #include "labs/local/os/words.h"
 
@@ -65,6 +66,10 @@ Command Programs::command_of(std::vector<std::string> arguments, Environment var
           .names_its_group = true};
 }
 
+fs::path Programs::output_of_act(size_t act) const {
+  return plan_.evidence.parent_path() / fmt::format("program-{}.log", act + 1);
+}
+
 Result<> Programs::start(size_t act) {
   const std::string id = fmt::format("{}-{}", getpid(), realtime_us());
   Environment variables = acts_.at(act);
@@ -72,6 +77,8 @@ Result<> Programs::start(size_t act) {
   Command command = command_of({fs::absolute(plan_.solution) / "run"}, variables);
   if (data_.expects_errors_of(static_cast<int>(act))) {
     command.output = plan_.evidence.parent_path() / "expected-errors.log";
+  } else if (plan_.separates_output && data_.together && acts_.size() > 1) {
+    command.output = output_of_act(act);
   }
   auto process = TRY(Process::start(command));
   members_.push_back(
@@ -132,6 +139,15 @@ Result<> Programs::stop_all(bool Start::* why) {
     }
     if (!member.start.killed) {
       signal_all_with(member.marker, SIGKILL);
+    }
+  }
+  for (size_t act = 0; act < acts_.size(); ++act) {
+    if (const std::string output = read_file(output_of_act(act)); !output.empty()) {
+      fmt::print(stderr, "\n--- program {}", act + 1);
+      for (const auto& [name, value] : acts_[act]) {
+        fmt::print(stderr, " {}={}", name, value);
+      }
+      fmt::print(stderr, "\n{}", output);
     }
   }
   return note_what_is_missing();

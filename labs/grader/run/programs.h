@@ -20,6 +20,10 @@ struct ProgramPlan {
   int time_limit_s = 60;                                   // of all starts together
   std::function<void(const Message&)> announce = nullptr;  // to a learner who watches the run
   std::filesystem::path helpers = {};                      // labs/runtime/bin
+  // As in RunPlan.
+  bool is_trial = false;
+  bool separates_output = false;
+  std::function<void(const Environment&, const RunData&)> hold = nullptr;
 };
 
 class Programs {
@@ -51,6 +55,7 @@ class Programs {
   Result<> stop_all(bool Start::* why);
 
  private:
+  [[nodiscard]] std::filesystem::path output_of_act(size_t act) const;
   Command command_of(std::vector<std::string> arguments, Environment variables) const;
   Result<> note_what_is_missing() const;
   Result<> note(const Member& member, ProgramState::Is is, int status = 0) const;

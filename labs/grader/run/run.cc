@@ -313,6 +313,15 @@ Result<std::string> run_solution(const LabCode& lab, const RunPlan& plan) {
   TRY(is_startable(plan.solution / "run"));
   RunData data = lab.make_data(plan.seed);
   data.engine = plan.kafka ? "kafka" : "";
+  if (plan.is_trial && data.nodes.empty()) {  // on a cluster, the cue adds the faults
+    std::erase_if(data.faults, [](const std::string& fault) {
+      return !fault.starts_with("mark ") && !fault.starts_with("move-clock ");
+    });
+  }
+  const auto remarks = unchecked_calls_in(plan.solution);
+  if (plan.announce && remarks.contains(fixed_address_key) && data.compose.empty() && lab.run == nullptr) {
+    plan.announce(msg("{} is not this run's broker. Take its address from $BOOTSTRAP", remarks.at(fixed_address_key)));
+  }
   const auto id = TRY(claim_run_id(plan.runs, new_run_id(lab, plan.seed)));
   auto folder = TRY(prepare(plan, lab, data, id));
   StderrTee errors;
@@ -326,7 +335,7 @@ Result<std::string> run_solution(const LabCode& lab, const RunPlan& plan) {
                                file_names_in(plan.solution));
   }
   end.client = name(client_in(plan.solution));
-  end.unchecked = unchecked_calls_in(plan.solution);
+  end.unchecked = remarks;
   TRY(finish_evidence(folder, end));
   fs::remove_all(folder / "data");  // the evidence is enough
   return id;

@@ -27,6 +27,9 @@ struct RunPlan {
   std::optional<KafkaEngine> kafka;  // the run's broker is Apache Kafka; none: ours
   bool quiet = false;                // keep the program's output to the run's folder
   std::function<void(const Message&)> announce = nullptr;  // what the grader does and waits for
+  bool is_trial = false;          // without faults, and no rule ends it
+  bool separates_output = false;  // of programs that run at the same time: it is shown at the end
+  std::function<void(const Environment&, const RunData&)> hold = nullptr;  // in place of the programs
 };
 
 // Runs the program and returns the run's id; its evidence is runs/ID/evidence. Fails only for

@@ -78,8 +78,7 @@ void compile_ahead(const RunPlan& plan) {
     std::error_code error;
     for (const auto& file : fs::directory_iterator(plan.solution, error)) {
       const std::string name = file.path().filename().string();
-      // Go compiles all files together, C++ the one that `run` names.
-      if (name.ends_with(ending) && (name.ends_with(".go") || run.contains("lab-cpp " + name))) {
+      if (name.ends_with(ending) && run.contains(helper) && run.contains(name)) {
         arguments.push_back(name);
       }
     }
@@ -120,7 +119,10 @@ ProgramPlan program_plan(const RunPlan& plan, const fs::path& folder,
                           {"PATH", plan.helpers.string() + ":" + tools}},
           .time_limit_s = plan.time_limit_s,
           .announce = plan.announce,
-          .helpers = plan.helpers};
+          .helpers = plan.helpers,
+          .is_trial = plan.is_trial,
+          .separates_output = plan.separates_output,
+          .hold = plan.hold};
 }
 
 }  // namespace kraftlab

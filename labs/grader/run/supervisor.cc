@@ -108,6 +108,10 @@ Result<> Supervisor::obey(const Fired& fired) {
 
 Result<> Supervisor::carry_out(const Action& due) {
   using namespace action;
+  if (plan_.program.is_trial && !is_one_of<StartProgram, SendLines, SendList, AppendList, RunSql,
+                                           Note, ServeOrder, SurveyReplicas, KeepGroupsOn>(due)) {
+    return {};
+  }
   if (const auto* start = std::get_if<StartProgram>(&due)) {
     return programs_.start(static_cast<size_t>(start->program - 1));
   }

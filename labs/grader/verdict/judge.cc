@@ -6,6 +6,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "labs/grader/course/solution_client.h"
 #include "labs/grader/course/startable.h"
 #include "labs/grader/model/access_view.h"
 #include "labs/grader/verdict/disturbances.h"
@@ -161,7 +162,7 @@ OddEnd odd_end(const History& history) {
 }
 
 // In some labs, connecting is the lesson, or the program sends no requests, or asks a registry first. There the rules know more
-// than the program's error, unless its source was refused.
+// than the program's error.
 bool has_ended_early(const Model& model, const Start& crashed) {
   const auto incarnation = &crashed - model.end->starts.data();
   const bool has_request = std::ranges::any_of(model.requests, [&](const Fact& request) {
@@ -169,7 +170,36 @@ bool has_ended_early(const Model& model, const Start& crashed) {
   });
   const bool is_about_connecting = is_secured(model.run) || !model.run.compose.empty() ||
                                    model.run.is_program_the_broker() || !model.run.schemas.empty();
-  return is_about_connecting ? model.end->error.is_of_syntax : !has_request;
+  return !is_about_connecting && !has_request;
+}
+
+// Advice about Kafka would mislead after an ordinary programming error.
+void note_own_error(const Model& model, const Start* crashed, Verdict& verdict) {
+  const auto address = model.end->unchecked.find(fixed_address_key);
+  const bool has_fixed_address = address != model.end->unchecked.end() &&
+                                 model.run.compose.empty() && !model.run.is_program_the_broker();
+  const int signal = crashed != nullptr ? crashed->exit_code - 128 : 0;
+  const Message use_bootstrap =
+      has_fixed_address
+          ? msg("{} is not this run's broker. Take its address from $BOOTSTRAP", address->second)
+          : Message();
+  verdict.program = joined({use_bootstrap, verdict.program}, "; ");
+  if (verdict.error.is_of_syntax) {
+    verdict.own_error = verdict.error.file.ends_with(".json")
+                            ? msg("{} is not valid JSON", verdict.error.file)
+                            : msg("the program does not compile");
+  } else if (signal == SIGSEGV || signal == SIGBUS || signal == SIGFPE || signal == SIGILL ||
+             verdict.error.text.starts_with("panic: runtime error")) {
+    verdict.own_error = msg("the program crashed");
+  } else if (has_fixed_address && std::ranges::none_of(model.requests, &Fact::by_program)) {
+    verdict.own_error = msg("the program did not connect to $BOOTSTRAP");
+    verdict.program = use_bootstrap;
+    verdict.crashed = false;
+    verdict.error = {};  // it is about another broker
+  } else if (crashed != nullptr && has_ended_early(model, *crashed)) {
+    verdict.own_error = msg("the program ended before its first request");
+  }
+  verdict.ended_early = !verdict.own_error.empty();
 }
 
 }  // namespace
@@ -237,8 +267,9 @@ Verdict judge(const History& history, std::string run_id) {
     note_slow_run(model, *history.end, verdict);
     note_cut_request(history, verdict);
     note_failed_start(history, verdict);
-    verdict.ended_early = verdict.outcome == Outcome::Fail && odd.crashed != nullptr &&
-                          has_ended_early(model, *odd.crashed);
+    if (verdict.outcome == Outcome::Fail) {
+      note_own_error(model, odd.crashed, verdict);
+    }
   }
   return verdict;
 }

@@ -106,7 +106,8 @@ std::string render_early_end(const Verdict& verdict, const Finding& finding, con
   const auto [begin, end] = paint(Outcome::Fail, style);
   std::string out = fmt::format("{}FAIL{}{}\n", begin, end, fail_heading(verdict, finding, style));
   add_line(out, style, msg("error"), error_line(verdict.error));
-  add_line(out, style, msg("program"), verdict.error.is_of_syntax ? Message() : crash_advice(verdict));
+  add_line(out, style, msg("program"),
+           verdict.error.is_of_syntax ? Message() : verdict.crashed ? crash_advice(verdict) : verdict.program);
   add_line(out, style, msg("next"), msg("correct that, then ./lab grade {}", verdict.lab));
   return out;
 }
@@ -267,8 +268,7 @@ Message Verdict::headline() const {
   if (failed == nullptr || !ended_early) {
     return failed != nullptr ? failed->headline : Message();
   }
-  return error.is_of_syntax ? msg("the program does not compile")
-                            : msg("the program ended before its first request");
+  return own_error;
 }
 
 std::vector<uint64_t> judged_frames_of(Finding finding) {

@@ -64,9 +64,10 @@ struct Verdict {
   bool is_of_machine = false;     // `trouble` says what the machine lacks to start the program
   bool is_of_time = false;        // the run was too slow to be judged
   ProgramError error = {};        // of a program that crashed
-  bool ended_early = false;       // it crashed before its first request: no rule is to blame
+  bool ended_early = false;       // an ordinary programming error: no rule is to blame
   bool has_plain_picture = false;  // see LabCode
   std::string proved = {};         // what a PASS shows; a message id
+  Message own_error = {};          // the headline if it `ended_early`
 
   // The first finding that decides the outcome; nullptr when everything passed.
   const Finding* decisive() const;

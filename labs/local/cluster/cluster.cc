@@ -167,6 +167,10 @@ std::unique_ptr<Cluster> Cluster::find(const fs::path& dist, const fs::path& fol
     auto process = find_daemon(cluster->folder_of(id) / "pid",
                                (cluster->folder_of(id) / "server.properties").string());
     Node& node = cluster->nodes_[id];
+    const std::string settings = read_file(cluster->folder_of(id) / "server.properties");
+    for (const char* only : {"broker", "controller"}) {
+      node.roles = settings.starts_with(fmt::format("process.roles={}\n", only)) ? only : node.roles;
+    }
     if (process) {
       node.process.emplace(std::move(*process));
     }
@@ -183,7 +187,7 @@ std::unique_ptr<Cluster> Cluster::find(const fs::path& dist, const fs::path& fol
 }
 
 std::string Cluster::address(int node) const {
-  return fmt::format("127.0.0.1:{}", port_at(plan_.base_port, node, clients));
+  return fmt::format("127.0.0.1:{}", port_at(plan_.base_port, node, roles(node) == "controller" ? controller : clients));
 }
 
 std::string Cluster::controller_address(int node) const {

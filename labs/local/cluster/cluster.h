@@ -64,7 +64,8 @@ class Cluster {
 
   // Every broker's address, with commas.
   std::string bootstrap() const;
-  std::string address(int node) const;
+  std::string address(int node) const;  // of its broker, if it has one
+  const std::string& roles(int node) const { return nodes_.at(node).roles; }
   std::string controller_address(int node) const;
   std::filesystem::path live_folder() const { return folder_ / "live"; }  // evidence/live.h
   std::filesystem::path faults_file(int node) const { return folder_of(node) / "faults"; }

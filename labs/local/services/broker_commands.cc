@@ -109,7 +109,9 @@ Result<int> check_ports(const Places& places, const Arguments& arguments) {
     // Below 1024 a port may be forbidden instead of taken. Then the broker says so.
     if (const std::string owner = port_owner(port); port >= 1024 || !owner.empty()) {
       return refusal(fmt::format("port {} on 127.0.0.1 is already in use{}", port, owner),
-                     adapted("stop it, or use another port: ./lab up --port 19092"));
+                     is_cluster_running(places)
+                         ? adapted("a cluster is running. To replace it: ./lab switch single")
+                         : adapted("stop it, or use another port: ./lab up --port 19092"));
     }
   }
   return 0;
@@ -247,8 +249,7 @@ Result<int> up_registry(const Places& places, const Arguments& arguments) {
 
 // --- the others ----------------------------------------------------------------------------------
 
-Result<int> down(const Places& places, const Arguments&) {
-  stop_console(places);
+Result<int> stop_own_broker(const Places& places, const Arguments&) {
   stop_registry(broker_folder(places));
   auto broker = find_broker(places);
   if (!broker) {
@@ -264,6 +265,20 @@ Result<int> down(const Places& places, const Arguments&) {
   }
   fmt::print("{}", adapted("Stopped. Its data stays in {}; ./lab up{} starts it again.\n",
                            data_folder(places), is_broker_secure(places) ? " --secure" : ""));
+  return 0;
+}
+
+void mention_cluster(const Places& places) {
+  if (is_cluster_running(places)) {
+    fmt::print("{}",
+               adapted("A cluster is running: see ./lab cluster status and ./lab cluster stop.\n"));
+  }
+}
+
+Result<int> down(const Places& places, const Arguments&) {
+  stop_console(places);
+  TRY(stop_own_broker(places, {}));
+  mention_cluster(places);
   return 0;
 }
 
@@ -289,6 +304,7 @@ Result<int> status(const Places& places, const Arguments&) {
   const auto broker = find_broker(places);
   if (!broker) {
     fmt::print("{}", adapted("The broker is not running. Start it: ./lab up\n"));
+    mention_cluster(places);
     return status_when_down;
   }
   const std::string address = broker_address(places);
@@ -356,15 +372,16 @@ Result<int> has_services(const Places&, const Arguments&) {
 }  // namespace
 
 std::span<const ServiceCommand> broker_commands() {
-  static constexpr std::array<ServiceCommand, 9> commands = {{{"_has-services", has_services},
-                                                              {"_check-ports", check_ports},
-                                                              {"_up", up},
-                                                              {"_up-registry", up_registry},
-                                                              {"_stop-console", close_console},
-                                                              {"down", down},
-                                                              {"status", status},
-                                                              {"logs", logs},
-                                                              {"reset-broker", reset_broker}}};
+  static constexpr std::array<ServiceCommand, 10> commands = {{{"_has-services", has_services},
+                                                               {"_check-ports", check_ports},
+                                                               {"_up", up},
+                                                               {"_up-registry", up_registry},
+                                                               {"_stop-console", close_console},
+                                                               {"_stop-broker", stop_own_broker},
+                                                               {"down", down},
+                                                               {"status", status},
+                                                               {"logs", logs},
+                                                               {"reset-broker", reset_broker}}};
   return commands;
 }
 

@@ -34,6 +34,16 @@ bool is_broker_secure(const Places& places) {
   return read_file(broker_folder(places) / "server.properties").starts_with(secure_properties_head);
 }
 
+fs::path cluster_folder(const Places& places) {
+  return places.state /
+         (read_file(places.state / "layout") == "two-brokers" ? "two-brokers" : "cluster");
+}
+
+bool is_cluster_running(const Places& places) {
+  const fs::path folder = cluster_folder(places);
+  return find_daemon(folder / "links.pid", "kraftlab-links", folder).has_value();
+}
+
 fs::path console_folder(const Places& places) {
   return places.state / "console";
 }

@@ -2,7 +2,8 @@
 //
 //   broker/    server.properties, extra.properties, data/, live/, format.log, server.log, pid, secure/,
 //              registry.log, registry.pid
-//   console/   url, token, log, pid
+//   console/   url, token, options, log, pid
+//   cluster/, two-brokers/   the nodes of ./lab cluster and ./lab switch; `layout` names the latest
 //
 // Every release keeps them there, and finds the processes that an earlier one started.
 #pragma once
@@ -24,6 +25,10 @@ std::string broker_address(const Places& places);
 // Whether its latest start was with --secure. Then its server.properties begins with this.
 bool is_broker_secure(const Places& places);
 inline constexpr std::string_view secure_properties_head = "# Written by ./lab up --secure;";
+
+// Of the cluster that was started last.
+std::filesystem::path cluster_folder(const Places& places);
+bool is_cluster_running(const Places& places);
 
 std::filesystem::path console_folder(const Places& places);
 std::optional<Process> find_console(const Places& places);

@@ -9,7 +9,7 @@ import { flowsView } from './flows.mjs';
 /**
  * @typedef {import('../model/cluster.mjs').ClusterNode} ClusterNode
  * @typedef {import('./flows.mjs').Flow} Flow
- * @typedef {Record<'acknowledged' | 'waiting' | 'refused' | 'lost' | 'repeated' | 'read' | 'unread' | 'replicas' | 'leader', number> &
+ * @typedef {Record<'acknowledged' | 'waiting' | 'refused' | 'lost' | 'repeated' | 'read' | 'unread' | 'replicas' | 'leader' | 'min_in_sync', number> &
  *           { state: string, topic: string, acks: string, idempotent: boolean, slow_followers: boolean,
  *             first_lost: number | null, refusal: string, problem: string }} Tally
  */
@@ -70,8 +70,11 @@ export class Customers {
     this.app.redraw();
   }
 
-  /** @param {number} replicas */
-  async start(replicas) {
+  async stop() { this.take(await this.app.try(() => send('POST', '/api/customers/stop'))); }
+
+  /** @type {(replicas: number, settings?: object) => Promise<void>} */
+  async start(replicas, settings = { min_in_sync: 0 }) {
+    Object.assign(this.wanted, settings);
     this.isStarting = true;
     this.take(await this.app.try(() => send('POST', '/api/customers/start', { ...this.wanted, replicas })));
     this.isStarting = false;
@@ -109,7 +112,7 @@ export class Customers {
           'Customers send 50 orders a second to a new topic, and a shop reads them. Start them, and kill the leader.'),
         tally && h('p', { class: 'lesson' },
           leader && (orders ? orders.button('kill', `Kill the leader of the orders, node ${leader.id}`, { node: leader.id })
-            : h('span', { class: 'soft' }, `Node ${leader.id} leads. Kill it; in a container: `,
+            : !/^(localhost$|[\d:])/.test(leader.host ?? '') && h('span', { class: 'soft' }, `Node ${leader.id} leads. Kill it; in a container: `,
                 h('code', null, `docker kill ${leader.host}`), '.')), ' ',
           h('span', { role: 'status', class: tally.lost > 0 ? 'bad' : '' }, lessonOf(tally)))));
   }
@@ -133,7 +136,7 @@ export class Customers {
       onchange: (/** @type {{ target: HTMLInputElement }} */ { target }) => chosen(target.checked) }), ` ${words}`);
     return h('div', { class: 'tools' },
       h('button', { class: `plain ${isOrdering ? '' : 'strong'}`, disabled: this.isStarting,
-                    onclick: () => (isOrdering ? this.app.try(() => send('POST', '/api/customers/stop')) : this.start(replicas)) },
+                    onclick: () => (isOrdering ? this.stop() : this.start(replicas)) },
         isOrdering ? 'Stop the customers' : 'Start customers'),
       select('acks', ['0', '1', 'all'], wanted.acks, (acks) => set({ acks })),
       select('replicas', nodes.map((_, place) => `${place + 1}`), `${replicas}`, (value) => set({ replicas: Number(value) })),

@@ -1,5 +1,6 @@
 // Orders: the buttons that act on the nodes of ./lab cluster. Each names the command that does the same.
 import { send } from '../api.mjs';
+import { losesQuorum } from '../model/cluster.mjs';
 import { h } from '../view.mjs';
 
 /**
@@ -17,9 +18,14 @@ const commands = { kill: 'kill', pause: 'pause', resume: 'heal', revive: 'restar
 const commandOf = (name, { node, other }) =>
   ['./lab cluster', commands[name], node, other].filter(Boolean).join(' ');
 
+const warning = 'This loses the quorum: fewer than a majority of the controllers would remain. ' +
+  'Until they are back, no partition gets a new leader. Continue?';
+
 export class Orders {
   /** @type {{ command: string, output: string } | undefined} */
   last;
+  /** @type {import('../model/cluster.mjs').Cluster | undefined} as the page shows it */
+  cluster;
 
   /**
    * @param {import('../place.mjs').App} app
@@ -35,6 +41,7 @@ export class Orders {
    * @param {Nodes} body
    */
   async give(name, body) {
+    if (['kill', 'pause', 'cut'].includes(name) && this.cluster && losesQuorum(this.cluster, body) && !confirm(warning)) return;
     const order = { command: commandOf(name, body), output: '…' };
     this.last = order;
     const answer = await this.app.try(() => send('POST', `/api/cluster/${name}`, body));

@@ -73,6 +73,14 @@ class MirrorArea {
   /** @param {any} library */
   constructor(library) {
     this.library = library;
+    // Tab indents only after a click or another key in the editor. So the keyboard can pass through it.
+    let isEditing = false;
+    this.element.addEventListener('focusout', () => { isEditing = false; });
+    this.element.addEventListener('pointerup', () => { isEditing = true; });
+    this.element.addEventListener('keydown', (event) => {
+      isEditing ||= !['Tab', 'Shift'].includes(event.key);
+      if (!isEditing) event.stopPropagation();
+    }, true);
     this.editor = library(this.element, { lineNumbers: true, lineWrapping: true, matchBrackets: true, theme: 'kraftlab', extraKeys: {
       Tab: () => this.editor.execCommand(this.editor.somethingSelected() ? 'indentMore'
         : this.editor.getOption('indentWithTabs') ? 'insertTab' : 'insertSoftTab'),

@@ -44,6 +44,12 @@ export class Editor {
     return isSaved;
   }
 
+  async add() {
+    const name = prompt(t('The name of the new file:'))?.trim();
+    if (name) await this.app.try(() => this.workspace.add(name));
+    this.app.redraw();
+  }
+
   /** @param {ProgramError | undefined} error */
   point(error) {
     this.area?.unmark();
@@ -63,6 +69,7 @@ export class Editor {
       } }, each.name, isUnsaved(each) && ' •');
     return h('section', { key: 'editor', class: 'editor', 'aria-label': t('Your files') },
       h('div', { class: 'file-tabs' }, files.map(tab), omitted > 0 && h('span', { class: 'soft' }, `+${omitted}`),
+        h('button', { key: '/add', class: 'plain', 'aria-label': t('Add a file'), title: t('Add a file'), onclick: () => this.add() }, '+'),
         h('span', { class: 'aside', role: 'status' }, unsaved.length > 0 ? t('Not saved') : t('Saved')),
         h('button', { key: '/save', class: 'plain', title: 'Ctrl-S', disabled: unsaved.length === 0,
                       onclick: this.handlers.save }, t('Save'))),

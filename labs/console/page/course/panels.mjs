@@ -80,3 +80,10 @@ export const missingPackages = ({ id, missing }) => h('div', { class: 'note lack
   h('p', null, h('b', null, t('! This lab needs packages that are not installed.')), ' ',
     withCode(t('In a terminal, `./lab start {}` offers to install them:', id))),
   h('ul', null, missing.map((line) => h('li', null, line))));
+
+/** @type {(place: LabPlace) => unknown} */
+export const missingPython = (place) => h('div', { class: 'note lacking' },
+  h('p', null, h('b', null, t('! The Kafka client for Python is not installed.')), ' ',
+    place.takesOrders && h('button', { class: 'plain', disabled: place.isInstalling, onclick: () => place.installPython() },
+      place.isInstalling ? t('Installing …') : t('Install it with pip')), ' ',
+    h('code', null, './lab install-python')));

@@ -117,7 +117,7 @@ export class LabResult {
       judged && !judged.ended_early && h('p', { class: 'ways' },
         judged.outcome === 'PASS' && lab.state === 'passed' && onward(lab),
         h('a', { href: `/lab/${lab.id}/result` }, t('See what the broker saw')), readingFor(lab, player.rule)),
-      own && this.outputView(false, judged));
+      own && this.outputView(own.trying || Boolean(judged?.ended_early && !judged.first_error.text), judged));
   }
 
   /** @type {(lab: Lab, grading: Grading | null, hints: unknown) => unknown} */
@@ -151,6 +151,7 @@ export class LabResult {
 
   /** @type {(own: Grading | null, id?: string) => unknown} */
   undecided(own, id) {
+    if (own?.trying) return own.running ? headline('◌', t('Running …')) : headline('▸', t('A run without faults or a verdict'));
     if (own?.running) {
       const seconds = Math.max(Math.floor((performance.now() - this.began) / 1000), 0);
       return headline('◌', t('Grading … {} s', seconds), h('p', { class: 'happened', role: 'status' },
@@ -173,7 +174,7 @@ export class LabResult {
     const [from, to] = [output.lastIndexOf('\n', at) + 1, `${output}\n`.indexOf('\n', at)];
     const place = (/** @type {HTMLElement} */ element) => {
       const error = element.querySelector('mark');
-      if (!error && this.isAtEnd) element.scrollTop = element.scrollHeight;
+      if (!error && this.isAtEnd && !this.told?.trying) element.scrollTop = element.scrollHeight;
       if (!error || !element.checkVisibility() || this.opened === judged?.run) return;
       element.scrollTop = error.offsetTop - element.clientHeight / 3;
       this.opened = judged?.run ?? '';

@@ -12,6 +12,7 @@
  * @typedef {{ id: string, name: string, trouble: string }} Starter
  * @typedef {{ id: string, outcome: string, headline: string, seed: number, time_ms: number }} ListedRun
  * @typedef {Summary & Text & { folder: string | null, files: string[], starters: Starter[], starter: string,
+ *           steps: string[], steps_done: number, can_try: boolean, lacks_python: boolean,
  *           missing: string[], hints: string[], hint_count: number, hint_rule: string,
  *           next: Summary | null, next_on_short_path: Summary | null, reading: Record<string, string[]>,
  *           explanations: Record<string, string>, runs: ListedRun[] }} Lab
@@ -19,7 +20,7 @@
  *
  * @typedef {{ head: string, omitted: number, tail: string }} Output
  * @typedef {{ lab: string, running: boolean, watching: boolean, stopped: boolean, began_ms: number,
- *             elapsed_ms: number, output: Output,
+ *             elapsed_ms: number, trying: boolean, output: Output,
  *             verdict: { run: string, outcome: string, trouble: string } | null }} Grading
  *
  * @typedef {object} App

@@ -1,5 +1,5 @@
 // Workspace: the learner's files of one lab, as the page has them. It outlives the page of the lab, so
-// unsaved text survives a look at another one. A file that another editor has saved is taken over if
+// unsaved text survives a look at another one, and a reload. A file that another editor has saved is taken over if
 // it has no unsaved change here. Otherwise the learner chooses (labs/console/course/work_files.h).
 import { get, path, send } from '../api.mjs';
 
@@ -33,11 +33,16 @@ export class Workspace {
   omitted = 0;
   chosen = '';
   lacksToken = false;
-  saves = 0;  // begun and ended: an answer from before one is out of date
+  saves = 0;  // that have ended: a response from before one is out of date
+  isSaving = false;
   saving = Promise.resolve(true);
 
   /** @param {string} lab */
-  constructor(lab) { this.address = path('api', 'labs', lab, 'files'); }
+  constructor(lab) {
+    this.address = path('api', 'labs', lab, 'files');
+    this.files = JSON.parse(sessionStorage.getItem(this.address) ?? '[]');
+    addEventListener('pagehide', () => sessionStorage.setItem(this.address, JSON.stringify(this.unsaved)));
+  }
 
   /** @param {string} lab */
   static of(lab) {
@@ -56,7 +61,7 @@ export class Workspace {
       if (error.status !== 401) throw error;
     });
     this.lacksToken = !answer;
-    if (!answer || saves !== this.saves || saves % 2 === 1) return;
+    if (!answer || saves !== this.saves || this.isSaving) return;
     /** @type {Map<string, StoredFile>} */
     const stored = new Map(answer.files.map((/** @type {StoredFile} */ file) => [file.name, file]));
     const added = [...stored.values()].filter(({ name }) => !this.files.some((file) => file.name === name));
@@ -69,6 +74,14 @@ export class Workspace {
     }
     this.files.sort((a, b) => rankOf(a) - rankOf(b));
     this.omitted = answer.omitted;
+  }
+
+  /** @param {string} name */
+  async add(name) {
+    if (!this.files.some((file) => file.name === name)) await send('POST', this.address, { name, text: '', version: '' });
+    ++this.saves;
+    this.chosen = name;
+    await this.read();
   }
 
   /** @param {WorkFile} file */
@@ -89,10 +102,13 @@ export class Workspace {
   async saveNow() {
     for (const file of this.unsaved) {
       const { name, text } = file;
-      ++this.saves;
+      this.isSaving = true;
       const saved = await send('POST', this.address, { name, text, version: file.stored.version })
         .catch((error) => { if (error.status !== 409) throw error; })
-        .finally(() => ++this.saves);
+        .finally(() => {
+          this.isSaving = false;
+          ++this.saves;
+        });
       if (!saved) {
         this.chosen = name;
         await this.read();

@@ -8,6 +8,7 @@ import { count, number } from './text.mjs';
  * @property {number} [port]
  * @property {string | null} [rack]
  * @property {string} [state] running, killed, paused or cut; an absent node has none
+ * @property {string} [roles] of a node of ./lab cluster
  * @property {boolean} answers
  * @property {boolean} fenced
  * @property {string | null} problem
@@ -40,11 +41,12 @@ const moving_ms = 2000;        // a replica that grew so lately is catching up
  * is: 'up'; 'apart' if it runs but takes no part, or may only be slow; 'down'.
  * @param {Broker} broker
  */
-function conditionOf({ state, answers, fenced, problem }) {
+function conditionOf({ state, roles, answers, fenced, problem }) {
   if (state === 'killed') return { is: 'down', word: '✕ dead' };
   if (state === 'paused') return { is: 'apart', word: '‖ paused' };
   if (state === 'cut') return { is: 'apart', word: '✕ cut off' };
   if (!answers && fenced && !state) return { is: 'down', word: '✕ offline' };
+  if (roles === 'controller') return { is: 'up', word: '✓ controller' };
   if (!answers) return { is: 'apart', word: problem ? '✕ unreachable' : '! no answer' };
   return fenced ? { is: 'apart', word: '! fenced' } : { is: 'up', word: '✓ running' };
 }
@@ -55,12 +57,12 @@ export const nodesOf = ({ brokers, absent }, hasInternal) => [...brokers, ...abs
   .sort((a, b) => a.id - b.id);
 
 /**
- * Each node of ./lab cluster is a voter. Elsewhere only a leader can name them.
+ * Each controller of ./lab cluster is a voter. Elsewhere only a leader can name them.
  * @param {Cluster} cluster
  * @returns {Voter[]}
  */
 function votersOf({ quorum, last_quorum: last, commands, brokers }) {
-  return quorum?.voters ?? (commands ? brokers : last?.voters ?? []).map(({ id }) => ({ id }));
+  return quorum?.voters ?? (commands ? brokers.filter(({ roles }) => roles !== 'broker') : last?.voters ?? []).map(({ id }) => ({ id }));
 }
 
 /**
@@ -88,6 +90,19 @@ export function quorumOf(cluster, nodes) {
   return { ...known, isBad: true, next: frozen,
            sentence: cluster.commands ? '! No leader: the voters are electing one.'
              : '✕ No leader answers: the voters are electing one, or the quorum is lost.' };
+}
+
+/**
+ * Whether the quorum works now, and would not without this node or, with `other`, without this link.
+ * @param {Cluster} cluster
+ * @param {{ node?: number, other?: number }} lost
+ */
+export function losesQuorum(cluster, { node, other }) {
+  const voters = cluster.brokers.filter(({ roles }) => roles !== 'broker');
+  const running = voters.filter(({ state }) => state === 'running');
+  const links = other && node ? [...cluster.links, { from: node, to: other, cut: true }] : cluster.links;
+  const after = largestGroup({ ...cluster, links }, running.filter(({ id }) => other || id !== node));
+  return 2 * largestGroup(cluster, running) > voters.length && 2 * after <= voters.length;
 }
 
 const frozen = 'Without an active controller, leaders and in-sync replicas cannot change.';

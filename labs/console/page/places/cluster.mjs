@@ -2,6 +2,8 @@
 // partitions are shown is in the ?query: topic, under_replicated, internal, from.
 import { get } from '../api.mjs';
 import { Customers } from '../cluster/customers.mjs';
+import { Experiment } from '../cluster/experiment.mjs';
+import { Layout } from '../cluster/layout.mjs';
 import { clusterMap } from '../cluster/map.mjs';
 import { News } from '../cluster/news.mjs';
 import { Orders } from '../cluster/orders.mjs';
@@ -23,6 +25,8 @@ export default class ClusterPlace {
     this.refresh = new Refresh(app, () => this.load(), every_ms);
     this.orders = new Orders(app, () => this.refresh.now());
     this.customers = new Customers(app);
+    this.layouts = new Layout(app);
+    this.experiment = new Experiment(this.layouts, this.customers, this.orders);
     this.chart = new Chart(app, clusterChart);
     this.ready = this.refresh.now();
   }
@@ -35,6 +39,7 @@ export default class ClusterPlace {
   }
 
   async load() {
+    if (this.layouts.wanted) return;
     const turn = ++this.asked;
     try {
       const cluster = await get(`/api/cluster?${new URLSearchParams([...this.query, ['limit', page_rows]])}`);
@@ -65,16 +70,21 @@ export default class ClusterPlace {
 
   view() {
     const { cluster, app } = this;
+    if (this.layouts.wanted) return app.waiting('Starting the brokers …');
     if (!cluster) return app.waiting('Asking for the cluster …');
+    this.orders.cluster = cluster;
     if (app.console.live) this.news ??= new News(app);
     const nodes = nodesOf(cluster, this.query.has('internal'));
     const quorum = quorumOf(cluster, nodes);
     const canOrder = cluster.commands && !app.console.read_only;
+    const experiment = this.experiment.view(nodes);
+    const overview = h('div', { class: 'overview' }, clusterMap(cluster, nodes, quorum), quorumView(quorum), this.news?.view());
+    const brokers = nodes.filter(({ roles }) => roles !== 'controller');
+    const customers = this.customers.view(brokers, this.news?.traffic.flows ?? [], canOrder && this.orders);
     return h('main', { class: `list-place cluster-place ${this.isStale ? 'stale' : ''}` },
       this.heading(nodes),
-      h('div', { class: 'overview' },
-        clusterMap(cluster, nodes, quorum), quorumView(quorum), this.news?.view()),
-      this.customers.view(nodes, this.news?.traffic.flows ?? [], canOrder && this.orders),
+      this.layouts.view(),
+      experiment ? [experiment, customers, overview] : [overview, customers],
       canOrder && h('div', { class: 'tools' }, this.orders.ofLinks(cluster.links), this.orders.status()),
       h('div', { class: `columns ${nodes.length > 4 ? 'narrow' : ''}`, style: { '--nodes': nodes.length } },
         h('div', { class: 'cards' }, this.choices(), nodes.map((node) => nodeCard(
@@ -82,7 +92,7 @@ export default class ClusterPlace {
         cluster.partitions.shown.length > 0 && replicaTable(cluster.partitions.shown, nodes, this.changes)),
       this.pages(),
       this.chart.view(),
-      !cluster.commands && h('p', { class: 'soft after' }, h('code', null, './lab cluster 3'),
+      !cluster.commands && !this.layouts.current && h('p', { class: 'soft after' }, h('code', null, './lab cluster 3'),
         ' starts three nodes that this page can kill, pause and cut off.'));
   }
 

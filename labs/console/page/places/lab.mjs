@@ -2,10 +2,11 @@
 // the latest run (?run=ID: an earlier one), and /lab/01/solutions what a pass unlocks.
 import { get, path, send } from '../api.mjs';
 import { readArticle } from '../course/article.mjs';
+import { checklist } from '../course/checklist.mjs';
 import { CoursePlace } from '../course/course_place.mjs';
 import { Editor } from '../course/editor.mjs';
 import { LabResult } from '../course/result.mjs';
-import { folderPanel, hintsPanel, missingPackages, runsPanel, startPanel } from '../course/panels.mjs';
+import { folderPanel, hintsPanel, missingPackages, missingPython, runsPanel, startPanel } from '../course/panels.mjs';
 import { nextAfter } from '../course/short_path.mjs';
 import { solutionsView } from '../course/solutions.mjs';
 import { duration, outcomeWord, stateWord } from '../course/words.mjs';
@@ -29,6 +30,7 @@ export default class LabPlace extends CoursePlace {
   editor = null;
   pointed = '';  // the run whose error the editor has shown
   wantsHint = false;  // although the program's own error is all that the verdict says
+  isInstalling = false;
   notice = '';  // what the latest order did
   focused = '';  // the selector of what gets the focus with the next drawing
 
@@ -138,11 +140,20 @@ export default class LabPlace extends CoursePlace {
     this.focused = '.hint:last-of-type summary';
   }
 
-  async grade() {
+  async installPython() {
+    this.isInstalling = true;
+    this.app.redraw();
+    const done = await this.order('install-python');
+    this.isInstalling = false;
+    if (done) await this.load();
+  }
+
+  /** @param {'grade' | 'try'} what */
+  async grade(what = 'grade') {
     const result = `/lab/${this.answer?.id}/result`;
     if (this.editor && !await this.editor.save()) {
       if (this.tab !== 'task') await this.app.go(`/lab/${this.answer?.id}`);  // the editor says why
-    } else if (await this.order('grade') && this.address !== result && !this.isEditing) await this.app.go(result);
+    } else if (await this.order(what) && this.address !== result && !this.isEditing) await this.app.go(result);
   }
 
   /** @param {boolean} isOn */
@@ -181,6 +192,7 @@ export default class LabPlace extends CoursePlace {
     };
     return this.main(this.bar(lab), h('div', { key: this.tab, drawn: focus },
       lab.missing.length > 0 && missingPackages(lab),
+      lab.lacks_python && missingPython(this),
       this.tab === 'task' && this.task(lab),
       this.tab === 'result' && this.result.view(lab, this.own, hintsPanel(this, lab)),
       this.tab === 'solutions' && solutionsView(lab, this.solutions, this.editor?.workspace.files ?? [])));
@@ -209,7 +221,8 @@ export default class LabPlace extends CoursePlace {
   /** @param {Lab} lab */
   status({ id, runs: [latest] }) {
     const isBad = !this.own?.running && latest?.outcome === 'FAIL';
-    const words = this.own?.running ? t('Grading …') : latest && t('Latest run: {}', outcomeWord(latest.outcome));
+    const words = this.own?.running ? (this.own.trying ? t('Running …') : t('Grading …'))
+      : latest && t('Latest run: {}', outcomeWord(latest.outcome));
     return h('span', { class: 'status', role: 'status' },
       words && h('a', { class: isBad ? 'bad' : 'soft', href: `/lab/${id}/result` }, words));
   }
@@ -217,6 +230,8 @@ export default class LabPlace extends CoursePlace {
   controls() {
     const { running = false, watching = false } = this.own ?? {};
     return h('span', { class: 'controls' },
+      this.answer?.can_try && h('button', { key: 'try', class: 'plain', title: t('Run your program without faults or a verdict'),
+                                            onclick: () => this.grade('try') }, t('Run')),
       h('button', { key: 'grade', class: 'plain strong grade', title: 'g, Ctrl-Enter', 'aria-disabled': `${running}`,
                     onclick: () => this.grade() }, t('Grade')),
       h('label', { key: 'watch' },
@@ -234,9 +249,9 @@ export default class LabPlace extends CoursePlace {
     const endedEarly = this.result.playerOf(lab, this.own)?.run.verdict?.ended_early;
     return h('div', { class: `task ${this.isEditing ? 'editing' : ''}` },
       h('aside', null, lab.folder && this.editor?.view(), this.isEditing
-        ? h('div', { key: 'under', class: 'under-editor' }, this.result.brief(lab, this.own),
+        ? h('div', { key: 'under', class: 'under-editor' }, checklist(lab, this.result.brief(lab, this.own)),
             (!endedEarly || this.wantsHint) && hintsPanel(this, lab), folderPanel(this, lab))
-        : [lab.folder ? folderPanel(this, lab) : startPanel(this, lab), hintsPanel(this, lab), runsPanel(lab, 5)]),
+        : [lab.folder ? [checklist(lab, null), folderPanel(this, lab)] : startPanel(this, lab), hintsPanel(this, lab), runsPanel(lab, 5)]),
       h('div', null,
         lab.text.language !== lab.language && lab.languages.includes(lab.language) &&
           h('p', { class: 'soft untranslated' }, t('This text has no translation into your language.')),

@@ -1,0 +1,25 @@
+// ./lab switch: replaces the running brokers with another layout, on the same first port.
+//
+//   single        the broker of ./lab up
+//   two-brokers   two brokers and a separate controller, as in compose/two-brokers
+//   three-nodes   the nodes of ./lab cluster 3
+#pragma once
+
+#include <array>
+#include <string>
+
+#include "labs/local/os/places.h"
+
+namespace kraftlab {
+
+inline constexpr std::array layout_names = {"single", "two-brokers", "three-nodes"};
+
+// What runs now: one of `layout_names`, the size of another cluster, or nothing.
+std::string running_layout(const Places& places);
+
+int switch_layout(const Places& places, const std::string& wanted);
+
+// cluster_commands.cc. `size` is a number of nodes, or "two-brokers".
+int start_cluster(const Places& places, const std::string& size, const std::string& port);
+
+}  // namespace kraftlab

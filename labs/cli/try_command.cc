@@ -1,0 +1,139 @@
+#include "labs/cli/try_command.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <atomic>
+#include <csignal>
+#include <set>
+#include <thread>
+
+#include "labs/cli/command_kit.h"
+#include "labs/grader/run/run_kit.h"
+#include "labs/grader/verdict/check.h"
+#include "labs/local/os/installation.h"
+#include "labs/local/os/process.h"
+#include "labs/local/os/text_file.h"
+#include "labs/local/services/service_command.h"
+
+namespace kraftlab {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::string export_line(const Environment& variables) {
+  std::string line = "export";
+  for (const auto& [name, value] : variables) {
+    line += fmt::format(" {}=\"{}\"", name, in_double_quotes(value));
+  }
+  return line;
+}
+
+void hold_broker(const Translation& words, const Environment& variables, const RunData& data) {
+  static std::atomic<bool> is_released = false;
+  for (const int signal : ending_signals) {
+    std::signal(signal, [](int) { is_released = true; });
+  }
+  for (const auto& variable : variables) {
+    fmt::print("{}\n", export_line({variable}));
+  }
+  for (int number = 1; const Environment& own : data.acts) {
+    fmt::print("{}{}   # {}\n", number > 1 ? "# " : "", export_line(own),
+               words(msg("program {}", number)));
+    ++number;
+  }
+  fmt::print("# {}\n", words(msg("The broker is ready. Start your program with these variables. "
+                                 "Ctrl-C stops the broker.")));
+  std::fflush(stdout);
+  while (!is_released) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  }
+}
+
+// The first and the last few.
+void print_excerpt(const std::string& title, const std::vector<std::string>& lines) {
+  constexpr size_t edge = 4;
+  fmt::print("\n{}\n", styled("1", title));
+  for (size_t at = 0; at < lines.size(); ++at) {
+    if (at < edge || at + edge >= lines.size()) {
+      fmt::print("  {}\n", lines[at]);
+    } else if (at == edge) {
+      fmt::print("  …\n");
+    }
+  }
+}
+
+void print_input_files(const Translation& words, const fs::path& folder) {
+  for (const fs::path& file : std::set<fs::path>(fs::recursive_directory_iterator(folder), {})) {
+    if (fs::is_regular_file(file)) {
+      auto lines = split_at('\n', file.extension() == ".txt" ? read_file(file) : "");
+      std::erase(lines, "");
+      print_excerpt(words(msg("input file $LAB_DATA/{}", file.lexically_relative(folder).string())),
+                    lines);
+    }
+  }
+}
+
+void print_topic_records(const Translation& words, const Model& model) {
+  for (const auto& [name, topic] : model.topics) {
+    if (name.starts_with('_')) {
+      continue;
+    }
+    std::vector<std::string> lines;
+    for (const Record& record : model.log(name)) {
+      lines.push_back(words(msg("partition {}, offset {}", record.partition, record.offset)) +
+                      ": " + (record.key ? shown(*record.key) + " → " : "") +
+                      (record.value ? shown(*record.value) : "null"));
+    }
+    print_excerpt(words(msg("topic {} (records: {}, from your program: {})", name, lines.size(),
+                            model.output(name).size())),
+                  lines);
+  }
+}
+
+}  // namespace
+
+Result<int> try_solution(const Places& places, const LabCode& lab, RunPlan plan, bool holds) {
+  if (lab.run != nullptr) {
+    return refusal(
+        adapted("in lab {0} your program is the broker, so use ./lab grade {0}", lab.id));
+  }
+  const Translation words = translation_of(places);
+  plan.runs = places.state / "tries";
+  plan.is_trial = plan.separates_output = true;
+  if (holds) {
+    plan.hold = [&](const Environment& variables, const RunData& data) {
+      hold_broker(words, variables, data);
+    };
+  } else {
+    compile_ahead(plan);
+  }
+  const std::string id = TRY(run_solution(lab, plan));
+  History history = TRY(read_history(read_file(evidence_path(plan.runs, id))));
+  const Model model = model_of(std::move(history));
+  int status = 0;
+  for (const Start& start : model.end.value_or(RunEnd{}).starts) {
+    const bool was_stopped = start.stopped || start.idle || start.timed_out;
+    if (!model.run.expects_errors_of(start.act)) {
+      status = !was_stopped && start.exit_code != 0 ? 1 : status;
+      fmt::print(
+          "{}\n",
+          words(was_stopped
+                    ? msg("program {} was still running, and was stopped", start.act + 1)
+                    : msg("program {} exited with status {}", start.act + 1, start.exit_code)));
+    }
+  }
+  for (const Deed& deed : model.deeds) {
+    using namespace action;
+    if (is_one_of<SettingsRefused, ComposeRefused, BrokerRefused, Missing>(
+            parse_action(deed.text))) {
+      status = refuse(deed.text);
+    }
+  }
+  print_input_files(words, plan.runs / id / "lab-data");
+  print_topic_records(words, model);
+  fs::remove_all(plan.runs / id);
+  return status;
+}
+
+}  // namespace kraftlab

@@ -1,0 +1,50 @@
+// Layout: the buttons that do what ./lab switch does.
+import { get, send } from '../api.mjs';
+import { h } from '../view.mjs';
+
+const titles = { single: 'One broker', 'two-brokers': 'Two brokers and a controller', 'three-nodes': 'Three nodes' };
+const look_ms = 200;
+const restart_ms_max = 60_000;
+
+// The console restarts at the end of a switch, and does not respond meanwhile.
+/** @type {(error: { status?: number }) => void} */
+function unlessRestarting(error) {
+  if (error.status !== 0) throw error;
+}
+
+export class Layout {
+  wanted = '';  // while it starts
+
+  /** @param {import('../place.mjs').App} app */
+  constructor(app) { this.app = app; }
+
+  /** The layout that runs; empty if this page cannot change it. */
+  get current() { return this.app.console.why_no_grading ? '' : this.app.console.layout ?? ''; }
+
+  /** @param {string} layout */
+  async switchTo(layout) {
+    this.wanted = layout;
+    this.app.redraw();
+    await this.app.try(async () => {
+      try {
+        await send('POST', '/api/layout', { layout }).catch(unlessRestarting);
+        for (let ms = 0; (await get('/api/console').catch(unlessRestarting))?.layout !== layout; ms += look_ms) {
+          if (ms > restart_ms_max) throw new Error('The console did not restart. Run ./lab console');
+          await new Promise((resolve) => { setTimeout(resolve, look_ms); });
+        }
+        location.reload();
+      } catch (error) {
+        this.wanted = '';
+        throw error;
+      }
+    });
+  }
+
+  view() {
+    return this.current && h('div', { class: 'tools layouts', role: 'group', 'aria-label': 'Layout' },
+      Object.entries(titles).map(([layout, title]) => h('button', {
+        class: 'plain', title: `./lab switch ${layout}`, 'aria-pressed': `${layout === this.current}`,
+        onclick: () => layout === this.current || this.switchTo(layout) }, title)),
+      h('span', { class: 'soft' }, 'Each layout keeps its own data.'));
+  }
+}
