@@ -34,6 +34,20 @@ TEST(FirstError, OfPythonIsAtTheInnermostCallInTheLearnersFiles) {
             "main.py:12 KeyError: 'x'");
 }
 
+TEST(FirstError, OfPythonIsTheOneThatEndedTheProgram) {
+  const std::string first =
+      "main.py:3: starting\n  File \"/w/main.py\", line 5, in f\nKeyError: 'x'\n\n";
+  const std::string second =
+      "  File \"/w/main.py\", line 9, in g\n%3|1|FAIL|rdkafka: Error: down\n";
+  EXPECT_EQ(error_told_in(first + second + "NameError: y\n"), "main.py:9 NameError: y");
+  EXPECT_EQ(error_told_in(first + second + "SystemError: flush\n"), "main.py:5 KeyError: 'x'");
+}
+
+TEST(FirstError, IsNotGuessed) {
+  EXPECT_EQ(error_told_in("usage\n--skip-on-error  Skip an error\n--version  Show the version.\n"),
+            ":0 ");
+}
+
 TEST(FirstError, OfJavaStandsAboveItsCalls) {
   EXPECT_EQ(error_told_in("Exception in thread \"main\" java.lang.IllegalStateException: no\n"
                           "\tat org.apache.kafka.A.b(A.java:7)\n\tat Main.main(Main.java:21)\n"),
