@@ -120,6 +120,7 @@ find_path(XXHASH_INCLUDE xxhash.h REQUIRED)  # a header that brings its code
 find_path(JWT_INCLUDE jwt/algorithm.hpp REQUIRED)  # so is cpp-jwt
 find_path(GSSAPI_INCLUDE gssapi/gssapi.h REQUIRED)  # its library is loaded when a login needs it
 find_path(CURL_INCLUDE curl/curl.h REQUIRED)  # so is libcurl
+find_path(ARCHIVE_INCLUDE archive.h REQUIRED)  # and libarchive
 find_package(fmt REQUIRED)
 find_package(spdlog REQUIRED)
 find_package(Boost 1.81 REQUIRED)  # Asio and Beast: headers only

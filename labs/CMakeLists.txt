@@ -10,7 +10,7 @@ add_library(kraftlab_first_rules STATIC ${first_rules})
 target_link_libraries(kraftlab_first_rules PUBLIC kraftlab_cli)
 add_dependencies(kraftlab_first_rules kraftlab_catalogs)
 
-file(GLOB sources CONFIGURE_DEPENDS [0-9]*/*.cc)
+file(GLOB sources CONFIGURE_DEPENDS [0-9]*/*.cc grader/declarative/*.cc)
 list(REMOVE_ITEM sources ${first_rules})
 add_library(kraftlab_labs OBJECT registry.cc ${sources})
 compile_together(kraftlab_labs BY_FOLDER)  # the labs use the same names for their own rules

@@ -27,6 +27,7 @@
 #include "labs/24_connect/rules.h"
 #include "labs/25_operate/rules.h"
 #include "labs/26_shop/rules.h"
+#include "labs/grader/declarative/declared_lab.h"
 #include "labs/grader/verdict/rule.h"
 
 namespace kraftlab {
@@ -52,7 +53,7 @@ const LabCode* find_lab(std::string_view id) {
       return &lab;
     }
   }
-  return nullptr;
+  return declarative::find_declared_lab(id);
 }
 
 }  // namespace kraftlab

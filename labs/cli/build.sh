@@ -168,9 +168,10 @@ unlock_build() { exec 9>&-; }
 
 check_writable() {
   local folder
-  if [[ $typed != ./lab ]]; then
+  if [[ ! -f $root/CMakeLists.txt ]]; then  # an installation or a class's copy builds nothing
     { mkdir -p "$state" 2>/dev/null && [[ -w $state ]]; } ||
-      die "$(id -un) cannot write to $state" "go to a folder of your own, and run the command there"
+      die "$(id -un) cannot write to $state" "go to a folder of your own, and run the command there" \
+        "or: export KRAFTLAB_STATE=~/.kraftlab KRAFTLAB_WORK=~/kafka"
     return
   fi
   for folder in "$root" "$state" "$build"; do

@@ -176,7 +176,7 @@ class CoursePage {
       others.push_back(
           {{"path", other.path}, {"shown", adapted_text(other.path)}, {"address", other.address}});
     }
-    const fs::path english = places_.root / found->path;
+    const fs::path& english = found->file;
     const fs::path file = in_language(english, places_.language);
     return {{"text",
              {{"path", found->path},

@@ -33,12 +33,12 @@ std::vector<std::string> markdown_files_in(const fs::path& folder) {
 std::vector<PageText> page_texts(const Places& places, const std::vector<LabFiles>& catalog) {
   std::vector<PageText> texts;
   for (const std::string& name : markdown_files_in(places.root / "notes")) {
-    texts.push_back({"notes/" + name, "/notes/" + name});
+    texts.push_back({"notes/" + name, "/notes/" + name, places.root / "notes" / name});
   }
   for (const LabFiles& lab : catalog) {
     for (const std::string& name : markdown_files_in(lab.folder)) {
       texts.push_back({fs::path("labs") / lab.folder.filename() / name,
-                       "/lab/" + lab.id + (name == "README.md" ? "" : "/" + name)});
+                       "/lab/" + lab.id + (name == "README.md" ? "" : "/" + name), lab.folder / name});
     }
   }
   return texts;

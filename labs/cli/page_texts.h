@@ -15,6 +15,7 @@ namespace kraftlab {
 struct PageText {
   std::string path;     // of the English file, from the checkout on: "notes/topic.md"
   std::string address;  // in the console: "/notes/topic.md"; "/lab/01" for that lab's README.md
+  std::filesystem::path file;
 };
 
 std::vector<PageText> page_texts(const Places& places, const std::vector<LabFiles>& catalog);

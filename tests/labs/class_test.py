@@ -5,10 +5,13 @@ import json
 import os
 import shutil
 import subprocess
+import tempfile
+from pathlib import Path
 
 import pytest
 import yaml
 
+from support import nodes
 from support.folders import BUILD, DIST, ROOT
 from support.grading import kraftlab, why_no_sandbox
 
@@ -90,7 +93,8 @@ def test_a_template_serves_three_learners_and_their_teacher(release, tmp_path):
                           text=True, capture_output=True, timeout=120)
     assert made.returncode == 0, made.stdout + made.stderr
     names = {str(path.relative_to(course)) for path in course.rglob("*") if path.is_file()}
-    assert not [name for name in names if "author" in name or name.endswith((".cc", ".h")) and "app/" not in name]
+    assert not [name for name in names if "author" in name or name.endswith((".cc", ".h")) and "app/" not in name
+                and not name.startswith("labs/runtime/")]
     assert "wrong_" not in (course / "labs/01_first_message/lab.toml").read_text()
     assert {"LICENSE", "NOTICE"} <= names
     workflow = yaml.safe_load((course / ".github/workflows/classroom.yml").read_text())
@@ -155,3 +159,23 @@ def test_stray_files_change_no_line_of_the_grid(handed_in, tmp_path):
     assert grid(folder) == before
     assert grid(folder / "anna") == [["LEARNER", "01"], ["anna", "PASS"]]
     assert "no learner's folder: 01-first-message.evidence" in kraftlab(tmp_path, "verify", str(folder)).stdout
+
+
+def test_a_shared_server_has_the_chosen_labs_and_each_learners_own_python(release):
+    own = {name: value for name, value in os.environ.items() if not name.startswith(("KRAFTLAB_", "LAB_"))}
+    with tempfile.TemporaryDirectory() as server:  # pytest's folders are closed to other users
+        os.chmod(server, 0o777)
+        course = Path(server, "course")
+        new = [ROOT / "lab", "class", "new", course, "--archive", release, "--labs"]
+        assert "'77' names no lab" in subprocess.run([*new, "01,77"], text=True, capture_output=True).stderr
+        subprocess.run([*new, "01,02,4"], check=True)
+        assert sorted(lab.name[:2] for lab in course.glob("labs/[0-9]*")) == ["01", "02", "04"]
+        assert "confluent-kafka[avro]" in (course / ".github/workflows/classroom.yml").read_text()
+        subprocess.run([course / "lab", "list"], env=own, check=True)
+        course.chmod(0o555)
+        script = f"""export KRAFTLAB_STATE=~/.kraftlab KRAFTLAB_WORK=~/kafka KRAFTLAB_CONSOLE_PORT=0
+            course/lab up --port {nodes.free_block(2)} && course/lab down && course/lab start 01 --in python &&
+            mkdir -p ~/.kraftlab/venv/bin && ln -s /bin/echo ~/.kraftlab/venv/bin/python && course/lab grade 01"""
+        done = subprocess.run(["bash", "-c", script], cwd=server, env=own | {"HOME": server}, text=True,
+                              capture_output=True, user="nobody" if os.geteuid() == 0 else None)
+        assert "→ 1. Create the topic" in done.stdout and "main.py" in done.stdout.splitlines(), done

@@ -44,13 +44,15 @@ def test_references_use_three_libraries_and_old_protocol_versions(folder, lab):
     used = {name for name, pattern in LIBRARIES.items() if re.search(pattern, sources)}
     if lab["id"] in ("24", "25"):  # the learner runs Apache Kafka's own programs
         assert re.search("connect-distributed.sh|kafka-reassign-partitions.sh", sources)
+    elif "task" in lab:  # the challenges share their rules, so each has two references
+        assert "confluent_kafka" in sources and "RdKafka::" in sources
     elif lab["id"] == "19":  # the others have no share consumer
         assert used >= {"librdkafka", "franz-go"}
     else:
         assert len(used) >= 3 and ("aiokafka" in used or "api_version" in sources)
 
 
-@each_lab
+@pytest.mark.parametrize("folder, lab", [pytest.param(*one, id=one[0].name) for one in LABS if "task" not in one[1]])
 def test_each_beginners_mistake_has_the_words_that_name_it(folder, lab):
     mistakes = [solution for solution in lab["solutions"] if "/mistake_" in solution["path"]]
     assert len(mistakes) >= (10 if lab["id"] <= "04" else 5)
@@ -81,5 +83,6 @@ def test_steps_hints_and_solution_are_in_the_starters_language(folder, lab, tmp_
         with (state / "progress.tsv").open("a") as progress:
             progress.write(f"passed\t{lab['id']}\t2026-01-01T00:00:00Z\trun\n")
         solution = kraftlab(state, "solution", lab["id"]).stdout
-        assert f"-- {MAIN_FILES[starter.name]}\n" in solution, starter.name
+        shown = "cpp" if "task" in lab and own in ("go", "java") else starter.name
+        assert f"-- {MAIN_FILES[shown]}\n" in solution, starter.name
         assert own != "python" or not re.search("from (aio)?kafka", solution)

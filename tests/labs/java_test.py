@@ -185,4 +185,5 @@ def test_a_batch_that_overtakes_a_producers_first_is_explained(ready_machine, tm
 def test_each_lab_with_a_starter_in_go_grades_a_starter_and_a_reference_in_java():
     for folder, lab in LABS:
         listed = {solution["path"] for solution in lab["solutions"]}
-        assert "app/go" not in listed or {"app/java", "author/reference_java"} <= listed, folder.name
+        wanted = {"app/java"} if "task" in lab else {"app/java", "author/reference_java"}
+        assert "app/go" not in listed or wanted <= listed, folder.name

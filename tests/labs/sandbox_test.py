@@ -185,7 +185,7 @@ def test_forty_handed_in_folders_become_one_table(tmp_path):
     wrong = (ROOT / "labs/01_first_message/author/wrong_reads_latest/run").read_text()
     programs = {f"honest{i}": f"{right}\n# {i}\n" for i in range(20)}
     programs |= {f"failing{i}": f"{wrong}\n# {i}\n" for i in range(6)}
-    programs |= {f"copied{i}": right + "\n# mine\n" for i in range(6)}
+    programs |= {f"copied{i}": right + "\n# quirky zebras juggle marmalade\n" for i in range(6)}
     programs |= {name: f"#!/bin/bash\n{script}\n" for name, script in HOSTILE.items()}
     for name, text in programs.items():
         hand_in(folder / name / "01-first-message", "")

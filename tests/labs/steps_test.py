@@ -9,8 +9,8 @@ import pytest
 
 from support.grading import LABS, grade, skip_without
 
-# The steps of lab 18 are its stages: mutants_test.py shows that each fails in its own.
-WITH_STEPS = [(folder, lab) for folder, lab in LABS if not (folder / "stages").exists()]
+# The steps of lab 18 and of the challenges are stages: mutants and wrong solutions fail in each.
+WITH_STEPS = [(folder, lab) for folder, lab in LABS if not (folder / "stages").exists() and "task" not in lab]
 IN_CI = ("01", "02", "04", "13")
 
 

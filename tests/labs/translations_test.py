@@ -52,6 +52,8 @@ def messages_of(folder):
     else:
         sources, lab = [*folder.glob("*.cc"), *folder.glob("*.h")], dict(LABS)[folder]
         texts = [(lab[key], None) for key in ("title", "goal", "proved", "first_step", "notice") if key in lab]
+        if "task" in lab:
+            return {*texts, *((stage["title"], None) for stage in lab["stages"])}
     return {*texts, *entries_from("xgettext", "--language=C++", "--from-code=UTF-8", "-o-", *KEYWORDS, *sources)}
 
 

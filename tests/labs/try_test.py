@@ -21,7 +21,7 @@ def begin(state, language, lab="01"):
 def test_a_try_shows_output_files_and_topics_and_records_nothing(tmp_path):
     (begin(tmp_path, "sh") / "run").write_text(REFERENCE + "echo my own words\n")
     done = kraftlab(tmp_path, "try")
-    assert done.returncode == 0 and "my own words" in done.stderr, done
+    assert done.returncode == 0 and "my own words" in done.stdout, done
     assert "input file $LAB_DATA/cities.txt" in done.stdout and "PASS" not in done.stdout
     assert re.search(r"topic cities \(records: (\d\d), from your program: \1\)", done.stdout)
     assert not list(tmp_path.glob("runs/*"))
@@ -87,4 +87,4 @@ def test_a_change_to_any_source_file_takes_effect(language, tmp_path):
         for name, text in PROGRAMS[language].items():
             (folder / name).write_text(text.replace("WORD", word) + "\n")
         done = kraftlab(tmp_path, "try")
-        assert done.returncode == 0 and word in done.stderr, done
+        assert done.returncode == 0 and word in done.stdout + done.stderr, done

@@ -72,7 +72,10 @@ def test_the_hints_are_those_of_the_rule_that_failed(tmp_path):
 
 @pytest.mark.parametrize("folder, lab", LABS, ids=[lab["id"] for _, lab in LABS])
 def test_each_rule_has_a_text_for_learners_and_each_hint_a_rule(folder, lab):
-    own_rules = re.findall(r'\{"(\d\d\.\d+)",\s+msgid', (folder / "rules.cc").read_text())
+    if "task" in lab:
+        own_rules = [f"{lab['id']}.{stage + 1}" for stage in range(len(lab["stages"]))]
+    else:
+        own_rules = re.findall(r'\{"(\d\d\.\d+)",\s+msgid', (folder / "rules.cc").read_text())
     assert list(lab["rules"]) == own_rules
     for entry in lab["rules"].values():
         assert entry["read"][0] in NOTES_FOR_LEARNERS or entry["read"][0].startswith("stages/")

@@ -34,7 +34,6 @@ TEST(Simulation, NoRuleIsBroken) {
   }
 }
 
-// In seed 7 a replica is truncated while its copy has more.
 TEST(Simulation, NoRuleIsBrokenWhileReplicasMoveAllTheTime) {
   for (uint64_t seed = 5; seed <= 8; ++seed) {
     const Outcome outcome = run_seed({.seed = seed, .shape = {}, .without = {}, .moves = true});

@@ -1,5 +1,6 @@
 // ./lab verify FOLDER, and ./lab export --to FOLDER, which creates what a learner hands in.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -14,6 +15,7 @@
 #include "labs/grader/run/run.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/local/os/installation.h"
+#include "labs/local/os/text_columns.h"
 #include "labs/local/os/text_file.h"
 
 namespace kraftlab {
@@ -68,6 +70,17 @@ Result<bool> collect_lab(const Places& places, const LabFiles& lab, const fs::pa
   return true;
 }
 
+void print_ignored(std::vector<std::string> names) {
+  constexpr std::string_view label = "Ignored: ";
+  for (std::string& name : names) {
+    name = kafka::printable(name);
+  }
+  if (!names.empty()) {
+    const std::string list = fmt::format("{}", fmt::join(names, ", "));
+    fmt::print("{}{}\n", label, folded(list, columns_of_output(), label.size()));
+  }
+}
+
 Result<> write_tables(const std::vector<HandedIn>& rows, const ClassOptions& options) {
   if (!options.html.empty()) {
     TRY(write_run_file(options.html, table_as_html(rows)));
@@ -103,10 +116,16 @@ int verify_class(const Places& places, const fs::path& folder, const ClassOption
   if (!catalog) {
     return refuse(catalog.error().message);
   }
-  std::vector<HandedIn> rows = read_handed_in(*catalog, folder, options.lab);
+  if (const fs::path own = places.own_labs();
+      fs::exists(own) && *fs::relative(own, folder).begin() != "..") {
+    return refuse(fmt::format("your own labs ({}) are among the submissions, and their generators "
+                              "would run; run this command from outside that folder", own.string()));
+  }
+  WorkingCopies copies;
+  std::vector<HandedIn> rows = read_handed_in(*catalog, folder, options.lab, &copies);
   if (rows.empty()) {
     return refuse(
-        fmt::format("{} has no work to judge; it needs one folder or one NAME.evidence file "
+        fmt::format("{} has no work to judge; it needs one folder, archive or NAME.evidence file "
                     "for each learner",
                     folder.string()));
   }
@@ -124,7 +143,12 @@ int verify_class(const Places& places, const fs::path& folder, const ClassOption
   }
   fmt::print("{}\n{}{}\n", table_as_text(rows, columns_of_output()),
              grid_as_text(rows, columns_of_output()), summary_of(rows));
-  for (const auto& entry : roster_of(*catalog, folder, options.lab).unclaimed) {
+  const Roster roster = roster_of(*catalog, folder, options.lab);
+  print_ignored(roster.ignored);
+  for (const HandedIn& row : rows) {
+    print_ignored(row.ignored);
+  }
+  for (const auto& entry : roster.unclaimed) {
     fmt::print("Not judged, because it is in no learner's folder: {}\n",
                kafka::printable(entry.path().filename().string()));
   }

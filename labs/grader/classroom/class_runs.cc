@@ -1,6 +1,7 @@
 #include "labs/grader/classroom/class_runs.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <poll.h>
 #include <unistd.h>
 
@@ -76,6 +77,25 @@ void take_verdict(const Places& places, ClassRun& run) {
   }
 }
 
+// False if there is nothing to run.
+bool take_copy(HandedIn& row, WorkingCopies& copies) {
+  row.again = "NOT RUN";
+  if (row.solution.empty()) {
+    row.notes.emplace_back("no program was handed in");
+    return false;
+  }
+  std::vector<std::string> repaired;
+  const auto copy = copies.repair(row.solution, repaired);
+  if (!copy || !repaired.empty()) {
+    row.notes.push_back(kafka::printable(
+        copy ? fmt::format("line endings, encoding or executable bit repaired in a copy of: {}",
+                           fmt::join(repaired, ", "))
+             : copy.error().message));
+  }
+  row.solution = copy.value_or("");
+  return copy.has_value();
+}
+
 void wait_for_one(std::list<ClassRun>& running) {
   std::vector<pollfd> ends;
   for (const ClassRun& run : running) {
@@ -90,8 +110,9 @@ Result<> run_class(const Places& places, std::vector<HandedIn>& rows, uint64_t s
                    const std::function<void(size_t done, size_t all)>& done) {
   TRY(sandbox_works());
   std::vector<HandedIn*> waiting;
+  WorkingCopies copies;
   for (HandedIn& row : rows) {
-    if (!row.solution.empty()) {
+    if (row.verdict != "NOTHING" && take_copy(row, copies)) {
       waiting.push_back(&row);
       TRY(prepare_go(row.solution, std::filesystem::absolute(places.state) / "sandbox/go",
                      std::filesystem::absolute(places.labs())));

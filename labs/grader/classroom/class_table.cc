@@ -109,7 +109,7 @@ struct ClassGrid {
   std::map<std::string, std::map<std::string, std::string>> learners;  // their verdicts, by lab
 };
 
-// The verdict on the teacher's seed counts, if the program ran on it.
+// With the teacher's seed, only the verdict on that seed counts.
 ClassGrid grid_of(const std::vector<HandedIn>& rows) {
   ClassGrid grid;
   for (const HandedIn& row : rows) {
@@ -118,9 +118,8 @@ ClassGrid grid_of(const std::vector<HandedIn>& rows) {
       continue;
     }
     const std::string lab = row.title.empty() ? "?" : row.lab;
-    verdicts[lab] = row.again.empty() || row.again == "NOT RUN"
-                        ? with_rule(row.verdict, row.rule)
-                        : with_rule(row.again, row.again_rule);
+    verdicts[lab] = row.again.empty() ? with_rule(row.verdict, row.rule)
+                                      : with_rule(row.again, row.again_rule);
     grid.labs[lab] = std::max(grid.labs[lab], verdicts[lab].size() + 2);
   }
   for (auto& [learner, verdicts] : grid.learners) {

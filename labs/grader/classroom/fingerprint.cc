@@ -5,7 +5,9 @@
 #include <cctype>
 #include <deque>
 #include <functional>
+#include <ranges>
 #include <string>
+#include <utility>
 
 namespace kraftlab {
 namespace {
@@ -107,6 +109,11 @@ uint64_t gram_of(const std::deque<Token>& tokens) {
   return std::hash<std::string>{}(gram);
 }
 
+std::string without_white_space(std::string text) {
+  std::erase_if(text, [](unsigned char c) { return std::isspace(c) != 0; });
+  return text;
+}
+
 }  // namespace
 
 Fingerprint fingerprint_of(std::string_view program) {
@@ -130,6 +137,32 @@ double likeness(const Fingerprint& a, const Fingerprint& b) {
   }
   const auto common = std::ranges::count_if(a, [&](uint64_t gram) { return b.contains(gram); });
   return static_cast<double>(common) / static_cast<double>(smaller);
+}
+
+GivenText::GivenText(std::string_view text)
+    : without_blanks_(without_white_space(std::string(text))), grams_(fingerprint_of(text)) {}
+
+Fingerprint GivenText::own_part_of(std::string_view program) const {
+  constexpr size_t own_words_min = 4;
+  std::string own_lines;
+  for (const auto part : std::views::split(program, '\n')) {
+    const std::string line(part.begin(), part.end());
+    own_lines += without_blanks_.contains(without_white_space(line)) ? "" : line + "\n";
+  }
+  std::set<std::string> own_words;  // names, and the words of comments
+  for (std::string word; const char c : own_lines) {
+    if (std::isalpha(static_cast<unsigned char>(c)) != 0 || (c & 0x80) != 0) {
+      word += c;
+    } else if (auto whole = std::exchange(word, ""); !without_blanks_.contains(whole)) {
+      own_words.insert(std::move(whole));
+    }
+  }
+  if (own_words.size() < own_words_min && fingerprint_of(own_lines).size() < grams_min) {
+    return {};
+  }
+  Fingerprint own = fingerprint_of(program);
+  std::erase_if(own, [&](uint64_t gram) { return grams_.contains(gram); });
+  return own;
 }
 
 }  // namespace kraftlab

@@ -11,6 +11,7 @@
 
 #include <cstdint>
 #include <set>
+#include <string>
 #include <string_view>
 
 namespace kraftlab {
@@ -23,5 +24,18 @@ Fingerprint fingerprint_of(std::string_view program);
 
 // The part of the smaller one that is also in the other, from 0 to 1. 0 if one is too small to tell.
 double likeness(const Fingerprint& a, const Fingerprint& b);
+
+// What all learners were given. Programs may agree in that without being copies.
+class GivenText {
+ public:
+  explicit GivenText(std::string_view text);
+
+  // Empty unless the program has several words or many tokens that this text does not explain.
+  Fingerprint own_part_of(std::string_view program) const;
+
+ private:
+  std::string without_blanks_;
+  Fingerprint grams_;
+};
 
 }  // namespace kraftlab

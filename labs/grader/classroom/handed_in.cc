@@ -58,38 +58,78 @@ bool has_program(const fs::path& folder) {
 // What one learner handed in, found below a folder.
 class Finder {
  public:
-  Finder(const std::vector<LabFiles>& catalog, const std::string& lab)
-      : catalog_(catalog), lab_(lab) {}
+  // Without `copies`, archives are ignored.
+  Finder(const std::vector<LabFiles>& catalog, const std::string& lab, WorkingCopies* copies)
+      : catalog_(catalog), lab_(lab), copies_(copies) {}
 
-  void look(const fs::path& folder, int depth = 0) {
-    if (const LabFiles* lab = lab_of(folder, depth); lab != nullptr && has_program(folder)) {
-      solutions.try_emplace(lab->id, folder);
+  // `name` is its path for the teacher. A folder without any work is ignored as a whole.
+  void look(const fs::directory_entry& entry, const fs::path& name, int depth = 0) {
+    const fs::path& path = entry.path();
+    const size_t found_before = count();
+    const size_t ignored_before = ignored.size();
+    if (is_plain_file(entry) && (path.filename() == "evidence" || path.extension() == ".evidence")) {
+      evidence.push_back(path);
+    } else if (is_plain_file(entry) && copies_ != nullptr && !archive_stem(path).empty() &&
+               path.filename() != "grader.tar.gz") {
+      look_in_archive(path, name, depth);
+    } else if (is_plain_folder(entry) && depth <= depth_max && path.filename() != ".git") {
+      look_in_folder(path, name, depth);
     }
-    for (const fs::directory_entry& entry : sorted_entries(folder)) {
-      if (++seen_ > entries_max) {
-        return;
-      }
-      const fs::path& path = entry.path();
-      if (is_plain_file(entry) &&
-          (path.filename() == "evidence" || path.extension() == ".evidence")) {
-        evidence.push_back(path);
-      } else if (is_plain_folder(entry) && depth < depth_max && path.filename() != ".git") {
-        look(path, depth + 1);
-      }
+    const bool is_hidden = name.filename().string().starts_with('.');
+    if (count() == found_before || is_hidden) {
+      ignored.resize(ignored_before);
+    }
+    if (count() == found_before) {
+      ignored.push_back(name);
     }
   }
 
+  size_t count() const { return evidence.size() + solutions.size(); }
+
   std::vector<fs::path> evidence;
   std::map<std::string, fs::path> solutions;  // by lab
+  std::vector<std::string> ignored;
+  std::vector<std::string> problems;
 
  private:
-  const LabFiles* lab_of(const fs::path& folder, int depth) const {
-    return find_by_name(catalog_, depth == 0 ? lab_ : folder.filename().string());
+  void look_in_folder(const fs::path& folder, const fs::path& name, int depth) {
+    const LabFiles* named = depth > 0 ? find_by_name(catalog_, folder.filename()) : nullptr;
+    const LabFiles* lab = named != nullptr || depth > 2 ? named : find_by_name(catalog_, lab_);
+    const bool is_program =
+        lab != nullptr && has_program(folder) && solutions.try_emplace(lab->id, folder).second;
+    const size_t ignored_before = ignored.size();
+    for (const fs::directory_entry& entry : sorted_entries(folder)) {
+      if (++seen_ == entries_max) {
+        problems.emplace_back("only the first 20,000 files were searched");
+      }
+      if (seen_ < entries_max) {
+        look(entry, name / entry.path().filename(), depth + 1);
+      }
+    }
+    if (is_program) {
+      ignored.resize(ignored_before);
+    }
+  }
+
+  void look_in_archive(const fs::path& file, const fs::path& name, int depth) {
+    std::vector<std::string> skipped;
+    const auto folder = copies_->unpack(file, skipped, unpacked_bytes_left_);
+    if (!folder) {
+      problems.push_back(kafka::printable(fmt::format("{} cannot be unpacked: {}. Ask for it again",
+                                                      name.string(), folder.error().message)));
+      return;
+    }
+    look(fs::directory_entry(*folder), name, depth);
+    for (const std::string& entry : skipped) {
+      ignored.push_back(name.string() + "/" + entry);
+    }
   }
 
   const std::vector<LabFiles>& catalog_;
   const std::string& lab_;
+  WorkingCopies* copies_;
   size_t seen_ = 0;
+  int64_t unpacked_bytes_left_ = 256 << 20;
 };
 
 size_t rank_of(const HandedIn& row) {
@@ -100,7 +140,7 @@ size_t rank_of(const HandedIn& row) {
 
 // The programs in a folder, without the files that every learner gets.
 std::string programs_in(const fs::path& folder) {
-  constexpr std::array given = {"README.md", "go.mod", "go.sum"};
+  constexpr std::array given = {"README.md", "go.mod", "go.sum", "setup.h"};
   std::string text;
   for (const fs::directory_entry& entry : sorted_entries(folder)) {
     std::error_code error;
@@ -114,21 +154,14 @@ std::string programs_in(const fs::path& folder) {
   return text;
 }
 
-// The starter programs of a lab, in every language.
-Fingerprint starters_of(const LabFiles& lab) {
-  Fingerprint common = fingerprint_of(programs_in(lab.folder / "app"));
+// What every learner gets: the starters, the text and the hints.
+GivenText text_given_in(const LabFiles& lab) {
+  std::string text = programs_in(lab.folder / "app") + programs_in(lab.folder / "hints") +
+                     programs_in(lab.folder / "stages") + read_file(lab.folder / "README.md");
   for (const fs::directory_entry& entry : sorted_entries(lab.folder / "app")) {
-    if (entry.is_directory()) {
-      common.merge(fingerprint_of(programs_in(entry.path())));
-    }
+    text += programs_in(entry.path());
   }
-  return common;
-}
-
-void read_program(HandedIn& row, const Fingerprint& starters) {
-  row.files = programs_in(row.solution);
-  row.program = fingerprint_of(row.files);
-  std::erase_if(row.program, [&](uint64_t gram) { return starters.contains(gram); });
+  return GivenText(text);
 }
 
 HandedIn refused(HandedIn row, std::string verdict, std::string note) {
@@ -245,18 +278,24 @@ std::vector<HandedIn> rows_of(const std::vector<LabFiles>& catalog, const std::s
     list.push_back(
         refused({.learner = learner}, "NOTHING", "no evidence and no program was found"));
   }
+  std::ranges::copy(found.problems, std::back_inserter(list.front().notes));
+  list.front().ignored = found.ignored;
   return list;
 }
 
-// The entries that can hold work: not the teacher's notes, and not what tools leave behind.
-std::vector<fs::directory_entry> candidates_in(const fs::path& folder) {
-  std::vector<fs::directory_entry> entries = sorted_entries(folder);
-  std::erase_if(entries, [](const fs::directory_entry& entry) {
-    const std::string name = entry.path().filename();
-    return name.starts_with('.') || name == "__pycache__" || name == "lost+found" ||
-           !(is_plain_folder(entry) || (is_plain_file(entry) && name.ends_with(".evidence")));
-  });
-  return entries;
+// Not the teacher's notes, and not what tools leave behind.
+bool can_hold_work(const fs::directory_entry& entry) {
+  const std::string name = entry.path().filename();
+  const bool is_work_file = name.ends_with(".evidence") || !archive_stem(name).empty();
+  return !name.starts_with('.') && name != "__pycache__" && name != "lost+found" &&
+         (is_plain_folder(entry) || (is_plain_file(entry) && is_work_file));
+}
+
+std::string owner_of(const fs::directory_entry& entry) {
+  const std::string stem = archive_stem(entry.path());
+  return is_plain_folder(entry) ? entry.path().filename().string()
+         : stem.empty()         ? entry.path().stem().string()
+                                : stem;
 }
 
 }  // namespace
@@ -264,15 +303,19 @@ std::vector<fs::directory_entry> candidates_in(const fs::path& folder) {
 Roster roster_of(const std::vector<LabFiles>& catalog, const fs::path& folder,
                  const std::string& lab) {
   Roster roster;
-  for (const fs::directory_entry& entry : candidates_in(folder)) {
-    const bool is_lab = std::ranges::find(catalog, entry.path().stem().string(),
+  for (const fs::directory_entry& entry : sorted_entries(folder)) {
+    if (!can_hold_work(entry)) {
+      roster.ignored.push_back(entry.path().filename());
+      continue;
+    }
+    const bool is_lab = std::ranges::find(catalog, owner_of(entry),
                                           &LabFiles::work_name) != catalog.end();
     (is_lab ? roster.unclaimed : roster.learners).push_back(entry);
   }
   const auto is_folder_with_work = [&](const fs::directory_entry& entry) {
-    Finder found(catalog, lab);
-    found.look(entry.path());
-    return !found.evidence.empty() || !found.solutions.empty();
+    Finder found(catalog, lab, nullptr);
+    found.look(entry, {});
+    return is_plain_folder(entry) && found.count() > 0;
   };
   const bool is_one =
       std::ssize(roster.unclaimed) > std::ranges::count_if(roster.learners, is_plain_file) &&
@@ -281,28 +324,23 @@ Roster roster_of(const std::vector<LabFiles>& catalog, const fs::path& folder,
 }
 
 std::vector<HandedIn> read_handed_in(const std::vector<LabFiles>& catalog, const fs::path& folder,
-                                     const std::string& lab) {
-  std::vector<HandedIn> all;
+                                     const std::string& lab, WorkingCopies* copies) {
+  std::map<std::string, Finder> learners;
   for (const fs::directory_entry& entry : roster_of(catalog, folder, lab).learners) {
-    Finder found(catalog, lab);
-    if (is_plain_folder(entry)) {
-      found.look(entry.path());
-    } else {
-      found.evidence.push_back(entry.path());
-    }
-    const std::string learner = kafka::printable(
-        (is_plain_folder(entry) ? entry.path().filename() : entry.path().stem()).string());
-    std::ranges::move(rows_of(catalog, learner, found), std::back_inserter(all));
+    learners.try_emplace(owner_of(entry), catalog, lab, copies)
+        .first->second.look(entry, entry.path().filename());
   }
-  std::map<std::string, Fingerprint> starters;
-  for (HandedIn& row : all) {
-    const LabFiles* files = find_by_name(catalog, row.lab);
-    if (!row.solution.empty() && files != nullptr) {
-      const auto [known, is_new] = starters.try_emplace(row.lab);
-      if (is_new) {
-        known->second = starters_of(*files);
+  std::vector<HandedIn> all;
+  for (const auto& [learner, found] : learners) {
+    std::ranges::move(rows_of(catalog, kafka::printable(learner), found), std::back_inserter(all));
+  }
+  for (const LabFiles& files : catalog) {
+    std::optional<GivenText> given;
+    for (HandedIn& row : all) {
+      if (row.lab == files.id && !row.solution.empty()) {
+        row.files = programs_in(row.solution);
+        row.program = (given ? *given : given.emplace(text_given_in(files))).own_part_of(row.files);
       }
-      read_program(row, known->second);
     }
   }
   return all;

@@ -6,6 +6,7 @@
 //   handed-in/ben/.lab/runs/ID/evidence         or a clone of a learner's repository
 //   handed-in/ben/work/01-first-message/run
 //   handed-in/carla.evidence                    or a single file
+//   handed-in/dora.zip                          or an archive of any of these, also inside a folder
 //
 // Do not trust these files: links are not followed, and sizes are limited.
 #pragma once
@@ -16,6 +17,7 @@
 #include <vector>
 
 #include "labs/grader/classroom/fingerprint.h"
+#include "labs/grader/classroom/working_copies.h"
 #include "labs/grader/course/catalog.h"
 
 namespace kraftlab {
@@ -37,11 +39,13 @@ struct HandedIn {
   Fingerprint program;             // of the code that the learner added to the starter
   std::string files;               // the same as text, to find copies of short programs
   bool passed_earlier = false;     // by a version of the lab with another task
+  std::vector<std::string> ignored = {};  // in a learner's first row: files that hold no work
 };
 
 struct Roster {
   std::vector<std::filesystem::directory_entry> learners;
   std::vector<std::filesystem::directory_entry> unclaimed;  // work on a lab, beside the learners
+  std::vector<std::string> ignored = {};
 };
 
 // The folder itself is the only learner if its entries are labs.
@@ -50,7 +54,8 @@ Roster roster_of(const std::vector<LabFiles>& catalog, const std::filesystem::pa
 
 // `lab`: for programs whose folder does not name one; empty: they are ignored.
 std::vector<HandedIn> read_handed_in(const std::vector<LabFiles>& catalog,
-                                     const std::filesystem::path& folder, const std::string& lab);
+                                     const std::filesystem::path& folder, const std::string& lab,
+                                     WorkingCopies* copies = nullptr);
 
 // The verdict on one evidence file.
 HandedIn judge_evidence(const std::filesystem::path& file);

@@ -1,9 +1,14 @@
 #include "labs/grader/course/catalog.h"
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 #include <toml++/toml.h>
 
 #include <algorithm>
+#include <sstream>
+
+#include "labs/local/os/learner_file.h"
+#include "labs/local/os/places.h"
 
 namespace kraftlab {
 namespace {
@@ -26,8 +31,9 @@ RuleHelp rule_help_in(toml::node_view<const toml::node> row) {
 }
 
 Result<LabFiles> load_lab(const fs::path& folder) {
+  const std::string text = TRY(learner_text(folder / "lab.toml"));
   try {
-    const toml::table table = toml::parse_file((folder / "lab.toml").string());
+    const toml::table table = toml::parse(text);
     LabFiles lab;
     lab.id = text_of(table, "id");
     lab.name = text_of(table, "name");
@@ -56,7 +62,18 @@ Result<LabFiles> load_lab(const fs::path& folder) {
     }
     if (lab.id.empty() || lab.name.empty() || lab.goal.empty()) {
       return kafka::fail(kafka::ErrorCode::InvalidConfig,
-                         fmt::format("{}/lab.toml needs id, name and goal", folder.string()));
+                         fmt::format("{}/lab.toml needs id, name and goal, each in quotes", folder.string()));
+    }
+    if (!RE2::FullMatch(lab.work_name(), R"(\d\d-[\w-]+)")) {
+      return kafka::fail(kafka::ErrorCode::InvalidConfig,
+                         fmt::format("{}/lab.toml: id must be two digits, and name may have only "
+                                     "letters, digits and '-'", folder.string()));
+    }
+    if (table.contains("task") || table.contains("stages")) {
+      std::ostringstream json;
+      json << toml::json_formatter(table);
+      lab.declaration = json.str();
+      lab.stages = table["stages"].is_array() ? static_cast<int>(table["stages"].as_array()->size()) : 0;
     }
     return lab;
   } catch (const toml::parse_error& problem) {
@@ -66,9 +83,7 @@ Result<LabFiles> load_lab(const fs::path& folder) {
   }
 }
 
-}  // namespace
-
-Result<std::vector<LabFiles>> load_catalog(const fs::path& labs_folder) {
+Result<> add_labs_in(const fs::path& labs_folder, std::vector<LabFiles>& catalog) {
   std::vector<fs::path> folders;
   std::error_code error;
   for (const auto& entry : fs::directory_iterator(labs_folder, error)) {
@@ -82,10 +97,25 @@ Result<std::vector<LabFiles>> load_catalog(const fs::path& labs_folder) {
                        fmt::format("cannot read {}: {}", labs_folder.string(), error.message()));
   }
   std::sort(folders.begin(), folders.end());
-  std::vector<LabFiles> catalog;
   for (const fs::path& folder : folders) {
     auto lab = TRY(load_lab(folder));
+    if (const auto other = std::ranges::find(catalog, lab.id, &LabFiles::id); other != catalog.end()) {
+      return kafka::fail(kafka::ErrorCode::InvalidConfig,
+                         fmt::format("{}/lab.toml: id {} belongs to {}; choose another one",
+                                     folder.string(), lab.id, other->folder.string()));
+    }
     catalog.push_back(std::move(lab));
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<std::vector<LabFiles>> load_catalog(const fs::path& labs_folder) {
+  std::vector<LabFiles> catalog;
+  TRY(add_labs_in(labs_folder, catalog));
+  if (std::error_code absent; fs::exists(Places().own_labs(), absent)) {
+    TRY(add_labs_in(Places().own_labs(), catalog));
   }
   return catalog;
 }
@@ -111,11 +141,14 @@ std::vector<fs::path> reference_folders(const LabFiles& lab) {
 }
 
 std::vector<StepOutcome> step_outcomes(const LabFiles& lab) {
-  const fs::path file = lab.folder / "author/steps.toml";
+  const fs::path file = lab.folder / (fs::exists(lab.folder / "author") ? "author" : "") / "steps.toml";
   const toml::table table = fs::exists(file) ? toml::parse_file(file.string()) : toml::table();
   std::vector<StepOutcome> outcomes;
   for (size_t i = 0; const auto row = table["steps"][i]; ++i) {
     outcomes.push_back({row["step"].value_or(0), row["verdict"].value_or(std::string{})});
+  }
+  for (int stage = 1; table.empty() && stage <= lab.stages; ++stage) {
+    outcomes.push_back({stage, stage < lab.stages ? fmt::format("{}.{}", lab.id, stage + 1) : "PASS"});
   }
   return outcomes;
 }

@@ -33,11 +33,13 @@ struct LabFiles {
   std::string proved = {};                              // what a PASS shows
   std::map<std::string, RuleHelp, std::less<>> rules = {};
   std::string starter = {};  // the default language; empty: the first of cpp, sh and python
+  std::string declaration = {};  // of a declarative lab: its lab.toml as JSON
+  int stages = 0;                // that it declares
 
   std::string work_name() const { return id + "-" + name; }
 };
 
-// Every labs/NN_*/lab.toml, in order. Fails with the file and the reason.
+// Every labs/NN_*/lab.toml in order, and then the user's own labs. Fails with the file and the reason.
 Result<std::vector<LabFiles>> load_catalog(const std::filesystem::path& labs_folder);
 
 // The folders `reference*` in author/ or among the listed solutions. Where two have the same client,

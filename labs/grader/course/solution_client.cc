@@ -24,13 +24,14 @@ std::string source_in(const std::filesystem::directory_entry& file) {
 }
 
 // Only `run` and the files that it names: a learner may have left another starter beside them.
-std::map<std::string, std::string> sources_of(const std::filesystem::path& solution) {
+std::map<std::string, std::string> sources_of(const std::filesystem::path& solution,
+                                              bool with_headers = false) {
   const std::string run = read_file(solution / "run");
   std::map<std::string, std::string> sources = {{"run", run}};
   std::error_code error;  // a folder that cannot be read has no sources
   for (const auto& file : std::filesystem::directory_iterator(solution, error)) {
     const std::string name = file.path().filename().string();
-    if (run.contains(name) && file.path().extension() != ".md") {
+    if ((run.contains(name) && !name.ends_with(".md")) || (with_headers && name.ends_with(".h"))) {
       sources[name] = source_in(file);
     }
   }
@@ -49,10 +50,11 @@ std::map<std::string, std::string> unchecked_calls_in(const std::filesystem::pat
                             {"Produce", "producer_->flush(", "dr_cb"},
                             {"Produce", "producer->flush(", "dr_cb"},
                             {"OffsetCommit", "consumer_->commitSync(", ""}};
+  const RE2 reads_variable(R"(["'${]BOOTSTRAP)");  // then the address is only its default
   const RE2 fixed_address(
       R"(^(?:[^#/*]|/[^/]|[ (]\*)*?((?:localhost|127\.0\.0\.1):\d+|[\w.-]+:[12]?909\d))");
   std::map<std::string, std::string> found;
-  for (const auto& [name, text] : sources_of(solution)) {
+  for (const auto& [name, text] : sources_of(solution, true)) {
     for (int number = 1; const auto line : std::views::split(text, '\n')) {
       const std::string_view code = kafka::trim(std::string_view(line));
       for (const auto& [api, beginning, unless] : calls) {
@@ -61,7 +63,7 @@ std::map<std::string, std::string> unchecked_calls_in(const std::filesystem::pat
               api, fmt::format("{}:{}: {}", name, number, code.substr(0, code.find(')') + 1)));
         }
       }
-      if (std::string address; !code.contains("BOOTSTRAP") &&
+      if (std::string address; !RE2::PartialMatch(std::string(code), reads_variable) &&
                                RE2::PartialMatch(std::string(code), fixed_address, &address)) {
         found.try_emplace(fixed_address_key, fmt::format("{}:{}: {}", name, number, address));
       }

@@ -15,7 +15,11 @@ namespace {
 constexpr size_t first_line_max = 256;
 
 Result<> cannot_start(const std::filesystem::path& run, std::string_view why) {
-  return kafka::fail(kafka::ErrorCode::InvalidRequest, fmt::format("{} {}", run.string(), why));
+  std::string advice(why);  // its command names the file, which may also be a lab's generator
+  if (const size_t at = advice.rfind(" run"); at != std::string::npos && at + 5 >= advice.size()) {
+    advice.replace(at + 1, 3, run.filename());
+  }
+  return kafka::fail(kafka::ErrorCode::InvalidRequest, fmt::format("{} {}", run.string(), advice));
 }
 
 std::string beginning(const std::filesystem::path& file) {

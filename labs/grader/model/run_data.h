@@ -34,6 +34,9 @@ struct TopicPlan {
 // Of the grader's requests once the programs have started.
 inline constexpr const char* grader_client_id = "kraftlab-grader";
 
+// A list whose name begins so is sent in a transaction that the grader aborts.
+inline constexpr const char* aborted_list_prefix = ".aborted";
+
 using Environment = std::map<std::string, std::string>;
 
 // A PostgreSQL beside the broker (labs/grader/run/database.h).
@@ -116,6 +119,9 @@ struct ProgramError {
   int line = 0;
   bool is_of_syntax = false;  // a compiler or an interpreter refused the source
 };
+
+// Of a Kafka tool. In a pipeline, its exit status is lost.
+inline constexpr const char* unknown_option_text = "is not a recognized option";
 
 struct RunEnd {
   int exit_code = 0;  // of the last start

@@ -330,9 +330,9 @@ Result<std::string> run_solution(const LabCode& lab, const RunPlan& plan) {
                  : !data.compose.empty() ? run_composed(plan, data, folder)
                                          : run_beside_broker(plan, lab, data, folder));
   errors.finish();
-  if (std::ranges::any_of(end.starts, &Start::exit_code)) {
-    end.error = first_error_in(plan.quiet ? read_file(folder / "program.log") : errors.finish(),
-                               file_names_in(plan.solution));
+  const std::string output = plan.quiet ? read_file(folder / "program.log") : errors.finish();
+  if (std::ranges::any_of(end.starts, &Start::exit_code) || output.contains(unknown_option_text)) {
+    end.error = first_error_in(output, file_names_in(plan.solution));
   }
   end.client = name(client_in(plan.solution));
   end.unchecked = remarks;

@@ -112,6 +112,9 @@ Result<> Supervisor::carry_out(const Action& due) {
                                            Note, ServeOrder, SurveyReplicas, KeepGroupsOn>(due)) {
     return {};
   }
+  if (is_one_of<CutNode, CutLink, StartProgram>(due) && has_services_) {  // its calls may fail now
+    restarts_left_ = restarts_after_node_loss;
+  }
   if (const auto* start = std::get_if<StartProgram>(&due)) {
     return programs_.start(static_cast<size_t>(start->program - 1));
   }
@@ -123,9 +126,6 @@ Result<> Supervisor::carry_out(const Action& due) {
     TRY(each_of(meant, &Programs::suspend));
     std::this_thread::sleep_for(std::chrono::milliseconds(pause->ms));
     return each_of(meant, &Programs::resume);
-  }
-  if (is_one_of<CutNode>(due) && has_services_) {
-    restarts_left_ = restarts_after_node_loss;
   }
   if (!is_one_of<RunSql, SendLines, SendList, AppendList, Intrude, AbortTransaction, DeleteRecords,
                  ServeOrder, SurveyReplicas, AddFault, RemoveFault>(due)) {

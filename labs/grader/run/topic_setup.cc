@@ -162,7 +162,8 @@ ToolResult<> create_and_await(const TopicMaker& maker, const std::vector<std::st
 
 // A keyed line without a colon is a tombstone.
 ToolResult<> send_records(const std::string& bootstrap, const TopicPlan& topic,
-                          const std::vector<std::string>& lines, const char* client_id) {
+                          const std::vector<std::string>& lines, const char* client_id,
+                          bool aborts = false) {
   auto config = TRY(kafka::ProducerConfig::make({{"bootstrap.servers", bootstrap},
                                                  {"client.id", client_id},
                                                  {"linger.ms", "1000"},
@@ -170,10 +171,16 @@ ToolResult<> send_records(const std::string& bootstrap, const TopicPlan& topic,
                                                  {"max.block.ms", setup_step_ms_max},
                                                  {"delivery.timeout.ms", setup_step_ms_max}}));
   config.network.warns = false;
+  if (aborts) {
+    config.transactional_id = client_id;
+  }
   std::optional<kafka::ToolError> failure;
   kafka::Producer producer(std::move(config), topic.name, [&](const auto&, const auto& delivery) {
     failure = failure ? failure : delivery.error;
   });
+  if (aborts) {
+    TRY(producer.init_transactions());
+  }
   for (const std::string& whole : lines) {
     const size_t time_end = topic.timed ? whole.find(' ') : std::string::npos;
     const std::string line = whole.substr(time_end + 1);
@@ -199,6 +206,9 @@ ToolResult<> send_records(const std::string& bootstrap, const TopicPlan& topic,
     }
   }
   producer.flush();
+  if (aborts) {
+    TRY(producer.init_transactions());  // aborts the open transaction
+  }
   return failure ? std::unexpected(*failure) : ToolResult<>{};
 }
 
@@ -317,16 +327,17 @@ Result<> produce_lines(const std::string& bootstrap, const TopicPlan& topic,
 }
 
 Result<> send_input(const std::string& bootstrap, const RunData& data, const Action& due) {
-  const auto send = [&](const std::string& topic, const std::vector<std::string>& lines) {
+  const auto send = [&](const std::string& topic, const std::vector<std::string>& lines,
+                        bool aborts = false) {
     const auto planned = std::ranges::find(data.topics, topic, &TopicPlan::name);
-    return produce_lines(bootstrap, planned != data.topics.end() ? *planned : TopicPlan{topic},
-                         lines);
+    const TopicPlan plan = planned != data.topics.end() ? *planned : TopicPlan{topic};
+    return with_reason(send_records(bootstrap, plan, lines, grader_client_id, aborts), not_prepared);
   };
   if (const auto* given = std::get_if<action::SendLines>(&due)) {
     return send(given->topic, split_at('\n', given->lines));
   }
   if (const auto* listed = std::get_if<action::SendList>(&due)) {
-    return send(listed->topic, data.list(listed->list));
+    return send(listed->topic, data.list(listed->list), listed->list.starts_with(aborted_list_prefix));
   }
   if (const auto* old = std::get_if<action::DeleteRecords>(&due)) {
     return with_reason(delete_records_of(bootstrap, old->topic), not_prepared);

@@ -10,6 +10,7 @@
 
 #include "labs/grader/course/tool_shelf.h"
 #include "labs/local/os/installation.h"
+#include "labs/local/os/places.h"
 #include "labs/local/os/process.h"
 #include "labs/local/os/text_file.h"
 
@@ -83,6 +84,11 @@ void show(Words& words, const char* how, const fs::path& path) {
 
 // An installation may lie in what a program can read: in /usr, or among Python's packages.
 void hide_solutions(Words& words) {
+  if (std::error_code absent; fs::exists(Places().own_labs(), absent)) {
+    show(words, "--ro-bind", fs::canonical(Places().own_labs()));  // for the folders above it
+    const std::string own = words.back();
+    append(words, {"--tmpfs", own, "--remount-ro", own});
+  }
   const auto& installed = installation();
   if (!installed) {
     return;
@@ -141,7 +147,26 @@ std::string path_for(const Environment& variables, const std::vector<fs::path>& 
   return path + system_path;
 }
 
-// Regular files and folders: a link could lead to the teacher's files, a pipe would never end.
+// The scratch user of this run: no other run has it, so that limits count for each alone.
+uid_t scratch_user() {
+  return scratch_users + static_cast<uid_t>(getpid());
+}
+
+Result<> give_away(const fs::path& home) {
+  std::error_code error;
+  bool given = lchown(home.c_str(), scratch_user(), scratch_user()) == 0;
+  for (fs::recursive_directory_iterator at(home, error), end; !error && at != end;
+       at.increment(error)) {
+    given = given && lchown(at->path().c_str(), scratch_user(), scratch_user()) == 0;
+  }
+  return given && !error
+             ? Result<>{}
+             : kafka::fail(kafka::ErrorCode::KafkaStorageError,
+                           fmt::format("{} cannot be given to another user", home.string()));
+}
+
+}  // namespace
+
 Result<> copy_plain(const fs::path& from, const fs::path& to) {
   std::error_code error;
   fs::create_directory(to, error);
@@ -167,25 +192,6 @@ Result<> copy_plain(const fs::path& from, const fs::path& to) {
                : Result<>{};
 }
 
-// The scratch user of this run: no other run has it, so that limits count for each alone.
-uid_t scratch_user() {
-  return scratch_users + static_cast<uid_t>(getpid());
-}
-
-Result<> give_away(const fs::path& home) {
-  std::error_code error;
-  bool given = lchown(home.c_str(), scratch_user(), scratch_user()) == 0;
-  for (fs::recursive_directory_iterator at(home, error), end; !error && at != end;
-       at.increment(error)) {
-    given = given && lchown(at->path().c_str(), scratch_user(), scratch_user()) == 0;
-  }
-  return given && !error
-             ? Result<>{}
-             : kafka::fail(kafka::ErrorCode::KafkaStorageError,
-                           fmt::format("{} cannot be given to another user", home.string()));
-}
-
-}  // namespace
 
 Result<> sandbox_works() {
   if (!on_path("bwrap")) {

@@ -83,4 +83,7 @@ Result<std::vector<std::filesystem::path>> prepare_java(const std::filesystem::p
 int guard(const std::vector<std::string>& words);
 int become_enclosed(std::vector<std::string> words);
 
+// Regular files and folders: a link could lead to the teacher's files, a pipe would never end.
+Result<> copy_plain(const std::filesystem::path& from, const std::filesystem::path& to);
+
 }  // namespace kraftlab

@@ -70,7 +70,7 @@ std::optional<Finding> early_commit(const Model& model, std::string_view source,
       }
       const Effect effect = effect_of(input);
       const auto& attempts = written[{effect.topic, effect.value}];
-      if (std::ranges::none_of(attempts, is_in_time)) {
+      if (!effect.topic.empty() && std::ranges::none_of(attempts, is_in_time)) {
         return too_early(model, commit, effect, attempts);
       }
     }

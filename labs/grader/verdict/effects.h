@@ -14,7 +14,7 @@ namespace kraftlab {
 
 // What the task makes of one record.
 struct Effect {
-  std::string topic;
+  std::string topic;  // empty: nothing
   std::optional<std::string> value;
 };
 

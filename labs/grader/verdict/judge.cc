@@ -191,6 +191,9 @@ void note_own_error(const Model& model, const Start* crashed, Verdict& verdict) 
   } else if (signal == SIGSEGV || signal == SIGBUS || signal == SIGFPE || signal == SIGILL ||
              verdict.error.text.starts_with("panic: runtime error")) {
     verdict.own_error = msg("the program crashed");
+  } else if (model.end->error.text.contains(unknown_option_text)) {
+    verdict.own_error = msg("a tool got a wrong option");
+    verdict.error = model.end->error;
   } else if (has_fixed_address && std::ranges::none_of(model.requests, &Fact::by_program)) {
     verdict.own_error = msg("the program did not connect to $BOOTSTRAP");
     verdict.program = use_bootstrap;

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <map>
 #include <span>
 #include <string>
@@ -33,7 +34,7 @@ using BinaryFiles = std::map<std::string, std::string>;
 
 struct LabCode {
   std::string_view id;  // "01"
-  RunData (*make_data)(uint64_t seed);
+  std::function<RunData(uint64_t seed)> make_data;
   std::span<const Rule> rules;
   BinaryFiles (*make_files)(uint64_t seed) = nullptr;  // null: none
 
@@ -55,7 +56,7 @@ struct LabCode {
   bool has_plain_picture = false;
 };
 
-// Every lab that has code, in order (labs/registry.cc). A lab that is not there cannot be graded.
+// Every lab that has code, in order (labs/registry.cc). find_lab() also finds declarative labs.
 std::span<const LabCode> all_labs();
 const LabCode* find_lab(std::string_view id);
 const Rule* find_rule(std::string_view rule_id);

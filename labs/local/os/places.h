@@ -19,6 +19,9 @@ struct Places {
   std::filesystem::path labs() const { return root / "labs"; }
   std::filesystem::path work() const { return from_environment("KRAFTLAB_WORK", root / "work"); }
   std::filesystem::path runs() const { return state / "runs"; }
+  std::filesystem::path own_labs() const {
+    return from_environment("KRAFTLAB_LABS", (work() / "../my-labs").lexically_normal());
+  }
 };
 
 // "work/08-idempotence": a path as a person in the checkout would type it.

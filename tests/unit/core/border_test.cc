@@ -104,7 +104,7 @@ constexpr std::array<std::string_view, 18> lab_rooms = {
     "labs/grader/compose/", "labs/local/services/",  "labs/local/cluster/",
     "labs/grader/sandbox/", "labs/grader/run/",      "labs/cli/",
     "labs/grader/classroom/", "labs/cli/modernize/", "labs/grader/proxy/",
-    "labs/console/"};
+    "labs/console/", "labs/grader/declarative/"};
 
 bool may_include_in_labs(std::string_view file, std::string_view included) {
   const auto room = [](std::string_view path) {

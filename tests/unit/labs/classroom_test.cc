@@ -145,7 +145,7 @@ TEST(ClassTable, AWideGridContinuesBelowAndTheSecretSeedCounts) {
             "ben                 -     -\n\n"
             "LEARNER             03\n"
             "anna                -\n"
-            "ben                 PASS\n\n");
+            "ben                 NOT RUN\n\n");
 }
 
 class Classes : public FolderTest {

@@ -11,7 +11,7 @@ jobs:
           sudo apt-get update -q
           sudo apt-get install -qy g++ librdkafka-dev python3-venv kcat default-jdk-headless
           python3 -m venv .lab/venv
-          .lab/venv/bin/pip install -q confluent-kafka kafka-python
+          .lab/venv/bin/pip install -q 'confluent-kafka[avro]' kafka-python
 @steps@
       - name: what a teacher collects
         if: always()

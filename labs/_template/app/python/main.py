@@ -1,0 +1,6 @@
+"""Lab NN. The program is yours to build: README.md says what it must do."""
+
+import os
+
+settings = {"bootstrap.servers": os.environ["BOOTSTRAP"]}
+# TODO: with confluent_kafka, read words, and write capitals.

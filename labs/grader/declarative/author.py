@@ -1,0 +1,121 @@
+"""./lab author: creates a declarative lab, and checks one."""
+
+import argparse
+import importlib.util
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+from collections.abc import Iterator
+from pathlib import Path
+
+ROOT, OWN_LABS = Path(os.environ["KRAFTLAB_ROOT"]), Path(os.environ["KRAFTLAB_LABS"])
+PROGRAM = Path(os.environ["KRAFTLAB_BUILD"], "kraftlab")
+COMMAND = os.environ.get("KRAFTLAB_COMMAND", "./lab")
+OWN_IDS = range(50, 100)
+
+
+def ids_by_name() -> dict[str, str]:
+    listed = subprocess.run([PROGRAM, "list", "--json"], stdout=subprocess.PIPE, check=False)
+    if listed.returncode:
+        sys.exit(1)  # it has said why
+    return {lab["name"]: lab["id"] for lab in json.loads(listed.stdout)["labs"]}
+
+
+def create(name: str) -> None:
+    taken = ids_by_name()
+    if not re.fullmatch(r"[a-z][a-z0-9-]{0,19}", name) or name in taken:
+        sys.exit(f"A lab needs a new name of up to 20 small letters, digits and '-', not {name!r}.")
+    number = next((str(one) for one in OWN_IDS if str(one) not in taken.values()), None)
+    if number is None:
+        sys.exit("The ids 50 to 99 are all in use. Set KRAFTLAB_LABS to another folder.")
+    folder = OWN_LABS / f"{number}_{name}"
+    shutil.copytree(ROOT / "labs/_template", folder, ignore=shutil.ignore_patterns("__pycache__"))
+    for file in filter(Path.is_file, folder.rglob("*")):
+        text = file.read_text(encoding="utf-8").replace("short-name", name)
+        file.write_text(re.sub(r"\bNN\b", number, text), encoding="utf-8")
+    print(f"Lab {number} is in {folder}. It works as it is: {COMMAND} author check {number}")
+    print(f"To make it your own, read {ROOT}/notes/manual/writing_a_lab.md")
+
+
+def find(wanted: str) -> tuple[str, Path]:
+    number = ids_by_name().get(wanted, wanted.zfill(2))
+    for file in [*OWN_LABS.glob("*/lab.toml"), *ROOT.glob("labs/*/lab.toml")]:
+        if re.search(rf"""(?m)^\W*id *= *["']{re.escape(number)}["']""", file.read_text(errors="replace")):
+            return number, file.parent
+    sys.exit(f"There is no lab {wanted!r}; {COMMAND} list shows them.")
+
+
+def grade(number: str, solution: Path, seed: int) -> tuple[str, str]:
+    """The outcome with its rule, and its explanation."""
+    command = [str(PROGRAM), "grade", number, "--json", "--seed", str(seed), "--solution", str(solution)]
+    done = subprocess.run(command, stdout=subprocess.PIPE, check=False)
+    verdict = json.loads(done.stdout or "{}")
+    if "outcome" not in verdict:
+        sys.exit(1)  # it has said why
+    failed = next((one for one in verdict["findings"] if one["outcome"] == "FAIL"), None)
+    if failed is None or verdict["outcome"] != "FAIL":
+        return verdict["outcome"], verdict["trouble"]
+    if verdict["ended_early"]:
+        return "BROKEN", f"{verdict['headline']}: {verdict['first_error']['text']}"
+    return f"FAIL {failed['rule']}", f"{failed['saw']} ({COMMAND} replay {verdict['run']})"
+
+
+def solutions_of(folder: Path) -> Iterator[tuple[Path, str]]:
+    """Each with the beginning of the outcome that it must get."""
+    for pattern in ("app/run", "app/*/run", "author/*/run", "author/*.patch"):
+        for file in sorted(folder.glob(pattern)):
+            solution = file.parent if file.name == "run" else file
+            rule = re.search(r"(?m)^(?:# )?Rule: (\S+)", file.read_text(errors="replace"))
+            passes = solution.name.startswith(("reference", "unusual"))
+            yield solution, "PASS" if passes else f"FAIL {rule[1] if rule else ''}".strip()
+
+
+def report_mutants(number: str, folder: Path, seed: int) -> None:
+    if importlib.util.find_spec("confluent_kafka") is None:
+        sys.exit(f"The mutants need confluent-kafka: {COMMAND} install-python")
+    sys.path.append(str(ROOT / "tests/labs"))
+    mutants = importlib.import_module("mutants")
+    names = mutants.client_mutants(folder)
+    print(f"\n{len(names)} mutants of author/reference_python, if it uses confluent-kafka:")
+    for name in names:
+        with tempfile.TemporaryDirectory() as scratch:
+            outcome, why = grade(number, mutants.make_client_mutant(folder, name, Path(scratch, name)), seed)
+        label = {"PASS": "survives", "FAIL": "caught"}.get(outcome.split()[0], "unknown")
+        print(f"{label:9}{name:40}{outcome}", why if label == "unknown" else "", flush=True)
+    print("A survivor is still a correct solution, or it has a bug that needs one more fault.")
+
+
+def check(wanted: str, seed: int) -> None:
+    number, folder = find(wanted)
+    solutions = dict(solutions_of(folder))
+    if "PASS" not in solutions.values() or not any(folder.glob("app/**/run")):
+        sys.exit(f"{folder} needs a starter, app/LANGUAGE/run, and a reference, author/reference_LANGUAGE/run.")
+    problems = 0
+    for solution, expected in solutions.items():
+        outcome, why = grade(number, solution, seed)
+        is_right = expected in (outcome, outcome.split()[0])
+        print(f"{'ok' if is_right else 'WRONG':9}{solution.relative_to(folder)!s:40}{outcome}", flush=True)
+        if not is_right:
+            print(f"{'':9}It must get {expected}. {why}")
+            problems += 1
+    if problems:
+        sys.exit(f"Solutions with a wrong verdict: {problems}. The mutants were not tried.")
+    report_mutants(number, folder, seed)
+
+
+parser = argparse.ArgumentParser(prog=f"{COMMAND} author")
+parser.add_argument("action", choices=["new", "check"])
+parser.add_argument("lab")
+parser.add_argument("--seed", type=int, default=1)
+arguments = parser.parse_args()
+try:
+    if arguments.action == "new":
+        create(arguments.lab)
+    else:
+        check(arguments.lab, arguments.seed)
+except OSError as error:
+    sys.exit(f"{COMMAND} author: {error}")

@@ -1,0 +1,177 @@
+#include "labs/grader/declarative/declared_lab.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <deque>
+#include <stdexcept>
+
+#include "labs/grader/course/catalog.h"
+#include "labs/grader/course/startable.h"
+#include "labs/grader/declarative/guarantee.h"
+#include "labs/grader/declarative/schedule.h"
+#include "labs/grader/model/json_text.h"
+#include "labs/grader/verdict/outcome.h"
+#include "labs/local/os/places.h"
+#include "labs/local/os/process.h"
+
+namespace kraftlab::declarative {
+namespace {
+
+constexpr const char* task_list = ".task";  // two texts of JSON: the task, and its inputs
+
+std::string run_generator(const std::filesystem::path& program, uint64_t seed) {
+  constexpr std::chrono::seconds time_max{10};
+  constexpr size_t bytes_max = 1 << 20;
+  if (const auto startable = is_startable(program); !startable) {
+    throw std::invalid_argument(startable.error().message);
+  }
+  const std::string limited = fmt::format(R"("$0" {} | head -c {})", seed, bytes_max + 1);
+  const auto ended =
+      output_of({.arguments = {"/usr/bin/env", "bash", "-o", "pipefail", "-c", limited, program},
+                 .folder = program.parent_path(),
+                 .shares_stderr = true},
+                std::chrono::steady_clock::now() + time_max);
+  const auto require = [&](bool holds, const std::string& otherwise) {
+    if (!holds) {
+      throw std::invalid_argument(fmt::format("{} {}: {}", program.string(), seed, otherwise));
+    }
+  };
+  require(ended.has_value(), ended ? "" : ended.error().message);
+  require(ended->text.size() <= bytes_max, "it printed more than 1 MiB; generate fewer records");
+  require(ended->exit_code >= 0, "it did not exit within 10 seconds");
+  require(ended->exit_code == 0, fmt::format("it exited with status {}", ended->exit_code));
+  return ended->text;
+}
+
+RunData generate_data(const LabFiles& lab, Task task, uint64_t seed) {
+  const auto program = std::filesystem::absolute(lab.folder / "generate");
+  const std::string inputs = run_generator(program, seed);
+  const std::string name = fmt::format("the output of {} {}", program.string(), seed);
+  parse_inputs(name, inputs, task);
+  if (run_generator(program, seed) != inputs) {
+    throw std::invalid_argument(name + " differs between two runs; draw all data from the seed");
+  }
+  // Without the texts, whose correction must not turn earlier runs into forgeries.
+  nlohmann::json declared = parse_json(lab.declaration);
+  for (auto& stage : declared["stages"]) {
+    stage["title"] = "";
+  }
+  RunData data{.lab = lab.id, .seed = seed};
+  data.lists[task_list] = {
+      json_line(nlohmann::json{{"task", declared["task"]}, {"stages", declared["stages"]}}),
+      json_line(parse_json(inputs))};
+  plan_run(task, data);
+  return data;
+}
+
+// A live run is judged many times.
+const Task& task_of(const Model& model) {
+  thread_local std::vector<std::string> parsed;
+  thread_local Task task;
+  if (const auto& texts = model.run.list(task_list); texts != parsed || texts.empty()) {
+    Task next = parse_task("the evidence", texts.at(0));
+    parse_inputs("the evidence", texts.at(1), next);
+    task = std::move(next);
+    parsed = texts;
+  }
+  return task;
+}
+
+// No wave begins after a violation, so that belongs to the current stage.
+Finding judge_stage(const Model& model, size_t stage) {
+  const Task& task = task_of(model);
+  const std::vector<Wave> waves = waves_of(task);
+  const size_t wave = std::min(current_wave(model), waves.size() - 1);
+  const Message expected = msg("the outputs of stage {} are right", stage + 1);
+  if (stage == waves[wave].stage) {
+    if (auto violation = first_violation(task, model)) {
+      return std::move(*violation);
+    }
+  }
+  if (stage >= waves[wave].stage && (wave + 1 < waves.size() || awaits_failover(task, model))) {
+    return not_reached(expected);
+  }
+  const auto first = std::ranges::find_if(model.records, &Fact::by_program);
+  return pass_with(expected, {}, first != model.records.end() ? Witness(*first) : Witness());
+}
+
+template <size_t... Stages>
+constexpr auto stage_checks(std::index_sequence<Stages...> /*stages*/) {
+  return std::array{+[](const Model& model) { return judge_stage(model, Stages); }...};
+}
+
+Finding stays_in_scope(const Model& model) {
+  Scope scope;
+  for (const auto& [topic, partitions] : task_of(model).outputs) {
+    scope.writes.push_back(topic);
+  }
+  scope.commits = scope.writes;
+  for (const auto& [topic, partitions] : task_of(model).inputs) {
+    scope.commits.push_back(topic);
+  }
+  return check_scope(model, scope);
+}
+
+std::vector<Action> cue(const Model& model) {
+  return due_actions(task_of(model), model, !first_violation(task_of(model), model));
+}
+
+// It owns the texts that its LabCode points to.
+class DeclaredLab {
+ public:
+  explicit DeclaredLab(LabFiles files)
+      : files_(std::move(files)),
+        task_(parse_task(files_.folder / "lab.toml", files_.declaration)) {
+    for (const Stage& stage : task_.stages) {
+      rules_.push_back(
+          {next_rule_id(), stage.title, msgid("the program does not keep the lab's guarantee"),
+           msgid("Each stage has new input and its own faults. The output topics must have the\n"
+                 "records that the task names, and no others. An offset may be committed only\n"
+                 "after the broker has confirmed its outputs, or in their transaction."),
+           stage_checks(std::make_index_sequence<stages_max>()).at(rules_.size())});
+    }
+    rules_.push_back(
+        {next_rule_id(), scope_sentence, scope_failure, scope_explanation, stays_in_scope});
+    code_ = {.id = files_.id,
+             .make_data = [this](uint64_t seed) { return data_of(seed); },
+             .rules = rules_,
+             .cue = cue,
+             .idle_limit_s = 20};
+  }
+
+  [[nodiscard]] const LabCode& code() const { return code_; }
+
+ private:
+  std::string_view next_rule_id() {
+    return rule_ids_.emplace_back(fmt::format("{}.{}", files_.id, rule_ids_.size() + 1));
+  }
+
+  RunData data_of(uint64_t seed) {
+    if (latest_.lab.empty() || latest_.seed != seed) {
+      latest_ = generate_data(files_, task_, seed);
+    }
+    return latest_;
+  }
+
+  LabFiles files_;
+  Task task_;
+  std::deque<std::string> rule_ids_;
+  std::vector<Rule> rules_;
+  RunData latest_;
+  LabCode code_;
+};
+
+}  // namespace
+
+const LabCode* find_declared_lab(std::string_view id) {
+  static const auto catalog = load_catalog(Places().labs());  // each command reports its error
+  static std::map<std::string, DeclaredLab> known;
+  const LabFiles* lab = catalog ? find_by_name(*catalog, std::string(id)) : nullptr;
+  return lab != nullptr && lab->id == id && !lab->declaration.empty()
+             ? &known.try_emplace(lab->id, *lab).first->second.code()
+             : nullptr;
+}
+
+}  // namespace kraftlab::declarative

@@ -1,0 +1,187 @@
+#include "labs/grader/declarative/guarantee.h"
+
+#include <algorithm>
+
+#include "labs/grader/declarative/schedule.h"
+#include "labs/grader/model/group_view.h"
+#include "labs/grader/verdict/effects.h"
+#include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/terms.h"
+
+namespace kraftlab::declarative {
+namespace {
+
+using Waves = std::span<const Wave>;
+
+std::optional<int> exit_status_in(const Model& model, size_t stage) {
+  const auto start =
+      std::ranges::find(model.incarnations, static_cast<int>(stage) + 1, &Incarnation::program);
+  return start != model.incarnations.end() && start->is == ProgramState::Is::Ended
+             ? std::optional(start->status)
+             : std::nullopt;
+}
+
+// A job that reports a rejection with its exit status need not store the rest of that file.
+bool has_reported_rejection(const Task& task, const Model& model, size_t stage) {
+  return task.is_job() && exit_status_in(model, stage).value_or(0) != 0 &&
+         std::ranges::any_of(model.records, [&](const Record& record) {
+           return record.is_dropped && record.program == static_cast<int>(stage) + 1;
+         });
+}
+
+ExpectedTopic expected_in(const std::string& topic, const Task& task, Waves waves,
+                          const Model& model) {
+  ExpectedTopic expected{.topic = topic,
+                         .times = task.is_exactly_once ? Times::ExactlyOnce : Times::AtLeastOnce,
+                         .ordering = task.is_ordered ? Ordering::ByKey : Ordering::Any};
+  for (const Wave& wave : waves) {
+    const bool may_lack = has_reported_rejection(task, model, wave.stage);
+    std::vector<Record> stored = may_lack ? model.output(topic) : std::vector<Record>();
+    const auto take_stored = [&](const TaskRecord& output) {
+      const auto found = std::ranges::find_if(stored, [&](const Record& one) {
+        return one.program == static_cast<int>(wave.stage) + 1 && one.value == output.value &&
+               (!output.key || one.key == output.key);
+      });
+      return found != stored.end() && std::exchange(found->value, std::nullopt).has_value();
+    };
+    for (const Input& input : wave.inputs) {
+      for (const TaskRecord& output : input.outputs) {
+        if (output.topic == topic && (!may_lack || take_stored(output))) {
+          expected.records.push_back({output.value, output.key});
+        }
+      }
+    }
+  }
+  return expected;
+}
+
+void advise(const Difference& difference, Finding& finding) {
+  if (difference.kind == Difference::Kind::Surplus) {
+    finding.advice =
+        msg("compare its key and value with the task. Aborted input does not count, "
+            "and a new start must restore its state");
+  } else if (difference.kind == Difference::Kind::Repeated) {
+    finding.advice = msg("a retry needs an idempotent producer, and a restart needs a transaction");
+  } else if (difference.kind == Difference::Kind::Missing) {
+    finding.advice = msg("read the input from its beginning, write with {}, and check each result",
+                         terms::acks_all);
+  }
+}
+
+std::optional<Finding> scattered_key(const Model& model, const std::string& topic) {
+  std::map<std::string, int32_t> partitions;
+  for (const Record& record : model.output(topic)) {
+    if (record.key &&
+        partitions.try_emplace(*record.key, record.partition).first->second != record.partition) {
+      return fail_with({msg("the records of one key are in order"),
+                        msg("frame {}: the key {} is in a second partition of {}", record.frame,
+                            shown(*record.key), topic),
+                        msg("only a partition has an order. Let the key choose the partition")},
+                       true);
+    }
+  }
+  return std::nullopt;
+}
+
+// An input that is listed twice is left out, because it is not known which one a record is.
+std::optional<Finding> commit_before_output(const Model& model, const std::string& topic,
+                                            Waves waves) {
+  std::map<std::pair<std::optional<std::string>, std::string>, std::vector<const Input*>> listed;
+  size_t outputs_max = 0;
+  for (const Wave& wave : waves) {
+    for (const Input& input : wave.inputs) {
+      if (input.topic == topic) {
+        listed[{input.key, input.value}].push_back(&input);
+        outputs_max = std::max(outputs_max, input.outputs.size());
+      }
+    }
+  }
+  std::optional<Finding> found;
+  for (size_t at = 0; !found && at < outputs_max; ++at) {
+    found = early_commit(model, topic, [&](const Record& record) {
+      const auto& same = listed[{record.key, record.value.value_or("")}];
+      return same.size() == 1 && at < same[0]->outputs.size()
+                 ? Effect{same[0]->outputs[at].topic, same[0]->outputs[at].value}
+                 : Effect{};
+    });
+  }
+  return found;
+}
+
+// Where repeats are allowed, the outputs alone would pass a program that repeats all of its work.
+std::optional<Finding> unshared_progress(const Task& task, const Model& model) {
+  const auto commit = std::ranges::find_if(
+      model.commits, [](const Commit& one) { return one.by_program() && one.effective != 0; });
+  if (!task.is_exactly_once && commit == model.commits.end()) {
+    return fail_with({msg("the program commits its offsets"), msg("it has committed none"),
+                      msg("commit each offset after the broker has confirmed its outputs")});
+  }
+  std::set<int> started;
+  for (const Incarnation& start : model.incarnations) {
+    started.insert(start.program);
+  }
+  std::map<std::string, std::set<int>> members;
+  for (const Join& join : joins_of(model)) {
+    if (join.is_acknowledged()) {
+      members[join.group].insert(join.program);
+    }
+  }
+  if (started.size() > 1 && std::ranges::none_of(members, [&](const auto& group) {
+        return std::ranges::includes(group.second, started);
+      })) {
+    return fail_with({msg("the instances share the work"),
+                      msg("no group has all of them as members"),
+                      msg("subscribe with the same {} in each instance", terms::group_id)});
+  }
+  return std::nullopt;
+}
+
+std::optional<Finding> wrong_output(const Task& task, const Model& model, Waves waves) {
+  std::optional<Finding> missing;
+  for (const auto& [topic, partitions] : task.outputs) {
+    if (auto scattered = task.is_ordered ? scattered_key(model, topic) : std::nullopt) {
+      return scattered;
+    }
+    Finding finding =
+        check_topic(model, expected_in(topic, task, waves, model),
+                    task.is_exactly_once ? msg("{} has each output exactly once", topic)
+                                         : msg("{} has each output at least once", topic),
+                    advise);
+    if (finding.outcome == Outcome::Fail && finding.final) {
+      return finding;
+    }
+    if (finding.outcome == Outcome::Fail && !missing) {
+      missing = std::move(finding);
+    }
+  }
+  return missing;
+}
+
+}  // namespace
+
+std::optional<Finding> first_violation(const Task& task, const Model& model) {
+  std::vector<Wave> waves = waves_of(task);
+  waves.resize(std::min(waves.size(), current_wave(model) + 1));
+  std::optional<Finding> wrong = wrong_output(task, model, waves);
+  if (wrong && wrong->final) {
+    return wrong;
+  }
+  for (const auto& [topic, partitions] : task.inputs) {
+    if (auto early = commit_before_output(model, topic, waves)) {
+      return early;
+    }
+  }
+  if (!task.is_job()) {
+    return wrong ? wrong : unshared_progress(task, model);
+  }
+  const bool has_exited = exit_status_in(model, waves.back().stage).has_value();
+  if (wrong) {
+    wrong->final = has_exited;
+  } else if (!has_exited) {
+    return fail_with({msg("the program exits when its file is stored"), msg("it was still running"),
+                      msg("wait with {}, and then exit", terms::flush)});
+  }
+  return wrong;
+}
+
+}  // namespace kraftlab::declarative

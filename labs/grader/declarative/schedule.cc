@@ -1,0 +1,220 @@
+#include "labs/grader/declarative/schedule.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "labs/grader/model/group_view.h"
+#include "protocol/base64.h"
+
+namespace kraftlab::declarative {
+namespace {
+
+constexpr int output_leader = 1;  // of several brokers, it has nothing but the outputs
+
+std::string list_name(size_t wave, const std::string& topic, bool is_aborted) {
+  return fmt::format("{}-{}-{}", is_aborted ? aborted_list_prefix : ".input", wave, topic);
+}
+
+std::string encoded(const std::string& text) {
+  return kafka::to_base64(std::vector<uint8_t>(text.begin(), text.end()));
+}
+
+std::string names_of(const std::map<std::string, int>& topics) {
+  std::string names;
+  for (const auto& [name, partitions] : topics) {
+    names += (names.empty() ? "" : ",") + name;
+  }
+  return names;
+}
+
+// In the words of broker/evidence/faults.h.
+std::vector<std::string> broker_faults(const Task& task, const Stage& stage) {
+  std::set<std::string> written;
+  for (const Input& input : stage.inputs) {
+    for (const TaskRecord& output : input.outputs) {
+      written.insert(output.topic);
+    }
+  }
+  const std::string cycle =
+      fmt::format("reading {} writing {}", names_of(task.inputs), names_of(task.outputs));
+  const std::string held =
+      fmt::format("Produce of {} at request 1 after 6000 ms", *written.begin());
+  std::vector<std::string> faults;
+  if (stage.faults.contains("crash")) {
+    faults.push_back("crash " + cycle + ",*");
+  }
+  if (stage.faults.contains("rejection")) {
+    faults.push_back(task.is_job() ? "error POLICY_VIOLATION " + held : "reject " + cycle);
+  }
+  if (stage.faults.contains("lost-response")) {
+    for (const std::string& topic : written) {
+      faults.push_back(fmt::format("lose Produce of {} at request 1", topic));
+    }
+  }
+  if (stage.faults.contains("slow-response")) {
+    faults.push_back("delay " + held);
+  }
+  return faults;
+}
+
+std::string replicas_from(int first, const Task& task, int partitions) {
+  std::string replicas = std::to_string(std::min(first, task.brokers));
+  for (int broker = first + 1; broker <= task.brokers; ++broker) {
+    replicas += fmt::format(":{}", broker);
+  }
+  return fmt::format("{}", fmt::join(std::vector(static_cast<size_t>(partitions), replicas), ","));
+}
+
+void plan_topics(const Task& task, RunData& data) {
+  std::set<std::string> keyed;
+  for (size_t at = 0; const Wave& wave : waves_of(task)) {
+    for (const Input& input : wave.inputs) {
+      if (task.is_job()) {
+        data.lists[fmt::format("input-{}", at + 1)].push_back(input.value);
+        continue;
+      }
+      data.lists[list_name(at, input.topic, input.is_aborted)].push_back(
+          (input.key ? encoded(*input.key) + ":" : "") + encoded(input.value));
+      keyed.insert(input.key ? input.topic : "");
+    }
+    ++at;
+  }
+  for (const auto& [name, partitions] : task.inputs) {
+    data.topics.push_back({.name = name,
+                           .fill = list_name(0, name, false),
+                           .keyed = keyed.contains(name),
+                           .replicas = replicas_from(output_leader + 1, task, partitions),
+                           .in_base64 = true});
+  }
+  for (const auto& [name, partitions] : task.outputs) {
+    data.topics.push_back(
+        {.name = name, .replicas = replicas_from(output_leader, task, partitions)});
+  }
+  for (const char* name : {"__consumer_offsets", "__transaction_state"}) {
+    data.topics.push_back({.name = name, .replicas = replicas_from(output_leader + 1, task, 1)});
+  }
+}
+
+void begin_stage(const Task& task, size_t number, std::vector<Action>& due) {
+  const Stage& stage = task.stages[number];
+  for (const std::string& fault : broker_faults(task, task.stages[number - 1])) {
+    due.emplace_back(action::RemoveFault{fault});
+  }
+  for (const std::string& fault : broker_faults(task, stage)) {
+    due.emplace_back(action::AddFault{fault});
+  }
+  for (int other = 2; stage.faults.contains("leader-death") && other <= task.brokers; ++other) {
+    due.emplace_back(action::CutLink{output_leader, other});
+  }
+  for (int program = 2; stage.faults.contains("rebalance") && program <= task.instances;
+       ++program) {
+    due.emplace_back(action::StartProgram{program});
+  }
+  if (task.is_job()) {
+    due.emplace_back(action::StartProgram{static_cast<int>(number) + 1});
+  }
+}
+
+// The aborted records come first, so a program has passed them when the wave is complete.
+void send_wave(const Task& task, const RunData& data, size_t wave, std::vector<Action>& due) {
+  for (const bool is_aborted : {true, false}) {
+    for (const auto& [topic, partitions] : task.inputs) {
+      const std::string list = list_name(wave, topic, is_aborted);
+      if (data.lists.contains(list) && (wave > 0 || is_aborted)) {
+        due.emplace_back(action::SendList{list, topic});
+      }
+    }
+  }
+}
+
+}  // namespace
+
+std::vector<Wave> waves_of(const Task& task) {
+  std::vector<Wave> waves;
+  for (size_t stage = 0; stage < task.stages.size(); ++stage) {
+    std::span<const Input> left = task.stages[stage].inputs;
+    const bool is_whole = task.is_job() || task.stages[stage].faults.empty();
+    for (size_t parts = is_whole ? 1 : 3; !left.empty(); --parts) {
+      waves.push_back({stage, left.first((left.size() + parts - 1) / parts)});
+      left = left.subspan(waves.back().inputs.size());
+    }
+  }
+  return waves;
+}
+
+size_t current_wave(const Model& model) {
+  return static_cast<size_t>(std::ranges::count_if(
+      model.deeds, [](const Deed& deed) { return deed.text.starts_with("stage "); }));
+}
+
+void plan_run(const Task& task, RunData& data) {
+  data.lab_version = task.version;
+  data.nodes = {"broker,controller"};
+  if (task.brokers > 1) {
+    data.nodes.assign(static_cast<size_t>(task.brokers), "broker");
+    data.nodes.emplace_back("controller");
+  }
+  data.broker = with_session_timeout(6'000);
+  data.broker.insert({{"default.replication.factor", std::to_string(task.brokers)},
+                      {"min.insync.replicas", "1"},
+                      {"offsets.topic.num.partitions", "1"},
+                      {"transaction.state.log.num.partitions", "1"},
+                      {"replica.fetch.backoff.ms", "100"}});
+  plan_topics(task, data);
+  for (int number = 1; const Stage& stage : task.stages) {
+    std::ranges::copy(broker_faults(task, stage), std::back_inserter(data.faults));
+    if (task.is_job()) {
+      data.acts.push_back({{"STAGE", std::to_string(number)}});
+    }
+    if (task.is_job() && stage.faults.contains("rejection")) {
+      data.expected_errors.push_back(number);
+    }
+    ++number;
+  }
+  for (int instance = 1; !task.is_job() && instance <= task.instances; ++instance) {
+    data.acts.push_back({{"INSTANCE", std::to_string(instance)}});
+    data.services.push_back(instance);
+  }
+  data.together = task.instances > 1;
+}
+
+bool awaits_failover(const Task& task, const Model& model) {
+  std::set<kafka::TopicPartition> awaited;
+  for (const Event& event : model.events) {
+    const auto* role = std::get_if<kafka::evidence::LeaderState>(&event.state);
+    if (role != nullptr && role->leader == event.node) {
+      if (event.node == output_leader && role->isr.size() > 1) {
+        awaited.insert(role->partition);
+      } else {
+        awaited.erase(role->partition);
+      }
+    }
+  }
+  return task.brokers > 1 && find_deed<action::CutLink>(model) != nullptr && !awaited.empty();
+}
+
+std::vector<Action> due_actions(const Task& task, const Model& model, bool is_complete) {
+  std::vector<Action> due;
+  send_wave(task, model.run, 0, due);
+  // The leader dies with a write that it cannot replicate.
+  const int64_t cut_us = deed_time_us<action::CutLink>(model);
+  if (std::ranges::any_of(model.records, [&](const Record& record) {
+        return record.by_program() && record.arrived_us > cut_us;
+      })) {
+    due.emplace_back(action::KillNode{output_leader});
+  }
+  const std::vector<Wave> waves = waves_of(task);
+  if (const size_t next = current_wave(model) + 1; is_complete && next < waves.size()) {
+    const size_t stage = waves[next].stage;
+    due.emplace_back(action::Note{fmt::format("stage {}, input {}", stage + 1, next + 1)});
+    if (stage != waves[next - 1].stage) {
+      begin_stage(task, stage, due);
+    }
+    send_wave(task, model.run, next, due);
+  }
+  return due;
+}
+
+}  // namespace kraftlab::declarative

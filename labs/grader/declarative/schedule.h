@@ -1,0 +1,30 @@
+// When a declarative lab's inputs and faults come. A stage with faults has up to three waves of input.
+// Each begins when the one before is complete, so it probes the state that a fault has left.
+#pragma once
+
+#include <span>
+
+#include "labs/grader/declarative/task.h"
+#include "labs/grader/model/action.h"
+#include "labs/grader/model/model.h"
+
+namespace kraftlab::declarative {
+
+struct Wave {
+  size_t stage = 0;
+  std::span<const Input> inputs;
+};
+
+std::vector<Wave> waves_of(const Task& task);
+size_t current_wave(const Model& model);
+
+// Adds the nodes, topics, inputs and faults.
+void plan_run(const Task& task, RunData& data);
+
+// In a stage with leader-death, until another broker leads every output partition.
+bool awaits_failover(const Task& task, const Model& model);
+
+// `is_complete`: the outputs of the current wave are right.
+std::vector<Action> due_actions(const Task& task, const Model& model, bool is_complete);
+
+}  // namespace kraftlab::declarative

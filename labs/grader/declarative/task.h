@@ -1,0 +1,50 @@
+// Task: a lab that has no code of its own. Its lab.toml declares topics, a guarantee and stages, and
+// its program `generate` prints the inputs with their outputs. notes/manual/writing_a_lab.md has both formats.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace kraftlab::declarative {
+
+inline constexpr size_t stages_max = 8;
+
+struct TaskRecord {
+  std::string topic;  // empty: `value` is a line of a file
+  std::optional<std::string> key;
+  std::string value;
+};
+
+struct Input : TaskRecord {
+  bool is_aborted = false;
+  std::vector<TaskRecord> outputs;
+};
+
+struct Stage {
+  std::string title;
+  std::set<std::string> faults;
+  std::vector<Input> inputs;
+};
+
+struct Task {
+  int version = 1;
+  int brokers = 1;
+  int instances = 1;
+  bool is_exactly_once = false;
+  bool is_ordered = true;
+  std::map<std::string, int> inputs;  // topics, with their partitions
+  std::map<std::string, int> outputs;
+  std::vector<Stage> stages;
+
+  // A job reads a file and exits, once for each stage. A service reads topics until it is stopped.
+  [[nodiscard]] bool is_job() const { return inputs.empty(); }
+};
+
+// Both take JSON. They throw std::invalid_argument with `file` and the key that is wrong.
+Task parse_task(const std::string& file, const std::string& text);
+void parse_inputs(const std::string& file, const std::string& text, Task& task);
+
+}  // namespace kraftlab::declarative

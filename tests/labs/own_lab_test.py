@@ -1,0 +1,105 @@
+"""A teacher's declarative lab: from its creation to a verified submission, and the mistakes on the way."""
+
+import json
+import shutil
+
+import pytest
+
+from support.course_console import CourseConsole
+from support.grading import skip_without_sandbox
+from support.lab_script import Lab
+
+
+@pytest.fixture
+def lab(tmp_path):
+    made = Lab(tmp_path)
+    assert made("author", "new", "capitals").returncode == 0
+    made.folder = made.state / "my-labs/50_capitals"
+    return made
+
+
+def edit(file, old, new):
+    assert old in file.read_text()
+    file.write_text(file.read_text().replace(old, new))
+
+
+def without_faults(lab):
+    edit(lab.folder / "lab.toml", "faults = ", "# ")
+
+
+def test_a_new_lab_is_passed_and_verified_by_the_teachers_generator(lab, tmp_path):
+    assert lab("start", "capitals").returncode == 0
+    assert "→ 1. Copy each word" in lab("grade").stdout
+    shutil.copy(lab.folder / "author/reference_python/main.py", lab.state / "work/50-capitals")
+    done = lab("grade")
+    assert done.returncode == 0, done
+    lab("export", "--to", tmp_path / "class/anna")
+
+    def verdict():
+        return lab("verify", tmp_path / "class").stdout.splitlines()[1].split()[3]
+
+    edit(lab.folder / "lab.toml", "each word is copied", "a better title")
+    assert verdict() == "PASS"
+    edit(lab.folder / "generate", "k=8", "k=9")
+    assert verdict() == "FORGED"
+    edit(lab.folder / "lab.toml", "version = 1", "version = 2")
+    assert verdict() == "INCONCLUSIVE"
+    assert "their generators would run" in " ".join(lab("verify", lab.state).stderr.split())
+
+
+def test_the_check_reports_mutants_and_a_reference_that_fails(lab):
+    without_faults(lab)
+    done = lab("author", "check", "50")
+    rows = [line.split()[:2] for line in done.stdout.splitlines()]
+    assert done.returncode == 0 and ["caught", "commit_first"] in rows, done
+    assert ["survives", "ignore_delivery_errors"] in rows
+    edit(lab.folder / "generate", "upper", "title")
+    done = lab("author", "check", "50")
+    assert done.returncode == 1 and "It must get PASS" in done.stdout, done
+
+
+@pytest.mark.parametrize(
+    "file, old, new, message",
+    [
+        ("lab.toml", '"at-least-once"', '"once"', "task.guarantee must be one of"),
+        ("lab.toml", "ordering", "order", "task.order is not one of"),
+        ("lab.toml", '"crash"', '"leader-death"', "stages[2].faults[0] needs task.brokers"),
+        ("lab.toml", "words = 1", "words = 0", "task.inputs.words must be a number"),
+        ("lab.toml", 'id = "50"', 'id = "01"', "id 01 belongs to"),
+        ("lab.toml", 'id = "50"', 'id = "x"', "id must be two digits"),
+        ("generate", "text.upper()", "5", "stages[0][0].outputs[0].value must be a string"),
+        ("generate", '"topic": "words"', '"topic": "word"', "stages[0][0].topic must be one of: words"),
+        ("generate", "range(3)", "range(2)", "stages must have 3 lists"),
+        ("generate", "json.dumps", "str", "is not JSON"),
+        ("generate", "int(sys.argv[1])", "", "differs between two runs"),
+        ("generate", "print(", "while True: print(", "more than 1 MiB"),
+        ("generate", "print(", "import time; time.sleep(99); print(", "within 10 seconds"),
+        ("generate", "\n", "\r\n", "Windows line endings"),
+    ],
+)
+def test_a_mistake_is_reported_with_its_file_and_key(lab, file, old, new, message):
+    edit(lab.folder / file, old, new)
+    done = lab("author", "check", "capitals")
+    said = " ".join(done.stderr.split())
+    assert done.returncode == 1 and f"50_capitals/{file}" in said and message in said, done
+
+
+def test_the_sandbox_has_neither_the_generator_nor_the_expected_outputs(lab):
+    skip_without_sandbox()
+    lab("start", "50")
+    script = f'#!/bin/sh\necho began; cat "{lab.folder}/generate" "$LAB_DATA"/../* "$LAB_DATA"/* "$LAB_DATA"/.t*\n'
+    (lab.state / "work/50-capitals/run").write_text(script)
+
+    def output(*options):
+        run = json.loads(lab("grade", "50", "--json", *options).stdout)["run"]
+        return (lab.state / "runs" / run / "program.log").read_bytes()
+
+    assert b"outputs" in output()
+    enclosed = output("--sandbox")
+    assert b"began" in enclosed and b"outputs" not in enclosed
+
+
+def test_the_console_has_its_text_and_steps(lab):
+    with CourseConsole(lab.state) as console:
+        page = console.json("GET", "/api/labs/50")
+    assert "Capital letters" in page["text"]["html"] and len(page["steps"]) == 3
