@@ -1,0 +1,19 @@
+// Lab 27. The program is yours to build: README.md says what it must do.
+package main
+
+import (
+	"log"
+	"os"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+func main() {
+	client, err := kgo.NewClient(kgo.SeedBrokers(strings.Split(os.Getenv("BOOTSTRAP"), ",")...))
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer client.Close()
+	// TODO: write each line of $LAB_DATA/input-$STAGE.txt to readings.
+}
