@@ -96,7 +96,7 @@ def test_a_pass_names_the_next_lab_that_is_not_passed(tmp_path):
     shutil.copy(ROOT / "labs/01_first_message/author/reference_console/run", tmp_path / "work/01-first-message")
     graded = kraftlab(tmp_path, "grade")
     assert graded.returncode == 0, graded.stdout
-    assert "./lab start 03: Where is the broker?" in graded.stdout
+    assert "./lab start 03: Listeners and advertised addresses" in graded.stdout
 
 
 class Terminal:
