@@ -148,7 +148,7 @@ def test_watch_has_keys_for_hint_list_next_lab_and_quit(tmp_path):
         terminal.press("r")
         assert "FAIL" in terminal.until_prompt()
         terminal.press("n")
-        assert "02 · The first program" in terminal.until_prompt()
+        assert "02 · A producer and a consumer" in terminal.until_prompt()
         assert (tmp_path / "work/02-first-program/main.py").exists()
         (tmp_path / "work/02-first-program/run").write_text("#!/bin/sh\nexit 1\n")
         assert "02 first-program" in terminal.until_prompt()
