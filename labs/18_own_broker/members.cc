@@ -14,28 +14,29 @@ constexpr milliseconds head_start{50};  // of a request that should be waiting w
 // It keeps one connection, because only stage 12 says that a closed one removes no member.
 class Puppet {
  public:
-  Puppet(Exam& exam, Requests& requests, std::string group, int32_t session_ms = 30'000)
-      : exam_(exam),
+  Puppet(Harness& harness, Requests& requests, std::string group, int32_t session_ms = 30'000)
+      : harness_(harness),
         requests_(requests),
         session_ms_(session_ms),
-        connection_(exam.recorder().open()),
+        connection_(harness.recorder().open()),
         is_{std::move(group)} {}
   Puppet(const Puppet&) = delete;
   Puppet& operator=(const Puppet&) = delete;
-  ~Puppet() { exam_.recorder().close(connection_); }
+  ~Puppet() { harness_.recorder().close(connection_); }
 
   [[nodiscard]] const Membership& is() const { return is_; }
   [[nodiscard]] bool is_leader() const { return is_leader_; }
 
   void ask(const std::string& request) {
-    exam_.post(connection_, request);
+    harness_.post(connection_, request);
     await();
   }
-  void await() { exam_.await_answers(connection_); }
-  void begin_join() { exam_.post(connection_, requests_.join(is_, session_ms_)); }
+  void await() { harness_.await_answers(connection_); }
+  void begin_join() { harness_.post(connection_, requests_.join(is_, session_ms_)); }
   void end_join() {
     await();
-    if (const auto told = exam_.referee().groups().joined_on(connection_); !told.member.empty()) {
+    if (const auto told = harness_.referee().groups().joined_on(connection_);
+        !told.member.empty()) {
       is_ = {is_.group, told.generation, told.member};
       is_leader_ = told.is_leader;
     }
@@ -53,31 +54,34 @@ class Puppet {
     return {is_leader_ ? *this : other, is_leader_ ? other : *this};
   }
   void begin_sync() {
-    exam_.post(connection_, requests_.sync(is_));
-    exam_.pause(head_start);
+    harness_.post(connection_, requests_.sync(is_));
+    harness_.pause(head_start);
   }
   void sync(const std::vector<std::string>& assigned) { ask(requests_.sync(is_, assigned)); }
   void heartbeat() { ask(requests_.heartbeat(is_)); }
-  void leave() { exam_.ask({requests_.leave(is_)}); }
-  void reconnect() { exam_.recorder().close(std::exchange(connection_, exam_.recorder().open())); }
+  void leave() { harness_.ask({requests_.leave(is_)}); }
+  void reconnect() {
+    harness_.recorder().close(std::exchange(connection_, harness_.recorder().open()));
+  }
 
   // The referee objects before the last of these heartbeats.
   void hear_of_rebalance() {
-    for (int left = 80; left > 0 && !exam_.referee().groups().is_rebalancing(is_.group); --left) {
-      exam_.pause(head_start);
+    for (int left = 80; left > 0 && !harness_.referee().groups().is_rebalancing(is_.group);
+         --left) {
+      harness_.pause(head_start);
       heartbeat();
     }
   }
   void outlast_a_session() {
     constexpr int32_t interval_ms = 100;
     for (int32_t ms = -2 * interval_ms; ms < session_ms_; ms += interval_ms) {
-      exam_.pause(milliseconds(interval_ms));
+      harness_.pause(milliseconds(interval_ms));
       heartbeat();
     }
   }
 
  private:
-  Exam& exam_;
+  Harness& harness_;
   Requests& requests_;
   int32_t session_ms_;
   uint64_t connection_;
@@ -93,9 +97,9 @@ std::pair<Puppet&, Puppet&> rejoin(Puppet& first, Puppet& second) {
 
 }  // namespace
 
-void play_two_groups(Exam& exam, Requests& requests, const std::string& group) {
-  Puppet one(exam, requests, group + "-a");
-  Puppet other(exam, requests, group + "-b");
+void play_two_groups(Harness& harness, Requests& requests, const std::string& group) {
+  Puppet one(harness, requests, group + "-a");
+  Puppet other(harness, requests, group + "-b");
   one.join_alone();
   other.join_alone();
   one.heartbeat();
@@ -104,11 +108,11 @@ void play_two_groups(Exam& exam, Requests& requests, const std::string& group) {
   other.leave();
 }
 
-void play_rebalances(Exam& exam, Requests& requests, const std::string& group,
+void play_rebalances(Harness& harness, Requests& requests, const std::string& group,
                      const Partition& partition) {
-  Puppet bystander(exam, requests, group + "-c");
-  Puppet older(exam, requests, group + "-d");
-  Puppet newer(exam, requests, group + "-d");
+  Puppet bystander(harness, requests, group + "-c");
+  Puppet older(harness, requests, group + "-d");
+  Puppet newer(harness, requests, group + "-d");
   bystander.join_alone();
   older.join_alone();
   newer.begin_join();
@@ -132,7 +136,7 @@ void play_rebalances(Exam& exam, Requests& requests, const std::string& group,
     leader.sync({leader.is().member});
     follower.sync({});
   }
-  Puppet third(exam, requests, group + "-d");
+  Puppet third(harness, requests, group + "-d");
   auto [gone, left] = rejoin(older, newer);
   left.begin_sync();  // a rebalance ends its wait
   gone.begin_join();
@@ -140,11 +144,11 @@ void play_rebalances(Exam& exam, Requests& requests, const std::string& group,
   gone.leave();  // while its JoinGroup waits
   gone.await();
   third.begin_join();
-  exam.pause(head_start);
+  harness.pause(head_start);
   left.leave();  // that ends the wait
   third.end_join();
   third.sync({third.is().member});
-  Puppet fourth(exam, requests, group + "-d");
+  Puppet fourth(harness, requests, group + "-d");
   auto [leader, follower] = rejoin(fourth, third);
   follower.begin_sync();
   follower.leave();  // while its SyncGroup waits
@@ -152,22 +156,22 @@ void play_rebalances(Exam& exam, Requests& requests, const std::string& group,
   leader.leave();
 }
 
-void play_waits_beyond_a_session(Exam& exam, Requests& requests, const std::string& group) {
+void play_waits_beyond_a_session(Harness& harness, Requests& requests, const std::string& group) {
   constexpr int32_t session_ms = 700;
   constexpr milliseconds next_check{150};  // of the sessions
-  Puppet older(exam, requests, group + "-e", session_ms);
-  Puppet newer(exam, requests, group + "-e", session_ms);
+  Puppet older(harness, requests, group + "-e", session_ms);
+  Puppet newer(harness, requests, group + "-e", session_ms);
   older.join_alone();
   older.reconnect();
   newer.begin_join();
   older.outlast_a_session();
   auto [leader, follower] = older.join_with(newer);
-  exam.pause(next_check);
+  harness.pause(next_check);
   follower.begin_sync();
   leader.outlast_a_session();
   leader.sync({leader.is().member, follower.is().member});
   follower.await();
-  exam.pause(next_check);
+  harness.pause(next_check);
   follower.begin_join();
   leader.outlast_a_session();
   leader.join_with(follower);

@@ -4,15 +4,15 @@
 
 #include <string>
 
-#include "labs/18_own_broker/exam.h"
+#include "labs/18_own_broker/harness.h"
 #include "labs/18_own_broker/requests.h"
 
 namespace kraftlab::own_broker {
 
-void play_two_groups(Exam& exam, Requests& requests, const std::string& group);
+void play_two_groups(Harness& harness, Requests& requests, const std::string& group);
 // A member commits to `partition` during a rebalance.
-void play_rebalances(Exam& exam, Requests& requests, const std::string& group,
+void play_rebalances(Harness& harness, Requests& requests, const std::string& group,
                      const Partition& partition);
-void play_waits_beyond_a_session(Exam& exam, Requests& requests, const std::string& group);
+void play_waits_beyond_a_session(Harness& harness, Requests& requests, const std::string& group);
 
 }  // namespace kraftlab::own_broker

@@ -1,5 +1,5 @@
 // What the grader writes into the evidence besides frames: deeds, each a sentence with a first word
-// of its own. The exam writes them, and the referee reads them back.
+// of its own. The harness writes them, and the referee reads them back.
 #pragma once
 
 #include <cstdint>

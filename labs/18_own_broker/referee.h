@@ -1,5 +1,5 @@
 // Referee: follows a run's evidence entry by entry, and finds the first thing that a correct broker
-// would not have done. The exam asks it during the run when to stop; the rules ask a new one afterwards.
+// would not have done. The harness asks it during the run when to stop; the rules ask a new one afterwards.
 #pragma once
 
 #include <cstdint>

@@ -6,7 +6,7 @@
 #include <array>
 #include <csignal>
 
-#include "labs/18_own_broker/exam.h"
+#include "labs/18_own_broker/harness.h"
 #include "labs/18_own_broker/members.h"
 #include "labs/18_own_broker/requests.h"
 #include "labs/grader/course/startable.h"
@@ -26,8 +26,8 @@ constexpr const char* quick_retries = "-X retry.backoff.ms=10 -X reconnect.backo
 
 class Stages {
  public:
-  Stages(Exam& exam, const RunData& data)
-      : exam_(exam),
+  Stages(Harness& harness, const RunData& data)
+      : harness_(harness),
         make_(~data.seed),
         requests_(make_),
         topic_(data.topics.at(0).name),
@@ -60,20 +60,20 @@ class Stages {
         {"Recovery of the rest", &Stages::state_recovery},
     }};
     for (int number = 1; const auto& [title, stage] : stages) {
-      if (!exam_.is_over()) {
-        exam_.note({Note::Kind::Stage, number++, title});
+      if (!harness_.is_over()) {
+        harness_.note({Note::Kind::Stage, number++, title});
         (this->*stage)();
-        exam_.wait_for("a connection stays open", [&] { return recorder().connections() == 0; });
+        harness_.wait_for("a connection stays open", [&] { return recorder().connections() == 0; });
         recorder().set_treatment(nullptr);
       }
     }
-    exam_.note({Note::Kind::Done, stage_count});
+    harness_.note({Note::Kind::Done, stage_count});
   }
 
  private:
-  Recorder& recorder() { return exam_.recorder(); }
+  Recorder& recorder() { return harness_.recorder(); }
   int64_t end_of(const Partition& partition) const {
-    return exam_.referee().logs().end_offset(partition);
+    return harness_.referee().logs().end_offset(partition);
   }
   int some(uint64_t low, uint64_t high) { return static_cast<int>(make_.number(low, high)); }
 
@@ -88,26 +88,26 @@ class Stages {
   // Whole batches only, so that their number does not depend on the machine's speed.
   Kcat* start_producer(const Partition& to, int batches, const std::string& more = "") {
     const int size = some(2, 4);
-    return exam_.start_kcat(
+    return harness_.start_kcat(
         "producer",
         fmt::format("-P -t {} -p {} -X batch.num.messages={} -X linger.ms=1000{}", to.topic,
                     to.index, size, more),
         lines(batches * size));
   }
   void run_producer(const Partition& to, int batches, const std::string& more = "") {
-    exam_.end_kcat(start_producer(to, batches, more));
+    harness_.end_kcat(start_producer(to, batches, more));
   }
   static std::string idempotent() {
     return fmt::format(" -X enable.idempotence=true {}", quick_retries);
   }
 
   void run_consumer(const Partition& from, const std::string& more) {
-    exam_.run_kcat("consumer", fmt::format("-C -t {} -p {} -X fetch.wait.max.ms=20 {}", from.topic,
-                                           from.index, more));
+    harness_.run_kcat("consumer", fmt::format("-C -t {} -p {} -X fetch.wait.max.ms=20 {}",
+                                              from.topic, from.index, more));
   }
 
   Kcat* start_member(const std::string& name, int session_ms = long_session_ms) {
-    return exam_.start_kcat(
+    return harness_.start_kcat(
         name, fmt::format("-G {} -X auto.offset.reset=earliest -X heartbeat.interval.ms=100 "
                           "-X session.timeout.ms={} -X fetch.wait.max.ms=200 {}",
                           members_, session_ms, topic_));
@@ -115,10 +115,11 @@ class Stages {
 
   Groups::Stable await_members(size_t count) {
     std::optional<Groups::Stable> group;
-    exam_.wait_for(fmt::format("the group does not settle with {}", counted(count, "member")), [&] {
-      group = exam_.referee().groups().stable(members_);
-      return group && group->members.size() == count;
-    });
+    harness_.wait_for(fmt::format("the group does not settle with {}", counted(count, "member")),
+                      [&] {
+                        group = harness_.referee().groups().stable(members_);
+                        return group && group->members.size() == count;
+                      });
     return group.value_or(Groups::Stable{});
   }
 
@@ -129,14 +130,14 @@ class Stages {
   }
 
   void await_lost_answers(int count) {
-    exam_.wait_for("the planned fault does not fire",
-                   [&] { return recorder().lost_answers() == count; });
+    harness_.wait_for("the planned fault does not fire",
+                      [&] { return recorder().lost_answers() == count; });
   }
 
   void frames() {
-    exam_.start_broker();
-    exam_.ask({requests_.api_versions(), requests_.api_versions()});
-    if (exam_.is_over()) {
+    harness_.start_broker();
+    harness_.ask({requests_.api_versions(), requests_.api_versions()});
+    if (harness_.is_over()) {
       return;
     }
     const uint64_t connection = recorder().open();
@@ -147,9 +148,9 @@ class Stages {
       glued += request;
     }
     recorder().send(connection, glued);
-    exam_.await_answers(connection);
-    exam_.ask({requests_.api_versions()});  // while the other connection is open
-    if (exam_.is_over()) {
+    harness_.await_answers(connection);
+    harness_.ask({requests_.api_versions()});  // while the other connection is open
+    if (harness_.is_over()) {
       return;
     }
     const std::string split = requests_.api_versions();
@@ -158,59 +159,62 @@ class Stages {
                                         split.size() - 1, split.size()};
     for (size_t i = 1; i < cuts.size(); ++i) {
       recorder().send(connection, split.substr(cuts.at(i - 1), cuts.at(i) - cuts.at(i - 1)));
-      exam_.pause(milliseconds(50));
+      harness_.pause(milliseconds(50));
     }
-    exam_.await_answers(connection);
+    harness_.await_answers(connection);
     recorder().send(connection, split.substr(0, cuts[2]));  // a client dies within a frame
-    exam_.await_answers(connection);
+    harness_.await_answers(connection);
     recorder().close(connection);
     const uint64_t broken = recorder().open();
-    exam_.post(broken, requests_.api_versions());
-    exam_.await_answers(broken);
+    harness_.post(broken, requests_.api_versions());
+    harness_.await_answers(broken);
     recorder().reset(broken);
-    exam_.pause(milliseconds(50));
-    exam_.ask({requests_.newer_api_versions(3, INT16_MAX), requests_.api_versions()});
+    harness_.pause(milliseconds(50));
+    harness_.ask({requests_.newer_api_versions(3, INT16_MAX), requests_.api_versions()});
   }
 
   // kcat has accepted the versions when it asks for Metadata, which the broker need not know yet.
   void api_versions() {
-    exam_.ask({requests_.api_versions(), requests_.newer_api_versions(1), requests_.unknown_api()});
-    exam_.ask({requests_.newer_metadata()});
+    harness_.ask(
+        {requests_.api_versions(), requests_.newer_api_versions(1), requests_.unknown_api()});
+    harness_.ask({requests_.newer_metadata()});
     bool has_asked = false;
     recorder().set_treatment([&](ApiKey key, const Field& /*body*/) {
       has_asked |= key == ApiKey::Metadata;
       return Treatment{.delay = milliseconds(key == ApiKey::Metadata ? long_wait_ms : 0)};
     });
-    Kcat* kcat = exam_.start_kcat("lister", "-L");
-    exam_.wait_for("kcat does not ask for Metadata", [&] { return has_asked; });
-    exam_.end_kcat(kcat, SIGKILL);
-    exam_.wait_for("a connection stays open", [&] { return recorder().connections() == 0; });
+    Kcat* kcat = harness_.start_kcat("lister", "-L");
+    harness_.wait_for("kcat does not ask for Metadata", [&] { return has_asked; });
+    harness_.end_kcat(kcat, SIGKILL);
+    harness_.wait_for("a connection stays open", [&] { return recorder().connections() == 0; });
     recorder().set_treatment(nullptr);
   }
 
   void metadata() {
-    exam_.run_kcat("lister", "-L -m 20");
-    exam_.run_kcat("lister", "-L -m 20 -t " + topic_);
-    exam_.ask({requests_.metadata({}), requests_.metadata({other_.topic, unknown_.topic, topic_}),
-               requests_.metadata({unknown_.topic})});
+    harness_.run_kcat("lister", "-L -m 20");
+    harness_.run_kcat("lister", "-L -m 20 -t " + topic_);
+    harness_.ask({requests_.metadata({}),
+                  requests_.metadata({other_.topic, unknown_.topic, topic_}),
+                  requests_.metadata({unknown_.topic})});
   }
 
   void produce() {
     run_producer(first_, 3);
     run_producer(second_, 2, " -X acks=1");
-    exam_.ask({requests_.produce({{first_, requests_.batch(1)},
-                                  {beyond_, requests_.batch(1)},
-                                  {other_, requests_.batch(some(2, 5))},
-                                  {{topic_, -1}, requests_.batch(1)},
-                                  {unknown_, requests_.batch(1)}})});
+    harness_.ask({requests_.produce({{first_, requests_.batch(1)},
+                                     {beyond_, requests_.batch(1)},
+                                     {other_, requests_.batch(some(2, 5))},
+                                     {{topic_, -1}, requests_.batch(1)},
+                                     {unknown_, requests_.batch(1)}})});
     const std::array small = {requests_.batch(2), requests_.batch(3)};
     two_batches_ = static_cast<int32_t>(small[0].size() + small[1].size());
-    exam_.ask({requests_.produce({{large_, small[0]}}), requests_.produce({{large_, small[1]}}),
-               requests_.produce({{large_, requests_.large_batch(make_.number(70'000, 90'000))}}),
-               requests_.produce({{large_, requests_.batch(1)}})});
-    exam_.ask({requests_.produce({{other_, small[0] + "x"}})});
-    exam_.ask({requests_.produce({{other_, small[0].substr(0, small[0].size() - 1)}})});
-    if (exam_.is_over()) {
+    harness_.ask(
+        {requests_.produce({{large_, small[0]}}), requests_.produce({{large_, small[1]}}),
+         requests_.produce({{large_, requests_.large_batch(make_.number(70'000, 90'000))}}),
+         requests_.produce({{large_, requests_.batch(1)}})});
+    harness_.ask({requests_.produce({{other_, small[0] + "x"}})});
+    harness_.ask({requests_.produce({{other_, small[0].substr(0, small[0].size() - 1)}})});
+    if (harness_.is_over()) {
       return;
     }
     const uint64_t connection = recorder().open();
@@ -219,26 +223,26 @@ class Stages {
       recorder().announce(connection, request);
       recorder().send(connection, request);
     }
-    exam_.await_answers(connection);
+    harness_.await_answers(connection);
     recorder().close(connection);
   }
 
   void log() {
     for (const Partition& partition : {first_, second_, other_}) {
-      exam_.ask({requests_.produce({{partition, requests_.batch(some(1, 3))}})});
-      exam_.read_log(partition);
+      harness_.ask({requests_.produce({{partition, requests_.batch(some(1, 3))}})});
+      harness_.read_log(partition);
     }
     run_producer(first_, 1);
-    exam_.read_log(first_);
+    harness_.read_log(first_);
   }
 
   void list_offsets() {
-    exam_.run_kcat("offsets", fmt::format("-Q -m 20 -t {0}:0:-1 -t {0}:1:-2", topic_));
-    exam_.ask({requests_.list_offsets({{first_, earliest},
-                                       {second_, latest},
-                                       {beyond_, latest},
-                                       {empty_, latest},
-                                       {unknown_, earliest}})});
+    harness_.run_kcat("offsets", fmt::format("-Q -m 20 -t {0}:0:-1 -t {0}:1:-2", topic_));
+    harness_.ask({requests_.list_offsets({{first_, earliest},
+                                          {second_, latest},
+                                          {beyond_, latest},
+                                          {empty_, latest},
+                                          {unknown_, earliest}})});
   }
 
   void fetch() {
@@ -246,7 +250,7 @@ class Stages {
     run_consumer(second_, "-o 1 -e");  // within the first batch
     const int64_t end = end_of(first_);
     constexpr int32_t about_two_batches = 250;
-    exam_.ask(
+    harness_.ask(
         {requests_.fetch({{first_, some(5, static_cast<uint64_t>(end - 1))},
                           {second_, end_of(second_)},
                           {other_, end_of(other_) - 1},
@@ -254,47 +258,51 @@ class Stages {
                          0),
          requests_.fetch({{first_, 0}}, 0, about_two_batches), requests_.fetch({{first_, 0}}, 0, 1),
          requests_.fetch({{first_, end + 1}, {second_, -1}, {beyond_, 0}, {unknown_, 0}}, 0)});
-    exam_.ask({requests_.fetch({{large_, 0}, {first_, 0}}, 0, two_batches_),
-               requests_.fetch({{large_, 1}}, 0, two_batches_ - 1),
-               requests_.fetch({{large_, 2}}, 0, 1000), requests_.fetch({{large_, 5}}, 0, 1000)});
+    harness_.ask({requests_.fetch({{large_, 0}, {first_, 0}}, 0, two_batches_),
+                  requests_.fetch({{large_, 1}}, 0, two_batches_ - 1),
+                  requests_.fetch({{large_, 2}}, 0, 1000),
+                  requests_.fetch({{large_, 5}}, 0, 1000)});
   }
 
   void long_polling() {
     constexpr int32_t short_wait_ms = 1800;  // half of it is well above the usual 500
     const uint64_t connection = recorder().open();
-    exam_.post(connection, requests_.fetch({{first_, end_of(first_)}}, short_wait_ms));
-    exam_.post(connection, requests_.api_versions());  // it must wait, too
-    exam_.pause(milliseconds(50));
-    while (!exam_.is_over() && recorder().is_waiting(connection)) {
-      exam_.ask({requests_.produce({{other_, requests_.batch(1)}})});  // it ends or renews no wait
-      exam_.pause(milliseconds(short_wait_ms / 3));
+    harness_.post(connection, requests_.fetch({{first_, end_of(first_)}}, short_wait_ms));
+    harness_.post(connection, requests_.api_versions());  // it must wait, too
+    harness_.pause(milliseconds(50));
+    while (!harness_.is_over() && recorder().is_waiting(connection)) {
+      harness_.ask(
+          {requests_.produce({{other_, requests_.batch(1)}})});  // it ends or renews no wait
+      harness_.pause(milliseconds(short_wait_ms / 3));
     }
-    exam_.post(connection, requests_.fetch({{first_, end_of(first_)}, {second_, end_of(second_)}},
-                                           long_wait_ms));
-    exam_.pause(milliseconds(50));
-    exam_.ask({requests_.produce({{second_, requests_.batch(1)}})});
-    exam_.await_answers(connection);
-    exam_.ask({requests_.fetch({{first_, end_of(first_) + 1}}, long_wait_ms),
-               requests_.fetch({{first_, end_of(first_)}, {second_, 0}}, long_wait_ms),
-               requests_.fetch({{first_, end_of(first_)}, {beyond_, 0}}, long_wait_ms)});
+    harness_.post(
+        connection,
+        requests_.fetch({{first_, end_of(first_)}, {second_, end_of(second_)}}, long_wait_ms));
+    harness_.pause(milliseconds(50));
+    harness_.ask({requests_.produce({{second_, requests_.batch(1)}})});
+    harness_.await_answers(connection);
+    harness_.ask({requests_.fetch({{first_, end_of(first_) + 1}}, long_wait_ms),
+                  requests_.fetch({{first_, end_of(first_)}, {second_, 0}}, long_wait_ms),
+                  requests_.fetch({{first_, end_of(first_)}, {beyond_, 0}}, long_wait_ms)});
     bool has_fetched = false;
     recorder().set_treatment([&](ApiKey key, const Field& /*body*/) {
       has_fetched |= key == ApiKey::Fetch;
       return Treatment();
     });
-    Kcat* consumer =
-        exam_.start_kcat("consumer", fmt::format("-C -t {} -p 0 -o {} -c 1 -X fetch.wait.max.ms={}",
-                                                 topic_, end_of(first_), long_wait_ms));
-    exam_.wait_for("kcat does not fetch", [&] { return has_fetched; });
+    Kcat* consumer = harness_.start_kcat(
+        "consumer", fmt::format("-C -t {} -p 0 -o {} -c 1 -X fetch.wait.max.ms={}", topic_,
+                                end_of(first_), long_wait_ms));
+    harness_.wait_for("kcat does not fetch", [&] { return has_fetched; });
     recorder().set_treatment(nullptr);
     // Two Fetches wait for the same append.
-    exam_.post(connection, requests_.fetch({{first_, end_of(first_)}, {second_, end_of(second_)}},
-                                           long_wait_ms));
-    exam_.pause(milliseconds(100));
+    harness_.post(
+        connection,
+        requests_.fetch({{first_, end_of(first_)}, {second_, end_of(second_)}}, long_wait_ms));
+    harness_.pause(milliseconds(100));
     run_producer(first_, 1);
-    exam_.await_answers(connection);
+    harness_.await_answers(connection);
     recorder().close(connection);
-    exam_.end_kcat(consumer);
+    harness_.end_kcat(consumer);
   }
 
   void committed_offsets() {
@@ -303,7 +311,7 @@ class Stages {
     run_consumer(first_, fmt::format("{} -c {}", stored, some(3, 6)));
     run_consumer(first_, stored + " -e");
     const std::string others = make_.word(7);
-    exam_.ask(
+    harness_.ask(
         {requests_.offset_fetch(others, {first_}),
          requests_.commit({others}, {{first_, 4}, {second_, some(1, 4)}, {other_, some(5, 6)}}),
          requests_.commit({others}, {{first_, some(1, 3)}, {second_, 0}}),
@@ -315,9 +323,9 @@ class Stages {
     for (const char* name : {"member-1", "member-2"}) {
       Kcat* member = start_member(name);
       await_members(1);
-      exam_.end_kcat(member, SIGTERM);
+      harness_.end_kcat(member, SIGTERM);
     }
-    play_two_groups(exam_, requests_, members_);
+    play_two_groups(harness_, requests_, members_);
   }
 
   void rebalancing() {
@@ -330,22 +338,22 @@ class Stages {
     await_members(1);
     Kcat* newer = start_member("member-4");
     const Groups::Stable group = await_members(2);
-    if (exam_.is_over()) {
+    if (harness_.is_over()) {
       return;
     }
     const Membership stranger{members_, group.generation, make_.word(9)};
     const Membership stale{members_, group.generation - 1, group.members.front()};
     constexpr int64_t false_offset = 1000;
     for (const Membership& from : {stranger, stale}) {
-      exam_.ask({requests_.heartbeat(from), requests_.sync(from),
-                 requests_.commit(from, {{other_, false_offset}}),
-                 requests_.offset_fetch(members_, {other_})});
+      harness_.ask({requests_.heartbeat(from), requests_.sync(from),
+                    requests_.commit(from, {{other_, false_offset}}),
+                    requests_.offset_fetch(members_, {other_})});
     }
-    exam_.ask({requests_.leave(stranger), requests_.join(stranger)});
-    exam_.end_kcat(older, SIGTERM);
+    harness_.ask({requests_.leave(stranger), requests_.join(stranger)});
+    harness_.end_kcat(older, SIGTERM);
     await_members(1);
-    exam_.end_kcat(newer, SIGTERM);
-    play_rebalances(exam_, requests_, members_, other_);
+    harness_.end_kcat(newer, SIGTERM);
+    play_rebalances(harness_, requests_, members_, other_);
   }
 
   void session_timeouts() {
@@ -354,12 +362,12 @@ class Stages {
     await_members(1);
     Kcat* victim = start_member("member-6", short_session_ms);
     await_members(2);
-    exam_.pause(milliseconds(short_session_ms + 300));  // its heartbeats keep it in the group
+    harness_.pause(milliseconds(short_session_ms + 300));  // its heartbeats keep it in the group
     await_members(2);
-    exam_.end_kcat(victim, SIGKILL);
+    harness_.end_kcat(victim, SIGKILL);
     await_members(1);
-    exam_.end_kcat(survivor, SIGTERM);
-    play_waits_beyond_a_session(exam_, requests_, members_);
+    harness_.end_kcat(survivor, SIGTERM);
+    play_waits_beyond_a_session(harness_, requests_, members_);
   }
 
   void idempotence() {
@@ -367,8 +375,8 @@ class Stages {
     run_producer(first_, 4, idempotent());
     await_lost_answers(1);
     run_producer(first_, 1, idempotent());
-    exam_.ask({requests_.init_producer_id()});
-    const int64_t id = exam_.referee().logs().last_producer_id();
+    harness_.ask({requests_.init_producer_id()});
+    const int64_t id = harness_.referee().logs().last_producer_id();
     constexpr int in_flight = 5;
     std::vector<std::string> requests;
     const std::string oldest = requests_.batch(2, {id, 0});
@@ -388,59 +396,60 @@ class Stages {
                      requests_.produce({{second_, requests_.batch(1, {id, 2})}}),
                      requests_.produce({{first_, requests_.batch(1, {id, 1})}}),
                      requests_.produce({{first_, requests_.batch(1, {id + 1000, 0})}})});
-    exam_.ask(requests);
-    exam_.read_log(first_);
-    exam_.read_log(second_);
+    harness_.ask(requests);
+    harness_.read_log(first_);
+    harness_.read_log(second_);
   }
 
   void log_recovery() {
-    exam_.kill_broker();
-    exam_.start_broker();
+    harness_.kill_broker();
+    harness_.start_broker();
     run_producer(first_, 1);
     run_consumer(first_, "-o beginning -e");
-    exam_.kill_broker();
+    harness_.kill_broker();
     for (const Partition& partition : {first_, second_}) {
       std::string torn = requests_.batch(some(2, 4));
       torn.replace(0, sizeof(int64_t), number_bytes(end_of(partition), sizeof(int64_t)));
       torn.resize(partition == first_
                       ? make_.number(kafka::batch::header_bytes, torn.size() - 1)
                       : make_.number(1, kafka::batch::bytes_before_length_counts - 1));
-      exam_.append_to_log(partition, torn);
+      harness_.append_to_log(partition, torn);
     }
-    exam_.start_broker();
-    exam_.ask({requests_.list_offsets({{first_, latest}, {second_, latest}, {large_, latest}})});
+    harness_.start_broker();
+    harness_.ask({requests_.list_offsets({{first_, latest}, {second_, latest}, {large_, latest}})});
     for (const Partition& partition : {first_, second_, other_, empty_}) {
-      exam_.ask({requests_.produce({{partition, requests_.batch(1)}})});
-      exam_.read_log(partition);
-      exam_.ask({requests_.fetch({{partition, 0}}, 0)});
+      harness_.ask({requests_.produce({{partition, requests_.batch(1)}})});
+      harness_.read_log(partition);
+      harness_.ask({requests_.fetch({{partition, 0}}, 0)});
     }
   }
 
   void state_recovery() {
-    exam_.ask({requests_.offset_fetch(readers_, {first_}),
-               requests_.offset_fetch(members_, {first_, second_, other_})});
-    exam_.ask(retries_);
-    play_two_groups(exam_, requests_, members_);
+    harness_.ask({requests_.offset_fetch(readers_, {first_}),
+                  requests_.offset_fetch(members_, {first_, second_, other_})});
+    harness_.ask(retries_);
+    play_two_groups(harness_, requests_, members_);
     const std::string odd_group = readers_ + " \"1\",\n" + members_;
-    exam_.ask({requests_.commit({odd_group}, {{first_, some(1, 5)}, {second_, 0}})});
+    harness_.ask({requests_.commit({odd_group}, {{first_, some(1, 5)}, {second_, 0}})});
     lose_answer_of_batch(2);
     Kcat* producer = start_producer(second_, 3, idempotent());
     await_lost_answers(2);
     recorder().set_accepting(
         false);  // so kcat's retry cannot reach the broker that is about to die
-    exam_.ask({requests_.init_producer_id(), requests_.commit({readers_}, {{first_, some(1, 5)}})});
-    exam_.kill_broker();
-    exam_.start_broker();
+    harness_.ask(
+        {requests_.init_producer_id(), requests_.commit({readers_}, {{first_, some(1, 5)}})});
+    harness_.kill_broker();
+    harness_.start_broker();
     recorder().set_accepting(true);
-    exam_.end_kcat(producer);
-    exam_.read_log(second_);
-    exam_.ask({requests_.init_producer_id(), requests_.offset_fetch(readers_, {first_, second_}),
-               requests_.offset_fetch(odd_group, {first_, second_})});
-    play_two_groups(exam_, requests_, members_);  // a counter would repeat its ids now
+    harness_.end_kcat(producer);
+    harness_.read_log(second_);
+    harness_.ask({requests_.init_producer_id(), requests_.offset_fetch(readers_, {first_, second_}),
+                  requests_.offset_fetch(odd_group, {first_, second_})});
+    play_two_groups(harness_, requests_, members_);  // a counter would repeat its ids now
     run_consumer(first_, fmt::format("-o stored -X group.id={} -e", readers_));
   }
 
-  Exam& exam_;
+  Harness& harness_;
   WordMaker make_;
   Requests requests_;
   std::string topic_;
@@ -485,10 +494,10 @@ Result<RunEnd> run_stages(const RunPlan& plan, const RunData& data,
     TRY(add_deed(folder, action::Missing{"kcat", "apt-get install kcat"}));
     return RunEnd{};
   }
-  Exam exam(plan, data, folder);
-  exam.begin();
-  Stages(exam, data).run();
-  return exam.finish();
+  Harness harness(plan, data, folder);
+  harness.begin();
+  Stages(harness, data).run();
+  return harness.finish();
 }
 
 }  // namespace kraftlab::own_broker

@@ -1,4 +1,4 @@
-#include "labs/18_own_broker/exam.h"
+#include "labs/18_own_broker/harness.h"
 
 #include <fmt/format.h>
 
@@ -30,7 +30,7 @@ constexpr const char* files_folder = "broker-files";
 
 }  // namespace
 
-Exam::Exam(const RunPlan& plan, const RunData& data, fs::path folder)
+Harness::Harness(const RunPlan& plan, const RunData& data, fs::path folder)
     : folder_(std::move(folder)),
       broker_port_(free_port()),
       referee_(data),
@@ -40,25 +40,25 @@ Exam::Exam(const RunPlan& plan, const RunData& data, fs::path folder)
       programs_(program_, data),
       began_us_(realtime_us()) {}
 
-void Exam::keep(Result<> result) {
+void Harness::keep(Result<> result) {
   if (status_) {
     status_ = std::move(result);
   }
 }
 
-void Exam::write(kafka::evidence::Entry entry) {
+void Harness::write(kafka::evidence::Entry entry) {
   entry.time_us = realtime_us();
   keep(write_run_file(folder_ / "evidence", kafka::evidence::encode(entry), true));
   referee_.take(entry);
 }
 
-void Exam::note(const Note& note) {
+void Harness::note(const Note& note) {
   if (!is_over()) {
     write({.type = Type::Deed, .text = to_text(note)});
   }
 }
 
-void Exam::begin() {
+void Harness::begin() {
   const auto port = recorder_.listen();
   if (!port) {
     keep(std::unexpected(port.error()));
@@ -74,7 +74,7 @@ void Exam::begin() {
   program_.environment["LOG_DIR"] = folder_ / files_folder;
 }
 
-Result<RunEnd> Exam::finish() {
+Result<RunEnd> Harness::finish() {
   kcats_.clear();
   if (referee_.objection()) {
     std::this_thread::sleep_for(last_words);
@@ -91,7 +91,7 @@ Result<RunEnd> Exam::finish() {
 }
 
 // Programs writes its events into the evidence itself, so the referee is told the same here.
-void Exam::watch_broker() {
+void Harness::watch_broker() {
   const auto runs = programs_.any_runs();
   if (!runs) {
     keep(std::unexpected(runs.error()));
@@ -103,7 +103,7 @@ void Exam::watch_broker() {
   }
 }
 
-void Exam::start_broker() {
+void Harness::start_broker() {
   if (is_over()) {
     return;
   }
@@ -118,7 +118,7 @@ void Exam::start_broker() {
   }
 }
 
-void Exam::kill_broker() {
+void Harness::kill_broker() {
   if (!is_over()) {
     watch_broker();
   }
@@ -135,11 +135,11 @@ void Exam::kill_broker() {
   }
 }
 
-fs::path Exam::log_of(const Partition& partition) const {
+fs::path Harness::log_of(const Partition& partition) const {
   return folder_ / files_folder / partition.name() / "00000000000000000000.log";
 }
 
-void Exam::read_log(const Partition& partition) {
+void Harness::read_log(const Partition& partition) {
   Note file{Note::Kind::File, -1, partition.name()};
   if (std::error_code error; fs::is_regular_file(log_of(partition), error)) {
     std::ifstream in(log_of(partition), std::ios::binary);
@@ -150,7 +150,7 @@ void Exam::read_log(const Partition& partition) {
   note(file);
 }
 
-void Exam::append_to_log(const Partition& partition, const std::string& bytes) {
+void Harness::append_to_log(const Partition& partition, const std::string& bytes) {
   read_log(partition);  // so it is a regular file
   if (!is_over()) {
     keep(write_run_file(log_of(partition), bytes, true));
@@ -158,8 +158,8 @@ void Exam::append_to_log(const Partition& partition, const std::string& bytes) {
   }
 }
 
-Kcat* Exam::start_kcat(const std::string& name, const std::string& arguments,
-                       const std::string& input) {
+Kcat* Harness::start_kcat(const std::string& name, const std::string& arguments,
+                          const std::string& input) {
   if (is_over()) {
     return nullptr;
   }
@@ -183,7 +183,7 @@ Kcat* Exam::start_kcat(const std::string& name, const std::string& arguments,
   return &kcats_.emplace_back(name, std::move(*process));
 }
 
-void Exam::end_kcat(Kcat* kcat, int signal) {
+void Harness::end_kcat(Kcat* kcat, int signal) {
   if (is_over()) {
     return;
   }
@@ -200,12 +200,12 @@ void Exam::end_kcat(Kcat* kcat, int signal) {
   }
 }
 
-void Exam::run_kcat(const std::string& name, const std::string& arguments,
-                    const std::string& input) {
+void Harness::run_kcat(const std::string& name, const std::string& arguments,
+                       const std::string& input) {
   end_kcat(start_kcat(name, arguments, input));
 }
 
-void Exam::ask(const std::vector<std::string>& requests) {
+void Harness::ask(const std::vector<std::string>& requests) {
   if (is_over()) {
     return;
   }
@@ -217,18 +217,18 @@ void Exam::ask(const std::vector<std::string>& requests) {
   recorder_.close(connection);
 }
 
-void Exam::post(uint64_t connection, const std::string& request) {
+void Harness::post(uint64_t connection, const std::string& request) {
   if (!is_over()) {
     recorder_.announce(connection, request);
     recorder_.send(connection, request);
   }
 }
 
-void Exam::await_answers(uint64_t connection) {
+void Harness::await_answers(uint64_t connection) {
   wait_for("a request of the grader waits", [&] { return !recorder_.is_waiting(connection); });
 }
 
-void Exam::wait_for(const std::string& what, const std::function<bool()>& is_done) {
+void Harness::wait_for(const std::string& what, const std::function<bool()>& is_done) {
   const auto deadline =
       std::min(Clock::now() + step_limit, began_ + std::chrono::seconds(program_.time_limit_s));
   while (!is_over() && !is_done()) {
@@ -242,7 +242,7 @@ void Exam::wait_for(const std::string& what, const std::function<bool()>& is_don
   }
 }
 
-void Exam::pause(milliseconds time) {
+void Harness::pause(milliseconds time) {
   const auto end = Clock::now() + time;
   wait_for("the time limit has passed", [&] { return Clock::now() >= end; });
 }

@@ -1,4 +1,4 @@
-// Exam: the processes of one run of lab 18, and the steps that stages.cc takes with them. Once the
+// Harness: the processes of one run of lab 18, and the steps that stages.cc takes with them. Once the
 // referee has an objection, or the grader itself has failed, every step does nothing.
 #pragma once
 
@@ -19,9 +19,9 @@ struct Kcat {
   Process process;
 };
 
-class Exam {
+class Harness {
  public:
-  Exam(const RunPlan& plan, const RunData& data, std::filesystem::path folder);
+  Harness(const RunPlan& plan, const RunData& data, std::filesystem::path folder);
 
   void begin();
   Result<RunEnd> finish();
@@ -36,7 +36,7 @@ class Exam {
   void read_log(const Partition& partition);
   void append_to_log(const Partition& partition, const std::string& bytes);
 
-  // `arguments` are separated by blanks. A producer sends the lines of `input`. Null if the exam is over.
+  // `arguments` are separated by blanks. A producer sends the lines of `input`. Null if the run is over.
   Kcat* start_kcat(const std::string& name, const std::string& arguments,
                    const std::string& input = "");
   // Waits for its end, which must be a success unless the signal is SIGKILL. 0: no signal.
