@@ -5,6 +5,7 @@
 #include <cstdio>
 
 #include "labs/local/os/places.h"
+#include "labs/local/os/shell_quote.h"
 
 namespace kraftlab {
 namespace {
@@ -31,14 +32,7 @@ bool is_installed_path(const Installation& installed, std::string_view path) {
 }
 
 std::string quoted_if_needed(const std::string& path) {
-  if (std::ranges::all_of(path, is_path_character)) {
-    return path;
-  }
-  std::string word = "'";
-  for (const char c : path) {
-    word += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  }
-  return word + "'";
+  return std::ranges::all_of(path, is_path_character) ? path : shell_quoted(path);
 }
 
 std::string with_braces_doubled(std::string_view text) {
