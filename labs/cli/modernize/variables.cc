@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "broker/base/text.h"
-#include "labs/cli/modernize/text_changes.h"
 
 namespace kraftlab {
 namespace {
@@ -24,28 +23,6 @@ size_t braces_at(std::string_view text) {
 }
 
 }  // namespace
-
-Variables read_variables(std::string_view text) {
-  Variables variables;
-  for (std::string_view line : lines_in(text)) {
-    line = kafka::trim(line);
-    line.remove_prefix(line.starts_with("export ") ? line.find(' ') : 0);
-    const size_t equals = line.find_first_of("=:");
-    const std::string name(kafka::trim(line.substr(0, equals)));
-    if (name.empty() || name.starts_with('#')) {
-      continue;
-    }
-    const std::string_view value = kafka::trim(line.substr(equals + 1));
-    if (equals == std::string_view::npos) {
-      variables[name] = "${" + name + "}";
-    } else if (value.starts_with('"') || value.starts_with('\'')) {
-      variables[name] = value.substr(1, value.find(value[0], 1) - 1);
-    } else {
-      variables[name] = kafka::trim(value.substr(0, value.find(" #")));
-    }
-  }
-  return variables;
-}
 
 std::vector<std::string> split_at(std::string_view text, std::string_view separator) {
   std::vector<std::string> parts;

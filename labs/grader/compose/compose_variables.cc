@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <optional>
 
 #include "broker/base/text.h"
 
@@ -156,8 +157,13 @@ Result<std::string> take_quoted(std::string_view& text) {
   return refuse_template(fmt::format("the value lacks its closing {}", quote));
 }
 
-// Takes NAME=value or NAME: value. A name alone sets nothing.
-Result<> take_variable(std::string_view& text, const Variables& environment, Variables& variables) {
+struct EnvEntry {
+  std::string name;
+  std::optional<std::string> value;  // a template
+};
+
+// Takes NAME=value, NAME: value, or a name alone.
+Result<EnvEntry> take_env_entry(std::string_view& text) {
   text.remove_prefix(text.starts_with("export ") || text.starts_with("export\t") ? 7 : 0);
   const size_t mark = std::min(text.find_first_of("=:\n"), text.size());
   const std::string name(kafka::trim(text.substr(0, mark)));
@@ -169,7 +175,7 @@ Result<> take_variable(std::string_view& text, const Variables& environment, Var
   }
   text.remove_prefix(mark);
   if (text.empty() || text.starts_with('\n')) {
-    return {};
+    return EnvEntry{name, std::nullopt};
   }
   text.remove_prefix(std::min(text.find_first_not_of(" \t", 1), text.size()));
   std::string value;
@@ -179,10 +185,19 @@ Result<> take_variable(std::string_view& text, const Variables& environment, Var
     const std::string_view line = take_line(text);
     value = kafka::trim(line.substr(0, line.find(" #")));
   }
+  return EnvEntry{name, value};
+}
+
+// A name alone sets nothing.
+Result<> take_variable(std::string_view& text, const Variables& environment, Variables& variables) {
+  const EnvEntry entry = TRY(take_env_entry(text));
+  if (!entry.value) {
+    return {};
+  }
   std::set<std::string> unset;
-  value = TRY(put_in_variables(value, variables, unset));
-  if (!environment.contains(name)) {
-    variables[name] = value;
+  const std::string value = TRY(put_in_variables(*entry.value, variables, unset));
+  if (!environment.contains(entry.name)) {
+    variables[entry.name] = value;
   }
   return {};
 }
@@ -208,6 +223,18 @@ Result<Variables> with_env_file(std::string_view text, const Variables& environm
       return kafka::fail(kafka::ErrorCode::InvalidConfig,
                          fmt::format(".env, line {}: {}", std::count(text.data(), begin, '\n') + 1,
                                      taken.error().message));
+    }
+  }
+  return variables;
+}
+
+Variables read_variables(std::string_view text) {
+  Variables variables;
+  for (std::string_view rest = kafka::trim(text); !rest.empty(); rest = kafka::trim(rest)) {
+    if (const auto entry = take_env_entry(rest); !entry) {
+      take_line(rest);  // also a comment, because no name begins with #
+    } else if (!entry->name.empty()) {
+      variables[entry->name] = entry->value.value_or("${" + entry->name + "}");
     }
   }
   return variables;

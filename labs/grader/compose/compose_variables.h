@@ -33,4 +33,8 @@ std::string interpolated(std::string_view text, const Variables& known);
 // The variables of a .env file (NAME=value lines) beside those of the environment, which win.
 Result<Variables> with_env_file(std::string_view text, const Variables& environment);
 
+// Reads an env_file or .env without expanding its values, and skips malformed lines. A NAME without
+// a value becomes ${NAME}, because the shell supplies it.
+Variables read_variables(std::string_view text);
+
 }  // namespace kraftlab

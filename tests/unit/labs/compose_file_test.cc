@@ -204,6 +204,11 @@ TEST(ComposeFile, TheEnvFileMayHaveEveryLineThatComposeAllows) {
             ".env, line 2: the value lacks its closing \"");
 }
 
+TEST(ComposeFile, AnEnvFileCanBeReadWithoutExpandingIt) {
+  EXPECT_EQ(read_variables("# X=1\r\nexport A=${B} # c\r\nB\nno name\nC=\"1\n2\" # c\nD='$E'\nF=\n"),
+            (Variables{{"A", "${B}"}, {"B", "${B}"}, {"C", "1\n2"}, {"D", "$$E"}, {"F", ""}}));
+}
+
 TEST(ComposeFile, RefusesWhatNamesOtherFiles) {
   const std::string own = with_lines("environment: {A: b}");
   for (const std::string& text :
