@@ -23,6 +23,7 @@ FAULTY = {
     "gofmt": ("labs/a/main.go", GO.replace("\t", "  ")),
     "go-vet": ("labs/b/main.go", GO.replace("%d", "%s")),
     "javac": ("labs/c/Main.java", "class Main {\n  java.util.List raw;\n}\n"),
+    "prettier": ("tests/b.mjs", "export const one  = 1;\n"),
     "eslint": ("tests/a.mjs", "const unused = 1;\n"),
     "typescript": ("labs/a.mjs", UNTYPED_JAVASCRIPT),
 }
@@ -53,7 +54,7 @@ def test_exempt_files_and_the_types_of_tests_are_not_checked(tmp_path):
     files = {
         "broker/main.cc": FAULTY["clang-format"][1],
         "labs/console/page/api.mjs": UNTYPED_JAVASCRIPT,
-        "labs/console/page/new.mjs": 'import { twice } from "./api.mjs";\nexport const two = twice(1);\n',
+        "labs/console/page/new.mjs": "import { twice } from './api.mjs';\nexport const two = twice(1);\n",
         "labs/01_first_message/app/go/main.go": FAULTY["go-vet"][1],
         "labs/01_first_message/app/go/new.go": "package main\n",
         "tests/a_test.py": UNTYPED_PYTHON,
@@ -72,7 +73,8 @@ def test_a_file_that_passed_is_checked_again_when_its_header_changes(tmp_path):
 
 
 def test_fix_formats_a_file(tmp_path):
-    done = lint(tmp_path, dict(FAULTY[linter] for linter in ("clang-format", "ruff-format", "gofmt")), "--fix")
+    formatters = ("clang-format", "ruff-format", "gofmt", "prettier")
+    done = lint(tmp_path, dict(FAULTY[linter] for linter in formatters), "--fix")
     assert done.returncode == 0, done.stdout + done.stderr
     assert (tmp_path / "labs/a/main.go").read_text() == GO
 

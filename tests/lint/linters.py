@@ -85,6 +85,12 @@ def eslint(workspace: Workspace, files: list[str]) -> str:
     return workspace.findings(node / "node_modules/.bin/eslint", *options, *files)
 
 
+def prettier(action: str) -> Check:
+    options = ["--no-config", "--no-editorconfig", "--print-width=120", "--single-quote", "--log-level=warn", action]
+    program = "node/node_modules/.bin/prettier"
+    return lambda workspace, files: workspace.findings(workspace.tools / program, *options, *files)
+
+
 def typescript(workspace: Workspace, files: list[str]) -> str:
     modules = workspace.tools / "node/node_modules"
     options = "--allowJs --checkJs --strict --noEmit --skipLibCheck --target es2023 --module nodenext --types node"
@@ -115,6 +121,7 @@ LINTERS = [
     Linter("gofmt", "go", gofmt, fix=gofmt_fix),
     Linter("go-vet", "go", go_vet),
     Linter("javac", "java", javac, source_only=True),
+    Linter("prettier", "javascript", prettier("--check"), fix=prettier("--write")),
     Linter("eslint", "javascript", eslint),
     Linter("typescript", "javascript", typescript, source_only=True),
     Linter("clang-tidy", "c++", clang_tidy.check),
