@@ -1,0 +1,57 @@
+name: Release
+
+on:
+  push:
+    tags: ["v*"]
+
+permissions:
+  contents: read
+
+jobs:
+  packages:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    # The programs need the glibc that built them, and the image is based on Debian 12.
+    container: debian:12
+    steps:
+      - name: Install what the checkout needs
+        run: |
+          apt-get update
+          apt-get install -y --no-install-recommends ca-certificates git
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # The version comes from git describe.
+          persist-credentials: false
+      - run: ./lab release "$GITHUB_REF_NAME"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: packages
+          path: |
+            build/release/*.deb
+            build/release/*.whl
+            build/release/*.tar.gz
+            build/release/*.sha256
+          if-no-files-found: error
+
+  image:
+    needs: packages
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: packages
+      - name: Build the image from the archive's programs
+        shell: bash
+        run: |
+          mkdir tree
+          tar -xf kraftlab-*-linux-*.tar.gz -C tree --strip-components=1
+          docker build -t kraftlab -f tree/compose/Dockerfile tree
+          docker save kraftlab | gzip >kraftlab-image.tar.gz
+          sha256sum kraftlab-image.tar.gz >kraftlab-image.tar.gz.sha256
+      - uses: actions/upload-artifact@v4
+        with:
+          name: image
+          path: kraftlab-image.tar.gz*
+          if-no-files-found: error
