@@ -25,6 +25,19 @@ def page(new_page, node, tmp_path):
     assert trouble == []
 
 
+def test_the_json_view_does_not_round_a_long(page, node):
+    nodes.tool("kafka-topics.sh", "--bootstrap-server", node.bootstrap, "--create", "--topic", "orders")
+    text = r'{ "id": 9007199254740993, "note": "n1 \\\" 2" }'
+    page.goto("/t/orders")
+    page.get_by_role("button", name="Send a message").click()
+    expect(page.get_by_label("Schema of the value")).to_have_value("orders-value")
+    page.locator("textarea[name=value]").fill(text)
+    page.get_by_role("button", name="Send", exact=True).click()
+    expect(page.locator(".content").last).to_contain_text("note")
+    page.goto("/t/orders/0/0?view=json")
+    expect(page.locator(".content").last).to_have_text(text)
+
+
 def test_a_message_is_sent_as_json_found_and_leads_to_what_its_version_changed(page, node):
     assert (
         nodes.tool("kafka-topics.sh", "--bootstrap-server", node.bootstrap, "--create", "--topic", "orders").returncode

@@ -57,7 +57,11 @@ function json(text, isWhole) {
   try {
     const value = JSON.parse(text);
     if (isDeeper(value, JSON_DEPTH_MAX)) return null;
-    const lines = JSON.stringify(value, null, 2);
+    // Each number passes as a string, because JavaScript would round a long. A mark tells them apart.
+    const marked = text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g,
+      (token) => (token[0] === '"' ? `"s${token.slice(1)}` : `"n${token}"`));
+    const lines = JSON.stringify(JSON.parse(marked), null, 2).replace(/"[^"\\]*(?:\\.[^"\\]*)*"/g,
+      (token) => (token[1] === 's' ? `"${token.slice(2)}` : token.slice(2, -1)));
     return isWhole ? lines : lines.replace(/\n\s*/g, ' ');
   } catch {
     return null;
