@@ -13,6 +13,7 @@
 #include "broker/client/common/console.h"
 #include "broker/client/common/stop_signal.h"
 #include "broker/tools/console/consumer_options.h"
+#include "broker/tools/console/extensions.h"
 #include "broker/tools/console/formatter.h"
 #include "broker/tools/tools.h"
 
@@ -134,13 +135,14 @@ int consume(const Options& options, const ConsumerPlan& plan, Formatter formatte
   return stop_signal() == 0 ? 0 : 128 + stop_signal();
 }
 
-int run(const OptionParser& parser, const Options& options) {
+int run(const OptionParser& parser, const Options& options,
+        const FormatterFactory& formatter_named) {
   auto formatting = formatter_properties(options);
   if (!formatting) {
     return print_uncaught(formatting.error());
   }
   const std::string formatter_name = options.text_or("formatter", default_formatter);
-  auto formatter = make_formatter(formatter_name, *formatting);
+  auto formatter = formatter_named(formatter_name, *formatting);
   if (!formatter) {
     return print_usage(parser, formatter.error().message);
   }
@@ -161,6 +163,10 @@ int run(const OptionParser& parser, const Options& options) {
 }  // namespace
 
 int run_console_consumer(const Words& words) {
+  return run_console_consumer_with(words, make_formatter);
+}
+
+int run_console_consumer_with(const Words& words, const FormatterFactory& formatter_named) {
   const OptionParser parser = consumer_option_parser();
   auto options = read_command_line(parser, words, [&](const ToolError& error) {
     return print_parse_error(parser, error, true);
@@ -177,7 +183,7 @@ int run_console_consumer(const Words& words) {
   if (auto checked = options->check_values(); !checked) {
     return print_uncaught(checked.error());
   }
-  return run(parser, *options);
+  return run(parser, *options, formatter_named);
 }
 
 }  // namespace kafka

@@ -15,6 +15,7 @@
 #include "broker/client/common/console.h"
 #include "broker/client/common/stop_signal.h"
 #include "broker/client/common/text.h"
+#include "broker/tools/console/extensions.h"
 #include "broker/tools/console/input_lines.h"
 #include "broker/tools/console/line_reader.h"
 #include "broker/tools/console/producer_options.h"
@@ -43,7 +44,8 @@ void log_delivery_failure(std::string_view topic, const ProducerRecord& record,
   print_error("{}\n", error.to_string());
 }
 
-ToolResult<> send_lines(Producer& producer, LineReader& reader, bool sync) {
+ToolResult<> send_lines(Producer& producer, LineReader& reader, const RecordEncoder& encode,
+                        bool sync) {
   const bool prompt = ::isatty(STDIN_FILENO) != 0 && ::isatty(STDOUT_FILENO) != 0;
   InputLines lines(STDIN_FILENO, stop_descriptor());
   for (;;) {
@@ -56,6 +58,9 @@ ToolResult<> send_lines(Producer& producer, LineReader& reader, bool sync) {
       return {};
     }
     auto record = TRY(reader.parse(*line));
+    if (encode) {
+      TRY(encode(record));
+    }
     if (!producer.send(std::move(record)) && stop_signal() != 0) {
       return {};  // else what was read before the signal is sent
     }
@@ -65,9 +70,10 @@ ToolResult<> send_lines(Producer& producer, LineReader& reader, bool sync) {
   }
 }
 
-ToolResult<> produce(const Options& options) {
+ToolResult<> produce(const Options& options, const EncoderFactory& make_encoder) {
   TRY(options.check_values());
-  const auto reading = TRY(reader_properties(options));
+  auto reading = TRY(reader_properties(options));
+  const RecordEncoder encode = TRY(make_encoder(reading));
   auto reader = TRY(LineReader::make(reading));
   const auto properties = TRY(producer_properties(options));
   auto config = TRY(ProducerConfig::make(properties));
@@ -78,7 +84,7 @@ ToolResult<> produce(const Options& options) {
       log_delivery_failure(topic, record, *delivery.error);
     }
   });
-  auto sent = send_lines(producer, reader, options.has("sync"));
+  auto sent = send_lines(producer, reader, encode, options.has("sync"));
   producer.flush();
   return sent;
 }
@@ -96,6 +102,10 @@ void hint_at_consumer(const ToolError& error) {
 }  // namespace
 
 int run_console_producer(const Words& words) {
+  return run_console_producer_with(words, [](ClientProperties&) { return RecordEncoder(); });
+}
+
+int run_console_producer_with(const Words& words, const EncoderFactory& make_encoder) {
   const OptionParser parser = producer_option_parser();
   auto options = read_command_line(parser, words, [&](const ToolError& error) {
     const int code = print_parse_error(parser, error, true);
@@ -113,7 +123,7 @@ int run_console_producer(const Words& words) {
   }
   print_producer_warnings(*options);
   heed_stop_signals();
-  if (auto done = produce(*options); !done) {
+  if (auto done = produce(*options, make_encoder); !done) {
     const bool of_command_line = done.error().exception.starts_with("joptsimple.");
     print_error("{}\n", of_command_line ? done.error().message : done.error().to_string());
     return 1;
