@@ -18,7 +18,8 @@ struct Request {
   std::vector<std::string> path;  // "/api/topics/a%2Fb" is {"api", "topics", "a/b"}
   Query query;
   std::string body;
-  bool is_of_learner = false;  // it came with the token (labs/console/server/gate.h)
+  bool is_of_learner = false;       // it came with the token (labs/console/server/gate.h)
+  std::string allowed_origin = {};  // of another site's page that may read the answer
 
   // The value of a name in the query; empty if it is not there.
   std::string_view parameter(std::string_view name) const;

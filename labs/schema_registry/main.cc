@@ -9,8 +9,10 @@
 
 #include "broker/client/given_properties.h"
 #include "labs/http/server.h"
+#include "labs/local/os/words.h"
 #include "labs/schema_registry/service/registry_config.h"
 #include "labs/schema_registry/service/replica.h"
+#include "labs/schema_registry/tools/schema_tools.h"
 
 namespace kraftlab::schemas {
 namespace {
@@ -20,26 +22,34 @@ namespace asio = boost::asio;
 constexpr size_t request_bytes_max = 4 << 20;
 constexpr int clients_max = 900;  // below the usual limit of descriptors
 
+bool is_allowed(std::string_view list, std::string_view wanted) {
+  return !wanted.empty() && std::ranges::any_of(split_at(',', list), [&](const std::string& item) {
+    return kafka::trim(item) == "*" ||
+           kafka::lower_case(kafka::trim(item)) == kafka::lower_case(wanted);
+  });
+}
+
 class Registry : public web::Application {
  public:
-  Registry(Replica& replica, int64_t timeout_ms) : replica_(replica), timeout_ms_(timeout_ms) {}
+  Registry(Replica& replica, const RegistryConfig& config) : replica_(replica), config_(config) {}
 
   // It has no page of its own, and a browser names the page of every request that may write.
   std::optional<web::Answer> admit(web::Request& request, const web::Caller& caller) override {
-    if (!caller.origin.empty() && request.method != "GET" && request.method != "HEAD") {
-      throw web::Refusal(
-          403,
-          "A web page may not change this registry. Send the request without the header Origin");
+    const bool is_read = request.method == "GET" || request.method == "HEAD";
+    if (is_allowed(config_.pages.origins, caller.origin) &&
+        (is_read || request.method == "OPTIONS" ||
+         is_allowed(config_.pages.methods, request.method))) {
+      request.allowed_origin = caller.origin;
+    } else if (!caller.origin.empty() && !is_read) {
+      throw web::Refusal(403,
+                         "This web page may not change the registry. Allow it with "
+                         "access.control.allow.origin and access.control.allow.methods");
     }
     return std::nullopt;
   }
 
   asio::awaitable<web::Answer> answer(web::Request request) override {
-    const std::function<web::Answer()> work = [&] {
-      const auto decide = route(request);
-      return answer_of(decide ? replica_.run(*decide, timeout_ms_)
-                              : std::unexpected(decide.error()));
-    };
+    const std::function<web::Answer()> work = [&] { return respond_to(request); };
     co_return co_await web::in_own_thread(work);
   }
 
@@ -54,8 +64,25 @@ class Registry : public web::Application {
   size_t body_max(const web::Request& /*request*/) const override { return request_bytes_max; }
 
  private:
+  web::Answer respond_to(const web::Request& request) {
+    web::Answer response;
+    if (request.method == "OPTIONS" && !request.allowed_origin.empty()) {
+      response.headers = {{"Access-Control-Allow-Methods", config_.pages.methods},
+                          {"Access-Control-Allow-Headers", config_.pages.headers}};
+    } else {
+      const auto decide = route(request, config_.is_lenient);
+      response = answer_of(decide ? replica_.run(*decide, config_.timeout_ms)
+                                  : std::unexpected(decide.error()));
+    }
+    if (!request.allowed_origin.empty()) {
+      response.headers.emplace_back("Access-Control-Allow-Origin", request.allowed_origin);
+      response.headers.emplace_back("Vary", "Origin");
+    }
+    return response;
+  }
+
   Replica& replica_;
-  int64_t timeout_ms_;
+  const RegistryConfig& config_;
 };
 
 // It may be started before its broker.
@@ -100,7 +127,7 @@ Checked<> serve(const RegistryConfig& config) {
                   [](const std::string& text) { spdlog::warn("{}", text); });
   TRY(load(replica, config));
   asio::io_context context(1);
-  Registry registry(replica, config.timeout_ms);
+  Registry registry(replica, config);
   std::list<web::HttpServer> servers;
   for (const kafka::HostPort& address : config.listeners) {
     const std::string url =
@@ -131,6 +158,9 @@ Checked<> run(const std::optional<std::string>& file, const std::vector<std::str
 }  // namespace kraftlab::schemas
 
 int main(int argc, char** argv) {
+  if (argc > 2 && std::string_view(argv[1]) == "--tool") {
+    return kraftlab::schemas::run_schema_tool(argv[2], {argv + 3, argv + argc});
+  }
   std::optional<std::string> file;
   std::optional<std::string> client_file;
   std::vector<std::string> overrides;
@@ -142,6 +172,8 @@ int main(int argc, char** argv) {
       ->allow_extra_args(false);
   app.add_option("--command-config", client_file,
                  "a file of client properties, for a broker with TLS or SASL");
+  app.footer(
+      "With -daemon as the first argument, it runs in the background until schema-registry-stop.");
   CLI11_PARSE(app, argc, argv);
   // All that it has answered is in the topic. As a container's first process it needs a handler.
   for (const int signal : {SIGINT, SIGTERM}) {

@@ -23,6 +23,12 @@ std::unexpected<std::string> invalid(fmt::format_string<Arguments...> format,
   return std::unexpected(fmt::format(format, std::forward<Arguments>(arguments)...));
 }
 
+// The JSON that a value is decoded to and encoded from.
+enum class JsonStyle : uint8_t {
+  Readable,  // the console's
+  Standard,  // Avro's JSON encoding and Protobuf's JSON mapping, as in Confluent's tools
+};
+
 // A schema's text, and those of all that it refers to, directly or not.
 struct Sources {
   struct Referenced {
@@ -31,12 +37,15 @@ struct Sources {
   };
   std::string text;
   std::vector<Referenced> referenced = {};
-  bool is_stored = false;  // it may be older than a check of names or defaults
+  bool is_stored = false;   // it may be older than a check of names or defaults
+  bool is_lenient = false;  // Avro's defaults and namespaces are not checked
+  JsonStyle style = JsonStyle::Readable;
 };
 
 struct Spelling {
   bool is_normalized = false;  // what has no order is sorted
   bool is_expanded = false;    // referenced types are written out
+  bool is_legacy = false;      // as kraftlab 0.4 stored it
 };
 
 inline constexpr size_t obstacles_max = 20;
@@ -50,6 +59,8 @@ class ParsedSchema {
   virtual std::string text(Spelling spelling) const = 0;
   // For `format=serialized`.
   virtual std::string serialized() const { return text({}); }
+  // Of its record, its first message, or its title. Empty: it has none.
+  virtual std::string name() const = 0;
 
   // Why this schema cannot read what `writer`, of the same format, has written. Empty: it can.
   virtual std::vector<std::string> obstacles_to_reading(const ParsedSchema& writer) const = 0;

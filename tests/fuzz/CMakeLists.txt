@@ -45,11 +45,11 @@ target_link_libraries(fuzz-security PRIVATE fuzz_zookeeper OpenSSL::Crypto)
 
 set(labs ${CMAKE_SOURCE_DIR}/labs)
 file(GLOB_RECURSE schemas CONFIGURE_DEPENDS ${labs}/schema_registry/*.cc)
-list(FILTER schemas EXCLUDE REGEX "/service/|/main.cc$")
+list(FILTER schemas EXCLUDE REGEX "/schema_registry/(service|tools)/|/main.cc$")
 target_sources(fuzz-schemas PRIVATE ${schemas} ${labs}/http/message.cc ${labs}/local/os/utf8.cc)
 set_target_properties(fuzz-schemas PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
 target_compile_options(fuzz-schemas PRIVATE -w ${SANITIZE} -O0)
-target_link_libraries(fuzz-schemas PRIVATE fmt::fmt PkgConfig::PROTOBUF ${UTF8PROC_LIBRARY} ${BOOST_URL_LIBRARY})
+target_link_libraries(fuzz-schemas PRIVATE fmt::fmt PkgConfig::PROTOBUF PkgConfig::RE2 ${UTF8PROC_LIBRARY} ${BOOST_URL_LIBRARY})
 
 add_executable(fuzz-seeds seeds.cc)
 target_link_libraries(fuzz-seeds PRIVATE fuzz_protocol)

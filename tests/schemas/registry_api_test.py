@@ -1,31 +1,15 @@
 """The registry's routes and rules."""
 
 import json
+import urllib.request
 
 import pytest
 
-from support.registry import RefusedError, Registry, body_of, record
+from support.registry import Registry, body_of, proto, record, refusal
 
 ID, NOTE, CITY = ("id", "long"), ("note", "string", ""), ("city", "string")
 ADDRESS = record(CITY, name="Address")
 TO_ADDRESS = [{"name": "Address", "subject": "address", "version": 1}]
-
-
-@pytest.fixture
-def registry(shared_node, tmp_path):
-    with Registry(shared_node.bootstrap, tmp_path, kafkastore_topic=tmp_path.name) as started:
-        yield started
-
-
-def refusal(call, *arguments, **named):
-    with pytest.raises(RefusedError) as raised:
-        call(*arguments, **named)
-    assert str(raised.value.code).startswith(str(raised.value.status))
-    return str(raised.value)
-
-
-def proto(body):
-    return f'syntax = "proto3"; package shop; {body}'
 
 
 def test_a_schema_has_one_id_however_it_is_spelled_and_wherever_it_is(registry):
@@ -41,8 +25,8 @@ def test_a_schema_has_one_id_however_it_is_spelled_and_wherever_it_is(registry):
 
 
 def test_normalizing_finds_a_schema_whose_properties_have_another_order(registry):
-    registry.register("a", {"type": "string", "b": 1, "a": 2})
-    other = body_of({"type": "string", "a": 2, "b": 1})
+    registry.register("a", {"type": "string", "b": 1, "a": 2}, "JSON")
+    other = body_of({"type": "string", "a": 2, "b": 1}, "JSON")
     assert refusal(registry.ask, "POST", "/subjects/a", other).startswith("40403")
     assert registry.ask("POST", "/subjects/a?normalize=True", other)["id"] == 1
 
@@ -68,6 +52,10 @@ def test_normalizing_finds_a_schema_whose_properties_have_another_order(registry
         ("POST", "/subjects/a/versions", body_of(" ", "PROTOBUF"), "must hold the schema"),
         ("POST", "/subjects/a/versions", body_of("{}", "XML"), "AVRO, PROTOBUF or JSON"),
         ("POST", "/subjects/a/versions", body_of('"int"', id=7), "42205 "),
+        ("POST", "/subjects/a/versions", body_of('"long"', version=3), "42201 The next version of a is 2, not 3"),
+        ("POST", "/subjects/a/versions", body_of('"long"', metadata={"tags": 1}), "Invalid metadata"),
+        ("POST", "/subjects/a/versions", body_of('"long"', ruleSet={"domainRules": [{}]}), 'not support "ruleSet"'),
+        ("PUT", "/config/a", {"compatibility": "FULL", "alias": "b"}, 'not support "alias"'),
         ("POST", "/subjects/%FF/versions", body_of('"int"'), "42208 "),
     ],
 )
@@ -152,6 +140,8 @@ def test_a_reference_is_resolved_found_when_written_out_and_blocks_deletion(regi
         ("Order a = 1;", "message N {} N a = 1;", "FIELD_NAMED_TYPE_CHANGED"),
         ("message N {}", "", "MESSAGE_REMOVED"),
         ("oneof o { int32 a = 1; int32 b = 2; }", "oneof o { int32 a = 1; }", "ONEOF_FIELD_REMOVED"),
+        ("oneof o { int32 a = 1; int32 b = 2; }", "oneof renamed { int32 b = 2; }", "ONEOF_FIELD_REMOVED"),
+        ("oneof o { int32 a = 1; int32 b = 2; }", "oneof renamed { int32 a = 1; int32 b = 2; }", None),
         ("int32 a = 1; int32 b = 2;", "oneof o { int32 a = 1; int32 b = 2; }", "MULTIPLE_FIELDS_MOVED_TO_ONEOF"),
         ("oneof o { bool a = 1; } bool b = 2;", "oneof o { bool a = 1; bool b = 2; }", "FIELD_MOVED_TO_EXISTING_ONEOF"),
     ],
@@ -189,12 +179,57 @@ def test_a_protobuf_schema_is_the_same_as_text_and_as_a_descriptor(registry):
 
 def test_nothing_unchecked_is_called_compatible(registry):
     registry.register("a", {"type": "object"}, "JSON")
-    assert "cannot check a change to a JSON Schema" in refusal(registry.register, "a", {"type": "string"}, "JSON")
+    assert '"not" at # cannot be checked' in refusal(registry.register, "a", {"not": {"required": ["x"]}}, "JSON")
     assert registry.obstacles("a", '"string"') == ["Version 1 is JSON, and the new schema is AVRO"]
     registry.ask("PUT", "/config/a", {"compatibility": "NONE"})
     assert registry.register("a", {"type": "string"}, "JSON") == 2
-    registry.register("b", [record(name=f"R{number}") for number in range(3000)])
-    assert "too complex" in registry.obstacles("b", [record(name=f"R{2999 - n}") for n in range(3000)])[0]
+    namesakes = [record((f"f{number}", "int"), name=f"n{number}.R") for number in range(800)]
+    registry.register("b", namesakes)
+    assert "too complex" in registry.obstacles("b", namesakes[::-1])[0]
+
+
+def test_a_wide_union_is_compared(registry):
+    events = [record(*((f"f{at}", "int") for at in range(20)), name=f"R{number}") for number in range(201)]
+    registry.register("a", events[:200])
+    assert registry.obstacles("a", [events[0] | {"name": "Renamed", "aliases": ["R0"]}, *events[1:]]) == []
+    assert "the writer's R0" in registry.obstacles("a", events[1:])[0]
+
+
+def test_the_order_of_avro_properties_makes_no_new_version(registry):
+    decimal = {"type": "bytes", "logicalType": "decimal"}
+    assert registry.register("a", decimal | {"precision": 5, "scale": 2}) == 1
+    assert registry.register("a", decimal | {"scale": 2, "precision": 5}) == 1
+    assert registry.register("a", decimal | {"scale": 3, "precision": 5}) == 2
+
+
+def test_new_references_are_kept_when_an_earlier_version_has_their_type_inline(registry):
+    registry.register("address", ADDRESS)
+    registry.register("order", record(("to", ADDRESS)))
+    assert registry.register("order", record(("to", "Address")), references=TO_ADDRESS) == 3
+    assert registry.ask("GET", "/subjects/order/versions/2")["references"] == TO_ADDRESS
+    assert registry.register("order", record(("to", ADDRESS))) == 2
+
+
+def test_metadata_and_an_expected_version_are_kept(registry):
+    ours, theirs = ({"properties": {"owner": owner}} for owner in ("us", "them"))
+    unused = {"metadata": {"tags": None}, "ruleSet": {"domainRules": []}, "version": -1}
+    for more in ({"metadata": ours}, {"metadata": theirs}, {"metadata": ours}, unused, {"version": 3}, {"version": 3}):
+        assert registry.register("a", '"int"', **more) == 1
+    registry.restart()
+    assert [version.get("metadata") for version in registry.ask("GET", "/schemas")] == [ours, theirs, None]
+    assert registry.ask("POST", "/subjects/a", body_of('"int"', metadata=theirs))["version"] == 2
+    assert registry.ask("GET", "/schemas/ids/1")["metadata"] == ours
+
+
+@pytest.mark.parametrize("schema", [record(("n", "string", None)), record(ID, name="my-db.inventory.Order")])
+def test_what_a_lenient_registry_stored_stays_usable(schema, registry, shared_node, tmp_path):
+    assert "kraftlab.avro.lenient=true" in refusal(registry.register, "a", schema)
+    with Registry(shared_node.bootstrap, tmp_path, kafkastore_topic=tmp_path.name, kraftlab_avro_lenient=True) as other:
+        assert other.register("a", schema) == 1
+    assert registry.register("a", schema) == registry.register("b", schema) == 1
+    assert registry.ask("POST", "/subjects/a", body_of(schema))["id"] == 1
+    references = [{"name": schema["name"], "subject": "a", "version": 1}]
+    assert registry.register("c", record(("order", schema["name"]), name="Outer"), references=references) == 2
 
 
 def test_the_modes_import_ids_and_stop_changes(registry):
@@ -213,6 +248,24 @@ def test_a_web_page_cannot_change_it(registry):
     for origin in ("https://example.test", registry.url, "null"):
         assert refusal(registry.ask, "POST", "/subjects/a/versions", body_of('"int"'), Origin=origin).startswith("403")
     assert registry.ask("GET", "/subjects") == []
+
+
+def test_only_the_allowed_web_pages_and_methods_get_access(registry, shared_node, tmp_path):
+    page, other = "http://ui.test", "http://ui.test.example"
+
+    def headers(server, method, origin):
+        request = urllib.request.Request(f"{server.url}/subjects", method=method, headers={"Origin": origin})
+        with urllib.request.urlopen(request) as response:
+            return [response.headers[f"Access-Control-Allow-{name}"] for name in ("Origin", "Methods")]
+
+    settings = {"kafkastore_topic": tmp_path.name, "access_control_allow_origin": f"http://a.test, {page}"}
+    with Registry(shared_node.bootstrap, tmp_path, **settings) as shared:
+        assert headers(shared, "OPTIONS", page) == [page, "GET,POST,HEAD"]
+        assert headers(shared, "GET", page) == [page, None]
+        assert headers(shared, "GET", other) == headers(registry, "GET", page) == [None, None]
+        assert shared.ask("POST", "/subjects/a/versions", body_of('"int"'), Origin=page) == {"id": 1}
+        assert refusal(shared.ask, "POST", "/subjects/a/versions", body_of('"int"'), Origin=other).startswith("403")
+        assert refusal(shared.ask, "DELETE", "/subjects/a", Origin=page).startswith("403")
 
 
 def test_large_schemas_work_and_what_passes_a_limit_is_refused(registry):

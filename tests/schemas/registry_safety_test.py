@@ -14,8 +14,9 @@ from confluent_kafka import Producer
 
 from support import nodes
 from support.clusters import wait_until
+from support.consoles import Console
 from support.folders import ROOT
-from support.registry import RefusedError, Registry, body_of, record
+from support.registry import RefusedError, Registry, body_of, record, refusal
 
 sys.path.append(str(ROOT / "labs/python"))
 from kraftlab import Cluster  # noqa: E402
@@ -99,6 +100,57 @@ def test_compaction_neither_loses_an_id_nor_frees_one(tmp_path):
         registry.restart()
         assert "Rsoft" in registry.text(1)
         assert registry.register("new", numbered("new")) == 3
+
+
+def test_an_idle_registry_and_the_console_notice_a_tombstone_that_compaction_removed(tmp_path):
+    with (
+        nodes.Kraftlab(tmp_path / "node", CLEANS_AT_ONCE) as node,
+        Registry(node.bootstrap, tmp_path) as busy,
+        Registry(node.bootstrap, tmp_path) as idle,
+        Console(bootstrap=node.bootstrap) as console,
+    ):
+        idle.register("a", '"int"')
+        idle.ask("PUT", "/config/a", {"compatibility": "NONE"})
+        assert console.json("GET", "/api/schemas/a")["level"] == "NONE"
+        write(node, ('{"keytype":"CONFIG","subject":"a","magic":0}', None))
+
+        def is_compacted():
+            busy.ask("PUT", "/config", {"compatibility": "FULL"})
+            return not any('"CONFIG","subject":"a"' in key for key, _ in stored(node))
+
+        wait_until(is_compacted, "the tombstone is gone", interval=0.1)
+        assert refusal(idle.register, "a", '"string"').startswith("409")
+        assert console.json("GET", "/api/schemas/a")["level"] == "FULL"
+
+
+# The type, what a producer sends, its query, and what kraftlab 0.4 stored. Only Confluent stores the last one.
+STORED_EARLIER = [
+    ("JSON", '{"maximum": 0.10000000000000000001, "minimum": -1e2}', "", '{"maximum":0.1,"minimum":-100.0}'),
+    ("JSON", '{"type": "strng"}', "", '{"type":"strng"}'),
+    (
+        "PROTOBUF",
+        'syntax = "proto3"; message A { map<int32, int32> m = 1; message B {} }',
+        "",
+        'syntax = "proto3";\n\nmessage A {\n  message B {\n  }\n  map<int32, int32> m = 1;\n}\n',
+    ),
+    (
+        "PROTOBUF",
+        'syntax = "proto3"; enum E { X = 0; } message A { E b = 2; bool a = 1; }',
+        "?normalize=true",
+        'syntax = "proto3";\n\nmessage A {\n  .E b = 2;\n  bool a = 1;\n}\n\nenum E {\n  X = 0;\n}\n',
+    ),
+    ("PROTOBUF", 'edition = "2023";', "", 'edition = "2023";'),
+]
+
+
+@pytest.mark.parametrize(("kind", "sent", "query", "text"), STORED_EARLIER)
+def test_a_text_that_was_stored_earlier_keeps_its_id(kind, sent, query, text, node, tmp_path):
+    with Registry(node.bootstrap, tmp_path) as registry:
+        write(node, ('{"keytype":"SCHEMA","subject":"a","version":1,"magic":1}', body_of(text, kind, id=7)))
+        assert registry.register("new", "true", "JSON") == 8
+        for path in ("a", "a/versions", "b/versions"):
+            assert registry.ask("POST", f"/subjects/{path}{query}", body_of(sent, kind))["id"] == 7
+        assert registry.ask("GET", "/subjects/a/versions") == [1]
 
 
 def register_under_kills(node, registries, seconds, kills_broker):

@@ -32,6 +32,20 @@ def record(*fields, name="Order"):
     return {"type": "record", "name": name, "fields": [dict(zip(keys, field, strict=False)) for field in fields]}
 
 
+def proto(body):
+    return f'syntax = "proto3"; package shop; {body}'
+
+
+def refusal(call, *arguments, **named):
+    """The error code and the message of a request that must fail."""
+    try:
+        response = call(*arguments, **named)
+    except RefusedError as error:
+        assert str(error.code).startswith(str(error.status))
+        return str(error)
+    raise AssertionError(f"the request succeeded: {response}")
+
+
 class RegistryClient:
     def __init__(self, url):
         self.url, self.of_thread = url, threading.local()

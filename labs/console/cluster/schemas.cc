@@ -1,6 +1,6 @@
 #include "labs/console/cluster/schemas.h"
 
-#include "labs/schema_registry/api/matching.h"
+#include "labs/local/os/places.h"
 #include "labs/schema_registry/store/wire_format.h"
 
 namespace kraftlab::console {
@@ -40,7 +40,49 @@ json schema_at(const Store& store, const schemas::VersionKey& key) {
           {"references", references}};
 }
 
+schemas::Checked<schemas::CodecMessage> parse_request(const Store& store, int32_t id) {
+  const schemas::Schema& schema = store.schema(id)->schema;
+  const schemas::Sources sources = TRY(store.sources_of(schema));
+  schemas::CodecMessage request = {"parse", std::to_string(id), schema.type, schema.text};
+  for (const auto& [name, text] : sources.referenced) {
+    request.insert(request.end(), {name, text});
+  }
+  return request;
+}
+
 }  // namespace
+
+schemas::Checked<> Schemas::start_codec() {
+  const std::string program = program_beside("kraftlab-registry");
+  if (::access(program.c_str(), X_OK) != 0) {
+    return schemas::invalid(
+        "kraftlab-registry is not built yet: try again when the build has finished");
+  }
+  std::array<int, 2> ends{};
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) {
+    return schemas::invalid("cannot start {}: {}", program, std::generic_category().message(errno));
+  }
+  Descriptor own(ends[0]);
+  const Descriptor of_child(ends[1]);
+  auto process = Process::start({.arguments = {program, "--tool", "codec"}, .input = ends[1]});
+  if (!process) {
+    return std::unexpected(process.error().message);
+  }
+  codec_.emplace(Codec{std::move(own), std::move(*process)});
+  return {};
+}
+
+schemas::Checked<std::string> Schemas::ask_codec(const schemas::CodecMessage& request) {
+  if (!codec_) {
+    TRY(start_codec());
+  }
+  TRY(schemas::send_codec_message(codec_->socket.get(), request));
+  auto response = TRY(schemas::receive_codec_message(codec_->socket.get()));
+  if (response.at(0) != "ok") {
+    return std::unexpected(response.at(1));
+  }
+  return std::move(response.at(1));
+}
 
 const schemas::Checked<bool>& Schemas::read_topic() {
   if (!has_topic_) {
@@ -106,6 +148,7 @@ const Schemas::Known* Schemas::known(int32_t id) {
   if (!known_.contains(id)) {
     if (known_.size() == parsed_schemas_max) {
       known_.clear();
+      codec_.reset();
     }
     replica_.with_store([&](const Store& store) {
       if (const schemas::StoredSchema* stored = store.schema(id)) {
@@ -113,11 +156,12 @@ const Schemas::Known* Schemas::known(int32_t id) {
         const bool has_own =
             own != stored->versions.end() && own->subject.starts_with(topic_ + "-");
         const auto& [subject, version] = has_own ? *own : *stored->versions.begin();
+        const auto request = parse_request(store, id);
         known_.emplace(id, Known{{{"id", id},
                                   {"type", stored->schema.type},
                                   {"subject", subject},
                                   {"version", version}},
-                                 schemas::parse(store, stored->schema, true)});
+                                 request ? ask_codec(*request) : std::unexpected(request.error())});
       }
     });
   }
@@ -135,7 +179,8 @@ std::optional<Schemas::Decoded> Schemas::decode(std::optional<kafka::BytesView> 
                ? std::nullopt
                : std::optional(Decoded{{{"id", frame->id}}, std::unexpected(read_topic().error())});
   }
-  return Decoded{schema->about, schema->parsed ? (*schema->parsed)->decode(frame->payload)
+  return Decoded{schema->about, schema->parsed ? ask_codec({"decode", std::to_string(frame->id),
+                                                            std::string(frame->payload)})
                                                : std::unexpected(schema->parsed.error())};
 }
 
@@ -155,8 +200,8 @@ std::string Schemas::encode(const json& wanted) {
     throw Refusal(409, fmt::format("schema {} cannot be used: {}", id,
                                    schema == nullptr ? "it was deleted" : schema->parsed.error()));
   }
-  const auto payload =
-      (*schema->parsed)->encode(wanted["json"].get<std::string>(), message.get<std::string>());
+  const auto payload = ask_codec({"encode", std::to_string(id), wanted["json"].get<std::string>(),
+                                  message.get<std::string>()});
   if (!payload) {
     throw Refusal(400, payload.error(),
                   fmt::format("write JSON that fits version {} of its subject",

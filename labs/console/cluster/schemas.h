@@ -10,6 +10,9 @@
 #include <string>
 
 #include "labs/console/server/http.h"
+#include "labs/local/os/descriptor.h"
+#include "labs/local/os/process.h"
+#include "labs/schema_registry/service/codec_protocol.h"
 #include "labs/schema_registry/service/replica.h"
 #include "protocol/record_batch.h"
 
@@ -38,18 +41,25 @@ class Schemas {
  private:
   struct Known {
     json about;
-    schemas::Parsed parsed;
+    schemas::Checked<std::string> parsed;  // by the codec
+  };
+  struct Codec {
+    Descriptor socket;
+    Process process;
   };
 
   // False if there is no such topic.
   const schemas::Checked<bool>& read_topic();
   bool has_topic();  // throws the Refusal
   const Known* known(int32_t id);
+  schemas::Checked<> start_codec();
+  schemas::Checked<std::string> ask_codec(const schemas::CodecMessage& request);
 
   schemas::Replica& replica_;
   std::string topic_;
   std::optional<schemas::Checked<bool>> has_topic_;
   std::map<int32_t, Known> known_;
+  std::optional<Codec> codec_;  // started for the first schema
 };
 
 }  // namespace kraftlab::console

@@ -106,7 +106,7 @@ Outcome<SchemaJson> body_of(const web::Request& request) {
 
 }  // namespace
 
-Outcome<Decide> route(const web::Request& request) {
+Outcome<Decide> route(const web::Request& request, bool is_lenient) {
   std::vector<std::string_view> methods;
   for (const Route& one : routes) {
     auto parts = parts_in(request.path, one.path);
@@ -115,9 +115,9 @@ Outcome<Decide> route(const web::Request& request) {
     } else if (parts) {
       TRY(check_subject((*parts)['S']));
       SchemaJson body = TRY(body_of(request));
-      return [&request, &one, parts = std::move(*parts),
+      return [&request, &one, is_lenient, parts = std::move(*parts),
               body = std::move(body)](const Store& store) mutable {
-        return one.handle({store, request, parts['S'], parts['V'], parts['N'], body});
+        return one.handle({store, request, parts['S'], parts['V'], parts['N'], body, is_lenient});
       };
     }
   }
@@ -177,6 +177,33 @@ Outcome<VersionKey> version_of(const Call& call, bool takes_deleted) {
     return failure(Code::NoVersion, "Version {} not found.", key.version);
   }
   return key;
+}
+
+SchemaJson content_of(const SchemaJson& object, std::string_view key) {
+  const SchemaJson* given = member_of(object, key);
+  if (given == nullptr || given->empty() || *given == false || *given == "") {
+    return nullptr;
+  }
+  if (!given->is_object()) {
+    return *given;
+  }
+  SchemaJson content;
+  for (const auto& [name, value] : given->get_ref<const SchemaJson::object_t&>()) {
+    if (!value.empty()) {
+      content[name] = value;
+    }
+  }
+  return content;
+}
+
+Outcome<> reject_unsupported(const Call& call, std::initializer_list<std::string_view> fields) {
+  for (const std::string_view field : fields) {
+    if (!content_of(call.body, field).is_null()) {
+      return failure(Code::NotPermitted,
+                     R"(This registry does not support "{}". Send the request without it)", field);
+    }
+  }
+  return {};
 }
 
 Outcome<> check_writable(const Call& call) {

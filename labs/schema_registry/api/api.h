@@ -58,7 +58,7 @@ struct Decision {
 using Decide = std::function<Outcome<Decision>(const Store& store)>;
 
 // Fails for a request that no state of the store would mend. `request` must outlive the result.
-Outcome<Decide> route(const web::Request& request);
+Outcome<Decide> route(const web::Request& request, bool is_lenient = false);
 
 web::Answer answer_of(const Outcome<Decision>& outcome);
 

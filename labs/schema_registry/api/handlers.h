@@ -12,6 +12,7 @@ struct Call {
   std::string version;
   std::string id;
   const SchemaJson& body;
+  bool is_lenient = false;  // see Sources
 
   bool flag(std::string_view parameter) const;
 };
@@ -24,6 +25,11 @@ Outcome<VersionKey> version_of(const Call& call, bool takes_deleted);
 
 // {"subject", "version", "id", "schema", ...}, in the `format` that the call asks for.
 Outcome<SchemaJson> describe_version(const Call& call, const VersionKey& key);
+
+// Without the members that are null or empty, which clients send for what they do not use.
+SchemaJson content_of(const SchemaJson& object, std::string_view key);
+// Fails if the body has content in one of these fields.
+Outcome<> reject_unsupported(const Call& call, std::initializer_list<std::string_view> fields);
 
 // Fails in a mode that only reads.
 Outcome<> check_writable(const Call& call);

@@ -9,7 +9,7 @@ const Schema& schema_at(const Store& store, const VersionKey& key) {
   return store.schema(store.version(key)->id)->schema;
 }
 
-// Avro's references are part of the expanded text.
+// Avro's references are part of the expanded text, and the order of its properties means nothing.
 std::string meaning_of(const Schema& schema, const ParsedSchema& parsed, bool normalizes) {
   std::set<std::string> references;
   for (const auto& [name, target] :
@@ -17,7 +17,8 @@ std::string meaning_of(const Schema& schema, const ParsedSchema& parsed, bool no
     references.insert(fmt::format("\n{} {} {}", name, target.subject, target.version));
   }
   std::string meaning =
-      schema.type + parsed.text({.is_normalized = normalizes, .is_expanded = true});
+      schema.type +
+      parsed.text({.is_normalized = normalizes || schema.type == "AVRO", .is_expanded = true});
   for (const std::string& reference : references) {
     meaning += reference;
   }
@@ -46,32 +47,36 @@ const VersionIndex& index_of(const Store& store, const std::string& name, const 
 Parsed parse(const Store& store, const Schema& schema, bool is_stored) {
   Sources sources = TRY(store.sources_of(schema));
   sources.is_stored = is_stored;
-  if (schema.type == "AVRO") {
-    if (schema.text.starts_with("syntax")) {
+  return parse(schema.type, sources);
+}
+
+Parsed parse(std::string_view type, const Sources& sources) {
+  if (type == "AVRO") {
+    if (sources.text.starts_with("syntax")) {
       return invalid("it is not Avro. For a .proto file, send \"schemaType\": \"PROTOBUF\"");
     }
     return parse_avro(sources);
   }
-  if (schema.type == "PROTOBUF") {
+  if (type == "PROTOBUF") {
     return parse_protobuf(sources);
   }
-  if (schema.type == "JSON") {
+  if (type == "JSON") {
     return parse_json_schema(sources);
   }
   return invalid("its schemaType must be AVRO, PROTOBUF or JSON");
 }
 
 std::optional<int32_t> find_version(const Store& store, const std::string& subject,
-                                    const Schema& schema, const ParsedSchema& parsed,
-                                    bool normalizes, bool takes_deleted) {
+                                    const Candidate& candidate,
+                                    const std::function<bool(int32_t version)>& is_wanted) {
+  const auto& [schema, parsed, normalizes] = candidate;
   const Subject* known = store.subject(subject);
   if (known == nullptr) {
     return std::nullopt;
   }
   std::optional<int32_t> newest;
   const auto is_better = [&](int32_t version) {
-    return version > newest && known->versions.contains(version) &&
-           (takes_deleted || known->live.contains(version));
+    return version > newest && known->versions.contains(version) && is_wanted(version);
   };
   for (const int32_t id : store.ids_of(schema)) {
     const std::set<VersionKey>& uses = store.schema(id)->versions;
@@ -80,17 +85,20 @@ std::optional<int32_t> find_version(const Store& store, const std::string& subje
       newest = is_better(use->version) ? use->version : newest;
     }
   }
-  if (newest) {
+  if (newest || !parsed) {
     return newest;
   }
-  const size_t hash = std::hash<std::string>()(meaning_of(schema, parsed, true));
+  const size_t hash = std::hash<std::string>()(meaning_of(schema, *parsed, true));
   for (auto [at, end] = index_of(store, subject, *known).versions.equal_range(hash); at != end;
        ++at) {
     if (is_better(at->second)) {
       const Schema& stored = schema_at(store, {subject, at->second});
       const auto other = parse(store, stored, true);
-      const bool is_same = other && meaning_of(stored, **other, normalizes) ==
-                                        meaning_of(schema, parsed, normalizes);
+      const bool has_references = schema.references.empty() ||
+                                  std::ranges::is_permutation(schema.references, stored.references);
+      const bool is_same =
+          other && has_references &&
+          meaning_of(stored, **other, normalizes) == meaning_of(schema, *parsed, normalizes);
       newest = is_same ? at->second : newest;
     }
   }
@@ -98,8 +106,8 @@ std::optional<int32_t> find_version(const Store& store, const std::string& subje
 }
 
 std::vector<std::string> incompatibilities(const Store& store, const VersionKey& earlier,
-                                           const Schema& schema, const ParsedSchema& parsed,
-                                           const Level& level) {
+                                           const Candidate& candidate, const Level& level) {
+  const Schema& schema = candidate.schema;
   if (!level.is_backward && !level.is_forward) {
     return {};
   }
@@ -108,6 +116,12 @@ std::vector<std::string> incompatibilities(const Store& store, const VersionKey&
     return {fmt::format("Version {} is {}, and the new schema is {}", earlier.version, stored.type,
                         schema.type)};
   }
+  if (!candidate.parsed) {
+    return stored == schema ? std::vector<std::string>()
+                            : std::vector<std::string>{
+                                  "The new schema cannot be parsed, so nothing can be checked"};
+  }
+  const ParsedSchema& parsed = *candidate.parsed;
   const auto old = parse(store, stored, true);
   if (!old) {
     return {fmt::format("Version {} cannot be parsed, so nothing can be checked: {}",

@@ -62,6 +62,12 @@ Outcome<Schema> in_format(const Call& call, Schema schema) {
   return schema;
 }
 
+void add_metadata(const Version& version, SchemaJson& described) {
+  if (auto metadata = content_of(other_fields_of(version), "metadata"); !metadata.is_null()) {
+    described["metadata"] = std::move(metadata);
+  }
+}
+
 }  // namespace
 
 Outcome<SchemaJson> describe_version(const Call& call, const VersionKey& key) {
@@ -69,6 +75,7 @@ Outcome<SchemaJson> describe_version(const Call& call, const VersionKey& key) {
   const Schema schema = TRY(in_format(call, call.store.schema(id)->schema));
   SchemaJson described = {{"subject", key.subject}, {"version", key.version}, {"id", id}};
   add_schema(schema, described);
+  add_metadata(*call.store.version(key), described);
   return described;
 }
 
@@ -139,6 +146,10 @@ Outcome<Decision> get_schema(const Call& call) {
   const Schema schema = TRY(in_format(call, stored->schema));
   SchemaJson described;
   add_schema(schema, described);
+  const std::string subject(call.request.parameter("subject"));
+  const auto own = stored->versions.lower_bound({subject, 0});
+  const bool has_own = own != stored->versions.end() && own->subject == subject;
+  add_metadata(*call.store.version(has_own ? *own : *stored->versions.begin()), described);
   if (call.flag("fetchMaxId")) {
     described["maxId"] = call.store.highest_id();
   }

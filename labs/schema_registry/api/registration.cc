@@ -10,42 +10,58 @@
 namespace kraftlab::schemas {
 namespace {
 
-struct Candidate {
-  Schema schema;  // as it would be stored
-  std::unique_ptr<ParsedSchema> parsed;
-  bool normalizes = false;
-};
+// What a request says about its version, apart from the schema.
+struct VersionFields {
+  SchemaJson metadata;
+  SchemaJson rule_set;
 
-Checked<Candidate> read_candidate(const Call& call) {
-  Schema schema = TRY(schema_in(call.body));
-  for (Reference& reference : schema.references) {
-    const Subject* subject = call.store.subject(reference.target.subject);
-    if (reference.target.version == -1 && subject != nullptr && !subject->live.empty()) {
-      reference.target.version = *subject->live.rbegin();
+  explicit VersionFields(const SchemaJson& object) : rule_set(content_of(object, "ruleSet")) {
+    const SchemaJson given = content_of(object, "metadata");
+    for (const char* key : {"tags", "properties", "sensitive"}) {
+      if (const SchemaJson* value = member_of(given, key)) {
+        metadata[key] = *value;
+      }
     }
   }
-  const bool normalizes = call.flag("normalize") || call.store.normalizes(call.subject);
-  auto parsed = TRY(parse(call.store, schema, false));
-  schema.text = parsed->text({.is_normalized = normalizes});
-  if (normalizes) {
-    std::ranges::sort(schema.references, {}, &Reference::name);
-  }
-  TRY(parse(call.store, schema, true));  // printing may have taken it past a limit
-  return Candidate{std::move(schema), std::move(parsed), normalizes};
-}
 
-Outcome<Candidate> candidate_of(const Call& call) {
-  auto candidate = read_candidate(call);
-  if (!candidate) {
-    return failure(Code::InvalidSchema, "Invalid schema: {}", candidate.error());
+  bool are_in(const Version& version) const {
+    const auto matches = [](const SchemaJson& wanted, const SchemaJson& found) {
+      return wanted.is_null() || json_text(wanted, true) == json_text(found, true);
+    };
+    const VersionFields stored(other_fields_of(version));
+    return matches(metadata, stored.metadata) && matches(rule_set, stored.rule_set);
   }
-  return std::move(*candidate);
-}
+};
 
+// A `number` below 1 stands for any version.
 std::optional<int32_t> version_with(const Call& call, const Candidate& candidate,
-                                    bool takes_deleted) {
-  return find_version(call.store, call.subject, candidate.schema, *candidate.parsed,
-                      candidate.normalizes, takes_deleted);
+                                    bool takes_deleted, int32_t number = 0) {
+  const VersionFields fields(call.body);
+  return find_version(call.store, call.subject, candidate, [&](int32_t at) {
+    const Version& version = *call.store.version({call.subject, at});
+    return (takes_deleted || !version.is_deleted) && (number < 1 || at == number) &&
+           fields.are_in(version);
+  });
+}
+
+// Confluent's registry could not read a record with another shape.
+Outcome<> check_metadata(const Call& call) {
+  const auto is_names = [](const SchemaJson& list) {
+    return list.is_array() && std::ranges::all_of(list, &SchemaJson::is_string);
+  };
+  const auto is_map_of = [](const SchemaJson& map, const auto& is_value) {
+    return map.is_null() || (map.is_object() && std::ranges::all_of(map, is_value));
+  };
+  SchemaJson metadata = content_of(call.body, "metadata");
+  if (metadata.is_null() ||
+      (metadata.is_object() && is_map_of(metadata["tags"], is_names) &&
+       is_map_of(metadata["properties"], &SchemaJson::is_primitive) &&
+       (metadata["sensitive"].is_null() || is_names(metadata["sensitive"])))) {
+    return {};
+  }
+  return failure(
+      Code::InvalidSchema, "Invalid metadata. Write it like {}",
+      R"({"properties": {"owner": "me"}, "tags": {"Order.id": ["PII"]}, "sensitive": []})");
 }
 
 // With the newest version that the subject's level finds fault with.
@@ -57,8 +73,7 @@ std::vector<std::string> incompatibilities_in_subject(const Call& call,
     return {};
   }
   for (const int32_t version : std::views::reverse(subject->live)) {
-    auto found = incompatibilities(call.store, {call.subject, version}, candidate.schema,
-                                   *candidate.parsed, level);
+    auto found = incompatibilities(call.store, {call.subject, version}, candidate, level);
     if (!found.empty() || !level.is_transitive) {
       return found;
     }
@@ -98,8 +113,15 @@ Outcome<int32_t> next_version(const Call& call) {
   return successor_of(subject == nullptr ? 0 : subject->versions.rbegin()->first, "version");
 }
 
-Decision with_version(const VersionKey& key, int32_t id, const Schema& schema) {
-  return reply({{"id", id}}, Store::set_version(key, {.id = id}, schema));
+Outcome<Decision> with_version(const Call& call, int32_t number, int32_t id, const Schema& schema) {
+  TRY(reject_unsupported(call, {"ruleSet"}));
+  Version version{.id = id};
+  if (const VersionFields fields(call.body); !fields.metadata.is_null()) {
+    version.other_fields = json_text({{"metadata", fields.metadata}});
+  }
+  LogRecords records = has_legacy_spelling(schema) ? call.store.end_legacy_ids() : LogRecords();
+  records.push_back(Store::set_version({call.subject, number}, version, schema).front());
+  return reply({{"id", id}}, std::move(records));
 }
 
 // The mode IMPORT takes the id and the version of another registry, and checks no compatibility.
@@ -120,12 +142,14 @@ Outcome<Decision> import_version(const Call& call, const Candidate& candidate, i
     return failure(Code::NotPermitted, "Version {} of {} already has the id {}", number,
                    call.subject, taken->id);
   }
-  return with_version({call.subject, number}, id, candidate.schema);
+  return with_version(call, number, id, candidate.schema);
 }
 
 }  // namespace
 
 Outcome<Decision> register_version(const Call& call) {
+  TRY(reject_unsupported(call, {"schemaTagsToAdd", "schemaTagsToRemove"}));
+  TRY(check_metadata(call));
   const Candidate candidate = TRY(candidate_of(call));
   const int32_t wanted_id = integer_in(call.body, "id").value_or(0);
   const bool imports = call.store.mode_of(call.subject) == "IMPORT";
@@ -135,7 +159,8 @@ Outcome<Decision> register_version(const Call& call) {
   const auto id_at = [&](int32_t version) {
     return call.store.version({call.subject, version})->id;
   };
-  const auto known = version_with(call, candidate, false);
+  const int32_t wanted_number = integer_in(call.body, "version").value_or(0);
+  const auto known = version_with(call, candidate, false, wanted_number);
   if (known && (wanted_id <= 0 || wanted_id == id_at(*known))) {
     return reply({{"id", id_at(*known)}});
   }
@@ -147,15 +172,20 @@ Outcome<Decision> register_version(const Call& call) {
   }
   TRY(check_new_version(call, candidate));
   const int32_t number = TRY(next_version(call));
-  if (const auto deleted = version_with(call, candidate, true);
-      deleted &&
-      call.store.schema(id_at(*deleted))->schema.references == candidate.schema.references) {
-    return with_version({call.subject, number}, id_at(*deleted),
-                        call.store.schema(id_at(*deleted))->schema);
+  if (wanted_number > 0 && wanted_number != number) {
+    return failure(Code::InvalidSchema,
+                   R"(The next version of {} is {}, not {}. Correct "version", or leave it out)",
+                   call.subject, number, wanted_number);
+  }
+  const auto has_its_references = [&](int32_t version) {
+    return call.store.schema(id_at(version))->schema.references == candidate.schema.references;
+  };
+  if (const auto earlier = find_version(call.store, call.subject, candidate, has_its_references)) {
+    return with_version(call, number, id_at(*earlier), call.store.schema(id_at(*earlier))->schema);
   }
   const std::vector<int32_t> ids = call.store.ids_of(candidate.schema);
   const int32_t id = TRY(ids.empty() ? successor_of(call.store.highest_id(), "id") : ids.front());
-  return with_version({call.subject, number}, id, candidate.schema);
+  return with_version(call, number, id, candidate.schema);
 }
 
 Outcome<Decision> look_up_version(const Call& call) {
@@ -181,10 +211,9 @@ Outcome<Decision> test_compatibility(const Call& call) {
     }
   }
   const Candidate candidate = TRY(candidate_of(call));
-  const auto found = earlier
-                         ? incompatibilities(call.store, *earlier, candidate.schema,
-                                             *candidate.parsed, call.store.level_of(call.subject))
-                         : incompatibilities_in_subject(call, candidate);
+  const auto found = earlier ? incompatibilities(call.store, *earlier, candidate,
+                                                 call.store.level_of(call.subject))
+                             : incompatibilities_in_subject(call, candidate);
   SchemaJson verdict = {{"is_compatible", found.empty()}};
   if (call.flag("verbose")) {
     verdict["messages"] = found;

@@ -6,7 +6,10 @@ namespace {
 
 class AvroSchema : public ParsedSchema {
  public:
-  explicit AvroSchema(std::unique_ptr<avro::Graph> graph) : graph_(std::move(graph)) {}
+  AvroSchema(std::unique_ptr<avro::Graph> graph, JsonStyle style)
+      : graph_(std::move(graph)), style_(style) {}
+
+  std::string name() const override { return graph_->root->name.full(); }
 
   std::string text(Spelling spelling) const override {
     return avro::print(*graph_, spelling).value();
@@ -22,11 +25,11 @@ class AvroSchema : public ParsedSchema {
     if (is_bare()) {
       put_varint(std::ssize(payload), length);
     }
-    return avro::decode(*graph_->root, is_bare() ? length.append(payload) : payload);
+    return avro::decode(*graph_->root, is_bare() ? length.append(payload) : payload, style_);
   }
 
   Checked<std::string> encode(std::string_view json, std::string_view /*message*/) const override {
-    const std::string encoded = TRY(avro::encode(*graph_->root, json));
+    const std::string encoded = TRY(avro::encode(*graph_->root, json, style_));
     std::string_view payload = encoded;
     if (is_bare()) {
       TRY(take_varint(payload));
@@ -38,6 +41,7 @@ class AvroSchema : public ParsedSchema {
   bool is_bare() const { return graph_->root->kind == avro::Kind::Bytes; }
 
   std::unique_ptr<avro::Graph> graph_;
+  JsonStyle style_;
 };
 
 }  // namespace
@@ -47,7 +51,7 @@ Parsed parse_avro(const Sources& sources) {
   // A name before its definition moves that definition, which may then lie too deep.
   TRY(avro::print(*graph, {.is_expanded = true}));
   TRY(avro::print(*graph, {}));
-  return std::make_unique<AvroSchema>(std::move(graph));
+  return std::make_unique<AvroSchema>(std::move(graph), sources.style);
 }
 
 }  // namespace kraftlab::schemas

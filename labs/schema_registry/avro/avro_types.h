@@ -87,6 +87,9 @@ struct Graph {
 
 Checked<std::unique_ptr<Graph>> parse(const Sources& sources);
 
+// Whether the default of each field fits its type. `steps` limits the work for a whole schema.
+Checked<> check_defaults(const Type& record, int64_t& steps);
+
 // Fails if the types nest too deeply.
 Checked<std::string> print(const Graph& graph, Spelling spelling);
 // Without docs and aliases, and with other named types by their names.
@@ -94,14 +97,10 @@ Checked<std::string> print_alone(const Type& type);
 
 std::vector<std::string> obstacles(const Type& reader, const Type& writer);
 
-// Of bytes with the logical type `decimal`, if an UnscaledDecimal can have it.
-using UnscaledDecimal = __uint128_t;
-std::optional<int> decimal_scale(const Type& type);
-
-// The JSON is plain: a union is the value of its branch, and a decimal is a string of digits.
-// Other bytes are a string of the characters 0 to 255.
-Checked<std::string> decode(const Type& type, std::string_view payload);
-// It also takes Avro's own form of a union, {"string": "a"}.
-Checked<std::string> encode(const Type& type, std::string_view json);
+// In readable JSON, decimals, dates and times are strings, and a union names its branch only if
+// another branch could take the value. Other bytes are a string of the characters 0 to 255.
+Checked<std::string> decode(const Type& type, std::string_view payload, JsonStyle style);
+// In both styles, a union may name its branch or not: {"string": "a"}, or "a".
+Checked<std::string> encode(const Type& type, std::string_view json, JsonStyle style);
 
 }  // namespace kraftlab::schemas::avro

@@ -6,30 +6,50 @@
 #include <utility>
 
 #include "labs/local/os/utf8.h"
-#include "labs/schema_registry/avro/avro_types.h"
+#include "labs/schema_registry/avro/logical_types.h"
+#include "labs/schema_registry/json/decimal.h"
 #include "labs/schema_registry/varint.h"
 
 namespace kraftlab::schemas::avro {
 namespace {
 
-// `bytes` are an integer in two's complement, the highest first.
-std::string decimal_text(std::string_view bytes, int scale) {
-  const bool is_negative = (static_cast<uint8_t>(bytes[0]) & 0x80U) != 0;
-  UnscaledDecimal number = is_negative ? ~UnscaledDecimal{0} : 0;
-  for (const char byte : bytes) {
-    number = (number << 8U) | static_cast<uint8_t>(byte);
+// Whether the encoder might take this JSON for a value of the type.
+bool may_take(const Type& type, std::string_view json) {
+  const bool is_number = json[0] == '-' || (json[0] >= '0' && json[0] <= '9');
+  switch (type.kind) {
+    case Kind::Int:
+    case Kind::Long:
+      return is_number || (json[0] == '"' && time_type(type) != nullptr);
+    case Kind::Float:
+    case Kind::Double:
+      return is_number || json == R"("NaN")" || json.ends_with("Infinity\"");
+    case Kind::Bytes:
+    case Kind::Fixed:
+    case Kind::String:
+    case Kind::Enum:
+      return json[0] == '"' || (is_number && decimal_type(type));
+    case Kind::Map:
+    case Kind::Record:
+      return json[0] == '{';
+    default:
+      return false;  // no other branch has null, a boolean or an array
   }
-  std::string digits =
-      fmt::format("{:0>{}}", fmt::to_string(is_negative ? 0 - number : number), scale + 1);
-  digits.insert(digits.end() - scale, scale > 0 ? 1 : 0, '.');
-  return (is_negative ? "-" : "") + digits;
+}
+
+// An object whose key is the name of a branch is ambiguous, too.
+bool is_ambiguous(const Type& of_union, const Type& branch, std::string_view json) {
+  return std::ranges::any_of(of_union.parts, [&](const Type* other) {
+    return (other != &branch && may_take(*other, json)) ||
+           (json[0] == '{' && json.substr(1).starts_with(json_text(other->title())));
+  });
 }
 
 class Decoder {
  public:
   // An array of nulls takes no bytes, so the input does not limit the output by itself.
-  explicit Decoder(std::string_view payload)
+  Decoder(std::string_view payload, JsonStyle style)
       : rest_(payload),
+        is_readable_(style == JsonStyle::Readable),
         out_max_(std::min(decoded_bytes_max, (64U << 10U) + 1000 * payload.size())) {}
 
   Checked<std::string> decode(const Type& type) {
@@ -55,11 +75,8 @@ class Decoder {
         return {};
       }
       case Kind::Int:
-      case Kind::Long: {
-        const int64_t number = TRY(take_varint(rest_));
-        out_ += std::to_string(number);
-        return {};
-      }
+      case Kind::Long:
+        return read_integer(type);
       case Kind::Float:
         return read_float<float>();
       case Kind::Double:
@@ -67,10 +84,8 @@ class Decoder {
       case Kind::Array:
       case Kind::Map:
         return read_blocks(type, depth);
-      case Kind::Union: {
-        const size_t branch = TRY(read_index(type.parts.size()));
-        return read(*type.parts[branch], depth + 1);
-      }
+      case Kind::Union:
+        return read_union(type, depth);
       case Kind::Enum: {
         const size_t symbol = TRY(read_index(type.symbols.size()));
         write_json_string(type.symbols[symbol], out_);
@@ -81,6 +96,30 @@ class Decoder {
       default:
         return type.kind == Kind::String ? read_string() : read_bytes(type);
     }
+  }
+
+  Checked<> read_integer(const Type& type) {
+    const int64_t number = TRY(take_varint(rest_));
+    if (type.kind == Kind::Int && !std::in_range<int32_t>(number)) {
+      return invalid("{} is too large for an int", number);
+    }
+    const TimeType* time = is_readable_ ? time_type(type) : nullptr;
+    const auto text = time != nullptr ? time->format(number) : std::nullopt;
+    out_ += text ? json_text(*text) : std::to_string(number);
+    return {};
+  }
+
+  Checked<> read_union(const Type& type, int depth) {
+    const size_t index = TRY(read_index(type.parts.size()));
+    const Type& branch = *type.parts[index];
+    const size_t start = out_.size();
+    TRY(read(branch, depth + 1));
+    if (branch.kind != Kind::Null &&
+        (!is_readable_ || is_ambiguous(type, branch, std::string_view(out_).substr(start)))) {
+      out_.insert(start, fmt::format("{{{}:", json_text(branch.title())));
+      out_ += '}';
+    }
+    return {};
   }
 
   template <class Float>
@@ -117,10 +156,14 @@ class Decoder {
   Checked<> read_bytes(const Type& type) {
     const std::string_view bytes =
         TRY(type.kind == Kind::Fixed ? take_bytes(rest_, type.size) : read_sized());
-    const auto scale = decimal_scale(type);
     std::string text;
-    if (scale && !bytes.empty() && bytes.size() <= sizeof(UnscaledDecimal)) {
-      text = decimal_text(bytes, *scale);
+    if (const auto decimal = decimal_type(type); decimal && is_readable_) {
+      const auto number = Decimal::from_bytes(bytes, decimal->scale);
+      if (!number || !number->fits(decimal->precision, decimal->scale)) {
+        return invalid("the decimal {} has more digits than its precision, {}",
+                       number ? number->to_text(decimal->scale) : "value", decimal->precision);
+      }
+      text = number->to_text(decimal->scale);
     } else {
       for (const char c : bytes) {
         const auto code = static_cast<uint8_t>(c);
@@ -171,26 +214,15 @@ class Decoder {
   }
 
   std::string_view rest_;
+  bool is_readable_;
   size_t out_max_;
   std::string out_;
 };
 
 }  // namespace
 
-std::optional<int> decimal_scale(const Type& type) {
-  constexpr int digits_max = 38;  // of an UnscaledDecimal
-  if (!type.properties.is_object() ||
-      type.properties.value("logicalType", SchemaJson()) != "decimal") {
-    return std::nullopt;
-  }
-  const SchemaJson scale = type.properties.value("scale", SchemaJson(0));
-  return scale.is_number_integer() && scale >= 0 && scale <= digits_max
-             ? std::optional(scale.get<int>())
-             : std::nullopt;
-}
-
-Checked<std::string> decode(const Type& type, std::string_view payload) {
-  return Decoder(payload).decode(type);
+Checked<std::string> decode(const Type& type, std::string_view payload, JsonStyle style) {
+  return Decoder(payload, style).decode(type);
 }
 
 }  // namespace kraftlab::schemas::avro

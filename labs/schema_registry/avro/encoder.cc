@@ -5,7 +5,8 @@
 
 #include "broker/base/text.h"
 #include "labs/local/os/utf8.h"
-#include "labs/schema_registry/avro/avro_types.h"
+#include "labs/schema_registry/avro/logical_types.h"
+#include "labs/schema_registry/json/decimal.h"
 #include "labs/schema_registry/varint.h"
 
 namespace kraftlab::schemas::avro {
@@ -26,36 +27,20 @@ std::optional<std::string> latin1_of(std::string_view text) {
   return bytes;
 }
 
-// "-12.30" in two's complement, in as few bytes as it needs, or in `size` of them.
-std::optional<std::string> decimal_bytes(std::string_view text, size_t scale, size_t size) {
-  const bool is_negative = text.starts_with('-');
-  text.remove_prefix(is_negative ? 1 : 0);
-  const size_t dot = std::min(text.find('.'), text.size());
-  const std::string_view fraction = text.substr(std::min(dot + 1, text.size()));
-  if (dot == 0 || fraction.size() > scale || dot + scale > 38) {
-    return std::nullopt;
+std::string logical_title(const Type& type) {
+  if (const auto decimal = decimal_type(type)) {
+    return fmt::format("decimal({},{})", decimal->precision, decimal->scale);
   }
-  UnscaledDecimal number = 0;
-  for (const char digit : fmt::format("{}{:0<{}}", text.substr(0, dot), fraction, scale)) {
-    if (digit < '0' || digit > '9') {
-      return std::nullopt;
-    }
-    number = 10 * number + static_cast<unsigned>(digit - '0');
-  }
-  const char sign = is_negative && number != 0 ? '\xFF' : '\0';
-  number = is_negative ? 0 - number : number;
-  std::string bytes(sizeof number, sign);
-  for (auto byte = bytes.rbegin(); byte != bytes.rend(); ++byte, number >>= 8U) {
-    *byte = static_cast<char>(number);
-  }
-  while (bytes.size() > 1 && bytes[0] == sign && ((bytes[1] ^ sign) & 0x80) == 0) {
-    bytes.erase(0, 1);
-  }
-  return std::string(size > bytes.size() && size <= 64 ? size - bytes.size() : 0, sign) + bytes;
+  const TimeType* time = time_type(type);
+  return time == nullptr
+             ? type.title()
+             : fmt::format("{} (a number, or text like {})", time->name, *time->format(0));
 }
 
 class Encoder {
  public:
+  explicit Encoder(JsonStyle style) : is_readable_(style == JsonStyle::Readable) {}
+
   Checked<std::string> encode(const Type& type, const SchemaJson& value) {
     TRY(write(type, value, "the value", 0));
     return std::move(out_);
@@ -77,7 +62,7 @@ class Encoder {
       return write_block(type, value, place, depth);
     }
     if (!write_scalar(type, value)) {
-      return invalid("{} needs the type {}, and {} does not fit it", place, type.title(),
+      return invalid("{} needs the type {}, and {} does not fit it", place, logical_title(type),
                      value.is_structured() ? value.type_name() : excerpt_of(value));
     }
     return {};
@@ -92,12 +77,7 @@ class Encoder {
         return value.is_boolean();
       case Kind::Int:
       case Kind::Long:
-        if (!(type.kind == Kind::Int ? is_integer_of<int32_t>(value)
-                                     : is_integer_of<int64_t>(value))) {
-          return false;
-        }
-        put_varint(value.get<int64_t>(), out_);
-        return true;
+        return write_integer(type, value);
       case Kind::Float:
         return write_float<float>(value);
       case Kind::Double:
@@ -117,16 +97,31 @@ class Encoder {
     }
   }
 
+  bool write_integer(const Type& type, const SchemaJson& value) {
+    std::optional<int64_t> number;
+    if (type.kind == Kind::Int ? is_integer_of<int32_t>(value) : is_integer_of<int64_t>(value)) {
+      number = value.get<int64_t>();
+    } else if (const TimeType* time = time_type(type); time != nullptr && value.is_string()) {
+      number = time->parse(value.get<std::string>());
+    }
+    put_varint(number.value_or(0), out_);
+    return number.has_value();
+  }
+
   template <class Float>
   bool write_float(const SchemaJson& value) {
     const bool is_word = value == "NaN" || value == "Infinity" || value == "-Infinity";
-    if (!value.is_number() && !is_word) {
+    if (!is_json_number(value) && !is_word) {
       return false;
     }
     const auto number =
-        static_cast<Float>(is_word ? std::stod(value.get<std::string>()) : value.get<double>());
-    out_.append(reinterpret_cast<const char*>(&number), sizeof number);
-    return true;
+        value.is_number_float()  // only in a default
+            ? std::optional(static_cast<Float>(value.get<double>()))
+            : kafka::parse_number<Float>(is_word ? value.get<std::string>() : json_text(value));
+    if (number) {
+      out_.append(reinterpret_cast<const char*>(&*number), sizeof(Float));
+    }
+    return number.has_value();
   }
 
   bool write_sized(std::string_view bytes) {
@@ -136,15 +131,17 @@ class Encoder {
   }
 
   bool write_bytes(const Type& type, const SchemaJson& value) {
-    if (!value.is_string() && !value.is_number()) {
-      return false;
+    const auto decimal = decimal_type(type);
+    std::optional<std::string> bytes;
+    if (value.is_string() && (!decimal || is_default_ || !is_readable_)) {
+      bytes = latin1_of(value.get_ref<const std::string&>());
+    } else if (decimal) {
+      const auto number =
+          value.is_string() ? Decimal::parse(value.get<std::string>()) : Decimal::of(value);
+      if (number && number->fits(decimal->precision, decimal->scale)) {
+        bytes = number->to_bytes(decimal->scale, static_cast<size_t>(type.size));
+      }
     }
-    const auto scale = is_default_ ? std::nullopt : decimal_scale(type);
-    const std::string text = value.is_string() ? value.get<std::string>() : value.dump();
-    const auto bytes =
-        scale ? decimal_bytes(text, static_cast<size_t>(*scale), static_cast<size_t>(type.size))
-        : value.is_string() ? latin1_of(text)
-                            : std::nullopt;
     if (bytes && type.kind == Kind::Fixed) {
       out_ += *bytes;
       return std::ssize(*bytes) == type.size;
@@ -195,6 +192,7 @@ class Encoder {
                         int depth) {
     const size_t start = out_.size();
     Checked<> written = invalid("{} is a union without a branch for this value", place);
+    bool is_named = false;  // then the error of that branch is the one to report
     for (const bool by_name : {true, false}) {
       for (size_t i = 0; i < type.parts.size() && ++steps_ <= encoding_steps_max; ++i) {
         const Type& branch = *type.parts[i];
@@ -208,12 +206,14 @@ class Encoder {
           return {};
         }
         out_.resize(start);
-        written = branch.kind == Kind::Null ? written : tried;
+        written = branch.kind == Kind::Null || is_named ? written : tried;
+        is_named |= by_name;
       }
     }
     return written;
   }
 
+  bool is_readable_;
   std::string out_;
   bool is_default_ = false;  // a schema's default spells a decimal as bytes
   int64_t steps_ = 0;
@@ -221,9 +221,9 @@ class Encoder {
 
 }  // namespace
 
-Checked<std::string> encode(const Type& type, std::string_view json) {
-  const SchemaJson value = TRY(read_schema_json(json));
-  return Encoder().encode(type, value);
+Checked<std::string> encode(const Type& type, std::string_view json, JsonStyle style) {
+  const SchemaJson value = TRY(read_schema_json(json, Fractions::AsWritten));
+  return Encoder(style).encode(type, value);
 }
 
 }  // namespace kraftlab::schemas::avro

@@ -14,7 +14,6 @@
 namespace kraftlab::schemas::avro {
 namespace {
 
-constexpr int64_t default_steps_max = 1'000'000;
 constexpr std::array<std::string_view, 10> type_keys = {
     "type", "name", "namespace", "doc", "fields", "items", "values", "symbols", "size", "aliases"};
 constexpr std::array<std::string_view, 6> field_keys = {"name",    "type",  "doc",
@@ -94,7 +93,14 @@ Checked<SchemaJson> default_of(const SchemaJson& value, const Type& type) {
 
 class Parser {
  public:
-  Parser(Graph& graph, bool is_strict) : graph_(graph), is_strict_(is_strict) {}
+  explicit Parser(Graph& graph) : graph_(graph) {}
+
+  // The referenced schemas come before it. They are stored, so they are not checked again.
+  void begin_main_schema(const Sources& sources) {
+    is_strict_ = !sources.is_stored;
+    checks_all_ = is_strict_ && !sources.is_lenient;
+    referenced_types_ = graph_.types.size();
+  }
 
   Checked<Type*> parse(const SchemaJson& json, const std::string& space) {
     if (json.is_string()) {
@@ -143,8 +149,13 @@ class Parser {
         TRY(resolve(field.type));
       }
     }
-    for (const Type& type : graph_.types) {
-      TRY(type.kind == Kind::Union ? check_union(type) : check_defaults(type));
+    int64_t steps = 0;
+    for (size_t at = 0; at < graph_.types.size(); ++at) {
+      if (const Type& type = graph_.types[at]; type.kind == Kind::Union) {
+        TRY(check_union(type));
+      } else if (checks_all_ && at >= referenced_types_) {
+        TRY(check_defaults(type, steps));
+      }
     }
     return {};
   }
@@ -211,8 +222,13 @@ class Parser {
       return invalid("a type cannot have the name of a primitive type, or one of over {} bytes: {}",
                      name_bytes_max, kafka::shortened(full, 200));
     }
+    TRY(check_name(type.name.simple));
     for (const std::string& part : split_at('.', full)) {
-      TRY(check_name(part));
+      if (const auto checked = check_name(part); !checked && checks_all_) {
+        return invalid(
+            "{}. Change the namespace, or start the registry with kraftlab.avro.lenient=true",
+            checked.error());
+      }
     }
     type.doc = text_member(json, "doc");
     const auto aliases = TRY(aliases_in(json));
@@ -328,68 +344,18 @@ class Parser {
     return {};
   }
 
-  Checked<> check_defaults(const Type& record) {
-    for (const Field& field : record.fields) {
-      if (is_strict_ && field.default_value && !fits(*field.default_value, *field.type, 0)) {
-        return invalid("the field {}.{}: its default {} {} {}", record.name.simple, field.name,
-                       excerpt_of(*field.default_value),
-                       steps_ > default_steps_max ? "is too complex to check for the type"
-                                                  : "does not fit the type",
-                       field.type->title());
-      }
-    }
-    return {};
-  }
-
-  bool fits(const SchemaJson& value, const Type& type, int depth) {
-    if (++steps_ > default_steps_max || depth > nesting_max) {
-      return false;
-    }
-    const auto fits_item = [&](const SchemaJson& item) {
-      return fits(item, *type.parts[0], depth + 1);
-    };
-    const auto fits_field = [&](const Field& field) {
-      const SchemaJson* given = member_of(value, field.name);
-      given = given == nullptr && field.default_value ? &*field.default_value : given;
-      return given != nullptr && fits(*given, *field.type, depth + 1);
-    };
-    switch (type.kind) {
-      case Kind::Null:
-        return value.is_null();
-      case Kind::Boolean:
-        return value.is_boolean();
-      case Kind::Int:
-        return is_integer_of<int32_t>(value);
-      case Kind::Long:
-        return is_integer_of<int64_t>(value);
-      case Kind::Float:
-      case Kind::Double:
-        return value.is_number() || value.is_binary();
-      case Kind::Array:
-        return value.is_array() && std::ranges::all_of(value, fits_item);
-      case Kind::Map:
-        return value.is_object() && std::ranges::all_of(value, fits_item);
-      case Kind::Union:
-        return std::ranges::any_of(
-            type.parts, [&](const Type* branch) { return fits(value, *branch, depth + 1); });
-      case Kind::Record:
-        return value.is_object() && std::ranges::all_of(type.fields, fits_field);
-      default:
-        return value.is_string();
-    }
-  }
-
   Graph& graph_;
-  bool is_strict_;
+  bool is_strict_ = false;
+  bool checks_all_ = false;  // also namespaces and defaults
+  size_t referenced_types_ = 0;
   std::map<std::string, Type*> named_;
-  int64_t steps_ = 0;
 };
 
 }  // namespace
 
 Checked<std::unique_ptr<Graph>> parse(const Sources& sources) {
   auto graph = std::make_unique<Graph>();
-  Parser parser(*graph, !sources.is_stored);
+  Parser parser(*graph);
   for (const auto& [name, text] : sources.referenced) {
     const SchemaJson json = TRY(read_schema_json(text));
     const Type* root = TRY(parser.parse(json, ""));
@@ -398,6 +364,7 @@ Checked<std::unique_ptr<Graph>> parse(const Sources& sources) {
     }
   }
   const SchemaJson json = TRY(read_schema_json(sources.text));
+  parser.begin_main_schema(sources);
   graph->root = TRY(parser.parse(json, ""));
   TRY(parser.resolve());
   return graph;

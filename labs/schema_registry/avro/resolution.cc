@@ -85,16 +85,31 @@ class Resolution {
     return is_fine;
   }
 
+  // Only these can read a type of that name, so a wide union needs no comparison of all pairs.
+  const std::vector<const Type*>& branches_named(const Type& reader, const std::string& name) {
+    auto& by_name = branches_[&reader];
+    if (by_name.empty()) {
+      for (const Type* branch : reader.parts) {
+        by_name[branch->name.simple].push_back(branch);
+        for (const Name& alias : branch->aliases) {
+          by_name[alias.simple].push_back(branch);
+        }
+      }
+    }
+    return by_name[name];
+  }
+
   // Of the branches that fail, only the one of the writer's name tells why.
   bool some_branch_reads(const Type& reader, const Type& writer, const std::string& place,
                          int depth) {
     const bool was_telling = is_telling_;
     const size_t found_before = found_.size();
-    const bool is_read = std::ranges::any_of(reader.parts, [&](const Type* branch) {
-      is_telling_ =
-          was_telling && branch->kind == writer.kind && branch->name.simple == writer.name.simple;
-      return reads(*branch, writer, place, depth);
-    });
+    const bool is_read =
+        std::ranges::any_of(branches_named(reader, writer.name.simple), [&](const Type* branch) {
+          is_telling_ = was_telling && branch->kind == writer.kind &&
+                        branch->name.simple == writer.name.simple;
+          return reads(*branch, writer, place, depth);
+        });
     is_telling_ = was_telling;
     if (is_read) {
       found_.resize(found_before);
@@ -169,6 +184,7 @@ class Resolution {
   }
 
   std::map<std::pair<const Type*, const Type*>, bool> verdicts_;
+  std::map<const Type*, std::map<std::string, std::vector<const Type*>>> branches_;
   std::vector<std::string> found_;
   std::string fatal_;  // no other branch can make up for it
   bool is_telling_ = true;

@@ -13,15 +13,16 @@ namespace {
 // The library's own builder has no limits, and rounds a long integer.
 class SchemaJsonBuilder : public nlohmann::json_sax<SchemaJson> {
  public:
-  explicit SchemaJsonBuilder(SchemaJson& root) : next_(&root) {}
+  SchemaJsonBuilder(SchemaJson& root, Fractions fractions) : next_(&root), fractions_(fractions) {}
 
   bool null() override { return add(nullptr); }
   bool boolean(bool value) override { return add(value); }
   bool number_integer(int64_t value) override { return add(value); }
   bool number_unsigned(uint64_t value) override { return add(value); }
   bool number_float(double value, const std::string& digits) override {
-    const bool is_integer = digits.find_first_of(".eE") == std::string::npos;
-    return is_integer ? add(SchemaJson::binary({digits.begin(), digits.end()})) : add(value);
+    const bool is_kept =
+        fractions_ == Fractions::AsWritten || digits.find_first_of(".eE") == std::string::npos;
+    return is_kept ? add(SchemaJson::binary({digits.begin(), digits.end()})) : add(value);
   }
   bool string(std::string& value) override { return add(std::move(value)); }
   bool binary(binary_t& /*value*/) override { return false; }
@@ -80,6 +81,7 @@ class SchemaJsonBuilder : public nlohmann::json_sax<SchemaJson> {
   }
 
   SchemaJson* next_;
+  Fractions fractions_;
   std::vector<SchemaJson*> open_;
   std::string error_;
 };
@@ -120,13 +122,19 @@ void write_json_object(const SchemaJson::object_t& object, std::string& out, boo
 
 }  // namespace
 
-Checked<SchemaJson> read_schema_json(std::string_view text) {
+Checked<SchemaJson> read_schema_json(std::string_view text, Fractions fractions) {
   SchemaJson root;
-  SchemaJsonBuilder builder(root);
+  SchemaJsonBuilder builder(root, fractions);
   if (!SchemaJson::sax_parse(text, &builder, SchemaJson::input_format_t::json, true, true)) {
     return std::unexpected(builder.error());
   }
   return root;
+}
+
+std::string json_text(const SchemaJson& value, bool sorts_keys) {
+  std::string text;
+  write_json(value, text, sorts_keys);
+  return text;
 }
 
 void write_json(const SchemaJson& value, std::string& out, bool sorts_keys) {
@@ -186,8 +194,7 @@ std::optional<std::string> text_member(const SchemaJson& object, std::string_vie
 
 std::string excerpt_of(const SchemaJson& value) {
   constexpr size_t bytes_max = 80;
-  std::string text;
-  write_json(value, text);
+  const std::string text = json_text(value);
   return text.size() <= bytes_max ? text : std::string(kafka::shortened(text, bytes_max)) + "...";
 }
 

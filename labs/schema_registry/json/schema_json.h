@@ -17,9 +17,17 @@ using SchemaJson = nlohmann::ordered_json;
 inline constexpr size_t schema_json_depth_max = 1000;
 inline constexpr size_t schema_json_keys_max = 2000;  // of one object: finding a key takes a walk
 
-// An integer beyond 64 bits becomes a binary value that holds its digits.
-Checked<SchemaJson> read_schema_json(std::string_view text);
+enum class Fractions : uint8_t { AsDoubles, AsWritten };
 
+// An integer beyond 64 bits becomes a binary value that holds its text. So does a fraction AsWritten.
+Checked<SchemaJson> read_schema_json(std::string_view text,
+                                     Fractions fractions = Fractions::AsDoubles);
+
+inline bool is_json_number(const SchemaJson& value) {
+  return value.is_number() || value.is_binary();
+}
+
+std::string json_text(const SchemaJson& value, bool sorts_keys = false);
 void write_json(const SchemaJson& value, std::string& out, bool sorts_keys = false);
 void write_json_string(std::string_view text, std::string& out);
 

@@ -92,13 +92,9 @@ class Comparison {
         refuse("REQUIRED_FIELD_REMOVED",
                fmt::format("the reader lacks {}, which is required", place_of(written)));
       }
-      const pb::OneofDescriptor* oneof = written.real_containing_oneof();
-      const pb::OneofDescriptor* kept =
-          oneof == nullptr ? nullptr : reader.FindOneofByName(oneof->name());
-      if (kept != nullptr && (read == nullptr || read->containing_oneof() != kept)) {
-        refuse("ONEOF_FIELD_REMOVED",
-               fmt::format("the reader's oneof {} lacks {}", kept->name(), place_of(written)));
-      }
+    }
+    for (int i = 0; i < writer.real_oneof_decl_count(); ++i) {
+      check_members(reader, *writer.oneof_decl(i));
     }
     for (int i = 0; i < reader.field_count(); ++i) {
       const Field& read = *reader.field(i);
@@ -110,6 +106,24 @@ class Comparison {
     }
     for (int i = 0; i < reader.real_oneof_decl_count(); ++i) {
       check_moves(*reader.oneof_decl(i), writer);
+    }
+  }
+
+  // A oneof's name is not in the data, so a renamed one is found by its members.
+  void check_members(const pb::Descriptor& reader, const pb::OneofDescriptor& written) {
+    const auto oneof_with = [&](int member) {
+      const Field* read = reader.FindFieldByNumber(written.field(member)->number());
+      return read == nullptr ? nullptr : read->real_containing_oneof();
+    };
+    const pb::OneofDescriptor* kept = reader.FindOneofByName(written.name());
+    for (int i = 0; i < written.field_count() && kept == nullptr; ++i) {
+      kept = oneof_with(i);
+    }
+    for (int i = 0; i < written.field_count(); ++i) {
+      if (oneof_with(i) != kept) {
+        refuse("ONEOF_FIELD_REMOVED", fmt::format("the reader's oneof {} lacks {}", kept->name(),
+                                                  place_of(*written.field(i))));
+      }
     }
   }
 

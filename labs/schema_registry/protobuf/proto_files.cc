@@ -122,6 +122,14 @@ int ranges_in(const Scope& scope, const pb::RepeatedPtrField<pb::DescriptorProto
   return most;
 }
 
+int depth_of(const pb::RepeatedPtrField<pb::DescriptorProto>& messages) {
+  int depth = 0;
+  for (const pb::DescriptorProto& message : messages) {
+    depth = std::max(depth, 1 + depth_of(message.nested_type()));
+  }
+  return depth;
+}
+
 Checked<pb::FileDescriptorProto> parse_file(std::string_view text) {
   pb::FileDescriptorProto file;
   const auto bytes = kafka::from_base64(text);
@@ -144,6 +152,12 @@ Checked<pb::FileDescriptorProto> parse_file(std::string_view text) {
   if (ranges_in(file, file.message_type()) > ranges_max) {
     return invalid("a type has more than {} ranges of reserved numbers or extensions", ranges_max);
   }
+  if (depth_of(file.message_type()) > message_depth_max) {
+    return invalid(
+        "its messages are declared more than {} levels deep, which protoc also rejects. Declare "
+        "the inner messages at the top level",
+        message_depth_max);
+  }
   if (file.package().size() > package_bytes_max) {
     return invalid("its package has a name of more than {} bytes", package_bytes_max);
   }
@@ -151,6 +165,52 @@ Checked<pb::FileDescriptorProto> parse_file(std::string_view text) {
   drop_usual_json_names(*file.mutable_message_type());
   drop_usual_json_names(*file.mutable_extension());
   return file;
+}
+
+// A pool that keeps unknown options also makes up a placeholder for each unknown type.
+Checked<> check_defined(const auto& user, const auto* type) {
+  if (type != nullptr && type->is_placeholder()) {
+    return invalid(R"({}: "{}" is not defined. Declare it, or import its file)",
+                   kafka::shortened(user.full_name(), 200),
+                   kafka::shortened(type->full_name(), 200));
+  }
+  return {};
+}
+
+Checked<> check_types(const pb::FieldDescriptor& field) {
+  TRY(check_defined(field, field.containing_type()));
+  TRY(check_defined(field, field.message_type()));
+  return check_defined(field, field.enum_type());
+}
+
+Checked<> check_types(const pb::Descriptor& message) {
+  for (int i = 0; i < message.field_count(); ++i) {
+    TRY(check_types(*message.field(i)));
+  }
+  for (int i = 0; i < message.extension_count(); ++i) {
+    TRY(check_types(*message.extension(i)));
+  }
+  for (int i = 0; i < message.nested_type_count(); ++i) {
+    TRY(check_types(*message.nested_type(i)));
+  }
+  return {};
+}
+
+Checked<> check_types(const pb::FileDescriptor& file) {
+  for (int i = 0; i < file.message_type_count(); ++i) {
+    TRY(check_types(*file.message_type(i)));
+  }
+  for (int i = 0; i < file.extension_count(); ++i) {
+    TRY(check_types(*file.extension(i)));
+  }
+  for (int i = 0; i < file.service_count(); ++i) {
+    for (int at = 0; at < file.service(i)->method_count(); ++at) {
+      const pb::MethodDescriptor& method = *file.service(i)->method(at);
+      TRY(check_defined(method, method.input_type()));
+      TRY(check_defined(method, method.output_type()));
+    }
+  }
+  return {};
 }
 
 class Linker {
@@ -175,6 +235,7 @@ class Linker {
     if (built == nullptr) {
       return std::unexpected(error.text);
     }
+    TRY(check_types(*built));
     return built;
   }
 
@@ -211,6 +272,8 @@ Checked<ProtoFiles> link(const Sources& sources) {
 #endif
   ProtoFiles files;
   auto file = TRY(parse_file(sources.text));
+  files.is_proto3 = file.syntax() == "proto3";
+  files.pool->AllowUnknownDependencies();
   files.main = TRY(Linker(sources, *files.pool).build(std::move(file), "default"));
   return files;
 }

@@ -15,25 +15,19 @@ namespace {
 
 namespace pb = google::protobuf;
 
-// The library prints enums first, but KafkaJS's client takes the first type for the message.
-std::string proto_text(const pb::FileDescriptor& file) {
-  std::string text = file.DebugString();
-  if (file.enum_type_count() > 0 && file.message_type_count() > 0) {
-    const size_t enums = text.find("\nenum ") + 1;
-    const size_t messages = text.find("\nmessage ", enums) + 1;
-    text = messages == 0 ? text
-                         : text.substr(0, enums) + text.substr(messages) +
-                               text.substr(enums, messages - enums);
-  }
-  text.resize(text.find_last_not_of('\n') + 1);
-  return text + '\n';
-}
-
 class ProtobufSchema : public ParsedSchema {
  public:
-  explicit ProtobufSchema(proto::ProtoFiles files) : files_(std::move(files)) {}
+  ProtobufSchema(proto::ProtoFiles files, JsonStyle style)
+      : files_(std::move(files)), style_(style) {}
 
-  std::string text(Spelling /*spelling*/) const override { return proto_text(*files_.main); }
+  std::string text(Spelling spelling) const override {
+    return proto::print(*files_.main, spelling);
+  }
+
+  std::string name() const override {
+    const auto first = message_named("");
+    return first ? std::string((*first)->full_name()) : "";
+  }
 
   std::string serialized() const override {
     pb::FileDescriptorProto file;
@@ -88,11 +82,11 @@ class ProtobufSchema : public ParsedSchema {
       return invalid("the bytes are no message {}, or too many to show", type.full_name());
     }
     pb::util::JsonPrintOptions options;
-    options.preserve_proto_field_names = true;
+    options.preserve_proto_field_names = style_ == JsonStyle::Readable;
 #if GOOGLE_PROTOBUF_VERSION >= 5026000
     options.always_print_fields_with_no_presence = true;
 #else
-    options.always_print_primitive_fields = true;
+    options.always_print_primitive_fields = files_.is_proto3;  // in proto2, unset is not 0
 #endif
     std::string json;
     if (const auto status = pb::util::MessageToJsonString(*message, &json, options); !status.ok()) {
@@ -118,6 +112,9 @@ class ProtobufSchema : public ParsedSchema {
       const auto at = static_cast<int>(index);
       type = type == nullptr ? files_.main->message_type(at) : type->nested_type(at);
     }
+    if (type->map_key() != nullptr) {
+      return invalid("its index names {}, which is the entry of a map", type->full_name());
+    }
     return type;
   }
 
@@ -135,6 +132,7 @@ class ProtobufSchema : public ParsedSchema {
   }
 
   proto::ProtoFiles files_;
+  JsonStyle style_;
   mutable pb::DynamicMessageFactory factory_;
 };
 
@@ -143,10 +141,11 @@ class ProtobufSchema : public ParsedSchema {
 Parsed parse_protobuf(const Sources& sources) {
   try {
     auto files = TRY(proto::link(sources));
-    if (!sources.is_stored) {  // a descriptor can say what no text can, and the text is stored
-      files = TRY(proto::link({proto_text(*files.main), sources.referenced}));
+    // A descriptor can say what no text can, and the text is stored.
+    if (!sources.is_stored || kafka::from_base64(sources.text)) {
+      files = TRY(proto::link({proto::print(*files.main, {}), sources.referenced}));
     }
-    return std::make_unique<ProtobufSchema>(std::move(files));
+    return std::make_unique<ProtobufSchema>(std::move(files), sources.style);
   } catch (const std::exception& broken_assumption) {
     return invalid("libprotobuf cannot take it: {}", broken_assumption.what());
   }

@@ -121,6 +121,15 @@ Checked<RegistryConfig> registry_config(const kafka::ClientProperties& propertie
         "_TRANSITIVE; not '{}'",
         level);
   }
+  const std::string lenient = kafka::lower_case(unread.take("kraftlab.avro.lenient", "false"));
+  if (lenient != "true" && lenient != "false") {
+    return invalid("kraftlab.avro.lenient must be true or false, not '{}'", lenient);
+  }
+  config.is_lenient = lenient == "true";
+  config.pages = {
+      unread.take("access.control.allow.origin", ""),
+      unread.take("access.control.allow.methods", "GET,POST,HEAD"),
+      unread.take("access.control.allow.headers", "X-Requested-With,Content-Type,Accept,Origin")};
   config.start_timeout_ms =
       TRY(unread.take_number("kafkastore.init.timeout.ms", 60'000, 1, INT32_MAX));
   const int timeout_ms = TRY(unread.take_number("kafkastore.timeout.ms", 10'000, 2, INT32_MAX));

@@ -6,10 +6,19 @@
 
 namespace kraftlab::schemas {
 
+// What web pages may do (CORS). Each is a list with commas.
+struct AllowedPages {
+  std::string origins;  // * stands for all
+  std::string methods;
+  std::string headers;
+};
+
 struct RegistryConfig {
   std::vector<kafka::HostPort> listeners;
   SchemaLog::Plan log;
   const Level* level = nullptr;
+  bool is_lenient = false;  // see Sources
+  AllowedPages pages;
   int64_t start_timeout_ms = 0;
   int64_t timeout_ms = 0;
   std::vector<std::string> without_effect;  // for a warning

@@ -35,15 +35,16 @@ Replica::Replica(SchemaLog::Plan plan, const Level& usual_level, Warn warn)
                 [this] {
                   const std::scoped_lock lock(store_mutex_);
                   if (!store_.subjects().empty()) {
-                    warn_(fmt::format("{} was replaced or has lost records: reading it anew",
-                                      topic_));
+                    warn_(fmt::format(
+                        "{} was replaced, or has lost unread records: reading it again", topic_));
                   }
-                  store_.clear();
+                  reloading_ = store_.emptied();
                 },
             .take =
                 [this](int64_t offset, const LogRecord& record) {
                   const std::scoped_lock lock(store_mutex_);
-                  if (const auto applied = store_.apply(record); !applied) {
+                  if (const auto applied = (reloading_ ? *reloading_ : store_).apply(record);
+                      !applied) {
                     warn_(fmt::format("offset {} of {} is skipped: {}", offset, topic_,
                                       applied.error()));
                   }
@@ -51,7 +52,16 @@ Replica::Replica(SchemaLog::Plan plan, const Level& usual_level, Warn warn)
 
 kafka::ToolResult<> Replica::catch_up() {
   const std::scoped_lock lock(log_mutex_);
-  return log_.catch_up();
+  return read_log();
+}
+
+kafka::ToolResult<> Replica::read_log() {
+  TRY(log_.catch_up());
+  if (reloading_) {
+    const std::scoped_lock lock(store_mutex_);
+    store_ = *std::exchange(reloading_, std::nullopt);
+  }
+  return {};
 }
 
 // The marker also keeps the batch from being compacted away, and with it the latest sequence.
@@ -79,7 +89,7 @@ Outcome<Decision> Replica::run(const Decide& decide, int64_t timeout_ms) {
   do {
     const bool has_turn = turn.owns_lock() || turn.try_lock_for(turn_wait_max);
     const kafka::ToolResult<> read =
-        has_turn ? log_.catch_up()
+        has_turn ? read_log()
                  : std::unexpected(kafka::ToolError{"", "other requests are still waiting for it",
                                                     ErrorCode::RequestTimedOut});
     if (sent && log_.has_appended()) {

@@ -35,6 +35,7 @@ class Replica {
  private:
   using Clock = std::chrono::steady_clock;
 
+  kafka::ToolResult<> read_log();
   Outcome<Decision> decided(const Decide& decide) const;
   Outcome<Decision> given_up(const kafka::ToolError& error, bool has_sent) const;
 
@@ -42,7 +43,8 @@ class Replica {
   Warn warn_;
   mutable std::mutex store_mutex_;
   Store store_;
-  std::timed_mutex log_mutex_;  // held from a decision until its records are read back
+  std::optional<Store> reloading_;  // replaces store_ once it has the whole topic
+  std::timed_mutex log_mutex_;      // held from a decision until its records are read back
   SchemaLog log_;
   std::atomic<Clock::time_point> troubled_until_ = Clock::time_point();
 };

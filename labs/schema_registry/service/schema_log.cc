@@ -20,6 +20,7 @@ constexpr int64_t shared_producer_id =
     0x5343'4845'4D41'5321;  // far above those that a cluster gives
 constexpr int32_t log_fetch_bytes = 1 << 20;
 constexpr size_t plain_batch_bytes_max = 512 << 10;
+constexpr std::chrono::minutes reading_pause_max{1};  // far below the usual delete.retention.ms
 
 std::unexpected<kafka::ToolError> broker_error(ErrorCode code,
                                                const std::optional<std::string>& message = {}) {
@@ -38,12 +39,15 @@ ToolResult<> SchemaLog::catch_up() {
     TRY(find_leader());
   }
   for (;;) {
+    if (has_missed_records_) {
+      TRY(rewind());
+    }
     const auto is_at_end = fetch();
     if (!is_at_end) {
       leader_ = -1;
       return std::unexpected(is_at_end.error());
     }
-    if (*is_at_end) {
+    if (*is_at_end && !has_missed_records_) {
       return {};
     }
   }
@@ -124,6 +128,8 @@ ToolResult<> SchemaLog::rewind() {
   }
   reader_.start_over();
   position_ = starts[partition].offset;
+  initial_end_.reset();
+  has_missed_records_ = false;
   next_sequence_ = 0;
   appended_.clear();
   return {};
@@ -147,6 +153,11 @@ ToolResult<bool> SchemaLog::fetch() {
   if (data.error_code != 0) {
     return broker_error(ErrorCode{data.error_code});
   }
+  const auto now = std::chrono::steady_clock::now();
+  const bool has_paused = now - std::exchange(fetched_at_, now) > reading_pause_max;
+  if (!initial_end_ || has_paused) {
+    initial_end_ = initial_end_ ? position_ : data.high_watermark;
+  }
   const int64_t before = position_;
   if (const auto whole = read(data.records.bytes); !whole) {
     return broker_error(whole.error().code, whole.error().message);
@@ -155,6 +166,11 @@ ToolResult<bool> SchemaLog::fetch() {
     return broker_error(ErrorCode::OffsetNotAvailable);
   }
   return position_ >= data.high_watermark;
+}
+
+void SchemaLog::advance_to(int64_t offset) {
+  has_missed_records_ |= offset > position_ && offset > initial_end_;
+  position_ = std::max(position_, offset);
 }
 
 kafka::Result<> SchemaLog::read(std::span<const uint8_t> batches) {
@@ -170,6 +186,7 @@ kafka::Result<> SchemaLog::read(std::span<const uint8_t> batches) {
         record == appended_[confirmed_]) {
       ++confirmed_;
     }
+    advance_to(view.offset);
     reader_.take(view.offset, record);
     position_ = view.offset + 1;
   };
@@ -181,7 +198,7 @@ kafka::Result<> SchemaLog::read(std::span<const uint8_t> batches) {
     if (done && batch.producer_id() == shared_producer_id) {
       next_sequence_ = batch.last_sequence() == INT32_MAX ? 0 : batch.last_sequence() + 1;
     }
-    position_ = done ? std::max(position_, batch.next_offset()) : position_;
+    advance_to(done ? batch.next_offset() : position_);
     return done.has_value();
   }));
   return done;

@@ -7,9 +7,13 @@
 //   A: read to the end, decide id 7 | append, sequence 41: stored
 //   B: read to the end, decide id 7 | append, sequence 41: a duplicate | read A's | decide id 8
 //
+// Compaction may remove a tombstone before an idle registry has read it. So a gap in the offsets
+// starts the reading over, unless it lies in the part that is being read from the start anyway.
+//
 // Each call is one try. Thread: one at a time.
 #pragma once
 
+#include <chrono>
 #include <functional>
 
 #include "broker/client/admin/admin_client.h"
@@ -46,6 +50,7 @@ class SchemaLog {
   kafka::ToolResult<> rewind();
   kafka::ToolResult<bool> fetch();
   kafka::Result<> read(std::span<const uint8_t> batches);
+  void advance_to(int64_t offset);
   kafka::ToolResult<> produce(kafka::Bytes batch);
 
   Plan plan_;
@@ -53,7 +58,10 @@ class SchemaLog {
   kafka::AdminClient client_;
   int32_t leader_ = -1;
   kafka::Uuid topic_id_;
-  int64_t position_ = -1;  // -1: the reading starts over
+  int64_t position_ = -1;               // -1: the reading starts over
+  std::optional<int64_t> initial_end_;  // the high watermark when the reading started over
+  std::chrono::steady_clock::time_point fetched_at_;
+  bool has_missed_records_ = false;
   int32_t next_sequence_ = 0;
   LogRecords appended_;
   int64_t appended_at_ = 0;

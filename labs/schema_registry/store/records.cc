@@ -6,11 +6,7 @@
 namespace kraftlab::schemas {
 namespace {
 
-std::string record_text(const SchemaJson& value) {
-  std::string text;
-  write_json(value, text);
-  return text;
-}
+constexpr const char* spelling_subject = "kraftlab.spelling";
 
 std::string record_key(std::string_view type, const std::string& subject, int32_t version = 0) {
   std::string key = fmt::format(R"({{"keytype":"{}")", type);
@@ -26,11 +22,11 @@ std::string fields_but(SchemaJson object, std::initializer_list<const char*> kno
   for (const char* key : known) {
     object.erase(key);
   }
-  return object.empty() ? "" : record_text(object);
+  return object.empty() ? "" : json_text(object);
 }
 
 std::string with_fields(const SchemaJson& object, const std::string& others) {
-  const std::string text = record_text(object);
+  const std::string text = json_text(object);
   return others.empty()   ? text
          : object.empty() ? others
                           : text.substr(0, text.size() - 1) + "," + others.substr(1);
@@ -88,6 +84,8 @@ Checked<> Store::apply(const LogRecord& record) {
     if (record.value) {
       configs_[at.subject] = config_in(value);
     }
+  } else if (type == "NOOP" && at.subject == spelling_subject) {
+    highest_legacy_id_ = integer_in(value, "highestId");
   } else if (type == "MODE") {
     modes_.erase(at.subject);
     if (const auto mode = text_member(value, "mode")) {
@@ -118,7 +116,7 @@ LogRecords Store::set_version(const VersionKey& key, const Version& version, con
 LogRecords Store::delete_softly(const std::string& subject) const {
   const int32_t highest = subjects_.at(subject).versions.rbegin()->first;
   return {{record_key("DELETE_SUBJECT", subject),
-           record_text({{"subject", subject}, {"version", highest}})}};
+           json_text({{"subject", subject}, {"version", highest}})}};
 }
 
 LogRecords Store::erase_version(const VersionKey& key) const {
@@ -145,11 +143,18 @@ LogRecords Store::set_mode(const std::string& subject,
   if (!mode) {
     return modes_.contains(subject) ? tombstones(record_key("MODE", subject)) : LogRecords();
   }
-  return {{record_key("MODE", subject), record_text({{"mode", *mode}})}};
+  return {{record_key("MODE", subject), json_text({{"mode", *mode}})}};
+}
+
+LogRecords Store::end_legacy_ids() const {
+  if (highest_legacy_id_) {
+    return {};
+  }
+  return {{record_key("NOOP", spelling_subject), keep_highest_id().value}};
 }
 
 LogRecord Store::keep_highest_id() const {
-  return {record_key("NOOP", ""), record_text({{"highestId", highest_id_}})};
+  return {record_key("NOOP", ""), json_text({{"highestId", highest_id_}})};
 }
 
 }  // namespace kraftlab::schemas

@@ -37,6 +37,11 @@ Checked<Schema> schema_in(const SchemaJson& object) {
   return schema;
 }
 
+SchemaJson other_fields_of(const Version& version) {
+  return version.other_fields.empty() ? SchemaJson()
+                                      : read_schema_json(version.other_fields).value();
+}
+
 void add_schema(const Schema& schema, SchemaJson& object) {
   if (schema.type != "AVRO") {
     object["schemaType"] = schema.type;

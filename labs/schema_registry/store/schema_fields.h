@@ -11,6 +11,8 @@ Checked<Schema> schema_in(const SchemaJson& object);
 // What is usual is left out: the type AVRO, and no references.
 void add_schema(const Schema& schema, SchemaJson& object);
 
+SchemaJson other_fields_of(const Version& version);
+
 // None if it is absent or something else.
 std::optional<int32_t> integer_in(const SchemaJson& object, std::string_view key);
 

@@ -41,10 +41,10 @@ const Level* level_named(std::string_view name) {
   return found == levels.end() ? nullptr : found;
 }
 
-void Store::clear() {
-  const int32_t highest = highest_id_;
-  *this = Store(*usual_level_);
-  highest_id_ = highest;
+Store Store::emptied() const {
+  Store empty(*usual_level_);
+  empty.highest_id_ = highest_id_;
+  return empty;
 }
 
 const Subject* Store::subject(std::string_view name) const {

@@ -8,6 +8,7 @@
 //   {"keytype":"MODE","subject":S,"magic":0}                 likewise
 //   {"keytype":"NOOP","magic":0}                             other registries skip it; here it keeps the
 //                                                            highest id, which compaction may remove
+//   {"keytype":"NOOP","subject":"kraftlab.spelling",...}     the highest id that kraftlab 0.4 may have given
 #pragma once
 
 #include <cstdint>
@@ -46,10 +47,15 @@ struct Schema {
   bool operator==(const Schema&) const = default;
 };
 
+// Whether kraftlab 0.4 may have stored another text for it.
+inline bool has_legacy_spelling(const Schema& schema) {
+  return schema.type != "AVRO";
+}
+
 struct Version {
   int32_t id = 0;
   bool is_deleted = false;        // softly: its id still resolves
-  std::string other_fields = {};  // that another registry wrote, as JSON: they are kept
+  std::string other_fields = {};  // as JSON: metadata, and what another registry wrote
 };
 
 // By a hash of their meaning, the versions up to `highest`. See find_version() in matching.h.
@@ -98,8 +104,8 @@ class Store {
 
   // An error says why the record is skipped.
   Checked<> apply(const LogRecord& record);
-  // Forgets all but the highest id.
-  void clear();
+  // A store that knows only this one's highest id.
+  Store emptied() const;
 
   const std::map<std::string, Subject, std::less<>>& subjects() const { return subjects_; }
   const Subject* subject(std::string_view name) const;  // null: there is none, as with the next
@@ -107,6 +113,7 @@ class Store {
   const StoredSchema* schema(int32_t id) const;
   std::vector<int32_t> ids_of(const Schema& schema) const;  // several only after an import
   int32_t highest_id() const { return highest_id_; }
+  bool is_legacy(int32_t id) const { return id <= highest_legacy_id_.value_or(id); }
   std::set<int32_t> referrers(const VersionKey& key) const;
 
   // A subject's own; that of "" is the global one.
@@ -128,6 +135,7 @@ class Store {
   LogRecords set_config(const std::string& subject, const std::optional<Config>& config) const;
   LogRecords set_mode(const std::string& subject, const std::optional<std::string>& mode) const;
   LogRecord keep_highest_id() const;
+  LogRecords end_legacy_ids() const;  // none after the first time
 
  private:
   Checked<> put(const VersionKey& key, Version version, Schema schema);
@@ -144,6 +152,7 @@ class Store {
   // Compaction goes by a key's bytes, so a deletion must also name those of other writers.
   std::map<std::string, std::set<std::string>> other_spellings_;
   int32_t highest_id_ = 0;
+  std::optional<int32_t> highest_legacy_id_;
 };
 
 }  // namespace kraftlab::schemas

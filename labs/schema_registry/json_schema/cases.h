@@ -1,0 +1,31 @@
+// The values of a schema, split into cases: one for each type and each choice of anyOf and oneOf
+// branches. Together the cases contain all valid values, and perhaps more. Pure.
+#pragma once
+
+#include "labs/schema_registry/json_schema/nodes.h"
+
+namespace kraftlab::schemas::json_schema {
+
+struct Case {
+  Kind kind = Kind::Null;
+  Nodes nodes = {};     // its values are valid for all of these,
+  Nodes excluded = {};  // and for none of these: the other branches of a oneOf
+
+  std::vector<Bound> bounds() const;
+  bool implies(const Bound& bound) const;
+  bool declares_property(const std::string& name) const;
+  bool requires_property(const std::string& name) const;
+  Nodes item_schemas(size_t at) const;
+  Nodes property_schemas(const std::string& name, Validator& validator) const;
+  // All its values, if an enum or the type lists them.
+  std::optional<std::vector<const SchemaJson*>> values(Validator& validator) const;
+  // False if it has values, or if that is not known.
+  bool is_empty(Validator& validator, int depth = 0) const;
+};
+
+// The cases of the values that are valid for all of `schemas`.
+std::vector<Case> cases_of(const Nodes& schemas, Validator& validator);
+// The parts of `cases` that are also valid for `schema`.
+std::vector<Case> narrowed(std::vector<Case> cases, const Node& schema, Validator& validator);
+
+}  // namespace kraftlab::schemas::json_schema

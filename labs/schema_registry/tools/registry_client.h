@@ -1,0 +1,27 @@
+// RegistryClient: the tools' requests to a schema registry, by HTTP. Each call blocks.
+#pragma once
+
+#include "labs/schema_registry/json/schema_json.h"
+#include "labs/schema_registry/store/store.h"
+
+namespace kraftlab::schemas {
+
+class RegistryClient {
+ public:
+  // `urls` is a list with commas; the first one that responds is used. `login` is USER:PASSWORD, or empty.
+  RegistryClient(std::string urls, std::string login)
+      : urls_(std::move(urls)), login_(std::move(login)) {}
+
+  // GET, or POST if there is a body. `path` has its parts without escapes.
+  Checked<SchemaJson> ask(const std::vector<std::string>& path, const SchemaJson& body = {},
+                          std::string_view query = {}) const;
+
+  // Fetches the schema's references, and parses it.
+  Parsed resolve(const Schema& schema, JsonStyle style) const;
+
+ private:
+  std::string urls_;
+  std::string login_;
+};
+
+}  // namespace kraftlab::schemas

@@ -1,0 +1,30 @@
+#include "broker/base/text.h"
+#include "labs/schema_registry/tools/serdes.h"
+
+namespace kraftlab::schemas {
+
+std::string SerdeProperties::take(const std::string& name, const std::string& usual) {
+  const auto found = properties_.extract(name);
+  return found ? found.mapped() : usual;
+}
+
+Checked<bool> SerdeProperties::take_flag(const std::string& name, bool usual) {
+  const std::string text = kafka::lower_case(kafka::trim(take(name, usual ? "true" : "false")));
+  if (text != "true" && text != "false") {
+    return invalid("{} must be true or false, not '{}'", name, text);
+  }
+  return text == "true";
+}
+
+RegistryClient SerdeProperties::take_registry() {
+  take("basic.auth.credentials.source");  // a login is used wherever it is given
+  return {take("schema.registry.url", "http://localhost:8081"),
+          take("basic.auth.user.info", take("schema.registry.basic.auth.user.info"))};
+}
+
+bool SerdeProperties::is_on(std::string_view name, bool usual) const {
+  return kafka::lower_case(kafka::trim(kafka::text_of(properties_, name, usual ? "true" : ""))) ==
+         "true";
+}
+
+}  // namespace kraftlab::schemas
