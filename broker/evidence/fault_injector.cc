@@ -49,6 +49,10 @@ void FaultInjector::obey_new_lines() {
     const std::string rest = line.substr(line.find(' ') + 1);
     if (line == "rebalance") {
       effects_->rebalance_groups();
+    } else if (line == "record-whole") {
+      wants_whole_requests_ = true;
+    } else if (line.starts_with("spare ")) {
+      spared_client_ = rest;
     } else if (line.starts_with("remove ")) {
       plan_.remove(rest);
     } else if (const auto added = FaultPlan::parse(rest); added && line.starts_with("add ")) {
@@ -62,8 +66,8 @@ void FaultInjector::obey_new_lines() {
 void FaultInjector::add(Fault fault) {
   if (fault.is_at_boundaries() && !crashes_) {
     crashes_ = std::make_unique<BoundaryCrashes>(plan_);
-    for (const auto& [connection, group] : process_groups_) {
-      crashes_->on_connection(connection, group);
+    for (const auto& [connection, peer] : peers_) {
+      crashes_->on_connection(connection, peer.process_group);
     }
   }
   const Fault& added = plan_.add(std::move(fault));
@@ -72,8 +76,8 @@ void FaultInjector::add(Fault fault) {
   }
 }
 
-void FaultInjector::on_connection(uint64_t connection, int32_t process_group) {
-  process_groups_[connection] = process_group;
+void FaultInjector::on_connection(uint64_t connection, std::string_view listener, int32_t process_group) {
+  peers_[connection] = {std::string(listener), process_group};
   if (crashes_) {
     crashes_->on_connection(connection, process_group);
   }
@@ -88,6 +92,17 @@ bool FaultInjector::crashes_unanswered(uint64_t connection, uint64_t sequence,
     fired_(connection, sequence, to_string(*crash));
   }
   return crash && !crash->is_delivery();
+}
+
+// The fault that keeps this connection's listener unavailable now, or null.
+const Fault* FaultInjector::outage_at(uint64_t connection) {
+  const auto found = outages_.find(peers_[connection].listener);
+  if (found == outages_.end()) {
+    return nullptr;
+  }
+  const auto [fault, began] = found->second;
+  const auto passed_ms = (std::chrono::steady_clock::now() - began) / std::chrono::milliseconds(1);
+  return !fault->is_removed && passed_ms < fault->for_ms ? fault : nullptr;
 }
 
 // What a fault does to the broker before the request is handled.
@@ -110,8 +125,13 @@ FaultInjector::AtRequest FaultInjector::at_request(uint64_t connection, uint64_t
   if (!request) {
     return {};  // the dispatcher closes the connection
   }
-  if (request->header.client_id == evidence::registry_client_id) {
+  if (request->header.client_id == evidence::registry_client_id ||
+      (!spared_client_.empty() && request->header.client_id == spared_client_)) {
     return {};
+  }
+  if (const Fault* outage = outage_at(connection)) {
+    fired_(connection, sequence, outage->text);
+    return {.what = AtRequest::Do::Close};
   }
   if (const auto crash =
           crashes_ ? crashes_->at_request(connection, sequence, *request) : std::nullopt) {
@@ -130,6 +150,9 @@ FaultInjector::AtRequest FaultInjector::at_request(uint64_t connection, uint64_t
   }
   if (fault == nullptr) {
     return {};
+  }
+  if (fault->for_ms > 0) {
+    outages_[peers_[connection].listener] = {fault, std::chrono::steady_clock::now()};
   }
   fired_(connection, sequence, rejection ? to_string(*rejection) : fault->text);
   begin(*fault);

@@ -8,16 +8,20 @@
 //   add FAULT
 //   remove FAULT    by its text
 //   rebalance       another node's fault of that name has fired
+//   spare ID        from now on, no fault counts or affects this client id; without ID, none is spared
+//   record-whole    the recorder keeps large Produce requests, too
 //
 // Thread: the core thread.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
 #include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "broker/evidence/faults.h"
@@ -52,8 +56,10 @@ class FaultInjector {
   // It needs `effects`.
   Result<> follow_file(const std::string& path);
 
-  void on_connection(uint64_t connection, int32_t process_group);
-  void on_close(uint64_t connection) { process_groups_.erase(connection); }
+  bool wants_whole_requests() const { return wants_whole_requests_; }
+
+  void on_connection(uint64_t connection, std::string_view listener, int32_t process_group);
+  void on_close(uint64_t connection) { peers_.erase(connection); }
 
   struct AtRequest {
     enum class Do : uint8_t { Handle, Close, Ignore, Answer };
@@ -80,6 +86,16 @@ class FaultInjector {
     bool is_prompt = false;  // despite the fault's `after`
   };
 
+  struct Peer {
+    std::string listener;
+    int32_t process_group = 0;  // for a crash that is added later
+  };
+  struct Outage {
+    const Fault* fault = nullptr;
+    std::chrono::steady_clock::time_point began;
+  };
+
+  const Fault* outage_at(uint64_t connection);
   void obey_new_lines();
   void add(Fault fault);
   void begin(const Fault& fault);
@@ -92,7 +108,10 @@ class FaultInjector {
   std::map<std::pair<uint64_t, uint64_t>, Open> open_;
   int file_ = -1;
   std::string unfinished_line_;
-  std::map<uint64_t, int32_t> process_groups_;  // by connection, for a crash that is added later
+  std::map<uint64_t, Peer> peers_;         // by connection
+  std::map<std::string, Outage> outages_;  // by listener
+  std::string spared_client_;
+  bool wants_whole_requests_ = false;
 };
 
 }  // namespace kafka

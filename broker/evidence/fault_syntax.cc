@@ -121,7 +121,7 @@ bool is_answered_late(FaultAction action) {
   return false;
 }
 
-// What ends a fault: `times`, `after`, `by` and `then`.
+// What ends a fault: `times`, `after`, `by`, `for` and `then`.
 Result<Fault> parse_options(std::string_view text, Words& words, Fault fault) {
   if (words.take("times")) {
     fault.times = words.number().value_or(0);
@@ -143,11 +143,19 @@ Result<Fault> parse_options(std::string_view text, Words& words, Fault fault) {
       (fault.action == FaultAction::SlowDisk && fault.by_ms < 0)) {
     return refuse_fault(text, "slow-disk and move-clock, and they alone, take `by 300 ms`");
   }
-  if (fault.action == FaultAction::Mark) {
-    fault.deed = words.take("then") ? words.rest() : std::string_view{};
+  if (!words.take_ms("for", fault.for_ms) || fault.for_ms < 0 ||
+      (fault.for_ms > 0 && fault.action != FaultAction::Refuse)) {
+    return refuse_fault(text, "only refuse takes a duration, like `for 5000 ms`");
+  }
+  const bool is_mark = fault.action == FaultAction::Mark;
+  if ((is_mark || fault.action == FaultAction::Delay || fault.action == FaultAction::Error) &&
+      words.take("then")) {
+    fault.deed = words.rest();
     if (fault.deed.empty()) {
-      return refuse_fault(text, "mark needs `then` and an action");
+      return refuse_fault(text, "`then` needs an action");
     }
+  } else if (is_mark) {
+    return refuse_fault(text, "mark needs `then` and an action");
   }
   if (!words.done()) {
     return refuse_fault(text, "unexpected text after the fault");
@@ -162,14 +170,17 @@ Result<Fault> parse_options(std::string_view text, Words& words, Fault fault) {
 Result<Fault> parse_occasion(std::string_view text, Words& words, Fault fault) {
   if (words.take("record") && fault.api == ApiKey::Produce) {
     fault.count = FaultCount::Records;
-  } else if (words.take("offset") && fault.api == ApiKey::OffsetCommit) {
+  } else if (words.take("offset") &&
+             (fault.api == ApiKey::OffsetCommit || fault.api == ApiKey::TxnOffsetCommit ||
+              fault.api == ApiKey::Fetch)) {
     fault.count = FaultCount::Offset;
   } else if (!words.take("request")) {
     return refuse_fault(text,
-                        "`request`, `record` (of Produce) or `offset` (of OffsetCommit) "
+                        "`request`, `record` (of Produce) or `offset` (of a commit or Fetch) "
                         "comes after `at`");
   }
-  const auto nth = words.number();
+  const bool may_be_zero = fault.api == ApiKey::Fetch && fault.count == FaultCount::Offset;
+  const auto nth = may_be_zero && words.take("0") ? std::optional<int64_t>(0) : words.number();
   if (!nth) {
     return refuse_fault(text, "a positive number is missing");
   }

@@ -85,6 +85,21 @@ int64_t FaultPlan::weight(const Fault& fault, const Progress& progress,
         records += record_count(topic.partition_data[p].records.bytes);
       }
     }
+  } else if (fault.api == ApiKey::Fetch) {
+    const auto message = body_of<FetchRequest>(request).value_or(FetchRequest{});
+    const auto is_due = [&](const auto& topic) {
+      return (fault.topic.empty() || topic_named(topic.topic, topic.topic_id) == fault.topic) &&
+             std::ranges::any_of(topic.partitions, [&](const auto& one) { return one.fetch_offset >= fault.nth; });
+    };
+    const bool is_consumer = message.replica_id < 0 && message.replica_state.replica_id < 0;
+    return is_consumer && std::ranges::any_of(message.topics, is_due) ? std::max<int64_t>(fault.nth - progress.seen, 1) : 0;
+  } else if (fault.api == ApiKey::TxnOffsetCommit) {
+    const auto message = body_of<TxnOffsetCommitRequest>(request).value_or(TxnOffsetCommitRequest{});
+    for (const auto& topic : message.topics) {
+      for (size_t p = 0; (fault.topic.empty() || topic.name == fault.topic) && p < topic.partitions.size(); ++p) {
+        offset = std::max(offset, topic.partitions[p].committed_offset);
+      }
+    }
   } else if (fault.api == ApiKey::OffsetCommit) {
     const auto message = body_of<OffsetCommitRequest>(request);
     for (size_t t = 0; message && t < message->topics.size(); ++t) {

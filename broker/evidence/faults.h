@@ -2,11 +2,12 @@
 // The property kraftlab.faults holds the plan: faults, one a line or with `;` between them.
 //
 //   fault  := action api [of TOPIC] at (request N | record N | offset N) [times N]
-//             [after MS ms] [by MS ms] [then DEED]
+//             [after MS ms] [by MS ms] [for MS ms] [then DEED]
 //           | crash ...     at every boundary of a program's cycle: crashes.h
 //           | reject ...    each step of that cycle fails once: crashes.h
 //   action := lose          handled; the connection breaks before the answer
-//           | refuse        not handled; the connection breaks
+//           | refuse        not handled; the connection breaks. With `for`, so does that of each
+//                           request to the same listener in the next MS: an outage
 //           | stall         not handled and never answered; the connection stays open
 //           | mute          handled and never answered; the connection stays open
 //           | delay         handled; answered MS later
@@ -33,6 +34,9 @@
 // first of the plan; another that is due waits for the next request of its kind. `after` only says when the answer
 // comes; lose, refuse, stall, mute, twice and mark do not take it. From fail-write to rebalance a
 // fault needs the broker itself, not only its connections. So does an error, except of error_answer().
+//
+// `offset N` also applies to a TxnOffsetCommit, and to the offset from which a consumer fetches.
+// Besides mark, delay and error take `then`.
 //
 // Pure: requests in, decisions out. Topics named by id (Produce v13) are known from the answers to
 // Metadata and CreateTopics that went out before.
@@ -90,7 +94,8 @@ struct Fault {
   int64_t times = 1;
   int64_t after_ms = 0;
   int64_t by_ms = 0;  // of slow-disk and move-clock
-  std::string deed;   // of a mark
+  int64_t for_ms = 0;  // of refuse
+  std::string deed;   // what follows `then`
   // Of crash and reject, whose `topic` and `nth` say when it begins:
   std::string programs;  // NAME=VALUE; empty: all
   std::set<std::string> reading;

@@ -148,7 +148,7 @@ void EvidenceRecorder::on_connection(uint64_t connection, std::string_view liste
       .peer = fmt::format("{}:{}", ends.peer_host, ends.peer_port),
       .process = process};
   if (faults_) {
-    faults_->on_connection(connection, opened.process.group);
+    faults_->on_connection(connection, listener, opened.process.group);
   }
   if (live_) {
     live_->connections.opened(connection, std::move(opened));
@@ -213,7 +213,13 @@ void EvidenceRecorder::on_request(uint64_t connection, uint64_t sequence,
   }
   evidence::Entry& entry = new_entry(evidence::Type::Request, connection, sequence);
   const auto redacted = redaction_.on_request(connection, sequence, frame);
-  evidence::set_request(entry, redacted ? view_of(*redacted) : view_of(frame));
+  const std::string_view request = redacted ? view_of(*redacted) : view_of(frame);
+  const bool is_produce = request.starts_with(std::string_view("\0\0", 2));  // its API key
+  if (faults_ && faults_->wants_whole_requests() && is_produce && request.size() <= evidence::entry_bytes_max / 2) {
+    entry.frame = request;
+  } else {
+    evidence::set_request(entry, request);
+  }
   add(entry);
 }
 
