@@ -13,6 +13,7 @@
 
 #include "labs/01_first_message/rules.h"
 #include "labs/cli/commands.h"
+#include "labs/cli/run_command.h"
 #include "labs/local/os/places.h"
 
 namespace kraftlab {
@@ -67,6 +68,14 @@ int verify_class(const Places& /*places*/, const std::filesystem::path& /*folder
 }
 
 int collect_work(const Places& /*places*/, const std::filesystem::path& /*folder*/) {
+  restart_when_built();
+}
+
+int run_with_nodes(const Places& /*places*/, const RunOptions& /*options*/) {
+  restart_when_built();
+}
+
+int supervise(const std::vector<std::string>& /*command*/) {
   restart_when_built();
 }
 

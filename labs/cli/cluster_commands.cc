@@ -12,7 +12,7 @@
 #include "labs/cli/command_kit.h"
 #include "labs/cli/commands.h"
 #include "labs/cli/layouts.h"
-#include "labs/cli/run_command.h"
+#include "labs/cli/run_socket.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/local/cluster/cluster.h"
 #include "labs/local/os/installation.h"

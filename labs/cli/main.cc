@@ -15,7 +15,6 @@
 #include "labs/cli/page_commands.h"
 #include "labs/cli/python_client.h"
 #include "labs/cli/run_command.h"
-#include "labs/cli/supervise_command.h"
 #include "labs/grader/language/language.h"
 #include "labs/grader/sandbox/sandbox.h"
 #include "labs/grader/verdict/verdict.h"
@@ -151,6 +150,10 @@ class CommandLine {
         ->excludes("--record");
     run->add_option("--client", run_.clients, "only the faults that this client id can meet")
         ->allow_extra_args(false)->type_name("ID")->needs(search);
+    run->add_option("--only", run_.only, "only the faults that contain this text")
+        ->allow_extra_args(false)->type_name("TEXT")->needs(search);
+    run->add_option("--outage", run_.outage_s, "how long the broker is unavailable (default: 12)")
+        ->type_name("SECONDS")->check(CLI::Range(1, 3600))->needs(search);
     run->add_option("--runs", run_.runs_max, "try at most this many faults (default: 50)")
         ->check(CLI::Range(1, 10'000))->needs(search);
     run->add_flag("--json", run_.is_json, "the table as JSON")->needs(search);

@@ -1,19 +1,25 @@
-// ./lab run: a broker or a cluster around any command (run/test_cluster.h).
-//
-// The command finds the nodes in BOOTSTRAP. KRAFTLAB_RUN names an abstract Unix socket, which takes
-// one order for each connection: `./lab cluster` and the Python module send theirs there.
-//
-//   order   a line
-//   answer  "ok\n" or "error\n", then the output or the reason, up to the end of the stream
+// ./lab run and kraftlab supervise. They are defined in labs/testing, which the first build
+// compiles after lab 01.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
-#include "labs/grader/run/test_cluster.h"
 #include "labs/local/os/places.h"
 
 namespace kraftlab {
+
+// As the command line has them.
+struct TestClusterPlan {
+  int nodes = 1;
+  std::vector<std::string> topics;    // NAME[:PARTITIONS[:REPLICAS]][:SETTING=VALUE]...
+  std::vector<std::string> settings;  // NAME=VALUE
+  std::vector<std::string> faults;    // broker/evidence/faults.h; `node N:` may come first
+  uint16_t port = 0;                  // of node 1; 0: any
+  bool is_secure = false;
+  bool has_registry = false;
+};
 
 struct RunOptions {
   TestClusterPlan cluster;
@@ -21,6 +27,8 @@ struct RunOptions {
   std::vector<std::string> command;
   bool tries_every_fault = false;  // every_fault.h; the rest is for that
   std::vector<std::string> clients = {};
+  std::vector<std::string> only = {};  // a fault must contain one of these texts
+  int outage_s = 12;
   int runs_max = 50;
   bool is_json = false;
 };
@@ -28,10 +36,8 @@ struct RunOptions {
 // The command's exit status. As with env(1): 125 if the nodes fail, 126 or 127 if it does not start.
 int run_with_nodes(const Places& places, const RunOptions& options);
 
-// The output of one order to the nodes that KRAFTLAB_RUN names.
-Result<std::string> ask_nodes_of_run(const std::string& run, const std::string& order);
-
-// `./lab cluster WORDS` inside that command.
-int order_nodes_of_run(const std::string& run, const std::string& order);
+// Starts a service inside ./lab run, and again whenever it fails, as a container's restart policy
+// does. Returns the status of its last start. SIGINT, SIGTERM and SIGHUP stop the service for good.
+int supervise(const std::vector<std::string>& command);
 
 }  // namespace kraftlab

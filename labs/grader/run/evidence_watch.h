@@ -41,6 +41,10 @@ class EvidenceWatch {
   // The whole history so far as one evidence file, head first.
   Result<std::string> read();
 
+  // Appends what was written since the last call to entries().
+  Result<> follow();
+  const std::vector<kafka::evidence::Entry>& entries() const { return entries_; }
+
   // The faults that fired since the last call, each of the plan once, every rejection and
   // rebalance, and each node's crashes.
   std::vector<Fired> take_fired();
@@ -62,7 +66,6 @@ class EvidenceWatch {
     std::streamoff read_to = 0;
   };
 
-  Result<> follow();
   void find_files();
   void clear_notifications() const;
   Result<> follow(File& file);

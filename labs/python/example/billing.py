@@ -20,7 +20,6 @@ consumer = Consumer(
     {
         **settings,
         "group.id": "billing",
-        "group.instance.id": "billing-1",  # so that a restart gets its partition back at once
         "auto.offset.reset": "earliest",
         "enable.auto.commit": False,
     }

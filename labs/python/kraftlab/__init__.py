@@ -5,9 +5,9 @@ with kraftlab.Cluster(topics=["orders"], faults=["lose Produce at request 3"]) a
     assert len(broker.records("orders")) == 5
 """
 
-from kraftlab.cluster import Cluster, Topic
+from kraftlab.cluster import Cluster, ServiceFailedError, Topic
 from kraftlab.program import KraftlabError
 from kraftlab.recording import Record, Request
 
-__all__ = ["Cluster", "KraftlabError", "Record", "Request", "Topic"]
+__all__ = ["Cluster", "KraftlabError", "Record", "Request", "ServiceFailedError", "Topic"]
 __version__ = "0.5.0"  # as in CMakeLists.txt

@@ -1,9 +1,10 @@
-"""Cluster: starts `kraftlab run`, and sends it orders (labs/cli/run_command.h).
+"""Cluster: starts `kraftlab run`, and sends it orders (labs/cli/run_socket.h).
 
 The command that it wraps only waits for its standard input, which is a pipe from this process. So the
 nodes and their folder go when this process ends, however it ends.
 """
 
+import json
 import os
 import socket
 import subprocess
@@ -22,6 +23,10 @@ Settings = Mapping[str, str | int | float | bool]
 _WAIT_FOR_PIPE = (
     'trap "" PIPE; printf "%s\\n" "$BOOTSTRAP $KRAFTLAB_RUN $SCHEMA_REGISTRY_URL $LOGINS"; read -r _; exit 0'
 )
+
+
+class ServiceFailedError(KraftlabError, TimeoutError):
+    """A wait ended early, because the supervisor of a service has given up."""
 
 
 @dataclass(frozen=True)
@@ -70,6 +75,7 @@ class Cluster:
         if isinstance(topics, str) or isinstance(faults, str):
             raise TypeError("topics and faults are lists: put the string in brackets")
         self.faults = tuple(faults)
+        self._services: dict[int, str] = {}  # the command of each supervisor, by its process id
         self.program = find_program()
         options = [f"--nodes={nodes}", *(f"--topic={topic}" for topic in topics)]
         options += [f"--set={setting}" for setting in _assignments(settings or {})]
@@ -153,9 +159,11 @@ class Cluster:
         variables |= {"SCHEMA_REGISTRY_URL": self.registry_url} if self.registry_url else {}
         words = [self.program.path, "supervise", "--", *command]
         with subprocess.Popen(words, env={**os.environ, **self.program.variables, **variables}) as supervisor:
+            self._services[supervisor.pid] = " ".join(map(str, command))
             try:
                 yield supervisor
             finally:
+                del self._services[supervisor.pid]
                 supervisor.terminate()
                 try:
                     supervisor.wait(30)
@@ -200,14 +208,14 @@ class Cluster:
 
     def wait_for_records(self, topic: str, count: int, timeout: float = 30) -> list[Record]:
         """Returns records() once there are at least that many, or raises TimeoutError."""
-        for _ in _looks(timeout):
+        for _ in self._looks(timeout):
             if len(records := self.records(topic)) >= count:
                 return records
         raise TimeoutError(f"after {timeout} s, {topic} has {len(records)} of {count} records")
 
     def wait_for_commit(self, group: str, topic: str, offset: int, partition: int = 0, timeout: float = 30) -> None:
         """Returns once the group has committed this offset or a later one, or raises TimeoutError."""
-        for _ in _looks(timeout):
+        for _ in self._looks(timeout):
             if (committed := self.committed(group, topic, partition)) is not None and committed >= offset:
                 return
         raise TimeoutError(
@@ -234,6 +242,26 @@ class Cluster:
             output.write(recording)
         return Path(file).absolute()
 
+    def _looks(self, timeout: float) -> Iterator[None]:
+        """Yields at least once, and once more after a supervisor has given up.
+
+        Injected faults do not use up the timeout: an outage stops its clock, and a service's restart resets it.
+        """
+        left, before, starts = timeout, time.monotonic(), 0
+        while True:
+            state = json.loads(self._ask("supervision"))
+            now = time.monotonic()
+            left -= 0 if state["outage"] else now - before
+            if state["starts"] != starts:
+                left = timeout
+            before, starts = now, state["starts"]
+            yield
+            if failed := [self._services[pid] for pid in state["gave_up"] if pid in self._services]:
+                raise ServiceFailedError(f"the supervisor gave up on `{failed[0]}`; the service's output says why")
+            if left <= 0:
+                return
+            time.sleep(0.05)
+
     def _ask(self, *words: object) -> bytes:
         order = " ".join(str(word) for word in words if word is not None)
         with socket.socket(socket.AF_UNIX) as connection, connection.makefile("rb") as answer:
@@ -255,15 +283,6 @@ class Cluster:
 def running_clusters() -> list[Cluster]:
     """Those of this process, the oldest first."""
     return list(_running)
-
-
-def _looks(timeout: float) -> Iterator[None]:
-    """At least one."""
-    deadline = time.monotonic() + timeout
-    yield
-    while time.monotonic() < deadline:
-        time.sleep(0.05)
-        yield
 
 
 def _assignments(settings: Settings) -> list[str]:

@@ -3,7 +3,6 @@
 import os
 import re
 import shlex
-import sys
 import warnings
 from collections.abc import Generator, Iterator
 from contextlib import ExitStack
@@ -12,7 +11,8 @@ from typing import TYPE_CHECKING, Any, Protocol
 import pytest
 
 from kraftlab.cluster import Cluster, ClusterOptions, running_clusters
-from kraftlab.program import KraftlabError, find_program
+from kraftlab.program import KraftlabError
+from kraftlab.pytest_search import FaultSearch
 
 if TYPE_CHECKING:
     from typing import Unpack
@@ -31,21 +31,31 @@ class StartKafka(Protocol):
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addoption(
-        "--every-fault", action="store_true", help="kraftlab: run one test with each fault that it can meet"
-    )
+    add = parser.getgroup("kraftlab").addoption
+    add("--every-fault", action="store_true", help="run each test again with each fault that can affect it")
+    add("--fault-runs", type=int, metavar="N", help="try at most this many faults for each test (default: 50)")
+    add("--fault-client", action="append", metavar="ID", help="only the faults for this client id")
+    add("--fault-only", action="append", metavar="TEXT", help="only the faults that contain this text")
+    add("--fault-outage", type=int, metavar="SECONDS", help="how long the broker is unavailable (default: 12)")
+    add("--fault-test", metavar="NODEID", help="run only this test, once, as each run of the search does")
 
 
+@pytest.hookimpl(tryfirst=True)
 def pytest_cmdline_main(config: pytest.Config) -> None:
-    """With --every-fault, this process becomes the search, which starts pytest for each run."""
-    if config.getoption("every_fault") and "KRAFTLAB_SEARCH" not in os.environ:
-        try:
-            program = find_program()
-        except KraftlabError as error:
-            raise pytest.UsageError(str(error)) from error
-        words = [word for word in config.invocation_params.args if word != "--every-fault"]
-        search = [str(program.path), "run", "--every-fault", "--", sys.executable, "-m", "pytest", *words]
-        os.execve(program.path, search, {**os.environ, **program.variables})
+    option = config.option
+    if option.every_fault or option.fault_test:  # a worker of pytest-xdist cannot add results
+        option.numprocesses, option.dist, option.tx = 0, "no", []
+    elif option.fault_runs or option.fault_client or option.fault_only or option.fault_outage:
+        raise pytest.UsageError("the options that begin with --fault- need --every-fault")
+    if option.fault_test:  # the search writes that report, and reads the assertion from plain text
+        option.xmlpath, option.color = None, "no"
+    elif option.every_fault and "KRAFTLAB_SEARCH" not in os.environ:
+        config.pluginmanager.register(FaultSearch(config))
+
+
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    if config.option.fault_test:
+        items[:] = [item for item in items if item.nodeid == config.option.fault_test]
 
 
 def pytest_configure(config: pytest.Config) -> None:

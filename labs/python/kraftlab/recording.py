@@ -1,4 +1,4 @@
-"""What the nodes recorded. labs/grader/run/recorded_json.h makes the lines that these are read from."""
+"""What the nodes recorded. labs/testing/recorded_json.h makes the lines that these are read from."""
 
 import base64
 import json

@@ -1,4 +1,4 @@
-#include "labs/grader/run/recorded_json.h"
+#include "labs/testing/recorded_json.h"
 
 #include <fmt/format.h>
 
@@ -11,13 +11,12 @@
 
 #include "broker/core/coordinator/partition_of_key.h"
 #include "labs/grader/model/model.h"
-#include "labs/grader/run/fault_search.h"
-#include "labs/grader/run/stored_records.h"
 #include "labs/grader/story/describe.h"
 #include "labs/grader/story/message_json.h"
 #include "labs/grader/story/traffic_model.h"
 #include "labs/local/os/words.h"
 #include "labs/local/services/service_command.h"
+#include "labs/testing/stored_records.h"
 #include "protocol/api/00_produce.h"
 #include "protocol/base64.h"
 
@@ -29,19 +28,21 @@ constexpr std::array fate_names = {"not_stored", "duplicate", "open",    "aborte
                                    "truncated",  "stored",    "deleted", "compacted"};
 static_assert(fate_names.size() == std::to_underlying(Fate::Compacted) + 1);
 
-Result<kafka::evidence::History> whole_history(std::string_view file) {
-  const auto entries = TRY(kafka::evidence::read_all(file));
-  auto history = TRY(kafka::evidence::history_of(entries));
+Result<> check_whole(const kafka::evidence::History& history) {
   if (history.full) {
     return refusal("the recording has reached its size limit, and lacks what followed",
                    "ask the broker with a client instead");
   }
-  return history;
+  return {};
 }
 
 Json base64_or_null(const auto& bytes) {
   return bytes ? Json(kafka::to_base64(std::vector<uint8_t>(bytes->begin(), bytes->end())))
                : Json();
+}
+
+std::string base64_literal(const std::optional<std::span<const uint8_t>>& bytes) {
+  return bytes ? '"' + kafka::to_base64(*bytes) + '"' : "null";
 }
 
 struct KnownPartition {
@@ -110,6 +111,13 @@ Json headers_json(const auto& headers) {
 
 }  // namespace
 
+Result<kafka::evidence::History> whole_history(std::string_view file) {
+  const auto entries = TRY(kafka::evidence::read_all(file));
+  auto history = TRY(kafka::evidence::history_of(entries));
+  TRY(check_whole(history));
+  return history;
+}
+
 Result<std::string> requests_json(std::string_view evidence_file, const std::string& api) {
   const auto* named = std::ranges::find(kafka::api_table, api, &kafka::ApiInfo::name);
   if (!api.empty() && named == kafka::api_table.end()) {
@@ -175,41 +183,47 @@ Result<std::string> stored_json(std::string_view evidence_file, const std::strin
     return refusal(fmt::format("there is no topic '{}', and no client has sent to it", topic));
   }
   std::map<std::pair<int32_t, int64_t>, uint64_t> frames;
-  for (const Record& record : model.output(topic)) {
-    frames[{record.partition, record.offset}] = record.frame;
+  for (const Record& record : model.records) {
+    if (record.topic == topic && record.by_program() && record.is_committed()) {
+      frames[{record.partition, record.offset}] = record.frame;
+    }
   }
   std::string lines;
   for (const auto& [partition, known] : partitions) {
     const auto add = [&](const kafka::BatchView& batch, const kafka::RecordView& record) {
       const int64_t sequence = batch.base_sequence() + (record.offset - batch.base_offset());
-      lines += json_line(Json{{"topic", topic},
-                              {"partition", partition},
-                              {"offset", record.offset},
-                              {"key", base64_or_null(record.key)},
-                              {"value", base64_or_null(record.value)},
-                              {"headers", headers_json(record.headers.to_vector())},
-                              {"timestamp_ms", record.timestamp},
-                              {"producer_id", batch.producer_id()},
-                              {"sequence", batch.base_sequence() < 0 ? -1 : sequence},
-                              {"frame", frames[{partition, record.offset}]},
-                              {"fate", "stored"}}) +
-               "\n";
+      // A Json object for each record would take seconds for a large topic.
+      const auto headers = record.headers.to_vector();
+      lines += fmt::format(
+          R"({{"topic":"{}","partition":{},"offset":{},"key":{},"value":{},"headers":{},)"
+          R"("timestamp_ms":{},"producer_id":{},"sequence":{},"frame":{},"fate":"stored"}})"
+          "\n",
+          topic, partition, record.offset, base64_literal(record.key), base64_literal(record.value),
+          headers.empty() ? "[]" : json_line(headers_json(headers)), record.timestamp,
+          batch.producer_id(), batch.base_sequence() < 0 ? -1 : sequence,
+          frames[{partition, record.offset}]);
     };
     TRY(visit_stored_records(
         nodes / fmt::format("{}/data/{}-{}", known.last_leader, topic, partition),
-        known.start_offset, add));
+        known.start_offset, [&](int64_t offset) { return frames.contains({partition, offset}); },
+        add));
   }
   return lines;
 }
 
-Result<std::string> committed_json(std::string_view evidence_file, const std::string& group,
-                                   const std::string& topic, const std::string& partition) {
-  auto history = TRY(whole_history(evidence_file));
-  TRY(partition_in(history, topic, partition));  // a misspelt topic never gets a commit
-  const Model model = model_of_traffic(std::move(history));
-  const Commit* commit =
-      model.committed(group, topic, number_in(partition, 0, INT32_MAX).value_or(0));
-  return fmt::format("{}\n", commit != nullptr ? commit->offset : -1);
+Result<std::optional<OffsetsLog>> offsets_log_of(const kafka::evidence::History& history,
+                                                 const std::string& group, const std::string& topic,
+                                                 const std::string& partition) {
+  TRY(check_whole(history));
+  TRY(partition_in(history, topic, partition));  // a misspelled topic never gets a commit
+  auto partitions = partitions_in(history, "__consumer_offsets");
+  if (partitions.empty()) {
+    return std::optional<OffsetsLog>();
+  }
+  const int32_t index = kafka::partition_of_key(group, partitions.rbegin()->first + 1);
+  const KnownPartition& known = partitions[index];
+  return std::optional(OffsetsLog{
+      fmt::format("{}/data/__consumer_offsets-{}", known.last_leader, index), known.epoch});
 }
 
 Result<std::string> coordinator_json(std::string_view evidence_file, const std::string& group) {
@@ -221,21 +235,6 @@ Result<std::string> coordinator_json(std::string_view evidence_file, const std::
   }
   const int32_t count = partitions.rbegin()->first + 1;
   return fmt::format("{}\n", partitions[kafka::partition_of_key(group, count)].leader);
-}
-
-Result<std::string> search_json(std::string_view evidence_file, const std::set<int>& supervised,
-                                int nodes) {
-  auto history = TRY(whole_history(evidence_file));
-  const Model model = model_of({std::move(history)});
-  if (std::ranges::none_of(model.requests, &Fact::by_program)) {
-    return "";
-  }
-  Json faults = Json::array();
-  for (const FaultToTry& one : faults_to_try(model, supervised, nodes)) {
-    faults.push_back({{"fault", one.fault}, {"story", one.story}, {"clients", one.clients}});
-  }
-  const bool is_cut = std::ranges::any_of(model.exchanges, &Exchange::cut);
-  return json_line(Json{{"faults", faults}, {"risks", risks_in(model)}, {"is_cut", is_cut}});
 }
 
 Result<std::string> leader_json(std::string_view evidence_file, const std::string& topic,

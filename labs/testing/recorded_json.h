@@ -3,15 +3,18 @@
 #pragma once
 
 #include <filesystem>
-#include <set>
+#include <optional>
 #include <string>
 #include <string_view>
 
+#include "broker/evidence/history.h"
 #include "protocol/result.h"
 
 namespace kraftlab {
 
 using kafka::Result;
+
+Result<kafka::evidence::History> whole_history(std::string_view file);
 
 // The clients' requests as `./lab evidence --json` has them, with `node`, `cut` and `answered`.
 // `api`: only those of this name; empty: all.
@@ -24,16 +27,18 @@ Result<std::string> records_json(std::string_view evidence_file, const std::stri
 Result<std::string> stored_json(std::string_view evidence_file, const std::string& topic,
                                 const std::filesystem::path& nodes);
 
-// The group's offset, or -1.
-Result<std::string> committed_json(std::string_view evidence_file, const std::string& group,
-                                   const std::string& topic, const std::string& partition);
+struct OffsetsLog {
+  std::filesystem::path directory;  // relative to the directory of all nodes
+  int32_t leader_epoch = 0;
+};
+
+// The log that holds the group's offset for that partition; nothing if there is no such log yet.
+Result<std::optional<OffsetsLog>> offsets_log_of(const kafka::evidence::History& history,
+                                                 const std::string& group, const std::string& topic,
+                                                 const std::string& partition);
 
 // The number of the node that coordinates the group, or -1.
 Result<std::string> coordinator_json(std::string_view evidence_file, const std::string& group);
-
-// `faults` and `risks` of fault_search.h; empty if no client has asked anything.
-Result<std::string> search_json(std::string_view evidence_file, const std::set<int>& supervised,
-                                int nodes);
 
 // The number of the partition's leader in the highest epoch that a node knows.
 Result<std::string> leader_json(std::string_view evidence_file, const std::string& topic,

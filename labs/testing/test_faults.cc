@@ -8,14 +8,15 @@
 #include "broker/base/text.h"
 #include "broker/evidence/crashes.h"
 #include "broker/evidence/planned_faults.h"
-#include "labs/grader/run/order_words.h"
 #include "labs/grader/run/run_kit.h"
-#include "labs/grader/run/test_cluster.h"
 #include "labs/local/os/installation.h"
 #include "labs/local/os/local_time.h"
 #include "labs/local/os/text_file.h"
 #include "labs/local/os/words.h"
 #include "labs/local/services/service_command.h"
+#include "labs/testing/order_words.h"
+#include "labs/testing/service_processes.h"
+#include "labs/testing/test_cluster.h"
 
 namespace kraftlab {
 namespace {
@@ -58,12 +59,16 @@ bool has_rebalanced(const Cluster& cluster, const std::vector<kafka::evidence::E
 }
 
 Result<> check_deed(const kafka::Fault& mark, int nodes) {
+  if (mark.deed == "rebalance" || mark.deed == "evict" || mark.deed == "terminate") {
+    return {};
+  }
   const std::vector<std::string> words = split_at(' ', mark.deed);
   const bool has_role = names_node_by_role(words) || names_asked_leader(mark);
   if (const auto order = Cluster::check_order(has_role ? words[0] + " 1" : mark.deed, nodes);
       !order) {
     return refusal(fmt::format("the fault \"{}\": {}", mark.text, order.error().message),
-                   "after `then` comes kill N, pause N, cut N [M], heal [N] or restart N. For N, "
+                   "after `then` comes rebalance, evict, terminate, kill N, pause N, cut N [M], "
+                   "heal [N] or restart N. For N, "
                    "write `leader TOPIC`, `coordinator GROUP`, or after a Produce only `leader`");
   }
   return {};
@@ -93,7 +98,7 @@ Result<std::vector<TestCluster::PlannedFault>> TestCluster::parse_faults(const s
   }
   std::vector<PlannedFault> faults;
   for (const kafka::Fault& fault : parsed->faults()) {
-    if (fault.action == kafka::FaultAction::Mark) {
+    if (!fault.deed.empty()) {
       TRY(check_deed(fault, nodes));
     }
     faults.push_back({.node = node, .fault = fault, .added_us = realtime_us()});
@@ -151,15 +156,27 @@ int TestCluster::marks_fd() {
 }
 
 Result<> TestCluster::follow(const kafka::Fault& fault, const Fired& fired) {
-  if (const auto crash = kafka::crash_in(fired.fault);
-      crash && crash->when != kafka::CrashNote::When::Dropped) {
-    if (!supervised_.contains(fired.process_group)) {
+  const auto crash = kafka::crash_in(fired.fault);
+  if (crash ? crash->when != kafka::CrashNote::When::Dropped : fault.deed == "terminate") {
+    const auto start = supervised_.find(fired.process_group);
+    if (start == supervised_.end()) {
       return refusal(
           fmt::format("the client '{}' is not killed, because nothing would start it again",
                       fired.client_id),
           "start it with: kraftlab supervise -- COMMAND");
     }
-    kill(-fired.process_group, SIGKILL);
+    if (crash) {
+      signal_service(fired.process_group, SIGKILL);
+    } else {
+      kill(start->second, restart_signal);
+    }
+    return {};
+  }
+  if (fault.deed == "evict") {
+    return expire(fired.process_group, false);
+  }
+  if (fault.deed == "rebalance") {
+    return tell_nodes(0, "rebalance");
   }
   for (int node = 1; fault.action == kafka::FaultAction::Rebalance && node <= cluster_->size();
        ++node) {
@@ -201,7 +218,7 @@ Result<std::string> TestCluster::unfired() {
   const std::string file = TRY(watch().read());
   const auto entries = TRY(kafka::evidence::read_all(file));
   std::string lines;
-  for (const auto& [node, fault, has_failed, added_us] : faults_) {
+  for (const auto& [node, fault, has_failed, added_us, outages_us] : faults_) {
     const bool has_fired = std::ranges::any_of(entries, [&](const kafka::evidence::Entry& entry) {
       return entry.type == kafka::evidence::Type::Fault && is_firing_of(fault, entry.text) &&
              entry.time_us >= added_us &&

@@ -1,4 +1,4 @@
-#include "labs/grader/run/test_cluster.h"
+#include "labs/testing/test_cluster.h"
 
 #include <arpa/inet.h>
 #include <fmt/format.h>
@@ -17,8 +17,6 @@
 #include "broker/config/legacy.h"
 #include "broker/evidence/registry_client.h"
 #include "labs/grader/model/seal.h"
-#include "labs/grader/run/order_words.h"
-#include "labs/grader/run/recorded_json.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/topic_setup.h"
 #include "labs/local/os/installation.h"
@@ -27,6 +25,8 @@
 #include "labs/local/services/broker_process.h"
 #include "labs/local/services/daemon.h"
 #include "labs/local/services/service_command.h"
+#include "labs/testing/order_words.h"
+#include "labs/testing/recorded_json.h"
 
 namespace kraftlab {
 namespace {
@@ -242,6 +242,9 @@ Result<> TestCluster::act(const std::string& order) {
     return cluster_->obey(order);
   }
   TRY(cluster_->obey(order));
+  if (records_whole_) {  // a node that restarts has forgotten it
+    TRY(record_whole_requests());
+  }
   if (const auto* pause = std::get_if<action::PauseNode>(&due)) {
     await_pause(cluster_->pid(pause->node));
   }
@@ -272,6 +275,11 @@ Result<> TestCluster::flush_recordings() {
   return {};
 }
 
+Result<> TestCluster::record_whole_requests() {
+  records_whole_ = true;
+  return tell_nodes(0, "record-whole");
+}
+
 EvidenceWatch& TestCluster::watch() {
   if (!watch_) {
     watch_ = std::make_unique<EvidenceWatch>(folder_->path() / "evidence");
@@ -298,7 +306,7 @@ std::optional<Result<std::string>> TestCluster::answer_from_recording(const std:
     size_t arguments_max;
     Answer answer;
   };
-  const std::array<Question, 8> questions = {{
+  const std::array<Question, 6> questions = {{
       {"recording", 0, 0, [](const auto& file) { return file; }},
       {"requests", 0, 1,
        [&](const auto& file) { return requests_json(file, rest_after(order, 1)); }},
@@ -308,12 +316,6 @@ std::optional<Result<std::string>> TestCluster::answer_from_recording(const std:
       {"leader", 2, 2, [&](const auto& file) { return leader_json(file, words[1], words[2]); }},
       {"coordinator", 1, SIZE_MAX,
        [&](const auto& file) { return coordinator_json(file, rest_after(order, 1)); }},
-      {"committed", 3, SIZE_MAX,
-       [&](const auto& file) {
-         return committed_json(file, rest_after(order, 3), words[1], words[2]);
-       }},
-      {"search", 0, 0,
-       [&](const auto& file) { return search_json(file, supervised_, cluster_->size()); }},
   }};
   const auto* asked = std::ranges::find(questions, words[0], &Question::word);
   if (asked == questions.end() || words.size() - 1 < asked->arguments_min ||
@@ -329,6 +331,12 @@ Result<std::string> TestCluster::answer(const std::string& order) {
     return std::move(*answered);
   }
   const std::vector<std::string> words = split_at(' ', order);
+  if (auto answered = answer_supervisor(words)) {
+    return std::move(*answered);
+  }
+  if (words[0] == "committed" && words.size() > 3) {
+    return committed(rest_after(order, 3), words[1], words[2]);
+  }
   const int number = number_in(rest_after(order, 1), 1, INT32_MAX).value_or(0);
   if (order == "unfired") {
     return unfired();
@@ -345,10 +353,6 @@ Result<std::string> TestCluster::answer(const std::string& order) {
   if (words[0] == "logs") {
     TRY(Cluster::check_order("kill " + rest_after(order, 1), cluster_->size()));
     return read_file(cluster_->folder_of(number) / "server.log");
-  }
-  if (words[0] == "supervised" && number > 1) {
-    supervised_.insert(number);
-    return "";
   }
   const std::string numbered = TRY(with_node_number(order));
   if (const auto known = Cluster::check_order(numbered, cluster_->size()); !known) {

@@ -16,14 +16,20 @@
 //   unfired                  the planned faults that have had no effect, one a line
 //   recording                the evidence file so far
 //   logs N                   the log of that node's latest start
-//   supervised PID           this process group is started again, so `crash` may kill it
-//   search                   what ./lab run --every-fault needs (fault_search.h)
+//   supervision              JSON: is there an `outage`, how many `starts`, which supervisors `gave_up`
+//
+// A supervisor (supervise_command.cc) reports on the process group of each start:
+//
+//   supervised GROUP PID     the supervisor PID restarts it, so faults may kill or terminate it
+//   exited GROUP             its sessions and transactions expire now
+//   gave-up PID              that supervisor starts nothing more
 //
 // Thread: one.
 #pragma once
 
 #include <cstdint>
 #include <filesystem>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -31,24 +37,16 @@
 #include <vector>
 
 #include "broker/evidence/faults.h"
+#include "broker/evidence/history.h"
+#include "labs/cli/run_command.h"
 #include "labs/grader/run/evidence_watch.h"
 #include "labs/grader/run/topic_setup.h"
 #include "labs/local/cluster/cluster.h"
 #include "labs/local/os/temporary_folder.h"
 #include "labs/local/services/registry_process.h"
+#include "labs/testing/stored_offsets.h"
 
 namespace kraftlab {
-
-// As the command line has them.
-struct TestClusterPlan {
-  int nodes = 1;
-  std::vector<std::string> topics;    // NAME[:PARTITIONS[:REPLICAS]][:SETTING=VALUE]...
-  std::vector<std::string> settings;  // NAME=VALUE
-  std::vector<std::string> faults;    // broker/evidence/faults.h; `node N:` may come first
-  uint16_t port = 0;                  // of node 1; 0: any
-  bool is_secure = false;
-  bool has_registry = false;
-};
 
 class TestCluster {
  public:
@@ -64,6 +62,12 @@ class TestCluster {
 
   Result<std::string> answer(const std::string& order);
 
+  int size() const { return cluster_->size(); }
+  // The supervisor of each process group, also of those that have exited.
+  const std::map<int, pid_t>& supervised() const { return supervised_; }
+  // From now on, the recording also has the records of Produce requests above 64 KB.
+  Result<> record_whole_requests();
+
   // Readable when a fault may have fired that needs more than a node; -1 if none is planned.
   int marks_fd();
   // For those that have fired since the last call: does what follows `then`, or kills the program.
@@ -75,6 +79,7 @@ class TestCluster {
     kafka::Fault fault;
     bool has_failed = false;  // it fired, and what had to follow could not be done
     int64_t added_us = 0;
+    std::map<int, int64_t> outages_us = {};  // by node: when its outage began
   };
 
   TestCluster() = default;
@@ -94,9 +99,20 @@ class TestCluster {
   Result<std::string> recording();
   Result<std::string> unfired();
   std::optional<Result<std::string>> answer_from_recording(const std::string& order);
+  Result<> read_new_entries();
+  Result<std::string> committed(const std::string& group, const std::string& topic,
+                                const std::string& partition);
+  Result<std::string> supervision();
+  std::optional<Result<std::string>> answer_supervisor(const std::vector<std::string>& words);
+  Result<> expire(int process_group, bool has_exited);
 
   std::vector<PlannedFault> faults_;
-  std::set<int> supervised_;
+  std::map<int, pid_t> supervised_;
+  std::set<pid_t> gave_up_;
+  bool records_whole_ = false;
+  size_t entries_read_ = 0;
+  kafka::evidence::History leaders_;  // only the events that name a leader
+  std::map<std::pair<std::filesystem::path, int32_t>, StoredOffsets> offsets_;  // by log and epoch
   TopicMaker topic_maker_;
   int64_t began_us_ = 0;
   std::unique_ptr<TemporaryFolder> folder_;  // before the cluster: the nodes end first

@@ -1,3 +1,4 @@
+// ./lab run: a broker or a cluster (test_cluster.h) around any command.
 #include "labs/cli/run_command.h"
 
 #include <fmt/chrono.h>
@@ -14,9 +15,8 @@
 #include <cstdlib>
 #include <cstring>
 
-#include "broker/base/text.h"
 #include "labs/cli/command_kit.h"
-#include "labs/cli/every_fault.h"
+#include "labs/cli/run_socket.h"
 #include "labs/local/os/abstract_socket.h"
 #include "labs/local/os/descriptor.h"
 #include "labs/local/os/installation.h"
@@ -24,6 +24,8 @@
 #include "labs/local/os/text_file.h"
 #include "labs/local/os/words.h"
 #include "labs/local/services/service_command.h"
+#include "labs/testing/every_fault.h"
+#include "labs/testing/fault_runner.h"
 
 namespace kraftlab {
 namespace {
@@ -33,8 +35,6 @@ namespace fs = std::filesystem;
 constexpr int nodes_failed_status = 125;
 constexpr int not_executable_status = 126;
 constexpr int not_found_status = 127;
-constexpr size_t run_order_bytes_max = 64U << 10;
-constexpr timeval order_patience{.tv_sec = 10, .tv_usec = 0};
 constexpr int marks_look_ms = 100;  // where inotify is silent
 
 // --- the command ---------------------------------------------------------------------------------
@@ -93,42 +93,6 @@ Result<Process> start_in_foreground(std::vector<std::string> words) {
   return std::move(*process);
 }
 
-// --- orders --------------------------------------------------------------------------------------
-
-bool send_whole(const Descriptor& socket, std::string_view bytes) {
-  while (!bytes.empty()) {
-    const ssize_t sent = send(socket.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
-    if (sent < 0 && errno != EINTR) {
-      return false;
-    }
-    bytes.remove_prefix(sent < 0 ? 0 : static_cast<size_t>(sent));
-  }
-  return true;
-}
-
-// False at the end of the stream.
-bool receive_more(const Descriptor& socket, std::string& bytes) {
-  std::array<char, 16U << 10> piece{};
-  const ssize_t size = recv(socket.get(), piece.data(), piece.size(), 0);
-  bytes.append(piece.data(), size < 0 ? 0 : static_cast<size_t>(size));
-  return size > 0 || (size < 0 && errno == EINTR);
-}
-
-void take_run_order(const Descriptor& listener, TestCluster& cluster) {
-  const Descriptor client(accept_own_user(listener.get()));
-  for (const int direction : {SO_RCVTIMEO, SO_SNDTIMEO}) {
-    setsockopt(client.get(), SOL_SOCKET, direction, &order_patience, sizeof order_patience);
-  }
-  std::string line;
-  while (!line.contains('\n')) {
-    if (line.size() > run_order_bytes_max || !receive_more(client, line)) {
-      return;
-    }
-  }
-  const auto answer = cluster.answer(std::string(kafka::trim(line)));
-  send_whole(client, answer ? "ok\n" + *answer : "error\n" + answer.error().message);
-}
-
 void serve_until_end(Process& command, const Descriptor& listener, TestCluster& cluster) {
   while (!command.wait_until(std::chrono::steady_clock::now())) {
     std::array<pollfd, 3> ready = {{{.fd = listener.get(), .events = POLLIN, .revents = 0},
@@ -139,7 +103,7 @@ void serve_until_end(Process& command, const Descriptor& listener, TestCluster& 
       refuse(done.error().message);
     }
     if (ready[0].revents != 0) {
-      take_run_order(listener, cluster);
+      take_run_order(listener, [&](const std::string& order) { return cluster.answer(order); });
     }
   }
   wrapped_command = 0;
@@ -184,6 +148,10 @@ Result<int> run_wrapped(const Places& places, const RunOptions& options) {
     plan.faults.push_back(added_fault);
   }
   const auto cluster = TRY(TestCluster::start(dist, plan));
+  const std::string search = from_environment("KRAFTLAB_SEARCH");
+  if (!search.empty()) {
+    TRY(cluster->record_whole_requests());
+  }
   const std::string name = fmt::format("{}-{}", cluster->name(), getpid());
   const Descriptor listener(listen_abstract(name, SOCK_STREAM));
   if (listener.get() < 0) {
@@ -206,7 +174,7 @@ Result<int> run_wrapped(const Places& places, const RunOptions& options) {
   if (status == not_found_status || status == not_executable_status) {
     return status;
   }
-  if (const std::string search = from_environment("KRAFTLAB_SEARCH"); !search.empty()) {
+  if (!search.empty()) {
     TRY(report_to_search(search, *cluster, added_fault));
     return status;
   }
@@ -237,36 +205,6 @@ int run_with_nodes(const Places& places, const RunOptions& options) {
     refuse(status.error().message);
   }
   return status.value_or(nodes_failed_status);
-}
-
-Result<std::string> ask_nodes_of_run(const std::string& run, const std::string& order) {
-  const Descriptor socket(connect_abstract(run, SOCK_STREAM));
-  if (socket.get() < 0 || !send_whole(socket, order + "\n")) {
-    return refusal(
-        adapted("the nodes that KRAFTLAB_RUN names do not answer: {}\n     if their "
-                "./lab run has ended, unset that variable",
-                std::strerror(errno)));
-  }
-  std::string answer;
-  while (receive_more(socket, answer)) {
-  }
-  std::string rest = answer.substr(answer.find('\n') + 1);
-  if (!answer.starts_with("ok\n")) {
-    return refusal(rest.empty() ? adapted("./lab run ended before it answered") : rest);
-  }
-  return rest;
-}
-
-int order_nodes_of_run(const std::string& run, const std::string& order) {
-  const auto output = ask_nodes_of_run(run, order);
-  if (!output) {
-    return refuse(output.error().message);
-  }
-  if (std::fwrite(output->data(), 1, output->size(), stdout) != output->size() ||
-      std::fflush(stdout) != 0) {
-    return refuse(fmt::format("cannot write the output: {}", std::strerror(errno)));
-  }
-  return 0;
 }
 
 }  // namespace kraftlab

@@ -1,5 +1,6 @@
-#include "labs/grader/run/stored_records.h"
+#include "labs/testing/stored_records.h"
 
+#include <algorithm>
 #include <map>
 #include <set>
 #include <string>
@@ -11,17 +12,6 @@
 
 namespace kraftlab {
 namespace {
-
-std::set<std::filesystem::path> segments_in(const std::filesystem::path& partition) {
-  std::set<std::filesystem::path> segments;
-  std::error_code error;  // its node may not have made the folder yet
-  for (const auto& entry : std::filesystem::directory_iterator(partition, error)) {
-    if (entry.path().extension() == ".log") {
-      segments.insert(entry.path());
-    }
-  }
-  return segments;
-}
 
 // The cleaner or retention may replace segments meanwhile.
 Result<std::string> whole_log_of(const std::filesystem::path& partition) {
@@ -41,7 +31,19 @@ Result<std::string> whole_log_of(const std::filesystem::path& partition) {
 
 }  // namespace
 
+std::set<std::filesystem::path> segments_in(const std::filesystem::path& partition) {
+  std::set<std::filesystem::path> segments;
+  std::error_code error;  // its node may not have made the folder yet
+  for (const auto& entry : std::filesystem::directory_iterator(partition, error)) {
+    if (entry.path().extension() == ".log") {
+      segments.insert(entry.path());
+    }
+  }
+  return segments;
+}
+
 Result<> visit_stored_records(const std::filesystem::path& partition, int64_t start_offset,
+                              const std::function<bool(int64_t offset)>& is_committed,
                               const StoredVisitor& visit) {
   const std::string log = TRY(whole_log_of(partition));
   std::map<int64_t, kafka::BatchView> kept;                    // by offset
@@ -60,6 +62,12 @@ Result<> visit_stored_records(const std::filesystem::path& partition, int64_t st
       kept.emplace(batch.base_offset(), batch);
     }
   }));
+  for (const auto& [producer, batches] : undecided) {
+    const bool commits = std::ranges::any_of(batches, is_committed, &kafka::BatchView::base_offset);
+    for (size_t i = 0; commits && i < batches.size(); ++i) {
+      kept.emplace(batches[i].base_offset(), batches[i]);
+    }
+  }
   for (const auto& [offset, batch] : kept) {
     TRY(kafka::for_each_record(batch.bytes(), [&](const kafka::RecordView& record) {
       if (record.offset >= start_offset) {

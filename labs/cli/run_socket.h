@@ -1,0 +1,28 @@
+// The abstract Unix socket of ./lab run, which KRAFTLAB_RUN names. It takes one command for each
+// connection (labs/testing/test_cluster.h), from `./lab cluster`, a supervisor or the Python module.
+//
+//   command    a line
+//   response   "ok\n" or "error\n", then the output or the reason, up to the end of the stream
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "labs/local/os/descriptor.h"
+#include "protocol/result.h"
+
+namespace kraftlab {
+
+using kafka::Result;
+
+// Serves the next connection.
+void take_run_order(const Descriptor& listener,
+                    const std::function<Result<std::string>(const std::string&)>& handle);
+
+// The output of one command.
+Result<std::string> ask_nodes_of_run(const std::string& run, const std::string& order);
+
+// `./lab cluster WORDS` inside ./lab run.
+int order_nodes_of_run(const std::string& run, const std::string& order);
+
+}  // namespace kraftlab

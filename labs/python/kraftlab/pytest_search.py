@@ -1,0 +1,107 @@
+"""pytest --every-fault: runs `kraftlab run --every-fault` for each test, and reports each fault as a result."""
+
+import json
+import os
+import subprocess
+import sys
+from typing import Any, Literal
+
+import pytest
+
+from kraftlab.program import KraftlabError, find_program
+
+_INCOMPLETE, _CANNOT_SEARCH = 2, 125  # exit statuses of `kraftlab run`
+
+Outcome = Literal["passed", "failed", "skipped"]
+
+
+class FaultSearch:
+    """A plugin that takes the place of pytest's own way to run a test."""
+
+    def __init__(self, config: pytest.Config) -> None:
+        try:
+            self._program = find_program()
+        except KraftlabError as error:
+            raise pytest.UsageError(str(error)) from error
+        self._config = config
+        self._statuses: set[int] = set()
+        self._summary: list[str] = []
+
+    @pytest.hookimpl(tryfirst=True)
+    def pytest_runtestloop(self, session: pytest.Session) -> bool | None:
+        """Replaces the whole loop, so that a time limit for one test applies to each run, not to their sum."""
+        option = self._config.option
+        if option.collectonly or (session.testsfailed and not option.continue_on_collection_errors):
+            return None
+        for item in session.items:
+            self._report_search(item, *self._search(item))
+            if session.shouldfail or session.shouldstop:
+                break
+        return True
+
+    def pytest_terminal_summary(self, terminalreporter: Any) -> None:
+        if self._summary:
+            terminalreporter.section("fault search")
+            terminalreporter.line("\n".join(self._summary))
+
+    def pytest_sessionfinish(self, session: pytest.Session) -> None:
+        if self._summary and session.exitstatus in (pytest.ExitCode.OK, pytest.ExitCode.TESTS_FAILED):
+            if not self._statuses or _CANNOT_SEARCH in self._statuses:
+                session.exitstatus = _CANNOT_SEARCH
+            elif _INCOMPLETE in self._statuses and not session.testsfailed:
+                session.exitstatus = _INCOMPLETE
+
+    def _search(self, item: pytest.Item) -> tuple[int, dict[str, Any]]:
+        words = [str(self._program.path), "run", "--every-fault", "--json"]
+        for name in ("runs", "client", "only", "outage"):
+            given = self._config.getoption(f"fault_{name}")
+            words += [f"--{name}={one}" for one in (given if isinstance(given, list) else [given]) if one is not None]
+        invocation = self._config.invocation_params
+        words += ["--", sys.executable, "-m", "pytest", f"--fault-test={item.nodeid}"]
+        words += [word for word in invocation.args if word != "--every-fault"]
+        sys.stderr.write(f"\n{item.nodeid}\n")
+        variables = {**os.environ, **self._program.variables}
+        done = subprocess.run(words, cwd=invocation.dir, env=variables, stdout=subprocess.PIPE, check=False)
+        if not done.stdout:
+            return _CANNOT_SEARCH, {"error": f"kraftlab run exited with status {done.returncode}; see its output above"}
+        return done.returncode, json.loads(done.stdout)
+
+    def _report_search(self, item: pytest.Item, status: int, found: dict[str, Any]) -> None:
+        if not found.get("nothing_to_try"):
+            self._statuses.add(status)
+        if "error" in found:
+            self._summary.append(f"{item.nodeid} was not searched: {found['error']}")
+            _report(item, "", "skipped" if found.get("nothing_to_try") else "failed", found["error"])
+            return
+        runs = found["runs"]
+        item.session.testscollected += len(runs) - 1
+        broken = sum(run["outcome"] == "broken" for run in runs)
+        self._summary.append(f"{item.nodeid}: {broken} of {len(runs) - 1} faults broke the test.")
+        for run in runs:
+            if run["outcome"] == "broken":
+                _report(item, run["fault"], "failed", run["text"])
+                continue
+            self._summary += run["text"].splitlines()
+            if run["outcome"] == "unfired":
+                self._summary.append(f"This fault did not fire: {run['fault']}")
+                _report(item, run["fault"], "skipped", "the fault did not fire")
+            else:
+                _report(item, run["fault"], "passed", "")
+        self._summary += [f"NOTE     {note}" for note in found["notes"]]
+        if found["untried"]:
+            self._summary.append(f"{found['untried']} more were not tried. Raise --fault-runs.")
+
+
+def _report(item: pytest.Item, fault: str, outcome: Outcome, text: str) -> None:
+    suffix = f"[{fault}]" if fault else ""
+    path, line, name = item.location
+    nodeid, location = item.nodeid + suffix, (path, line, name + suffix)
+    details = (str(item.path), (line or 0) + 1, text) if outcome == "skipped" else text or None
+    item.ihook.pytest_runtest_logstart(nodeid=nodeid, location=location)
+    for report in (
+        pytest.TestReport(nodeid, location, {}, "passed", None, "setup"),
+        pytest.TestReport(nodeid, location, {}, outcome, details, "call"),
+        pytest.TestReport(nodeid, location, {}, "passed", None, "teardown"),
+    ):
+        item.ihook.pytest_runtest_logreport(report=report)
+    item.ihook.pytest_runtest_logfinish(nodeid=nodeid, location=location)

@@ -1,0 +1,54 @@
+// Runs the command of a fault search once. Each run is a `kraftlab run` of its own, with two
+// variables. A test's fixture inherits them, so it makes no difference who starts the nodes:
+//
+//   KRAFTLAB_FAULT    one more fault
+//   KRAFTLAB_SEARCH   a directory. Nodes that had clients leave PID.json and PID.recording there
+#pragma once
+
+#include <chrono>
+#include <filesystem>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "labs/grader/model/model.h"
+#include "labs/testing/test_cluster.h"
+
+namespace kraftlab {
+
+struct CommandRun {
+  int status = 0;
+  bool has_timed_out = false;
+  bool has_fired = false;
+  int nodes = 1;
+  std::set<int> supervised;
+  std::string repeat;     // the command line for that
+  std::string output;     // all that the command printed
+  std::string recording;  // empty: no client connected
+
+  bool has_failed() const { return status != 0 || has_timed_out; }
+  Result<Model> model() const;
+};
+
+class FaultRunner {
+ public:
+  explicit FaultRunner(const RunOptions& options) : options_(options) {}
+
+  // `fault` may be empty. The first run sets the time limit of the others.
+  Result<CommandRun> run(const std::string& fault);
+
+ private:
+  Result<> read_report(const std::filesystem::path& folder, pid_t own_run, CommandRun& run);
+
+  const RunOptions& options_;
+  bool is_in_fixture_ = false;
+  std::optional<std::chrono::steady_clock::duration> time_limit_;
+};
+
+// The other side: what the nodes of one run leave in KRAFTLAB_SEARCH.
+Result<> report_to_search(const std::filesystem::path& folder, TestCluster& cluster,
+                          const std::string& fault);
+
+std::string shell_line(const std::vector<std::string>& words);
+
+}  // namespace kraftlab

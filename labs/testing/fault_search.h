@@ -1,0 +1,32 @@
+// Which faults `./lab run --every-fault` injects, chosen from a run without faults. Pure.
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "labs/grader/model/model.h"
+
+namespace kraftlab {
+
+struct SearchScope {
+  // The process groups that are restarted. If there are any, the other clients are the test's own.
+  std::set<int> supervised;
+  std::vector<std::string> clients;  // empty: any client id
+  int nodes = 1;
+  int outage_s = 0;
+};
+
+struct FaultToTry {
+  std::string fault;  // broker/evidence/faults.h
+  std::string story;  // one sentence
+};
+
+struct SearchPlan {
+  std::vector<FaultToTry> faults;
+  std::set<std::string> notes;  // what is left out, and why
+};
+
+SearchPlan plan_search(const Model& model, const SearchScope& scope);
+
+}  // namespace kraftlab

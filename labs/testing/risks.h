@@ -1,0 +1,21 @@
+// What a recording shows to be unsafe, without any assertion of the test. A risk is reported only
+// if the recording rules out the harmless explanations. Pure.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "labs/testing/run_output.h"
+
+namespace kraftlab {
+
+// One sentence for each topic and kind.
+struct Risks {
+  std::vector<std::string> unsafe;
+  // Copies from the retries of a producer without idempotence, which at-least-once delivery allows.
+  std::vector<std::string> retry_duplicates;
+};
+
+Risks risks_in(const Model& model, const RunOutput& baseline);
+
+}  // namespace kraftlab

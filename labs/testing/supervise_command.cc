@@ -1,0 +1,112 @@
+// kraftlab supervise -- COMMAND (labs/cli/run_command.h).
+#include <fmt/format.h>
+#include <sys/prctl.h>
+
+#include <atomic>
+#include <chrono>
+#include <csignal>
+#include <thread>
+
+#include "labs/cli/command_kit.h"
+#include "labs/cli/run_command.h"
+#include "labs/cli/run_socket.h"
+#include "labs/grader/model/json_text.h"
+#include "labs/local/os/installation.h"
+#include "labs/local/services/service_command.h"
+#include "labs/testing/service_processes.h"
+
+namespace kraftlab {
+namespace {
+
+constexpr int supervised_starts_max = 10;
+constexpr int unstartable_status = 126;  // of env(1), as is the next one
+constexpr std::chrono::milliseconds supervisor_interval(20);
+constexpr std::chrono::seconds grace_period(10);  // from SIGTERM to SIGKILL, as in `docker stop`
+
+std::atomic<int> supervisors_ending = 0;
+std::atomic<bool> is_restart_wanted = false;
+
+// Returns once nothing of this start runs. A wrapper script may exit before its service does.
+void await_service(Process& process) {
+  const auto now = std::chrono::steady_clock::now;
+  while (supervisors_ending == 0 && !is_restart_wanted &&
+         !process.wait_until(now() + supervisor_interval)) {
+  }
+  Deadline deadline = now();
+  if (const int ending = supervisors_ending; ending != 0 || is_restart_wanted) {
+    signal_service(process.pid(), ending != 0 ? ending : SIGTERM);
+    deadline += grace_period;
+    while (ending != 0 && !process.wait_until(now() + grace_period)) {  // the caller sets the limit
+    }
+  }
+  while (!process.wait_until(now()) || !service_processes(process.pid()).empty()) {
+    if (now() >= deadline) {
+      signal_service(process.pid(), SIGKILL);
+    }
+    std::this_thread::sleep_for(supervisor_interval);
+  }
+}
+
+// A service that exits whenever it cannot connect would use up its starts during an outage.
+Result<> await_end_of_outage(const std::string& run) {
+  while (supervisors_ending == 0) {
+    const std::string state = TRY(ask_nodes_of_run(run, "supervision"));
+    if (!parse_json(state).value("outage", false)) {
+      break;
+    }
+    std::this_thread::sleep_for(5 * supervisor_interval);
+  }
+  return {};
+}
+
+Result<int> keep_running(const std::string& run, const std::vector<std::string>& command) {
+  std::vector<std::string> arguments = command;
+  arguments.insert(arguments.begin(), "/usr/bin/env");
+  for (int starts = 1;; ++starts) {
+    is_restart_wanted = false;
+    auto process = TRY(Process::start({.arguments = arguments, .names_its_group = true}));
+    TRY(ask_nodes_of_run(run, fmt::format("supervised {} {}", process.pid(), getpid())));
+    await_service(process);
+    const int status = process.exit_code();
+    if (supervisors_ending != 0 || (status == 0 && !is_restart_wanted)) {
+      return status;
+    }
+    const bool is_unstartable = status == unstartable_status || status == unstartable_status + 1;
+    if (is_unstartable || starts == supervised_starts_max) {
+      if (!is_unstartable) {
+        refuse(fmt::format("{} has failed {} times, and is not started again", command[0], starts));
+      }
+      TRY(ask_nodes_of_run(run, fmt::format("gave-up {}", getpid())));
+      return status;
+    }
+    fmt::print(stderr, "kraftlab: {} ended with status {}, and starts again\n", command[0], status);
+    if (const auto expired = ask_nodes_of_run(run, fmt::format("exited {}", process.pid()));
+        !expired) {
+      refuse(expired.error().message);  // the next start then waits for the timeouts
+    }
+    TRY(await_end_of_outage(run));
+    if (supervisors_ending != 0) {
+      return status;
+    }
+  }
+}
+
+}  // namespace
+
+int supervise(const std::vector<std::string>& command) {
+  const std::string run = from_environment("KRAFTLAB_RUN");
+  if (run.empty() || command.empty()) {
+    return refuse(
+        adapted("supervise needs a command after --, and works only inside ./lab run, like:\n"
+                "     ./lab run -- sh -c 'kraftlab supervise -- ./service && ./check'"));
+  }
+  for (const int signal : ending_signals) {
+    std::signal(signal, [](int number) { supervisors_ending = number; });
+  }
+  std::signal(restart_signal, [](int /*number*/) { is_restart_wanted = true; });
+  prctl(PR_SET_PDEATHSIG, SIGTERM);  // a test that is killed leaves no service behind
+  const auto status = keep_running(run, command);
+  return status ? *status : refuse(status.error().message);
+}
+
+}  // namespace kraftlab
