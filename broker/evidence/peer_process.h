@@ -2,8 +2,9 @@
 // programs with the same client id are told apart by it, in a graded run and in the console.
 //
 // The kernel names the socket at the other end (sock_diag), and /proc/PID/fd shows whose it is. This
-// finds no program of another computer, container or user. The newest processes are looked at first,
-// and only about links_max file descriptors in all. That still takes milliseconds: io/peer_lookup.h.
+// finds no program of another computer, container or user. The programs of the grader or test that started
+// this node are searched completely. Of all others, the newest are looked at first, and only about
+// links_max file descriptors. That still takes milliseconds: io/peer_lookup.h.
 #pragma once
 
 #include <sys/types.h>

@@ -14,7 +14,7 @@
 #include "labs/cli/commands.h"
 #include "labs/grader/story/live_watch.h"
 #include "labs/grader/story/marks.h"
-#include "labs/grader/story/speakers.h"
+#include "labs/grader/story/participants.h"
 #include "labs/grader/story/traffic_model.h"
 #include "labs/local/os/installation.h"
 #include "labs/local/os/local_time.h"
@@ -29,7 +29,7 @@ Result<std::vector<Mark>> news(LiveWatch& watch, MarkReader& reader) {
   do {
     auto seen = TRY(kafka::evidence::history_of(watch.take()));
     const Model piece = model_of_traffic(std::move(seen));
-    std::ranges::move(reader.take(piece, Speakers().of(piece)), std::back_inserter(marks));
+    std::ranges::move(reader.take(piece, Participants().of(piece)), std::back_inserter(marks));
   } while (watch.has_more());
   return marks;
 }

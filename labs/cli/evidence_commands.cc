@@ -13,7 +13,7 @@
 #include "labs/grader/story/describe.h"
 #include "labs/grader/story/run_document.h"
 #include "labs/grader/story/story.h"
-#include "labs/grader/story/teller.h"
+#include "labs/grader/story/story_builder.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/recorded_run.h"
 #include "labs/local/os/installation.h"

@@ -8,6 +8,7 @@
 #include <cctype>
 #include <ranges>
 
+#include "broker/base/shell_quote.h"
 #include "labs/grader/model/json_text.h"
 #include "labs/grader/story/traffic_model.h"
 #include "labs/local/os/installation.h"
@@ -54,7 +55,7 @@ std::string shell_line(const std::vector<std::string>& words) {
              std::string_view("._-:/=,").contains(static_cast<char>(letter));
     });
     line += line.empty() ? "" : " ";
-    line += is_plain ? word : fmt::format("'{}'", fmt::join(split_at('\'', word), R"('\'')"));
+    line += is_plain ? word : kafka::shell_quoted(word);
   }
   return line;
 }

@@ -63,6 +63,7 @@ def pass_lab(page, number):
 
 @pytest.mark.timeout(600)
 def test_the_short_path_ends_in_the_experiment(page):
+    page.get_by_label("Your message").fill("first")
     button(page, "Send").click()
     button(page, "Read the topic").click()
     page.get_by_role("link", name="lab 01").click()

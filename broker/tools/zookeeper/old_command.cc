@@ -8,6 +8,7 @@
 #include <array>
 #include <cstdio>
 
+#include "broker/base/shell_quote.h"
 #include "broker/client/common/console.h"
 #include "broker/client/common/text.h"
 #include "broker/tools/common/topic_filter.h"
@@ -138,7 +139,7 @@ std::string quoted_for_shell(const std::string& word) {
   if (!word.empty() && word.find_first_of(" \t\n\"'`$*?[](){}|&;<>\\#~!") == std::string::npos) {
     return word;
   }
-  return "'" + join_with("'\\''", split(word, '\'')) + "'";
+  return shell_quoted(word);
 }
 
 std::string as_shell_line(const std::vector<ModernCommand>& commands) {

@@ -7,7 +7,7 @@
 
 #include "broker/base/text.h"
 #include "labs/cli/modernize/text_changes.h"
-#include "labs/local/os/shell_quote.h"
+#include "broker/base/shell_quote.h"
 
 namespace kraftlab {
 namespace {
@@ -105,7 +105,7 @@ std::string as_shell_word(const std::string& word) {
   if (!word.empty() && word.find_first_of(" \t\n$`*?&;|<>()#\"'\\") == std::string::npos) {
     return word;
   }
-  return shell_quoted(word);
+  return kafka::shell_quoted(word);
 }
 
 std::string without_quotes(std::string_view script) {

@@ -7,7 +7,7 @@
 #include <variant>
 
 #include "broker/core/security/acl.h"
-#include "labs/grader/story/speakers.h"
+#include "labs/grader/story/participants.h"
 
 namespace kraftlab {
 namespace {

@@ -7,6 +7,7 @@
 #include <utility>
 #include <variant>
 
+#include "broker/base/shell_quote.h"
 #include "broker/core/security/acl.h"
 #include "protocol/api/03_metadata.h"
 
@@ -19,12 +20,8 @@ std::string acl_option(std::string_view option, std::string_view value) {
     return std::isalnum(letter) != 0 ||
            std::string_view("._-:").contains(static_cast<char>(letter));
   });
-  std::string word;
-  for (const char letter : value) {
-    word += letter == '\'' ? std::string("'\\''") : std::string(1, letter);
-  }
   return fmt::format(" --{}{}{}", option, value.starts_with('-') ? '=' : ' ',
-                     is_plain ? word : "'" + word + "'");
+                     is_plain ? std::string(value) : kafka::shell_quoted(value));
 }
 
 std::string acl_resource_option(kafka::ResourceType type, std::string_view name) {

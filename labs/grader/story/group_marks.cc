@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "labs/grader/story/speakers.h"
+#include "labs/grader/story/participants.h"
 #include "labs/grader/verdict/check.h"
 #include "protocol/api/11_join_group.h"
 #include "protocol/api/14_sync_group.h"

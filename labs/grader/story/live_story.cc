@@ -8,7 +8,7 @@ namespace kraftlab {
 
 void LiveStory::add(const kafka::evidence::Entry& entry, uint64_t frame) {
   using kafka::evidence::Type;
-  teller_.note(entry);
+  builder_.note(entry);
   const auto asked = open_.find({entry.connection, entry.sequence});
   switch (entry.type) {
     case Type::Connection:
@@ -68,7 +68,7 @@ Result<std::vector<StoryRow>> LiveStory::take() {
   const std::vector<uint64_t> frames = std::exchange(frames_, {});
   const std::vector<kafka::evidence::Entry> entries = std::exchange(piece_, {});
   auto seen = TRY(kafka::evidence::history_of(entries));
-  teller_.tell(model_of_traffic(std::move(seen)), frames, {}, [&](Moment moment) {
+  builder_.tell(model_of_traffic(std::move(seen)), frames, {}, [&](Moment moment) {
     if (const Call* call = std::get_if<Call>(&moment); call != nullptr && call->is_unanswered) {
       folder_.add_aside(std::move(moment));
     } else {

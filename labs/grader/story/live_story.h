@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "broker/evidence/format.h"
-#include "labs/grader/story/teller.h"
+#include "labs/grader/story/story_builder.h"
 
 namespace kraftlab {
 
@@ -37,8 +37,8 @@ class LiveStory {
   void open(const kafka::evidence::Entry& request, uint64_t frame);
   void put_into_piece(OpenRequest& request);
 
-  Teller teller_{RunData{}};
-  RowFolder folder_{beat_calls_max};
+  StoryBuilder builder_{RunData{}};
+  RowMerger folder_{beat_calls_max};
   std::map<uint64_t, kafka::evidence::Entry> connections_;
   std::map<Place, OpenRequest> open_;
   uint64_t pieces_ = 1;

@@ -16,7 +16,7 @@
 #include "labs/grader/model/table_view.h"
 #include "labs/grader/story/access_marks.h"
 #include "labs/grader/story/group_marks.h"
-#include "labs/grader/story/speakers.h"
+#include "labs/grader/story/participants.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/local/os/words.h"
 

@@ -1,4 +1,4 @@
-// The rows of a story (teller.h). The terminal and the console's page draw them, and add no facts.
+// The rows of a story (story_builder.h). The terminal and the console's page draw them, and add no facts.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@
 namespace kraftlab {
 
 // What a request asked for one partition, topic or group, and what it got. Several requests, once
-// they are folded (row_folder.h).
+// they are folded (row_merger.h).
 //
 //   verb    object        facts                  answer    offsets  remark
 //   Produce payments[0] · 10 records · seq 40    stored at 40–49,   answer lost
@@ -33,7 +33,7 @@ struct Call {
   int64_t time_us = 0;
   int64_t last_us = 0;  // of the last request
   int64_t end_us = 0;   // of the last answer
-  std::string who;      // speakers.h
+  std::string who;      // participants.h
   int node = 0;         // that was asked
   kafka::ApiKey api = kafka::ApiKey::Produce;
   std::string scope;  // what else folded calls have in common: process, group, producer id

@@ -7,7 +7,7 @@
 #include "labs/grader/model/json_text.h"
 #include "labs/grader/story/pictures/pictures.h"
 #include "labs/grader/story/run_entries.h"
-#include "labs/grader/story/teller.h"
+#include "labs/grader/story/story_builder.h"
 #include "labs/grader/story/traffic_model.h"
 
 namespace kraftlab {

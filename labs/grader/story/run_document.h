@@ -8,7 +8,7 @@
 //   is_plain whether the picture leaves out groups and producer ids
 //   pictures data for the drawings next to the story: pictures/pictures.h
 //   entries  what the brokers recorded, in its order: run_entries.h says what each kind holds
-//   story    the clients, and the rows that tell the entries: teller.h
+//   story    the clients, and the rows that tell the entries: story_builder.h
 //
 // The page reads the packed form (packer.h), and asks for a whole exchange when it shows one.
 #pragma once

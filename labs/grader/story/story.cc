@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "labs/grader/story/teller.h"
+#include "labs/grader/story/story_builder.h"
 #include "labs/local/os/text_columns.h"
 #include "protocol/api/18_api_versions.h"
 

@@ -1,5 +1,5 @@
 // The story of a run in the terminal: who asked for what, what the broker answered, and what happened
-// to nodes and partitions in between. It draws the rows of teller.h in 80 columns:
+// to nodes and partitions in between. It draws the rows of story_builder.h in 80 columns:
 //
 //    seconds frame
 //      0.412   12 A Produce payments[0] · 10 records ✕ stored at 10–19, answer lost

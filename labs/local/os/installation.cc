@@ -5,7 +5,7 @@
 #include <cstdio>
 
 #include "labs/local/os/places.h"
-#include "labs/local/os/shell_quote.h"
+#include "broker/base/shell_quote.h"
 
 namespace kraftlab {
 namespace {
@@ -32,7 +32,7 @@ bool is_installed_path(const Installation& installed, std::string_view path) {
 }
 
 std::string quoted_if_needed(const std::string& path) {
-  return std::ranges::all_of(path, is_path_character) ? path : shell_quoted(path);
+  return std::ranges::all_of(path, is_path_character) ? path : kafka::shell_quoted(path);
 }
 
 std::string with_braces_doubled(std::string_view text) {

@@ -1,4 +1,4 @@
-"""Two seeds of the twin of three nodes. `tests/twin/run --cluster` plays any number."""
+"""Two seeds of the twin of a cluster. `tests/twin/run --cluster` plays any number."""
 
 import shutil
 
@@ -8,8 +8,8 @@ from support import cache
 from twin.cluster.search import search
 
 SEEDS = {
-    "a topic and the first group while a node is stopped": 11,
-    "a reassignment while a node is dead, then its new disk": 7,
+    "the only controller stops, and is also a broker": 3,
+    "a standalone controller gets a second voter, and leaves": 13,
 }
 
 

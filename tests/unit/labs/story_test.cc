@@ -5,7 +5,7 @@
 #include <fmt/ranges.h>
 #include <gtest/gtest.h>
 
-#include "labs/grader/story/teller.h"
+#include "labs/grader/story/story_builder.h"
 #include "labs/grader/story/traffic_model.h"
 #include "tests/unit/labs/traffic_fixture.h"
 

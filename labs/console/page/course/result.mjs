@@ -114,8 +114,8 @@ export class LabResult {
     const judged = player?.run.verdict;
     return (own || id) && h('div', { key: 'brief', lang: lab.language },
       judged ? verdict(player, { isEnglish: lab.language === 'en', isBrief: true }) : this.undecided(own, id),
-      judged && !judged.ended_early && h('p', { class: 'ways' },
-        judged.outcome === 'PASS' && lab.state === 'passed' && onward(lab),
+      judged && !judged.ended_early && (judged.outcome !== 'PASS' || lab.state === 'passed') && h('p', { class: 'ways' },
+        judged.outcome === 'PASS' && onward(lab),
         h('a', { href: `/lab/${lab.id}/result` }, t('See what the broker saw')), readingFor(lab, player.rule)),
       own && this.outputView(own.trying || Boolean(judged?.ended_early && !judged.first_error.text), judged));
   }

@@ -1,5 +1,5 @@
 // Beats: what the cursor steps over. Each row says which beat it is in
-// (labs/grader/story/row_folder.h).
+// (labs/grader/story/row_merger.h).
 const settles_us = 5000;  // the state of a beat includes what its last answer caused
 
 // withRoutine: also what is hidden otherwise.

@@ -13,7 +13,7 @@ function votersIn(entries) {
   return new Set(own.flatMap((entry) => [entry.node, replicaOf(entry)]).filter((node) => node >= 0));
 }
 
-// A row says whose its requests are (labs/grader/story/speakers.h).
+// A row says whose its requests are (labs/grader/story/participants.h).
 export function noteSpeaker({ who, frames }, exchanges) {
   frames?.forEach((frame) => {
     const exchange = exchanges.get(frame);

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-namespace kraftlab {
+namespace kafka {
 
 // Always quotes, so that the shell reads `text` as one word and expands nothing in it.
 inline std::string shell_quoted(std::string_view text) {
@@ -15,4 +15,4 @@ inline std::string shell_quoted(std::string_view text) {
   return word + "'";
 }
 
-}  // namespace kraftlab
+}  // namespace kafka

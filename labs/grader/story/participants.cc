@@ -1,4 +1,4 @@
-#include "labs/grader/story/speakers.h"
+#include "labs/grader/story/participants.h"
 
 #include <fmt/format.h>
 
@@ -41,7 +41,7 @@ std::string name_of_act(const std::vector<Environment>& acts, int program) {
                                                          : role;
 }
 
-std::vector<std::string> Speakers::of(const Model& model) {
+std::vector<std::string> Participants::of(const Model& model) {
   std::vector<std::string> speakers(model.exchanges.size());
   for (const Fetch& fetch : model.fetches) {
     if (fetch.replica >= 0) {
@@ -72,7 +72,7 @@ std::vector<std::string> Speakers::of(const Model& model) {
   return speakers;
 }
 
-std::string Speakers::client_name(const Model& model, const Exchange& exchange) {
+std::string Participants::client_name(const Model& model, const Exchange& exchange) {
   const Fact& fact = model.requests[exchange.frame - 1];
   const std::string id = fact.client_id.empty() ? "client" : fact.client_id;
   if (!model.run.lab.empty()) {
@@ -102,7 +102,7 @@ std::string Speakers::client_name(const Model& model, const Exchange& exchange) 
   return seat == seats.begin() ? id : fmt::format("{} ({})", id, seat - seats.begin() + 1);
 }
 
-void Speakers::release(Seat& seat, int64_t time_us) const {
+void Participants::release(Seat& seat, int64_t time_us) const {
   std::erase_if(seat.connections, [&](uint64_t connection) {
     const auto closed = closed_.find(connection);
     return closed != closed_.end() && closed->second <= time_us;

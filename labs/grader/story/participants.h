@@ -1,4 +1,4 @@
-// Speakers: whose each request is, as a story names it: "lab", "n2" for node 2, "c:shop" for a client.
+// Participants: whose each request is, as a story names it: "lab", "n2" for node 2, "c:shop" for a client.
 //
 // A client is named by its client id. The programs of a lab that run together have their own names.
 // Outside a lab, processes that use one client id at the same time are "shop" and "shop (2)"; one
@@ -22,7 +22,7 @@ inline constexpr std::string_view client_speaker_prefix = "c:";
 // "packer-1", "invoice-2", "Program 3", or "The program" if there is only one.
 std::string name_of_act(const std::vector<Environment>& acts, int program);
 
-class Speakers {
+class Participants {
  public:
   // Before the requests of that time are asked for.
   void note_closed(uint64_t connection, int64_t time_us) { closed_[connection] = time_us; }

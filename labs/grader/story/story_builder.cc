@@ -1,4 +1,4 @@
-#include "labs/grader/story/teller.h"
+#include "labs/grader/story/story_builder.h"
 
 #include <fmt/format.h>
 
@@ -122,13 +122,13 @@ std::vector<std::string> clients_in_rows(const std::vector<StoryRow>& rows) {
 
 }  // namespace
 
-void Teller::note(const kafka::evidence::Entry& entry) {
+void StoryBuilder::note(const kafka::evidence::Entry& entry) {
   if (entry.type == kafka::evidence::Type::Disconnection) {
-    speakers_.note_closed(entry.connection, entry.time_us);
+    participants_.note_closed(entry.connection, entry.time_us);
   }
 }
 
-void Teller::tell(const Model& piece, std::span<const uint64_t> frames, const RulesByFrame& rules,
+void StoryBuilder::tell(const Model& piece, std::span<const uint64_t> frames, const RulesByFrame& rules,
                   const std::function<void(Moment)>& told) {
   for (const auto& [id, name] : piece.topic_names) {
     messages_.learn(id, name);
@@ -136,7 +136,7 @@ void Teller::tell(const Model& piece, std::span<const uint64_t> frames, const Ru
   if (attempts_.size() > batch_attempts_max) {
     attempts_.clear();
   }
-  const std::vector<std::string> speakers = speakers_.of(piece);
+  const std::vector<std::string> speakers = participants_.of(piece);
   const CallFaults faults(piece);
   CallReader reader(piece, messages_, attempts_);
   std::deque<Moment> moments;
@@ -199,11 +199,11 @@ Story story_of(const Model& model, std::span<const Finding> findings,
       rules[frame].push_back(finding.rule);
     }
   }
-  Teller teller(model.run);
+  StoryBuilder teller(model.run);
   for (const kafka::evidence::Entry& entry : entries) {
     teller.note(entry);
   }
-  RowFolder folder;
+  RowMerger folder;
   teller.tell(model, {}, rules, [&](Moment moment) { folder.add(std::move(moment)); });
   Story story{.rows = folder.take()};
   story.clients = clients_in_rows(story.rows);

@@ -1,7 +1,7 @@
-// Teller: tells a recording once, as rows. The terminal (story.h), the page of a run
+// StoryBuilder: tells a recording once, as rows. The terminal (story.h), the page of a run
 // (run_document.h) and the live page (live_story.h) all draw these rows.
 //
-//   model ──▶ speakers.h ──▶ calls.h ──▶ what faults did to each call ──┬──▶ row_folder.h ──▶ rows
+//   model ──▶ participants.h ──▶ calls.h ──▶ what faults did to each call ──┬──▶ row_merger.h ──▶ rows
 //     └─────▶ marks.h ──────────────────────────────────────────────────┘
 //
 // Every frame is in at least one row. A request that got an error, set off a fault or is named by a
@@ -18,8 +18,8 @@
 #include "labs/grader/model/model.h"
 #include "labs/grader/story/calls.h"
 #include "labs/grader/story/marks.h"
-#include "labs/grader/story/row_folder.h"
-#include "labs/grader/story/speakers.h"
+#include "labs/grader/story/row_merger.h"
+#include "labs/grader/story/participants.h"
 #include "labs/grader/verdict/verdict.h"
 
 namespace kraftlab {
@@ -27,9 +27,9 @@ namespace kraftlab {
 // The rules whose findings hold each frame.
 using RulesByFrame = std::map<uint64_t, std::vector<std::string>>;
 
-class Teller {
+class StoryBuilder {
  public:
-  explicit Teller(const RunData& run) : marks_(!run.nodes.empty(), run.acts) {}
+  explicit StoryBuilder(const RunData& run) : marks_(!run.nodes.empty(), run.acts) {}
 
   // Each entry of a piece, before the piece is told: a model does not have the ends of connections.
   void note(const kafka::evidence::Entry& entry);
@@ -41,7 +41,7 @@ class Teller {
 
  private:
   MessageJson messages_;
-  Speakers speakers_;
+  Participants participants_;
   BatchAttempts attempts_;
   MarkReader marks_;
 };

@@ -1,4 +1,4 @@
-// RowFolder: makes rows of calls and marks, and groups the rows into beats.
+// RowMerger: makes rows of calls and marks, and groups the rows into beats.
 //
 // A beat is a mark, a call that stands alone, or ordinary calls without a pause. Inside a beat, calls
 // fold into one row only if that row is still true: the same program, node, request, partition and
@@ -17,9 +17,9 @@
 
 namespace kraftlab {
 
-class RowFolder {
+class RowMerger {
  public:
-  explicit RowFolder(size_t beat_calls_max = SIZE_MAX) : beat_calls_max_(beat_calls_max) {}
+  explicit RowMerger(size_t beat_calls_max = SIZE_MAX) : beat_calls_max_(beat_calls_max) {}
 
   // In the order of time.
   void add(Moment moment);

@@ -1,4 +1,4 @@
-#include "labs/grader/story/row_folder.h"
+#include "labs/grader/story/row_merger.h"
 
 #include <algorithm>
 #include <cstdlib>
@@ -42,7 +42,7 @@ void fold_call(Call& row, const Call& call) {
 
 }  // namespace
 
-void RowFolder::add(Moment moment) {
+void RowMerger::add(Moment moment) {
   const Call* call = std::get_if<Call>(&moment);
   if (call == nullptr || (call->stands_alone() && !call->is_routine)) {
     open_ = {};
@@ -70,11 +70,11 @@ void RowFolder::add(Moment moment) {
   }
 }
 
-void RowFolder::add_aside(Moment moment) {
+void RowMerger::add_aside(Moment moment) {
   add_row(++beats_, std::move(moment));
 }
 
-std::vector<StoryRow> RowFolder::take() {
+std::vector<StoryRow> RowMerger::take() {
   std::vector<StoryRow> taken;
   taken.reserve(changed_.size());
   for (const uint64_t id : std::exchange(changed_, {})) {
@@ -86,14 +86,14 @@ std::vector<StoryRow> RowFolder::take() {
 }
 
 // A live recording tells a call when its answer has come, so its time may be long past.
-bool RowFolder::continues_beat(const Call& call) const {
+bool RowMerger::continues_beat(const Call& call) const {
   const int64_t pause_us = call.time_us - open_.last_us;
   return open_.number != 0 && open_.calls < beat_calls_max_ &&
          (call.is_routine ? pause_us <= beat_pause_us
                           : !open_.is_routine && std::abs(pause_us) <= beat_pause_us);
 }
 
-StoryRow* RowFolder::row_like(const Call& call) {
+StoryRow* RowMerger::row_like(const Call& call) {
   for (auto [first, at] = open_.rows.equal_range(call.object); at != first;) {
     StoryRow& row = rows_.at((--at)->second);
     const Call& told = std::get<Call>(row.moment);
@@ -104,7 +104,7 @@ StoryRow* RowFolder::row_like(const Call& call) {
   return nullptr;
 }
 
-uint64_t RowFolder::add_row(uint64_t beat, Moment moment) {
+uint64_t RowMerger::add_row(uint64_t beat, Moment moment) {
   const uint64_t id = ++ids_;
   rows_.emplace(id, StoryRow{id, beat, std::move(moment)});
   changed_.insert(id);
