@@ -38,7 +38,8 @@ std::vector<PageText> page_texts(const Places& places, const std::vector<LabFile
   for (const LabFiles& lab : catalog) {
     for (const std::string& name : markdown_files_in(lab.folder)) {
       texts.push_back({fs::path("labs") / lab.folder.filename() / name,
-                       "/lab/" + lab.id + (name == "README.md" ? "" : "/" + name), lab.folder / name});
+                       "/lab/" + lab.id + (name == "README.md" ? "" : "/" + name),
+                       lab.folder / name});
     }
   }
   return texts;

@@ -66,7 +66,9 @@ Result<std::string> TestCluster::supervision() {
       has_outage = has_outage || (realtime_us() - began_us) / 1000 < planned.fault.for_ms;
     }
   }
-  return json_line(nlohmann::json{{"outage", has_outage}, {"starts", supervised_.size()}, {"gave_up", gave_up_}}) + "\n";
+  return json_line(nlohmann::json{
+             {"outage", has_outage}, {"starts", supervised_.size()}, {"gave_up", gave_up_}}) +
+         "\n";
 }
 
 Result<> TestCluster::expire(int process_group, bool has_exited) {

@@ -13,7 +13,9 @@ FOLDER = ROOT / "compose/two-brokers"
 
 @pytest.mark.timeout(300, func_only=True)
 @pytest.mark.parametrize(
-    "folder, heading", [(FOLDER, None), (ROOT, "Run two brokers with Kafdrop, and kill one")], ids=["exercise", "readme"]
+    "folder, heading",
+    [(FOLDER, None), (ROOT, "Run two brokers with Kafdrop, and kill one")],
+    ids=["exercise", "readme"],
 )
 def test_the_written_commands(engine, folder, heading):
     script = script_of(folder / "README.md", heading).replace("./lab down", "")  # that broker is the developer's

@@ -20,7 +20,13 @@ TOPICS = "kafka_server_brokertopicmetrics_"
 REPLICAS = "kafka_server_replicamanager_"
 CONTROLLER = "kafka_controller_kafkacontroller_"
 REQUESTS = "kafka_network_requestmetrics_"
-WITHOUT_MBEAN = ("process_", "kafka_broker_info", "kafka_consumergroup_", "kafka_topic_partition_", REQUESTS + "totaltimems_sum")
+WITHOUT_MBEAN = (
+    "process_",
+    "kafka_broker_info",
+    "kafka_consumergroup_",
+    "kafka_topic_partition_",
+    REQUESTS + "totaltimems_sum",
+)
 
 
 @pytest.fixture

@@ -85,7 +85,9 @@ class Operator:
     def upgrade_to_a_dynamic_quorum(self):
         self.tool("features upgrade --feature kraft.version=1")
         servers = ",".join(self.cluster[node].bootstrap_controller for node in (1, 2, 3))
-        self.roll(lambda own: own.update({"controller.quorum.voters": "", "controller.quorum.bootstrap.servers": servers}))
+        self.roll(
+            lambda own: own.update({"controller.quorum.voters": "", "controller.quorum.bootstrap.servers": servers})
+        )
 
     def remove_and_add_a_controller(self):
         node = self.cluster[3]

@@ -107,7 +107,9 @@ def test_a_first_step_is_run_and_turns_green(page):
     page.once("dialog", lambda dialog: dialog.accept())  # leave the page
     page.reload()
     reference = (ROOT / "labs/01_first_message/author/reference_cpp/main.cc").read_text()
-    type_file(page, "main.cc", '#include "name.h"\n' + reference.replace('"cities", 1, 1);', "wanted, 1, 1); return 0;"))
+    type_file(
+        page, "main.cc", '#include "name.h"\n' + reference.replace('"cities", 1, 1);', "wanted, 1, 1); return 0;")
+    )
     button(page, "Run").click()
     expect(page.get_by_role("log")).to_contain_text("topic cities (records: 0", **SLOW)
     picture(page, "run")

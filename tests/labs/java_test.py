@@ -62,7 +62,9 @@ def test_all_starters_and_references_compile_without_a_warning(ready_machine, tm
 def test_the_jars_come_from_mavens_mirror_once(new_machine, tmp_path):
     fill_mirror(tmp_path / "mirror")
     (tmp_path / ".m2").mkdir()
-    (tmp_path / ".m2/settings.xml").write_text(f"""<settings><localRepository>{tmp_path}/empty</localRepository><mirrors>
+    (
+        tmp_path / ".m2/settings.xml"
+    ).write_text(f"""<settings><localRepository>{tmp_path}/empty</localRepository><mirrors>
       <!-- <mirror><mirrorOf>*</mirrorOf><url>file:///in/a/comment</url></mirror> -->
       <mirror><mirrorOf>snapshots</mirrorOf><url>file:///of/another/repository</url></mirror>
       <mirror>
@@ -89,7 +91,9 @@ def test_maven_reads_its_own_settings(new_machine, tmp_path):
             (mirror / path).parent.mkdir(parents=True, exist_ok=True)
             (mirror / path).symlink_to(nodes.libs() / (mirror / path).name)
     (tmp_path / ".m2").mkdir()
-    (tmp_path / ".m2/settings.xml").write_text(f"""<settings><localRepository>{tmp_path}/empty</localRepository><mirrors>
+    (
+        tmp_path / ".m2/settings.xml"
+    ).write_text(f"""<settings><localRepository>{tmp_path}/empty</localRepository><mirrors>
       <mirror><id>any</id><mirrorOf>*</mirrorOf><url>file://{tmp_path}/nowhere</url></mirror>
       <mirror><id>exact</id><mirrorOf>central</mirrorOf><url>${{env.MIRROR}}</url></mirror>
     </mirrors></settings>""")

@@ -20,7 +20,9 @@ def program(folder, script):
 def test_a_program_may_wait_at_the_end_and_rewind_in_a_module(tmp_path):
     folder = program(tmp_path / "program", "solve")
     main = folder / "shop/main.py"
-    wait = "consumer.assign([TopicPartition('payments', 0, -1)]); consumer.poll(9); consumer.poll(4); consumer.unassign()"
+    wait = (
+        "consumer.assign([TopicPartition('payments', 0, -1)]); consumer.poll(9); consumer.poll(4); consumer.unassign()"
+    )
     before, after = main.read_text().split("consumer.subscribe")
     main.write_text(f"from confluent_kafka import TopicPartition\n{before}{wait}\nconsumer.subscribe{after}")
     assert grade(tmp_path, "02", folder)[1]["outcome"] == "PASS"
@@ -34,7 +36,9 @@ def test_a_mistake_after_a_pause_still_fails(tmp_path):
 def test_files_that_have_failed_must_confirm_their_pass(tmp_path):
     unlucky = tmp_path / "unlucky"
     unlucky.touch()
-    program(tmp_path / "work/02-first-program", f"case $LAB_DATA in *-7/* | *-7-*) [ -e {unlucky} ] && exit;; esac; solve")
+    program(
+        tmp_path / "work/02-first-program", f"case $LAB_DATA in *-7/* | *-7-*) [ -e {unlucky} ] && exit;; esac; solve"
+    )
 
     def graded(seed):
         done = kraftlab(tmp_path, "grade", "02", "--json", "--seed", str(seed))

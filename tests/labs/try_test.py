@@ -34,7 +34,9 @@ def test_a_try_has_no_faults(tmp_path):
     assert "Disconnected" in kraftlab(tmp_path, "grade").stderr
 
 
-@pytest.mark.parametrize("lab, solution, topic", [("01", "reference_python", "cities"), ("13", "reference_python", "payments")])
+@pytest.mark.parametrize(
+    "lab, solution, topic", [("01", "reference_python", "cities"), ("13", "reference_python", "payments")]
+)
 def test_a_held_broker_serves_a_program_that_the_learner_starts(lab, solution, topic, tmp_path):
     folder = next(ROOT.glob(f"labs/{lab}_*/author/{solution}"))
     options = {"env": environment_of(tmp_path), "text": True}
@@ -46,7 +48,9 @@ def test_a_held_broker_serves_a_program_that_the_learner_starts(lab, solution, t
                 exports += line
                 if "Ctrl-C" in line:
                     break
-            subprocess.run(["sh", "-ec", exports + "./run"], cwd=folder, check=True, stdin=subprocess.DEVNULL, **options)
+            subprocess.run(
+                ["sh", "-ec", exports + "./run"], cwd=folder, check=True, stdin=subprocess.DEVNULL, **options
+            )
         finally:
             held.send_signal(signal.SIGINT)
         assert re.search(rf"topic {topic} \(records: [1-9]", held.stdout.read())

@@ -27,7 +27,7 @@ using Moment = std::chrono::steady_clock::time_point;
 inline constexpr std::chrono::minutes node_memory{15};
 
 template <class Value>
-struct Reply {
+struct QueryState {
   std::shared_ptr<const Value> last;  // the latest answer, however old
   Moment last_at;
   std::optional<Refusal> refusal;      // of the latest question that ended, if it failed
@@ -69,9 +69,9 @@ class Inquiries {
     });
   }
 
-  Reply<Value> of(int32_t node) const {
+  QueryState<Value> of(int32_t node) const {
     const auto found = inquiries_.find(node);
-    return found == inquiries_.end() ? Reply<Value>{} : found->second.heard;
+    return found == inquiries_.end() ? QueryState<Value>{} : found->second.heard;
   }
 
  private:
@@ -87,7 +87,7 @@ class Inquiries {
     Moment asked_at;
     bool is_awaited = false;
     bool has_timed_out = false;
-    Reply<Value> heard;
+    QueryState<Value> heard;
   };
 
   static Outcome outcome_of(const std::function<Value()>& ask) {

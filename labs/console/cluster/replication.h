@@ -49,7 +49,7 @@ using Moves = std::map<std::pair<std::string, int32_t>, Move>;
 struct ReplicationState {
   Survey survey;
   Moment oldest;  // an answer from before is no longer true
-  std::map<int32_t, Reply<NodeLogs>> logs;
+  std::map<int32_t, QueryState<NodeLogs>> logs;
   json quorum;       // null: no leader answers
   json last_quorum;  // the latest that was not null
   std::optional<Refusal> quorum_refusal;

@@ -331,13 +331,15 @@ Result<> send_input(const std::string& bootstrap, const RunData& data, const Act
                         bool aborts = false) {
     const auto planned = std::ranges::find(data.topics, topic, &TopicPlan::name);
     const TopicPlan plan = planned != data.topics.end() ? *planned : TopicPlan{topic};
-    return with_reason(send_records(bootstrap, plan, lines, grader_client_id, aborts), not_prepared);
+    return with_reason(send_records(bootstrap, plan, lines, grader_client_id, aborts),
+                       not_prepared);
   };
   if (const auto* given = std::get_if<action::SendLines>(&due)) {
     return send(given->topic, split_at('\n', given->lines));
   }
   if (const auto* listed = std::get_if<action::SendList>(&due)) {
-    return send(listed->topic, data.list(listed->list), listed->list.starts_with(aborted_list_prefix));
+    return send(listed->topic, data.list(listed->list),
+                listed->list.starts_with(aborted_list_prefix));
   }
   if (const auto* old = std::get_if<action::DeleteRecords>(&due)) {
     return with_reason(delete_records_of(bootstrap, old->topic), not_prepared);

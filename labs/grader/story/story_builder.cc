@@ -128,8 +128,8 @@ void StoryBuilder::note(const kafka::evidence::Entry& entry) {
   }
 }
 
-void StoryBuilder::tell(const Model& piece, std::span<const uint64_t> frames, const RulesByFrame& rules,
-                  const std::function<void(Moment)>& told) {
+void StoryBuilder::tell(const Model& piece, std::span<const uint64_t> frames,
+                        const RulesByFrame& rules, const std::function<void(Moment)>& told) {
   for (const auto& [id, name] : piece.topic_names) {
     messages_.learn(id, name);
   }
@@ -199,12 +199,12 @@ Story story_of(const Model& model, std::span<const Finding> findings,
       rules[frame].push_back(finding.rule);
     }
   }
-  StoryBuilder teller(model.run);
+  StoryBuilder builder(model.run);
   for (const kafka::evidence::Entry& entry : entries) {
-    teller.note(entry);
+    builder.note(entry);
   }
   RowMerger folder;
-  teller.tell(model, {}, rules, [&](Moment moment) { folder.add(std::move(moment)); });
+  builder.tell(model, {}, rules, [&](Moment moment) { folder.add(std::move(moment)); });
   Story story{.rows = folder.take()};
   story.clients = clients_in_rows(story.rows);
   return story;

@@ -18,8 +18,8 @@
 #include "labs/grader/model/model.h"
 #include "labs/grader/story/calls.h"
 #include "labs/grader/story/marks.h"
-#include "labs/grader/story/row_merger.h"
 #include "labs/grader/story/participants.h"
+#include "labs/grader/story/row_merger.h"
 #include "labs/grader/verdict/verdict.h"
 
 namespace kraftlab {

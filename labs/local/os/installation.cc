@@ -4,8 +4,8 @@
 #include <cctype>
 #include <cstdio>
 
-#include "labs/local/os/places.h"
 #include "broker/base/shell_quote.h"
+#include "labs/local/os/places.h"
 
 namespace kraftlab {
 namespace {
