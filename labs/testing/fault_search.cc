@@ -177,7 +177,7 @@ class Planner {
     if (is_plain && uses_librdkafka(first)) {
       plan_.notes.insert(
           fmt::format("Left out: a lost response to a commit for {}, because librdkafka can then "
-                      "take more than 30 s to reconnect, whatever your code does.",
+                      "take more than 30 s to reconnect to this broker, whatever your code does.",
                       topic));
     } else {
       add("lose " + request,

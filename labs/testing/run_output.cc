@@ -126,8 +126,9 @@ std::vector<std::string> output_differences(const RunOutput& baseline, const Run
   for (const auto& [key, expected] : baseline.offsets) {
     const int64_t found = output.offsets.contains(key) ? output.offsets.at(key) : 0;
     if (found < expected) {
-      sentences.push_back(fmt::format("The group {} committed {} offsets of {} instead of {}.",
-                                      key.first, found, key.second, expected));
+      sentences.push_back(
+          fmt::format("The group {} has offsets that add up to {} in {}, instead of {}.", key.first,
+                      found, key.second, expected));
     }
   }
   return sentences;

@@ -2,9 +2,12 @@
 #include <fmt/format.h>
 #include <sys/prctl.h>
 
+#include <algorithm>
 #include <atomic>
+#include <cerrno>
 #include <chrono>
 #include <csignal>
+#include <cstring>
 #include <thread>
 
 #include "labs/cli/command_kit.h"
@@ -59,13 +62,27 @@ Result<> await_end_of_outage(const std::string& run) {
   return {};
 }
 
+// The first step of each start, in the new process. The nodes must know its group before the service
+// can send a request, or a fault might not be allowed to kill it. Returns only after a failure.
+int register_and_exec(const std::string& run, std::vector<std::string> command) {
+  command.insert(command.begin(), "/usr/bin/env");
+  std::vector<char*> arguments(command.size() + 1);
+  std::ranges::transform(command, arguments.begin(), [](std::string& word) { return word.data(); });
+  const auto known = ask_nodes_of_run(run, fmt::format("supervised {} {}", getpid(), getppid()));
+  if (known) {
+    execv(arguments[0], arguments.data());
+  }
+  refuse(known ? fmt::format("cannot start {}: {}", command[0], std::strerror(errno))
+               : known.error().message);
+  return unstartable_status;
+}
+
 Result<int> keep_running(const std::string& run, const std::vector<std::string>& command) {
   std::vector<std::string> arguments = command;
-  arguments.insert(arguments.begin(), "/usr/bin/env");
+  arguments.insert(arguments.begin(), {program_beside("kraftlab"), "supervise", "--"});
   for (int starts = 1;; ++starts) {
     is_restart_wanted = false;
     auto process = TRY(Process::start({.arguments = arguments, .names_its_group = true}));
-    TRY(ask_nodes_of_run(run, fmt::format("supervised {} {}", process.pid(), getpid())));
     await_service(process);
     const int status = process.exit_code();
     if (supervisors_ending != 0 || (status == 0 && !is_restart_wanted)) {
@@ -99,6 +116,9 @@ int supervise(const std::vector<std::string>& command) {
     return refuse(
         adapted("supervise needs a command after --, and works only inside ./lab run, like:\n"
                 "     ./lab run -- sh -c 'kraftlab supervise -- ./service && ./check'"));
+  }
+  if (from_environment("LAB_PROCESS_GROUP") == std::to_string(getpid())) {
+    return register_and_exec(run, command);
   }
   for (const int signal : ending_signals) {
     std::signal(signal, [](int number) { supervisors_ending = number; });
