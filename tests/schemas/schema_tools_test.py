@@ -125,7 +125,7 @@ def test_a_producer_that_cannot_start_says_why(tools, registry):
 
 
 def test_a_daemon_is_stopped_only_by_the_script_of_its_tree(registry, tools, tmp_path, monkeypatch):
-    tree = shutil.copytree(nodes.dist(), tmp_path / "a tree", ignore=shutil.ignore_patterns("logs", "kafka-*"))
+    tree = shutil.copytree(nodes.dist(), tmp_path / "a tree", ignore=shutil.ignore_patterns("logs", "*-server"))
     stop = [tree / "bin/schema-registry-stop"]
     monkeypatch.delenv("LOG_DIR", raising=False)
     nodes.run([tree / "bin/schema-registry-start", "-daemon", *registry.command[1:]], check=True)
