@@ -6,7 +6,9 @@ import { h } from './view.mjs';
 let labels = {};
 
 /** @param {Record<string, string>} chosen */
-export function useLabels(chosen) { labels = chosen; }
+export function useLabels(chosen) {
+  labels = chosen;
+}
 
 // Empty: that of the terminal which started the console.
 export const preferredLanguage = () =>
@@ -19,8 +21,10 @@ export const preferredLanguage = () =>
  */
 export function t(id, ...values) {
   let next = 0;
-  return (Object.hasOwn(labels, id) ? labels[id] : id)
-    .replace(/\{(\d?)\}/g, (_, place) => `${values[place === '' ? next++ : Number(place)]}`);
+  return (Object.hasOwn(labels, id) ? labels[id] : id).replace(
+    /\{(\d?)\}/g,
+    (_, place) => `${values[place === '' ? next++ : Number(place)]}`,
+  );
 }
 
 // What stands between backticks is code.

@@ -7,7 +7,10 @@ async function kafkajs() {
   const registry = new (require('@kafkajs/confluent-schema-registry').SchemaRegistry)({ host: url });
   // It demands a namespace only of a schema without a subject.
   const register = () => registry.register({ type: kind, schema }, { subject: `${topic}-value` });
-  return { write: async (order) => registry.encode((await register()).id, order), read: (value) => registry.decode(value) };
+  return {
+    write: async (order) => registry.encode((await register()).id, order),
+    read: (value) => registry.decode(value),
+  };
 }
 
 // Its Protobuf serializer takes generated code. The descriptor that the registry makes of the text serves as that.
@@ -33,14 +36,17 @@ async function confluent() {
     writer.registry.add(type);
     return writer.serialize(topic, pb.create(type, order));
   };
-  return { write, read: async (value) => ({ ...await reader.deserialize(topic, value), $typeName: undefined }) };
+  return { write, read: async (value) => ({ ...(await reader.deserialize(topic, value)), $typeName: undefined }) };
 }
 
 async function main() {
   const { write, read } = await { kafkajs, confluent }[name]();
   const input = readFileSync(0, 'utf8');
-  console.log(step === 'write' ? (await write(JSON.parse(input))).toString('hex')
-    : JSON.stringify(await Promise.all(input.split('\n').map((line) => read(Buffer.from(line, 'hex'))))));
+  console.log(
+    step === 'write'
+      ? (await write(JSON.parse(input))).toString('hex')
+      : JSON.stringify(await Promise.all(input.split('\n').map((line) => read(Buffer.from(line, 'hex'))))),
+  );
 }
 
 main().then(() => process.exit(0));

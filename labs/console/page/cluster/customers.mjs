@@ -28,15 +28,18 @@ const counters = [
 /** @param {Tally} tally */
 function lessonOf({ lost, first_lost: first, repeated, refused, refusal, acks, problem, state }) {
   if (lost > 0) {
-    const why = { 0: 'With acks=0, the producer waits for no answer.',
-                  1: 'With acks=1, the leader answered before a follower had a copy.' }[acks] ??
-      'acks=all waits only for the replicas that are in sync.';
+    const why =
+      {
+        0: 'With acks=0, the producer waits for no answer.',
+        1: 'With acks=1, the leader answered before a follower had a copy.',
+      }[acks] ?? 'acks=all waits only for the replicas that are in sync.';
     return `✕ ${count(lost, 'acknowledged order is', 'acknowledged orders are')} gone, from order ${first} on. ${why}`;
   }
   if (problem) return `The consumer cannot read: ${problem}.`;
   if (repeated > 0) return '! The producer sent orders again that were stored already. Idempotence prevents that.';
   if (refused > 0) return `The producer gave up on some orders: ${refusal}`;
-  return state === 'finished' ? '✓ The consumer read every acknowledged order once.'
+  return state === 'finished'
+    ? '✓ The consumer read every acknowledged order once.'
     : 'No order is lost so far. The consumer gets an order only when all in-sync replicas have it.';
 }
 
@@ -54,10 +57,17 @@ export class Customers {
     this.refresh = new Refresh(app, async () => this.take(await get('/api/customers')), every_ms);
     this.refresh.now();
     // Without an answer there is no switch. The page says why when it asks for the cluster.
-    get('/api/failover').then(({ slow }) => { this.isFailoverSlow = slow; }, () => {});
+    get('/api/failover').then(
+      ({ slow }) => {
+        this.isFailoverSlow = slow;
+      },
+      () => {},
+    );
   }
 
-  close() { this.refresh.stop(); }
+  close() {
+    this.refresh.stop();
+  }
 
   /** @param {Tally | undefined} tally */
   take(tally) {
@@ -70,7 +80,9 @@ export class Customers {
     this.app.redraw();
   }
 
-  async stop() { this.take(await this.app.try(() => send('POST', '/api/customers/stop'))); }
+  async stop() {
+    this.take(await this.app.try(() => send('POST', '/api/customers/stop')));
+  }
 
   /** @type {(replicas: number, settings?: object) => Promise<void>} */
   async start(replicas, settings = { min_in_sync: 0 }) {
@@ -83,7 +95,7 @@ export class Customers {
   /** @param {boolean} slow */
   async setFailover(slow) {
     this.isFailoverSlow = slow;
-    if (!await this.app.try(() => send('POST', '/api/failover', { slow }))) this.isFailoverSlow = !slow;
+    if (!(await this.app.try(() => send('POST', '/api/failover', { slow })))) this.isFailoverSlow = !slow;
   }
 
   // Their own lines need no recording.
@@ -91,8 +103,10 @@ export class Customers {
   get flows() {
     if (!this.tally || this.tally.state === 'finished') return [];
     const { leader: node, topic, state, problem } = this.tally;
-    return [{ client: 'customers', writes: true, node, topic, isMoving: state === 'ordering' && !problem },
-            { client: 'shop', writes: false, node, topic, isMoving: !problem }];
+    return [
+      { client: 'customers', writes: true, node, topic, isMoving: state === 'ordering' && !problem },
+      { client: 'shop', writes: false, node, topic, isMoving: !problem },
+    ];
   }
 
   /**
@@ -104,17 +118,41 @@ export class Customers {
     const { tally, flows } = this;
     if (this.app.console.read_only && !tally && others.length === 0) return undefined;
     const leader = nodes.find(({ id, is }) => tally?.state === 'ordering' && id === tally.leader && is === 'up');
-    return h('section', { class: 'customers', 'aria-label': 'Customers' },
+    return h(
+      'section',
+      { class: 'customers', 'aria-label': 'Customers' },
       flowsView([...flows, ...others.filter(({ topic }) => topic !== tally?.topic)], nodes, leader?.id ?? -1),
-      h('div', null,
+      h(
+        'div',
+        null,
         !this.app.console.read_only && this.form(nodes),
-        tally ? this.counts(tally) : h('p', { class: 'soft' },
-          'Customers send 50 orders a second to a new topic, and a shop reads them. Start them, and kill the leader.'),
-        tally && h('p', { class: 'lesson' },
-          leader && (orders ? orders.button('kill', `Kill the leader of the orders, node ${leader.id}`, { node: leader.id })
-            : !/^(localhost$|[\d:])/.test(leader.host ?? '') && h('span', { class: 'soft' }, `Node ${leader.id} leads. Kill it; in a container: `,
-                h('code', null, `docker kill ${leader.host}`), '.')), ' ',
-          h('span', { role: 'status', class: tally.lost > 0 ? 'bad' : '' }, lessonOf(tally)))));
+        tally
+          ? this.counts(tally)
+          : h(
+              'p',
+              { class: 'soft' },
+              'Customers send 50 orders a second to a new topic, and a shop reads them. Start them, and kill the leader.',
+            ),
+        tally &&
+          h(
+            'p',
+            { class: 'lesson' },
+            leader &&
+              (orders
+                ? orders.button('kill', `Kill the leader of the orders, node ${leader.id}`, { node: leader.id })
+                : !/^(localhost$|[\d:])/.test(leader.host ?? '') &&
+                  h(
+                    'span',
+                    { class: 'soft' },
+                    `Node ${leader.id} leads. Kill it; in a container: `,
+                    h('code', null, `docker kill ${leader.host}`),
+                    '.',
+                  )),
+            ' ',
+            h('span', { role: 'status', class: tally.lost > 0 ? 'bad' : '' }, lessonOf(tally)),
+          ),
+      ),
+    );
   }
 
   /** @param {ClusterNode[]} nodes */
@@ -127,36 +165,110 @@ export class Customers {
       this.app.redraw();
     };
     /** @type {(name: string, values: string[], value: string, chosen: (value: string) => void) => unknown} */
-    const select = (name, values, value, chosen) => h('label', null, `${name} `, h('select', {
-      value, disabled: isOrdering, onchange: (/** @type {{ target: HTMLSelectElement }} */ { target }) => chosen(target.value),
-    }, values.map((each) => h('option', { value: each }, each))));
+    const select = (name, values, value, chosen) =>
+      h(
+        'label',
+        null,
+        `${name} `,
+        h(
+          'select',
+          {
+            value,
+            disabled: isOrdering,
+            onchange: (/** @type {{ target: HTMLSelectElement }} */ { target }) => chosen(target.value),
+          },
+          values.map((each) => h('option', { value: each }, each)),
+        ),
+      );
     /** @type {(words: string, title: string, checked: boolean, disabled: boolean, chosen: (is: boolean) => void) => unknown} */
-    const box = (words, title, checked, disabled, chosen) => h('label', { title }, h('input', {
-      type: 'checkbox', checked, disabled,
-      onchange: (/** @type {{ target: HTMLInputElement }} */ { target }) => chosen(target.checked) }), ` ${words}`);
-    return h('div', { class: 'tools' },
-      h('button', { class: `plain ${isOrdering ? '' : 'strong'}`, disabled: this.isStarting,
-                    onclick: () => (isOrdering ? this.stop() : this.start(replicas)) },
-        isOrdering ? 'Stop the customers' : 'Start customers'),
+    const box = (words, title, checked, disabled, chosen) =>
+      h(
+        'label',
+        { title },
+        h('input', {
+          type: 'checkbox',
+          checked,
+          disabled,
+          onchange: (/** @type {{ target: HTMLInputElement }} */ { target }) => chosen(target.checked),
+        }),
+        ` ${words}`,
+      );
+    return h(
+      'div',
+      { class: 'tools' },
+      h(
+        'button',
+        {
+          class: `plain ${isOrdering ? '' : 'strong'}`,
+          disabled: this.isStarting,
+          onclick: () => (isOrdering ? this.stop() : this.start(replicas)),
+        },
+        isOrdering ? 'Stop the customers' : 'Start customers',
+      ),
       select('acks', ['0', '1', 'all'], wanted.acks, (acks) => set({ acks })),
-      select('replicas', nodes.map((_, place) => `${place + 1}`), `${replicas}`, (value) => set({ replicas: Number(value) })),
-      box('idempotent', 'The broker recognizes a retry. It needs acks=all', wanted.idempotent && wanted.acks === 'all',
-        isOrdering || wanted.acks !== 'all', (idempotent) => set({ idempotent })),
-      box('slow followers', "kraftlab's followers fetch once a second. Otherwise they are too close to lose much",
-        wanted.slow_followers, isOrdering, (slow) => set({ slow_followers: slow })),
-      this.isFailoverSlow !== null && box("Apache Kafka's slow failover",
-        'The cluster notices a dead node only when its session ends, after 9 s. It stays so until you switch back',
-        this.isFailoverSlow, false, (slow) => this.setFailover(slow)));
+      select(
+        'replicas',
+        nodes.map((_, place) => `${place + 1}`),
+        `${replicas}`,
+        (value) => set({ replicas: Number(value) }),
+      ),
+      box(
+        'idempotent',
+        'The broker recognizes a retry. It needs acks=all',
+        wanted.idempotent && wanted.acks === 'all',
+        isOrdering || wanted.acks !== 'all',
+        (idempotent) => set({ idempotent }),
+      ),
+      box(
+        'slow followers',
+        "kraftlab's followers fetch once a second. Otherwise they are too close to lose much",
+        wanted.slow_followers,
+        isOrdering,
+        (slow) => set({ slow_followers: slow }),
+      ),
+      this.isFailoverSlow !== null &&
+        box(
+          "Apache Kafka's slow failover",
+          'The cluster notices a dead node only when its session ends, after 9 s. It stays so until you switch back',
+          this.isFailoverSlow,
+          false,
+          (slow) => this.setFailover(slow),
+        ),
+    );
   }
 
   /** @param {Tally} tally */
   counts(tally) {
-    return h('dl', { class: 'counts' },
-      counters.map(([name, title]) => h('div', { title, class: name === 'lost' && tally.lost > 0 ? 'bad' : '' },
-        h('dt', null, name), h('dd', null, number(tally[name])))),
-      h('div', null, h('dt', null, 'read from ', h('a', { href: path('t', tally.topic) }, tally.topic),
-        tally.state === 'finishing' && ' …'), h('dd', null, number(tally.read))),
-      tally.state !== 'finished' && h('div', { title: 'Acknowledged. The consumer gets them when all in-sync replicas have them' },
-        h('dt', null, 'not read yet'), h('dd', null, number(tally.unread))));
+    return h(
+      'dl',
+      { class: 'counts' },
+      counters.map(([name, title]) =>
+        h(
+          'div',
+          { title, class: name === 'lost' && tally.lost > 0 ? 'bad' : '' },
+          h('dt', null, name),
+          h('dd', null, number(tally[name])),
+        ),
+      ),
+      h(
+        'div',
+        null,
+        h(
+          'dt',
+          null,
+          'read from ',
+          h('a', { href: path('t', tally.topic) }, tally.topic),
+          tally.state === 'finishing' && ' …',
+        ),
+        h('dd', null, number(tally.read)),
+      ),
+      tally.state !== 'finished' &&
+        h(
+          'div',
+          { title: 'Acknowledged. The consumer gets them when all in-sync replicas have them' },
+          h('dt', null, 'not read yet'),
+          h('dd', null, number(tally.unread)),
+        ),
+    );
   }
 }

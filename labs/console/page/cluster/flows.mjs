@@ -12,7 +12,7 @@ import { h } from '../view.mjs';
 const moving_ms = 2500;
 const remembered_ms = 10_000;
 const requests_max = 2000;
-const boxes_max = 5;  // on each side
+const boxes_max = 5; // on each side
 const width = 440;
 const box = { width: 116, height: 30, gap: 6 };
 
@@ -33,9 +33,14 @@ export class Traffic {
       const key = `${who} ${verb} ${node}`;
       const before = this.known.get(key);
       const seen = performance.now();
-      this.known.set(key, { client: who.slice(2), writes: verb === 'Produce', node, seen,
-                            topic: object.split('[')[0] || (before?.topic ?? ''),
-                            moved: isRoutine || tone === 'error' ? before?.moved ?? -Infinity : seen });
+      this.known.set(key, {
+        client: who.slice(2),
+        writes: verb === 'Produce',
+        node,
+        seen,
+        topic: object.split('[')[0] || (before?.topic ?? ''),
+        moved: isRoutine || tone === 'error' ? (before?.moved ?? -Infinity) : seen,
+      });
     }
     if (this.nodes.size > requests_max) this.nodes = new Map([...this.nodes].slice(-requests_max / 2));
   }
@@ -49,11 +54,15 @@ export class Traffic {
 }
 
 /** @type {(x: number, y: number, title: string, below: string, classes?: string) => unknown} */
-const boxAt = (x, y, title, below, classes = '') => h('g', { class: `flow-box ${classes}` },
-  h('title', null, `${title}: ${below}`),
-  h('rect', { x, y: y - box.height / 2, width: box.width, height: box.height, rx: 5 }),
-  h('text', { class: 'strong', x: x + box.width / 2, y: y - 2 }, cut(title, 17)),
-  h('text', { class: 'ink2', x: x + box.width / 2, y: y + 10 }, cut(below, 18)));
+const boxAt = (x, y, title, below, classes = '') =>
+  h(
+    'g',
+    { class: `flow-box ${classes}` },
+    h('title', null, `${title}: ${below}`),
+    h('rect', { x, y: y - box.height / 2, width: box.width, height: box.height, rx: 5 }),
+    h('text', { class: 'strong', x: x + box.width / 2, y: y - 2 }, cut(title, 17)),
+    h('text', { class: 'ink2', x: x + box.width / 2, y: y + 10 }, cut(below, 18)),
+  );
 
 /**
  * @param {Flow[]} flows
@@ -62,10 +71,14 @@ const boxAt = (x, y, title, below, classes = '') => h('g', { class: `flow-box ${
  */
 export function flowsView(flows, all, leader) {
   const nodes = all.slice(0, boxes_max);
-  const clients = (/** @type {boolean} */ writes) =>
-    [...new Set(flows.filter((flow) => flow.writes === writes).map(({ client }) => client))];
-  const sides = [true, false].map((writes) => ({ writes, names: clients(writes).slice(0, boxes_max),
-                                                 x: writes ? 0 : width - box.width }));
+  const clients = (/** @type {boolean} */ writes) => [
+    ...new Set(flows.filter((flow) => flow.writes === writes).map(({ client }) => client)),
+  ];
+  const sides = [true, false].map((writes) => ({
+    writes,
+    names: clients(writes).slice(0, boxes_max),
+    x: writes ? 0 : width - box.width,
+  }));
   const height = Math.max(nodes.length, ...sides.map(({ names }) => names.length), 2) * (box.height + box.gap);
   const y = (/** @type {number} */ place, /** @type {number} */ of) =>
     height / 2 + (place - (of - 1) / 2) * (box.height + box.gap);
@@ -75,20 +88,49 @@ export function flowsView(flows, all, leader) {
     const at = nodes.length === 1 ? 0 : nodes.findIndex(({ id }) => id === node);
     if (at < 0 || !names.includes(client) || nodes[at].is === 'down') return undefined;
     const [own, its] = [y(names.indexOf(client), names.length), y(at, nodes.length)];
-    return h('path', { key: `${client} ${writes} ${node}`, class: `flow ${isMoving ? 'moving' : ''}`,
-                       d: writes ? `M${box.width} ${own}L${middle} ${its}`
-                         : `M${middle + box.width} ${its}L${width - box.width} ${own}` });
+    return h('path', {
+      key: `${client} ${writes} ${node}`,
+      class: `flow ${isMoving ? 'moving' : ''}`,
+      d: writes ? `M${box.width} ${own}L${middle} ${its}` : `M${middle + box.width} ${its}L${width - box.width} ${own}`,
+    });
   };
-  const words = flows.map(({ client, writes, node }) => `${client} ${writes ? 'writes to' : 'reads from'} node ${node}`);
-  return h('svg', { class: 'flows', width, height: height + 16, role: 'img',
-                    'aria-label': `Clients. ${words.join('; ') || 'None writes or reads'}` },
+  const words = flows.map(
+    ({ client, writes, node }) => `${client} ${writes ? 'writes to' : 'reads from'} node ${node}`,
+  );
+  return h(
+    'svg',
+    {
+      class: 'flows',
+      width,
+      height: height + 16,
+      role: 'img',
+      'aria-label': `Clients. ${words.join('; ') || 'None writes or reads'}`,
+    },
     h('g', null, flows.map(line)),
-    nodes.map(({ id, is, word }, place) => boxAt(middle, y(place, nodes.length), `node ${id}`,
-      is === 'up' && id === leader ? 'leads the orders' : word, is === 'up' && id === leader ? 'leads' : is)),
+    nodes.map(({ id, is, word }, place) =>
+      boxAt(
+        middle,
+        y(place, nodes.length),
+        `node ${id}`,
+        is === 'up' && id === leader ? 'leads the orders' : word,
+        is === 'up' && id === leader ? 'leads' : is,
+      ),
+    ),
     sides.map(({ writes, names, x }) => [
-      names.map((name, place) => boxAt(x, y(place, names.length), name,
-        flows.find((flow) => flow.client === name && flow.writes === writes)?.topic ?? '')),
-      h('text', { class: 'ink3', x: x + box.width / 2, y: height + 11 },
+      names.map((name, place) =>
+        boxAt(
+          x,
+          y(place, names.length),
+          name,
+          flows.find((flow) => flow.client === name && flow.writes === writes)?.topic ?? '',
+        ),
+      ),
+      h(
+        'text',
+        { class: 'ink3', x: x + box.width / 2, y: height + 11 },
         `${names.length === 0 ? 'no ' : ''}${writes ? 'producers' : 'consumers'}` +
-        (clients(writes).length > names.length ? `, ${clients(writes).length - names.length} more` : ''))]));
+          (clients(writes).length > names.length ? `, ${clients(writes).length - names.length} more` : ''),
+      ),
+    ]),
+  );
 }

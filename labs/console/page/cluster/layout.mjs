@@ -13,13 +13,17 @@ function unlessRestarting(error) {
 }
 
 export class Layout {
-  wanted = '';  // while it starts
+  wanted = ''; // while it starts
 
   /** @param {import('../place.mjs').App} app */
-  constructor(app) { this.app = app; }
+  constructor(app) {
+    this.app = app;
+  }
 
   /** The layout that runs; empty if this page cannot change it. */
-  get current() { return this.app.console.why_no_grading ? '' : this.app.console.layout ?? ''; }
+  get current() {
+    return this.app.console.why_no_grading ? '' : (this.app.console.layout ?? '');
+  }
 
   /** @param {string} layout */
   async switchTo(layout) {
@@ -30,7 +34,9 @@ export class Layout {
         await send('POST', '/api/layout', { layout }).catch(unlessRestarting);
         for (let ms = 0; (await get('/api/console').catch(unlessRestarting))?.layout !== layout; ms += look_ms) {
           if (ms > restart_ms_max) throw new Error('The console did not restart. Run ./lab console');
-          await new Promise((resolve) => { setTimeout(resolve, look_ms); });
+          await new Promise((resolve) => {
+            setTimeout(resolve, look_ms);
+          });
         }
         location.reload();
       } catch (error) {
@@ -41,10 +47,25 @@ export class Layout {
   }
 
   view() {
-    return this.current && h('div', { class: 'tools layouts', role: 'group', 'aria-label': 'Layout' },
-      Object.entries(titles).map(([layout, title]) => h('button', {
-        class: 'plain', title: `./lab switch ${layout}`, 'aria-pressed': `${layout === this.current}`,
-        onclick: () => layout === this.current || this.switchTo(layout) }, title)),
-      h('span', { class: 'soft' }, 'Each layout keeps its own data.'));
+    return (
+      this.current &&
+      h(
+        'div',
+        { class: 'tools layouts', role: 'group', 'aria-label': 'Layout' },
+        Object.entries(titles).map(([layout, title]) =>
+          h(
+            'button',
+            {
+              class: 'plain',
+              title: `./lab switch ${layout}`,
+              'aria-pressed': `${layout === this.current}`,
+              onclick: () => layout === this.current || this.switchTo(layout),
+            },
+            title,
+          ),
+        ),
+        h('span', { class: 'soft' }, 'Each layout keeps its own data.'),
+      )
+    );
   }
 }

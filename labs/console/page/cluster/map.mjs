@@ -14,7 +14,7 @@ import { h } from '../view.mjs';
 const width = 320;
 const height = 190;
 const nodes_max = 12;
-const fetch_ms_max = 3000;  // a healthy follower fetches twice a second
+const fetch_ms_max = 3000; // a healthy follower fetches twice a second
 
 /**
  * Controllers that are no brokers are known only as voters.
@@ -39,10 +39,13 @@ function onRing(members, radius) {
   });
   const top = Math.min(...spots.map(({ y }) => y));
   const tall = Math.max(...spots.map(({ y }) => y)) - top;
-  const room = height - 2 * radius - 34;  // for a word above, and one below
-  return spots.map((spot) => ({ ...spot, isHigh: spot.y < -0.01 && members.length > 1,
-                                x: width / 2 + spot.x * (width / 2 - 48),
-                                y: radius + 17 + (tall < 0.01 ? room / 2 : ((spot.y - top) / tall) * room) }));
+  const room = height - 2 * radius - 34; // for a word above, and one below
+  return spots.map((spot) => ({
+    ...spot,
+    isHigh: spot.y < -0.01 && members.length > 1,
+    x: width / 2 + spot.x * (width / 2 - 48),
+    y: radius + 17 + (tall < 0.01 ? room / 2 : ((spot.y - top) / tall) * room),
+  }));
 }
 
 /**
@@ -54,11 +57,16 @@ function onRing(members, radius) {
 function line(cluster, quorum, a, b) {
   const d = `M${a.x} ${a.y}L${b.x} ${b.y}`;
   if (isCut(cluster, a.id, b.id)) {
-    return h('g', { class: 'by-bad' }, h('path', { class: 'stroke dashed', d }),
-      h('text', { class: 'strong halo', x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 + 4 }, '✕'));
+    return h(
+      'g',
+      { class: 'by-bad' },
+      h('path', { class: 'stroke dashed', d }),
+      h('text', { class: 'strong halo', x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 + 4 }, '✕'),
+    );
   }
   const follower = a.id === quorum.leader ? b : b.id === quorum.leader ? a : null;
-  const told = follower && [...quorum.voters, ...cluster.quorum?.observers ?? []].find(({ id }) => id === follower.id);
+  const told =
+    follower && [...quorum.voters, ...(cluster.quorum?.observers ?? [])].find(({ id }) => id === follower.id);
   if (told && follower.is !== 'down' && follower.state !== 'paused' && isFetching(told)) {
     return h('path', { class: 'by-node thick', d });
   }
@@ -76,11 +84,18 @@ export const isFetching = ({ fetched_ms_ago: ago, lag }) => lag !== null && (ago
 function spot({ id, is, word, x, y, isHigh }, quorum, radius) {
   const leads = id === quorum.leader;
   const caption = is !== 'up' ? word : leads ? 'active controller' : word === 'controller' && word;
-  return h('g', { class: `spot ${is} ${leads ? 'leads' : ''}` },
+  return h(
+    'g',
+    { class: `spot ${is} ${leads ? 'leads' : ''}` },
     h('circle', { cx: x, cy: y, r: radius }),
     h('text', { class: 'strong-node', x, y: y + 4 }, `${id}`),
-    caption && h('text', { class: `halo ${is === 'up' ? 'ink2' : 'by-bad'}`, x,
-                           y: isHigh ? y - radius - 5 : y + radius + 13 }, caption));
+    caption &&
+      h(
+        'text',
+        { class: `halo ${is === 'up' ? 'ink2' : 'by-bad'}`, x, y: isHigh ? y - radius - 5 : y + radius + 13 },
+        caption,
+      ),
+  );
 }
 
 /**
@@ -94,10 +109,23 @@ export function clusterMap(cluster, nodes, quorum) {
   const radius = members.length > 5 ? 13 : 18;
   const spots = onRing(members, radius);
   const cuts = cluster.links.filter(({ cut }) => cut).map(({ from, to }) => `${from} and ${to}`);
-  const words = [...members.map(({ id, word }) => `node ${id}: ${word.replace(/^\W+/, '')}`),
-                 ...cuts.map((pair) => `cut between ${pair}`)];
-  return h('svg', { class: 'map', width, height, role: 'img', 'aria-label': `Network. ${words.join('; ')}` },
+  const words = [
+    ...members.map(({ id, word }) => `node ${id}: ${word.replace(/^\W+/, '')}`),
+    ...cuts.map((pair) => `cut between ${pair}`),
+  ];
+  return h(
+    'svg',
+    { class: 'map', width, height, role: 'img', 'aria-label': `Network. ${words.join('; ')}` },
     h('title', null, 'A heavy line: the node fetches the metadata log from the active controller'),
-    h('g', null, spots.flatMap((a, place) => spots.slice(place + 1).map((b) => line(cluster, quorum, a, b)))),
-    h('g', null, spots.map((each) => spot(each, quorum, radius))));
+    h(
+      'g',
+      null,
+      spots.flatMap((a, place) => spots.slice(place + 1).map((b) => line(cluster, quorum, a, b))),
+    ),
+    h(
+      'g',
+      null,
+      spots.map((each) => spot(each, quorum, radius)),
+    ),
+  );
 }

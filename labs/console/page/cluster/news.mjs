@@ -11,11 +11,11 @@ import { Traffic } from './flows.mjs';
 const icons = new Set(['dead', 'cut', 'start', 'lead', 'sync']);
 const lines_max = 200;
 const burst_us = 1_000_000;
-const burst_shown = 3;  // of the hundreds of partitions that one death changes
+const burst_shown = 3; // of the hundreds of partitions that one death changes
 
 /** @param {{ icon?: string, kind?: string, event?: string }} [each] */
-const isWanted = (each = {}) => icons.has(each.icon ?? '') || each.kind === 'deed' ||
-  each.event === 'leader' || each.event === 'quorum';
+const isWanted = (each = {}) =>
+  icons.has(each.icon ?? '') || each.kind === 'deed' || each.event === 'leader' || each.event === 'quorum';
 
 /**
  * Rows about partitions that came together.
@@ -26,8 +26,7 @@ function burstsOf(rows) {
   const bursts = [];
   for (const row of rows) {
     const last = bursts.at(-1)?.at(-1);
-    const goesOn = last && row.time_us - last.time_us < burst_us &&
-      [row, last].every(({ text }) => text.includes('['));
+    const goesOn = last && row.time_us - last.time_us < burst_us && [row, last].every(({ text }) => text.includes('['));
     if (goesOn) bursts.at(-1)?.push(row);
     else bursts.push([row]);
   }
@@ -35,17 +34,32 @@ function burstsOf(rows) {
 }
 
 /** @param {Row} row */
-const rowView = ({ time_us: time, text, more, is_bad: isBad }) => h('li', { key: `${time} ${text}` },
-  h('a', { href: `/#t${time}`, title: 'Show this moment on the Wire page' }, clock(time / 1000)),
-  h('span', null, h('span', { class: isBad ? 'bad' : '' }, isBad ? `✕ ${text}` : text),
-    more && h('span', { class: 'soft' }, ` · ${more}`)));
+const rowView = ({ time_us: time, text, more, is_bad: isBad }) =>
+  h(
+    'li',
+    { key: `${time} ${text}` },
+    h('a', { href: `/#t${time}`, title: 'Show this moment on the Wire page' }, clock(time / 1000)),
+    h(
+      'span',
+      null,
+      h('span', { class: isBad ? 'bad' : '' }, isBad ? `✕ ${text}` : text),
+      more && h('span', { class: 'soft' }, ` · ${more}`),
+    ),
+  );
 
 /** @param {Row[]} rows */
 function burstView(rows) {
   const shown = rows.length > burst_shown + 1 ? rows.slice(-burst_shown) : rows;
-  return [shown.length < rows.length && h('li', { key: `${rows[0].time_us}+` }, h('span'),
-    h('span', { class: 'soft' }, `and ${rows.length - shown.length} more changes to partitions`)),
-  ...shown.map(rowView)];
+  return [
+    shown.length < rows.length &&
+      h(
+        'li',
+        { key: `${rows[0].time_us}+` },
+        h('span'),
+        h('span', { class: 'soft' }, `and ${rows.length - shown.length} more changes to partitions`),
+      ),
+    ...shown.map(rowView),
+  ];
 }
 
 export class News {
@@ -53,21 +67,34 @@ export class News {
 
   /** @param {import('../place.mjs').App} app */
   constructor(app) {
-    this.follower = new Follower(app, (/** @type {number} */ added) => { if (added !== 0) app.redraw(); }, isWanted,
-                                 /** @type {any} */ (this.traffic.take.bind(this.traffic)));
+    this.follower = new Follower(
+      app,
+      (/** @type {number} */ added) => {
+        if (added !== 0) app.redraw();
+      },
+      isWanted,
+      /** @type {any} */ (this.traffic.take.bind(this.traffic)),
+    );
   }
 
-  close() { this.follower.stop(); }
+  close() {
+    this.follower.stop();
+  }
 
   view() {
     /** @type {Row[]} */
-    const told = [...this.follower.news ?? [], ...this.follower.live?.rows.values() ?? []];
-    const rows = [...new Map(told.map((row) => [`${row.time_us} ${row.text}`, row])).values()]
-      .sort((a, b) => a.time_us - b.time_us);
+    const told = [...(this.follower.news ?? []), ...(this.follower.live?.rows.values() ?? [])];
+    const rows = [...new Map(told.map((row) => [`${row.time_us} ${row.text}`, row])).values()].sort(
+      (a, b) => a.time_us - b.time_us,
+    );
     const lines = burstsOf(rows).slice(-lines_max).flatMap(burstView).filter(Boolean).slice(-lines_max);
-    return h('section', { class: 'news', 'aria-label': 'What happened' },
+    return h(
+      'section',
+      { class: 'news', 'aria-label': 'What happened' },
       h('h2', null, 'What happened', h('small', null, 'newest first')),
-      lines.length === 0 ? h('p', { class: 'soft' }, 'Elections and changes to the in-sync replicas appear here.')
-        : h('ol', null, lines.reverse()));
+      lines.length === 0
+        ? h('p', { class: 'soft' }, 'Elections and changes to the in-sync replicas appear here.')
+        : h('ol', null, lines.reverse()),
+    );
   }
 }

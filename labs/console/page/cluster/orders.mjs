@@ -8,17 +8,16 @@ import { h } from '../view.mjs';
  * @typedef {{ node?: number, other?: number }} Nodes
  */
 
-const commands = { kill: 'kill', pause: 'pause', resume: 'heal', revive: 'restart', cut: 'cut',
-                   heal: 'heal' };
+const commands = { kill: 'kill', pause: 'pause', resume: 'heal', revive: 'restart', cut: 'cut', heal: 'heal' };
 
 /**
  * @param {Name} name
  * @param {Nodes} nodes
  */
-const commandOf = (name, { node, other }) =>
-  ['./lab cluster', commands[name], node, other].filter(Boolean).join(' ');
+const commandOf = (name, { node, other }) => ['./lab cluster', commands[name], node, other].filter(Boolean).join(' ');
 
-const warning = 'This loses the quorum: fewer than a majority of the controllers would remain. ' +
+const warning =
+  'This loses the quorum: fewer than a majority of the controllers would remain. ' +
   'Until they are back, no partition gets a new leader. Continue?';
 
 export class Orders {
@@ -41,7 +40,8 @@ export class Orders {
    * @param {Nodes} body
    */
   async give(name, body) {
-    if (['kill', 'pause', 'cut'].includes(name) && this.cluster && losesQuorum(this.cluster, body) && !confirm(warning)) return;
+    if (['kill', 'pause', 'cut'].includes(name) && this.cluster && losesQuorum(this.cluster, body) && !confirm(warning))
+      return;
     const order = { command: commandOf(name, body), output: '…' };
     this.last = order;
     const answer = await this.app.try(() => send('POST', `/api/cluster/${name}`, body));
@@ -56,8 +56,11 @@ export class Orders {
    */
   button(name, title, body) {
     const command = commandOf(name, body);
-    return h('button', { class: 'plain', title: command, 'aria-label': `${title} ${command}`,
-                         onclick: () => this.give(name, body) }, title);
+    return h(
+      'button',
+      { class: 'plain', title: command, 'aria-label': `${title} ${command}`, onclick: () => this.give(name, body) },
+      title,
+    );
   }
 
   /**
@@ -70,9 +73,13 @@ export class Orders {
     if (state === 'paused') {
       return [this.button('kill', 'Kill', { node }), this.button('resume', 'Resume', { node })];
     }
-    return [this.button('kill', 'Kill', { node }), this.button('pause', 'Pause', { node }),
-            state === 'cut' ? this.button('heal', 'Reconnect', { node })
-              : !isAlone && this.button('cut', 'Cut off', { node })];
+    return [
+      this.button('kill', 'Kill', { node }),
+      this.button('pause', 'Pause', { node }),
+      state === 'cut'
+        ? this.button('heal', 'Reconnect', { node })
+        : !isAlone && this.button('cut', 'Cut off', { node }),
+    ];
   }
 
   /** @param {import('../model/cluster.mjs').Link[]} links */
@@ -83,16 +90,39 @@ export class Orders {
       const [node, other] = event.currentTarget.link.value.split(' ').map(Number);
       this.give('cut', { node, other });
     };
-    return links.length > 0 && h('form', { class: 'inline', onsubmit: submit },
-      h('label', null, 'Link ', h('select', { name: 'link' }, links.map(({ from, to, cut }) =>
-        h('option', { value: `${from} ${to}` }, `${from} – ${to}${cut ? ' (cut)' : ''}`)))),
-      h('button', { class: 'plain' }, 'Cut'),
-      links.some(({ cut }) => cut) && h('button', { class: 'plain', type: 'button', title: commandOf('heal', {}),
-                                                    onclick: () => this.give('heal', {}) }, 'Heal all'));
+    return (
+      links.length > 0 &&
+      h(
+        'form',
+        { class: 'inline', onsubmit: submit },
+        h(
+          'label',
+          null,
+          'Link ',
+          h(
+            'select',
+            { name: 'link' },
+            links.map(({ from, to, cut }) =>
+              h('option', { value: `${from} ${to}` }, `${from} – ${to}${cut ? ' (cut)' : ''}`),
+            ),
+          ),
+        ),
+        h('button', { class: 'plain' }, 'Cut'),
+        links.some(({ cut }) => cut) &&
+          h(
+            'button',
+            { class: 'plain', type: 'button', title: commandOf('heal', {}), onclick: () => this.give('heal', {}) },
+            'Heal all',
+          ),
+      )
+    );
   }
 
   status() {
-    return h('span', { role: 'status', class: 'soft' }, this.last &&
-      [h('code', null, `$ ${this.last.command}`), this.last.output && ` → ${this.last.output}`]);
+    return h(
+      'span',
+      { role: 'status', class: 'soft' },
+      this.last && [h('code', null, `$ ${this.last.command}`), this.last.output && ` → ${this.last.output}`],
+    );
   }
 }

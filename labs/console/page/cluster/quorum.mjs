@@ -17,18 +17,30 @@ function voterWords(voter, leader) {
   if (leader === null) return ['', 'voter'];
   if (id === leader) return ['leads', 'leader'];
   if (lag === null) return ['silent', '! has not fetched from this leader'];
-  return isFetching(voter) ? ['', behind]
+  return isFetching(voter)
+    ? ['', behind]
     : ['silent', `! last fetch ${span((ago ?? 0) * 1000)} ago${lag ? ` · ${behind}` : ''}`];
 }
 
 /** @param {import('../model/cluster.mjs').Quorum} quorum */
 export function quorumView({ leader, voters, sentence, next, isBad }) {
-  return h('section', { class: 'quorum', 'aria-label': 'Quorum' },
+  return h(
+    'section',
+    { class: 'quorum', 'aria-label': 'Quorum' },
     h('h2', null, 'Quorum'),
-    h('p', { 'aria-live': 'polite' }, h('span', { class: isBad ? 'bad' : '' }, sentence),
-      next && h('span', { class: 'soft' }, ` ${next}`)),
-    h('ul', { class: voters.length > 4 ? 'many' : '', title: 'Behind: in records of the metadata log' }, voters.map((voter) => {
-      const [kind, words] = voterWords(voter, leader);
-      return h('li', { key: voter.id, class: kind }, h('b', null, `node ${voter.id}`), ` ${words}`);
-    })));
+    h(
+      'p',
+      { 'aria-live': 'polite' },
+      h('span', { class: isBad ? 'bad' : '' }, sentence),
+      next && h('span', { class: 'soft' }, ` ${next}`),
+    ),
+    h(
+      'ul',
+      { class: voters.length > 4 ? 'many' : '', title: 'Behind: in records of the metadata log' },
+      voters.map((voter) => {
+        const [kind, words] = voterWords(voter, leader);
+        return h('li', { key: voter.id, class: kind }, h('b', null, `node ${voter.id}`), ` ${words}`);
+      }),
+    ),
+  );
 }

@@ -24,8 +24,14 @@ const wide = (text) => h('span', { class: 'if-wide' }, text);
 function shareOf({ partitions, leads, answers, is }, isKnown) {
   if (!isKnown) return 'partitions unknown';
   if (partitions === 0) return 'no partitions';
-  return is === 'down' && !answers ? [wide('offline replica of '), count(partitions, 'partition')]
-    : [`leads ${number(leads)} of `, wide('its '), number(partitions), wide(partitions === 1 ? ' partition' : ' partitions')];
+  return is === 'down' && !answers
+    ? [wide('offline replica of '), count(partitions, 'partition')]
+    : [
+        `leads ${number(leads)} of `,
+        wide('its '),
+        number(partitions),
+        wide(partitions === 1 ? ' partition' : ' partitions'),
+      ];
 }
 
 /**
@@ -35,13 +41,19 @@ function shareOf({ partitions, leads, answers, is }, isKnown) {
  */
 export function nodeCard(node, isKnown, buttons) {
   const { id, is, word, host, port, rack, out_of_sync: outOfSync, lag, answers, problem } = node;
-  return h('section', { key: id, class: `node ${is}`, 'aria-label': `Node ${id}` },
+  return h(
+    'section',
+    { key: id, class: `node ${is}`, 'aria-label': `Node ${id}` },
     h('h2', null, `Node ${id}`, h('span', { class: is === 'up' ? '' : 'bad', title: problem }, word)),
-    buttons && h('div', { class: 'orders' }, buttons),  // above what changes, so they never move
+    buttons && h('div', { class: 'orders' }, buttons), // above what changes, so they never move
     h('p', { class: 'soft' }, host ? [host, h('wbr'), `:${port}`, rack && ` · rack ${rack}`] : 'address unknown'),
     h('p', null, shareOf(node, isKnown)),
-    h('p', { class: 'bad' }, answers && outOfSync > 0 &&
-      [`! ${number(outOfSync)} out of sync`, lag > 0 && `, ${number(lag)} behind`]));
+    h(
+      'p',
+      { class: 'bad' },
+      answers && outOfSync > 0 && [`! ${number(outOfSync)} out of sync`, lag > 0 && `, ${number(lag)} behind`],
+    ),
+  );
 }
 
 /**
@@ -58,9 +70,18 @@ function cell(partition, node, changes) {
   const longest = Math.max(0, ...counted.map(({ end }) => end ?? 0));
   const lacks = replica.end === null || kind === 'leads' ? 0 : longest - replica.end;
   const percent = lacks > 0 ? (100 * lacks) / longest : 0;
-  return h('td', { key: node.id }, h('div', { class: `replica ${kind}` },
-    h('b', null, role), ' ', h('span', null, detail),
-    h('i', { class: lacks > 0 ? 'lacks' : '', style: { width: `${percent}%` } })));
+  return h(
+    'td',
+    { key: node.id },
+    h(
+      'div',
+      { class: `replica ${kind}` },
+      h('b', null, role),
+      ' ',
+      h('span', null, detail),
+      h('i', { class: lacks > 0 ? 'lacks' : '', style: { width: `${percent}%` } }),
+    ),
+  );
 }
 
 /**
@@ -68,13 +89,20 @@ function cell(partition, node, changes) {
  * @param {ClusterNode[]} nodes
  * @param {Changes} changes
  */
-const row = (partition, nodes, changes) => h('tr', { key: placeOf(partition) },
-  h('th', { scope: 'row' },
-    h('a', { href: path('t', partition.topic, partition.index) }, placeOf(partition)),
-    h('small', null, ` epoch ${partition.epoch}`),
-    moveOf(partition) && h('div', { class: 'soft' }, moveOf(partition)),
-    problemsOf(partition).map((problem) => h('div', { class: 'bad' }, problem))),
-  nodes.map((node) => cell(partition, node, changes)));
+const row = (partition, nodes, changes) =>
+  h(
+    'tr',
+    { key: placeOf(partition) },
+    h(
+      'th',
+      { scope: 'row' },
+      h('a', { href: path('t', partition.topic, partition.index) }, placeOf(partition)),
+      h('small', null, ` epoch ${partition.epoch}`),
+      moveOf(partition) && h('div', { class: 'soft' }, moveOf(partition)),
+      problemsOf(partition).map((problem) => h('div', { class: 'bad' }, problem)),
+    ),
+    nodes.map((node) => cell(partition, node, changes)),
+  );
 
 /**
  * @param {Partition[]} partitions
@@ -82,7 +110,22 @@ const row = (partition, nodes, changes) => h('tr', { key: placeOf(partition) },
  * @param {Changes} changes
  */
 export const replicaTable = (partitions, nodes, changes) =>
-  h('table', { class: 'replicas', 'aria-label': 'Replicas' },
-    h('thead', null, h('tr', null, h('th', { scope: 'col' }, 'Partition'),
-      nodes.map(({ id }) => h('th', { key: id, scope: 'col' }, `on node ${id}`)))),
-    h('tbody', null, partitions.map((partition) => row(partition, nodes, changes))));
+  h(
+    'table',
+    { class: 'replicas', 'aria-label': 'Replicas' },
+    h(
+      'thead',
+      null,
+      h(
+        'tr',
+        null,
+        h('th', { scope: 'col' }, 'Partition'),
+        nodes.map(({ id }) => h('th', { key: id, scope: 'col' }, `on node ${id}`)),
+      ),
+    ),
+    h(
+      'tbody',
+      null,
+      partitions.map((partition) => row(partition, nodes, changes)),
+    ),
+  );

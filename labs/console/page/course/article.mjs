@@ -6,12 +6,35 @@ import { h } from '../view.mjs';
 /** @typedef {import('./types.mjs').KnownText} KnownText */
 /** @typedef {{ path: string, texts: KnownText[], inPlaceOf?: (code: string) => unknown }} Origin */
 
-const elements = new Set(['p', 'h1', 'h2', 'h3', 'h4', 'h5', 'h6', 'ul', 'li', 'blockquote', 'hr', 'br', 'em',
-                          'strong', 'thead', 'tbody', 'tr', 'th', 'td']);
+const elements = new Set([
+  'p',
+  'h1',
+  'h2',
+  'h3',
+  'h4',
+  'h5',
+  'h6',
+  'ul',
+  'li',
+  'blockquote',
+  'hr',
+  'br',
+  'em',
+  'strong',
+  'thead',
+  'tbody',
+  'tr',
+  'th',
+  'td',
+]);
 
 // As GitHub names a heading, so that the same links work there and here.
 /** @type {(heading: string) => string} */
-const anchorOf = (heading) => heading.toLowerCase().replace(/[^\p{L}\p{M}\p{N} _-]/gu, '').replaceAll(' ', '-');
+const anchorOf = (heading) =>
+  heading
+    .toLowerCase()
+    .replace(/[^\p{L}\p{M}\p{N} _-]/gu, '')
+    .replaceAll(' ', '-');
 
 // The reader's language decides, not that of the link.
 /** @type {(path: string) => string} */
@@ -31,8 +54,17 @@ function addressOf(href, { path, texts }) {
 
 // It shrinks to fit a narrow column.
 /** @type {(text: string) => unknown} */
-const drawing = (text) => h('pre', { class: 'drawing', style: {
-  '--columns': Math.max(...text.split('\n').map((line) => line.length)) } }, text);
+const drawing = (text) =>
+  h(
+    'pre',
+    {
+      class: 'drawing',
+      style: {
+        '--columns': Math.max(...text.split('\n').map((line) => line.length)),
+      },
+    },
+    text,
+  );
 
 /**
  * @param {Node} node
@@ -49,18 +81,22 @@ function viewOf(node, origin) {
   if (tag === 'ol') return h(tag, { start: Number(node.getAttribute('start') ?? 1) }, inside());
   if (tag === 'pre') return /[─-◿→←]/.test(words) ? drawing(words) : copyable(words);
   if (tag === 'table') return h('div', { class: 'table' }, h(tag, null, inside()));
-  if (tag === 'code') {  // a lab's text names a note by its path: it is also read as a file
-    const known = !node.closest('a') &&
-      origin.texts.find((text) => [text.path, text.shown].includes(inEnglish(words)));
-    return known ? h('a', { href: known.address }, h(tag, null, known.path))
+  if (tag === 'code') {
+    // a lab's text names a note by its path: it is also read as a file
+    const known = !node.closest('a') && origin.texts.find((text) => [text.path, text.shown].includes(inEnglish(words)));
+    return known
+      ? h('a', { href: known.address }, h(tag, null, known.path))
       : origin.inPlaceOf?.(words) || h(tag, null, words);
   }
   if (tag === 'a') {
     const href = node.getAttribute('href') ?? '';
     const address = addressOf(href, origin);
     if (!address) return h('span', { class: 'unlinked', title: href }, inside());
-    return h(tag, /^http/i.test(address) ? { href: address, target: '_blank', rel: 'noreferrer' }
-      : { href: address }, inside());
+    return h(
+      tag,
+      /^http/i.test(address) ? { href: address, target: '_blank', rel: 'noreferrer' } : { href: address },
+      inside(),
+    );
   }
   if (!elements.has(tag)) return inside();
   return h(tag, /^h\d$/.test(tag) ? { id: anchorOf(words) } : null, inside());
@@ -75,6 +111,9 @@ export function readArticle(html, origin) {
   const { body } = new DOMParser().parseFromString(html, 'text/html');
   const heading = body.querySelector('h1');
   heading?.remove();
-  return { title: heading?.textContent ?? '', heading: heading && viewOf(heading, origin),
-           body: [...body.childNodes].map((node) => viewOf(node, origin)) };
+  return {
+    title: heading?.textContent ?? '',
+    heading: heading && viewOf(heading, origin),
+    body: [...body.childNodes].map((node) => viewOf(node, origin)),
+  };
 }

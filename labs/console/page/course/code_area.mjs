@@ -11,14 +11,27 @@
  * @property {() => void} unmark
  */
 
-const modes = { py: 'python', cc: 'text/x-c++src', cpp: 'text/x-c++src', h: 'text/x-c++src', java: 'text/x-java',
-                go: 'go', sh: 'shell', run: 'shell', yml: 'yaml', yaml: 'yaml', properties: 'properties',
-                txt: 'properties', env: 'properties' };
+const modes = {
+  py: 'python',
+  cc: 'text/x-c++src',
+  cpp: 'text/x-c++src',
+  h: 'text/x-c++src',
+  java: 'text/x-java',
+  go: 'go',
+  sh: 'shell',
+  run: 'shell',
+  yml: 'yaml',
+  yaml: 'yaml',
+  properties: 'properties',
+  txt: 'properties',
+  env: 'properties',
+};
 
 /** @type {(tag: string, properties: object) => Promise<unknown>} */
-const load = (tag, properties) => new Promise((onload, onerror) => {
-  document.head.append(Object.assign(document.createElement(tag), properties, { onload, onerror }));
-});
+const load = (tag, properties) =>
+  new Promise((onload, onerror) => {
+    document.head.append(Object.assign(document.createElement(tag), properties, { onload, onerror }));
+  });
 
 /** @type {(name: string) => Promise<unknown>} */
 const script = (name) => load('script', { src: `/codemirror/${name}.js` });
@@ -27,7 +40,9 @@ const script = (name) => load('script', { src: `/codemirror/${name}.js` });
 /** @type {(text: string) => string} */
 const typed = (text) => text.replace(/\r\n?/g, '\n');
 /** @type {(file: WorkFile, text: string) => void} */
-const put = (file, text) => { file.text = file.stored.text?.includes('\r\n') ? text.replaceAll('\n', '\r\n') : text; };
+const put = (file, text) => {
+  file.text = file.stored.text?.includes('\r\n') ? text.replaceAll('\n', '\r\n') : text;
+};
 
 /** @type {(event: KeyboardEvent, handlers: Handlers) => void} */
 function obey(event, { save, grade }) {
@@ -75,18 +90,38 @@ class MirrorArea {
     this.library = library;
     // Tab indents only after a click or another key in the editor. So the keyboard can pass through it.
     let isEditing = false;
-    this.element.addEventListener('focusout', () => { isEditing = false; });
-    this.element.addEventListener('pointerup', () => { isEditing = true; });
-    this.element.addEventListener('keydown', (event) => {
-      isEditing ||= !['Tab', 'Shift'].includes(event.key);
-      if (!isEditing) event.stopPropagation();
-    }, true);
-    this.editor = library(this.element, { lineNumbers: true, lineWrapping: true, matchBrackets: true, theme: 'kraftlab', extraKeys: {
-      Tab: () => this.editor.execCommand(this.editor.somethingSelected() ? 'indentMore'
-        : this.editor.getOption('indentWithTabs') ? 'insertTab' : 'insertSoftTab'),
-      'Shift-Tab': 'indentLess',
-      Esc: () => /** @type {HTMLElement | null} */ (document.querySelector('.grade'))?.focus(),
-    } });
+    this.element.addEventListener('focusout', () => {
+      isEditing = false;
+    });
+    this.element.addEventListener('pointerup', () => {
+      isEditing = true;
+    });
+    this.element.addEventListener(
+      'keydown',
+      (event) => {
+        isEditing ||= !['Tab', 'Shift'].includes(event.key);
+        if (!isEditing) event.stopPropagation();
+      },
+      true,
+    );
+    this.editor = library(this.element, {
+      lineNumbers: true,
+      lineWrapping: true,
+      matchBrackets: true,
+      theme: 'kraftlab',
+      extraKeys: {
+        Tab: () =>
+          this.editor.execCommand(
+            this.editor.somethingSelected()
+              ? 'indentMore'
+              : this.editor.getOption('indentWithTabs')
+                ? 'insertTab'
+                : 'insertSoftTab',
+          ),
+        'Shift-Tab': 'indentLess',
+        Esc: () => /** @type {HTMLElement | null} */ (document.querySelector('.grade'))?.focus(),
+      },
+    });
     this.element.onkeydown = (event) => this.shown && obey(event, this.shown.handlers);
     this.editor.on('change', (/** @type {unknown} */ _, /** @type {{ origin: string }} */ { origin }) => {
       this.unmark();
@@ -106,8 +141,12 @@ class MirrorArea {
       this.unmark();
       editor.swapDoc(this.documents.get(file));
       const width = ending === 'py' || ending === 'go' ? 4 : 2;
-      Object.entries({ indentUnit: width, tabSize: width, indentWithTabs: ending === 'go', screenReaderLabel: file.name })
-        .forEach(([name, value]) => editor.setOption(name, value));
+      Object.entries({
+        indentUnit: width,
+        tabSize: width,
+        indentWithTabs: ending === 'go',
+        screenReaderLabel: file.name,
+      }).forEach(([name, value]) => editor.setOption(name, value));
     }
     this.shown = { file, handlers };
     if (editor.getValue() === typed(file.text)) return;
@@ -120,7 +159,10 @@ class MirrorArea {
   mark(line, text) {
     this.unmark();
     const at = Math.min(line, this.editor.lineCount()) - 1;
-    const words = Object.assign(document.createElement('div'), { className: 'error-at-line', textContent: `✕ ${text}` });
+    const words = Object.assign(document.createElement('div'), {
+      className: 'error-at-line',
+      textContent: `✕ ${text}`,
+    });
     const handle = this.editor.addLineClass(at, 'background', 'wrong-line');
     const widget = this.editor.addLineWidget(at, words);
     this.editor.setCursor(at, 0);
@@ -136,9 +178,14 @@ class MirrorArea {
 /** @type {Promise<CodeArea> | undefined} */
 let area;
 
-export const codeArea = () => (area ??= script('lib/codemirror').then(async () => {
-  await Promise.all([load('link', { rel: 'stylesheet', href: '/codemirror/lib/codemirror.css' }),
-                     script('addon/edit/matchbrackets'),
-                     ...['clike', 'go', 'properties', 'python', 'shell', 'yaml'].map((mode) => script(`mode/${mode}/${mode}`))]);
-  return new MirrorArea(/** @type {any} */ (window).CodeMirror);
-}).catch(plainArea));
+export const codeArea = () =>
+  (area ??= script('lib/codemirror')
+    .then(async () => {
+      await Promise.all([
+        load('link', { rel: 'stylesheet', href: '/codemirror/lib/codemirror.css' }),
+        script('addon/edit/matchbrackets'),
+        ...['clike', 'go', 'properties', 'python', 'shell', 'yaml'].map((mode) => script(`mode/${mode}/${mode}`)),
+      ]);
+      return new MirrorArea(/** @type {any} */ (window).CodeMirror);
+    })
+    .catch(plainArea));

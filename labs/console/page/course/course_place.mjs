@@ -40,10 +40,12 @@ export class CoursePlace {
     this.stops = [
       () => removeEventListener('focus', reload),
       listen('/api/runs/latest', { message: reload, state: undefined }),
-      listen('/api/grading', { message: (/** @type {Grading} */ state) => this.graded(state),
-                               state: (/** @type {boolean} */ isOpen) => this.connected(isOpen) }),
+      listen('/api/grading', {
+        message: (/** @type {Grading} */ state) => this.graded(state),
+        state: (/** @type {boolean} */ isOpen) => this.connected(isOpen),
+      }),
     ];
-    this.ready = Promise.resolve().then(reload);  // when a subclass has its fields
+    this.ready = Promise.resolve().then(reload); // when a subclass has its fields
   }
 
   close() {
@@ -51,7 +53,9 @@ export class CoursePlace {
     this.stops.forEach((stop) => stop());
   }
 
-  get labels() { return this.answer?.labels; }
+  get labels() {
+    return this.answer?.labels;
+  }
 
   load() {
     const turn = ++this.asked;
@@ -70,13 +74,16 @@ export class CoursePlace {
   }
 
   /** @type {(answer: Answer) => unknown} */
-  loaded() { return undefined; }
+  loaded() {
+    return undefined;
+  }
 
   /** @param {Grading} state */
   graded(state) {
     const hasEnded = this.grading?.running && !state.running;
     this.grading = state;
-    if (hasEnded) this.load();  // so that a verdict is drawn together with the progress that it made
+    if (hasEnded)
+      this.load(); // so that a verdict is drawn together with the progress that it made
     else this.advanced();
     this.app.redraw();
   }
@@ -95,8 +102,15 @@ export class CoursePlace {
   /** @param {string} [except] the lab whose page says it itself */
   busyLab(except) {
     const { lab, running, watching } = this.grading ?? {};
-    return (running || watching) && lab !== except && h('a', { href: `/lab/${lab}/result` },
-      running ? t('Grading lab {} …', lab ?? '') : t('Lab {} is graded on each save', lab ?? ''));
+    return (
+      (running || watching) &&
+      lab !== except &&
+      h(
+        'a',
+        { href: `/lab/${lab}/result` },
+        running ? t('Grading lab {} …', lab ?? '') : t('Lab {} is graded on each save', lab ?? ''),
+      )
+    );
   }
 
   languageChoice() {
@@ -106,14 +120,22 @@ export class CoursePlace {
       if (this.answer) this.answer.language = target.value;
       this.load();
     };
-    return h('select', { class: 'language', 'aria-label': t('Language of the texts'), onchange: choose,
-                         value: languages.includes(language) ? language : 'en' },
-      languages.map((code) => h('option', { value: code, lang: code }, nameOfLanguage(code))));
+    return h(
+      'select',
+      {
+        class: 'language',
+        'aria-label': t('Language of the texts'),
+        onchange: choose,
+        value: languages.includes(language) ? language : 'en',
+      },
+      languages.map((code) => h('option', { value: code, lang: code }, nameOfLanguage(code))),
+    );
   }
 
   moved() {
-    const target = [...document.querySelectorAll('.article [id]')]
-      .find(({ id }) => [`#${id}`, `#${encodeURIComponent(id)}`].includes(location.hash));
+    const target = [...document.querySelectorAll('.article [id]')].find(({ id }) =>
+      [`#${id}`, `#${encodeURIComponent(id)}`].includes(location.hash),
+    );
     if (target) target.scrollIntoView();
     else scrollTo(0, scrolled.get(this.address) ?? 0);
   }
@@ -130,6 +152,7 @@ export class CoursePlace {
   /** @param {string} text */
   waiting(text) {
     return this.isMissing && this.source !== '/api/labs'
-      ? h('p', { class: 'empty' }, h('a', { href: '/labs' }, t('All labs'))) : this.app.waiting(text);
+      ? h('p', { class: 'empty' }, h('a', { href: '/labs' }, t('All labs')))
+      : this.app.waiting(text);
   }
 }

@@ -10,7 +10,7 @@ import { isUnsaved, Workspace } from './workspace.mjs';
  * @typedef {{ text: string, file: string, line: number }} ProgramError
  */
 
-const look_ms = 1500;  // for what another editor has saved
+const look_ms = 1500; // for what another editor has saved
 
 export class Editor {
   /** @type {import('./code_area.mjs').CodeArea | null} */
@@ -28,7 +28,12 @@ export class Editor {
     this.workspace = Workspace.of(lab);
     this.handlers = { changed: app.redraw, save: () => this.save(), grade };
     this.refresh = new Refresh(app, () => this.workspace.read().then(app.redraw), look_ms);
-    this.ready = Promise.all([this.refresh.now(), codeArea().then((area) => { this.area = area; })]);
+    this.ready = Promise.all([
+      this.refresh.now(),
+      codeArea().then((area) => {
+        this.area = area;
+      }),
+    ]);
   }
 
   close() {
@@ -36,7 +41,9 @@ export class Editor {
     this.area?.unmark();
   }
 
-  get isUsable() { return !this.workspace.lacksToken || this.workspace.unsaved.length > 0; }
+  get isUsable() {
+    return !this.workspace.lacksToken || this.workspace.unsaved.length > 0;
+  }
 
   async save() {
     const isSaved = await this.app.try(() => this.workspace.save());
@@ -59,23 +66,71 @@ export class Editor {
 
   view() {
     const { current: file, files, omitted, unsaved, lacksToken } = this.workspace;
-    const note = lacksToken && h('p', { class: 'note' }, withCode(
-      t('To edit your files here, run `./lab console`, and open the address with a token that it prints.')));
+    const note =
+      lacksToken &&
+      h(
+        'p',
+        { class: 'note' },
+        withCode(t('To edit your files here, run `./lab console`, and open the address with a token that it prints.')),
+      );
     if (!this.isUsable) return note;
-    const tab = (/** @type {WorkFile} */ each) => h('button', {
-      key: each.name, 'aria-pressed': `${each === file}`, onclick: () => {
-        this.workspace.chosen = each.name;
-        this.app.redraw();
-      } }, each.name, isUnsaved(each) && ' •');
-    return h('section', { key: 'editor', class: 'editor', 'aria-label': t('Your files') },
-      h('div', { class: 'file-tabs' }, files.map(tab), omitted > 0 && h('span', { class: 'soft' }, `+${omitted}`),
-        h('button', { key: '/add', class: 'plain', 'aria-label': t('Add a file'), title: t('Add a file'), onclick: () => this.add() }, '+'),
+    const tab = (/** @type {WorkFile} */ each) =>
+      h(
+        'button',
+        {
+          key: each.name,
+          'aria-pressed': `${each === file}`,
+          onclick: () => {
+            this.workspace.chosen = each.name;
+            this.app.redraw();
+          },
+        },
+        each.name,
+        isUnsaved(each) && ' •',
+      );
+    return h(
+      'section',
+      { key: 'editor', class: 'editor', 'aria-label': t('Your files') },
+      h(
+        'div',
+        { class: 'file-tabs' },
+        files.map(tab),
+        omitted > 0 && h('span', { class: 'soft' }, `+${omitted}`),
+        h(
+          'button',
+          {
+            key: '/add',
+            class: 'plain',
+            'aria-label': t('Add a file'),
+            title: t('Add a file'),
+            onclick: () => this.add(),
+          },
+          '+',
+        ),
         h('span', { class: 'aside', role: 'status' }, unsaved.length > 0 ? t('Not saved') : t('Saved')),
-        h('button', { key: '/save', class: 'plain', title: 'Ctrl-S', disabled: unsaved.length === 0,
-                      onclick: this.handlers.save }, t('Save'))),
-      note, file?.theirs && this.conflict(file),
-      file && (file.stored.why_not ? h('p', { class: 'empty' }, t('This file is not edited here: {}.', file.stored.why_not))
-        : h('div', { key: 'area', class: 'code-area', drawn: (/** @type {HTMLElement} */ host) => this.mount(host, file) })));
+        h(
+          'button',
+          {
+            key: '/save',
+            class: 'plain',
+            title: 'Ctrl-S',
+            disabled: unsaved.length === 0,
+            onclick: this.handlers.save,
+          },
+          t('Save'),
+        ),
+      ),
+      note,
+      file?.theirs && this.conflict(file),
+      file &&
+        (file.stored.why_not
+          ? h('p', { class: 'empty' }, t('This file is not edited here: {}.', file.stored.why_not))
+          : h('div', {
+              key: 'area',
+              class: 'code-area',
+              drawn: (/** @type {HTMLElement} */ host) => this.mount(host, file),
+            })),
+    );
   }
 
   /** @type {(host: HTMLElement, file: WorkFile) => void} */
@@ -90,14 +145,28 @@ export class Editor {
   /** @param {WorkFile} file */
   conflict(file) {
     const choice = (/** @type {string} */ words, /** @type {'keepMine' | 'takeTheirs'} */ what) =>
-      h('button', { class: 'plain', onclick: () => {
-        this.workspace[what](file);
-        this.save();
-      } }, words);
-    return h('div', { class: 'note', role: 'alert' },
+      h(
+        'button',
+        {
+          class: 'plain',
+          onclick: () => {
+            this.workspace[what](file);
+            this.save();
+          },
+        },
+        words,
+      );
+    return h(
+      'div',
+      { class: 'note', role: 'alert' },
       h('p', null, t('{} was changed outside this page, and you have changed it here too.', file.name)),
       h('details', null, h('summary', null, t('The text on the disk')), h('pre', null, file.theirs?.text ?? '')),
-      h('p', { class: 'buttons' }, choice(t('Keep my text'), 'keepMine'),
-        choice(t('Take the text on the disk'), 'takeTheirs')));
+      h(
+        'p',
+        { class: 'buttons' },
+        choice(t('Keep my text'), 'keepMine'),
+        choice(t('Take the text on the disk'), 'takeTheirs'),
+      ),
+    );
   }
 }

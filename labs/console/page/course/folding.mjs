@@ -7,7 +7,14 @@ const seen = new WeakSet();
 
 /** @type {(props: { key: string, class: string }, isOpen: boolean, ...children: unknown[]) => unknown} */
 export const folding = (props, isOpen, ...children) =>
-  h('details', { ...props, drawn: (/** @type {HTMLDetailsElement} */ element) => {
-    if (!seen.has(element)) element.open = isOpen;
-    seen.add(element);
-  } }, children);
+  h(
+    'details',
+    {
+      ...props,
+      drawn: (/** @type {HTMLDetailsElement} */ element) => {
+        if (!seen.has(element)) element.open = isOpen;
+        seen.add(element);
+      },
+    },
+    children,
+  );

@@ -22,68 +22,181 @@ function starterForm(place, { starters, starter: chosen }, what) {
     place.start(what);
   };
   const trouble = starters.find(({ id }) => id === chosen)?.trouble;
-  return h('form', { onsubmit: submit },
-    starters.length > 0 && h('div', { class: 'starters', role: 'radiogroup', 'aria-label': t('Programming language') },
-      starters.map(({ id, name }) => h('label', null,
-        h('input', { type: 'radio', name: 'starter', checked: id === chosen, onchange: () => place.choose(id) }),
-        name))),
+  return h(
+    'form',
+    { onsubmit: submit },
+    starters.length > 0 &&
+      h(
+        'div',
+        { class: 'starters', role: 'radiogroup', 'aria-label': t('Programming language') },
+        starters.map(({ id, name }) =>
+          h(
+            'label',
+            null,
+            h('input', { type: 'radio', name: 'starter', checked: id === chosen, onchange: () => place.choose(id) }),
+            name,
+          ),
+        ),
+      ),
     trouble && h('p', { class: 'bad' }, `! ${trouble}`),
-    what === 'start' ? h('button', { class: 'plain strong' }, t('Start the lab'))
-      : h('button', { class: 'plain' }, t('Move my files aside and start over')));
+    what === 'start'
+      ? h('button', { class: 'plain strong' }, t('Start the lab'))
+      : h('button', { class: 'plain' }, t('Move my files aside and start over')),
+  );
 }
 
 /** @type {(place: LabPlace, lab: Lab) => unknown} */
-export const startPanel = (place, lab) => panel(t('Start'), h('h2', null, t('Start')),
-  place.takesOrders
-    ? [h('p', { class: 'soft' }, t('You get a program to complete, in the language that you choose.')),
-       starterForm(place, lab, 'start')]
-    : h('p', { class: 'soft' }, withCode(
-      t('You can only read here: {}. In a terminal, run `./lab start {}`.', place.app.console.why_no_grading ?? '', lab.id))));
+export const startPanel = (place, lab) =>
+  panel(
+    t('Start'),
+    h('h2', null, t('Start')),
+    place.takesOrders
+      ? [
+          h('p', { class: 'soft' }, t('You get a program to complete, in the language that you choose.')),
+          starterForm(place, lab, 'start'),
+        ]
+      : h(
+          'p',
+          { class: 'soft' },
+          withCode(
+            t(
+              'You can only read here: {}. In a terminal, run `./lab start {}`.',
+              place.app.console.why_no_grading ?? '',
+              lab.id,
+            ),
+          ),
+        ),
+  );
 
 /** @type {(place: LabPlace, lab: Lab) => unknown} */
-export const folderPanel = (place, lab) => panel(t('Your folder'), h('h2', null, t('Your folder')),
-  place.notice && h('p', { role: 'status' }, place.notice),
-  folding({ key: `folder ${place.isEditing}`, class: '' }, !place.isEditing,
-    h('summary', null, t('For your own editor')),
-    h('p', { class: 'folder' }, h('code', null, lab.folder?.split(/(?<=\/)/).map((part) => h('span', null, part)))),
-    h('p', { class: 'files' }, lab.files.slice(0, 12).map((name) => [h('code', null, name), ' ']),
-      lab.files.length > 12 && '…')),
-  place.takesOrders && h('details', { key: `again ${place.notice}` },
-    h('summary', null, t('Start over, or change the language')), starterForm(place, lab, 'reset')));
+export const folderPanel = (place, lab) =>
+  panel(
+    t('Your folder'),
+    h('h2', null, t('Your folder')),
+    place.notice && h('p', { role: 'status' }, place.notice),
+    folding(
+      { key: `folder ${place.isEditing}`, class: '' },
+      !place.isEditing,
+      h('summary', null, t('For your own editor')),
+      h(
+        'p',
+        { class: 'folder' },
+        h(
+          'code',
+          null,
+          lab.folder?.split(/(?<=\/)/).map((part) => h('span', null, part)),
+        ),
+      ),
+      h(
+        'p',
+        { class: 'files' },
+        lab.files.slice(0, 12).map((name) => [h('code', null, name), ' ']),
+        lab.files.length > 12 && '…',
+      ),
+    ),
+    place.takesOrders &&
+      h(
+        'details',
+        { key: `again ${place.notice}` },
+        h('summary', null, t('Start over, or change the language')),
+        starterForm(place, lab, 'reset'),
+      ),
+  );
 
 /** @type {(place: LabPlace, lab: Lab) => unknown} */
 export function hintsPanel(place, { hints: { length: read }, hint_count: count, hint_rule: rule, language }) {
   const about = rule && ` · ${t('rule {}', rule)}`;
   // A new hint closes the ones before it.
   const hint = (/** @type {unknown} */ body, /** @type {number} */ index) =>
-    folding({ key: `${rule} ${index} of ${read}`, class: 'hint' }, index + 1 === read,
-      h('summary', null, t('Hint {} of {}', index + 1, count), about), h('div', { class: 'article', lang: language }, body));
-  return count > 0 && (read > 0 || place.takesOrders) && panel(t('Hints'),
-    h('h2', null, t('Hints'), h('small', null, t('They cost nothing'))),
-    place.hints.map(hint),
-    read < count && place.takesOrders && h('button', { key: 'more', class: 'plain next-hint', title: t('They cost nothing'),
-                                                       onclick: () => place.hint() },
-      t('Show hint {} of {}', read + 1, count)));
+    folding(
+      { key: `${rule} ${index} of ${read}`, class: 'hint' },
+      index + 1 === read,
+      h('summary', null, t('Hint {} of {}', index + 1, count), about),
+      h('div', { class: 'article', lang: language }, body),
+    );
+  return (
+    count > 0 &&
+    (read > 0 || place.takesOrders) &&
+    panel(
+      t('Hints'),
+      h('h2', null, t('Hints'), h('small', null, t('They cost nothing'))),
+      place.hints.map(hint),
+      read < count &&
+        place.takesOrders &&
+        h(
+          'button',
+          { key: 'more', class: 'plain next-hint', title: t('They cost nothing'), onclick: () => place.hint() },
+          t('Show hint {} of {}', read + 1, count),
+        ),
+    )
+  );
 }
 
 /** @type {(lab: Lab, most: number, shown?: string) => unknown} */
-export const runsPanel = ({ id: lab, runs }, most, shown) => runs.length > 0 && panel(t('Runs'),
-  h('h2', null, t('Runs'), h('small', null, `${runs.length}`)),
-  h('ul', { class: 'lab-runs' }, runs.slice(0, most).map(({ id, outcome, headline, time_ms: time }) => h('li', { key: id },
-    h('a', { href: `/lab/${lab}/result?run=${encodeURIComponent(id)}`, 'aria-current': id === shown && 'true' },
-      h('span', { class: outcome === 'FAIL' ? 'bad' : '' }, outcomeWord(outcome)), ' ',
-      h('span', { class: 'what' }, headline), ' ',
-      h('span', { class: 'soft' }, `${day(time)} ${clock(time).slice(0, 8)}`))))));
+export const runsPanel = ({ id: lab, runs }, most, shown) =>
+  runs.length > 0 &&
+  panel(
+    t('Runs'),
+    h('h2', null, t('Runs'), h('small', null, `${runs.length}`)),
+    h(
+      'ul',
+      { class: 'lab-runs' },
+      runs
+        .slice(0, most)
+        .map(({ id, outcome, headline, time_ms: time }) =>
+          h(
+            'li',
+            { key: id },
+            h(
+              'a',
+              { href: `/lab/${lab}/result?run=${encodeURIComponent(id)}`, 'aria-current': id === shown && 'true' },
+              h('span', { class: outcome === 'FAIL' ? 'bad' : '' }, outcomeWord(outcome)),
+              ' ',
+              h('span', { class: 'what' }, headline),
+              ' ',
+              h('span', { class: 'soft' }, `${day(time)} ${clock(time).slice(0, 8)}`),
+            ),
+          ),
+        ),
+    ),
+  );
 
 /** @type {(lab: Lab) => unknown} */
-export const missingPackages = ({ id, missing }) => h('div', { class: 'note lacking' },
-  h('p', null, h('b', null, t('! This lab needs packages that are not installed.')), ' ',
-    withCode(t('In a terminal, `./lab start {}` offers to install them:', id))),
-  h('ul', null, missing.map((line) => h('li', null, line))));
+export const missingPackages = ({ id, missing }) =>
+  h(
+    'div',
+    { class: 'note lacking' },
+    h(
+      'p',
+      null,
+      h('b', null, t('! This lab needs packages that are not installed.')),
+      ' ',
+      withCode(t('In a terminal, `./lab start {}` offers to install them:', id)),
+    ),
+    h(
+      'ul',
+      null,
+      missing.map((line) => h('li', null, line)),
+    ),
+  );
 
 /** @type {(place: LabPlace) => unknown} */
-export const missingPython = (place) => h('div', { class: 'note lacking' },
-  h('p', null, h('b', null, t('! The Kafka client for Python is not installed.')), ' ',
-    place.takesOrders && h('button', { class: 'plain', disabled: place.isInstalling, onclick: () => place.installPython() },
-      place.isInstalling ? t('Installing …') : t('Install it with pip')), ' ',
-    h('code', null, './lab install-python')));
+export const missingPython = (place) =>
+  h(
+    'div',
+    { class: 'note lacking' },
+    h(
+      'p',
+      null,
+      h('b', null, t('! The Kafka client for Python is not installed.')),
+      ' ',
+      place.takesOrders &&
+        h(
+          'button',
+          { class: 'plain', disabled: place.isInstalling, onclick: () => place.installPython() },
+          place.isInstalling ? t('Installing …') : t('Install it with pip'),
+        ),
+      ' ',
+      h('code', null, './lab install-python'),
+    ),
+  );

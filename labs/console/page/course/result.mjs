@@ -18,13 +18,20 @@ import { announcement, plainOutput } from './words.mjs';
 const runs_shown = 30;
 
 /** @type {(sign: string, words: string, ...more: unknown[]) => unknown} */
-const headline = (sign, words, ...more) => h('section', { class: 'verdict', 'aria-label': t('Verdict') },
-  h('h1', null, h('i', { 'aria-hidden': 'true' }, sign), words), more);
+const headline = (sign, words, ...more) =>
+  h(
+    'section',
+    { class: 'verdict', 'aria-label': t('Verdict') },
+    h('h1', null, h('i', { 'aria-hidden': 'true' }, sign), words),
+    more,
+  );
 
 /** @type {(output: import('./types.mjs').Output) => string} */
 const textOf = ({ head, omitted, tail }) =>
-  (plainOutput(head) + (omitted > 0 ? `\n\n${t('… {} bytes left out …', number(omitted))}\n\n${plainOutput(tail)}` : ''))
-    .trimEnd();
+  (
+    plainOutput(head) +
+    (omitted > 0 ? `\n\n${t('… {} bytes left out …', number(omitted))}\n\n${plainOutput(tail)}` : '')
+  ).trimEnd();
 
 // The text for learners that a rule sends the reader to: a note, or a file of the lab's folder.
 /** @type {(lab: Lab, rule: string) => unknown} */
@@ -37,14 +44,14 @@ function readingFor({ id, texts, reading }, rule) {
 export class LabResult {
   /** @type {RunPlace | null} */
   shown = null;
-  loading = '';  // the run and the language that were asked for last
-  answered = '';  // the run about which the server has answered last
-  began = 0;  // of the run that goes on, by this browser's clock
+  loading = ''; // the run and the language that were asked for last
+  answered = ''; // the run about which the server has answered last
+  began = 0; // of the run that goes on, by this browser's clock
   /** @type {Grading | null} */
   told = null;
   output = '';
-  isAtEnd = true;  // of the output: then it follows what comes
-  opened = '';  // the run at whose error the output was opened
+  isAtEnd = true; // of the output: then it follows what comes
+  opened = ''; // the run at whose error the output was opened
 
   /**
    * @param {import('./types.mjs').App} app
@@ -56,7 +63,9 @@ export class LabResult {
     this.clock = setInterval(() => this.told?.running && app.redraw(), 1000);
   }
 
-  close() { clearInterval(this.clock); }
+  close() {
+    clearInterval(this.clock);
+  }
 
   // What the console graded last, unless the reader chose another run or a terminal graded since.
   /** @type {(lab: Lab, grading: Grading | null) => Grading | null} */
@@ -88,7 +97,7 @@ export class LabResult {
     });
     if (wanted !== this.loading) return;
     this.shown = new RunPlace(this.app, [id], { document: unpack(document) });
-    this.shown.player.moved = () => {};  // the address stays the lab's
+    this.shown.player.moved = () => {}; // the address stays the lab's
     this.app.redraw();
   }
 
@@ -112,12 +121,25 @@ export class LabResult {
     const id = this.runOf(lab, grading);
     const player = this.playerOf(lab, grading);
     const judged = player?.run.verdict;
-    return (own || id) && h('div', { key: 'brief', lang: lab.language },
-      judged ? verdict(player, { isEnglish: lab.language === 'en', isBrief: true }) : this.undecided(own, id),
-      judged && !judged.ended_early && (judged.outcome !== 'PASS' || lab.state === 'passed') && h('p', { class: 'ways' },
-        judged.outcome === 'PASS' && onward(lab),
-        h('a', { href: `/lab/${lab.id}/result` }, t('See what the broker saw')), readingFor(lab, player.rule)),
-      own && this.outputView(own.trying || Boolean(judged?.ended_early && !judged.first_error.text), judged));
+    return (
+      (own || id) &&
+      h(
+        'div',
+        { key: 'brief', lang: lab.language },
+        judged ? verdict(player, { isEnglish: lab.language === 'en', isBrief: true }) : this.undecided(own, id),
+        judged &&
+          !judged.ended_early &&
+          (judged.outcome !== 'PASS' || lab.state === 'passed') &&
+          h(
+            'p',
+            { class: 'ways' },
+            judged.outcome === 'PASS' && onward(lab),
+            h('a', { href: `/lab/${lab.id}/result` }, t('See what the broker saw')),
+            readingFor(lab, player.rule),
+          ),
+        own && this.outputView(own.trying || Boolean(judged?.ended_early && !judged.first_error.text), judged),
+      )
+    );
   }
 
   /** @type {(lab: Lab, grading: Grading | null, hints: unknown) => unknown} */
@@ -125,45 +147,87 @@ export class LabResult {
     const own = this.inView(lab, grading);
     const id = this.runOf(lab, grading);
     if (!own && !id) {
-      return h('p', { class: 'empty' }, lab.folder ? t('No run yet. Grade runs your program on a new broker.')
-        : h('a', { href: `/lab/${lab.id}` }, t('No run yet. Start the lab first.')));
+      return h(
+        'p',
+        { class: 'empty' },
+        lab.folder
+          ? t('No run yet. Grade runs your program on a new broker.')
+          : h('a', { href: `/lab/${lab.id}` }, t('No run yet. Start the lab first.')),
+      );
     }
     const player = this.playerOf(lab, grading);
     const judged = player?.run.verdict;
-    const rule = judged?.ended_early ? '' : player?.rule ?? '';
-    const hasFailed = judged?.findings.some((/** @type {{ rule: string, outcome: string }} */ each) =>
-      each.rule === rule && each.outcome === 'FAIL');
+    const rule = judged?.ended_early ? '' : (player?.rule ?? '');
+    const hasFailed = judged?.findings.some(
+      (/** @type {{ rule: string, outcome: string }} */ each) => each.rule === rule && each.outcome === 'FAIL',
+    );
     const needsOutput = !judged || Boolean(judged.program) || judged.outcome === 'INCONCLUSIVE';
-    return h('div', { class: 'result' },
-      h('div', { lang: lab.language }, judged ? verdict(player, { isEnglish: lab.language === 'en' }) : this.undecided(own, id)),
-      lab.explanations[rule] && folding({ key: `why ${rule}`, class: 'why' }, false,
-        h('summary', null, t('What rule {} checks, and why', rule)), h('p', { lang: lab.language }, lab.explanations[rule])),
-      judged && h('p', { key: 'onward', class: 'ways' },
-        judged.outcome === 'PASS' ? lab.state === 'passed' && onward(lab)
-          : h('a', { class: 'plain', href: `/lab/${lab.id}` }, t('Back to your program')),
-        hasFailed && readingFor(lab, rule)),
-      h('div', { key: 'help', class: 'help-row' }, rule && rule === lab.hint_rule && hints,
-        own && this.outputView(needsOutput, judged)),
-      player && !judged?.ended_early && h('div', { key: 'picture', class: `recording ${player.beat ? '' : 'without-requests'}` },
-        recordingView(player, undefined)),
-      h('div', { key: 'runs', class: 'below' }, player && this.aboutRun(lab, id ?? ''), runsPanel(lab, runs_shown, id)));
+    return h(
+      'div',
+      { class: 'result' },
+      h(
+        'div',
+        { lang: lab.language },
+        judged ? verdict(player, { isEnglish: lab.language === 'en' }) : this.undecided(own, id),
+      ),
+      lab.explanations[rule] &&
+        folding(
+          { key: `why ${rule}`, class: 'why' },
+          false,
+          h('summary', null, t('What rule {} checks, and why', rule)),
+          h('p', { lang: lab.language }, lab.explanations[rule]),
+        ),
+      judged &&
+        h(
+          'p',
+          { key: 'onward', class: 'ways' },
+          judged.outcome === 'PASS'
+            ? lab.state === 'passed' && onward(lab)
+            : h('a', { class: 'plain', href: `/lab/${lab.id}` }, t('Back to your program')),
+          hasFailed && readingFor(lab, rule),
+        ),
+      h(
+        'div',
+        { key: 'help', class: 'help-row' },
+        rule && rule === lab.hint_rule && hints,
+        own && this.outputView(needsOutput, judged),
+      ),
+      player &&
+        !judged?.ended_early &&
+        h(
+          'div',
+          { key: 'picture', class: `recording ${player.beat ? '' : 'without-requests'}` },
+          recordingView(player, undefined),
+        ),
+      h('div', { key: 'runs', class: 'below' }, player && this.aboutRun(lab, id ?? ''), runsPanel(lab, runs_shown, id)),
+    );
   }
 
   /** @type {(own: Grading | null, id?: string) => unknown} */
   undecided(own, id) {
-    if (own?.trying) return own.running ? headline('◌', t('Running …')) : headline('▸', t('A run without faults or a verdict'));
+    if (own?.trying)
+      return own.running ? headline('◌', t('Running …')) : headline('▸', t('A run without faults or a verdict'));
     if (own?.running) {
       const seconds = Math.max(Math.floor((performance.now() - this.began) / 1000), 0);
-      return headline('◌', t('Grading … {} s', seconds), h('p', { class: 'happened', role: 'status' },
-        announcement(this.output)?.replace(/^\d+ \S+ \d+ \S+; /, '') ??  // "3 of 60 s; "
-          t('The grader prepares a broker, and starts your program.')));
+      return headline(
+        '◌',
+        t('Grading … {} s', seconds),
+        h(
+          'p',
+          { class: 'happened', role: 'status' },
+          announcement(this.output)?.replace(/^\d+ \S+ \d+ \S+; /, '') ?? // "3 of 60 s; "
+            t('The grader prepares a broker, and starts your program.'),
+        ),
+      );
     }
     if (own?.verdict?.trouble) return headline('?', t('Inconclusive: {}', own.verdict.trouble));
     if (own?.stopped) return headline('■', t('Stopped: this run has no verdict'));
     if (own && !own.verdict) {
       return headline('!', t('Not graded'), h('p', { class: 'happened' }, announcement(this.output)));
     }
-    return this.answered === id ? headline('?', t('This run has no verdict')) : headline('◌', t('Reading the verdict …'));
+    return this.answered === id
+      ? headline('?', t('This run has no verdict'))
+      : headline('◌', t('Reading the verdict …'));
   }
 
   // It opens at the program's first error, and otherwise follows what comes.
@@ -182,17 +246,31 @@ export class LabResult {
     const note = (/** @type {{ target: HTMLElement }} */ { target }) => {
       this.isAtEnd = target.scrollTop + target.clientHeight + 4 >= target.scrollHeight;
     };
-    return folding({ key: `output ${isNeeded}`, class: 'output' }, isNeeded,
+    return folding(
+      { key: `output ${isNeeded}`, class: 'output' },
+      isNeeded,
       h('summary', { onclick: this.app.redraw }, t('What your program and the grader printed')),
-      h('pre', { role: 'log', 'aria-live': 'off', 'aria-label': t('Output'), tabindex: 0, drawn: place, onscroll: note },
-        at < 0 ? output || t('Nothing.') : [output.slice(0, from), h('mark', null, output.slice(from, to)), output.slice(to)]));
+      h(
+        'pre',
+        { role: 'log', 'aria-live': 'off', 'aria-label': t('Output'), tabindex: 0, drawn: place, onscroll: note },
+        at < 0
+          ? output || t('Nothing.')
+          : [output.slice(0, from), h('mark', null, output.slice(from, to)), output.slice(to)],
+      ),
+    );
   }
 
   /** @type {(lab: Lab, id: string) => unknown} */
   aboutRun({ id: lab, runs }, id) {
     const run = runs.find((each) => each.id === id);
-    return h('p', { class: 'soft ways' }, h('a', { href: path('run', id) }, t('Open this run on a page of its own')),
-      run && [h('span', null, `${day(run.time_ms)} ${clock(run.time_ms).slice(0, 8)}`),
-              h('span', null, t('The same data and faults:'), ' ', h('code', null, `./lab grade ${lab} --seed ${run.seed}`))]);
+    return h(
+      'p',
+      { class: 'soft ways' },
+      h('a', { href: path('run', id) }, t('Open this run on a page of its own')),
+      run && [
+        h('span', null, `${day(run.time_ms)} ${clock(run.time_ms).slice(0, 8)}`),
+        h('span', null, t('The same data and faults:'), ' ', h('code', null, `./lab grade ${lab} --seed ${run.seed}`)),
+      ],
+    );
   }
 }

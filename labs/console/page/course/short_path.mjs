@@ -18,10 +18,22 @@ export const nextAfter = (lab) => (isOnShortPath() && lab.next_on_short_path) ||
 export function onward(lab) {
   const { id, next, next_on_short_path: short } = lab;
   /** @type {(to: { id: string }, words: string, isShort: boolean) => unknown} */
-  const way = (to, words, isShort) => h('a', { class: `plain ${to.id === nextAfter(lab)?.id ? 'strong' : ''}`,
-    href: `/lab/${to.id}`, onclick: short?.id === next?.id ? undefined : choosing(isShort) }, words);
-  return [lab.short && !short && h('a', { class: 'plain', href: '/cluster' }, t('The short path ends here. Now kill a leader yourself')),
-          next && way(next, t('Go on: {}', next.title), false),
-          short && short.id !== next?.id && way(short, t('On the short path: {}', short.title), true),
-          h('a', { class: 'plain', href: `/lab/${id}/solutions` }, t('Compare with the solutions'))];
+  const way = (to, words, isShort) =>
+    h(
+      'a',
+      {
+        class: `plain ${to.id === nextAfter(lab)?.id ? 'strong' : ''}`,
+        href: `/lab/${to.id}`,
+        onclick: short?.id === next?.id ? undefined : choosing(isShort),
+      },
+      words,
+    );
+  return [
+    lab.short &&
+      !short &&
+      h('a', { class: 'plain', href: '/cluster' }, t('The short path ends here. Now kill a leader yourself')),
+    next && way(next, t('Go on: {}', next.title), false),
+    short && short.id !== next?.id && way(short, t('On the short path: {}', short.title), true),
+    h('a', { class: 'plain', href: `/lab/${id}/solutions` }, t('Compare with the solutions')),
+  ];
 }

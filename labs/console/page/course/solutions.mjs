@@ -13,30 +13,64 @@ import { folding } from './folding.mjs';
 /** @type {(title: string, text: string, other: string) => unknown} */
 function side(title, text, other) {
   const shared = new Set(other.split('\n').map((line) => line.trim())).add('');
-  return h('div', null, h('h3', null, title), h('pre', null, text.split('\n').map((line) =>
-    [shared.has(line.trim()) ? line : h('mark', null, line), '\n'])));
+  return h(
+    'div',
+    null,
+    h('h3', null, title),
+    h(
+      'pre',
+      null,
+      text.split('\n').map((line) => [shared.has(line.trim()) ? line : h('mark', null, line), '\n']),
+    ),
+  );
 }
 
 /** @type {(file: File, own?: File) => unknown} */
 function fileView({ name, text }, own) {
   if (!own) return [h('h3', null, name), h('pre', null, text)];
   if (own.text === text) return h('p', { class: 'soft' }, t('{} is the same as yours.', name));
-  return h('div', { class: 'compared' }, side(t('Your {}', name), own.text, text),
-    side(t("The reference's {}", name), text, own.text));
+  return h(
+    'div',
+    { class: 'compared' },
+    side(t('Your {}', name), own.text, text),
+    side(t("The reference's {}", name), text, own.text),
+  );
 }
 
 /** @type {(solution: Solution, isFirst: boolean, own: File[]) => unknown} */
 const solutionView = ({ name, folder, files }, isFirst, own) =>
-  folding({ key: name, class: 'solution' }, isFirst,
+  folding(
+    { key: name, class: 'solution' },
+    isFirst,
     h('summary', null, h('b', null, name), ' ', h('code', null, folder)),
-    h('div', { class: 'article' }, files.map((file) =>
-      fileView(file, own.find((each) => isFirst && each.name === file.name)))));
+    h(
+      'div',
+      { class: 'article' },
+      files.map((file) =>
+        fileView(
+          file,
+          own.find((each) => isFirst && each.name === file.name),
+        ),
+      ),
+    ),
+  );
 
 /** @type {(lab: import('./types.mjs').Lab, solutions: Solution[] | null, own: File[]) => unknown} */
 export function solutionsView({ state }, solutions, own) {
   if (state !== 'passed') return h('p', { class: 'empty' }, t('The solutions unlock when you pass this lab.'));
-  return solutions && h('section', { class: 'solutions', 'aria-label': t('Solutions') },
-    h('p', { class: 'soft' }, t('Each of these programs passes. The one that is most like yours comes first.'), ' ',
-      own.length > 0 && t('A marked line is only on its own side.')),
-    solutions.map((solution, place) => solutionView(solution, place === 0, own)));
+  return (
+    solutions &&
+    h(
+      'section',
+      { class: 'solutions', 'aria-label': t('Solutions') },
+      h(
+        'p',
+        { class: 'soft' },
+        t('Each of these programs passes. The one that is most like yours comes first.'),
+        ' ',
+        own.length > 0 && t('A marked line is only on its own side.'),
+      ),
+      solutions.map((solution, place) => solutionView(solution, place === 0, own)),
+    )
+  );
 }

@@ -19,8 +19,13 @@ const controls = /[\x00-\x08\x0b-\x1f\x7f]/g;
  * Without colors and other orders to a terminal. Of a line that was written over, the last form.
  * @param {string} text
  */
-export const plainOutput = (text) => text.replace(escapes, '').split('\n')
-  .map((line) => line.split('\r').findLast(Boolean) ?? '').join('\n').replace(controls, '');
+export const plainOutput = (text) =>
+  text
+    .replace(escapes, '')
+    .split('\n')
+    .map((line) => line.split('\r').findLast(Boolean) ?? '')
+    .join('\n')
+    .replace(controls, '');
 
 /**
  * The latest thing that the grader announced.

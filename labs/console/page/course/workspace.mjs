@@ -25,7 +25,7 @@ addEventListener('beforeunload', (event) => {
 // The program first, then what belongs to it, and last the script that starts it.
 /** @type {(file: WorkFile) => number} */
 const rankOf = ({ name, stored }) =>
-  (stored.why_not || /^go\.(mod|sum)$/.test(name) ? 3 : /^(main\.|compose)/i.test(name) ? 0 : name === 'run' ? 2 : 1);
+  stored.why_not || /^go\.(mod|sum)$/.test(name) ? 3 : /^(main\.|compose)/i.test(name) ? 0 : name === 'run' ? 2 : 1;
 
 export class Workspace {
   /** @type {WorkFile[]} */
@@ -33,7 +33,7 @@ export class Workspace {
   omitted = 0;
   chosen = '';
   lacksToken = false;
-  saves = 0;  // that have ended: a response from before one is out of date
+  saves = 0; // that have ended: a response from before one is out of date
   isSaving = false;
   saving = Promise.resolve(true);
 
@@ -51,9 +51,13 @@ export class Workspace {
     return workspace;
   }
 
-  get unsaved() { return this.files.filter(isUnsaved); }
+  get unsaved() {
+    return this.files.filter(isUnsaved);
+  }
   /** @returns {WorkFile | undefined} */
-  get current() { return this.files.find(({ name }) => name === this.chosen) ?? this.files[0]; }
+  get current() {
+    return this.files.find(({ name }) => name === this.chosen) ?? this.files[0];
+  }
 
   async read() {
     const { saves } = this;
@@ -65,8 +69,10 @@ export class Workspace {
     /** @type {Map<string, StoredFile>} */
     const stored = new Map(answer.files.map((/** @type {StoredFile} */ file) => [file.name, file]));
     const added = [...stored.values()].filter(({ name }) => !this.files.some((file) => file.name === name));
-    this.files = [...this.files.filter((file) => stored.has(file.name) || isUnsaved(file)),
-                  ...added.map((file) => ({ name: file.name, text: file.text ?? '', stored: file }))];
+    this.files = [
+      ...this.files.filter((file) => stored.has(file.name) || isUnsaved(file)),
+      ...added.map((file) => ({ name: file.name, text: file.text ?? '', stored: file })),
+    ];
     for (const file of this.files) {
       const theirs = stored.get(file.name) ?? { name: file.name, version: '' };
       file.theirs = theirs.version === file.stored.version ? undefined : theirs;
@@ -78,7 +84,8 @@ export class Workspace {
 
   /** @param {string} name */
   async add(name) {
-    if (!this.files.some((file) => file.name === name)) await send('POST', this.address, { name, text: '', version: '' });
+    if (!this.files.some((file) => file.name === name))
+      await send('POST', this.address, { name, text: '', version: '' });
     ++this.saves;
     this.chosen = name;
     await this.read();
@@ -90,7 +97,9 @@ export class Workspace {
   }
 
   /** @param {WorkFile} file */
-  keepMine(file) { Object.assign(file, { stored: file.theirs ?? file.stored, theirs: undefined }); }
+  keepMine(file) {
+    Object.assign(file, { stored: file.theirs ?? file.stored, theirs: undefined });
+  }
 
   // False if the learner has to choose first. One save follows the other.
   save() {
@@ -104,7 +113,9 @@ export class Workspace {
       const { name, text } = file;
       this.isSaving = true;
       const saved = await send('POST', this.address, { name, text, version: file.stored.version })
-        .catch((error) => { if (error.status !== 409) throw error; })
+        .catch((error) => {
+          if (error.status !== 409) throw error;
+        })
         .finally(() => {
           this.isSaving = false;
           ++this.saves;

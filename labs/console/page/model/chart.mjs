@@ -31,8 +31,13 @@ export function stepsOf({ times, every_ms: every, now_ms: now }, values, isRate)
   values.forEach((value, at) => {
     if (value === null) return;
     if ((values[at - 1] ?? null) === null) runs.push([]);
-    runs.at(-1)?.push(isRate ? [times[at - 1] ?? times[at] - every, times[at], value]
-      : [times[at], times[at + 1] ?? Math.min(now, times[at] + every), value]);
+    runs
+      .at(-1)
+      ?.push(
+        isRate
+          ? [times[at - 1] ?? times[at] - every, times[at], value]
+          : [times[at], times[at + 1] ?? Math.min(now, times[at] + every), value],
+      );
   });
   return runs;
 }
@@ -51,5 +56,8 @@ export function gapsOf(runs, values, now) {
 
 /** @param {number | null | undefined} value */
 export const amount = (value) =>
-  (value === null || value === undefined ? 'unknown'
-    : value >= 100 ? number(Math.round(value)) : `${Math.round(value * 10) / 10 || value}`);
+  value === null || value === undefined
+    ? 'unknown'
+    : value >= 100
+      ? number(Math.round(value))
+      : `${Math.round(value * 10) / 10 || value}`;

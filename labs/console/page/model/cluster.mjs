@@ -34,8 +34,8 @@ import { count, number } from './text.mjs';
  *             partitions: Counts & { shown: Partition[], without_internal: Counts } }} Cluster
  */
 
-const remembered_ms = 30_000;  // a new leader is called new so long
-const moving_ms = 2000;        // a replica that grew so lately is catching up
+const remembered_ms = 30_000; // a new leader is called new so long
+const moving_ms = 2000; // a replica that grew so lately is catching up
 
 /**
  * is: 'up'; 'apart' if it runs but takes no part, or may only be slow; 'down'.
@@ -52,9 +52,10 @@ function conditionOf({ state, roles, answers, fenced, problem }) {
 }
 
 /** @type {(cluster: Cluster, hasInternal: boolean) => ClusterNode[]} */
-export const nodesOf = ({ brokers, absent }, hasInternal) => [...brokers, ...absent]
-  .map((node) => ({ ...node, ...hasInternal ? {} : node.without_internal, ...conditionOf(node) }))
-  .sort((a, b) => a.id - b.id);
+export const nodesOf = ({ brokers, absent }, hasInternal) =>
+  [...brokers, ...absent]
+    .map((node) => ({ ...node, ...(hasInternal ? {} : node.without_internal), ...conditionOf(node) }))
+    .sort((a, b) => a.id - b.id);
 
 /**
  * Each controller of ./lab cluster is a voter. Elsewhere only a leader can name them.
@@ -62,7 +63,10 @@ export const nodesOf = ({ brokers, absent }, hasInternal) => [...brokers, ...abs
  * @returns {Voter[]}
  */
 function votersOf({ quorum, last_quorum: last, commands, brokers }) {
-  return quorum?.voters ?? (commands ? brokers.filter(({ roles }) => roles !== 'broker') : last?.voters ?? []).map(({ id }) => ({ id }));
+  return (
+    quorum?.voters ??
+    (commands ? brokers.filter(({ roles }) => roles !== 'broker') : (last?.voters ?? [])).map(({ id }) => ({ id }))
+  );
 }
 
 /**
@@ -73,23 +77,41 @@ function votersOf({ quorum, last_quorum: last, commands, brokers }) {
  */
 export function quorumOf(cluster, nodes) {
   const { quorum, quorum_hidden: hidden } = cluster;
-  const voters = votersOf(cluster).map((voter) => ({ ...voter, node: nodes.find(({ id }) => id === voter.id) }))
+  const voters = votersOf(cluster)
+    .map((voter) => ({ ...voter, node: nodes.find(({ id }) => id === voter.id) }))
     .sort((a, b) => a.id - b.id);
   const majority = Math.floor(voters.length / 2) + 1;
   const stopped = voters.filter(({ node }) => ['killed', 'paused'].includes(node?.state ?? ''));
   const leader = quorum && !stopped.some(({ id }) => id === quorum.leader) ? quorum.leader : null;
   const known = { leader, voters };
   if (hidden) return { ...known, sentence: `The console cannot ask. ${hidden.error}`, next: hidden.next };
-  const largest = largestGroup(cluster, voters.filter((voter) => !stopped.includes(voter)));
+  const largest = largestGroup(
+    cluster,
+    voters.filter((voter) => !stopped.includes(voter)),
+  );
   if (cluster.commands && largest < majority) {
-    return { ...known, leader: null, isBad: true,
-             sentence: `✕ The quorum is lost: it needs ${majority} of ${count(voters.length, 'voter')}, ` +
-               `and has ${largest}.`, next: frozen };
+    return {
+      ...known,
+      leader: null,
+      isBad: true,
+      sentence:
+        `✕ The quorum is lost: it needs ${majority} of ${count(voters.length, 'voter')}, ` + `and has ${largest}.`,
+      next: frozen,
+    };
   }
-  if (leader !== null) return { ...known, sentence: `Node ${leader} leads in epoch ${quorum?.epoch}. It is the controller, and chooses each partition's leader.` };
-  return { ...known, isBad: true, next: frozen,
-           sentence: cluster.commands ? '! No leader: the voters are electing one.'
-             : '✕ No leader answers: the voters are electing one, or the quorum is lost.' };
+  if (leader !== null)
+    return {
+      ...known,
+      sentence: `Node ${leader} leads in epoch ${quorum?.epoch}. It is the controller, and chooses each partition's leader.`,
+    };
+  return {
+    ...known,
+    isBad: true,
+    next: frozen,
+    sentence: cluster.commands
+      ? '! No leader: the voters are electing one.'
+      : '✕ No leader answers: the voters are electing one, or the quorum is lost.',
+  };
 }
 
 /**
@@ -101,7 +123,10 @@ export function losesQuorum(cluster, { node, other }) {
   const voters = cluster.brokers.filter(({ roles }) => roles !== 'broker');
   const running = voters.filter(({ state }) => state === 'running');
   const links = other && node ? [...cluster.links, { from: node, to: other, cut: true }] : cluster.links;
-  const after = largestGroup({ ...cluster, links }, running.filter(({ id }) => other || id !== node));
+  const after = largestGroup(
+    { ...cluster, links },
+    running.filter(({ id }) => other || id !== node),
+  );
   return 2 * largestGroup(cluster, running) > voters.length && 2 * after <= voters.length;
 }
 
@@ -112,8 +137,8 @@ const frozen = 'Without an active controller, leaders and in-sync replicas canno
  * @param {Cluster} cluster
  * @param {Voter[]} voters
  */
-const largestGroup = (cluster, voters) => Math.max(0, ...voters.map(({ id }) =>
-  voters.filter((other) => !isCut(cluster, id, other.id)).length));
+const largestGroup = (cluster, voters) =>
+  Math.max(0, ...voters.map(({ id }) => voters.filter((other) => !isCut(cluster, id, other.id)).length));
 
 /**
  * @param {Cluster} cluster
@@ -129,10 +154,13 @@ export function healthOf({ cluster_id: id, partitions }, hasInternal) {
   if (!id) return { isBad: true, text: '✕ No broker answers' };
   const { count: all, under_replicated: under, offline } = hasInternal ? partitions : partitions.without_internal;
   const hidden = partitions.offline - offline;
-  const troubles = [under > 0 && `${number(under)} of ${count(all, 'partition')} under-replicated`,
-                    offline > 0 && `${number(offline)} without a leader`,
-                    hidden > 0 && `${count(hidden, 'internal partition')} without a leader`].filter(Boolean);
-  return troubles.length > 0 ? { isBad: true, text: `! ${troubles.join(', ')}` }
+  const troubles = [
+    under > 0 && `${number(under)} of ${count(all, 'partition')} under-replicated`,
+    offline > 0 && `${number(offline)} without a leader`,
+    hidden > 0 && `${count(hidden, 'internal partition')} without a leader`,
+  ].filter(Boolean);
+  return troubles.length > 0
+    ? { isBad: true, text: `! ${troubles.join(', ')}` }
     : { text: all === 0 ? 'no partitions yet' : `✓ ${count(all, 'partition')}, all in sync` };
 }
 
@@ -148,29 +176,39 @@ export class Changes {
    */
   take(partitions, now) {
     this.now = now;
-    this.known = new Map(partitions.map((partition) => {
-      const before = this.of(partition);
-      const { leader, replicas } = partition;
-      const isNew = before && leader >= 0 && leader !== before.leader;
-      const grewAt = new Map(replicas.map(({ node, end }) => {
-        const was = before?.replicas.find((replica) => replica.node === node)?.end ?? Infinity;
-        return [node, (end ?? 0) > was ? now : before?.grewAt.get(node) ?? 0];
-      }));
-      return [placeOf(partition), { leader, replicas, grewAt, electedAt: isNew ? now : before?.electedAt ?? 0 }];
-    }));
+    this.known = new Map(
+      partitions.map((partition) => {
+        const before = this.of(partition);
+        const { leader, replicas } = partition;
+        const isNew = before && leader >= 0 && leader !== before.leader;
+        const grewAt = new Map(
+          replicas.map(({ node, end }) => {
+            const was = before?.replicas.find((replica) => replica.node === node)?.end ?? Infinity;
+            return [node, (end ?? 0) > was ? now : (before?.grewAt.get(node) ?? 0)];
+          }),
+        );
+        return [placeOf(partition), { leader, replicas, grewAt, electedAt: isNew ? now : (before?.electedAt ?? 0) }];
+      }),
+    );
   }
 
   /** @param {Partition} partition */
-  of(partition) { return this.known.get(placeOf(partition)); }
+  of(partition) {
+    return this.known.get(placeOf(partition));
+  }
 
   /** @param {Partition} partition */
-  hasNewLeader(partition) { return this.now - (this.of(partition)?.electedAt ?? 0) < remembered_ms; }
+  hasNewLeader(partition) {
+    return this.now - (this.of(partition)?.electedAt ?? 0) < remembered_ms;
+  }
 
   /**
    * @param {Partition} partition
    * @param {number} node
    */
-  isGrowing(partition, node) { return this.now - (this.of(partition)?.grewAt.get(node) ?? 0) < moving_ms; }
+  isGrowing(partition, node) {
+    return this.now - (this.of(partition)?.grewAt.get(node) ?? 0) < moving_ms;
+  }
 }
 
 /** @param {Partition} partition */
@@ -188,16 +226,21 @@ export function replicaOf(partition, replica, node, changes) {
   const leads = partition.leader === node.id;
   if (!node.answers) {
     const listed = leads ? 'still the leader' : isInSync ? 'still in the ISR' : eligible && 'eligible';
-    return { kind: 'silent', role: node.word,
-             detail: [listed, end !== null && `last seen at ${number(end)}`].filter(Boolean).join(' · ') };
+    return {
+      kind: 'silent',
+      role: node.word,
+      detail: [listed, end !== null && `last seen at ${number(end)}`].filter(Boolean).join(' · '),
+    };
   }
   if (replica.adding && !isInSync) {
     const all = (end ?? 0) + (lag ?? 0);
-    return { kind: 'joins', role: '→ moves here',
-             detail: all > 0 ? `${Math.floor((100 * (end ?? 0)) / all)} % copied` : 'begins to copy' };
+    return {
+      kind: 'joins',
+      role: '→ moves here',
+      detail: all > 0 ? `${Math.floor((100 * (end ?? 0)) / all)} % copied` : 'begins to copy',
+    };
   }
-  const ends = replica.removing ? 'leaves after the move'
-    : end === null ? 'log end unknown' : `ends at ${number(end)}`;
+  const ends = replica.removing ? 'leaves after the move' : end === null ? 'log end unknown' : `ends at ${number(end)}`;
   if (leads) return { kind: 'leads', role: changes.hasNewLeader(partition) ? 'new leader' : 'leader', detail: ends };
   if (deposed) return { kind: 'behind', role: '! thinks it leads', detail: ends };
   const detail = lag ? `${number(lag)} behind` : ends;
@@ -216,10 +259,11 @@ export function problemsOf({ leader, replicas, min_in_sync: least, high_watermar
   const end = replicas.find(({ node }) => node === leader)?.end ?? 0;
   const isShort = inSync < Math.min(least ?? 0, replicas.length);
   const due = replicas.filter((replica) => replica.in_sync || !replica.adding).length;
-  return [inSync < due && `! ${inSync} of ${due} in sync`,
-          isShort && '✕ acks=all is refused',
-          isShort && committed !== null && end > committed && `! ${number(end - committed)} not committed`]
-    .filter(Boolean);
+  return [
+    inSync < due && `! ${inSync} of ${due} in sync`,
+    isShort && '✕ acks=all is refused',
+    isShort && committed !== null && end > committed && `! ${number(end - committed)} not committed`,
+  ].filter(Boolean);
 }
 
 /**
@@ -228,8 +272,13 @@ export function problemsOf({ leader, replicas, min_in_sync: least, high_watermar
  */
 export function moveOf({ replicas }) {
   /** @type {(which: 'adding' | 'removing') => string} */
-  const nodes = (which) => replicas.filter((replica) => replica[which]).map(({ node }) => node).join(', ');
+  const nodes = (which) =>
+    replicas
+      .filter((replica) => replica[which])
+      .map(({ node }) => node)
+      .join(', ');
   if (!nodes('adding')) return '';
-  return nodes('removing') ? `moves from node ${nodes('removing')} to ${nodes('adding')}`
+  return nodes('removing')
+    ? `moves from node ${nodes('removing')} to ${nodes('adding')}`
     : `gets a replica on node ${nodes('adding')}`;
 }

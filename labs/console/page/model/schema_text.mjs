@@ -2,7 +2,7 @@
 
 /** @typedef {{ change: ' ' | '+' | '-', text: string }} Line */
 
-const cells_max = 4_000_000;  // beyond it, the changed middle counts as replaced
+const cells_max = 4_000_000; // beyond it, the changed middle counts as replaced
 
 // The registry stores JSON in one line. Avro gets a line for each field, JSON Schema for each key.
 // It is not parsed, which would round a long number.
@@ -12,7 +12,7 @@ export function linesOf({ type, text }) {
   const tokens = text.match(/"(?:[^"\\]|\\.)*"|[^"\s]/g) ?? [];
   const lines = [''];
   /** @type {boolean[]} */
-  const open = [];  // whether each bracket's items have their own lines
+  const open = []; // whether each bracket's items have their own lines
   let depth = 0;
   const newLine = () => lines.push('  '.repeat(Math.min(depth, 20)));
   tokens.forEach((token, at) => {
@@ -49,7 +49,7 @@ export function differences(before, after) {
   }
   /** @type {Line[]} */
   const lines = [];
-  for (let [i, j] = [0, 0]; i < was.length || j < is.length;) {
+  for (let [i, j] = [0, 0]; i < was.length || j < is.length; ) {
     if (was[i] === is[j]) {
       lines.push({ change: ' ', text: after[j++] });
       ++i;

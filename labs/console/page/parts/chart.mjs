@@ -21,25 +21,39 @@ const minute_ms = 60_000;
 
 // lines: [field, name, class]. The second line is dashed, so color is not needed to tell them apart.
 export const clusterChart = {
-  address: '/api/charts/cluster', title: 'Under-replicated partitions',
-  lines: [['under_replicated', 'under-replicated', 'by-ink'], ['offline', 'without a leader', 'by-3']],
-  counts: 'Partitions with a replica out of sync or without a leader, without internal topics. ' +
+  address: '/api/charts/cluster',
+  title: 'Under-replicated partitions',
+  lines: [
+    ['under_replicated', 'under-replicated', 'by-ink'],
+    ['offline', 'without a leader', 'by-3'],
+  ],
+  counts:
+    'Partitions with a replica out of sync or without a leader, without internal topics. ' +
     'These numbers come from the controller, so they do not change while the quorum has no leader.',
 };
 
 /** @param {string} name */
 export const topicChart = (name) => ({
-  address: path('api', 'charts', 'topics', name), title: 'Records a second', isRate: true,
-  lines: [['in', 'written', 'by-ink'], ['out', 'committed by groups', 'by-3']],
-  counts: 'In is the growth of the high watermarks, with transaction markers and aborted records. ' +
+  address: path('api', 'charts', 'topics', name),
+  title: 'Records a second',
+  isRate: true,
+  lines: [
+    ['in', 'written', 'by-ink'],
+    ['out', 'committed by groups', 'by-3'],
+  ],
+  counts:
+    'In is the growth of the high watermarks, with transaction markers and aborted records. ' +
     'Out is the growth of the offsets that groups commit, so two groups count a record twice. ' +
-    'A reset to a later offset counts too. A group\'s first commit does not count, nor does a consumer that never commits.',
+    "A reset to a later offset counts too. A group's first commit does not count, nor does a consumer that never commits.",
 });
 
 /** @param {string} id */
 export const groupChart = (id) => ({
-  address: path('api', 'charts', 'groups', id), title: 'Lag', lines: [['lag', 'offsets behind', 'by-ink']],
-  counts: 'The high watermark minus the committed offset, summed over the partitions with a commit. ' +
+  address: path('api', 'charts', 'groups', id),
+  title: 'Lag',
+  lines: [['lag', 'offsets behind', 'by-ink']],
+  counts:
+    'The high watermark minus the committed offset, summed over the partitions with a commit. ' +
     'For a share group, the lag that the broker reports.',
 });
 
@@ -63,7 +77,9 @@ export class Chart {
     this.refresh.now();
   }
 
-  close() { this.refresh.stop(); }
+  close() {
+    this.refresh.stop();
+  }
 
   // A failure is told here: the page's own error matters more.
   async load() {
@@ -77,15 +93,30 @@ export class Chart {
   }
 
   view() {
-    const { plan: { title, lines }, data, problem } = this;
+    const {
+      plan: { title, lines },
+      data,
+      problem,
+    } = this;
     const { width } = sizeOf('chart');
-    return h('figure', { key: 'chart', class: 'chart', 'aria-label': title },
-      h('figcaption', null, h('b', null, title),
-        problem ? h('span', { class: 'bad' }, `✕ ${problem}`)
-          : data && lines.map((line, place) => this.legend(data, line, place))),
-      h('div', { drawn: measured('chart'), style: { height: `${top + tall + foot}px` } },
-        data && !problem && width > left && this.drawing(data, width)),
-      data && this.details(data));
+    return h(
+      'figure',
+      { key: 'chart', class: 'chart', 'aria-label': title },
+      h(
+        'figcaption',
+        null,
+        h('b', null, title),
+        problem
+          ? h('span', { class: 'bad' }, `✕ ${problem}`)
+          : data && lines.map((line, place) => this.legend(data, line, place)),
+      ),
+      h(
+        'div',
+        { drawn: measured('chart'), style: { height: `${top + tall + foot}px` } },
+        data && !problem && width > left && this.drawing(data, width),
+      ),
+      data && this.details(data),
+    );
   }
 
   /**
@@ -96,9 +127,15 @@ export class Chart {
   legend({ series }, [field, name, hue], place) {
     const values = series[field];
     const known = values.flatMap((value) => value ?? []);
-    return h('span', { class: hue }, h('i', { class: place > 0 ? 'second' : '' }),
-      `${name}: `, h('b', null, amount(values.at(-1))), ' now',
-      known.length > 0 && `, at most ${amount(Math.max(...known))}`);
+    return h(
+      'span',
+      { class: hue },
+      h('i', { class: place > 0 ? 'second' : '' }),
+      `${name}: `,
+      h('b', null, amount(values.at(-1))),
+      ' now',
+      known.length > 0 && `, at most ${amount(Math.max(...known))}`,
+    );
   }
 
   /**
@@ -118,23 +155,52 @@ export class Chart {
     const runs = lines.map(([field]) => stepsOf(data, series[field], isRate));
     const gaps = gapsOf(runs[0], series[lines[0][0]], now);
     const label = `${title} in the last ${minutes} minutes, with ${count(gaps.length, 'gap')}`;
-    return h('svg', { width, height: top + tall + foot, role: 'img', 'aria-label': label },
-      gaps.map(([from, to]) => h('g', null,
-        h('rect', { class: 'gap', x: x(from), y: top, width: Math.max(x(to) - x(from), 0), height: tall }),
-        x(to) - x(from) > 48 && note((x(from) + x(to)) / 2, 'no data'))),
-      [0, ceiling].map((value) => [h('path', { class: 'hair', d: `M${left} ${y(value)}H${width}` }),
-        h('text', { class: 'ink3', x: left - 6, y: y(value) + 4, 'text-anchor': 'end' }, short(value))]),
-      ticks(minutes).map((ago) => h('text', {
-        class: 'ink3', x: x(now - ago * minute_ms), y: top + tall + 14,
-        'text-anchor': ago === 0 ? 'end' : ago === minutes ? 'start' : 'middle',
-      }, ago === 0 ? 'now' : `${ago} min ago`)),
-      lines.map(([field, , hue], place) => runs[place].map((run) => h('path', {
-        class: `${hue} ${place > 0 ? 'thick dashed' : 'stroke'} of-${field}`,
-        d: run.map(([from, to, value], at) =>
-          `${at > 0 ? 'L' : 'M'}${x(from).toFixed(1)} ${y(value).toFixed(1)}H${x(to).toFixed(1)}`).join(''),
-      }))),
-      runs.flat().length === 0 && note((left + width) / 2, data.omitted
-        ? 'No chart: the console keeps 1,000 topics and 1,000 groups' : 'No readings yet'));
+    return h(
+      'svg',
+      { width, height: top + tall + foot, role: 'img', 'aria-label': label },
+      gaps.map(([from, to]) =>
+        h(
+          'g',
+          null,
+          h('rect', { class: 'gap', x: x(from), y: top, width: Math.max(x(to) - x(from), 0), height: tall }),
+          x(to) - x(from) > 48 && note((x(from) + x(to)) / 2, 'no data'),
+        ),
+      ),
+      [0, ceiling].map((value) => [
+        h('path', { class: 'hair', d: `M${left} ${y(value)}H${width}` }),
+        h('text', { class: 'ink3', x: left - 6, y: y(value) + 4, 'text-anchor': 'end' }, short(value)),
+      ]),
+      ticks(minutes).map((ago) =>
+        h(
+          'text',
+          {
+            class: 'ink3',
+            x: x(now - ago * minute_ms),
+            y: top + tall + 14,
+            'text-anchor': ago === 0 ? 'end' : ago === minutes ? 'start' : 'middle',
+          },
+          ago === 0 ? 'now' : `${ago} min ago`,
+        ),
+      ),
+      lines.map(([field, , hue], place) =>
+        runs[place].map((run) =>
+          h('path', {
+            class: `${hue} ${place > 0 ? 'thick dashed' : 'stroke'} of-${field}`,
+            d: run
+              .map(
+                ([from, to, value], at) =>
+                  `${at > 0 ? 'L' : 'M'}${x(from).toFixed(1)} ${y(value).toFixed(1)}H${x(to).toFixed(1)}`,
+              )
+              .join(''),
+          }),
+        ),
+      ),
+      runs.flat().length === 0 &&
+        note(
+          (left + width) / 2,
+          data.omitted ? 'No chart: the console keeps 1,000 topics and 1,000 groups' : 'No readings yet',
+        ),
+    );
   }
 
   /** @param {Readings} data */
@@ -145,15 +211,52 @@ export class Chart {
       this.isOpen = target.open;
       this.app.redraw();
     };
-    return h('details', { ontoggle: toggle }, h('summary', null, 'What this counts, and its numbers'),
+    return h(
+      'details',
+      { ontoggle: toggle },
+      h('summary', null, 'What this counts, and its numbers'),
       this.isOpen && [
-        h('p', null, counts, every && ` The console takes a reading every ${number(every / 1000)} s.`,
-          ' A gap means that it could not get the whole number.'),
-        h('div', { class: 'readings', tabindex: 0, role: 'group', 'aria-label': 'Readings' }, h('table', null,
-          h('thead', null, h('tr', null, h('th', { scope: 'col' }, 'Time'),
-            lines.map(([, name]) => h('th', { scope: 'col', class: 'n' }, name)))),
-          h('tbody', null, times.map((time, at) => h('tr', { key: time }, h('td', null, second(time)),
-            lines.map(([field]) => h('td', { class: 'n' }, amount(series[field][at]))))).reverse())))]);
+        h(
+          'p',
+          null,
+          counts,
+          every && ` The console takes a reading every ${number(every / 1000)} s.`,
+          ' A gap means that it could not get the whole number.',
+        ),
+        h(
+          'div',
+          { class: 'readings', tabindex: 0, role: 'group', 'aria-label': 'Readings' },
+          h(
+            'table',
+            null,
+            h(
+              'thead',
+              null,
+              h(
+                'tr',
+                null,
+                h('th', { scope: 'col' }, 'Time'),
+                lines.map(([, name]) => h('th', { scope: 'col', class: 'n' }, name)),
+              ),
+            ),
+            h(
+              'tbody',
+              null,
+              times
+                .map((time, at) =>
+                  h(
+                    'tr',
+                    { key: time },
+                    h('td', null, second(time)),
+                    lines.map(([field]) => h('td', { class: 'n' }, amount(series[field][at]))),
+                  ),
+                )
+                .reverse(),
+            ),
+          ),
+        ),
+      ],
+    );
   }
 }
 
@@ -167,5 +270,5 @@ const note = (x, text) => h('text', { class: 'ink2', x, y: top + tall / 2 + 4, '
 const short = (value) => (value >= 1e6 ? `${number(value / 1e6)} M` : number(value));
 
 /** @param {number} minutes */
-const ticks = (minutes) => Array.from({ length: minutes + 1 }, (_, ago) => ago)
-  .filter((ago) => minutes <= 5 || ago % 2 === 0);
+const ticks = (minutes) =>
+  Array.from({ length: minutes + 1 }, (_, ago) => ago).filter((ago) => minutes <= 5 || ago % 2 === 0);

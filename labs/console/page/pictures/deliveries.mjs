@@ -20,9 +20,18 @@ export function deliveries({ group, topic, partition, records }, scene) {
   const states = past(records, scene).map((record) => stateOf(record, scene));
   return [
     h('h2', null, `${topic}[${partition}]`, h('small', null, `share group ${group}`)),
-    h('div', { class: 'queue' }, records.map((record) => card(record, scene))),
-    h('p', { class: 'totals' }, Object.entries(signs).map(([state, sign]) =>
-      h('span', null, `${sign} `, h('b', null, states.filter((each) => each === state).length), ` ${state}`))),
+    h(
+      'div',
+      { class: 'queue' },
+      records.map((record) => card(record, scene)),
+    ),
+    h(
+      'p',
+      { class: 'totals' },
+      Object.entries(signs).map(([state, sign]) =>
+        h('span', null, `${sign} `, h('b', null, states.filter((each) => each === state).length), ` ${state}`),
+      ),
+    ),
     histories(records, scene),
   ];
 }
@@ -37,27 +46,65 @@ function card(record, scene) {
   const delivery = changes.findLast(({ why }) => why === 'acquired');
   const member = delivery && scene.sender(delivery.frame);
   const label = `offset ${record.offset}: ${state}${delivery ? `, delivery ${delivery.count}` : ''}`;
-  return frameLink(changes.at(-1)?.frame || (delivery ?? record).frame, scene, {
-    class: classes(`is-${state}`, hue(member), isQuoted([record.value], scene) && 'quoted',
-                   changes.some(({ frame }) => scene.frames.has(frame)) && 'current'),
-    'aria-label': label, title: `${label}\n${valueText(record.value)}`,
-  }, h('small', null, record.offset, delivery && delivery.count > 1 && h('b', null, `×${delivery.count}`)),
-  h('b', null, `${signs[state]} ${state === 'released' ? '' : member?.short ?? ''}`));
+  return frameLink(
+    changes.at(-1)?.frame || (delivery ?? record).frame,
+    scene,
+    {
+      class: classes(
+        `is-${state}`,
+        hue(member),
+        isQuoted([record.value], scene) && 'quoted',
+        changes.some(({ frame }) => scene.frames.has(frame)) && 'current',
+      ),
+      'aria-label': label,
+      title: `${label}\n${valueText(record.value)}`,
+    },
+    h('small', null, record.offset, delivery && delivery.count > 1 && h('b', null, `×${delivery.count}`)),
+    h('b', null, `${signs[state]} ${state === 'released' ? '' : (member?.short ?? '')}`),
+  );
 }
 
 /** @type {(records: Shared[], scene: Scene) => object} */
 function histories(records, scene) {
   /** @type {(record: Shared) => number} */
   const rank = ({ value, changes }) =>
-    (isQuoted([value], scene) ? scene.time + 1 : latest(changes, scene)?.time_us ?? 0);
-  const notable = past(records, scene).filter(({ value, changes }) => isQuoted([value], scene) ||
-    past(changes, scene).some(({ why }) => why !== 'acquired' && why !== 'accepted'));
-  return h('div', { class: 'histories' }, h('table', null,
-    h('thead', null, h('tr', null, ['offset', 'value', 'deliveries'].map((name) => h('th', null, name)))),
-    h('tbody', null, notable.sort((a, b) => rank(b) - rank(a)).map(({ offset, value, changes }) =>
-      h('tr', { class: classes(isQuoted([value], scene) && 'quoted') },
-        h('td', null, offset), h('td', { title: value }, valueText(value)),
-        h('td', null, deliveryTexts(past(changes, scene), scene)))))));
+    isQuoted([value], scene) ? scene.time + 1 : (latest(changes, scene)?.time_us ?? 0);
+  const notable = past(records, scene).filter(
+    ({ value, changes }) =>
+      isQuoted([value], scene) || past(changes, scene).some(({ why }) => why !== 'acquired' && why !== 'accepted'),
+  );
+  return h(
+    'div',
+    { class: 'histories' },
+    h(
+      'table',
+      null,
+      h(
+        'thead',
+        null,
+        h(
+          'tr',
+          null,
+          ['offset', 'value', 'deliveries'].map((name) => h('th', null, name)),
+        ),
+      ),
+      h(
+        'tbody',
+        null,
+        notable
+          .sort((a, b) => rank(b) - rank(a))
+          .map(({ offset, value, changes }) =>
+            h(
+              'tr',
+              { class: classes(isQuoted([value], scene) && 'quoted') },
+              h('td', null, offset),
+              h('td', { title: value }, valueText(value)),
+              h('td', null, deliveryTexts(past(changes, scene), scene)),
+            ),
+          ),
+      ),
+    ),
+  );
 }
 
 /**

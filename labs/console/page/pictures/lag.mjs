@@ -11,7 +11,7 @@ import { latest, past } from './scene.mjs';
  *             groups: { group: string, partitions: { partition: number, lag: Point[] }[] }[] }} Lag
  */
 
-const labels_width = 190;  // of both sides, as in pictures.css
+const labels_width = 190; // of both sides, as in pictures.css
 const height = 38;
 
 /** @type {(time: number, scene: Scene) => number} */
@@ -32,13 +32,22 @@ export function lag(picture, scene) {
           const { value = 0, committed = null } = latest(points, scene) ?? {};
           const words = [`lag ${number(value)}`, committed === null ? 'no commit' : `committed ${committed}`];
           return chart(`${picture.topic}[${partition}]`, words, area(points, peak, scene), scene);
-        })];
+        }),
+      ];
     }),
     h('h2', null, 'Fetches', h('small', null, `${picture.topic} has ${count(picture.records, 'record')}`)),
     fetchedChart(picture, scene),
     throttleChart(picture.throttles, scene),
-    h('div', { class: 'chart' }, h('span'), h('svg', { height: 14, width: scene.width - labels_width },
-      h('text', { class: 'now', x: xOf(scene.time, scene), y: 11, 'text-anchor': 'middle' }, scene.when(scene.time)))),
+    h(
+      'div',
+      { class: 'chart' },
+      h('span'),
+      h(
+        'svg',
+        { height: 14, width: scene.width - labels_width },
+        h('text', { class: 'now', x: xOf(scene.time, scene), y: 11, 'text-anchor': 'middle' }, scene.when(scene.time)),
+      ),
+    ),
   ];
 }
 
@@ -47,12 +56,19 @@ function chart(name, [value, detail], shapes, scene) {
   const width = scene.width - labels_width;
   /** @type {(event: MouseEvent) => void} */
   const onclick = (event) => scene.seek(event.offsetX / width);
-  return h('div', { class: 'chart' },
+  return h(
+    'div',
+    { class: 'chart' },
     h('span', { class: 'soft', title: name }, name),
-    h('svg', { width, height: height + 4, role: 'img', 'aria-label': `${name}: ${value}`, onclick },
-      h('path', { class: 'hair', d: `M0 ${height + 0.5}H${width}` }), shapes,
-      h('path', { class: 'now', d: `M${xOf(scene.time, scene)} 0v${height + 4}` })),
-    h('span', null, h('b', null, value), h('i', null, detail)));
+    h(
+      'svg',
+      { width, height: height + 4, role: 'img', 'aria-label': `${name}: ${value}`, onclick },
+      h('path', { class: 'hair', d: `M0 ${height + 0.5}H${width}` }),
+      shapes,
+      h('path', { class: 'now', d: `M${xOf(scene.time, scene)} 0v${height + 4}` }),
+    ),
+    h('span', null, h('b', null, value), h('i', null, detail)),
+  );
 }
 
 /** @type {(value: number, peak: number) => number} */
@@ -66,9 +82,11 @@ function area(points, peak, scene) {
     return `M0 ${height}${[...pixels].map(([x, y]) => `H${x}V${y.toFixed(1)}`).join('')}H${xOf(until, scene)}`;
   };
   const known = line(past(points, scene), scene.time);
-  return [h('path', { class: 'dotted by-soft', d: line(points, Infinity) }),
-          h('path', { class: 'area', d: `${known}V${height}` }),
-          h('path', { class: 'stroke by-ink', d: known })];
+  return [
+    h('path', { class: 'dotted by-soft', d: line(points, Infinity) }),
+    h('path', { class: 'area', d: `${known}V${height}` }),
+    h('path', { class: 'stroke by-ink', d: known }),
+  ];
 }
 
 /** @type {(picture: Lag, scene: Scene) => object} */
@@ -83,16 +101,29 @@ function throttleChart(throttles, scene) {
   const begun = past(throttles, scene);
   const total = begun.reduce((sum, each) => sum + Math.min(each.until_us, scene.time) - each.time_us, 0);
   const left = (begun.at(-1)?.until_us ?? 0) - scene.time;
-  const words = left > 0 ? ['! throttled', `${span(left)} to go`]
-    : ['not throttled', total > 0 ? `${span(total)} so far` : ''];
-  return chart('quota', words, throttles.map(({ time_us: from, until_us: to, frame }, at) => {
-    const x = xOf(from, scene);
-    const width = Math.max(xOf(to, scene) - x - 1, 6);
-    return h('g', { class: from <= scene.time ? 'throttle' : 'throttle later' },
-      h('title', null, `frame ${frame}: throttled for ${span(to - from)}`),
-      h('rect', { x, width, y: height - 22, height: 22, rx: 2 }),
-      at === 0 && x > 170 && h('text', { class: 'strong by-bad', x: x - 6, y: height - 7, 'text-anchor': 'end' },
-        `first throttled: frame ${frame}`),
-      width > 46 && h('text', { class: 'ink', x: x + 4, y: height - 7 }, span(to - from)));
-  }), scene);
+  const words =
+    left > 0 ? ['! throttled', `${span(left)} to go`] : ['not throttled', total > 0 ? `${span(total)} so far` : ''];
+  return chart(
+    'quota',
+    words,
+    throttles.map(({ time_us: from, until_us: to, frame }, at) => {
+      const x = xOf(from, scene);
+      const width = Math.max(xOf(to, scene) - x - 1, 6);
+      return h(
+        'g',
+        { class: from <= scene.time ? 'throttle' : 'throttle later' },
+        h('title', null, `frame ${frame}: throttled for ${span(to - from)}`),
+        h('rect', { x, width, y: height - 22, height: 22, rx: 2 }),
+        at === 0 &&
+          x > 170 &&
+          h(
+            'text',
+            { class: 'strong by-bad', x: x - 6, y: height - 7, 'text-anchor': 'end' },
+            `first throttled: frame ${frame}`,
+          ),
+        width > 46 && h('text', { class: 'ink', x: x + 4, y: height - 7 }, span(to - from)),
+      );
+    }),
+    scene,
+  );
 }

@@ -59,14 +59,23 @@ export function pictures(player, frames, width) {
   }
   const scene = sceneOf(player, frames, width);
   return player.run.pictures.map((picture) =>
-    h('figure', { class: `picture of-${picture.kind}`, 'aria-label': picture.kind },
-      kinds[picture.kind](picture, scene)));
+    h(
+      'figure',
+      { class: `picture of-${picture.kind}`, 'aria-label': picture.kind },
+      kinds[picture.kind](picture, scene),
+    ),
+  );
 }
 
 /**
  * The partitions whose records a picture shows, so that they need no rail.
  * @type {(run: Run) => Set<string>}
  */
-export const picturedIn = (run) => new Set(run.pictures
-  .flatMap((picture) => (picture.kind === 'deliveries' ? [picture] : picture.logs ?? [])
-    .map(({ topic, partition }) => placeOf(topic, partition))));
+export const picturedIn = (run) =>
+  new Set(
+    run.pictures.flatMap((picture) =>
+      (picture.kind === 'deliveries' ? [picture] : (picture.logs ?? [])).map(({ topic, partition }) =>
+        placeOf(topic, partition),
+      ),
+    ),
+  );

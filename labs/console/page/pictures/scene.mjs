@@ -34,8 +34,7 @@ const spaced = (text) => ` ${text.replace(/[\s:,]+/g, ' ').trim()} `;
  * Whether the verdict quotes whole words of these texts.
  * @type {(texts: (string | null)[], scene: Scene) => boolean}
  */
-export const isQuoted = (texts, { quoted }) =>
-  quoted.some((words) => spaced(texts.join(' ')).includes(spaced(words)));
+export const isQuoted = (texts, { quoted }) => quoted.some((words) => spaced(texts.join(' ')).includes(spaced(words)));
 
 /** @type {(value: string | null) => string} */
 export const valueText = (value) => (value === null ? '(null)' : value || '(empty)');
@@ -48,4 +47,4 @@ export const classes = (...names) => names.filter(Boolean).join(' ');
  * @type {(frame: number, scene: Scene, props: object, ...children: unknown[]) => object}
  */
 export const frameLink = (frame, scene, props, ...children) =>
-  (frame ? h('button', { ...props, onclick: () => scene.go(frame) }, children) : h('span', props, children));
+  frame ? h('button', { ...props, onclick: () => scene.go(frame) }, children) : h('span', props, children);

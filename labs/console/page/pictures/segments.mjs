@@ -24,15 +24,27 @@ const day_ms = 86_400_000;
 export function segments({ days, logs }, scene) {
   const today = latest(days, scene)?.day ?? 1;
   return [
-    days.length > 1 && h('div', { class: 'days' }, h('span', null, "The broker's clock"),
-      days.map(({ day }, at) => h('button', {
-        'aria-current': day === today && 'date',
-        onclick: () => scene.seek(scene.place((days[at + 1]?.time_us ?? Infinity) - 1)),
-      }, `day ${day}`))),
+    days.length > 1 &&
+      h(
+        'div',
+        { class: 'days' },
+        h('span', null, "The broker's clock"),
+        days.map(({ day }, at) =>
+          h(
+            'button',
+            {
+              'aria-current': day === today && 'date',
+              onclick: () => scene.seek(scene.place((days[at + 1]?.time_us ?? Infinity) - 1)),
+            },
+            `day ${day}`,
+          ),
+        ),
+      ),
     logs.map((log) => [
       h('h2', null, `${log.topic}[${log.partition}]`, h('small', null, settingsOf(log, scene))),
       drawing(log, today, scene),
-      h('p', { class: 'soft' }, summaryOf(log, scene))]),
+      h('p', { class: 'soft' }, summaryOf(log, scene)),
+    ]),
   ];
 }
 
@@ -68,8 +80,14 @@ function drawing(log, today, scene) {
   const { start, end } = latest(log.bounds, scene) ?? { start: 0, end: 0 };
   const bases = latest(log.layouts, scene)?.bases ?? [];
   const foot = top + scale.bar + 17;
-  return h('svg', { width: scene.width, height: foot + 5, role: 'img',
-                    'aria-label': `${log.topic}: log start offset ${start}, log end offset ${end}` },
+  return h(
+    'svg',
+    {
+      width: scene.width,
+      height: foot + 5,
+      role: 'img',
+      'aria-label': `${log.topic}: log start offset ${start}, log end offset ${end}`,
+    },
     dayLabels(records, today, cell),
     records.map((record) => recordCell(record, scale, scene)),
     start > 0 && fitting(0, start * cell, foot, [`${offsets(0, start)} deleted`, 'deleted']),
@@ -78,41 +96,74 @@ function drawing(log, today, scene) {
       const from = Math.max(base, start);
       const isActive = at === bases.length - 1;
       const names = isActive ? [`segment ${base} · active`, `${base} · active`, 'active'] : [`segment ${base}`];
-      return (to > from || isActive) && [
-        h('rect', { class: classes('segment', isActive && 'active'), x: from * cell, y: top - 2, rx: 3,
-                    width: Math.max((to - from) * cell, 3), height: scale.bar + 4 }),
-        fitting(from * cell, isActive ? scene.width : to * cell, foot, [...names, `${base}`])];
+      return (
+        (to > from || isActive) && [
+          h('rect', {
+            class: classes('segment', isActive && 'active'),
+            x: from * cell,
+            y: top - 2,
+            rx: 3,
+            width: Math.max((to - from) * cell, 3),
+            height: scale.bar + 4,
+          }),
+          fitting(from * cell, isActive ? scene.width : to * cell, foot, [...names, `${base}`]),
+        ]
+      );
     }),
-    h('text', { class: 'ink2', x: end * cell + 7, y: top + scale.bar / 2 + 4 }, end));
+    h('text', { class: 'ink2', x: end * cell + 7, y: top + scale.bar / 2 + 4 }, end),
+  );
 }
 
 /**
  * The first of the texts that fits between two points.
  * @type {(left: number, right: number, y: number, texts: string[]) => object}
  */
-const fitting = (left, right, y, texts) => h('text', { class: 'ink2', x: left + 2, y },
-  texts.find((text) => text.length * letter_width < right - left));
+const fitting = (left, right, y, texts) =>
+  h(
+    'text',
+    { class: 'ink2', x: left + 2, y },
+    texts.find((text) => text.length * letter_width < right - left),
+  );
 
 /** @type {(records: Cell[], today: number, cell: number) => unknown} */
-const dayLabels = (records, today, cell) => [...new Set(records.map(({ day }) => day))].map((day) => {
-  const own = records.filter((record) => record.day === day).map(({ offset }) => offset * cell);
-  const [left, right] = [Math.min(...own), Math.max(...own) + cell];
-  const age = day === today ? 'today' : `${count(today - day, 'day')} old`;
-  return [h('path', { class: 'thin by-soft', d: `M${left + 2} 18v-3H${right - 2}v3` }),
-          fitting(left, right, 10, [`day ${day} · ${age}`, `day ${day}`, `${day}`])];
-});
+const dayLabels = (records, today, cell) =>
+  [...new Set(records.map(({ day }) => day))].map((day) => {
+    const own = records.filter((record) => record.day === day).map(({ offset }) => offset * cell);
+    const [left, right] = [Math.min(...own), Math.max(...own) + cell];
+    const age = day === today ? 'today' : `${count(today - day, 'day')} old`;
+    return [
+      h('path', { class: 'thin by-soft', d: `M${left + 2} 18v-3H${right - 2}v3` }),
+      fitting(left, right, 10, [`day ${day} · ${age}`, `day ${day}`, `${day}`]),
+    ];
+  });
 
 /** @type {(record: Cell, scale: Scale, scene: Scene) => object} */
 function recordCell({ offset, key, value, frame, removed }, { cell, bar, hasKeys }, scene) {
   const by = ifPast(removed, scene)?.by;
   const middle = (offset + 0.5) * cell;
-  const kind = classes('cell', hue(scene.sender(frame)), by && 'removed', scene.frames.has(frame) && 'current',
-                       isQuoted([key, value], scene) && 'quoted');
-  return h('g', { class: kind, onclick: () => scene.go(frame) },
-    h('title', null, `offset ${offset}: ${key === null ? '' : `${key} → `}${valueText(value)}`,
-      by && `, removed by ${by}`),
+  const kind = classes(
+    'cell',
+    hue(scene.sender(frame)),
+    by && 'removed',
+    scene.frames.has(frame) && 'current',
+    isQuoted([key, value], scene) && 'quoted',
+  );
+  return h(
+    'g',
+    { class: kind, onclick: () => scene.go(frame) },
+    h(
+      'title',
+      null,
+      `offset ${offset}: ${key === null ? '' : `${key} → `}${valueText(value)}`,
+      by && `, removed by ${by}`,
+    ),
     h('rect', { x: offset * cell + 1, y: top, width: Math.max(cell - 2, 1), height: bar, rx: 1.5 }),
-    hasKeys && h('text', { class: 'key', transform: `translate(${middle + 3.5} ${top + bar - 4}) rotate(-90)` },
-      cut(key ?? '', 8)),
-    value === null && h('text', { class: 'strong', x: middle, y: top + 11, 'text-anchor': 'middle' }, '∅'));
+    hasKeys &&
+      h(
+        'text',
+        { class: 'key', transform: `translate(${middle + 3.5} ${top + bar - 4}) rotate(-90)` },
+        cut(key ?? '', 8),
+      ),
+    value === null && h('text', { class: 'strong', x: middle, y: top + 11, 'text-anchor': 'middle' }, '∅'),
+  );
 }

@@ -28,14 +28,14 @@ const ends = {
 };
 
 /** @type {(item: Item, scene: Scene) => string} */
-const stateOf = (item, scene) =>
-  (item.type === 'transaction' ? ifPast(item.end, scene)?.how ?? 'open' : item.type);
+const stateOf = (item, scene) => (item.type === 'transaction' ? (ifPast(item.end, scene)?.how ?? 'open') : item.type);
 
 /**
  * Whether the verdict quotes one of its values. An aborted record does no harm.
  * @type {(item: Item, scene: Scene) => boolean}
  */
-const isNamed = (item, scene) => !['aborted', 'fenced'].includes(stateOf(item, scene)) &&
+const isNamed = (item, scene) =>
+  !['aborted', 'fenced'].includes(stateOf(item, scene)) &&
   past(item.records, scene).some(({ value }) => scene.quoted.includes(value ?? ''));
 
 /** @type {(picture: { items: Item[] }, scene: Scene) => unknown} */
@@ -46,14 +46,43 @@ export function transactions({ items }, scene) {
   const total = (...states) => begun.filter((item) => states.includes(stateOf(item, scene))).length;
   const markWidth = Math.min(scene.width / Math.min(items.length, marks_max), 18);
   return [
-    h('h2', null, `Transactions of ${newest?.id}`, h('small', null,
-      `${total('committed')} committed · ${total('aborted', 'fenced')} aborted · ${total('open')} open`)),
-    h('div', { class: 'ends', 'aria-hidden': 'true' },
-      begun.slice(-marks_max).map((item) => mark(item, markWidth, scene))),
-    h('div', { class: 'recent' }, h('table', null,
-      h('thead', null, h('tr', null,
-        ['#', 'records', 'consumer offset', 'end'].map((name) => h('th', null, name)))),
-      h('tbody', null, begun.slice(-rows_shown).map((item) => row(item, scene))))),
+    h(
+      'h2',
+      null,
+      `Transactions of ${newest?.id}`,
+      h(
+        'small',
+        null,
+        `${total('committed')} committed · ${total('aborted', 'fenced')} aborted · ${total('open')} open`,
+      ),
+    ),
+    h(
+      'div',
+      { class: 'ends', 'aria-hidden': 'true' },
+      begun.slice(-marks_max).map((item) => mark(item, markWidth, scene)),
+    ),
+    h(
+      'div',
+      { class: 'recent' },
+      h(
+        'table',
+        null,
+        h(
+          'thead',
+          null,
+          h(
+            'tr',
+            null,
+            ['#', 'records', 'consumer offset', 'end'].map((name) => h('th', null, name)),
+          ),
+        ),
+        h(
+          'tbody',
+          null,
+          begun.slice(-rows_shown).map((item) => row(item, scene)),
+        ),
+      ),
+    ),
   ];
 }
 
@@ -61,10 +90,17 @@ export function transactions({ items }, scene) {
 function mark(item, width, scene) {
   const state = stateOf(item, scene);
   const [sign, word] = ends[state];
-  return frameLink(item.end?.frame ?? item.frame, scene, {
-    class: classes(`is-${state}`, hue(scene.sender(item.frame)), isNamed(item, scene) && 'quoted'), tabindex: -1,
-    style: { width: `${width - 2}px` }, title: item.text ?? `${item.number ?? ''} ${word}`,
-  }, sign);
+  return frameLink(
+    item.end?.frame ?? item.frame,
+    scene,
+    {
+      class: classes(`is-${state}`, hue(scene.sender(item.frame)), isNamed(item, scene) && 'quoted'),
+      tabindex: -1,
+      style: { width: `${width - 2}px` },
+      title: item.text ?? `${item.number ?? ''} ${word}`,
+    },
+    sign,
+  );
 }
 
 /** @type {(item: Item, scene: Scene) => object} */
@@ -79,13 +115,20 @@ function row(item, scene) {
   const none = h('i', null, state === 'open' ? '…' : 'none');
   const records = past(item.records, scene);
   const commits = [...new Map(past(item.offsets, scene).map((each) => [nameOf(each), each.offset]))]
-    .map(([name, offset]) => `${name} → ${offset}`).join(', ');
-  return h('tr', props,
+    .map(([name, offset]) => `${name} → ${offset}`)
+    .join(', ');
+  return h(
+    'tr',
+    props,
     h('td', { title: item.id && `${item.id}, epoch ${item.epoch}` }, who(scene.sender(item.frame)), ' ', item.number),
-    h('td', { class: 'effect', title: records.map(({ value }) => valueText(value)).join('\n') },
-      records.length > 0 ? written(records, isNamed(item, scene)) : none),
+    h(
+      'td',
+      { class: 'effect', title: records.map(({ value }) => valueText(value)).join('\n') },
+      records.length > 0 ? written(records, isNamed(item, scene)) : none,
+    ),
     h('td', { class: 'effect', title: commits }, commits || none),
-    h('td', null, frameLink((end ?? item).frame, scene, {}, ends[state].join(' '))));
+    h('td', null, frameLink((end ?? item).frame, scene, {}, ends[state].join(' '))),
+  );
 }
 
 /** @type {(position: Position) => string} */
@@ -105,9 +148,14 @@ function written(records, isMarked) {
   }
   const twice = records.find((record) => record.also_at !== undefined);
   return [
-    h('span', { class: classes(isMarked && 'quoted') },
-      ranges.map(({ name, from, to }) => `${name} ${offsets(from, to)}`).join(', ')), ' ',
-    twice ? h('b', { class: 'bad' }, `! ${records.length > 1 ? `${twice.offset} ` : ''}repeats ${twice.also_at}`)
+    h(
+      'span',
+      { class: classes(isMarked && 'quoted') },
+      ranges.map(({ name, from, to }) => `${name} ${offsets(from, to)}`).join(', '),
+    ),
+    ' ',
+    twice
+      ? h('b', { class: 'bad' }, `! ${records.length > 1 ? `${twice.offset} ` : ''}repeats ${twice.also_at}`)
       : h('i', null, '· ', records.length > 1 ? count(records.length, 'record') : valueText(records[0].value)),
   ];
 }

@@ -36,27 +36,49 @@ export function windows(picture, scene) {
   function box(key, start, y) {
     const result = results.get(`${key} ${start}`);
     const isClosed = now !== undefined && start + size + grace <= now;
-    return h('g', { class: classes('window', isClosed && 'closed', result && scene.frames.has(result.frame) && 'current'),
-                    onclick: result && (() => scene.go(result.frame)) },
+    return h(
+      'g',
+      {
+        class: classes('window', isClosed && 'closed', result && scene.frames.has(result.frame) && 'current'),
+        onclick: result && (() => scene.go(result.frame)),
+      },
       h('rect', { x: xOf(start), y, width: xOf(start + size) - xOf(start) - 2, height: lane_height - 4, rx: 3 }),
-      result && h('text', { class: 'ink', x: xOf(start) + 4, y: y + 14 }, `Σ ${result.value?.slice(0, 9)}`));
+      result && h('text', { class: 'ink', x: xOf(start) + 4, y: y + 14 }, `Σ ${result.value?.slice(0, 9)}`),
+    );
   }
 
   const late = sent.filter((record) => record.is_late);
   return [
     h('h2', null, `${topic} by event time`, h('small', null, now ? `stream time ${timeOfDay(now)}` : 'no record yet')),
-    h('svg', { width: scene.width, height: bottom + 2, role: 'img',
-               'aria-label': `${count(sent.length, 'record')} in windows, ${late.length} late` },
+    h(
+      'svg',
+      {
+        width: scene.width,
+        height: bottom + 2,
+        role: 'img',
+        'aria-label': `${count(sent.length, 'record')} in windows, ${late.length} late`,
+      },
       starts.map((start) => h('text', { class: 'ink2', x: xOf(start), y: 10 }, timeOfDay(start).slice(0, 5))),
       keys.map((key, lane) => {
         const y = top + lane * lane_height;
-        return h('g', null, h('text', { class: 'ink2', x: 0, y: y + 23 }, key?.slice(0, 8)),
+        return h(
+          'g',
+          null,
+          h('text', { class: 'ink2', x: 0, y: y + 23 }, key?.slice(0, 8)),
           starts.map((start) => box(key, start, y)),
-          sent.filter((record) => record.key === key).map((record) => dot(record, xOf, y + 27, scene)));
+          sent.filter((record) => record.key === key).map((record) => dot(record, xOf, y + 27, scene)),
+        );
       }),
-      now !== undefined && h('path', { class: 'now', d: `M${xOf(now)} ${top - 3}V${bottom}` })),
-    h('p', { class: 'legend' }, h('span', null, '● in order'), h('span', null, '○ out of order'),
-      h('span', { class: 'bad' }, '✕ late'), h('span', null, `gray: closed, ${grace / 1000} s after its end`)),
+      now !== undefined && h('path', { class: 'now', d: `M${xOf(now)} ${top - 3}V${bottom}` }),
+    ),
+    h(
+      'p',
+      { class: 'legend' },
+      h('span', null, '● in order'),
+      h('span', null, '○ out of order'),
+      h('span', { class: 'bad' }, '✕ late'),
+      h('span', null, `gray: closed, ${grace / 1000} s after its end`),
+    ),
   ];
 }
 
@@ -66,9 +88,16 @@ export function windows(picture, scene) {
  */
 function dot({ timestamp_ms: time, stream_time_ms: now, is_late: isLate, offset, value, frame }, xOf, y, scene) {
   const x = xOf(time);
-  return h('g', { class: classes('event', isLate && 'late', time < now && 'delayed'), onclick: () => scene.go(frame) },
-    h('title', null, `offset ${offset}: ${value} at ${timeOfDay(time)}`,
-      time < now ? `, came at stream time ${timeOfDay(now)}` : ''),
+  return h(
+    'g',
+    { class: classes('event', isLate && 'late', time < now && 'delayed'), onclick: () => scene.go(frame) },
+    h(
+      'title',
+      null,
+      `offset ${offset}: ${value} at ${timeOfDay(time)}`,
+      time < now ? `, came at stream time ${timeOfDay(now)}` : '',
+    ),
     time < now && h('path', { class: 'delay', d: `M${x} ${y}v7H${xOf(now)}v-4` }),
-    isLate ? h('path', { d: `M${x - 4} ${y - 4}l8 8m0 -8l-8 8` }) : h('circle', { cx: x, cy: y, r: 3 }));
+    isLate ? h('path', { d: `M${x - 4} ${y - 4}l8 8m0 -8l-8 8` }) : h('circle', { cx: x, cy: y, r: 3 }),
+  );
 }

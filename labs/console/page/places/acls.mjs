@@ -4,8 +4,15 @@ import { LongList } from '../parts/long_list.mjs';
 import { Refresh } from '../refresh.mjs';
 import { h } from '../view.mjs';
 
-const columns = [['Principal', ''], ['Permission', ''], ['Operation', ''], ['Resource', ''],
-                 ['Pattern', ''], ['Name', 'wide'], ['From host', '']];
+const columns = [
+  ['Principal', ''],
+  ['Permission', ''],
+  ['Operation', ''],
+  ['Resource', ''],
+  ['Pattern', ''],
+  ['Name', 'wide'],
+  ['From host', ''],
+];
 
 /**
  * @typedef {Record<'principal' | 'permission' | 'operation' | 'resource_type' | 'pattern_type' | 'resource_name' | 'host', string>} Acl
@@ -14,8 +21,14 @@ const columns = [['Principal', ''], ['Permission', ''], ['Operation', ''], ['Res
 
 /** @type {(acl: Acl) => unknown[]} */
 const cellsOf = (acl) => [
-  acl.principal, acl.permission === 'DENY' ? h('b', { class: 'bad' }, '✕ DENY') : acl.permission,
-  acl.operation, acl.resource_type, acl.pattern_type, acl.resource_name, acl.host];
+  acl.principal,
+  acl.permission === 'DENY' ? h('b', { class: 'bad' }, '✕ DENY') : acl.permission,
+  acl.operation,
+  acl.resource_type,
+  acl.pattern_type,
+  acl.resource_name,
+  acl.host,
+];
 
 export default class AclsPlace {
   title = 'ACLs';
@@ -34,17 +47,30 @@ export default class AclsPlace {
     this.ready = this.refresh.now();
   }
 
-  close() { this.refresh.stop(); }
+  close() {
+    this.refresh.stop();
+  }
 
   view() {
     if (!this.answer) return this.app.waiting('Asking for the ACLs …');
     const { authorizer, acls } = this.answer;
-    return h('main', { class: 'list-place' },
+    return h(
+      'main',
+      { class: 'list-place' },
       h('h1', null, 'ACLs', authorizer && h('small', null, `${acls.length}`)),
-      acls.length > 0 ? this.list.view('ACLs', columns, acls, cellsOf)
-        : h('p', { class: 'soft' }, authorizer
-          ? ['No ACLs yet. ', h('code', null, 'kafka-acls.sh --add'), ' adds one.']
-          : ['This cluster has no authorizer, so every client may do everything. ',
-             h('code', null, 'authorizer.class.name'), ' turns one on.']));
+      acls.length > 0
+        ? this.list.view('ACLs', columns, acls, cellsOf)
+        : h(
+            'p',
+            { class: 'soft' },
+            authorizer
+              ? ['No ACLs yet. ', h('code', null, 'kafka-acls.sh --add'), ' adds one.']
+              : [
+                  'This cluster has no authorizer, so every client may do everything. ',
+                  h('code', null, 'authorizer.class.name'),
+                  ' turns one on.',
+                ],
+          ),
+    );
   }
 }

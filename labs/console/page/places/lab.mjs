@@ -28,11 +28,11 @@ export default class LabPlace extends CoursePlace {
   willWatch = null;
   /** @type {Editor | null} */
   editor = null;
-  pointed = '';  // the run whose error the editor has shown
-  wantsHint = false;  // although the program's own error is all that the verdict says
+  pointed = ''; // the run whose error the editor has shown
+  wantsHint = false; // although the program's own error is all that the verdict says
   isInstalling = false;
-  notice = '';  // what the latest order did
-  focused = '';  // the selector of what gets the focus with the next drawing
+  notice = ''; // what the latest order did
+  focused = ''; // the selector of what gets the focus with the next drawing
 
   /**
    * @param {import('../course/types.mjs').App} app
@@ -41,8 +41,10 @@ export default class LabPlace extends CoursePlace {
   constructor(app, [id, ...rest]) {
     const text = rest.join('/');
     const tab = text === 'result' || text === 'solutions' ? text : 'task';
-    super(app, path('api', 'labs', id),
-          { text: tab === 'task' ? text : '', in: localStorage.getItem('starter') ?? '' });
+    super(app, path('api', 'labs', id), {
+      text: tab === 'task' ? text : '',
+      in: localStorage.getItem('starter') ?? '',
+    });
     this.tab = tab;
     this.result = new LabResult(app, new URLSearchParams(location.search).get('run'));
   }
@@ -55,8 +57,11 @@ export default class LabPlace extends CoursePlace {
 
   /** @param {Lab} lab */
   async loaded(lab) {
-    const origin = { path: lab.text.path, texts: lab.texts,
-                     inPlaceOf: (/** @type {string} */ code) => this.controlFor(code, lab) };
+    const origin = {
+      path: lab.text.path,
+      texts: lab.texts,
+      inPlaceOf: (/** @type {string} */ code) => this.controlFor(code, lab),
+    };
     const { heading, body } = readArticle(lab.text.html, origin);
     this.title = lab.title;
     this.article = h('article', { class: 'article', lang: lab.text.language }, this.query.text && heading, body);
@@ -101,9 +106,15 @@ export default class LabPlace extends CoursePlace {
   }
 
   // The state of grading, if it is about this lab.
-  get own() { return this.grading?.lab === this.answer?.id ? this.grading : null; }
-  get takesOrders() { return !this.app.console.why_no_grading; }
-  get isEditing() { return this.tab === 'task' && Boolean(this.answer?.folder && this.editor?.isUsable); }
+  get own() {
+    return this.grading?.lab === this.answer?.id ? this.grading : null;
+  }
+  get takesOrders() {
+    return !this.app.console.why_no_grading;
+  }
+  get isEditing() {
+    return this.tab === 'task' && Boolean(this.answer?.folder && this.editor?.isUsable);
+  }
 
   /** @type {(what: string, body?: object) => Promise<any>} */
   order(what, body) {
@@ -121,7 +132,7 @@ export default class LabPlace extends CoursePlace {
 
   /** @param {'start' | 'reset'} what */
   async start(what) {
-    if (this.editor && !await this.editor.save()) return;
+    if (this.editor && !(await this.editor.save())) return;
     const done = await this.order(what, { in: this.answer?.starter });
     if (!done) return;
     await this.editor?.refresh.now();
@@ -135,7 +146,12 @@ export default class LabPlace extends CoursePlace {
     this.wantsHint = true;
     this.app.redraw();
     const { hints = [], hint_count: count = 0 } = this.answer ?? {};
-    if (hints.length === count || (wasHidden && hints.length > 0) || !await this.order('hint', { number: hints.length + 1 })) return;
+    if (
+      hints.length === count ||
+      (wasHidden && hints.length > 0) ||
+      !(await this.order('hint', { number: hints.length + 1 }))
+    )
+      return;
     await this.load();
     this.focused = '.hint:last-of-type summary';
   }
@@ -151,9 +167,9 @@ export default class LabPlace extends CoursePlace {
   /** @param {'grade' | 'try'} what */
   async grade(what = 'grade') {
     const result = `/lab/${this.answer?.id}/result`;
-    if (this.editor && !await this.editor.save()) {
-      if (this.tab !== 'task') await this.app.go(`/lab/${this.answer?.id}`);  // the editor says why
-    } else if (await this.order(what) && this.address !== result && !this.isEditing) await this.app.go(result);
+    if (this.editor && !(await this.editor.save())) {
+      if (this.tab !== 'task') await this.app.go(`/lab/${this.answer?.id}`); // the editor says why
+    } else if ((await this.order(what)) && this.address !== result && !this.isEditing) await this.app.go(result);
   }
 
   /** @param {boolean} isOn */
@@ -178,8 +194,9 @@ export default class LabPlace extends CoursePlace {
   }
 
   about() {
-    return this.answer && [h('span', { lang: this.answer.language }, this.answer.chapter),
-                           this.busyLab(this.answer.id)];
+    return (
+      this.answer && [h('span', { lang: this.answer.language }, this.answer.chapter), this.busyLab(this.answer.id)]
+    );
   }
 
   view() {
@@ -190,72 +207,157 @@ export default class LabPlace extends CoursePlace {
       if (target instanceof HTMLElement) target.focus();
       this.focused = '';
     };
-    return this.main(this.bar(lab), h('div', { key: this.tab, drawn: focus },
-      lab.missing.length > 0 && missingPackages(lab),
-      lab.lacks_python && missingPython(this),
-      this.tab === 'task' && this.task(lab),
-      this.tab === 'result' && this.result.view(lab, this.own, hintsPanel(this, lab)),
-      this.tab === 'solutions' && solutionsView(lab, this.solutions, this.editor?.workspace.files ?? [])));
+    return this.main(
+      this.bar(lab),
+      h(
+        'div',
+        { key: this.tab, drawn: focus },
+        lab.missing.length > 0 && missingPackages(lab),
+        lab.lacks_python && missingPython(this),
+        this.tab === 'task' && this.task(lab),
+        this.tab === 'result' && this.result.view(lab, this.own, hintsPanel(this, lab)),
+        this.tab === 'solutions' && solutionsView(lab, this.solutions, this.editor?.workspace.files ?? []),
+      ),
+    );
   }
 
   /** @param {Lab} lab */
   bar(lab) {
-    const tabs = [['task', '', t('Task')], ['result', '/result', t('Result')],
-                  ['solutions', '/solutions', t('Solutions')]];
+    const tabs = [
+      ['task', '', t('Task')],
+      ['result', '/result', t('Result')],
+      ['solutions', '/solutions', t('Solutions')],
+    ];
     const next = lab.state === 'passed' && nextAfter(lab);
     const facts = [t('Lab {}', lab.id), lab.minutes > 0 && duration(lab.minutes), stateWord(lab.state)].filter(Boolean);
     return [
-      h('div', { class: 'title-row of-lab' },
-        h('h1', null, h('span', { lang: lab.language }, lab.title),
-          h('small', null, facts.join(' · '))),
+      h(
+        'div',
+        { class: 'title-row of-lab' },
+        h('h1', null, h('span', { lang: lab.language }, lab.title), h('small', null, facts.join(' · '))),
         next && h('a', { class: 'onward', href: `/lab/${next.id}` }, t('Next: {} →', next.title)),
-        this.languageChoice()),
-      h('div', { class: 'lab-bar' },
-        h('nav', { 'aria-label': t('This lab') }, tabs.map(([tab, end, name]) =>
-          h('a', { href: `/lab/${lab.id}${end}`, 'aria-current': tab === this.tab ? 'page' : undefined }, name))),
+        this.languageChoice(),
+      ),
+      h(
+        'div',
+        { class: 'lab-bar' },
+        h(
+          'nav',
+          { 'aria-label': t('This lab') },
+          tabs.map(([tab, end, name]) =>
+            h('a', { href: `/lab/${lab.id}${end}`, 'aria-current': tab === this.tab ? 'page' : undefined }, name),
+          ),
+        ),
         this.status(lab),
-        this.takesOrders ? lab.folder && this.controls()
-          : h('span', { class: 'soft' }, t('Grade in a terminal:'), ' ', h('code', null, `./lab grade ${lab.id}`)))];
+        this.takesOrders
+          ? lab.folder && this.controls()
+          : h('span', { class: 'soft' }, t('Grade in a terminal:'), ' ', h('code', null, `./lab grade ${lab.id}`)),
+      ),
+    ];
   }
 
   /** @param {Lab} lab */
   status({ id, runs: [latest] }) {
     const isBad = !this.own?.running && latest?.outcome === 'FAIL';
-    const words = this.own?.running ? (this.own.trying ? t('Running …') : t('Grading …'))
+    const words = this.own?.running
+      ? this.own.trying
+        ? t('Running …')
+        : t('Grading …')
       : latest && t('Latest run: {}', outcomeWord(latest.outcome));
-    return h('span', { class: 'status', role: 'status' },
-      words && h('a', { class: isBad ? 'bad' : 'soft', href: `/lab/${id}/result` }, words));
+    return h(
+      'span',
+      { class: 'status', role: 'status' },
+      words && h('a', { class: isBad ? 'bad' : 'soft', href: `/lab/${id}/result` }, words),
+    );
   }
 
   controls() {
     const { running = false, watching = false } = this.own ?? {};
-    return h('span', { class: 'controls' },
-      this.answer?.can_try && h('button', { key: 'try', class: 'plain', title: t('Run your program without faults or a verdict'),
-                                            onclick: () => this.grade('try') }, t('Run')),
-      h('button', { key: 'grade', class: 'plain strong grade', title: 'g, Ctrl-Enter', 'aria-disabled': `${running}`,
-                    onclick: () => this.grade() }, t('Grade')),
-      h('label', { key: 'watch' },
-        h('input', { type: 'checkbox', checked: this.willWatch ?? watching,
-                     onchange: (/** @type {{ target: HTMLInputElement }} */ { target }) => this.watch(target.checked) }),
-        ` ${t('on each save')}`),
-      h('button', { key: 'stop', class: 'plain', disabled: !running, onclick: () => {
-        this.focused = '.grade';
-        this.order('stop');
-      } }, t('Stop')));
+    return h(
+      'span',
+      { class: 'controls' },
+      this.answer?.can_try &&
+        h(
+          'button',
+          {
+            key: 'try',
+            class: 'plain',
+            title: t('Run your program without faults or a verdict'),
+            onclick: () => this.grade('try'),
+          },
+          t('Run'),
+        ),
+      h(
+        'button',
+        {
+          key: 'grade',
+          class: 'plain strong grade',
+          title: 'g, Ctrl-Enter',
+          'aria-disabled': `${running}`,
+          onclick: () => this.grade(),
+        },
+        t('Grade'),
+      ),
+      h(
+        'label',
+        { key: 'watch' },
+        h('input', {
+          type: 'checkbox',
+          checked: this.willWatch ?? watching,
+          onchange: (/** @type {{ target: HTMLInputElement }} */ { target }) => this.watch(target.checked),
+        }),
+        ` ${t('on each save')}`,
+      ),
+      h(
+        'button',
+        {
+          key: 'stop',
+          class: 'plain',
+          disabled: !running,
+          onclick: () => {
+            this.focused = '.grade';
+            this.order('stop');
+          },
+        },
+        t('Stop'),
+      ),
+    );
   }
 
   /** @param {Lab} lab */
   task(lab) {
     const endedEarly = this.result.playerOf(lab, this.own)?.run.verdict?.ended_early;
-    return h('div', { class: `task ${this.isEditing ? 'editing' : ''}` },
-      h('aside', null, lab.folder && this.editor?.view(), this.isEditing
-        ? h('div', { key: 'under', class: 'under-editor' }, checklist(lab, this.result.brief(lab, this.own)),
-            (!endedEarly || this.wantsHint) && hintsPanel(this, lab), folderPanel(this, lab))
-        : [lab.folder ? [checklist(lab, null), folderPanel(this, lab)] : startPanel(this, lab), hintsPanel(this, lab), runsPanel(lab, 5)]),
-      h('div', null,
-        lab.text.language !== lab.language && lab.languages.includes(lab.language) &&
+    return h(
+      'div',
+      { class: `task ${this.isEditing ? 'editing' : ''}` },
+      h(
+        'aside',
+        null,
+        lab.folder && this.editor?.view(),
+        this.isEditing
+          ? h(
+              'div',
+              { key: 'under', class: 'under-editor' },
+              checklist(lab, this.result.brief(lab, this.own)),
+              (!endedEarly || this.wantsHint) && hintsPanel(this, lab),
+              folderPanel(this, lab),
+            )
+          : [
+              lab.folder ? [checklist(lab, null), folderPanel(this, lab)] : startPanel(this, lab),
+              hintsPanel(this, lab),
+              runsPanel(lab, 5),
+            ],
+      ),
+      h(
+        'div',
+        null,
+        lab.text.language !== lab.language &&
+          lab.languages.includes(lab.language) &&
           h('p', { class: 'soft untranslated' }, t('This text has no translation into your language.')),
-        this.article, this.query.text && this.neighbors(lab)));
+        this.article,
+        this.query.text && this.neighbors(lab),
+      ),
+    );
   }
 
   // The other texts of the lab's folder, in the order of their names.
@@ -263,9 +365,12 @@ export default class LabPlace extends CoursePlace {
   neighbors({ id, text, texts }) {
     const own = texts.filter(({ address }) => address.startsWith(`/lab/${id}/`));
     const place = own.findIndex((each) => each.path === text.path);
-    return h('p', { class: 'ways' },
+    return h(
+      'p',
+      { class: 'ways' },
       place > 0 && h('a', { href: own[place - 1].address }, t('← Previous')),
       h('a', { href: `/lab/${id}` }, t('Overview')),
-      place + 1 < own.length && h('a', { href: own[place + 1].address }, t('Next →')));
+      place + 1 < own.length && h('a', { href: own[place + 1].address }, t('Next →')),
+    );
   }
 }

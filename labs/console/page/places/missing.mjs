@@ -5,7 +5,11 @@ export default class MissingPlace {
   title = 'Not found';
 
   view() {
-    return h('main', { class: 'welcome' }, h('h1', null, 'Not found'),
-      h('p', null, 'The console has no page at ', h('code', null, location.pathname), '.'));
+    return h(
+      'main',
+      { class: 'welcome' },
+      h('h1', null, 'Not found'),
+      h('p', null, 'The console has no page at ', h('code', null, location.pathname), '.'),
+    );
   }
 }

@@ -16,7 +16,9 @@ export default class NotePlace extends CoursePlace {
    * @param {import('../course/types.mjs').App} app
    * @param {string[]} parts
    */
-  constructor(app, parts) { super(app, '/api/notes', { text: parts.join('/') }); }
+  constructor(app, parts) {
+    super(app, '/api/notes', { text: parts.join('/') });
+  }
 
   /** @param {Text} answer */
   loaded({ text, texts }) {
@@ -25,16 +27,30 @@ export default class NotePlace extends CoursePlace {
     this.article = h('article', { class: 'article', lang: text.language }, heading, body);
   }
 
-  about() { return this.busyLab(); }
+  about() {
+    return this.busyLab();
+  }
 
   view() {
     if (!this.answer) return this.waiting('Reading the note …');
     const lab = sessionStorage.getItem('lab');
-    return this.main(h('div', { class: 'note-page' },
-      h('div', { class: 'title-row' },
-        h('span', { class: 'ways' }, lab && h('a', { href: `/lab/${lab}` }, t('← Lab {}', lab)),
-          h('a', { href: '/notes/README.md' }, t('All notes'))),
-        this.languageChoice()),
-      this.article));
+    return this.main(
+      h(
+        'div',
+        { class: 'note-page' },
+        h(
+          'div',
+          { class: 'title-row' },
+          h(
+            'span',
+            { class: 'ways' },
+            lab && h('a', { href: `/lab/${lab}` }, t('← Lab {}', lab)),
+            h('a', { href: '/notes/README.md' }, t('All notes')),
+          ),
+          this.languageChoice(),
+        ),
+        this.article,
+      ),
+    );
   }
 }

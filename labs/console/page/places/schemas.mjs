@@ -4,14 +4,24 @@ import { LongList } from '../parts/long_list.mjs';
 import { Refresh } from '../refresh.mjs';
 import { h } from '../view.mjs';
 
-const columns = [['Subject', 'wide'], ['Type', ''], ['Latest version', 'n'], ['Its id', 'n'], ['Compatibility', '']];
+const columns = [
+  ['Subject', 'wide'],
+  ['Type', ''],
+  ['Latest version', 'n'],
+  ['Its id', 'n'],
+  ['Compatibility', ''],
+];
 
 /** @typedef {{ name: string, type: string, version: number, id: number, level: string, deleted: boolean }} Subject */
 
 /** @type {(subject: Subject) => unknown[]} */
 const cellsOf = ({ name, type, version, id, level, deleted }) => [
   [h('a', { href: path('schemas', name) }, name), ' ', deleted && h('span', { class: 'tag' }, 'deleted')],
-  type, version, id, level];
+  type,
+  version,
+  id,
+  level,
+];
 
 export default class SchemasPlace {
   title = 'Schemas';
@@ -30,17 +40,30 @@ export default class SchemasPlace {
     this.ready = this.refresh.now();
   }
 
-  close() { this.refresh.stop(); }
+  close() {
+    this.refresh.stop();
+  }
 
   view() {
     if (!this.answer) return this.app.waiting('Asking for the schemas …');
     const { registry, subjects } = this.answer;
-    return h('main', { class: 'list-place' },
+    return h(
+      'main',
+      { class: 'list-place' },
       h('h1', null, 'Schemas', registry && h('small', null, `${subjects.length}`)),
-      subjects.length > 0 ? this.list.view('Subjects', columns, subjects, cellsOf)
-        : h('p', { class: 'soft' }, registry
-          ? "No schemas yet. A producer's serializer registers its schema before its first message."
-          : ['This cluster has no topic _schemas, so no schema registry. ',
-             h('code', null, './lab up --registry'), ' starts one.']));
+      subjects.length > 0
+        ? this.list.view('Subjects', columns, subjects, cellsOf)
+        : h(
+            'p',
+            { class: 'soft' },
+            registry
+              ? "No schemas yet. A producer's serializer registers its schema before its first message."
+              : [
+                  'This cluster has no topic _schemas, so no schema registry. ',
+                  h('code', null, './lab up --registry'),
+                  ' starts one.',
+                ],
+          ),
+    );
   }
 }

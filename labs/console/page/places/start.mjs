@@ -28,8 +28,7 @@ async function sendMessage(text) {
 }
 
 /** @type {(title: string, isOpen: boolean, ...children: unknown[]) => unknown} */
-const step = (title, isOpen, ...children) =>
-  h('li', { class: isOpen ? '' : 'later' }, h('h2', null, title), children);
+const step = (title, isOpen, ...children) => h('li', { class: isOpen ? '' : 'later' }, h('h2', null, title), children);
 
 export default class StartPlace {
   title = 'Start';
@@ -57,7 +56,7 @@ export default class StartPlace {
     event.preventDefault();
     this.isBegun = true;
     const { value } = event.currentTarget.text;
-    this.offset = await this.app.try(() => sendMessage(value)) ?? this.offset;
+    this.offset = (await this.app.try(() => sendMessage(value))) ?? this.offset;
     this.app.redraw();
   }
 
@@ -71,43 +70,108 @@ export default class StartPlace {
     const { read_only: isReadOnly, labs: hasLabs, bootstrap = '127.0.0.1:9092' } = this.app.console;
     const tool = (/** @type {string} */ name) =>
       `build/kafka/bin/kafka-console-${name}.sh --bootstrap-server ${bootstrap} --topic ${topic}`;
-    return h('main', { class: 'welcome' },
+    return h(
+      'main',
+      { class: 'welcome' },
       h('h1', null, t('Send a first message')),
-      h('p', { class: 'lead' },
-        t('Kafka carries messages from the programs that write them to the programs that need them.'), ' ',
-        t('It keeps them in order, so a reader can be slow, stop, or come later, and still miss nothing.'), ' ',
-        t('That is how a shop tells its billing and its warehouse about each order.')),
-      h('ol', { class: 'first-steps' }, !isReadOnly && [this.sending(), this.reading()],
-        step(t('Go on'), this.read !== null || Boolean(isReadOnly), h('p', { class: 'buttons' },
-          hasLabs !== false && h('a', { class: `plain ${this.read ? 'strong' : ''}`, href: '/lab/01' },
-            t('Do it from a program: lab 01')),
-          this.offset !== null && h('a', { class: 'plain', href: '/' }, t('See what the server saw'))))),
-      h('details', null, h('summary', null, t('The same in a terminal')),
+      h(
+        'p',
+        { class: 'lead' },
+        t('Kafka carries messages from the programs that write them to the programs that need them.'),
+        ' ',
+        t('It keeps them in order, so a reader can be slow, stop, or come later, and still miss nothing.'),
+        ' ',
+        t('That is how a shop tells its billing and its warehouse about each order.'),
+      ),
+      h(
+        'ol',
+        { class: 'first-steps' },
+        !isReadOnly && [this.sending(), this.reading()],
+        step(
+          t('Go on'),
+          this.read !== null || Boolean(isReadOnly),
+          h(
+            'p',
+            { class: 'buttons' },
+            hasLabs !== false &&
+              h(
+                'a',
+                { class: `plain ${this.read ? 'strong' : ''}`, href: '/lab/01' },
+                t('Do it from a program: lab 01'),
+              ),
+            this.offset !== null && h('a', { class: 'plain', href: '/' }, t('See what the server saw')),
+          ),
+        ),
+      ),
+      h(
+        'details',
+        null,
+        h('summary', null, t('The same in a terminal')),
         h('p', null, t('In the folder where you started the broker, the first line sends, and the second one reads:')),
-        copyable(`echo 'Hello, Kafka' | ${tool('producer')}\n${tool('consumer')} --from-beginning`)));
+        copyable(`echo 'Hello, Kafka' | ${tool('producer')}\n${tool('consumer')} --from-beginning`),
+      ),
+    );
   }
 
   sending() {
-    return step(t('Send it'), true,
-      h('p', null, withCode(t('A Kafka server is called a broker. It keeps messages in topics: lists with a name, such as `hello`.'))),
-      h('form', { onsubmit: (/** @type {Event & { currentTarget: HTMLFormElement }} */ event) => this.send(event) },
-        h('input', { name: 'text', required: true, autocomplete: 'off', placeholder: 'Hello, Kafka',
-                     'aria-label': t('Your message') }),
-        h('button', { class: `plain ${this.offset === null ? 'strong' : ''}` }, t('Send'))),
-      h('p', { role: 'status' }, this.offset !== null &&
-        t('✓ The broker stored it at offset {}. An offset is a place in the list, counted from 0.', this.offset)));
+    return step(
+      t('Send it'),
+      true,
+      h(
+        'p',
+        null,
+        withCode(
+          t('A Kafka server is called a broker. It keeps messages in topics: lists with a name, such as `hello`.'),
+        ),
+      ),
+      h(
+        'form',
+        { onsubmit: (/** @type {Event & { currentTarget: HTMLFormElement }} */ event) => this.send(event) },
+        h('input', {
+          name: 'text',
+          required: true,
+          autocomplete: 'off',
+          placeholder: 'Hello, Kafka',
+          'aria-label': t('Your message'),
+        }),
+        h('button', { class: `plain ${this.offset === null ? 'strong' : ''}` }, t('Send')),
+      ),
+      h(
+        'p',
+        { role: 'status' },
+        this.offset !== null &&
+          t('✓ The broker stored it at offset {}. An offset is a place in the list, counted from 0.', this.offset),
+      ),
+    );
   }
 
   reading() {
     const isSent = this.offset !== null;
-    return step(t('Read it back'), isSent,
-      h('p', null, h('button', { class: `plain ${isSent && !this.read ? 'strong' : ''}`, disabled: !isSent,
-                                 onclick: () => this.readBack() }, t('Read the topic'))),
+    return step(
+      t('Read it back'),
+      isSent,
+      h(
+        'p',
+        null,
+        h(
+          'button',
+          { class: `plain ${isSent && !this.read ? 'strong' : ''}`, disabled: !isSent, onclick: () => this.readBack() },
+          t('Read the topic'),
+        ),
+      ),
       this.read && [
-        h('table', { class: 'plain-table', 'aria-label': t('Messages') },
+        h(
+          'table',
+          { class: 'plain-table', 'aria-label': t('Messages') },
           h('thead', null, h('tr', null, h('th', null, t('Offset')), h('th', null, t('Message')))),
-          h('tbody', null, this.read.map(({ offset, value }) =>
-            h('tr', null, h('td', null, `${offset}`), h('td', null, value?.text))))),
-        h('p', null, t('Reading removes nothing. Send another message, and read again.'))]);
+          h(
+            'tbody',
+            null,
+            this.read.map(({ offset, value }) => h('tr', null, h('td', null, `${offset}`), h('td', null, value?.text))),
+          ),
+        ),
+        h('p', null, t('Reading removes nothing. Send another message, and read again.')),
+      ],
+    );
   }
 }

@@ -14,12 +14,22 @@ import { h } from '../view.mjs';
  * @typedef {Value & { default: Value | null, read_only: boolean, about: string }} Setting
  */
 
-const every_ms = 1500;  // a broker learns of a change a moment after the controller
+const every_ms = 1500; // a broker learns of a change a moment after the controller
 /** @type {Record<string, string>} */
-const sources = { topic: 'this topic', broker: 'this broker (dynamic)', cluster: 'all brokers (dynamic)',
-                  static: 'server.properties', default: 'built in' };
+const sources = {
+  topic: 'this topic',
+  broker: 'this broker (dynamic)',
+  cluster: 'all brokers (dynamic)',
+  static: 'server.properties',
+  default: 'built in',
+};
 /** @type {[number, string][]} */
-const units = [[86_400_000, 'day'], [3_600_000, 'hour'], [60_000, 'minute'], [1000, 'second']];
+const units = [
+  [86_400_000, 'day'],
+  [3_600_000, 'hour'],
+  [60_000, 'minute'],
+  [1000, 'second'],
+];
 const long_max = '9223372036854775807';
 
 /**
@@ -52,8 +62,13 @@ function valueView({ name, value, sensitive }) {
 }
 
 /** @param {ApiError} error */
-const refusalView = (error) => h('p', { class: 'refusal', role: 'alert' },
-  h('b', { class: 'bad' }, `✕ ${error.message}`), error.next && h('span', null, error.next));
+const refusalView = (error) =>
+  h(
+    'p',
+    { class: 'refusal', role: 'alert' },
+    h('b', { class: 'bad' }, `✕ ${error.message}`),
+    error.next && h('span', null, error.next),
+  );
 
 export default class TopicConfigPlace {
   layout = 'of-list';
@@ -76,14 +91,20 @@ export default class TopicConfigPlace {
     this.app = app;
     this.name = name;
     this.title = `${name} · configuration`;
-    this.refresh = new Refresh(app, async () => {
-      this.topic = await get(path('api', 'topics', name, 'config'));
-      app.redraw();
-    }, every_ms);
+    this.refresh = new Refresh(
+      app,
+      async () => {
+        this.topic = await get(path('api', 'topics', name, 'config'));
+        app.redraw();
+      },
+      every_ms,
+    );
     this.ready = this.refresh.now();
   }
 
-  close() { this.refresh.stop(); }
+  close() {
+    this.refresh.stop();
+  }
 
   /** @param {string} key */
   key(key) {
@@ -118,9 +139,13 @@ export default class TopicConfigPlace {
   }
 
   /** @param {string} where */
-  edit(where) { this.set({ editing: where, focus: where, refused: null, done: '' }); }
+  edit(where) {
+    this.set({ editing: where, focus: where, refused: null, done: '' });
+  }
 
-  cancel() { this.set({ focus: this.editing, editing: '', refused: null }); }
+  cancel() {
+    this.set({ focus: this.editing, editing: '', refused: null });
+  }
 
   /**
    * For the element that the keyboard goes on from.
@@ -142,13 +167,21 @@ export default class TopicConfigPlace {
    * @param {unknown[]} children
    */
   form(props, submit, ...children) {
-    return h('form', {
-      ...props, onkeydown: (/** @type {KeyboardEvent} */ { key }) => { if (key === 'Escape') this.cancel(); },
-      onsubmit: (/** @type {Event & { currentTarget: HTMLFormElement }} */ event) => {
-        event.preventDefault();
-        submit(event.currentTarget.wanted.value);
+    return h(
+      'form',
+      {
+        ...props,
+        onkeydown: (/** @type {KeyboardEvent} */ { key }) => {
+          if (key === 'Escape') this.cancel();
+        },
+        onsubmit: (/** @type {Event & { currentTarget: HTMLFormElement }} */ event) => {
+          event.preventDefault();
+          submit(event.currentTarget.wanted.value);
+        },
       },
-    }, children, h('button', { class: 'plain', type: 'button', onclick: () => this.cancel() }, 'Cancel'));
+      children,
+      h('button', { class: 'plain', type: 'button', onclick: () => this.cancel() }, 'Cancel'),
+    );
   }
 
   view() {
@@ -157,22 +190,49 @@ export default class TopicConfigPlace {
     const own = settings.filter(({ source }) => source === 'topic');
     const shown = settings.filter(({ name }) => name.includes(this.find.trim()));
     this.canChange = this.app.console.read_only === false;
-    return h('main', { class: 'topic-place config-place' },
-      h('h1', null, this.name, h('small', null,
-        `${count(partitions, 'partition')} · ${own.length} of ${count(settings.length, 'setting')} set for this topic`),
-      this.canChange && !internal && h('button', {
-        class: 'plain aside', 'aria-expanded': `${this.editing === 'partitions'}`,
-        drawn: this.editing === 'partitions' ? () => {} : this.focused('partitions'),
-        onclick: () => (this.editing === 'partitions' ? this.cancel() : this.edit('partitions')),
-      }, 'Add partitions')),
+    return h(
+      'main',
+      { class: 'topic-place config-place' },
+      h(
+        'h1',
+        null,
+        this.name,
+        h(
+          'small',
+          null,
+          `${count(partitions, 'partition')} · ${own.length} of ${count(settings.length, 'setting')} set for this topic`,
+        ),
+        this.canChange &&
+          !internal &&
+          h(
+            'button',
+            {
+              class: 'plain aside',
+              'aria-expanded': `${this.editing === 'partitions'}`,
+              drawn: this.editing === 'partitions' ? () => {} : this.focused('partitions'),
+              onclick: () => (this.editing === 'partitions' ? this.cancel() : this.edit('partitions')),
+            },
+            'Add partitions',
+          ),
+      ),
       topicTabs(this.name, 'Configuration'),
       this.editing === 'partitions' && this.partitionForm(partitions),
-      h('div', { key: 'tools', class: 'tools' },
-        h('input', { type: 'search', placeholder: 'Name', 'aria-label': 'Find settings by name', value: this.find,
-                     oninput: (/** @type {{ target: HTMLInputElement }} */ { target }) => this.search(target.value) }),
-        h('span', { role: 'status' }, this.done)),
-      shown.length === 0 ? h('p', { key: 'none', class: 'soft' }, 'No setting has this in its name.')
-        : this.table(shown));
+      h(
+        'div',
+        { key: 'tools', class: 'tools' },
+        h('input', {
+          type: 'search',
+          placeholder: 'Name',
+          'aria-label': 'Find settings by name',
+          value: this.find,
+          oninput: (/** @type {{ target: HTMLInputElement }} */ { target }) => this.search(target.value),
+        }),
+        h('span', { role: 'status' }, this.done),
+      ),
+      shown.length === 0
+        ? h('p', { key: 'none', class: 'soft' }, 'No setting has this in its name.')
+        : this.table(shown),
+    );
   }
 
   /** @param {string} find */
@@ -185,27 +245,71 @@ export default class TopicConfigPlace {
   /** @param {number} now */
   partitionForm(now) {
     /** @param {string} total */
-    const add = (total) => this.change('partitions', 'partitions', { partitions: Number(total) },
-                                       `${this.name} has ${count(Number(total), 'partition')} now.`);
-    return h('div', { key: 'partitions', class: 'box' },
-      h('p', { id: 'about-keys' }, h('b', null, 'Many keys will move to another partition. '),
+    const add = (total) =>
+      this.change(
+        'partitions',
+        'partitions',
+        { partitions: Number(total) },
+        `${this.name} has ${count(Number(total), 'partition')} now.`,
+      );
+    return h(
+      'div',
+      { key: 'partitions', class: 'box' },
+      h(
+        'p',
+        { id: 'about-keys' },
+        h('b', null, 'Many keys will move to another partition. '),
         'A producer picks the partition from the hash of the key and the number of partitions. ' +
-        'Existing records stay where they are, so a consumer can get a key\'s new records before its old ones. ' +
-        'Compaction does not remove a key\'s old value from its old partition. You cannot remove partitions later.'),
-      this.form({ class: 'inline' }, add,
-        h('label', null, 'Partitions in total ', h('input', {
-          name: 'wanted', type: 'number', min: now + 1, required: true, 'aria-describedby': 'about-keys',
-          drawn: this.focused('partitions', (input) => { input.value = `${now + 1}`; input.select(); }) })),
-        h('button', { class: 'plain strong' }, 'Add')),
-      this.refused?.where === 'partitions' && refusalView(this.refused.error));
+          "Existing records stay where they are, so a consumer can get a key's new records before its old ones. " +
+          "Compaction does not remove a key's old value from its old partition. You cannot remove partitions later.",
+      ),
+      this.form(
+        { class: 'inline' },
+        add,
+        h(
+          'label',
+          null,
+          'Partitions in total ',
+          h('input', {
+            name: 'wanted',
+            type: 'number',
+            min: now + 1,
+            required: true,
+            'aria-describedby': 'about-keys',
+            drawn: this.focused('partitions', (input) => {
+              input.value = `${now + 1}`;
+              input.select();
+            }),
+          }),
+        ),
+        h('button', { class: 'plain strong' }, 'Add'),
+      ),
+      this.refused?.where === 'partitions' && refusalView(this.refused.error),
+    );
   }
 
   /** @param {Setting[]} settings */
   table(settings) {
-    return h('table', { key: 'settings', class: 'settings' },
-      h('thead', null, h('tr', null, ['Setting', 'Value', 'Source', 'Default', this.canChange && 'Change']
-        .filter(Boolean).map((title) => h('th', { scope: 'col' }, title)))),
-      h('tbody', null, settings.flatMap((setting) => [this.row(setting), this.editor(setting)])));
+    return h(
+      'table',
+      { key: 'settings', class: 'settings' },
+      h(
+        'thead',
+        null,
+        h(
+          'tr',
+          null,
+          ['Setting', 'Value', 'Source', 'Default', this.canChange && 'Change']
+            .filter(Boolean)
+            .map((title) => h('th', { scope: 'col' }, title)),
+        ),
+      ),
+      h(
+        'tbody',
+        null,
+        settings.flatMap((setting) => [this.row(setting), this.editor(setting)]),
+      ),
+    );
   }
 
   /** @param {Setting} setting */
@@ -213,17 +317,31 @@ export default class TopicConfigPlace {
     const { name, source, default: fallback, about } = setting;
     const isOwn = source === 'topic';
     /** @param {Value} of */
-    const origin = (of) => [sources[of.source] ?? of.source,
-                            of.name !== name && h('div', null, h('code', null, of.name))];
-    return h('tr', { key: name, class: isOwn ? 'own' : '' },
+    const origin = (of) => [
+      sources[of.source] ?? of.source,
+      of.name !== name && h('div', null, h('code', null, of.name)),
+    ];
+    return h(
+      'tr',
+      { key: name, class: isOwn ? 'own' : '' },
       h('th', { scope: 'row', title: withoutTags(about) }, name),
       h('td', null, valueView(setting)),
-      h('td', { class: 'soft' }, isOwn ? h('b', null, sources.topic) : source === 'default' ? sources.default
-        : origin(fallback ?? setting)),
-      h('td', null, !isOwn ? h('span', { class: 'soft' }, 'the same')
-        : fallback ? [valueView(fallback), h('div', { class: 'soft' }, origin(fallback))]
-          : h('span', { class: 'soft' }, 'not reported')),
-      this.canChange && h('td', null, !setting.read_only && this.buttons(name, isOwn)));
+      h(
+        'td',
+        { class: 'soft' },
+        isOwn ? h('b', null, sources.topic) : source === 'default' ? sources.default : origin(fallback ?? setting),
+      ),
+      h(
+        'td',
+        null,
+        !isOwn
+          ? h('span', { class: 'soft' }, 'the same')
+          : fallback
+            ? [valueView(fallback), h('div', { class: 'soft' }, origin(fallback))]
+            : h('span', { class: 'soft' }, 'not reported'),
+      ),
+      this.canChange && h('td', null, !setting.read_only && this.buttons(name, isOwn)),
+    );
   }
 
   /**
@@ -232,27 +350,58 @@ export default class TopicConfigPlace {
    */
   buttons(name, isOwn) {
     const reset = () => this.change(name, 'config', { config: { [name]: null } }, `${name} has its default again.`);
-    return h('span', { class: 'buttons' },
-      h('button', { class: 'link', 'aria-label': `Edit ${name}`, 'aria-expanded': `${this.editing === name}`,
-                    drawn: this.editing === name ? () => {} : this.focused(name),
-                    onclick: () => (this.editing === name ? this.cancel() : this.edit(name)) }, 'Edit'),
-      isOwn && h('button', { class: 'link', 'aria-label': `Reset ${name} to its default`, onclick: reset }, 'Reset'));
+    return h(
+      'span',
+      { class: 'buttons' },
+      h(
+        'button',
+        {
+          class: 'link',
+          'aria-label': `Edit ${name}`,
+          'aria-expanded': `${this.editing === name}`,
+          drawn: this.editing === name ? () => {} : this.focused(name),
+          onclick: () => (this.editing === name ? this.cancel() : this.edit(name)),
+        },
+        'Edit',
+      ),
+      isOwn && h('button', { class: 'link', 'aria-label': `Reset ${name} to its default`, onclick: reset }, 'Reset'),
+    );
   }
 
   /** @param {Setting} setting */
   editor({ name, value, about }) {
     const error = this.refused?.where === name && this.refused.error;
     /** @param {string} wanted */
-    const save = (wanted) => this.change(name, 'config', { config: { [name]: wanted.trim() } },
-                                         `${name} is ${wanted.trim() || 'empty'} now.`);
-    return (this.editing === name || error) && h('tr', { key: `${name}+`, class: 'details' },
-      h('td', { colspan: 5 },
-        this.editing === name && [
-          h('p', { class: 'soft' }, withoutTags(about)),
-          this.form({ class: 'inline' }, save,
-            h('input', { name: 'wanted', 'aria-label': `Value of ${name}`, autocomplete: 'off',
-                         drawn: this.focused(name, (input) => { input.value = value ?? ''; input.select(); }) }),
-            h('button', { class: 'plain strong' }, 'Save'))],
-        error && refusalView(error)));
+    const save = (wanted) =>
+      this.change(name, 'config', { config: { [name]: wanted.trim() } }, `${name} is ${wanted.trim() || 'empty'} now.`);
+    return (
+      (this.editing === name || error) &&
+      h(
+        'tr',
+        { key: `${name}+`, class: 'details' },
+        h(
+          'td',
+          { colspan: 5 },
+          this.editing === name && [
+            h('p', { class: 'soft' }, withoutTags(about)),
+            this.form(
+              { class: 'inline' },
+              save,
+              h('input', {
+                name: 'wanted',
+                'aria-label': `Value of ${name}`,
+                autocomplete: 'off',
+                drawn: this.focused(name, (input) => {
+                  input.value = value ?? '';
+                  input.select();
+                }),
+              }),
+              h('button', { class: 'plain strong' }, 'Save'),
+            ),
+          ],
+          error && refusalView(error),
+        ),
+      )
+    );
   }
 }

@@ -1,7 +1,7 @@
 // Logs in with KafkaJS and writes one record: BOOTSTRAP TOPIC MECHANISM USER SECRET
-"use strict";
+'use strict';
 
-const { Kafka } = require("kafkajs");
+const { Kafka } = require('kafkajs');
 
 async function main([bootstrap, topic, mechanism, username, password]) {
   const oauthBearerProvider = async () => ({ value: password });

@@ -1,12 +1,12 @@
 // Reads partitions with KafkaJS. ../../clients.py describes the input and output.
-"use strict";
+'use strict';
 
-const fs = require("node:fs");
-const { randomUUID } = require("node:crypto");
-const { gzipSync } = require("node:zlib");
-const fzstd = require("fzstd");
-const { AssignerProtocol, CompressionCodecs, CompressionTypes, Kafka, logLevel } = require("kafkajs");
-const lz4 = require("lz4js");
+const fs = require('node:fs');
+const { randomUUID } = require('node:crypto');
+const { gzipSync } = require('node:zlib');
+const fzstd = require('fzstd');
+const { AssignerProtocol, CompressionCodecs, CompressionTypes, Kafka, logLevel } = require('kafkajs');
+const lz4 = require('lz4js');
 
 // lz4js misreads a frame with block checksums, so it gets the frame without them.
 function decompressLz4(frame) {
@@ -25,7 +25,7 @@ function decompressLz4(frame) {
   return lz4.decompress(Buffer.concat([...parts, frame.subarray(position)]));
 }
 
-CompressionCodecs[CompressionTypes.Snappy] = require("kafkajs-snappy");
+CompressionCodecs[CompressionTypes.Snappy] = require('kafkajs-snappy');
 CompressionCodecs[CompressionTypes.LZ4] = () => ({ decompress: (data) => Buffer.from(decompressLz4(data)) });
 CompressionCodecs[CompressionTypes.ZSTD] = () => ({ decompress: (data) => Buffer.from(fzstd.decompress(data)) });
 
@@ -39,7 +39,7 @@ function checksum(data) {
 
 // KafkaJS reads only as a member of a group. This assignor gives its only member one partition.
 function assignorFor(read) {
-  const name = "one-partition";
+  const name = 'one-partition';
   const assignment = { [read.topic]: [read.partition] };
   return () => ({
     name,
@@ -60,12 +60,12 @@ function consume(consumer, read, records, end) {
   });
   consumer.on(consumer.events.CRASH, ({ payload }) => end(`raises ${payload.error.message}`));
   consumer.on(consumer.events.START_BATCH_PROCESS, () => (idleFetches = 0));
-  consumer.on(consumer.events.FETCH, () => ++idleFetches > IDLE_FETCHES_MAX && end("hangs"));
+  consumer.on(consumer.events.FETCH, () => ++idleFetches > IDLE_FETCHES_MAX && end('hangs'));
   const eachMessage = async ({ message }) => {
     const { offset, timestamp, key, value, headers } = message;
     records.push([Number(offset), Number(timestamp), checksum(key), checksum(value), Object.keys(headers).length]);
     if (Number(offset) >= read.last) {
-      end("complete");
+      end('complete');
     }
   };
   return consumer
@@ -75,7 +75,11 @@ function consume(consumer, read, records, end) {
 }
 
 async function outcome(plan, read) {
-  const kafka = new Kafka({ brokers: [plan.bootstrap], logLevel: logLevel.NOTHING, connectionTimeout: plan.patience_ms });
+  const kafka = new Kafka({
+    brokers: [plan.bootstrap],
+    logLevel: logLevel.NOTHING,
+    connectionTimeout: plan.patience_ms,
+  });
   const consumer = kafka.consumer({
     groupId: randomUUID(),
     partitionAssigners: [assignorFor(read)],
@@ -86,7 +90,7 @@ async function outcome(plan, read) {
   const records = [];
   const result = await new Promise((resolve) => {
     const end = (how) => resolve({ id: read.id, records: [...records], end: how });
-    setTimeout(end, plan.patience_ms, "hangs").unref();
+    setTimeout(end, plan.patience_ms, 'hangs').unref();
     consume(consumer, read, records, end).catch((error) => end(`raises ${error.message}`));
   });
   await consumer.disconnect();
@@ -94,7 +98,7 @@ async function outcome(plan, read) {
 }
 
 async function main() {
-  const plan = JSON.parse(fs.readFileSync(0, "utf8"));
+  const plan = JSON.parse(fs.readFileSync(0, 'utf8'));
   const work = async () => {
     for (let read = plan.reads.shift(); read; read = plan.reads.shift()) {
       console.log(JSON.stringify(await outcome(plan, read)));
