@@ -97,7 +97,7 @@ const std::vector<Room> rooms = {
 
 // Inside labs/, a folder includes only those before it. The labs themselves come after all of them:
 // they include no other lab, and only the files directly in labs/ include them.
-constexpr std::array<std::string_view, 19> lab_rooms = {
+constexpr std::array<std::string_view, 20> lab_rooms = {
     "labs/local/os/",       "labs/http/",            "labs/schema_registry/",
     "labs/grader/language/", "labs/grader/course/",
     "labs/grader/model/",   "labs/grader/verdict/",  "labs/grader/story/",
