@@ -71,16 +71,17 @@ void print_checklist(const Places& places, const LabFiles& lab) {
   constexpr size_t indent = 5;
   const auto [steps, done] = checklist_of(places, lab);
   for (size_t at = 0; at < steps.size(); ++at) {
-    std::string text = folded(steps[at], columns_of_output(), indent + 2);
-    if (at != done && text.contains('\n')) {
+    const bool is_whole =
+        at == done || (at + 1 == done && steps[at].contains('?'));  // about this run
+    std::string text = folded(steps[at], columns_of_output(), indent + (is_whole ? 0 : 2));
+    if (!is_whole && text.contains('\n')) {
       text = text.substr(0, text.find('\n')) + " …";
     }
-    const std::string line =
-        fmt::format("{} {}. {}",
-                    at < done    ? "✓"
-                    : at == done ? "→"
-                                 : " ",
-                    at + 1, at == done ? folded(steps[at], columns_of_output(), indent) : text);
+    const std::string line = fmt::format("{} {}. {}",
+                                         at < done    ? "✓"
+                                         : at == done ? "→"
+                                                      : " ",
+                                         at + 1, text);
     fmt::print("{}\n", styled(at < done ? "32" : at == done ? "1" : "2", line));
   }
   fmt::print("{}", steps.empty() ? "" : "\n");

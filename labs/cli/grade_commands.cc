@@ -252,6 +252,21 @@ int report_no_sandbox(const Places& places, const Graded& graded, const GradeOpt
   return exit_status(verdict.outcome);
 }
 
+// Where the short path leaves the order of the course.
+Message short_path_after(const std::vector<Chapter>& chapters, const std::string& id, const LabFiles* next) {
+  bool is_on_path = false;
+  for (const Chapter& chapter : chapters) {
+    for (const ChapterLab& one : chapter.labs) {
+      if (is_on_path && one.is_on_short_path) {
+        return next == &one.files ? Message()
+                                  : msg("The short path: {}", adapted("./lab start {}", one.files.id));
+      }
+      is_on_path = is_on_path || (one.is_on_short_path && one.files.id == id);
+    }
+  }
+  return is_on_path ? msg("The short path: {}", adapted("./lab switch two-brokers")) : Message();
+}
+
 VerdictLine next_after(const Places& places, const Graded& graded) {
   const Message solutions = msg("./lab solution {}: reference solutions", graded.lab.id);
   const auto chapters = load_chapters(places.labs());  // if that fails, ./lab list says why
@@ -260,7 +275,8 @@ VerdictLine next_after(const Places& places, const Graded& graded) {
   const std::string onward = next != nullptr ? adapted("./lab start {}: {}", next->id,
                                                        translation_of(places, next)(next->title))
                                              : adapted("./lab list");
-  return {msg("next"), joined({verbatim(onward), solutions}, "   ·   ")};
+  const Message path = chapters ? short_path_after(*chapters, graded.lab.id, next) : Message();
+  return {msg("next"), joined({verbatim(onward), path, solutions}, "   ·   ")};
 }
 
 // A pass, or the rule and the stage that the next hints are about. False if it cannot be written.

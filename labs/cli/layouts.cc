@@ -2,8 +2,10 @@
 
 #include <fmt/format.h>
 
+#include "labs/cli/command_kit.h"
 #include "labs/cli/commands.h"
 #include "labs/local/cluster/cluster.h"
+#include "labs/local/os/text_file.h"
 #include "labs/local/services/local_services.h"
 #include "labs/local/services/service_command.h"
 
@@ -18,6 +20,7 @@ std::string first_port_of_layout(const Places& places) {
 }
 
 int stop_layout(const Places& places) {
+  std::filesystem::remove(places.state / "switched");  // which tells ./lab down to stop the cluster
   const int status = is_cluster_running(places) ? run_cluster(places, {"stop"}, {}) : 0;
   return status == 0 && find_broker(places)
              ? run_service_command(broker_commands(), {"_stop-broker"}).value_or(1)
@@ -26,7 +29,9 @@ int stop_layout(const Places& places) {
 
 int start_layout(const Places& places, const std::string& layout, const std::string& port) {
   if (layout != "single") {
-    return start_cluster(places, layout == "three-nodes" ? "3" : layout, port);
+    const int status = start_cluster(places, layout == "three-nodes" ? "3" : layout, port);
+    const auto noted = status == 0 ? write_run_file(places.state / "switched", "") : Result<>();
+    return noted ? status : refuse(noted.error().message);
   }
   Arguments up = {"_up", port};
   if (is_broker_secure(places)) {

@@ -119,7 +119,8 @@ Result<int> try_solution(const Places& places, const LabCode& lab, RunPlan plan,
       fmt::print(
           "{}\n",
           words(was_stopped
-                    ? msg("program {} was still running, and was stopped", start.act + 1)
+                    ? msg("program {} was stopped: it made no more progress, or its time ran out",
+                          start.act + 1)
                     : msg("program {} exited with status {}", start.act + 1, start.exit_code)));
     }
   }

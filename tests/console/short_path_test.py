@@ -22,7 +22,6 @@ def page(tmp_path, new_page):
     made.goto(address)
     yield made
     lab("down")
-    lab("cluster", "stop")
     assert trouble == []
 
 

@@ -83,6 +83,6 @@ def test_steps_hints_and_solution_are_in_the_starters_language(folder, lab, tmp_
         with (state / "progress.tsv").open("a") as progress:
             progress.write(f"passed\t{lab['id']}\t2026-01-01T00:00:00Z\trun\n")
         solution = kraftlab(state, "solution", lab["id"]).stdout
-        shown = "cpp" if "task" in lab and own in ("go", "java") else starter.name
-        assert f"-- {MAIN_FILES[shown]}\n" in solution, starter.name
+        is_without = "task" in lab and own in ("go", "java")
+        assert ("author/reference_cpp" if is_without else f"-- {MAIN_FILES[starter.name]}\n") in solution, starter.name
         assert own != "python" or not re.search("from (aio)?kafka", solution)

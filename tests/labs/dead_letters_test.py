@@ -28,7 +28,10 @@ def test_the_evidence_shows_the_headers_of_the_record_that_failed(tmp_path):
 def test_workers_that_start_together_compile_their_program_once(tmp_path):
     """In the sandbox, nothing is compiled before the run."""
     compiler = tmp_path / "c++"
-    compiler.write_text('#!/bin/sh\necho >> builds\nwhile [ "$1" != -o ]; do shift; done\nsleep 0.5\ncp "$0" "$2"\n')
+    compiler.write_text(
+        '#!/bin/sh\ncase "$*" in *-MM*) exec g++ "$@" ;; esac\n'
+        'echo >> builds\nwhile [ "$1" != -o ]; do shift; done\nsleep 0.5\ncp "$0" "$2"\n'
+    )
     compiler.chmod(0o755)
     (tmp_path / "main.cc").touch()
     variables = os.environ | {"CXX": str(compiler), "LAB_CACHE": str(tmp_path / "compiled")}

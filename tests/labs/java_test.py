@@ -59,12 +59,12 @@ def test_all_starters_and_references_compile_without_a_warning(ready_machine, tm
     assert done.returncode == 0 and (tmp_path / "Main.class").exists(), done.stderr
 
 
-def test_the_jars_come_from_mavens_mirror_once(new_machine, tmp_path):
+def test_the_jars_come_from_mavens_mirror_once_if_maven_fails(new_machine, tmp_path):
+    (tmp_path / "mvn").symlink_to("/bin/false")
+    new_machine["PATH"] = f"{tmp_path}:{os.environ['PATH']}"
     fill_mirror(tmp_path / "mirror")
     (tmp_path / ".m2").mkdir()
-    (
-        tmp_path / ".m2/settings.xml"
-    ).write_text(f"""<settings><localRepository>{tmp_path}/empty</localRepository><mirrors>
+    (tmp_path / ".m2/settings.xml").write_text(f"""<settings><mirrors>
       <!-- <mirror><mirrorOf>*</mirrorOf><url>file:///in/a/comment</url></mirror> -->
       <mirror><mirrorOf>snapshots</mirrorOf><url>file:///of/another/repository</url></mirror>
       <mirror>

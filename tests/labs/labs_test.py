@@ -159,6 +159,7 @@ cp {reference} program
 
 def test_cpp_is_compiled_before_the_time_of_the_lab_runs(tmp_path, monkeypatch):
     (tmp_path / "c++").write_text(f"""#!/bin/sh
+case "$*" in *-MM*) exec g++ "$@" ;; esac
 echo "${{BOOTSTRAP:-before the run}}" >> {tmp_path}/builds
 while [ "$1" != -o ]; do shift; done
 cp {ROOT}/labs/01_first_message/author/reference_console/run "$2"

@@ -72,7 +72,7 @@ def test_dictated_edits_are_no_copy(tmp_path):
     for learner in ("one", "two"):
         for file in filter(lambda file: file.is_file(), (lab / "app/python").iterdir()):
             text = file.read_text()
-            for old, new in (edit for step in steps for edit in step["edits"]):
+            for old, new in (edit for step in steps for edit in step.get("edits", ())):
                 text = text.replace(old, new)
             write(tmp_path / "class" / learner / "13-two-brokers" / file.name, text)
     assert "same program" not in verify(tmp_path)[1]

@@ -74,3 +74,4 @@ def test_by_hand(lab, number):
         script += SHOP_HAS_BEGUN
     status, output = follow(lab, script)
     assert status == 0, output
+    assert ("A cluster is running" in lab("down").stdout) == ("./lab cluster 4" in script)

@@ -22,7 +22,7 @@ def ids_by_name() -> dict[str, str]:
     listed = subprocess.run([PROGRAM, "list", "--json"], stdout=subprocess.PIPE, check=False)
     if listed.returncode:
         sys.exit(1)  # it has said why
-    return {lab["name"]: lab["id"] for lab in json.loads(listed.stdout)["labs"]}
+    return {lab["name"]: lab["lab"] for lab in json.loads(listed.stdout)["labs"]}
 
 
 def create(name: str) -> None:

@@ -303,7 +303,8 @@ void print_build(pid_t broker) {
 Result<int> status(const Places& places, const Arguments&) {
   const auto broker = find_broker(places);
   if (!broker) {
-    fmt::print("{}", adapted("The broker is not running. Start it: ./lab up\n"));
+    fmt::print("The broker is not running.{}\n",
+               is_cluster_running(places) ? "" : adapted(" Start it: ./lab up"));
     mention_cluster(places);
     return status_when_down;
   }

@@ -23,7 +23,10 @@ using CodecMessage = std::vector<std::string>;
 
 inline Checked<> transfer_all(std::span<char> rest, const auto& transfer) {
   while (!rest.empty()) {
-    const ssize_t count = TEMP_FAILURE_RETRY(transfer(rest));
+    const ssize_t count = transfer(rest);
+    if (count < 0 && errno == EINTR) {
+      continue;
+    }
     if (count <= 0) {
       return invalid("the process with the schema codecs has exited");
     }

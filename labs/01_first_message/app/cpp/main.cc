@@ -8,7 +8,8 @@
 
 #include "setup.h"  // configuration(), set(), create(), check(), stop_on_error
 
-void create_topic(RdKafka::Handle& client, const char* name, int partitions, int replicas);
+void create_topic(RdKafka::Handle& client, const char* name, int partitions,
+                  int replication_factor);
 
 // It returns at once. The producer sends the record in the background.
 void send(RdKafka::Producer& producer, const std::string& topic, std::string value) {
@@ -41,9 +42,10 @@ int main() {
 }
 
 // librdkafka has its administrative calls only in C. You do not have to change this function.
-void create_topic(RdKafka::Handle& client, const char* name, int partitions, int replicas) {
+void create_topic(RdKafka::Handle& client, const char* name, int partitions,
+                  int replication_factor) {
   std::array<char, 256> why{};
-  auto* topic = rd_kafka_NewTopic_new(name, partitions, replicas, why.data(), why.size());
+  auto* topic = rd_kafka_NewTopic_new(name, partitions, replication_factor, why.data(), why.size());
   if (topic == nullptr) {
     Caller().fail(why.data());
   }
