@@ -12,6 +12,7 @@
 #include "labs/local/os/installation.h"
 #include "labs/local/os/text_columns.h"
 #include "labs/local/os/text_file.h"
+#include "labs/local/os/words.h"
 #include "labs/local/services/service_command.h"
 
 namespace kraftlab {

@@ -13,6 +13,7 @@
 #include "labs/local/cluster/cluster.h"
 #include "labs/local/os/installation.h"
 #include "labs/local/os/text_file.h"
+#include "labs/local/os/words.h"
 #include "labs/local/services/broker_process.h"
 #include "labs/local/services/daemon.h"
 #include "labs/local/services/local_services.h"

@@ -14,6 +14,7 @@
 #include "labs/local/os/installation.h"
 #include "labs/local/os/process.h"
 #include "labs/local/os/text_file.h"
+#include "labs/local/os/words.h"
 #include "labs/local/services/service_command.h"
 
 namespace kraftlab {

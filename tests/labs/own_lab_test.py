@@ -103,3 +103,13 @@ def test_the_console_has_its_text_and_steps(lab):
     with CourseConsole(lab.state) as console:
         page = console.json("GET", "/api/labs/50")
     assert "Capital letters" in page["text"]["html"] and len(page["steps"]) == 3
+
+
+def test_a_repeat_is_not_taken_for_a_later_equal_output(lab):
+    without_faults(lab)
+    edit(lab.folder / "lab.toml", 'ordering = "any"', 'ordering = "by-key"')
+    edit(lab.folder / "generate", "k=8))", 'k=8)) if random.random() < 0.5 else "same"')
+    twice = lab.folder / "author/reference_python"
+    edit(twice / "main.py", "    producer.produce(", "    for _ in range(2): producer.produce(")
+    done = lab("grade", "50", "--seed", "1", "--solution", twice)
+    assert done.returncode == 0, done

@@ -117,5 +117,7 @@ try:
         create(arguments.lab)
     else:
         check(arguments.lab, arguments.seed)
+except KeyboardInterrupt:
+    sys.exit(130)
 except OSError as error:
     sys.exit(f"{COMMAND} author: {error}")

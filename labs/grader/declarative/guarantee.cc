@@ -68,6 +68,24 @@ void advise(const Difference& difference, Finding& finding) {
   }
 }
 
+// A permitted repeat looks like a later, equal output. So only the first of equal outputs has an order.
+Finding check_outputs(const Model& model, ExpectedTopic wanted) {
+  if (wanted.times == Times::ExactlyOnce) {
+    return check_topic(model, wanted, msg("{} has each output exactly once", wanted.topic), advise);
+  }
+  ExpectedTopic firsts = wanted;
+  std::set<std::pair<std::optional<std::string>, std::optional<std::string>>> seen;
+  std::erase_if(firsts.records,
+                [&](const auto& one) { return !seen.emplace(one.key, one.value).second; });
+  Finding order = check_topic(model, firsts, msg("the records of one key are in order"), advise,
+                              {Difference::Kind::Misordered});
+  if (order.outcome == Outcome::Fail) {
+    return order;
+  }
+  wanted.ordering = Ordering::Any;
+  return check_topic(model, wanted, msg("{} has each output at least once", wanted.topic), advise);
+}
+
 std::optional<Finding> scattered_key(const Model& model, const std::string& topic) {
   std::map<std::string, int32_t> partitions;
   for (const Record& record : model.output(topic)) {
@@ -142,11 +160,7 @@ std::optional<Finding> wrong_output(const Task& task, const Model& model, Waves 
     if (auto scattered = task.is_ordered ? scattered_key(model, topic) : std::nullopt) {
       return scattered;
     }
-    Finding finding =
-        check_topic(model, expected_in(topic, task, waves, model),
-                    task.is_exactly_once ? msg("{} has each output exactly once", topic)
-                                         : msg("{} has each output at least once", topic),
-                    advise);
+    Finding finding = check_outputs(model, expected_in(topic, task, waves, model));
     if (finding.outcome == Outcome::Fail && finding.final) {
       return finding;
     }

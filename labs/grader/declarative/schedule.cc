@@ -102,9 +102,6 @@ void begin_stage(const Task& task, size_t number, std::vector<Action>& due) {
   for (const std::string& fault : broker_faults(task, task.stages[number - 1])) {
     due.emplace_back(action::RemoveFault{fault});
   }
-  for (const std::string& fault : broker_faults(task, stage)) {
-    due.emplace_back(action::AddFault{fault});
-  }
   for (int other = 2; stage.faults.contains("leader-death") && other <= task.brokers; ++other) {
     due.emplace_back(action::CutLink{output_leader, other});
   }
@@ -114,6 +111,23 @@ void begin_stage(const Task& task, size_t number, std::vector<Action>& due) {
   }
   if (task.is_job()) {
     due.emplace_back(action::StartProgram{static_cast<int>(number) + 1});
+  }
+}
+
+// A crash could hide the effect of the other faults, so it has the first of several waves to itself.
+void change_faults(const Task& task, const std::vector<Wave>& waves, size_t wave,
+                   std::vector<Action>& due) {
+  const size_t stage = waves[wave].stage;
+  std::vector<std::string> faults = broker_faults(task, task.stages[stage]);
+  if (faults.size() > 1 && task.stages[stage].faults.contains("crash")) {
+    if (waves[wave - 1].stage == stage) {
+      due.emplace_back(action::RemoveFault{faults.front()});
+    } else if (std::ranges::count(waves, stage, &Wave::stage) > 1) {
+      faults.resize(1);
+    }
+  }
+  for (const std::string& fault : faults) {
+    due.emplace_back(action::AddFault{fault});  // the grader does each action only once
   }
 }
 
@@ -136,8 +150,15 @@ std::vector<Wave> waves_of(const Task& task) {
   for (size_t stage = 0; stage < task.stages.size(); ++stage) {
     std::span<const Input> left = task.stages[stage].inputs;
     const bool is_whole = task.is_job() || task.stages[stage].faults.empty();
-    for (size_t parts = is_whole ? 1 : 3; !left.empty(); --parts) {
-      waves.push_back({stage, left.first((left.size() + parts - 1) / parts)});
+    const auto has_outputs = [](const Input& input) { return !input.outputs.empty(); };
+    auto productive = std::ranges::count_if(left, has_outputs);
+    for (int parts = is_whole ? 1 : 3; !left.empty(); --parts) {
+      size_t size = 0;
+      for (auto share = (productive + parts - 1) / parts; share > 0; --share, --productive) {
+        while (!has_outputs(left[size++])) {
+        }
+      }
+      waves.push_back({stage, productive > 0 ? left.first(size) : left});
       left = left.subspan(waves.back().inputs.size());
     }
   }
@@ -209,6 +230,7 @@ std::vector<Action> due_actions(const Task& task, const Model& model, bool is_co
   if (const size_t next = current_wave(model) + 1; is_complete && next < waves.size()) {
     const size_t stage = waves[next].stage;
     due.emplace_back(action::Note{fmt::format("stage {}, input {}", stage + 1, next + 1)});
+    change_faults(task, waves, next, due);
     if (stage != waves[next - 1].stage) {
       begin_stage(task, stage, due);
     }

@@ -140,12 +140,15 @@ export class Customers {
             leader &&
               (orders
                 ? orders.button('kill', `Kill the leader of the orders, node ${leader.id}`, { node: leader.id })
-                : !/^(localhost$|[\d:])/.test(leader.host ?? '') &&
+                : tally.replicas > 1 &&
                   h(
                     'span',
                     { class: 'soft' },
-                    `Node ${leader.id} leads. Kill it; in a container: `,
-                    h('code', null, `docker kill ${leader.host}`),
+                    `Node ${leader.id} leads. Kill it`,
+                    !/^(localhost$|[\d:])/.test(leader.host ?? '') && [
+                      '; in a container: ',
+                      h('code', null, `docker kill ${leader.host}`),
+                    ],
                     '.',
                   )),
             ' ',
