@@ -115,8 +115,8 @@ void add_waves(WordMaker& make, RunData& data) {
     customers.next_wave();
     customers.buy(probed, few);
     customers.next_wave();
+    customers.buy_some(plenty);  // first, so that a stock that seems empty gives a wrong refund
     customers.buy(probed, 1);
-    customers.buy_some(plenty);
   }
   add_two_waves(plenty);
 }

@@ -58,6 +58,8 @@ constexpr std::string_view hindering[] = {
     "group.consumer.heartbeat.interval.ms=max", "group.consumer.session.timeout.ms=min",
     "group.share.heartbeat.interval.ms=max", "group.share.session.timeout.ms=min",
     "group.streams.heartbeat.interval.ms=max", "group.streams.session.timeout.ms=min",
+    // A broker is fenced as soon as it is unfenced.
+    "broker.session.timeout.ms=min",
     // A wait lasts for weeks.
     "controller.quorum.append.linger.ms=max", "group.coordinator.append.linger.ms=max",
     "group.initial.rebalance.delay.ms=max", "share.coordinator.append.linger.ms=max"};

@@ -93,7 +93,8 @@ Result<> Supervisor::obey(const Fired& fired) {
   if (const auto note = kafka::crash_in(fired.fault)) {
     return note->when == kafka::CrashNote::When::Dropped ? Result<>{} : crash_at(fired, *note);
   }
-  if (kafka::is_rejection(fired.fault) || (has_services_ && fired.fault.starts_with("error "))) {
+  const bool is_error = fired.fault.starts_with("error ") || fired.fault.starts_with("lose ");
+  if (kafka::is_rejection(fired.fault) || (has_services_ && is_error)) {
     const Members senders = TRY(senders_of(fired));
     rejected_.insert(senders.begin(), senders.end());
     return {};
