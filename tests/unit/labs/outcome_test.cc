@@ -129,8 +129,8 @@ TEST_F(ClosedOutcome, TheMonitorAnnouncesFaultsAndWhatItWaitsFor) {
   EXPECT_EQ(monitor.idle_ms(), 0);
   commit("p", "in", 0, 5).fault = "lose OffsetCommit at request 1";
   EXPECT_TRUE(look(5000).ends_with("Errors from your client are expected now"));
-  history_.exchanges.back().sent_time_us = now_us_;
-  commit("p", "in", 0, 5).sent_time_us = now_us_;
+  history_.connections[history_.exchanges.back().connection].is_closed = true;  // by the fault
+  commit("p", "in", 0, 5);
   EXPECT_EQ(look(6000), "");
   EXPECT_EQ(look(8000), "8 of 64 s; waiting for: a record");
   EXPECT_EQ(monitor.idle_ms(), 3000);
