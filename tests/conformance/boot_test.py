@@ -17,8 +17,8 @@ STANDALONE = ["--standalone"]
 QUORUMS = {"static": [], "standalone": STANDALONE}
 TOPICS = {"plain": 2, "spread": 3, "compact": 1, "idempotent": 2}
 CODECS = ["none", "gzip", "snappy", "lz4", "zstd"]
-# After kill -9 Apache Kafka waits until the session of its own old registration is over.
-SESSION = {"broker.session.timeout.ms": "2000", "broker.heartbeat.interval.ms": "500"}
+# The session keeps its default length: with a short one, a busy Apache Kafka fences its own broker.
+SESSION = {"broker.heartbeat.interval.ms": "500"}
 
 
 def kcat(node, *arguments, stdin=None):
