@@ -69,6 +69,7 @@ def test_button_kills_a_node_and_names_the_command(console):
     console.answers["/api/cluster/kill"] = {"command": "./lab cluster kill 2", "output": "killed"}
     console.open("/cluster")
     card = console.page.get_by_role("region", name="Node 2")
+    console.page.once("dialog", lambda dialog: dialog.accept())  # of two voters, one is no quorum
     card.get_by_role("button", name="Kill ./lab cluster kill 2").click()
     expect(console.page.get_by_role("status")).to_contain_text("./lab cluster kill 2")
     assert console.asked_with("POST") == [("/api/cluster/kill", '{"node":2}')]

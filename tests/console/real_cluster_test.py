@@ -102,6 +102,7 @@ def test_exercise_of_lab_13_leaves_no_leader_and_the_topic_can_still_be_configur
         expect(page.get_by_role("rowheader")).to_contain_text("1 of 2 in sync")
         write(addresses[0], "payments", 1)
         expect(cells(page).first).to_contain_text("ends at 11")
+        page.once("dialog", lambda dialog: dialog.accept())  # this loses the quorum
         press(page, 1, "Kill")
         press(page, 2, "Resume")
         expect(page.get_by_role("rowheader")).to_contain_text("no leader")
