@@ -80,7 +80,7 @@ export class CoursePlace {
 
   /** @param {Grading} state */
   graded(state) {
-    const hasEnded = this.grading && (state.verdict || (this.grading.running && !state.running)); // output may follow
+    const hasEnded = state.verdict || (this.grading?.running && !state.running); // output may follow
     this.grading = state;
     if (hasEnded)
       this.load(); // so that a verdict is drawn together with the progress that it made

@@ -111,7 +111,8 @@ export class LabResult {
   /** @type {(lab: Lab, grading: Grading | null) => any} */
   playerOf(lab, grading) {
     const id = this.runOf(lab, grading);
-    return id && this.shown?.id === id ? this.shown.player : undefined;
+    const isLabOlder = !this.chosen && !lab.runs.some((run) => run.id === id); // than the run, so without its progress
+    return id && !isLabOlder && this.shown?.id === id ? this.shown.player : undefined;
   }
 
   // Below the editor.
