@@ -179,7 +179,7 @@ def test_texts_come_in_the_chosen_language_as_far_as_they_exist(course, page):
     expect(page.get_by_role("link", name="Прочитать notes/topic.md")).to_have_attribute("href", "/notes/topic.md")
     page.go_back()
     page.get_by_role("link", name="notes/topic.md").first.click()
-    expect(page.get_by_role("heading", level=1)).to_have_text("Топик")
+    expect(page.get_by_role("heading", level=1).first).to_have_text("Топик")
     language.select_option("bn")
     expect(page.get_by_role("heading", level=1)).to_have_text("Topic")
     page.get_by_role("link", name="← ল্যাব 01").click()
