@@ -73,7 +73,7 @@ def test_the_check_reports_mutants_and_a_reference_that_fails(lab):
         ("generate", "json.dumps", "str", "is not JSON"),
         ("generate", "int(sys.argv[1])", "", "differs between two runs"),
         ("generate", "print(", "while True: print(", "more than 1 MiB"),
-        ("generate", "print(", "import time; time.sleep(99); print(", "within 10 seconds"),
+        ("generate", "print(", "while True: str(", "10 seconds of CPU time"),
         ("generate", "\n", "\r\n", "Windows line endings"),
     ],
 )

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <csignal>
 #include <deque>
 #include <stdexcept>
 
@@ -22,12 +23,13 @@ namespace {
 constexpr const char* task_list = ".task";  // two texts of JSON: the task, and its inputs
 
 std::string run_generator(const std::filesystem::path& program, uint64_t seed) {
-  constexpr std::chrono::seconds time_max{10};
+  constexpr std::chrono::seconds time_max{60};  // a busy machine must not reach it
   constexpr size_t bytes_max = 1 << 20;
   if (const auto startable = is_startable(program); !startable) {
     throw std::invalid_argument(startable.error().message);
   }
-  const std::string limited = fmt::format(R"("$0" {} | head -c {})", seed, bytes_max + 1);
+  const std::string limited =
+      fmt::format(R"(ulimit -St 10 -c 0; "$0" {} | head -c {})", seed, bytes_max + 1);
   const auto ended =
       output_of({.arguments = {"/usr/bin/env", "bash", "-o", "pipefail", "-c", limited, program},
                  .folder = program.parent_path(),
@@ -40,7 +42,8 @@ std::string run_generator(const std::filesystem::path& program, uint64_t seed) {
   };
   require(ended.has_value(), ended ? "" : ended.error().message);
   require(ended->text.size() <= bytes_max, "it printed more than 1 MiB; generate fewer records");
-  require(ended->exit_code >= 0, "it did not exit within 10 seconds");
+  require(ended->exit_code != 128 + SIGXCPU, "it used more than 10 seconds of CPU time");
+  require(ended->exit_code >= 0, "it did not exit within 60 seconds");
   require(ended->exit_code == 0, fmt::format("it exited with status {}", ended->exit_code));
   return ended->text;
 }
