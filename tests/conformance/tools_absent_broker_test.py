@@ -6,6 +6,7 @@ Ours have it harder: they start at the moment of the failure, and the absent bro
 import concurrent.futures
 import signal
 import types
+import uuid
 
 import pytest
 
@@ -47,7 +48,8 @@ def test_every_tool_does_without_a_broker(java_tools, cluster, failure, tmp_path
     everyone, survivors = reached_by(cluster, 0, 1, 2), reached_by(cluster, 1, 2)
 
     def run(tools, brokers, name, cases):
-        return run_sequence(tools, brokers, cases, name, tmp_path_factory.mktemp("files") / "files")
+        folder = tmp_path_factory.mktemp(uuid.uuid4().hex, numbered=False)  # threads would race for a number
+        return run_sequence(tools, brokers, cases, name, folder / "files")
 
     def run_ours(cases, seconds_max):
         def limited(*arguments, **options):
