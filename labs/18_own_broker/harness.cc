@@ -79,6 +79,9 @@ Result<RunEnd> Harness::finish() {
   if (referee_.objection()) {
     std::this_thread::sleep_for(last_words);
   }
+  if (const auto runs = programs_.any_runs(); !runs) {
+    keep(std::unexpected(runs.error()));
+  }
   keep(programs_.stop_all(&Start::stopped));
   recorder_.close_all();
   TRY(status_);

@@ -53,6 +53,9 @@ class Crew {
     while (why_over_ == nullptr) {
       wait();
       TRY(look());
+      if (why_over_ != nullptr) {
+        break;
+      }
       TRY(supervise());
       const bool more = TRY(goes_on());
       if (!more) {
@@ -77,7 +80,7 @@ class Crew {
     for (const Fired& fired : watch_.take_fired()) {
       TRY(supervisor_.obey(fired));
     }
-    return why_over_ == nullptr ? supervisor_.restart_rejected() : Result<>{};
+    return supervisor_.restart_rejected();
   }
 
   // Everything that is due and not done. The program's reaction may be the next cue, so the next look
@@ -94,10 +97,9 @@ class Crew {
   }
 
   Result<bool> goes_on() {
-    const bool is_running = !std::ranges::all_of(programs_.members(), &Member::ended);
-    if (is_running || why_over_ != nullptr) {
+    if (!std::ranges::all_of(programs_.members(), &Member::ended)) {
       last_sign_ = steady_clock::now();
-      return why_over_ == nullptr;
+      return true;
     }
     if (plan_.in_turn) {
       return start_next();

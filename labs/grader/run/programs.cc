@@ -119,7 +119,6 @@ Result<bool> Programs::any_runs() {
 }
 
 Result<> Programs::stop_all(bool Start::* why) {
-  TRY(any_runs());
   for (Member& member : members_) {
     if (!member.ended) {
       member.process.signal_group(SIGTERM);

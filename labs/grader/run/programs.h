@@ -51,7 +51,8 @@ class Programs {
   Result<> resume(size_t member);
   // Notes those that have ended.
   Result<bool> any_runs();
-  // SIGTERM, then SIGKILL. `why` is the flag that the stopped ones get.
+  // SIGTERM, then SIGKILL. `why` is the flag that the stopped ones get. One that has exited since
+  // any_runs() counts as stopped, too: the grader would have restarted it, had the run gone on.
   Result<> stop_all(bool Start::* why);
 
  private:
