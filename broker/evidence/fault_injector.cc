@@ -47,7 +47,7 @@ void FaultInjector::obey_new_lines() {
     const std::string line = unfinished_line_.substr(0, end);
     unfinished_line_.erase(0, end + 1);
     const std::string rest = line.substr(line.find(' ') + 1);
-    if (line == "rebalance") {
+    if (line == "rebalance" && effects_ != nullptr) {
       effects_->rebalance_groups();
     } else if (line == "record-whole") {
       wants_whole_requests_ = true;
@@ -55,7 +55,9 @@ void FaultInjector::obey_new_lines() {
       spared_client_ = rest;
     } else if (line.starts_with("remove ")) {
       plan_.remove(rest);
-    } else if (const auto added = FaultPlan::parse(rest); added && line.starts_with("add ")) {
+    } else if (const auto added = FaultPlan::parse(rest);
+               added && line.starts_with("add ") &&
+               (effects_ != nullptr || std::ranges::none_of(added->faults(), &Fault::needs_broker))) {
       std::ranges::for_each(added->faults(), [this](const Fault& fault) { add(fault); });
     } else {
       std::fprintf(stderr, "kraftlab.faults.path: this line is ignored: %s\n", line.c_str());

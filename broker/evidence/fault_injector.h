@@ -53,7 +53,7 @@ class FaultInjector {
   FaultInjector(FaultPlan plan, FaultEffects* effects, Fired fired);
   ~FaultInjector();
 
-  // It needs `effects`.
+  // Without `effects`, a line that needs the broker is reported and ignored.
   Result<> follow_file(const std::string& path);
 
   bool wants_whole_requests() const { return wants_whole_requests_; }

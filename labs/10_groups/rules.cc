@@ -16,6 +16,7 @@
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/effects.h"
+#include "labs/grader/verdict/error_probe.h"
 #include "labs/grader/verdict/outcome.h"
 #include "labs/grader/verdict/random_line.h"
 #include "labs/grader/verdict/terms.h"
@@ -74,6 +75,10 @@ RunData data_of(uint64_t seed, int version) {
       later.insert(later.begin(), fmt::format("{}:parcel {} takes 10 ms", street, make.word(8)));
       ++partition;
     }
+  }
+  if (version >= 4) {
+    const std::string last = fmt::format("parcel {} takes 10 ms", make.word(8));
+    add_error_probe(data, make.word(6) + ":" + last, last);
   }
   data.together = true;
   data.broker = with_session_timeout(3'000);
@@ -396,13 +401,15 @@ constexpr Rule lab_rules[] = {
 }  // namespace
 
 LabCode groups_lab() {
+  static constexpr ErrorProbe probe{"10.6", "parcels", "packed", Times::AtLeastOnce};
   // Longer than the slow parcel and a client's interval of automatic commits together.
   return {.id = "10",
           .make_data = make_data,
           .rules = lab_rules,
           .cue = cue,
           .idle_limit_s = 12,
-          .make_earlier_data = data_of};
+          .make_earlier_data = data_of,
+          .error_probe = &probe};
 }
 
 }  // namespace kraftlab

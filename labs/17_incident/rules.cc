@@ -18,6 +18,7 @@
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/effects.h"
+#include "labs/grader/verdict/error_probe.h"
 #include "labs/grader/verdict/outcome.h"
 #include "labs/grader/verdict/terms.h"
 
@@ -360,13 +361,15 @@ constexpr Rule lab_rules[] = {
 }  // namespace incident
 
 LabCode incident_lab() {
+  static constexpr ErrorProbe probe{"17.6", "usage", "bills"};
   return {.id = "17",
           .make_data = incident::make_data,
           .rules = incident::lab_rules,
           .make_files = nullptr,
           .cue = nullptr,
           .idle_limit_s = 12,
-          .make_earlier_data = incident::data_of};
+          .make_earlier_data = incident::data_of,
+          .error_probe = &probe};
 }
 
 }  // namespace kraftlab

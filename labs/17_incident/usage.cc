@@ -8,6 +8,7 @@
 
 #include "labs/grader/model/murmur2.h"
 #include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/error_probe.h"
 
 namespace kraftlab::incident {
 
@@ -44,6 +45,11 @@ RunData data_of(uint64_t seed, int version) {
     data.faults = {
         fmt::format("delay Produce of bills at record 200 after {} ms", version >= 3 ? 1500 : 700)};
   }
+  if (version >= 4) {  // for the busiest customer, so that the report stays true
+    std::vector<Use> uses = uses_of(data);
+    std::erase_if(uses, [&](const Use& use) { return use.customer != customers[0]; });
+    add_error_probe(data, customers[0] + ":used 1 MB", uses.back().bill_of(uses.back().total + 1));
+  }
   data.topics = {{.name = std::string(usage_topic),
                   .partitions = partition_count,
                   .fill = "usage",
@@ -59,7 +65,7 @@ RunData data_of(uint64_t seed, int version) {
 }
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 3);
+  return data_of(seed, 4);
 }
 
 std::vector<Use> uses_of(const RunData& run) {

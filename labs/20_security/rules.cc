@@ -14,6 +14,7 @@
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/effects.h"
+#include "labs/grader/verdict/error_probe.h"
 #include "labs/grader/verdict/outcome.h"
 #include "labs/grader/verdict/terms.h"
 
@@ -167,11 +168,15 @@ constexpr Rule lab_rules[] = {
 namespace kraftlab {
 
 LabCode security_lab() {
+  static constexpr ErrorProbe probe{
+      .rule = "20.8", .input = "orders", .output = "invoices", .file = "orders.txt"};
   return {.id = "20",
           .make_data = security::make_data,
           .rules = security::lab_rules,
           .cue = security::cue,
-          .idle_limit_s = 15};
+          .idle_limit_s = 15,
+          .make_earlier_data = security::data_of,
+          .error_probe = &probe};
 }
 
 }  // namespace kraftlab

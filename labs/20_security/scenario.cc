@@ -6,6 +6,7 @@
 
 #include "labs/grader/model/action.h"
 #include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/error_probe.h"
 
 namespace kraftlab::security {
 namespace {
@@ -30,9 +31,9 @@ bool are_first_orders_billed(const Model& model) {
 
 }  // namespace
 
-RunData make_data(uint64_t seed) {
+RunData data_of(uint64_t seed, int version) {
   WordMaker make(seed);
-  RunData data{.lab = "20", .seed = seed};
+  RunData data{.lab = "20", .seed = seed, .lab_version = std::max(version, 1)};
   for (const char* list : {orders_topic, later_orders}) {
     for (uint64_t left = make.number(8, 12); left > 0; --left) {
       const uint64_t count = make.number(1, 40);
@@ -56,7 +57,15 @@ RunData make_data(uint64_t seed) {
   // Among the later orders, even though the intruder's record and a few retries count, too.
   data.faults = {fmt::format("refuse Produce of {} at record {}", orders_topic,
                              data.list(orders_topic).size() + make.number(6, 8))};
+  if (version >= 2) {
+    const std::string last = "1 of " + make.word(8);
+    add_error_probe(data, last, invoice_for(last));
+  }
   return data;
+}
+
+RunData make_data(uint64_t seed) {
+  return data_of(seed, 2);
 }
 
 std::vector<Action> cue(const Model& model) {

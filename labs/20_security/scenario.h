@@ -41,6 +41,7 @@ inline constexpr std::array impostors = {
     Impostor{{4, shop.user}, true}, Impostor{{5, billing.user}, true},
     Impostor{{6, shop.user}, false}, Impostor{{7, billing.user}, false}};
 
+RunData data_of(uint64_t seed, int version);
 RunData make_data(uint64_t seed);
 std::vector<Action> cue(const Model& model);
 

@@ -1,9 +1,11 @@
 #include "labs/22_schemas/order_versions.h"
 
+#include <algorithm>
 #include <array>
 
 #include "labs/grader/model/json_text.h"
 #include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/error_probe.h"
 #include "labs/schema_registry/store/wire_format.h"
 #include "protocol/base64.h"
 #include "protocol/record_batch.h"
@@ -60,6 +62,12 @@ class OldProducer {
   // Alone, and no text: somebody has compressed it.
   void write_last() { data_.lists[".last"] = {in_base64("\x1f\x8b\x08" + make_.word(9))}; }
 
+  void write_probe() {
+    const std::string last = in_base64(order(1));
+    add_error_probe(data_, last, data_.lists[".invoices"].back());
+    data_.lists[".invoices"].pop_back();
+  }
+
  private:
   std::string unreadable() {
     const std::string id = make_.word(6);
@@ -86,10 +94,10 @@ class OldProducer {
 
 }  // namespace
 
-RunData make_data(uint64_t seed) {
+RunData data_of(uint64_t seed, int version) {
   constexpr std::array currencies = {"USD", "EUR", "GBP", "JPY"};
   WordMaker make(seed);
-  RunData data{.lab = "22", .seed = seed};
+  RunData data{.lab = "22", .seed = seed, .lab_version = std::max(version, 1)};
   OldProducer old(make, data);
   old.register_versions();
   old.write(".early");
@@ -109,7 +117,14 @@ RunData make_data(uint64_t seed) {
   data.together = true;
   data.faults = {"delay Produce of invoices at record 1 after 1500 ms",
                  "delay Produce of unreadable at record 3 after 500 ms"};
+  if (version >= 2) {
+    old.write_probe();
+  }
   return data;
+}
+
+RunData make_data(uint64_t seed) {
+  return data_of(seed, 2);
 }
 
 RegistryHistory::RegistryHistory(const Model& model) {

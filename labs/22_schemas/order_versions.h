@@ -14,6 +14,7 @@ inline constexpr int32_t old_versions = 2;
 
 // Lists: `orders` for the shop, as ID CUSTOMER AMOUNT CURRENCY. `.early` and `.late` are the old
 // producer's records, `.unreadable` those of them that are not Avro, and `.invoices` all that are due.
+RunData data_of(uint64_t seed, int version);
 RunData make_data(uint64_t seed);
 
 struct RegistryHistory {

@@ -9,6 +9,7 @@
 #include "labs/22_schemas/order_versions.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/effects.h"
+#include "labs/grader/verdict/error_probe.h"
 #include "labs/grader/verdict/outcome.h"
 #include "labs/local/os/words.h"
 #include "protocol/base64.h"
@@ -299,11 +300,14 @@ constexpr Rule lab_rules[] = {
 }  // namespace order_versions
 
 LabCode schemas_lab() {
+  static constexpr ErrorProbe probe{"22.6", "orders", "invoices"};
   return {.id = "22",
           .make_data = order_versions::make_data,
           .rules = order_versions::lab_rules,
           .cue = order_versions::cue,
-          .idle_limit_s = 10};
+          .idle_limit_s = 10,
+          .make_earlier_data = order_versions::data_of,
+          .error_probe = &probe};
 }
 
 }  // namespace kraftlab

@@ -9,6 +9,7 @@
 #include <map>
 #include <set>
 
+#include "labs/grader/verdict/error_probe.h"
 #include "labs/grader/verdict/rule.h"
 #include "labs/local/os/text_file.h"
 
@@ -107,7 +108,8 @@ int main(int argc, char** argv) {
     print_facts(model_of({kafka::evidence::history_of(entries).value()}));
     return 0;
   }
-  const Model model = model_of(read_history(entries).value());
+  const Model whole = model_of(read_history(entries).value());
+  const Model model = before_error_probe(whole).value_or(whole);
   if (!model.entries.empty()) {
     try_mutants_of_answers(model);
     return 0;

@@ -24,6 +24,7 @@ struct Options {
   bool addresses_stay = false;
   std::string evidence;
   std::string faults;
+  std::string faults_path;
   std::string live;
   std::optional<std::string> command_config;
 };
@@ -50,8 +51,11 @@ kafka::Result<> plan_faults(kafka::EvidenceRecorder& recorder, const std::string
 kafka::Result<> run_before_broker(const Options& options) {
   const auto address = TRY(kraftlab::find_address(options.broker.host, options.broker.port));
   const auto recorder = TRY(kafka::EvidenceRecorder::open(options.evidence));
-  if (!options.faults.empty()) {
+  if (!options.faults.empty() || !options.faults_path.empty()) {
     TRY(plan_faults(*recorder, options.faults));
+  }
+  if (!options.faults_path.empty()) {
+    TRY(recorder->faults()->follow_file(options.faults_path));
   }
   kraftlab::ProxyLoop loop;
   recorder->set_alarm([&loop](int64_t delay_ms, std::function<void()> ring) {
@@ -126,6 +130,8 @@ int main(int argc, char** argv) {
                "leave the brokers' addresses in the answers as they are");
   auto* evidence = app.add_option("--evidence", options.evidence, "the evidence file to append to");
   app.add_option("--faults", options.faults, "planned faults (broker/evidence/faults.h)")
+      ->needs(evidence);
+  app.add_option("--faults-path", options.faults_path, "a file whose lines add and remove faults")
       ->needs(evidence);
   app.add_option("--live", options.live,
                  "proxy all brokers of the cluster, and keep live recordings in this folder")

@@ -85,8 +85,8 @@ class Crew {
 
   // Everything that is due and not done. The program's reaction may be the next cue, so the next look
   // comes soon, also on a busy machine.
-  Result<> follow_cue(const Model& model) {
-    for (const Action& due : plan_.cue(model)) {
+  Result<> follow_cue(const std::vector<Action>& actions) {
+    for (const Action& due : actions) {
       if (done_.insert(to_text(due)).second) {
         last_sign_ = steady_clock::now();
         TRY(supervisor_.carry_out(due));
@@ -149,17 +149,21 @@ class Crew {
       announce(plan_.program, standing.hint);
     }
     phases_.has_several_sources = watch_.has_nodes() || plan_.before_look != nullptr;
+    phases_.awaits_probe = !standing.probe.empty();
     const Phases::Next next = phases_.decide(
         model, standing.outcome,
         {realtime_us(), (now - began_) / milliseconds(1), monitor_.idle_ms(), -milliseconds_since(deadline())});
     if (next == Phases::Next::Heal) {
       return supervisor_.carry_out(action::RestartSilent{model.run.services.front()});
     }
+    if (next == Phases::Next::Probe) {
+      return follow_cue(standing.probe);
+    }
     if (next != Phases::Next::GoOn) {
       why_over_ = next == Phases::Next::StopIdle ? &Start::idle : &Start::stopped;
     }
     const bool is_failing = !plan_.in_turn && phases_.outcome == Outcome::Fail;
-    return plan_.cue != nullptr && why_over_ == nullptr && !is_failing ? follow_cue(model)
+    return plan_.cue != nullptr && why_over_ == nullptr && !is_failing ? follow_cue(plan_.cue(model))
                                                                        : Result<>{};
   }
 

@@ -105,6 +105,7 @@ Result<StartedProxy> start_proxy(const KafkaEngine& engine, const ProxyPlan& pla
   if (!plan.faults.empty()) {
     command.arguments.push_back("--faults");
     command.arguments.push_back(fmt::format("{}", fmt::join(plan.faults, "; ")));
+    command.arguments.push_back("--faults-path=" + (plan.evidence.parent_path() / "faults").string());
   }
   auto process = TRY(Process::start(command));
   const bool ready =

@@ -35,7 +35,7 @@ struct ProxyPlan {
   std::string broker;              // behind it: host:port
   std::filesystem::path evidence;  // to append to
   std::filesystem::path log;       // what it says
-  std::vector<std::string> faults = {};
+  std::vector<std::string> faults = {};  // with any, more may come from `faults` beside the evidence
   std::string listener = "PLAINTEXT";  // its name in the evidence
   std::string listens = "127.0.0.1:0";
   bool addresses_stay = false;  // true: clients are told the broker's addresses

@@ -67,7 +67,7 @@ Phases::Next Phases::decide(const Model& model, Outcome now, const Times& times)
   const int64_t fail_ms = programs_exit ? own_end_ms_max : has_several_sources ? fail_margin_ms : 0;
   if ((now == Outcome::Fail && steady_ms >= fail_ms) ||
       (now == Outcome::Pass && !programs_exit && steady_ms >= pass_margin_ms)) {
-    return Next::StopDecided;
+    return now == Outcome::Pass && awaits_probe ? Next::Probe : Next::StopDecided;
   }
   if (idle_limit_ms == 0 || times.idle_ms <= idle_limit_ms) {
     return Next::GoOn;

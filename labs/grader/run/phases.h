@@ -1,7 +1,8 @@
 // Phases: decides whether a run goes on. It is pure: the model and the time are arguments.
 //
-//   load    the lab's cue sends input, its probes last, and the faults fire
+//   load    the lab's cue sends input, which in the end reveals all state, and the faults fire
 //   heal    a service that has gone silent after a node's death is restarted, once
+//   probe   a service that has passed gets a rejected write (verdict/error_probe.h)
 //   judge   a failure is final, a program that should exit has exited, or nothing happens any more
 #pragma once
 
@@ -13,7 +14,7 @@
 namespace kraftlab {
 
 struct Phases {
-  enum class Next : uint8_t { GoOn, Heal, StopDecided, StopIdle };
+  enum class Next : uint8_t { GoOn, Heal, Probe, StopDecided, StopIdle };
   struct Times {
     int64_t wall_us = 0;
     int64_t run_ms = 0;
@@ -27,6 +28,7 @@ struct Phases {
   bool programs_exit = false;  // by themselves, when their work is done
   // Nodes, tables and files are read in turn, so a look may see an effect without its cause.
   bool has_several_sources = false;
+  bool awaits_probe = false;
   int64_t idle_limit_ms = 0;  // 0: none
   Outcome outcome = Outcome::Inconclusive;
   int64_t outcome_since_ms = 0;

@@ -52,7 +52,9 @@ std::string plaintext_listeners(uint16_t port, uint16_t controller_port) {
 std::string properties(const fs::path& folder, const RunData& data, const std::string& listeners,
                        uint16_t controller_port) {
   const std::string faults = fmt::format("{}", fmt::join(data.faults, "; "));
-  std::string more;
+  std::string more = faults.empty() ? ""
+                                    : fmt::format("kraftlab.faults={}\nkraftlab.faults.path={}\n",
+                                                  faults, (folder / "faults").string());
   for (const auto& [name, value] : data.broker) {
     more += fmt::format("{}={}\n", name, value);
   }
@@ -68,9 +70,8 @@ std::string properties(const fs::path& folder, const RunData& data, const std::s
       "transaction.state.log.min.isr=1\n"
       "group.initial.rebalance.delay.ms=0\n"
       "kraftlab.evidence.path={3}\n"
-      "{4}{5}\n{6}",
-      listeners, controller_port, (folder / "data").string(), (folder / "evidence").string(),
-      faults.empty() ? "" : "kraftlab.faults=", faults, more);
+      "{4}",
+      listeners, controller_port, (folder / "data").string(), (folder / "evidence").string(), more);
 }
 
 struct Broker {
@@ -231,6 +232,7 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
   if (is_secured(data)) {
     security = TRY(RunSecurity::make(data, folder));
   }
+  TRY(write_private_file(folder / "faults", ""));
   auto broker = TRY(start_broker(plan, data, folder, security));
   // The broker records a connection when it closes. That must precede the start of the program in
   // the evidence, or the console takes the connection for the program's.
@@ -275,6 +277,9 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
     if (const auto* more = std::get_if<action::AppendList>(&due)) {
       return write_run_file(folder / "lab-data" / more->file,
                             fmt::format("{}\n", fmt::join(data.list(more->list), "\n")), true);
+    }
+    if (is_one_of<action::AddFault>(due)) {
+      return write_run_file(folder / "faults", to_text(due) + "\n", true);
     }
     const bool is_of_security = is_one_of<action::ChangePassword, action::Intrude>(due);
     return security && is_of_security ? security->carry_out(due)

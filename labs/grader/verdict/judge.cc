@@ -10,6 +10,7 @@
 #include "labs/grader/course/startable.h"
 #include "labs/grader/model/access_view.h"
 #include "labs/grader/verdict/disturbances.h"
+#include "labs/grader/verdict/error_probe.h"
 #include "labs/grader/verdict/rule.h"
 
 namespace kraftlab {
@@ -92,9 +93,16 @@ void note_failed_start(const History& history, Verdict& verdict) {
 }
 
 // A file may lack what every real run has: an entry that another refers to, a part of a request.
-Finding finding_of(const Rule& rule, const Model& model) {
+Finding finding_of(const LabCode& lab, const Rule& rule, const Model& model,
+                   const std::optional<Model>& before_probe) {
   try {
-    return rule.check(model);
+    if (!before_probe || lab.error_probe == nullptr || &rule == &lab.rules.back()) {
+      return rule.check(model);  // the last rule is about the scope, which the probe keeps, too
+    }
+    const Finding finding = rule.check(*before_probe);
+    return finding.outcome == Outcome::Pass && rule.id == lab.error_probe->rule
+               ? check_error_probe(*lab.error_probe, *before_probe, model).value_or(finding)
+               : finding;
   } catch (const std::logic_error&) {  // at(), substr() and stoi()
     return {.outcome = Outcome::Inconclusive,
             .saw = msg("the evidence lacks something that rule {} needs", rule.id)};
@@ -210,8 +218,9 @@ void note_own_error(const Model& model, const Start* crashed, Verdict& verdict) 
 Standing standing_of(const Model& model) {
   const LabCode* lab = find_lab(model.run.lab);
   Standing standing{lab != nullptr ? Outcome::Pass : Outcome::Inconclusive};
+  const auto before_probe = before_error_probe(model);
   for (size_t i = 0; lab != nullptr && i < lab->rules.size(); ++i) {
-    Finding finding = finding_of(lab->rules[i], model);
+    Finding finding = finding_of(*lab, lab->rules[i], model, before_probe);
     spell_terms(finding, model.client);
     if (finding.outcome != Outcome::Pass && !finding.is_unreached) {
       return {finding.final ? Outcome::Fail : Outcome::Inconclusive, finding.expected,
@@ -223,6 +232,9 @@ Standing standing_of(const Model& model) {
   }
   for (size_t i = 0; i < model.run.faults.size(); ++i) {
     standing.outcome = model.fault(i) != nullptr ? standing.outcome : Outcome::Inconclusive;
+  }
+  if (lab != nullptr && lab->error_probe != nullptr && !before_probe) {
+    standing.probe = actions_to_begin(*lab->error_probe);
   }
   return standing;
 }
@@ -248,8 +260,9 @@ Verdict judge(const History& history, std::string run_id) {
         msg("the run produced more evidence than the grader keeps, so it cannot be judged");
   } else {
     const Model model = model_of(history);
+    const auto before_probe = before_error_probe(model);
     for (const Rule& rule : lab->rules) {
-      Finding finding = finding_of(rule, model);
+      Finding finding = finding_of(*lab, rule, model, before_probe);
       finding.rule = rule.id;
       finding.sentence = rule.sentence;
       if (finding.outcome != Outcome::Fail) {
@@ -261,7 +274,8 @@ Verdict judge(const History& history, std::string run_id) {
       verdict.findings.push_back(std::move(finding));
     }
     verdict.outcome = outcome_of(verdict.findings);
-    const OddEnd odd = odd_end(model);
+    const Model& task = before_probe ? *before_probe : model;  // an exit in the probe is no error
+    const OddEnd odd = odd_end(task);
     verdict.program = joined({restart_after_hang(model), odd.text}, "; ");
     verdict.crashed = odd.crashed != nullptr;
     verdict.error = verdict.crashed ? history.end->error : ProgramError();
@@ -271,7 +285,7 @@ Verdict judge(const History& history, std::string run_id) {
     note_cut_request(history, verdict);
     note_failed_start(history, verdict);
     if (verdict.outcome == Outcome::Fail) {
-      note_own_error(model, odd.crashed, verdict);
+      note_own_error(task, odd.crashed, verdict);
     }
   }
   return verdict;

@@ -19,6 +19,7 @@
 namespace kraftlab {
 
 struct RunPlan;  // labs/grader/run/run.h
+struct ErrorProbe;  // error_probe.h
 
 struct Rule {
   std::string_view id;                       // "01.2"
@@ -54,6 +55,8 @@ struct LabCode {
 
   // Its picture leaves out groups and producer ids, which the learner does not know yet.
   bool has_plain_picture = false;
+
+  const ErrorProbe* error_probe = nullptr;  // null: none
 };
 
 // Every lab that has code, in order (labs/registry.cc). find_lab() also finds declarative labs.
@@ -66,6 +69,7 @@ struct Standing {
   Outcome outcome = Outcome::Inconclusive;  // Fail only if nothing that may come can undo it
   Message awaited;                          // what the first rule that does not pass expects
   Message hint = {};                        // a likely mistake, which the program can still correct
+  std::vector<Action> probe = {};           // begins the error probe, if that is still to come
 };
 Standing standing_of(const Model& model);
 

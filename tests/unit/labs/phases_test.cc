@@ -21,6 +21,8 @@ class PhasesTranscript : public HandMadeHistory, public testing::WithParamInterf
     if (command.verb == "start") {
       phases_.programs_exit = command.word(0) == "job";
       program(1, ProgramState::Is::Started);
+    } else if (command.verb == "probe") {
+      phases_.awaits_probe = command.word(0) == "planned";
     } else if (command.verb == "write") {
       Exchange& write = produce("shop", "shipments", {"a"});
       write.sent_time_us = command.word(0) == "held" ? 0 : write.sent_time_us;
@@ -47,7 +49,7 @@ class PhasesTranscript : public HandMadeHistory, public testing::WithParamInterf
   std::string look(int64_t ms, const std::string& standing) {
     const std::map<std::string, Outcome> outcomes = {
         {"open", Outcome::Inconclusive}, {"pass", Outcome::Pass}, {"fail", Outcome::Fail}};
-    constexpr std::array names = {"go on", "heal", "stop: decided", "stop: idle"};
+    constexpr std::array names = {"go on", "heal", "probe", "stop: decided", "stop: idle"};
     const Model model = model_of(history_);
     monitor_.look(model, {}, ms, false);
     return names.at(std::to_underlying(phases_.decide(
