@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "labs/grader/model/group_view.h"
+#include "labs/local/os/installation.h"
 #include "labs/testing/search_notes.h"
 #include "protocol/api/11_join_group.h"
 #include "protocol/api/18_api_versions.h"
@@ -176,9 +177,10 @@ class Planner {
     add_error("GROUP_AUTHORIZATION_FAILED", request, "a commit for " + topic, late_error_ms);
     if (is_plain && uses_librdkafka(first)) {
       plan_.notes.insert(
-          fmt::format("Left out: a lost response to a commit for {}, because librdkafka can then "
-                      "take more than 30 s to reconnect to this broker, whatever your code does.",
-                      topic));
+          adapted("Left out: a lost response to a commit for {}, because a race in librdkafka "
+                  "can then block a correct service for more than 30 s. See \"Known problems "
+                  "in librdkafka\" in notes/manual/your_tests.md.",
+                  topic));
     } else {
       add("lose " + request,
           fmt::format("A commit for {} was stored, and its response was lost.", topic));
