@@ -14,6 +14,7 @@
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/outcome.h"
+#include "labs/grader/verdict/restores.h"
 #include "labs/grader/verdict/terms.h"
 
 namespace kraftlab::windows {
@@ -210,6 +211,9 @@ Finding sums_survive(const Model& model) {
                       .fault = fault,
                       .records = {as_found(lost->total.record), as_found(lost->sale)}},
                      true);
+  }
+  if (const auto early = model.run.lab_version >= 2 ? early_restore(model) : std::nullopt) {
+    return *early;
   }
   const auto kept = find_entry(model, is_across);
   if (kept && !reads_state(model, kept->total.record)) {

@@ -6,10 +6,13 @@
 
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
+#include "labs/grader/verdict/restores.h"
 #include "labs/grader/verdict/terms.h"
 
 namespace kraftlab::shop {
 namespace {
+
+constexpr int stage_of_crashes = 3;
 
 bool is_shipment(const Record& outcome) {
   return outcome.topic == "shipments";
@@ -181,6 +184,11 @@ std::optional<Violation> audit(const Model& model, const Books& books) {
     }
   }
   const int stage = books.stage_of_wave.at(books.wave_at(UINT64_MAX));
+  if (model.run.lab_version >= 2 && stage >= stage_of_crashes) {
+    if (auto early = early_restore(model)) {
+      return Violation{.stage = stage_of_crashes, .finding = std::move(*early)};
+    }
+  }
   for (const auto& [name, topic] : model.topics) {
     if (stage == stage_count && model.is_own_topic(name) && topic.replicas.size() == 1) {
       return Violation{

@@ -13,7 +13,8 @@ struct Violation {
   Finding finding;
 };
 
-// The first shipment or refund that is wrong; else the first paid order that has neither.
+// The first shipment or refund that is wrong; else a state that is read too early or kept on one node;
+// else the first paid order that has neither.
 std::optional<Violation> audit(const Model& model, const Books& books);
 
 }  // namespace kraftlab::shop

@@ -1,0 +1,118 @@
+#include "labs/grader/verdict/restores.h"
+
+#include <algorithm>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "labs/grader/language/client.h"
+#include "labs/grader/verdict/check.h"
+#include "protocol/api/02_list_offsets.h"
+
+namespace kraftlab {
+namespace {
+
+constexpr Term init_transactions{.usual = "init_transactions()",
+                                 .aiokafka = "await producer.start()",
+                                 .franz_go = "client.ProducerID(ctx)",
+                                 .java = "producer.initTransactions()"};
+
+// A start's first committed transaction with one transactional id, and what came before it.
+struct Takeover {
+  const ProducerInit* init = nullptr;
+  Frame commit;
+  std::vector<const Record*> state;
+
+  bool is_state(const std::string& topic) const {
+    return std::ranges::find(state, topic, &Record::topic) != state.end();
+  }
+  bool may_have_sent(const Fact& request) const {
+    return request.by_program() && request.frame < commit &&
+           (request.incarnation == init->incarnation || request.incarnation < 0);
+  }
+};
+
+std::vector<Takeover> takeovers_in(const Model& model) {
+  std::vector<Takeover> takeovers;
+  std::set<std::pair<int, std::string>> seen;
+  for (const ProducerInit& init : model.producer_inits) {
+    if (init.incarnation < 0 || !init.is_acknowledged() ||
+        !seen.emplace(init.incarnation, init.transactional_id).second) {
+      continue;
+    }
+    const auto first = std::ranges::find_if(model.transactions, [&](const Transaction& one) {
+      return one.end == Transaction::End::Committed && one.began.incarnation == init.incarnation &&
+             one.transactional_id == init.transactional_id;
+    });
+    if (first == model.transactions.end()) {
+      continue;
+    }
+    takeovers.push_back({.init = &init, .commit = first->ended.frame, .state = {}});
+    for (const Record& record : model.records) {
+      if (record.frame < init.frame && record.transactional_id == init.transactional_id) {
+        takeovers.back().state.push_back(&record);
+      }
+    }
+  }
+  return takeovers;
+}
+
+// A fetch session does not name a partition without news. So a consumer that never stops may show only in
+// an earlier start, which received its own records.
+bool reads_on(const Model& model, const Takeover& takeover) {
+  return std::ranges::any_of(model.fetches, [&](const Fetch& fetch) {
+    if (takeover.init->frame < fetch.frame) {
+      return takeover.may_have_sent(fetch) && takeover.is_state(fetch.topic);
+    }
+    return fetch.by_program() && std::ranges::any_of(takeover.state, [&](const Record* own) {
+             return own->incarnation == fetch.incarnation && fetch.delivered(own->offset) &&
+                    own->topic == fetch.topic && own->partition == fetch.partition;
+           });
+  });
+}
+
+// For an end that no open transaction holds back.
+bool asks_for_true_end(const Model& model, const Takeover& takeover) {
+  using Request = kafka::ListOffsetsRequest;
+  const auto is_latest = [](const auto& partition) { return partition.timestamp == -1; };
+  const auto is_end_of_state = [&](const Request::ListOffsetsTopic& topic) {
+    return takeover.is_state(topic.name) && std::ranges::any_of(topic.partitions, is_latest);
+  };
+  return std::ranges::any_of(model.exchanges, [&](const Exchange& exchange) {
+    const auto request = request_in<Request>(exchange);
+    return request && takeover.may_have_sent(model.fact_of(exchange)) &&
+           (request->isolation_level == 0 || takeover.init->frame < exchange.frame) &&
+           std::ranges::any_of(request->topics, is_end_of_state);
+  });
+}
+
+}  // namespace
+
+std::optional<Finding> early_restore(const Model& model) {
+  for (const Takeover& takeover : takeovers_in(model)) {
+    const ProducerInit& init = *takeover.init;
+    const auto read = std::ranges::find_if(model.fetches, [&](const Fetch& fetch) {
+      return fetch.incarnation == init.incarnation && fetch.frame < init.frame &&
+             fetch.is_read_committed && fetch.is_delivery() && takeover.is_state(fetch.topic);
+    });
+    if (read == model.fetches.end() || reads_on(model, takeover) ||
+        asks_for_true_end(model, takeover)) {
+      continue;
+    }
+    Finding finding = fail_with(
+        {.expected = msg("a restarted program ends the old transaction before it reads its state"),
+         .saw = msg("frame {} read {} before the InitProducerId of frame {}. Frame {} committed a "
+                    "transaction without another read",
+                    read->frame, shown(read->topic), init.frame, takeover.commit),
+         .advice = msg("a transaction that is still committing would be missing from that state. "
+                       "Call {} first, and then read the state",
+                       init_transactions)},
+        true);
+    finding.headline = msg("the program read its state too early");
+    return finding;
+  }
+  return std::nullopt;
+}
+
+}  // namespace kraftlab

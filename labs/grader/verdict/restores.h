@@ -1,0 +1,21 @@
+// A restore follows the fence: a restarted program reads its state after InitProducerId has ended its
+// predecessor's transaction. Before that, a read_committed consumer stops in front of a transaction that
+// may still commit. No outcome shows this, because the grader ends such transactions before a restart.
+#pragma once
+
+#include <optional>
+
+#include "labs/grader/model/model.h"
+#include "labs/grader/verdict/verdict.h"
+
+namespace kraftlab {
+
+// A final failure with the first start that read its state only before InitProducerId, and then committed
+// a transaction; none: no start did. The state is what earlier starts wrote with that transactional id.
+//
+// A start may read early if it fetches or asks for the end again, if it has asked for the high watermark,
+// or if the program keeps consuming what it writes. Whether a program uses the high watermark of a Fetch
+// response is in no recording, so a lab's text must ask for one of these three.
+std::optional<Finding> early_restore(const Model& model);
+
+}  // namespace kraftlab
