@@ -197,6 +197,21 @@ def test_only_a_pass_of_apache_kafka_alone_is_cached(project):
     assert counts() == ["8 passed, 2 failed"]
 
 
+def test_the_brokers_suites_run_again_after_a_change_to_the_broker_and_not_to_a_lab(project):
+    project.write("tests/clients/failing_test.py", "def test_passes(): pass\ndef test_fails(): assert False\n")
+    project.write("tests/clients/skipping_test.py", "import pytest\ndef test_skips(): pytest.skip('no jars')\n")
+
+    def cached_after_a_change_to(name):
+        project.write(name, "changed")
+        summary = project.run("--all")[1]
+        assert "1 failed, 1 skipped" in summary
+        return re.findall(r"CACHED (\d+)", summary)
+
+    assert cached_after_a_change_to("broker/handlers/00_produce.cc") == []
+    assert cached_after_a_change_to("labs/08_idempotence/rules.cc") == ["1"]
+    assert cached_after_a_change_to("broker/handlers/01_fetch.cc") == []
+
+
 def test_a_test_has_the_same_seed_except_in_the_long_run(project):
     project.python_tests("def test_seed(): print(os.environ['KRAFTLAB_GRADE_SEED'], file=open('../seeds', 'a'))")
     for variables in ({}, {}, {"KRAFTLAB_LONG": "1"}):
