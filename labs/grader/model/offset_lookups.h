@@ -15,6 +15,8 @@ struct OffsetLookup : Fact {
   std::string topic;
   int32_t partition = 0;
   int64_t offset = -1;  // -1: none
+  bool is_for_end = false;
+  bool is_read_committed = false;
 };
 
 std::vector<OffsetLookup> offset_lookups(const Model& model);

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "labs/grader/language/client.h"
+#include "labs/grader/model/offset_lookups.h"
 #include "labs/grader/verdict/check.h"
-#include "protocol/api/02_list_offsets.h"
 
 namespace kraftlab {
 namespace {
@@ -74,16 +74,9 @@ bool reads_on(const Model& model, const Takeover& takeover) {
 
 // For an end that no open transaction holds back.
 bool asks_for_true_end(const Model& model, const Takeover& takeover) {
-  using Request = kafka::ListOffsetsRequest;
-  const auto is_latest = [](const auto& partition) { return partition.timestamp == -1; };
-  const auto is_end_of_state = [&](const Request::ListOffsetsTopic& topic) {
-    return takeover.is_state(topic.name) && std::ranges::any_of(topic.partitions, is_latest);
-  };
-  return std::ranges::any_of(model.exchanges, [&](const Exchange& exchange) {
-    const auto request = request_in<Request>(exchange);
-    return request && takeover.may_have_sent(model.fact_of(exchange)) &&
-           (request->isolation_level == 0 || takeover.init->frame < exchange.frame) &&
-           std::ranges::any_of(request->topics, is_end_of_state);
+  return std::ranges::any_of(offset_lookups(model), [&](const OffsetLookup& lookup) {
+    return lookup.is_for_end && takeover.is_state(lookup.topic) && takeover.may_have_sent(lookup) &&
+           (!lookup.is_read_committed || takeover.init->frame < lookup.frame);
   });
 }
 

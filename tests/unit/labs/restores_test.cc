@@ -49,7 +49,8 @@ class Restores : public HandMadeHistory {
         kafka::ListOffsetsRequest{
             .isolation_level = isolation_level,
             .topics = {{.name = "totals", .partitions = {{.timestamp = timestamp}}}}},
-        kafka::ListOffsetsResponse{}, 2);
+        kafka::ListOffsetsResponse{.topics = {{.name = "totals", .partitions = {{.offset = 1}}}}},
+        2);
   }
   bool fails_at_a_write() {
     EXPECT_FALSE(early_restore(model_of(history_)).has_value());
