@@ -68,10 +68,27 @@ void advise(const Difference& difference, Finding& finding) {
   }
 }
 
+Finding check_values(const Model& model, const ExpectedTopic& wanted, const Message& expected) {
+  return check_topic(model, wanted, expected, [&](const Difference& wrong, Finding& finding) {
+    advise(wrong, finding);
+    if (wrong.kind != Difference::Kind::Surplus) {
+      return;
+    }
+    for (const Difference& one : differences(model, wanted)) {
+      if (one.kind == Difference::Kind::Missing &&
+          wanted.records[one.index].key == wrong.record.key) {
+        finding.saw = msg("{}; {} is missing", finding.saw,
+                          shown(wanted.records[one.index].value.value_or("")));
+        return;
+      }
+    }
+  });
+}
+
 // A permitted repeat looks like a later, equal output. So only the first of equal outputs has an order.
 Finding check_outputs(const Model& model, ExpectedTopic wanted) {
   if (wanted.times == Times::ExactlyOnce) {
-    return check_topic(model, wanted, msg("{} has each output exactly once", wanted.topic), advise);
+    return check_values(model, wanted, msg("{} has each output exactly once", wanted.topic));
   }
   ExpectedTopic firsts = wanted;
   std::set<std::pair<std::optional<std::string>, std::optional<std::string>>> seen;
@@ -83,7 +100,7 @@ Finding check_outputs(const Model& model, ExpectedTopic wanted) {
     return order;
   }
   wanted.ordering = Ordering::Any;
-  return check_topic(model, wanted, msg("{} has each output at least once", wanted.topic), advise);
+  return check_values(model, wanted, msg("{} has each output at least once", wanted.topic));
 }
 
 std::optional<Finding> scattered_key(const Model& model, const std::string& topic) {

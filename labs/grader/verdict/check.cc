@@ -6,6 +6,7 @@
 #include <ranges>
 
 #include "broker/base/text.h"
+#include "labs/local/os/text_columns.h"
 
 namespace kraftlab {
 namespace {
@@ -51,8 +52,12 @@ std::string shown(const std::string& value) {
   constexpr size_t longest = 60;
   std::string text;
   size_t taken = 0;
-  for (; taken < value.size() && text.size() < longest; ++taken) {
-    text += visible(value[taken]);
+  for (size_t columns = 0; taken < value.size() && columns < longest;) {
+    const std::string_view graphic = graphic_prefix(std::string_view(value).substr(taken));
+    const std::string next = graphic.empty() ? visible(value[taken]) : std::string(graphic);
+    text += next;
+    columns += std::max<size_t>(columns_in(next), 1);
+    taken += std::max<size_t>(graphic.size(), 1);
   }
   return fmt::format("\"{}{}\"", text, taken < value.size() ? "..." : "");
 }

@@ -35,6 +35,12 @@ size_t columns_in(std::string_view text) {
   return columns;
 }
 
+std::string_view graphic_prefix(std::string_view text) {
+  const auto first = first_character(text);
+  const bool is_graphic = first && std::string_view("LMNPS").contains(*utf8proc_category_string(first->code_point));
+  return text.substr(0, is_graphic ? first->bytes : 0);
+}
+
 std::string_view clipped(std::string_view text, size_t columns) {
   size_t end = 0;  // where the latest grapheme began
   size_t used = 0;

@@ -10,6 +10,9 @@ namespace kraftlab {
 // for each byte that is not UTF-8.
 size_t columns_in(std::string_view text);
 
+// The first character if it is a letter, mark, number, punctuation or symbol in UTF-8. Otherwise empty.
+std::string_view graphic_prefix(std::string_view text);
+
 // The longest beginning that fits in so many columns. A letter is never parted from its marks.
 std::string_view clipped(std::string_view text, size_t columns);
 

@@ -178,5 +178,11 @@ TEST(HelpForAClient, ATextKeepsTheBestAlternative) {
   EXPECT_EQ(text_for(Client::Unknown, text), "a\nb\ne\n");
 }
 
+TEST(ShownValue, KeepsEveryScriptAndEscapesWhatIsInvisible) {
+  EXPECT_EQ(shown("Köln Москва ঢাকা 5 €"), "\"Köln Москва ঢাকা 5 €\"");
+  EXPECT_EQ(shown("\uFEFF\u00A0\u009B\x1b\xff\n"), R"("\xef\xbb\xbf\xc2\xa0\xc2\x9b\x1b\xff\n")");
+  EXPECT_EQ(shown(std::string(59, 'a') + "яя"), '"' + std::string(59, 'a') + "я...\"");
+}
+
 }  // namespace
 }  // namespace kraftlab
