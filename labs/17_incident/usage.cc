@@ -48,7 +48,8 @@ RunData data_of(uint64_t seed, int version) {
   if (version >= 4) {  // for the busiest customer, so that the report stays true
     std::vector<Use> uses = uses_of(data);
     std::erase_if(uses, [&](const Use& use) { return use.customer != customers[0]; });
-    add_error_probe(data, customers[0] + ":used 1 MB", uses.back().bill_of(uses.back().total + 1));
+    add_error_probe(data, customers[0] + ":used 10 MB",
+                    uses.back().bill_of(uses.back().total + 10));
   }
   data.topics = {{.name = std::string(usage_topic),
                   .partitions = partition_count,

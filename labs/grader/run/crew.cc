@@ -157,6 +157,8 @@ class Crew {
       return supervisor_.carry_out(action::RestartSilent{model.run.services.front()});
     }
     if (next == Phases::Next::Probe) {
+      announce(plan_.program,
+               msg("last check: the broker will reject a write. Your program may exit with that error"));
       return follow_cue(standing.probe);
     }
     if (next != Phases::Next::GoOn) {
