@@ -9,6 +9,7 @@
 
 #include "labs/grader/model/model.h"
 #include "labs/grader/run/evidence_watch.h"
+#include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/topic_setup.h"
 #include "labs/local/os/text_file.h"
 
@@ -17,7 +18,6 @@ namespace {
 
 using std::chrono::steady_clock;
 
-constexpr std::chrono::seconds night_max{60};
 constexpr std::chrono::seconds evening_max{2};  // a topic's settings may keep the cleaner away
 constexpr std::chrono::milliseconds night_look_interval{10};
 
@@ -28,7 +28,7 @@ std::string morning_list_prefix(const std::string& day) {
 // A later move counts, too: a program that writes to the calendar moves the clock ahead of the
 // grader, and the broker reports only the last of several moves.
 bool await_cleanup(const CalendarBroker& broker, size_t move, size_t last_move) {
-  const Deadline deadline = steady_clock::now() + night_max;
+  const Deadline deadline = steady_clock::now() + own_step_max;
   while (steady_clock::now() < deadline &&
          !broker.process.wait_until(steady_clock::now() + night_look_interval)) {
     const std::string log = read_file(broker.log);

@@ -25,7 +25,6 @@ namespace {
 namespace fs = std::filesystem;
 using std::chrono::steady_clock;
 
-constexpr std::chrono::seconds database_patience{60};
 constexpr std::chrono::milliseconds rows_interval{150};
 constexpr std::chrono::seconds quiet_after{2};
 constexpr std::chrono::milliseconds quiet_rows_interval{600};  // each look starts a psql
@@ -157,7 +156,7 @@ Database::Database(fs::path run_folder, fs::path folder, Process keeper_process,
 
 Database::~Database() {
   close(lifeline_);
-  keeper_.wait_until(steady_clock::now() + database_patience);
+  keeper_.wait_until(steady_clock::now() + own_step_max);
 }
 
 bool Database::is_installed() {
@@ -188,7 +187,7 @@ Result<std::unique_ptr<Database>> Database::start(const RunData& data, const fs:
   std::unique_ptr<Database> database(
       new Database(run_folder, std::move(folder), std::move(*process), ends[1]));
   if (!wait_for_text(log, "ready to accept connections", database->keeper_,
-                     steady_clock::now() + database_patience)) {
+                     steady_clock::now() + own_step_max)) {
     return trouble("PostgreSQL did not start: " + last_lines(log));
   }
   database->users_ = std::move(users);
@@ -219,7 +218,7 @@ Result<std::string> Database::query(const std::string& sql) const {
                       .folder = run_folder_,
                       .output = answer,
                       .drops = points_elsewhere}));
-  if (!psql.wait_until(steady_clock::now() + database_patience) || psql.exit_code() != 0) {
+  if (!psql.wait_until(steady_clock::now() + own_step_max) || psql.exit_code() != 0) {
     return trouble("a query of the grader failed: " + last_lines(answer));
   }
   return read_file(answer);

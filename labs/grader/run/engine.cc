@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 #include <unistd.h>
 
+#include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/topic_setup.h"
 #include "labs/local/os/installation.h"
 #include "labs/local/os/places.h"
@@ -17,7 +18,6 @@ using std::chrono::seconds;
 using std::chrono::steady_clock;
 
 constexpr seconds kafka_start_max{90};  // a virtual machine on a busy machine
-constexpr seconds proxy_start_max{10};
 constexpr std::string_view listens_text = "kraftlab-proxy listens on ";
 
 std::string java() {
@@ -109,7 +109,7 @@ Result<StartedProxy> start_proxy(const KafkaEngine& engine, const ProxyPlan& pla
   }
   auto process = TRY(Process::start(command));
   const bool ready =
-      wait_for_text(command.output, listens_text, process, steady_clock::now() + proxy_start_max);
+      wait_for_text(command.output, listens_text, process, steady_clock::now() + own_step_max);
   const std::string said = last_lines(command.output);
   if (!ready) {
     return kafka::fail(kafka::ErrorCode::BrokerNotAvailable, "the proxy did not start: " + said);

@@ -20,7 +20,6 @@ namespace fs = std::filesystem;
 using std::chrono::steady_clock;
 
 constexpr std::chrono::seconds stop_max{3};
-constexpr std::chrono::seconds inquiry_max{60};
 
 void set_end(Programs::Member& member) {
   member.ended = true;
@@ -164,7 +163,7 @@ Result<> Programs::note_what_is_missing() const {
     arguments.emplace_back("--libraries");
   }
   const auto [status, said] =
-      TRY(output_of(command_of(arguments, {}), steady_clock::now() + inquiry_max));
+      TRY(output_of(command_of(arguments, {}), steady_clock::now() + own_step_max));
   const std::vector<std::string> lines = split_at('\n', said);
   if (is_error(status) && needs_sandbox(fs::absolute(plan_.solution))) {
     return add_deed(plan_.evidence.parent_path(), action::NoSandbox{lines.front()});

@@ -2,6 +2,7 @@
 // evidence, and how the learner's program is started.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <string>
@@ -13,6 +14,9 @@
 #include "labs/grader/run/run.h"
 
 namespace kraftlab {
+
+// For a step of the grader's own, such as starting a database. It must suffice on a busy machine.
+inline constexpr std::chrono::milliseconds own_step_max{60'000};
 
 int64_t realtime_us();
 std::string entry_text(kafka::evidence::Type type, std::string json);

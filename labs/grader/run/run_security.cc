@@ -28,7 +28,6 @@ namespace fs = std::filesystem;
 constexpr const char* graders_user = "grader";
 constexpr const char* intruders_user = "intruder";
 constexpr std::string_view graders_listener = "GRADER";
-constexpr int64_t security_step_ms_max = 30'000;
 
 constexpr std::string_view secured_properties = R"(listeners={listeners}
 listener.security.protocol.map={protocols}
@@ -226,7 +225,7 @@ kafka::ToolResult<kafka::AdminClient> RunSecurity::client_of(const std::string& 
   properties["client.id"] = grader_client_id;
   auto client = TRY(kafka::AdminClient::make(
       address_of(user == graders_user ? graders_listener : tls_listener), properties));
-  client.limit_api_time(security_step_ms_max);
+  client.limit_api_time(own_step_max.count());
   client.suppress_warnings();
   return client;
 }
@@ -254,7 +253,7 @@ kafka::ToolResult<> RunSecurity::store_password(kafka::AdminClient& grader,
 
 // The controller may answer before the broker has applied a change. It applies them in order.
 kafka::ToolResult<> RunSecurity::await_login(const std::string& user) const {
-  kafka::Patience patience(security_step_ms_max);
+  kafka::Patience patience(own_step_max.count());
   while (true) {
     auto client = TRY(client_of(user));
     const auto nodes = client.nodes();
