@@ -1,0 +1,69 @@
+// A question with choices. It has no state: a lab keeps its answers with the progress, an experiment in the page.
+import { t, withCode } from '../labels.mjs';
+import { h } from '../view.mjs';
+
+/**
+ * @typedef {{ text: string, why?: string, correct?: boolean }} Choice
+ * @typedef {object} Question
+ * @property {string} id
+ * @property {string} kind "predict" or "explain"
+ * @property {string} text
+ * @property {Choice[]} choices
+ * @property {number | null} chosen
+ * @property {boolean} revealed until then, the choice can be changed
+ * @typedef {{ choose: (index: number) => void, retry?: () => void, evidence?: unknown }} Actions
+ */
+
+/** @type {(asked: Question) => boolean} */
+export const isCorrect = ({ choices, chosen }) => chosen !== null && Boolean(choices[chosen].correct);
+
+/** @type {(asked: Question) => string} */
+export function statusOf(asked) {
+  const isPrediction = asked.kind === 'predict';
+  if (asked.chosen === null) return isPrediction ? t('What do you predict?') : t('Question');
+  if (!asked.revealed) return t('Your prediction is noted. The run will show the answer.');
+  if (isCorrect(asked)) return `✓ ${isPrediction ? t('Your prediction was correct.') : t('That is correct.')}`;
+  return `✕ ${isPrediction ? t('Your prediction was not correct.') : t('That is not correct.')}`;
+}
+
+/** @type {(asked: Question, actions: Actions) => unknown} */
+export function question(asked, { choose, retry, evidence }) {
+  const { id, text, choices, chosen } = asked;
+  const revealed = asked.revealed && chosen !== null;
+  /** @type {(choice: Choice, index: number) => unknown} */
+  const choice = ({ text: words, why = '', correct }, index) => {
+    const isChosen = index === chosen;
+    const isExplained = revealed && (isChosen || correct);
+    const sign = isExplained ? (correct ? '✓' : '✕') : isChosen ? '●' : '○';
+    return h(
+      'div',
+      { class: isExplained ? (correct ? 'correct' : 'incorrect') : '' },
+      h(
+        'button',
+        {
+          class: 'choice',
+          'aria-pressed': `${isChosen}`,
+          'aria-disabled': `${revealed}`,
+          onclick: () => revealed || choose(index),
+        },
+        h('i', { 'aria-hidden': `${!isExplained}` }, sign),
+        h('span', null, withCode(words)),
+      ),
+      isExplained && h('p', { class: 'explanation' }, withCode(why)),
+    );
+  };
+  return h(
+    'section',
+    { key: id, class: 'question' },
+    h('p', { class: 'question-status', 'aria-live': 'polite' }, statusOf(asked)),
+    h('p', { id: `question-${id}` }, withCode(text)),
+    h('div', { role: 'group', 'aria-describedby': `question-${id}` }, choices.map(choice)),
+    revealed &&
+      h(
+        'div',
+        { class: 'question-links' },
+        evidence,
+        retry && !isCorrect(asked) && h('button', { class: 'link', onclick: retry }, t('Answer again')),
+      ),
+  );
+}
