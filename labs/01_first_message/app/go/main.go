@@ -51,5 +51,6 @@ func main() {
 	defer client.Close()
 	createTopic(ctx, client)
 	writeCities(ctx, client, readLines("cities.txt"))
-	writeCities(ctx, client, readMoreCities(ctx))
+	moreCities := readMoreCities(ctx)
+	_ = moreCities // TODO: write these cities, too.
 }

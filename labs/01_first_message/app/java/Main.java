@@ -56,6 +56,7 @@ public class Main {
   public static void main(String[] args) throws Exception {
     createTopic();
     write(Files.readAllLines(Path.of(System.getenv("LAB_DATA"), "cities.txt")));
-    write(readMoreCities());
+    List<String> moreCities = readMoreCities();
+    // TODO: write these cities, too.
   }
 }

@@ -29,9 +29,11 @@ func sendOrders(ctx context.Context) {
 	file, err := os.Open(os.Getenv("LAB_DATA") + "/orders.txt")
 	check(err)
 	defer file.Close()
-	for lines := bufio.NewScanner(file); lines.Scan(); {
+	lines := bufio.NewScanner(file)
+	for lines.Scan() {
 		// TODO: client.Produce(ctx, &kgo.Record{Topic: "orders", Value: ...}, func(_ *kgo.Record, err error) { check(err) })
 	}
+	check(lines.Err())
 	// TODO: what has to happen before this function may return?
 }
 

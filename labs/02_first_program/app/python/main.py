@@ -19,6 +19,8 @@ def send_orders():
     with open(os.environ["LAB_DATA"] + "/orders.txt", encoding="utf-8") as orders:
         for line in orders:
             pass  # TODO: producer.produce("orders", line.rstrip("\n"))
+            while len(producer) >= 10_000:  # the queue is limited
+                producer.poll(0.1)
     # TODO: what has to happen before this function may return?
 
 

@@ -28,9 +28,15 @@ int main() {
   set(*conf, "dr_cb", &stop_on_error);
   auto producer = create<RdKafka::Producer>(*conf);
   std::ifstream orders(environment("LAB_DATA") + "/" + place + ".txt");
+  if (!orders) {
+    Caller().fail("cannot open the input file");
+  }
   for (std::string line; std::getline(orders, line);) {
     check(producer->produce("orders", RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
                             line.data(), line.size(), nullptr, 0, 0, nullptr, nullptr));
+    while (producer->outq_len() >= 10000) {  // the queue is limited
+      producer->poll(100);
+    }
   }
   check(producer->flush(15000));
 }

@@ -34,10 +34,14 @@ func printable(r rune) rune {
 func bootstrapOf(place string) []string {
 	file := open(place + ".properties")
 	defer file.Close()
-	for lines := bufio.NewScanner(file); lines.Scan(); {
+	lines := bufio.NewScanner(file)
+	for lines.Scan() {
 		if name, servers, _ := strings.Cut(strings.Map(printable, lines.Text()), "="); name == "bootstrap.servers" {
 			return strings.Split(servers, ",")
 		}
+	}
+	if err := lines.Err(); err != nil {
+		log.Fatal(err)
 	}
 	return nil
 }
@@ -54,13 +58,17 @@ func main() {
 	defer client.Close()
 	orders := open(os.Getenv("LAB_DATA") + "/" + place + ".txt")
 	defer orders.Close()
-	for lines := bufio.NewScanner(orders); lines.Scan(); {
+	lines := bufio.NewScanner(orders)
+	for lines.Scan() {
 		record := &kgo.Record{Topic: "orders", Value: []byte(lines.Text())}
 		client.Produce(ctx, record, func(_ *kgo.Record, err error) {
 			if err != nil {
-				log.Print(err)
+				log.Fatal(err)
 			}
 		})
+	}
+	if err := lines.Err(); err != nil {
+		log.Fatal(err)
 	}
 	if err := client.Flush(ctx); err != nil {
 		log.Fatal(err)

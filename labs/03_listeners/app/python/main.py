@@ -27,5 +27,7 @@ producer = Producer({**configuration, "on_delivery": stop_on_error})
 with open(f"{os.environ['LAB_DATA']}/{place}.txt", encoding="utf-8") as orders:
     for line in orders:
         producer.produce("orders", line.rstrip("\n"))
+        while len(producer) >= 10_000:  # the queue is limited
+            producer.poll(0.1)
 if producer.flush(15) > 0:
     raise SystemExit("some orders are not delivered")

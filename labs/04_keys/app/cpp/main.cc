@@ -22,6 +22,9 @@ struct Order {
 std::vector<Order> read_orders() {
   std::vector<Order> orders;
   std::ifstream lines(environment("LAB_DATA") + "/orders.txt");
+  if (!lines) {
+    Caller().fail("cannot open the input file");
+  }
   for (std::string line; std::getline(lines, line);) {
     const size_t tab = line.find('\t');
     orders.push_back({line.substr(0, tab), line.substr(tab + 1)});
@@ -51,6 +54,9 @@ void send(RdKafka::Producer& producer, const std::string& topic, int32_t partiti
   check(producer.produce(topic, partition, RdKafka::Producer::RK_MSG_COPY, value.data(),
                          value.size(), key.empty() ? nullptr : key.data(), key.size(), 0, nullptr,
                          nullptr));
+  while (producer.outq_len() >= 10000) {  // the queue is limited
+    producer.poll(100);
+  }
 }
 
 }  // namespace

@@ -20,7 +20,9 @@ func check(err error) {
 
 func main() {
 	ctx := context.Background()
-	client, err := kgo.NewClient(kgo.SeedBrokers(os.Getenv("BOOTSTRAP")))
+	client, err := kgo.NewClient(kgo.SeedBrokers(os.Getenv("BOOTSTRAP")),
+		kgo.RecordPartitioner(kgo.RoundRobinPartitioner()), // "so that the load is even"
+	)
 	check(err)
 	defer client.Close()
 	file, err := os.Open(os.Getenv("LAB_DATA") + "/orders.txt")
@@ -28,7 +30,8 @@ func main() {
 	defer file.Close()
 
 	var receipts []*kgo.Record
-	for lines := bufio.NewScanner(file); lines.Scan(); {
+	lines := bufio.NewScanner(file)
+	for lines.Scan() {
 		fields := strings.SplitN(lines.Text(), "\t", 2)
 		customer, order := fields[0], fields[1]
 		// TODO: the key; and which partition does a producer in Java choose for it?
@@ -38,5 +41,6 @@ func main() {
 		receipts = append(receipts,
 			&kgo.Record{Topic: "receipts", Key: []byte(customer), Value: []byte("?")})
 	}
+	check(lines.Err())
 	check(client.ProduceSync(ctx, receipts...).FirstErr())
 }

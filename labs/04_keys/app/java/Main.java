@@ -24,6 +24,8 @@ public class Main {
   static KafkaProducer<String, String> newProducer() {
     var settings = new Properties();
     settings.put("bootstrap.servers", System.getenv("BOOTSTRAP"));
+    // "so that the load is even"
+    settings.put("partitioner.class", "org.apache.kafka.clients.producer.RoundRobinPartitioner");
     return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
   }
 
@@ -33,7 +35,7 @@ public class Main {
       for (String line : Files.readAllLines(Path.of(System.getenv("LAB_DATA"), "orders.txt"))) {
         String[] fields = line.split("\t");
         String customer = fields[0];
-        // TODO: the key. Which partition does the producer choose without one?
+        // TODO: the key.
         var order = new ProducerRecord<String, String>("orders", fields[1]);
         orders.add(new Sent(customer, producer.send(order)));
       }

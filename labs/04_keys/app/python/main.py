@@ -27,9 +27,13 @@ with open(os.environ["LAB_DATA"] + "/orders.txt", encoding="utf-8") as lines:
         customer, order = line.rstrip("\n").split("\t")
         # TODO: the key; and which partition does a producer in Java choose for it?
         producer.produce("orders", order, on_delivery=report)
+        while len(producer) >= 10_000:  # the queue is limited
+            producer.poll(0.1)
 producer.flush()
 
 desk = Producer({"bootstrap.servers": BOOTSTRAP, "on_delivery": stop_on_error})
 for customer, place in receipts:
     desk.produce("receipts", place, key=customer)
+    while len(desk) >= 10_000:  # the queue is limited
+        desk.poll(0.1)
 desk.flush()

@@ -20,4 +20,6 @@ for file in sorted(folder.glob("*.log")):
     # TODO: a segment is a series of batches. Where does the first one end?
     base_offset, length = struct.unpack_from(">qi", data, 0)  # the length counts from byte 12 on
     producer.produce("decoded", data, key=str(base_offset))
+    while len(producer) >= 10_000:  # the queue is limited
+        producer.poll(0.1)
 producer.flush()

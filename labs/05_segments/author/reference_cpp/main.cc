@@ -36,7 +36,7 @@ void check(RdKafka::ErrorCode error) {
   }
 }
 
-// flush() only waits. Whether a record is stored, its delivery report says.
+// flush() only waits. The delivery report says whether the broker confirmed a record.
 struct StopOnError : RdKafka::DeliveryReportCb {
   void dr_cb(RdKafka::Message& message) override { check(message.err()); }
 } stop_on_error;

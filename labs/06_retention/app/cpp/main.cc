@@ -16,7 +16,11 @@
 namespace {
 
 std::ifstream file_of(const std::string& topic, const std::string& day) {
-  return std::ifstream(environment("LAB_DATA") + "/" + topic + "-" + day + ".txt");
+  std::ifstream file(environment("LAB_DATA") + "/" + topic + "-" + day + ".txt");
+  if (!file) {
+    Caller().fail("cannot open the input file");
+  }
+  return file;
 }
 
 int64_t lines_in(const std::string& topic, const std::string& day) {
@@ -43,6 +47,9 @@ class Writer {
     check(producer_->produce(topic, 0, RdKafka::Producer::RK_MSG_COPY,
                              value ? value->data() : nullptr, value ? value->size() : 0, key.data(),
                              key.size(), 0, nullptr));
+    while (producer_->outq_len() >= 10000) {  // the queue is limited
+      producer_->poll(100);
+    }
   }
 
  private:

@@ -34,8 +34,12 @@ def send_day(producer):
         # TODO: three events: "moved NAME ADDRESS", "unknown NAME" and "left NAME". Which values do they
         # need?
         producer.produce("addresses", "".join(address), key=name)
+        while len(producer) >= 10_000:  # the queue is limited
+            producer.poll(0.1)
     for line in lines_of("visits", DAY):
         producer.produce("visits", line)
+        while len(producer) >= 10_000:  # the queue is limited
+            producer.poll(0.1)
 
 
 def send_forecast(producer):
@@ -69,6 +73,8 @@ writer = Producer({"bootstrap.servers": BOOTSTRAP, "enable.idempotence": True, "
 if DAY == "9":
     for customer, current in read_addresses().items():
         writer.produce("book", current, key=customer)
+        while len(writer) >= 10_000:  # the queue is limited
+            writer.poll(0.1)
 else:
     send_day(writer)
     if DAY == "7":

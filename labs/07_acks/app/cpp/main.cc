@@ -16,6 +16,9 @@ namespace {
 void send(RdKafka::Producer& producer, const std::string& topic, std::string line) {
   check(producer.produce(topic, RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
                          line.data(), line.size(), nullptr, 0, 0, nullptr, nullptr));
+  while (producer.outq_len() >= 10000) {  // the queue is limited
+    producer.poll(100);
+  }
 }
 
 // TODO: librdkafka calls a DeliveryReportCb for each message when the result is known:
@@ -33,6 +36,9 @@ int main() {
   auto orders = create<RdKafka::Producer>(*conf);
   std::vector<std::string> sent;
   std::ifstream lines(environment("LAB_DATA") + "/orders.txt");
+  if (!lines) {
+    Caller().fail("cannot open the input file");
+  }
   for (std::string line; std::getline(lines, line);) {
     send(*orders, "orders", line);
     sent.push_back(line);

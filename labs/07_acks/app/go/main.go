@@ -39,7 +39,8 @@ func main() {
 		kgo.ManualFlushing()) // each flush sends one batch
 	defer orders.Close()
 	var sent [][]byte
-	for lines := bufio.NewScanner(file); lines.Scan(); {
+	lines := bufio.NewScanner(file)
+	for lines.Scan() {
 		order := []byte(lines.Text())
 		// TODO: the last argument is called with (record, error) when the result is known.
 		orders.Produce(ctx, &kgo.Record{Topic: "orders", Value: order}, nil)
@@ -48,6 +49,7 @@ func main() {
 			check(orders.Flush(ctx))
 		}
 	}
+	check(lines.Err())
 	check(orders.Flush(ctx))
 
 	ledger := newClient()

@@ -25,9 +25,13 @@ with open(os.environ["LAB_DATA"] + "/orders.txt", encoding="utf-8") as lines:
         # TODO: on_delivery=FUNCTION is called with (error, message) when the result is known.
         orders.produce("orders", order)
         sent.append(order)
+        while len(orders) >= 10_000:  # the queue is limited
+            orders.poll(0.1)
 orders.flush()
 
 ledger = Producer({"bootstrap.servers": BOOTSTRAP, "on_delivery": stop_on_error})
 for order in sent:
     ledger.produce("ledger", order)
+    while len(ledger) >= 10_000:  # the queue is limited
+        ledger.poll(0.1)
 ledger.flush()

@@ -30,7 +30,7 @@ void check(RdKafka::ErrorCode error) {
   }
 }
 
-// flush() only waits. Whether a record is stored, its delivery report says.
+// flush() only waits. The delivery report says whether the broker confirmed a record.
 struct StopOnError : RdKafka::DeliveryReportCb {
   void dr_cb(RdKafka::Message& message) override { check(message.err()); }
 } stop_on_error;
@@ -61,7 +61,7 @@ class Reports : public RdKafka::DeliveryReportCb {
     if (message.err() == RdKafka::ERR_NO_ERROR) {
       stored.emplace_back(static_cast<const char*>(message.payload()), message.len());
     } else {
-      std::cerr << "not stored: " << message.errstr() << "\n";
+      std::cerr << "not confirmed: " << message.errstr() << "\n";
     }
   }
 };

@@ -38,7 +38,7 @@ func main() {
 	var entries []*kgo.Record
 	report := func(order *kgo.Record, err error) { // one call at a time
 		if err != nil {
-			log.Printf("not stored: %s: %v", order.Value, err)
+			log.Printf("not confirmed: %s: %v", order.Value, err)
 			return
 		}
 		entries = append(entries, &kgo.Record{Topic: "ledger", Value: order.Value})

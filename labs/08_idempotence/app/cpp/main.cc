@@ -20,7 +20,7 @@ class Reports : public RdKafka::DeliveryReportCb {
   void dr_cb(RdKafka::Message& message) override {
     if (message.err() != RdKafka::ERR_NO_ERROR) {
       ++failed;
-      std::cerr << "not stored: " << message.errstr() << "\n";
+      std::cerr << "not confirmed: " << message.errstr() << "\n";
     }
   }
 };
@@ -36,11 +36,17 @@ int main() {
   auto producer = create<RdKafka::Producer>(*conf);
 
   std::ifstream payments(environment("LAB_DATA") + "/payments.txt");
+  if (!payments) {
+    Caller().fail("cannot open the input file");
+  }
   for (std::string line; std::getline(payments, line);) {
     check(producer->produce("payments", RdKafka::Topic::PARTITION_UA,
                             RdKafka::Producer::RK_MSG_COPY, line.data(), line.size(), nullptr, 0, 0,
                             nullptr, nullptr));
     producer->poll(0);
+    while (producer->outq_len() >= 10000) {  // the queue is limited
+      producer->poll(100);
+    }
   }
   check(producer->flush(30000));
   return reports.failed == 0 ? 0 : 1;

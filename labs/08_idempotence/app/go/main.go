@@ -29,12 +29,14 @@ func main() {
 	defer file.Close()
 
 	sent := 0
-	for lines := bufio.NewScanner(file); lines.Scan(); {
+	lines := bufio.NewScanner(file)
+	for lines.Scan() {
 		record := &kgo.Record{Topic: "payments", Value: []byte(lines.Text())}
 		producer.Produce(ctx, record, func(_ *kgo.Record, err error) { check(err) })
 		if sent++; sent%10 == 0 { // small batches: a payment does not wait for many others
 			check(producer.Flush(ctx))
 		}
 	}
+	check(lines.Err())
 	check(producer.Flush(ctx))
 }

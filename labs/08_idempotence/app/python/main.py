@@ -11,7 +11,7 @@ failed = []
 def report(error, _message):
     """Called for each message when the broker has stored it, or the client gives up."""
     if error is not None:
-        print("not stored:", error)
+        print("not confirmed:", error)
         failed.append(error)
 
 
@@ -24,5 +24,7 @@ with open(os.environ["LAB_DATA"] + "/payments.txt", encoding="utf-8") as payment
     for line in payments:
         producer.produce("payments", line.rstrip("\n"), on_delivery=report)
         producer.poll(0)
+        while len(producer) >= 10_000:  # the queue is limited
+            producer.poll(0.1)
 producer.flush()
 sys.exit(1 if failed else 0)

@@ -48,7 +48,7 @@ class Reports : public RdKafka::DeliveryReportCb {
   void dr_cb(RdKafka::Message& message) override {
     if (message.err() != RdKafka::ERR_NO_ERROR) {
       ++failed;
-      std::cerr << "not stored: " << message.errstr() << "\n";
+      std::cerr << "not confirmed: " << message.errstr() << "\n";
     }
   }
 };

@@ -13,7 +13,7 @@ SETTINGS: dict[str, str | int] = {
 
 def report(error: KafkaError | None, _message: Message) -> None:
     if error is not None:
-        print("not stored:", error)
+        print("not confirmed:", error)
 
 
 with open(os.environ["LAB_DATA"] + "/payments.txt", "rb") as file:

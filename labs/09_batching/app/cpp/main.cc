@@ -19,11 +19,15 @@ int main() {
 
   const auto gap = std::chrono::milliseconds(std::stoi(environment("GAP_MS")));
   std::ifstream readings(environment("LAB_DATA") + "/readings.txt");
+  if (!readings) {
+    Caller().fail("cannot open the input file");
+  }
   for (std::string line; std::getline(readings, line); std::this_thread::sleep_for(gap)) {
     check(producer->produce("readings", RdKafka::Topic::PARTITION_UA,
                             RdKafka::Producer::RK_MSG_COPY, line.data(), line.size(), nullptr, 0, 0,
                             nullptr, nullptr));
-    check(producer->flush(1000));  // "so that it is sent at once"
+    producer->poll(0);              // handles delivery reports, which frees the queue
+    check(producer->flush(30000));  // "so that it is sent at once"
   }
   check(producer->flush(30000));
 }

@@ -32,9 +32,12 @@ func main() {
 	check(err)
 	defer file.Close()
 
-	for lines := bufio.NewScanner(file); lines.Scan(); time.Sleep(gap) {
+	lines := bufio.NewScanner(file)
+	for ; lines.Scan(); time.Sleep(gap) {
 		record := &kgo.Record{Topic: "readings", Value: []byte(lines.Text())}
 		producer.Produce(ctx, record, func(_ *kgo.Record, err error) { check(err) })
 		check(producer.Flush(ctx)) // "so that it is sent at once"
 	}
+	check(lines.Err())
+	check(producer.Flush(ctx))
 }

@@ -19,6 +19,7 @@ producer = Producer({
 with open(os.environ["LAB_DATA"] + "/readings.txt", encoding="utf-8") as readings:
     for line in readings:
         producer.produce("readings", line.rstrip("\n"))
+        producer.poll(0)  # handles delivery reports, which frees the queue
         producer.flush()  # "so that it is sent at once"
         time.sleep(int(os.environ["GAP_MS"]) / 1000)
 producer.flush()

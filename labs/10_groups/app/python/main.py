@@ -23,7 +23,8 @@ COMMON = {"bootstrap.servers": os.environ["BOOTSTRAP"],
 
 def pack(parcel):
     """b"parcel xyz takes 20 ms": the work itself."""
-    time.sleep(int(re.search(rb"takes (\d+) ms", parcel)[1]) / 1000)
+    if takes := re.search(rb"takes (\d+) ms", parcel or b""):
+        time.sleep(int(takes[1]) / 1000)
 
 
 producer = Producer({**COMMON, "linger.ms": 0, "on_delivery": stop_on_error})
@@ -47,5 +48,8 @@ while not stopping.is_set():
     pack(message.value())
     producer.produce("packed", message.value())
     producer.flush()
-    consumer.commit(message=message, asynchronous=False)
+    try:
+        consumer.commit(message=message, asynchronous=False)
+    except KafkaException as refused:  # the group rebalances
+        print("not committed, so a packer may get the parcel again:", refused)
 consumer.close()

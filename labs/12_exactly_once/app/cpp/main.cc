@@ -26,6 +26,7 @@ class Worker {
     set(*consumer, "group.instance.id", environment("WORKER"));  // a restart takes over at once
     set(*consumer, "auto.offset.reset", "earliest");
     set(*consumer, "enable.auto.commit", "false");
+    set(*consumer, "isolation.level", "read_uncommitted");  // as in Java and franz-go by default
     consumer_ = create<RdKafka::KafkaConsumer>(*consumer);
     check(consumer_->subscribe({environment("SOURCE")}));
   }

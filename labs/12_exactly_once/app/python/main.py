@@ -21,6 +21,7 @@ consumer = Consumer({
     "group.instance.id": worker,  # after a restart it gets its partition back at once
     "auto.offset.reset": "earliest",
     "enable.auto.commit": False,
+    "isolation.level": "read_uncommitted",  # as in Java and franz-go by default
 })
 consumer.subscribe([source])
 while True:  # the grader stops the program
@@ -29,7 +30,7 @@ while True:  # the grader stops the program
         continue
     if message.error():
         raise KafkaException(message.error())
-    producer.produce(sink, f"{worker}: ".encode() + message.value())
+    producer.produce(sink, f"{worker}: ".encode() + (message.value() or b""))
     producer.flush()
     # TODO: what does the group read again if the program dies here?
     consumer.commit(message=message, asynchronous=False)

@@ -20,10 +20,16 @@ int main() {
   set(*conf, "dr_cb", &stop_on_error);
   auto producer = create<RdKafka::Producer>(*conf);
   std::ifstream payments(environment("LAB_DATA") + "/" + environment("STEP") + ".txt");
+  if (!payments) {
+    Caller().fail("cannot open the input file");
+  }
   for (std::string line; std::getline(payments, line);) {
     check(producer->produce("payments", RdKafka::Topic::PARTITION_UA,
                             RdKafka::Producer::RK_MSG_COPY, line.data(), line.size(), nullptr, 0, 0,
                             nullptr, nullptr));
+    while (producer->outq_len() >= 10000) {  // the queue is limited
+      producer->poll(100);
+    }
   }
   check(producer->flush(60000));
 }

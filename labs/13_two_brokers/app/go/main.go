@@ -32,9 +32,11 @@ func main() {
 	file, err := os.Open(os.Getenv("LAB_DATA") + "/" + os.Getenv("STEP") + ".txt")
 	check(err)
 	defer file.Close()
-	for lines := bufio.NewScanner(file); lines.Scan(); {
+	lines := bufio.NewScanner(file)
+	for lines.Scan() {
 		record := &kgo.Record{Topic: "payments", Value: []byte(lines.Text())}
 		producer.Produce(ctx, record, func(_ *kgo.Record, err error) { check(err) })
 	}
+	check(lines.Err())
 	check(producer.Flush(ctx))
 }

@@ -23,4 +23,6 @@ producer = Producer({
 with open(f"{os.environ['LAB_DATA']}/{os.environ['STEP']}.txt", encoding="utf-8") as payments:
     for line in payments:
         producer.produce("payments", line.rstrip("\n"))
+        while len(producer) >= 10_000:  # the queue is limited
+            producer.poll(0.1)
 sys.exit(1 if producer.flush(60) else 0)

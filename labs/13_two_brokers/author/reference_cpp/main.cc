@@ -30,7 +30,7 @@ void check(RdKafka::ErrorCode error) {
   }
 }
 
-// flush() only waits. Whether a record is stored, its delivery report says.
+// flush() only waits. The delivery report says whether the broker confirmed a record.
 struct StopOnError : RdKafka::DeliveryReportCb {
   void dr_cb(RdKafka::Message& message) override { check(message.err()); }
 } stop_on_error;
@@ -62,6 +62,9 @@ int main() {
     check(producer->produce("payments", RdKafka::Topic::PARTITION_UA,
                             RdKafka::Producer::RK_MSG_COPY, line.data(), line.size(), nullptr, 0, 0,
                             nullptr, nullptr));
+    while (producer->outq_len() >= 10000) {  // the queue is limited
+      producer->poll(100);
+    }
   }
   check(producer->flush(60000));
 }

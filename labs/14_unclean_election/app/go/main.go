@@ -62,10 +62,12 @@ func sendLines(ctx context.Context, producer *kgo.Client, topic string) {
 	}
 	check(err)
 	defer file.Close()
-	for lines := bufio.NewScanner(file); lines.Scan(); {
+	lines := bufio.NewScanner(file)
+	for lines.Scan() {
 		record := &kgo.Record{Topic: topic, Value: []byte(lines.Text())}
 		producer.Produce(ctx, record, func(_ *kgo.Record, err error) { check(err) })
 	}
+	check(lines.Err())
 }
 
 func main() {

@@ -32,12 +32,16 @@ def read_clicks(producer):
         elif message is not None and message.offset() >= next_offset:
             next_offset = message.offset() + 1
             producer.produce("seen", message.value())
+            while len(producer) >= 10_000:  # the queue is limited
+                producer.poll(0.1)
 
 
 def send_lines(producer, topic):
     lines = pathlib.Path(os.environ["LAB_DATA"], f"{topic}-{STEP}.txt")
     for line in lines.read_text(encoding="utf-8").splitlines() if lines.exists() else []:
         producer.produce(topic, line)
+        while len(producer) >= 10_000:  # the queue is limited
+            producer.poll(0.1)
 
 
 sender = Producer({**COMMON, "acks": "all", "enable.idempotence": True, "on_delivery": stop_on_error})

@@ -10,6 +10,7 @@ import (
 	"log"
 	"os"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -34,8 +35,9 @@ func main() {
 	topic.ReplicationFactor = 1
 	request := kmsg.NewPtrCreateTopicsRequest()
 	request.Topics = append(request.Topics, topic)
-	_, err = request.RequestWith(ctx, client)
+	response, err := request.RequestWith(ctx, client)
 	check(err)
+	check(kerr.ErrorForCode(response.Topics[0].ErrorCode))
 
 	// TODO: which controller leads? kmsg.NewPtrDescribeQuorumRequest() asks for it, for the topic
 	// __cluster_metadata and its partition 0.

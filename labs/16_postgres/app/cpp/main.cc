@@ -84,6 +84,9 @@ void shop() {
   Database database;
   Publisher publisher;
   std::ifstream orders(environment("LAB_DATA") + "/orders.txt");
+  if (!orders) {
+    Caller().fail("cannot open the input file");
+  }
   for (std::string id, amount; orders >> id >> amount;) {
     if (database.run("insert into orders values ($1, $2)", {id, amount})) {
       if (!publisher.publish(id + " " + amount)) {

@@ -9,6 +9,7 @@ import (
 	"log"
 	"os"
 	"os/exec"
+	"regexp"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -36,6 +37,16 @@ func run(statements ...string) ([]string, error) {
 	return strings.FieldsFunc(string(rows), func(c rune) bool { return c == '\n' }), err
 }
 
+var orderPattern = regexp.MustCompile(`^[\w-]+ \d+$`)
+
+// The id and the amount. They become part of a statement, so nothing else may pass.
+func fieldsOf(order string) []string {
+	if !orderPattern.MatchString(order) {
+		log.Fatalf("not an order: %q", order)
+	}
+	return strings.Fields(order)
+}
+
 func connect(options ...kgo.Opt) *kgo.Client {
 	client, err := kgo.NewClient(append(options,
 		kgo.SeedBrokers(os.Getenv("BOOTSTRAP")), kgo.ClientID(os.Getenv("ROLE")))...)
@@ -49,14 +60,16 @@ func shop() {
 	file, err := os.Open(os.Getenv("LAB_DATA") + "/orders.txt")
 	check(err)
 	defer file.Close()
-	for lines := bufio.NewScanner(file); lines.Scan(); {
-		order := strings.Fields(lines.Text()) // an id and an amount
+	lines := bufio.NewScanner(file)
+	for lines.Scan() {
+		order := fieldsOf(lines.Text()) // an id and an amount
 		_, err := run(fmt.Sprintf("insert into orders values ('%s', %s)", order[0], order[1]))
 		if err == nil {
 			event := &kgo.Record{Topic: "events", Value: []byte(lines.Text())}
 			check(producer.ProduceSync(context.Background(), event).FirstErr())
 		}
 	}
+	check(lines.Err())
 }
 
 func relay() {
@@ -69,8 +82,9 @@ func sink() {
 	defer consumer.Close()
 	for { // the grader stops the program
 		for _, record := range recordsOf(consumer.PollFetches(context.Background())) {
-			event := strings.Fields(string(record.Value))
-			run(fmt.Sprintf("insert into invoices values ('%s', %s)", event[0], event[1]))
+			event := fieldsOf(string(record.Value))
+			_, err := run(fmt.Sprintf("insert into invoices values ('%s', %s)", event[0], event[1]))
+			check(err) // exits without a commit of the offset
 			check(consumer.CommitRecords(context.Background(), record))
 		}
 	}

@@ -52,10 +52,18 @@ public class Main {
     return rows;
   }
 
+  /** The id and the amount. They become part of a statement, so nothing else may pass. */
+  static String[] fieldsOf(String order) {
+    if (order == null || !order.matches("[\\w-]+ \\d+")) {
+      throw new IllegalArgumentException("not an order: " + order);
+    }
+    return order.split(" ");
+  }
+
   static void shop() throws Exception {
     var producer = newProducer();
     for (String order : Files.readAllLines(Path.of(System.getenv("LAB_DATA"), "orders.txt"))) {
-      String[] words = order.split(" "); // "kfmwqzr 17": an id and an amount
+      String[] words = fieldsOf(order); // "kfmwqzr 17": an id and an amount
       try {
         run("insert into orders values ('%s', %s)".formatted(words[0], words[1]));
         producer.send(new ProducerRecord<>("events", order)).get();
@@ -74,7 +82,7 @@ public class Main {
     consumer.subscribe(List.of("events"));
     while (true) { // the grader stops the program
       for (var event : consumer.poll(Duration.ofSeconds(1))) {
-        String[] words = event.value().split(" ");
+        String[] words = fieldsOf(event.value());
         run("insert into invoices values ('%s', %s)".formatted(words[0], words[1]));
         consumer.commitSync();
       }

@@ -1,6 +1,7 @@
 """Lab 16. Three programs in one: ROLE says which of them this is.
 The shop writes each order to the database and to Kafka. What if it dies in between?"""
 import os
+import re
 import subprocess
 
 from confluent_kafka import Consumer, KafkaException, Producer
@@ -22,11 +23,18 @@ def run(*statements):
     return None if done.returncode else [line.split("|") for line in done.stdout.splitlines()]
 
 
+def fields_of(order):
+    """The id and the amount. They become part of a statement, so nothing else may pass."""
+    if not re.fullmatch(r"[\w-]+ \d+", order):
+        raise SystemExit(f"not an order: {order!r}")
+    return order.split()
+
+
 def shop():
     producer = Producer({**kafka, "linger.ms": 0, "on_delivery": stop_on_error})
     with open(os.environ["LAB_DATA"] + "/orders.txt") as orders:
         for order in orders.read().splitlines():  # "kfmwqzr 17": an id and an amount
-            name, amount = order.split()
+            name, amount = fields_of(order)
             if run(f"insert into orders values ('{name}', {amount})") is not None:
                 producer.produce("events", order)
                 producer.flush()
@@ -45,7 +53,7 @@ def sink():
             continue
         if message.error():
             raise KafkaException(message.error())
-        name, amount = message.value().decode().split()
+        name, amount = fields_of((message.value() or b"").decode())
         if run(f"insert into invoices values ('{name}', {amount})") is None:
             raise SystemExit(1)  # without a commit of the offset
         consumer.commit(message=message, asynchronous=False)

@@ -28,9 +28,17 @@ std::unique_ptr<RdKafka::KafkaConsumer> make_consumer(int fetch_wait_ms = 500) {
   return create<RdKafka::KafkaConsumer>(*conf);
 }
 
+// A record may have no key.
+std::string key_of(const RdKafka::Message& record) {
+  return record.key() != nullptr ? *record.key() : "";
+}
+
 // "used 7 MB" gives 7. Returns nullopt if there is no number.
 std::optional<long> megabytes_in(const RdKafka::Message& message) {
   const std::string text(static_cast<const char*>(message.payload()), message.len());
+  if (!text.starts_with("used ")) {
+    return std::nullopt;
+  }
   const char* number = text.c_str() + std::string("used ").size();
   char* end = nullptr;
   const long megabytes = std::strtol(number, &end, 10);
@@ -53,7 +61,7 @@ class Billing {
       return;
     }
     check(message->err());
-    const std::string& customer = *message->key();
+    const std::string customer = key_of(*message);
     std::optional<long> total = total_until(*message);
     while (!total) {
       total = total_until(*message);
@@ -76,7 +84,7 @@ class Billing {
       }
       check(message->err());
       const bool is_last = message->offset() == until.offset();
-      if (*message->key() == *until.key()) {
+      if (key_of(*message) == key_of(until)) {
         const std::optional<long> megabytes = megabytes_in(*message);
         if (!megabytes && is_last) {
           return std::nullopt;

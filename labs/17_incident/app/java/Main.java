@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.regex.Pattern;
@@ -45,7 +46,7 @@ public class Main {
 
   /** "used 7 MB" gives 7. The result is empty if there is no number. */
   static OptionalInt megabytesIn(ConsumerRecord<String, String> record) {
-    var used = USED.matcher(record.value());
+    var used = USED.matcher(Objects.toString(record.value(), ""));
     return used.lookingAt() ? OptionalInt.of(Integer.parseInt(used.group(1))) : OptionalInt.empty();
   }
 
@@ -58,7 +59,7 @@ public class Main {
     while (true) {
       for (var record : history.poll(Duration.ofSeconds(1))) {
         OptionalInt megabytes = megabytesIn(record);
-        if (record.key().equals(until.key())) {
+        if (Objects.equals(record.key(), until.key())) {
           total += megabytes.orElse(0);
         }
         if (record.offset() == until.offset()) {
@@ -81,7 +82,7 @@ public class Main {
     consumer.subscribe(List.of("usage"));
     while (true) { // the grader stops the program
       for (var record : consumer.poll(Duration.ofSeconds(1))) {
-        String customer = record.key();
+        String customer = Objects.toString(record.key(), "");
         OptionalInt total = totalUntil(record);
         while (total.isEmpty()) {
           total = totalUntil(record);

@@ -20,7 +20,7 @@ consumer, history = Consumer(group), Consumer({**group, "fetch.wait.max.ms": 30}
 
 def megabytes_in(message):
     """"used 7 MB" gives 7. Returns None if there is no number."""
-    number = re.match(r"used (\d+)", message.value().decode())
+    number = re.match(rb"used (\d+)", message.value() or b"")
     return int(number[1]) if number else None
 
 
@@ -56,7 +56,7 @@ while True:  # the grader stops the program
         continue
     if message.error():
         raise KafkaException(message.error())
-    customer = message.key().decode()
+    customer = (message.key() or b"").decode()
     total = total_until(message)
     while total is None:
         total = total_until(message)

@@ -30,7 +30,7 @@ void check(RdKafka::ErrorCode error) {
   }
 }
 
-// flush() only waits. Whether a record is stored, its delivery report says.
+// flush() only waits. The delivery report says whether the broker confirmed a record.
 struct StopOnError : RdKafka::DeliveryReportCb {
   void dr_cb(RdKafka::Message& message) override { check(message.err()); }
 } stop_on_error;
@@ -64,6 +64,9 @@ std::unique_ptr<RdKafka::KafkaConsumer> make_consumer() {
 // "used 7 MB" is 7; nullopt: there is no number.
 std::optional<long> megabytes_in(const RdKafka::Message& message) {
   const std::string text(static_cast<const char*>(message.payload()), message.len());
+  if (!text.starts_with("used ")) {
+    return std::nullopt;
+  }
   const char* number = text.c_str() + std::string("used ").size();
   char* end = nullptr;
   const long megabytes = std::strtol(number, &end, 10);
@@ -91,7 +94,7 @@ class Billing {
       return;
     }
     check(message->err());
-    const std::string& name = *message->key();
+    const std::string name = message->key() != nullptr ? *message->key() : "";
     Customer& customer = customers_[name];
     ++customer.records;
     if (const std::optional<long> megabytes = megabytes_in(*message)) {

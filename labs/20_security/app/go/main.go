@@ -47,9 +47,11 @@ func write(client *kgo.Client, topic string, value string) {
 
 func shop() {
 	client := connect()
-	for orders := bufio.NewScanner(os.Stdin); orders.Scan(); {
+	orders := bufio.NewScanner(os.Stdin)
+	for orders.Scan() {
 		write(client, "orders", orders.Text())
 	}
+	check(orders.Err())
 }
 
 func billing() {

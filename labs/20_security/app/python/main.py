@@ -58,7 +58,7 @@ def billing() -> None:
         if error := message.error():
             on_error(error)
             continue
-        write("invoices", f"invoice for {message.value().decode()}")
+        write("invoices", f"invoice for {(message.value() or b'').decode()}")
         consumer.commit(message=message, asynchronous=False)
 
 

@@ -41,7 +41,7 @@ public class Main {
       long offset = producer.send(new ProducerRecord<>("charges", order)).get().offset();
       while (true) {
         for (var answer : answers.poll(Duration.ofSeconds(1))) {
-          if (answer.key().equals(Long.toString(offset))) {
+          if (Long.toString(offset).equals(answer.key())) {
             return answer.value();
           }
         }
@@ -90,7 +90,7 @@ public class Main {
   static Map<String, String> headersOf(ConsumerRecord<String, String> record) {
     var headers = new HashMap<String, String>();
     for (var header : record.headers()) {
-      headers.put(header.key(), new String(header.value(), UTF_8));
+      headers.put(header.key(), header.value() == null ? "" : new String(header.value(), UTF_8));
     }
     return headers;
   }

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <ctime>
 #include <map>
+#include <sstream>
 #include <string>
 #include <vector>
 
@@ -13,8 +14,18 @@ Sums read_all(const std::string& topic);
 std::unique_ptr<RdKafka::KafkaConsumer> new_consumer(bool reports_end);
 void look_up_topics(RdKafka::Handle& client);
 
+// A record may have no key.
+std::string key_of(const RdKafka::Message& record) {
+  return record.key() != nullptr ? *record.key() : "";
+}
+
 int64_t number_in(const RdKafka::Message& record) {
-  return std::stoll(std::string(static_cast<const char*>(record.payload()), record.len()));
+  std::istringstream value(std::string(static_cast<const char*>(record.payload()), record.len()));
+  int64_t number = 0;
+  if (!(value >> number)) {
+    Caller().fail("no number at offset " + std::to_string(record.offset()));
+  }
+  return number;
 }
 
 int main() {
@@ -36,7 +47,7 @@ int main() {
     const int64_t start = sold_ms - (sold_ms % window_ms);
     stream_time = std::max(stream_time, sold_ms);
     if (stream_time < start + window_ms) {  // TODO 2: when does the window close?
-      const std::string key = *sale->key() + " " + std::to_string(start);
+      const std::string key = key_of(*sale) + " " + std::to_string(start);
       std::string sum = std::to_string(sums[key] += number_in(*sale));
       check(producer->produce("totals", RdKafka::Topic::PARTITION_UA,
                               RdKafka::Producer::RK_MSG_COPY, sum.data(), sum.size(), key.data(),
@@ -80,6 +91,6 @@ Sums read_all(const std::string& topic) {
       return values;
     }
     check(record->err());
-    values[*record->key()] = number_in(*record);
+    values[key_of(*record)] = number_in(*record);
   }
 }

@@ -1,5 +1,6 @@
 // Lab 29. The output is also the state. Each balance and its transfer's offset are one transaction.
 #include <map>
+#include <sstream>
 #include <string>
 #include <vector>
 
@@ -11,8 +12,18 @@ Sums read_all(const std::string& topic);
 std::unique_ptr<RdKafka::KafkaConsumer> new_consumer(bool reports_end);
 void look_up_topics(RdKafka::Handle& client);
 
+// A record may have no key.
+std::string key_of(const RdKafka::Message& record) {
+  return record.key() != nullptr ? *record.key() : "";
+}
+
 int64_t number_in(const RdKafka::Message& record) {
-  return std::stoll(std::string(static_cast<const char*>(record.payload()), record.len()));
+  std::istringstream value(std::string(static_cast<const char*>(record.payload()), record.len()));
+  int64_t number = 0;
+  if (!(value >> number)) {
+    Caller().fail("no number at offset " + std::to_string(record.offset()));
+  }
+  return number;
 }
 
 int main() {
@@ -30,7 +41,7 @@ int main() {
     const std::unique_ptr<RdKafka::Message> transfer(consumer->consume(-1));
     check(transfer->err());
     check(producer->begin_transaction());
-    const std::string key = *transfer->key();
+    const std::string key = key_of(*transfer);
     std::string sum = std::to_string(sums[key] += number_in(*transfer));
     check(producer->produce("balances", RdKafka::Topic::PARTITION_UA,
                             RdKafka::Producer::RK_MSG_COPY, sum.data(), sum.size(), key.data(),
@@ -74,6 +85,6 @@ Sums read_all(const std::string& topic) {
       return values;
     }
     check(record->err());
-    values[*record->key()] = number_in(*record);
+    values[key_of(*record)] = number_in(*record);
   }
 }
