@@ -1,5 +1,5 @@
 """Follows the steps of each lab's text on its starter in Python, or its only one (author/steps.toml).
-Each step must lead to the verdict that the next one assumes."""
+Each step must lead to the verdict that the next one assumes, and its run must show what questions.toml predicts."""
 
 import re
 import shutil
@@ -7,7 +7,7 @@ import tomllib
 
 import pytest
 
-from support.grading import LABS, grade, skip_without
+from support.grading import LABS, grade, kraftlab, skip_without
 
 # The steps of lab 18 and of the challenges are stages: mutants and wrong solutions fail in each.
 WITH_STEPS = [(folder, lab) for folder, lab in LABS if not (folder / "stages").exists() and "task" not in lab]
@@ -16,6 +16,29 @@ IN_CI = ("01", "02", "04", "13")
 
 def steps_of(folder):
     return tomllib.loads((folder / "author/steps.toml").read_text())["steps"]
+
+
+def questions_of(folder):
+    file = folder / "questions.toml"
+    return tomllib.loads(file.read_text())["questions"] if file.exists() else []
+
+
+def predictions_of(folder):
+    return [question for question in questions_of(folder) if question["kind"] == "predict"]
+
+
+def correct_choice(question):
+    [choice] = [choice for choice in question["choices"] if choice.get("correct")]
+    return choice
+
+
+def check_prediction(question, verdict, state):
+    """The correct choice's `check` is a pattern for the run's rows, followed by one line for each finding."""
+    rows = kraftlab(state, "replay", verdict["run"]).stdout
+    shown = rows + "".join(f"{one['rule']} {one['outcome']}: {one['saw']}\n" for one in verdict["findings"])
+    assert re.search(correct_choice(question)["check"], shown), f"{question['id']}:\n{shown}"
+    if "rows" in question:
+        assert any(text in rows for text in question["rows"].split(",")), f"{question['id']}:\n{rows}"
 
 
 def copy_of_starter(folder, place):
@@ -51,6 +74,11 @@ def test_a_step_leads_to_the_verdict_that_the_next_one_assumes(folder, lab, step
     failed = [finding for finding in verdict["findings"] if finding["outcome"] == "FAIL"]
     assert (failed[0]["rule"] if failed else verdict["outcome"]) == steps[-1]["verdict"], failed[:1] or verdict
     assert not verdict["ended_early"], verdict["first_error"]
+    if "lesson" in steps[-1]:
+        assert steps[-1]["lesson"] in failed[0]["advice"]
+    for question in predictions_of(folder):
+        if question["step"] == steps[-1]["step"]:
+            check_prediction(question, verdict, tmp_path)
 
 
 @pytest.mark.parametrize("folder", dict(WITH_STEPS), ids=lambda folder: folder.name)
@@ -63,3 +91,22 @@ def test_the_steps_are_those_of_the_text_and_lead_to_a_pass(folder, tmp_path):
     english = re.search(r"(?s)## Steps\n.*?\n## ", (folder / "README.md").read_text())[0]
     assert {step["step"] for step in steps} <= {int(number) for number in re.findall(r"(?m)^(\d)\. ", english)}
     assert len({len(re.findall(r"(?m)^\d\. ", text.read_text())) for text in folder.glob("README*.md")}) == 1
+    assert all("edits" in step or "as_reference" in step for step in steps[1:])
+    assert steps[-1]["step"] == len(set(re.findall(r"(?m)^\d\. ", english))) or folder.name == "26_shop"
+
+
+@pytest.mark.parametrize("folder", dict(LABS), ids=lambda folder: folder.name)
+def test_no_text_sends_a_learner_to_the_raw_evidence(folder):
+    texts = [*folder.glob("README*.md"), *folder.glob("hints/*.md")]
+    assert not [file for file in texts if "./lab evidence" in file.read_text()]
+
+
+@pytest.mark.parametrize("folder", [one for one, lab in WITH_STEPS if lab["id"] != "26"], ids=lambda one: one.name)
+def test_a_lab_has_translated_questions_and_a_run_for_each_prediction(folder):
+    questions, graded = questions_of(folder), [step["step"] for step in steps_of(folder)]
+    assert 2 <= len(questions) <= 4 and predictions_of(folder)
+    assert (questions[-1]["kind"], questions[-1]["step"]) == ("explain", graded[-1])
+    for question in questions:
+        assert question["text_ru"] and all(choice["text_ru"] and choice["why_ru"] for choice in question["choices"])
+    for question in predictions_of(folder):
+        assert question["step"] in graded and correct_choice(question)["check"], question["id"]
