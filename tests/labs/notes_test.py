@@ -1,33 +1,39 @@
-"""The notes say what you see when you type their commands. This test types the commands of each note's
-"See it", on a broker or a cluster of its own, and compares. In what a note shows,
+"""The notes say what you see when you type their commands. This test prepares a shell as notes/README.md says,
+types a note's commands, and compares. Only the ports differ from a reader's. In what a note shows,
 
     $ ...          is typed; so is a line after it that begins with > or follows a \\
     ...            stands for any text, and on a line of its own for any number of lines
     two blanks     are one: columns may be wider
 """
 
+import contextlib
 import os
 import pathlib
 import re
-import shutil
+import signal
 import subprocess
 import sys
 
 import pytest
 
 from support import nodes
-from support.folders import BUILD, DIST, ROOT
+from support.engines import ENGINES, lab_on
+from support.folders import ROOT
+from support.grading import skip_without
 from support.zookeeper import shell_on_a_new_machine
 
-KRAFTLAB = BUILD / "kraftlab"
+CODE_BLOCK = re.compile(r"^```.*?^```\n|(?:^    [^\n]*\n)+", re.MULTILINE | re.DOTALL)
+SHELL_SETUP, NEW_BROKER, NEW_CLUSTER = CODE_BLOCK.findall(
+    (ROOT / "notes/README.md").read_text().partition("\n## How to follow along\n")[2])
 
 
-def commands_of(note):
-    """[(command, the lines that it is said to print)] of the note's "See it"."""
-    section = note.read_text().partition("\n## See it\n")[2].partition("\n## ")[0]
+def commands_of(name, engine="kraftlab"):
+    """[(command, the lines that it is said to print)]. Only kraftlab runs a section named "..., on kraftlab"."""
+    sections = (ROOT / f"notes/{name}.md").read_text().split("\n## ")
+    text = "\n".join(part for part in sections if engine == "kraftlab" or not re.match(r".*, on kraftlab\n", part))
     commands = []
     continues = False  # the command, in the next line
-    for line in section.splitlines():
+    for line in text.splitlines():
         if line.startswith("    $ "):
             commands.append([line[6:], []])
             continues = line.endswith("\\")
@@ -41,12 +47,12 @@ def commands_of(note):
     return [(command, lines[:lines.index(None)] if None in lines else lines) for command, lines in commands]
 
 
-NOTES = {note.stem: commands_of(note) for note in sorted((ROOT / "notes").glob("*.md"))}
-NOTES = {name: commands for name, commands in NOTES.items() if commands}
-# They show what holds for only a few seconds.
-AGAINST_THE_CLOCK = {"compaction", "high_watermark", "isr", "rebalance", "retention"}
+NOTES = [note.stem for note in sorted((ROOT / "notes").glob("*.md")) if "." not in note.stem and commands_of(note.stem)]
+AGAINST_THE_CLOCK = {"failover", "high_watermark"}  # they show what holds for only a few seconds
 OF_ZOOKEEPER = "kraft_and_zookeeper"  # it starts its own servers, on their usual ports
-assert AGAINST_THE_CLOCK < NOTES.keys(), 'no commands were found under "## See it"'
+assert AGAINST_THE_CLOCK < set(NOTES), "no commands were found"
+EXPERIMENTS = [pytest.param(name, marks=[pytest.mark.timing] if name in AGAINST_THE_CLOCK else [])
+               for name in NOTES if name != OF_ZOOKEEPER]
 
 
 def pattern_of(lines):
@@ -60,20 +66,30 @@ def pattern_of(lines):
 
 def pause_after(command):
     """All nodes know a new topic a moment after it was created. A reader types slower than that; the test waits."""
-    created = re.search(r"\$C --create --topic ([\w-]+)", command)
+    created = re.match(r".*\$C --create --topic ([\w-]+)", command)
     return created and (
         'for node in $C1 $C2 $C3; do until '
         f'bin/kafka-topics.sh --bootstrap-server $node --list 2>&1 | grep -qx {created[1]}; do '
         'sleep 0.2; done; done\n') or ""
 
 
-def typed(commands, environment, folder, shell=("bash",)):
+def typed(commands, environment, folder, shell, engine="kraftlab"):
     """What each command prints, all typed into one shell."""
     end = "=== end of output"
-    script = "".join(f"{command}\n{pause_after(command)}echo '{end}'\n" for command, _ in commands)
-    done = subprocess.run(shell, input=script, env=environment, cwd=folder, text=True, timeout=280,
-                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-    return done.stdout.split(end + "\n")[:len(commands)]
+    # Apache Kafka's broker applies a new setting, ACL or partition shortly after it has acknowledged it.
+    typing, seconds_max = ("sleep 1\n", 800) if engine == "kafka" else ("", 250)
+    script = "".join(f"{command}\n{pause_after(command)}{typing}echo '{end}'\n" for command, _ in commands)
+    with open(folder / "output", "w") as output:
+        process = subprocess.Popen([*shell, "-c", script], env=environment, cwd=folder, stdin=subprocess.DEVNULL,
+                                   stdout=output, stderr=output, start_new_session=True)
+    try:
+        process.wait(seconds_max)
+    finally:
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(process.pid, signal.SIGKILL)
+        printed = (folder / "output").read_text()
+        print(printed)
+    return printed.split(end + "\n")[:len(commands)]
 
 
 def compare(name, commands, printed):
@@ -83,72 +99,48 @@ def compare(name, commands, printed):
         assert pattern_of(lines).match(plain), f"notes/{name}.md\n$ {command}\n{output}\nThe note has:\n{shown}"
 
 
-def shell_of(folder, state, **variables):
-    """A copy of the tools' folder, with what notes/README.md puts beside them."""
-    shutil.copytree(DIST / "bin", folder / "bin")
-    (folder / "libs").symlink_to(DIST / "libs")
-    (folder / "config").symlink_to(DIST / "config")
-    (folder / "lab").write_text(f'#!/bin/sh\nexec {KRAFTLAB} "$@"\n')  # without looking for new sources
-    (folder / "lab").chmod(0o755)
-    return dict(os.environ, KRAFTLAB_STATE=str(state), KRAFTLAB_CONSOLE_PORT="0", CI="true", TERM="dumb",
-                PATH=f"{folder / 'bin'}:{pathlib.Path(sys.executable).parent}:{os.environ['PATH']}", **variables)
-
-
-def needs_cluster(commands):
-    return any("$C" in command for command, _ in commands)
-
-
-def skip_without_tools(commands):
+def follow(name, engine, shell, folder, compiled):
+    commands = commands_of(name, engine)
+    text = "\n".join(command for command, _ in commands)
     for tool, word in (("kcat", "kcat"), ("faketime", "faketime"), ("openssl", "openssl"), ("javac", "bin/connect-")):
-        if any(word in command for command, _ in commands) and not shutil.which(tool):
-            pytest.skip(f"{tool} is not installed")
-
-
-def notes(on_a_cluster):
-    return [pytest.param(name, marks=[pytest.mark.timing] if name in AGAINST_THE_CLOCK else [])
-            for name, commands in NOTES.items() if needs_cluster(commands) == on_a_cluster and name != OF_ZOOKEEPER]
-
-
-@pytest.mark.parametrize("name", notes(on_a_cluster=False))
-def test_a_note_shows_what_one_broker_does(name, tmp_path, compiled):
-    skip_without_tools(NOTES[name])
-    with nodes.Kraftlab(tmp_path / "broker", {"log.retention.check.interval.ms": 500,
-                                              "log.initial.task.delay.ms": 500,
-                                              "log.cleaner.backoff.ms": 500}) as node:
-        folder = tmp_path / "kafka"
-        environment = shell_of(folder, tmp_path / "state", B=node.bootstrap, LAB_CACHE=str(compiled),
-                               REST_PORT=str(nodes.free_ports(1)[0]))
-        (folder / "data").symlink_to(node.data)
-        compare(name, NOTES[name], typed(NOTES[name], environment, folder))
-
-
-@pytest.mark.parametrize("name", notes(on_a_cluster=True))
-def test_a_note_shows_what_three_nodes_do(name, tmp_path):
-    skip_without_tools(NOTES[name])
-    port = nodes.free_block(3)
-    addresses = [f"127.0.0.1:{port + i}" for i in range(3)]
-    folder = tmp_path / "kafka"
-    environment = shell_of(folder, tmp_path, C=",".join(addresses), C1=addresses[0], C2=addresses[1],
-                           C3=addresses[2])
-    (tmp_path / "cluster").mkdir()
-    (tmp_path / "cluster/extra.properties").write_text("replica.lag.time.max.ms=5000\n")
-    subprocess.run([KRAFTLAB, "cluster", "3", "--port", str(port)], env=environment, check=True,
-                   capture_output=True)
+        if word in text:
+            skip_without(tool)
+    lab, port = lab_on(engine, folder), nodes.free_block(4)
+    for link, target in {"lab": ROOT / "lab", ".lab": lab.state, "build": lab.build}.items():
+        (folder / link).symlink_to(target)
+    setup = re.sub(r"909[234]", lambda usual: str(port + int(usual[0]) - 9092), SHELL_SETUP)
+    if "$B" in text or "$C" in text:
+        setup += (NEW_CLUSTER if "$C" in text else NEW_BROKER).rstrip() + " || exit"
+    commands = [(re.sub(r"\./lab (up|cluster 3)", rf"\g<0> --port {port}", command), lines)
+                for command, lines in [(setup, ["..."]), *commands]]
+    environment = dict(lab.options["env"], CI="true", TERM="dumb", LAB_CACHE=str(compiled), REST_PORT=str(port + 3),
+                       PATH=f"{pathlib.Path(sys.executable).parent}:{os.environ['PATH']}")
     try:
-        for node in (1, 2, 3):
-            (folder / f"data{node}").symlink_to(tmp_path / f"cluster/{node}/data")
-        compare(name, NOTES[name], typed(NOTES[name], environment, folder))
+        compare(name, commands, typed(commands, environment, folder, [shell], engine))
     finally:
-        subprocess.run([KRAFTLAB, "cluster", "reset"], env=environment, check=True, capture_output=True)
+        lab("cluster", "stop")
+        lab("down")
+
+
+@pytest.mark.parametrize("engine", ENGINES)
+@pytest.mark.parametrize("name", EXPERIMENTS)
+def test_a_note_shows_what_its_commands_print(name, engine, tmp_path, compiled):
+    follow(name, engine, "bash", tmp_path, compiled)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("name", EXPERIMENTS)
+def test_a_note_works_in_zsh(name, tmp_path, compiled):
+    skip_without("zsh")
+    follow(name, "kraftlab", "zsh", tmp_path, compiled)
 
 
 def test_a_note_shows_one_topic_as_znodes_and_as_records(tmp_path):
-    commands = NOTES[OF_ZOOKEEPER]
+    commands = commands_of(OF_ZOOKEEPER)
     compare(OF_ZOOKEEPER, commands, typed(commands, os.environ, tmp_path, shell_on_a_new_machine()))
 
 
 TRANSLATED = [note.name for note in sorted((ROOT / "notes").glob("*.*.md"))]
-CODE_BLOCK = re.compile(r"^```.*?^```\n|(?:^    [^\n]*\n)+", re.MULTILINE | re.DOTALL)
 
 
 def texts_of(translated):
@@ -182,7 +174,7 @@ def test_a_translated_note_has_the_outline_of_the_english_one(translated):
 def test_a_translated_note_has_the_links_of_the_english_one(translated):
     """A link leads to the translation of its target, if there is one. Anchors differ, because headings do."""
     def in_language(link):
-        translation = re.sub(r"\.md$", "." + translated.partition(".")[2], link)
+        translation = re.sub(r"\.(md|svg)$", rf".{translated.split('.')[1]}.\1", link)
         return translation if (ROOT / "notes" / translation).exists() else link
 
     links, english = (re.findall(r"\]\(([^()#\s]*)[^()\s]*\)", text) for text in texts_of(translated))
