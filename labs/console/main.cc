@@ -167,22 +167,22 @@ void describe(CLI::App& app, Options& options) {
   app.add_option("--command-config", options.command_config,
                  "a file of client properties, for a listener with TLS or SASL")
       ->take_last();
-  app.add_option("--port", options.port, "where the page is; else 8088, or the next free port")
+  app.add_option("--port", options.port, "the page's port (default: 8088, or the next free port)")
       ->envname("KRAFTLAB_CONSOLE_PORT");
   app.add_option("--address", options.address,
-                 "another address than loopback needs the token that is printed")
+                 "the address to listen on; outside loopback, requests need the printed token")
       ->capture_default_str();
   app.add_flag("--read-only", plan.read_only, "refuse to write, create and delete");
   app.add_flag("--no-token", options.no_token,
-               "for a container whose port is published on loopback only");
+               "require no token; for a container whose port is published on loopback only");
   app.add_option("--live", plan.live, "the folder of a live recording (kraftlab.live.path)")
       ->take_last();
   app.add_option("--state", plan.state, "the state folder, .lab, with the runs");
   app.add_option("--labs", plan.labs, "the program kraftlab, which prints those runs")
       ->check(CLI::ExistingFile);
   app.add_flag("--cluster", plan.is_cluster, "the brokers are those of ./lab cluster");
-  app.add_option("--layout", plan.layout, "what runs now, in the words of ./lab switch");
-  app.add_option("--page", plan.page, "for work on the page: its files are read from this folder")
+  app.add_option("--layout", plan.layout, "the running layout, as ./lab switch names it");
+  app.add_option("--page", plan.page, "for development: read the page's files from this folder")
       ->check(CLI::ExistingDirectory);
 }
 

@@ -62,7 +62,7 @@ def test_quorum_that_may_not_be_described_is_not_called_lost(console):
     console.open("/cluster")
     page = console.page
     expect(page.get_by_role("region", name="Quorum")).to_have_text(
-        "QuorumThe console cannot ask. quorum: CLUSTER_AUTHORIZATION_FAILED log in as another one"
+        "QuorumThe console has no access. quorum: CLUSTER_AUTHORIZATION_FAILED log in as another one"
     )
     expect(page.get_by_role("button", name="Kill")).to_have_count(0)
     expect(page.get_by_text(MARKUP)).to_have_count(2)

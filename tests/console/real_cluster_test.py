@@ -139,7 +139,7 @@ def test_two_brokers_that_lab_did_not_start(tmp_path, new_page, kind):
             cluster[1].process.send_signal(signal.SIGCONT)
         expect(cells(page).first).to_have_text("in sync ends at 15")
         cluster[100].kill()
-        expect(quorum).to_contain_text("No leader answers")
+        expect(quorum).to_contain_text("No leader responds")
         expect(cells(page).last).to_contain_text("leader ends at 15")
         cluster.kill()
 

@@ -23,12 +23,12 @@ async function ask(path, options) {
     response = await fetch(path, { ...options,
                                    headers: { ...options.headers, ...token && { Authorization: `Bearer ${token}` } } });
   } catch {
-    throw new ApiError('The console does not answer', 'Start it with ./lab console', 0);
+    throw new ApiError('The console is not responding', 'Start it with ./lab console', 0);
   }
   if (response.ok) return response;
   const isJson = response.headers.get('Content-Type')?.startsWith('application/json');
   const answer = isJson ? await response.json() : { error: await response.text() };
-  throw new ApiError(answer.error || `The console answered ${response.status}`, answer.next,
+  throw new ApiError(answer.error || `The console returned status ${response.status}`, answer.next,
                      response.status);
 }
 

@@ -4,14 +4,14 @@ import { h } from './view.mjs';
 const keys = [
   ['← →', 'one step back or forward'],
   ['Home End', 'the first or the last step; in a live recording, End follows it'],
-  ['PgUp PgDn', 'ten steps'],
+  ['PgUp PgDn', 'ten steps back or forward'],
   ['r', 'show or hide routine requests'],
   ['/', 'search in the list or the messages'],
   ['g h', 'in a lab: grade it; show the next hint'],
-  ['Ctrl-S Ctrl-Enter Esc', 'in the editor: save; save and grade; leave it'],
+  ['Ctrl-S Ctrl-Enter Esc', 'in the editor: save; save and grade; leave the editor'],
   ['0 1 2 3 4 5 6 7', 'Labs, Wire, Topics, Groups, Cluster, Runs, ACLs, Schemas'],
   ['d', 'light or dark'],
-  ['Tab Enter', 'next link or button, and open it'],
+  ['Tab Enter', 'go to the next link or button; activate it'],
   ['?', 'this list'],
 ];
 

@@ -36,7 +36,7 @@ export function quorumView({ leader, voters, sentence, next, isBad }) {
     ),
     h(
       'ul',
-      { class: voters.length > 4 ? 'many' : '', title: 'Behind: in records of the metadata log' },
+      { class: voters.length > 4 ? 'many' : '', title: 'The lag is counted in records of the metadata log' },
       voters.map((voter) => {
         const [kind, words] = voterWords(voter, leader);
         return h('li', { key: voter.id, class: kind }, h('b', null, `node ${voter.id}`), ` ${words}`);

@@ -47,7 +47,7 @@ function conditionOf({ state, roles, answers, fenced, problem }) {
   if (state === 'cut') return { is: 'apart', word: '✕ cut off' };
   if (!answers && fenced && !state) return { is: 'down', word: '✕ offline' };
   if (roles === 'controller') return { is: 'up', word: '✓ controller' };
-  if (!answers) return { is: 'apart', word: problem ? '✕ unreachable' : '! no answer' };
+  if (!answers) return { is: 'apart', word: problem ? '✕ unreachable' : '! no response' };
   return fenced ? { is: 'apart', word: '! fenced' } : { is: 'up', word: '✓ running' };
 }
 
@@ -84,7 +84,7 @@ export function quorumOf(cluster, nodes) {
   const stopped = voters.filter(({ node }) => ['killed', 'paused'].includes(node?.state ?? ''));
   const leader = quorum && !stopped.some(({ id }) => id === quorum.leader) ? quorum.leader : null;
   const known = { leader, voters };
-  if (hidden) return { ...known, sentence: `The console cannot ask. ${hidden.error}`, next: hidden.next };
+  if (hidden) return { ...known, sentence: `The console has no access. ${hidden.error}`, next: hidden.next };
   const largest = largestGroup(
     cluster,
     voters.filter((voter) => !stopped.includes(voter)),
@@ -110,7 +110,7 @@ export function quorumOf(cluster, nodes) {
     next: frozen,
     sentence: cluster.commands
       ? '! No leader: the voters are electing one.'
-      : '✕ No leader answers: the voters are electing one, or the quorum is lost.',
+      : '✕ No leader responds: the voters are electing one, or the quorum is lost.',
   };
 }
 
@@ -151,7 +151,7 @@ export const isCut = ({ links }, a, b) =>
 // Without a leader, an internal partition stops its groups, so that is always said.
 /** @type {(cluster: Cluster, hasInternal: boolean) => { text: string, isBad?: boolean }} */
 export function healthOf({ cluster_id: id, partitions }, hasInternal) {
-  if (!id) return { isBad: true, text: '✕ No broker answers' };
+  if (!id) return { isBad: true, text: '✕ No broker responds' };
   const { count: all, under_replicated: under, offline } = hasInternal ? partitions : partitions.without_internal;
   const hidden = partitions.offline - offline;
   const troubles = [
@@ -237,7 +237,7 @@ export function replicaOf(partition, replica, node, changes) {
     return {
       kind: 'joins',
       role: '→ moves here',
-      detail: all > 0 ? `${Math.floor((100 * (end ?? 0)) / all)} % copied` : 'begins to copy',
+      detail: all > 0 ? `${Math.floor((100 * (end ?? 0)) / all)} % copied` : 'starting to copy',
     };
   }
   const ends = replica.removing ? 'leaves after the move' : end === null ? 'log end unknown' : `ends at ${number(end)}`;

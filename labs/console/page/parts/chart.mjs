@@ -198,7 +198,7 @@ export class Chart {
       runs.flat().length === 0 &&
         note(
           (left + width) / 2,
-          data.omitted ? 'No chart: the console keeps 1,000 topics and 1,000 groups' : 'No readings yet',
+          data.omitted ? 'No chart: the console keeps 1,000 topics and 1,000 groups' : 'No samples yet',
         ),
     );
   }
@@ -220,8 +220,8 @@ export class Chart {
           'p',
           null,
           counts,
-          every && ` The console takes a reading every ${number(every / 1000)} s.`,
-          ' A gap means that it could not get the whole number.',
+          every && ` The console takes a sample every ${number(every / 1000)} s.`,
+          ' A gap means that the data of a broker was missing.',
         ),
         h(
           'div',

@@ -52,7 +52,7 @@ export default class AclsPlace {
   }
 
   view() {
-    if (!this.answer) return this.app.waiting('Asking for the ACLs …');
+    if (!this.answer) return this.app.waiting('Loading the ACLs …');
     const { authorizer, acls } = this.answer;
     return h(
       'main',

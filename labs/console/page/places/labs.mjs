@@ -26,7 +26,7 @@ export default class LabsPlace extends CoursePlace {
   }
 
   view() {
-    if (!this.answer) return this.waiting('Asking for the labs …');
+    if (!this.answer) return this.waiting('Loading the labs …');
     const { chapters, next, language } = this.answer;
     const labs = chapters.flatMap((chapter) => chapter.labs);
     const left = notPassed(labs);

@@ -52,7 +52,7 @@ export default class RunsPlace {
   }
 
   view() {
-    if (!this.answer) return this.app.waiting('Asking for the runs …');
+    if (!this.answer) return this.app.waiting('Loading the runs …');
     const { runs } = this.answer;
     return h('main', { class: `list-place ${this.isOver ? 'over' : ''}`, ondragover: this.over(true),
                        ondragleave: this.over(false), ondrop: (event) => this.drop(event) },
@@ -60,7 +60,7 @@ export default class RunsPlace {
         'Open an evidence file', h('input', {
           type: 'file', onchange: ({ target }) => target.files[0] && this.read(target.files[0]) }))),
       runs.length === 0 ? h('p', { class: 'empty' }, 'No runs yet. ', h('a', { href: '/labs' }, 'The labs'),
-                            ' make one each time you grade.')
+                            ' record a run each time you grade.')
         : this.table(runs.slice(0, runs_shown)));
   }
 

@@ -8,7 +8,7 @@ const columns = [
   ['Subject', 'wide'],
   ['Type', ''],
   ['Latest version', 'n'],
-  ['Its id', 'n'],
+  ['Schema ID', 'n'],
   ['Compatibility', ''],
 ];
 
@@ -45,7 +45,7 @@ export default class SchemasPlace {
   }
 
   view() {
-    if (!this.answer) return this.app.waiting('Asking for the schemas …');
+    if (!this.answer) return this.app.waiting('Loading the schemas …');
     const { registry, subjects } = this.answer;
     return h(
       'main',
@@ -59,7 +59,7 @@ export default class SchemasPlace {
             registry
               ? "No schemas yet. A producer's serializer registers its schema before its first message."
               : [
-                  'This cluster has no topic _schemas, so no schema registry. ',
+                  'This cluster has no topic _schemas, so it has no schema registry. ',
                   h('code', null, './lab up --registry'),
                   ' starts one.',
                 ],

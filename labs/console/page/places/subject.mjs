@@ -67,7 +67,7 @@ export default class SubjectPlace {
   }
 
   view() {
-    if (!this.answer) return this.app.waiting('Asking for the subject …');
+    if (!this.answer) return this.app.waiting('Loading the subject …');
     const { level, versions, shown, before } = this.answer;
     const here = versions.findIndex(({ version }) => version === shown.version);
     const near = versions.filter(

@@ -185,7 +185,7 @@ export default class TopicConfigPlace {
   }
 
   view() {
-    if (!this.topic) return this.app.waiting('Asking for the configuration …');
+    if (!this.topic) return this.app.waiting('Loading the configuration …');
     const { partitions, settings, internal } = this.topic;
     const own = settings.filter(({ source }) => source === 'topic');
     const shown = settings.filter(({ name }) => name.includes(this.find.trim()));
@@ -229,9 +229,7 @@ export default class TopicConfigPlace {
         }),
         h('span', { role: 'status' }, this.done),
       ),
-      shown.length === 0
-        ? h('p', { key: 'none', class: 'soft' }, 'No setting has this in its name.')
-        : this.table(shown),
+      shown.length === 0 ? h('p', { key: 'none', class: 'soft' }, 'No setting matches.') : this.table(shown),
     );
   }
 

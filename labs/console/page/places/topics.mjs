@@ -61,14 +61,14 @@ export default class TopicsPlace {
   }
 
   view() {
-    if (!this.topics) return this.app.waiting('Asking for the topics …');
+    if (!this.topics) return this.app.waiting('Loading the topics …');
     const shown = this.shown();
     return h('main', { class: 'list-place' },
       h('h1', null, 'Topics', h('small', null,
         `${shown.length}${this.wanted ? ` of ${this.topics.length}` : ''}`)),
       this.tools(),
       this.isCreating && this.form(),
-      shown.length === 0 ? h('p', { class: 'soft' }, this.wanted ? 'No topic has this in its name.'
+      shown.length === 0 ? h('p', { class: 'soft' }, this.wanted ? 'No topic matches.'
         : 'No topics yet.')
         : this.list.view('Topics', columns, shown, (topic) => [
           h('a', { href: path('t', topic.name) }, topic.name), number(topic.partitions),
