@@ -10,9 +10,9 @@ import subprocess
 import pytest
 
 from support import nodes
-from support.folders import DIST, ROOT
+from support.engines import ENGINES, lab_on
+from support.folders import ROOT
 from support.grading import skip_without
-from support.lab_script import Lab
 from support.written_commands import script_of
 
 BY_HAND = {path.parent.name[:2]: path for path in ROOT.glob("labs/*/README.md") if "## By hand" in path.read_text()}
@@ -20,8 +20,8 @@ SHOP_HAS_BEGUN = "repeat '(?i)shop' 'kafka-transactions.sh --bootstrap-server $B
 
 
 @pytest.fixture
-def lab(tmp_path):
-    made = Lab(tmp_path)
+def lab(request, tmp_path):
+    made = lab_on(getattr(request, "param", "kraftlab"), tmp_path)
     made.port = nodes.free_block(10)
     assert made("up", "--port", str(made.port)).returncode == 0
     for name, target in {"labs": ROOT / "labs", "build": made.build}.items():
@@ -40,7 +40,7 @@ def follow(lab, script):
             ["bash", "-c", script], cwd=lab.state, stdout=output, stderr=output, start_new_session=True, **lab.options
         )
     try:
-        return shell.wait(timeout=200), (lab.state / "output").read_text()
+        return shell.wait(), (lab.state / "output").read_text()
     finally:
         with contextlib.suppress(ProcessLookupError):
             os.killpg(shell.pid, signal.SIGKILL)
@@ -51,7 +51,7 @@ def test_the_readme_takes_a_lab_and_connects_a_client(lab):
     status, output = follow(lab, script_of(ROOT / "README.md", "Take a lab"))
     assert status == 1 and "topic more-cities (records: 12" in output and "→ 1. Create the topic" in output, output
     status, output = follow(lab, script_of(ROOT / "README.md", "Connect a client"))
-    assert status == 0, output
+    assert status == 0 and "hello" in output.splitlines(), output
 
 
 def test_the_readme_searches_faults(lab):
@@ -63,12 +63,19 @@ def test_the_readme_searches_faults(lab):
 
 
 @pytest.mark.parametrize("number", sorted(BY_HAND))
+def test_a_translation_has_the_same_commands(number):
+    texts = [file.read_text() for file in BY_HAND[number].parent.glob("README*.md")]
+    assert len({tuple(re.findall(r"(?ms)^```sh\n.*?^```", text)) for text in texts}) == 1
+
+
+@pytest.mark.timeout(900)
+@pytest.mark.parametrize("lab", ENGINES, indirect=True)
+@pytest.mark.parametrize("number", sorted(BY_HAND))
 def test_by_hand(lab, number):
     script, solutions = script_of(BY_HAND[number], "By hand"), BY_HAND[number].parent / "author"
     if number == "24":
         skip_without("java")
-        shutil.copytree(solutions / "reference_sh", lab.state / "work")
-        script = f'cd work; export PATH="{DIST}/bin:$PATH" BOOTSTRAP=127.0.0.1:9092\n{script}'
+        shutil.copytree(solutions / "reference_sh", lab.state / "work/24-connect")
     elif number == "26":
         shutil.copytree(solutions / "reference_python", lab.state / "work/26-shop")
         script += SHOP_HAS_BEGUN

@@ -1,6 +1,7 @@
 """The commands of a document, as a script that runs them in their written sequence.
 
-Two comments after a command are checked: "# prints: TEXT" and "# repeat until: TEXT".
+The sentence after a block is checked if it is "The last command prints `TEXT`." or
+"Repeat the last command until it prints `TEXT`."
 """
 
 import re
@@ -20,18 +21,24 @@ repeat() {
   until prints "$@"; do ((SECONDS < deadline)) && sleep 0.5 || return 1; done
 }
 """
+BLOCK = re.compile(
+    r"(?ms)^```sh\n(.*?)\n```(?:\n\n(The last command|Repeat the last command until it) prints `([^`]+)`)?"
+)
 
 
-def as_check(match):
-    command, kind, text = match.groups()
+def checked(commands, sentence, text):
+    if not sentence:
+        return f"{commands}\n"
+    earlier, _, last = commands.replace("\\\n", "").rpartition("\n")
+    check = "repeat" if sentence.startswith("Repeat") else "prints"
     pattern = re.escape(text) + (r"(?![\d,])" if text[-1].isdigit() else "")  # "Isr: 1" is not "Isr: 1,2"
-    return f"{kind.split()[0]} {shlex.quote(pattern)} {shlex.quote(command)}"
+    return f"{earlier}\n{check} {shlex.quote(pattern)} {shlex.quote(last)}\n"
 
 
 def script_of(document, heading=None):
     text = document.read_text()
     if heading:
         text = text.split(f"\n## {heading}\n")[1].split("\n## ")[0]
-    commands = "".join(re.findall(r"(?ms)^```sh\n(.*?)^```", text))
+    commands = "".join(checked(*block) for block in BLOCK.findall(text))
     assert commands, f"{document} has no commands"
-    return CHECKS + re.sub(r"(?m)^(.*?) +# (prints|repeat until): (.*)$", as_check, commands)
+    return CHECKS + commands
