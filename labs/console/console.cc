@@ -85,6 +85,12 @@ constexpr std::array routes = {
           }},
     Route{"POST", "api/customers/stop",
           [](ConsoleParts& parts, const Request&) { return parts.customers.stop(); }},
+    Route{"GET", "api/experiment",
+          [](ConsoleParts& parts, const Request&) { return parts.experiment.state(); }},
+    Route{"POST", "api/experiment/*",
+          [](ConsoleParts& parts, const Request& request) {
+            return parts.experiment.execute(request.path[2], object_in(request));
+          }},
     Route{"GET", "api/topics",
           [](ConsoleParts& parts, const Request& request) {
             return request.query.contains("names") ? name_topics(parts.client)
@@ -203,7 +209,8 @@ ConsoleParts::ConsoleParts(asio::io_context& context, ConsolePlan chosen)
                [](const std::string& text) { spdlog::warn("{}", text); }),
       replication(client, addresses_of(plan.bootstrap)),
       sampler(client, addresses_of(plan.bootstrap)),
-      customers(writer, plan.bootstrap, plan.security),
+      customers(writer, {plan.bootstrap, plan.security}),
+      experiment(writer, client, {plan.bootstrap, plan.security}),
       page(plan.page),
       live(context, plan.live),
       runs(context, plan.labs, plan.state),

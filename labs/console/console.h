@@ -6,6 +6,7 @@
 #include <string>
 
 #include "labs/console/cluster/customers.h"
+#include "labs/console/cluster/group_experiment.h"
 #include "labs/console/cluster/kafka_calls.h"
 #include "labs/console/cluster/replication.h"
 #include "labs/console/cluster/sampler.h"
@@ -45,6 +46,7 @@ struct ConsoleParts {
   Replication replication;
   Sampler sampler;
   Customers customers;
+  GroupExperiment experiment;
   PageFiles page;
   LiveFeed live;
   Runs runs;

@@ -1,16 +1,16 @@
 """From ./lab up through the short path in C++ to the two-broker experiment, without a terminal."""
 
-import os
+import itertools
 import re
 
 import pytest
+from experiment_page import SLOW, button, picture, take_round
 from playwright.sync_api import expect
 
 from support import nodes
+from support.consoles import Requests
 from support.folders import ROOT
 from support.lab_script import Lab
-
-SLOW = {"timeout": 120_000}
 
 
 @pytest.fixture
@@ -23,18 +23,6 @@ def page(tmp_path, new_page):
     yield made
     lab("down")
     assert trouble == []
-
-
-def button(within, name):
-    return within.get_by_role("button", name=re.compile(f"^{name}$")).first
-
-
-def picture(page, name):
-    if folder := os.environ.get("KRAFTLAB_PICTURES"):
-        for width, scheme in [(900, "dark"), (900, "light"), (1280, "dark"), (1280, "light")]:
-            page.set_viewport_size({"width": width, "height": 800})
-            page.emulate_media(color_scheme=scheme)
-            page.screenshot(path=f"{folder}/{name}-{width}-{scheme}.png")
 
 
 def start_in_cpp(page):
@@ -72,18 +60,31 @@ def test_the_short_path_ends_in_the_experiment(page):
     pass_lab(page, "13")
     picture(page, "passed")
     page.get_by_role("link", name="Now kill a leader yourself").click()
+    expect(button(page, "Start two brokers")).to_be_visible()
 
-    experiment = page.get_by_role("region", name="Experiment")
-    expect(experiment).to_be_visible()
-    picture(page, "single")
-    button(experiment, "Start two brokers").click()
-    for _ in range(3):
-        for step in ("Send orders with .*", "Kill node [12]", "Restart node [12]", "Stop and count"):
-            expect(button(experiment, step)).to_have_attribute("aria-disabled", "false", **SLOW)
-            picture(page, step.split()[0])
-            button(experiment, step).click()
-    losses = [re.compile(rf"lost {count} acknowledged") for count in (r"\d+", "0", "0")]
-    expect(experiment.get_by_role("listitem")).to_have_text(losses, **SLOW)
+
+@pytest.mark.timeout(600)
+def test_each_round_on_two_brokers_changes_one_setting(page):
+    address = page.url.split("/start")[0]
+    console = Requests(address)
+    console.json("POST", "/api/topics", {"name": "hello"})
+    page.goto(f"{address}/lab/13")
+    start_in_cpp(page)
+    page.goto(f"{address}/cluster")
+    button(page, "Start two brokers").click()
+    steps = ["Send orders with .*", "Kill node [12]", "Restart node [12]", "Stop and count"]
+    tallies = []
+    for prediction in ("lost for good", "new orders are accepted", "keeps retrying"):
+        guide = take_round(page, prediction, steps)
+        expect(guide).to_contain_text("Your prediction was correct")
+        tallies.append(console.json("GET", "/api/customers"))
+        button(guide, "(Next round|Finish)").click()
+    losses = [re.compile(rf"lost {count} acknowledged") for count in (tallies[0]["lost"], 0, 0)]
+    expect(guide.get_by_role("listitem")).to_have_text(losses)
+    picture(page, "two-brokers")
+    settings = ("acks", "min_in_sync", "idempotent", "replicas", "slow_followers")
+    changes = [[name for name in settings if one[name] != other[name]] for one, other in itertools.pairwise(tallies)]
+    assert changes == [["acks"], ["min_in_sync"]]
 
     warnings = []
     page.once("dialog", lambda dialog: (warnings.append(dialog.message), dialog.dismiss()))

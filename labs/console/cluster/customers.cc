@@ -51,24 +51,15 @@ CustomerPlan customer_plan_in(const json& wanted) {
 }
 
 // The delivery timeout outlasts a failover of Apache Kafka. One request at a time keeps the order.
-kafka::ProducerConfig producer_config_for(const CustomerPlan& plan, const std::string& bootstrap,
-                                          const kafka::NetworkConfig& security) {
-  auto config =
-      kafka::ProducerConfig::make({{"bootstrap.servers", bootstrap},
-                                   {"client.id", "customers"},
-                                   {"acks", plan.acks},
-                                   {"enable.idempotence", plan.is_idempotent ? "true" : "false"},
-                                   {"max.in.flight.requests.per.connection", "1"},
-                                   {"max.block.ms", "5000"},
-                                   {"request.timeout.ms", "5000"},
-                                   {"delivery.timeout.ms", "20000"}});
-  if (!config) {
-    throw Refusal(500, config.error().message);
-  }
-  config->network.warns = false;
-  config->network.tls = security.tls;
-  config->network.sasl = security.sasl;
-  return std::move(*config);
+kafka::ProducerConfig producer_config_for(const CustomerPlan& plan, const ClusterAccess& cluster) {
+  return cluster.config<kafka::ProducerConfig>(
+      {{"client.id", "customers"},
+       {"acks", plan.acks},
+       {"enable.idempotence", plan.is_idempotent ? "true" : "false"},
+       {"max.in.flight.requests.per.connection", "1"},
+       {"max.block.ms", "5000"},
+       {"request.timeout.ms", "5000"},
+       {"delivery.timeout.ms", "20000"}});
 }
 
 // 0: it is no order.
@@ -78,16 +69,6 @@ size_t order_number_in(std::string_view value) {
              : 0;
 }
 
-// One that no topic has.
-std::string customer_topic_in(const kafka::MetadataResponse& metadata) {
-  for (int number = 1;; ++number) {
-    const std::string name = fmt::format("customer-orders-{}", number);
-    if (std::ranges::none_of(metadata.topics, [&](const auto& one) { return one.name == name; })) {
-      return name;
-    }
-  }
-}
-
 }  // namespace
 
 class Customers::Run {
@@ -95,10 +76,11 @@ class Customers::Run {
   Run(CustomerPlan plan, const Customers& owner)
       : plan_(std::move(plan)),
         admin_(owner.admin_),
-        consumer_(owner.bootstrap_, "shop", owner.security_),
-        watcher_(owner.bootstrap_, kafka::evidence::console_client_id, owner.security_),
-        survey_(watcher_, addresses_of(owner.bootstrap_)),
-        sender_([this, config = producer_config_for(plan_, owner.bootstrap_, owner.security_)](
+        consumer_(owner.cluster_.bootstrap, "shop", owner.cluster_.security),
+        watcher_(owner.cluster_.bootstrap, kafka::evidence::console_client_id,
+                 owner.cluster_.security),
+        survey_(watcher_, addresses_of(owner.cluster_.bootstrap)),
+        sender_([this, config = producer_config_for(plan_, owner.cluster_)](
                     const std::stop_token& stop) { send_all(config, stop); }),
         reader_([this](const std::stop_token& stop) { read_all(stop); }) {}
 
@@ -236,15 +218,15 @@ class Customers::Run {
   std::jthread reader_;
 };
 
-Customers::Customers(KafkaCalls& admin, std::string bootstrap, kafka::NetworkConfig security)
-    : admin_(admin), bootstrap_(std::move(bootstrap)), security_(std::move(security)) {}
+Customers::Customers(KafkaCalls& admin, ClusterAccess cluster)
+    : admin_(admin), cluster_(std::move(cluster)) {}
 
 Customers::~Customers() = default;
 
 json Customers::start(const json& wanted) {
   CustomerPlan plan = customer_plan_in(wanted);
   const std::scoped_lock one_start(start_mutex_);
-  plan.topic = customer_topic_in(admin_.metadata());
+  plan.topic = unused_topic_name(admin_, "customer-orders");
   create_topic(admin_,
                {{"name", plan.topic},
                 {"partitions", 1},
@@ -256,11 +238,7 @@ json Customers::start(const json& wanted) {
   lock.unlock();
   if (before) {
     before->end();
-    try {
-      delete_topic(admin_, before->topic());
-    } catch (const Refusal& refusal) {
-      spdlog::warn("the topic {} stays: {}", before->topic(), refusal.what());
-    }
+    discard_topic(admin_, before->topic());
   }
   if (plan.has_slow_followers) {
     set_for_cluster(admin_, slow_follower_setting, plan.topic);

@@ -7,9 +7,8 @@
 
 #include <memory>
 #include <mutex>
-#include <string>
 
-#include "labs/console/cluster/kafka_calls.h"
+#include "labs/console/cluster/experiment_clients.h"
 #include "labs/console/server/http.h"
 
 namespace kraftlab::console {
@@ -17,7 +16,7 @@ namespace kraftlab::console {
 class Customers {
  public:
   // `admin` creates and deletes the topics.
-  Customers(KafkaCalls& admin, std::string bootstrap, kafka::NetworkConfig security);
+  Customers(KafkaCalls& admin, ClusterAccess cluster);
   ~Customers();
 
   // Each call answers with the state; notes/manual/console.md lists its fields.
@@ -32,8 +31,7 @@ class Customers {
   class Run;
 
   KafkaCalls& admin_;
-  std::string bootstrap_;
-  kafka::NetworkConfig security_;
+  const ClusterAccess cluster_;
   std::mutex start_mutex_;
   mutable std::mutex run_mutex_;
   std::shared_ptr<Run> run_;

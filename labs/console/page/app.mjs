@@ -8,6 +8,7 @@
 //   /t, /t/NAME/P/OFFSET   topics and their messages    places/topics.mjs, places/topic.mjs
 //   /t/NAME/config         a topic's configuration      places/topic_config.mjs
 //   /groups, /groups/ID    consumer groups              places/groups.mjs
+//   /experiment            the experiment with groups   places/experiment.mjs
 //   /cluster               nodes, leaders, the network  places/cluster.mjs
 //   /runs, /run/ID#f23     graded runs                  places/runs.mjs, places/run.mjs
 //   /acls                  who may do what              places/acls.mjs
@@ -26,6 +27,7 @@ const places = {
       : parts.length > 0 ? import('./places/topic.mjs') : import('./places/topics.mjs')),
   start: () => styled(import('./places/start.mjs')),
   groups: () => styled(import('./places/groups.mjs')),
+  experiment: () => styled(import('./places/experiment.mjs')),
   cluster: () => styled(import('./places/cluster.mjs')),
   runs: () => styled(import('./places/runs.mjs')),
   acls: () => styled(import('./places/acls.mjs')),
@@ -38,8 +40,8 @@ const places = {
 const missing = () => styled(import('./places/missing.mjs'));
 // Chromium drops its requests when the machine gets a new network, as from `docker compose up`.
 const notArrived = (error) => ({
-  error: new ApiError(error.message, 'Reload the page. If the console has ended, start it with ./lab console', 0) });
-const tabOf = { '/run': '/runs', '/lab': '/labs', '/notes': '/labs', '/start': '/labs' };
+  error: new ApiError(error.message, 'Reload the page. If the console has stopped, start it with ./lab console', 0) });
+const tabOf = { '/run': '/runs', '/lab': '/labs', '/notes': '/labs', '/start': '/labs', '/experiment': '/groups' };
 const tabs = [['/labs', 'Labs'], ['/', 'Wire'], ['/t', 'Topics'], ['/groups', 'Groups'],
               ['/cluster', 'Cluster'], ['/runs', 'Runs'], ['/acls', 'ACLs'], ['/schemas', 'Schemas']];
 

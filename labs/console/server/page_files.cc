@@ -39,10 +39,11 @@ struct PagePlace {
   size_t parts_max;
 };
 
-constexpr std::array<PagePlace, 11> page_places = {{{"start", 1, 1},
+constexpr std::array<PagePlace, 12> page_places = {{{"start", 1, 1},
  {"t", 1, 4},
                                                    {"groups", 1, 2},
                                                    {"cluster", 1, 1},
+                                                   {"experiment", 1, 1},
                                                    {"runs", 1, 1},
                                                    {"run", 2, 2},
                                                    {"acls", 1, 1},

@@ -18,11 +18,11 @@ const every_ms = 300;
 
 /** @type {['acknowledged' | 'waiting' | 'refused' | 'lost' | 'repeated', string][]} */
 const counters = [
-  ['acknowledged', 'The producer was told that these are stored. With acks=0, it has only sent them'],
-  ['waiting', 'Sent, and not answered yet'],
-  ['refused', 'The producer gave up, and knows it'],
-  ['lost', 'Acknowledged, and not in the log that the consumer reads'],
-  ['repeated', 'The consumer read these more than once'],
+  ['acknowledged', 'The broker acknowledged these orders. With acks=0, every order that was sent counts'],
+  ['waiting', 'The producer is waiting for an acknowledgement'],
+  ['refused', 'The producer reported an error. These orders may still be in the log'],
+  ['lost', 'These orders were acknowledged, but are missing from the log'],
+  ['repeated', 'The consumer read these orders more than once'],
 ];
 
 /** @param {Tally} tally */
@@ -30,8 +30,8 @@ function lessonOf({ lost, first_lost: first, repeated, refused, refusal, acks, p
   if (lost > 0) {
     const why =
       {
-        0: 'With acks=0, the producer waits for no answer.',
-        1: 'With acks=1, the leader answered before a follower had a copy.',
+        0: 'With acks=0, the producer does not wait for a response.',
+        1: 'With acks=1, the leader responded before a follower had a copy.',
       }[acks] ?? 'acks=all waits only for the replicas that are in sync.';
     return `✕ ${count(lost, 'acknowledged order is', 'acknowledged orders are')} gone, from order ${first} on. ${why}`;
   }
@@ -84,12 +84,14 @@ export class Customers {
     this.take(await this.app.try(() => send('POST', '/api/customers/stop')));
   }
 
-  /** @type {(replicas: number, settings?: object) => Promise<void>} */
+  /** @type {(replicas: number, settings?: object) => Promise<Tally | undefined>} */
   async start(replicas, settings = { min_in_sync: 0 }) {
     Object.assign(this.wanted, settings);
     this.isStarting = true;
-    this.take(await this.app.try(() => send('POST', '/api/customers/start', { ...this.wanted, replicas })));
+    const tally = await this.app.try(() => send('POST', '/api/customers/start', { ...this.wanted, replicas }));
+    this.take(tally);
     this.isStarting = false;
+    return tally;
   }
 
   /** @param {boolean} slow */
@@ -158,6 +160,18 @@ export class Customers {
     );
   }
 
+  // Without controls, and without the lesson that the learner has been asked to predict.
+  /** @type {(nodes: ClusterNode[], tally: Tally) => unknown} */
+  guidedView(nodes, tally) {
+    const leader = nodes.find(({ id, is }) => id === tally.leader && is === 'up');
+    return h(
+      'section',
+      { class: 'customers', 'aria-label': 'Customers' },
+      flowsView(this.flows, nodes, leader?.id ?? -1),
+      h('div', null, this.counts(tally), tally.problem && h('p', null, `The consumer cannot read: ${tally.problem}.`)),
+    );
+  }
+
   /** @param {ClusterNode[]} nodes */
   form(nodes) {
     const { wanted } = this;
@@ -217,14 +231,14 @@ export class Customers {
       ),
       box(
         'idempotent',
-        'The broker recognizes a retry. It needs acks=all',
+        'The broker recognizes a retry. Idempotence needs acks=all',
         wanted.idempotent && wanted.acks === 'all',
         isOrdering || wanted.acks !== 'all',
         (idempotent) => set({ idempotent }),
       ),
       box(
         'slow followers',
-        "kraftlab's followers fetch once a second. Otherwise they are too close to lose much",
+        "kraftlab's followers fetch once a second. Otherwise they replicate so quickly that a loss is rare",
         wanted.slow_followers,
         isOrdering,
         (slow) => set({ slow_followers: slow }),
@@ -232,7 +246,7 @@ export class Customers {
       this.isFailoverSlow !== null &&
         box(
           "Apache Kafka's slow failover",
-          'The cluster notices a dead node only when its session ends, after 9 s. It stays so until you switch back',
+          'The cluster notices a dead node only when its session expires, after 9 s. This applies until you turn it off',
           this.isFailoverSlow,
           false,
           (slow) => this.setFailover(slow),
@@ -268,7 +282,7 @@ export class Customers {
       tally.state !== 'finished' &&
         h(
           'div',
-          { title: 'Acknowledged. The consumer gets them when all in-sync replicas have them' },
+          { title: 'The consumer gets acknowledged orders when all in-sync replicas have them' },
           h('dt', null, 'not read yet'),
           h('dd', null, number(tally.unread)),
         ),

@@ -2,13 +2,13 @@
 // partitions are shown is in the ?query: topic, under_replicated, internal, from.
 import { get } from '../api.mjs';
 import { Customers } from '../cluster/customers.mjs';
-import { Experiment } from '../cluster/experiment.mjs';
 import { Layout } from '../cluster/layout.mjs';
 import { clusterMap } from '../cluster/map.mjs';
 import { News } from '../cluster/news.mjs';
 import { Orders } from '../cluster/orders.mjs';
 import { quorumView } from '../cluster/quorum.mjs';
 import { nodeCard, replicaTable } from '../cluster/replicas.mjs';
+import { LeaderExperiment } from '../experiments/leader_rounds.mjs';
 import { Changes, healthOf, nodesOf, quorumOf } from '../model/cluster.mjs';
 import { clock, count, number } from '../model/text.mjs';
 import { Chart, clusterChart } from '../parts/chart.mjs';
@@ -26,7 +26,7 @@ export default class ClusterPlace {
     this.orders = new Orders(app, () => this.refresh.now());
     this.customers = new Customers(app);
     this.layouts = new Layout(app);
-    this.experiment = new Experiment(this.layouts, this.customers, this.orders);
+    this.experiment = new LeaderExperiment(this.layouts, this.customers, this.orders);
     this.chart = new Chart(app, clusterChart);
     this.ready = this.refresh.now();
   }
@@ -42,7 +42,9 @@ export default class ClusterPlace {
     if (this.layouts.wanted) return;
     const turn = ++this.asked;
     try {
-      const cluster = await get(`/api/cluster?${new URLSearchParams([...this.query, ['limit', page_rows]])}`);
+      const { tally } = this.experiment;
+      const query = tally ? [['topic', tally.topic]] : this.query;
+      const cluster = await get(`/api/cluster?${new URLSearchParams([...query, ['limit', page_rows]])}`);
       if (turn < this.taken) return;  // a later question was answered first
       Object.assign(this, { cluster, taken: turn, time: Date.now(), isStale: false });
       this.changes.take(cluster.partitions.shown, this.time);
@@ -71,10 +73,11 @@ export default class ClusterPlace {
   view() {
     const { cluster, app } = this;
     if (this.layouts.wanted) return app.waiting('Starting the brokers …');
-    if (!cluster) return app.waiting('Asking for the cluster …');
+    if (!cluster) return app.waiting('Loading the cluster …');
     this.orders.cluster = cluster;
     if (app.console.live) this.news ??= new News(app);
     const nodes = nodesOf(cluster, this.query.has('internal'));
+    if (this.experiment.isRunning) return this.experimentView(nodes);
     const quorum = quorumOf(cluster, nodes);
     const canOrder = cluster.commands && !app.console.read_only;
     const experiment = this.experiment.view(nodes);
@@ -94,6 +97,19 @@ export default class ClusterPlace {
       this.chart.view(),
       !cluster.commands && !this.layouts.current && h('p', { class: 'soft after' }, h('code', null, './lab cluster 3'),
         ' starts three nodes that this page can kill, pause and cut off.'));
+  }
+
+  // The guide has the only controls, so the replicas' logs fit on the screen.
+  experimentView(nodes) {
+    const { tally } = this.experiment;
+    const brokers = nodes.filter(({ roles }) => roles !== 'controller');
+    const partitions = this.cluster.partitions.shown.filter(({ topic }) => topic === tally?.topic);
+    return h('main', { class: `list-place cluster-place ${this.isStale ? 'stale' : ''}` },
+      this.heading(nodes),
+      this.experiment.view(nodes),
+      tally && this.customers.guidedView(brokers, tally),
+      partitions.length > 0 && h('div', { class: 'columns', style: { '--nodes': brokers.length } },
+        replicaTable(partitions, brokers, this.changes)));
   }
 
   heading(nodes) {
