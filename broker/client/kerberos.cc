@@ -1,24 +1,25 @@
 #include "broker/client/kerberos.h"
 
-#include <dlfcn.h>
 #include <fmt/core.h>
 #include <gssapi/gssapi.h>
 
 #include <cstdlib>
+
+#include "broker/base/optional_library.h"
 
 namespace kafka {
 
 namespace {
 namespace gss {
 
-void* library() {
-  static void* const loaded = ::dlopen("libgssapi_krb5.so.2", RTLD_NOW);
+const OptionalLibrary& library() {
+  static const OptionalLibrary loaded("libgssapi_krb5.so.2", "libgssapi-krb5-2");
   return loaded;
 }
 
 template <class Symbol>
 Symbol* find(const char* name) {
-  return reinterpret_cast<Symbol*>(::dlsym(library(), name));
+  return library().find<Symbol>(name);
 }
 
 // What is used of the library, with the types that its header declares.
@@ -90,10 +91,10 @@ struct Session : Symbols {
 }  // namespace
 
 ToolResult<> prepare_kerberos(const SaslLogin& login) {
-  if (gss::library() == nullptr) {
+  if (!gss::library().is_loaded()) {
     return tool_failure(config_exception,
-                        "sasl.mechanism=GSSAPI needs the Kerberos library. Install the package "
-                        "libgssapi-krb5-2, or set another sasl.mechanism.");
+                        fmt::format("sasl.mechanism=GSSAPI needs the Kerberos library, but {}.",
+                                    gss::library().error()));
   }
   if (const std::string keytab = login.option("keyTab"); !keytab.empty()) {
     ::setenv("KRB5_CLIENT_KTNAME", keytab.c_str(), 1);

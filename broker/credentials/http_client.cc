@@ -1,7 +1,6 @@
 #include "broker/credentials/http_client.h"
 
 #include <curl/curl.h>
-#include <dlfcn.h>
 #include <fmt/format.h>
 #include <openssl/pem.h>
 #include <openssl/ssl.h>
@@ -10,8 +9,11 @@
 #include <chrono>
 #include <cstdlib>
 #include <map>
+#include <system_error>
 #include <utility>
 
+#include "broker/base/optional_library.h"
+#include "broker/base/text.h"
 #include "broker/config/config_def.h"
 
 namespace kafka {
@@ -20,19 +22,16 @@ namespace http_client {
 
 using Clock = std::chrono::steady_clock;
 
-// libcurl needs thirty other libraries, which would delay every start. So the first call loads it.
 struct Curl {
-  template <class Function>
-  Function* find(const char* name) const {
-    return reinterpret_cast<Function*>(::dlsym(library, name));
-  }
-
-  void* library = ::dlopen("libcurl.so.4", RTLD_NOW);
-  decltype(&curl_easy_init) init = find<decltype(curl_easy_init)>("curl_easy_init");
-  decltype(&curl_easy_setopt) setopt = find<decltype(curl_easy_setopt)>("curl_easy_setopt");
-  decltype(&curl_easy_perform) perform = find<decltype(curl_easy_perform)>("curl_easy_perform");
-  decltype(&curl_easy_getinfo) getinfo = find<decltype(curl_easy_getinfo)>("curl_easy_getinfo");
-  decltype(&curl_easy_cleanup) cleanup = find<decltype(curl_easy_cleanup)>("curl_easy_cleanup");
+  OptionalLibrary library{"libcurl.so.4", "libcurl4"};
+  decltype(&curl_easy_init) init = library.find<decltype(curl_easy_init)>("curl_easy_init");
+  decltype(&curl_easy_setopt) setopt = library.find<decltype(curl_easy_setopt)>("curl_easy_setopt");
+  decltype(&curl_easy_perform) perform =
+      library.find<decltype(curl_easy_perform)>("curl_easy_perform");
+  decltype(&curl_easy_getinfo) getinfo =
+      library.find<decltype(curl_easy_getinfo)>("curl_easy_getinfo");
+  decltype(&curl_easy_cleanup) cleanup =
+      library.find<decltype(curl_easy_cleanup)>("curl_easy_cleanup");
 };
 
 class Transfer {
@@ -42,10 +41,13 @@ class Transfer {
 
   Result<HttpAnswer> run() {
     // libcurl leaves out a header that has no value.
-    std::array<std::string, 3> lines = {"Accept: application/json", "Cache-Control: no-cache",
-                                        "Authorization: " + call_.authorization};
-    std::array<curl_slist, 3> headers{};
-    headers = {{{lines[0].data(), &headers[1]}, {lines[1].data(), &headers[2]}, {lines[2].data()}}};
+    auto lines = std::to_array<std::string>({"Accept: application/json", "Cache-Control: no-cache",
+                                             "Expect:", "Authorization: " + call_.authorization,
+                                             "Content-Type: " + call_.content_type});
+    std::array<curl_slist, lines.size()> headers{};
+    for (size_t i = 0; i < lines.size(); ++i) {
+      headers[i] = {lines[i].data(), i + 1 < lines.size() ? &headers[i + 1] : nullptr};
+    }
     set(CURLOPT_HTTPHEADER, headers.data());
     set_request();
     set_callbacks();
@@ -81,8 +83,8 @@ class Transfer {
     set(CURLOPT_NOSIGNAL, 1L);
     set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(call_.connect_timeout_ms));
     set(CURLOPT_ERRORBUFFER, error_.data());
-    if (!call_.form.empty()) {
-      set(CURLOPT_POSTFIELDS, call_.form.c_str());
+    if (!call_.body.empty()) {
+      set(CURLOPT_POSTFIELDS, call_.body.c_str());
     }
   }
 
@@ -92,8 +94,10 @@ class Transfer {
     }
     set(
         CURLOPT_WRITEFUNCTION, +[](char* bytes, size_t, size_t size, void* self) {
-          std::string& body = static_cast<Transfer*>(self)->body_;
-          return body.append(bytes, size).size() > http_answer_bytes_max ? 0 : size;
+          auto& transfer = *static_cast<Transfer*>(self);
+          return transfer.body_.append(bytes, size).size() > transfer.call_.response_bytes_max
+                     ? 0
+                     : size;
         });
     set(
         CURLOPT_PREREQFUNCTION, +[](void* self, char*, char*, int, int) {
@@ -125,8 +129,14 @@ class Transfer {
       }
       set_written(CURLOPT_CAINFO_BLOB);
       set(CURLOPT_CAPATH, nullptr);
-    } else if (const char* file = std::getenv("SSL_CERT_FILE")) {
-      set(CURLOPT_CAINFO, file);
+    } else {
+      // OpenSSL's own defaults follow these variables, but libcurl's do not.
+      for (const auto& [option, name] : {std::pair(CURLOPT_CAINFO, "SSL_CERT_FILE"),
+                                         std::pair(CURLOPT_CAPATH, "SSL_CERT_DIR")}) {
+        if (const char* path = std::getenv(name); path != nullptr && *path != '\0') {
+          set(option, path);
+        }
+      }
     }
     SSL_CTX* context = call_.tls.get();
     if (const X509* own = SSL_CTX_get0_certificate(context)) {
@@ -175,12 +185,20 @@ class Transfer {
       case CURLE_PEER_FAILED_VERIFICATION:
       case CURLE_SSL_CACERT_BADFILE:
         return invalid_config(
-            fmt::format("its certificate is refused ({}). Name a trust store in the JAAS option "
-                        "ssl.truststore.location, or with -Djavax.net.ssl.trustStore",
-                        error_.data()));
+            fmt::format("its certificate is refused ({}). Name a trust store in {}, or with "
+                        "-Djavax.net.ssl.trustStore",
+                        error_.data(), call_.trust_setting));
+      case CURLE_COULDNT_CONNECT: {
+        long number = 0;  // libcurl's own text leaves out the reason
+        curl_.getinfo(handle_.get(), CURLINFO_OS_ERRNO, &number);
+        return fail(ErrorCode::NetworkException,
+                    number == 0 ? error_.data()
+                                : "cannot connect: " +
+                                      std::generic_category().message(static_cast<int>(number)));
+      }
       case CURLE_WRITE_ERROR:
         return fail(ErrorCode::NetworkException,
-                    fmt::format("its response has more than {} bytes", http_answer_bytes_max));
+                    fmt::format("its response has more than {} bytes", call_.response_bytes_max));
       case CURLE_ABORTED_BY_CALLBACK:
         return fail(ErrorCode::NetworkException,
                     fmt::format("no response within {} ms", call_.read_timeout_ms));
@@ -202,10 +220,18 @@ class Transfer {
 }  // namespace http_client
 }  // namespace
 
+Result<> configure_tls(HttpCall& call, const Settings& settings) {
+  if (lower_case(call.url).starts_with("https:")) {
+    call.tls = TRY(make_tls_context(settings, TlsSide::Client));
+    call.trusted = TRY(read_trust(settings, TlsSide::Client));
+  }
+  return {};
+}
+
 Result<HttpAnswer> call_http(const HttpCall& call, const std::stop_token& stop) {
   static const http_client::Curl curl;
-  if (curl.library == nullptr) {
-    return invalid_config("libcurl.so.4 is missing. Install it; Debian's package is libcurl4");
+  if (!curl.library.is_loaded()) {
+    return invalid_config(curl.library.error());
   }
   return http_client::Transfer(curl, call, stop).run();
 }

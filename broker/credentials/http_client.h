@@ -15,14 +15,15 @@
 
 namespace kafka {
 
-inline constexpr size_t http_answer_bytes_max = size_t{1} << 20U;
-
 struct HttpCall {
   std::string url;
-  std::string authorization;        // the header's value, if any
-  std::string form;                 // to POST; empty: GET
+  std::string authorization;  // the header's value, if any
+  std::string body;           // to POST; empty: GET
+  std::string content_type;
   std::shared_ptr<ssl_ctx_st> tls;  // for https: versions, cipher suites and the client's key
   TrustedCertificates trusted;
+  std::string trust_setting;  // where the user names a trust store, for an error
+  size_t response_bytes_max = size_t{1} << 20U;
   int64_t connect_timeout_ms = 0;
   int64_t read_timeout_ms = 0;  // for the whole answer
 };
@@ -32,8 +33,11 @@ struct HttpAnswer {
   std::string body;
 };
 
+// For an https URL, sets the call's TLS context and trust from these ssl.* settings.
+Result<> configure_tls(HttpCall& call, const Settings& settings);
+
 // The error is the end of a sentence: NETWORK_EXCEPTION if another try may succeed.
-// The thread must block SIGPIPE.
+// The thread must block or ignore SIGPIPE.
 Result<HttpAnswer> call_http(const HttpCall& call, const std::stop_token& stop);
 
 }  // namespace kafka

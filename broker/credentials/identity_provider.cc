@@ -64,11 +64,11 @@ Settings settings_of(const JaasOptions& options, const Warn& warn) {
 }
 
 Result<HttpCall> call_to(const std::string& url, const Settings& module) {
-  HttpCall call{.url = url, .connect_timeout_ms = timeout_ms, .read_timeout_ms = timeout_ms};
-  if (lower_case(url).starts_with("https:")) {
-    call.tls = TRY(make_tls_context(module, TlsSide::Client));
-    call.trusted = TRY(read_trust(module, TlsSide::Client));
-  }
+  HttpCall call{.url = url,
+                .trust_setting = "the JAAS option ssl.truststore.location",
+                .connect_timeout_ms = timeout_ms,
+                .read_timeout_ms = timeout_ms};
+  TRY(configure_tls(call, module));
   return call;
 }
 
@@ -156,7 +156,8 @@ Result<HttpCall> token_call(const std::string& url, const Settings& settings,
   HttpCall call = TRY(call_to(url, module));
   const std::string pair = id + ":" + secret;
   call.authorization = "Basic " + to_base64(kafka::bytes_of(pair));
-  call.form = "grant_type=client_credentials" + (scope.empty() ? "" : "&scope=" + scope);
+  call.content_type = "application/x-www-form-urlencoded";
+  call.body = "grant_type=client_credentials" + (scope.empty() ? "" : "&scope=" + scope);
   const auto limit_ms = [](const std::string& text) {
     return !text.empty() && to_int(text) > 0 ? to_int(text) : timeout_ms;
   };
@@ -256,7 +257,7 @@ Result<IdentityProviders::TextSource> IdentityProviders::open_token(const Settin
                         const std::string& body) { return token_in(body, share); };
   const Refresher::Backoff backoff{to_int(settings.text("sasl.login.retry.backoff.ms")),
                                    to_int(settings.text("sasl.login.retry.backoff.max.ms"))};
-  const auto token = TRY(refresher(url + call.authorization + call.form, [&] {
+  const auto token = TRY(refresher(url + call.authorization + call.body, [&] {
     return std::make_shared<Refresher>(fetch_of(token_url, call, read), backoff, settings.warn);
   }));
   return [token] { return token->text(); };

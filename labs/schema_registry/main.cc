@@ -158,6 +158,7 @@ Checked<> run(const std::optional<std::string>& file, const std::vector<std::str
 }  // namespace kraftlab::schemas
 
 int main(int argc, char** argv) {
+  std::signal(SIGPIPE, SIG_IGN);
   if (argc > 2 && std::string_view(argv[1]) == "--tool") {
     return kraftlab::schemas::run_schema_tool(argv[2], {argv + 3, argv + argc});
   }
@@ -179,7 +180,6 @@ int main(int argc, char** argv) {
   for (const int signal : {SIGINT, SIGTERM}) {
     std::signal(signal, [](int /*signal*/) { std::_Exit(0); });
   }
-  std::signal(SIGPIPE, SIG_IGN);
   spdlog::set_pattern("[%Y-%m-%d %H:%M:%S,%e] %l %v");
   const auto ended = kraftlab::schemas::run(file, overrides, client_file);
   if (!ended) {

@@ -1,12 +1,10 @@
 #include "labs/schema_registry/tools/registry_client.h"
 
-#include <boost/asio/ip/tcp.hpp>
-#include <boost/beast/http/parser.hpp>
-#include <boost/beast/http/string_body.hpp>
 #include <boost/url/parse.hpp>
 #include <boost/url/url.hpp>
 #include <deque>
 
+#include "broker/credentials/http_client.h"
 #include "labs/local/os/words.h"
 #include "labs/schema_registry/api/matching.h"
 #include "labs/schema_registry/store/schema_fields.h"
@@ -16,58 +14,36 @@
 namespace kraftlab::schemas {
 namespace {
 
-namespace http = boost::beast::http;
-
-constexpr std::chrono::seconds response_wait_max{30};
+constexpr int64_t response_wait_ms_max = 30'000;
 constexpr size_t response_bytes_max = 32 << 20;
 
-Checked<http::response<http::string_body>> send_request(const boost::urls::url& url,
-                                                        const std::string& login,
-                                                        const std::string& body) {
-  boost::asio::ip::tcp::iostream stream;
-  stream.expires_after(response_wait_max);
-  stream.connect(url.host_address(), url.has_port() ? std::string(url.port()) : "80");
-  stream << (body.empty() ? "GET " : "POST ") << url.encoded_target() << " HTTP/1.1\r\n"
-         << "Host: " << url.encoded_host_and_port() << "\r\nConnection: close\r\n"
-         << "Content-Type: application/vnd.schemaregistry.v1+json\r\n";
-  if (!login.empty()) {
-    stream << "Authorization: Basic " << kafka::to_base64(kafka::bytes_of(login)) << "\r\n";
-  }
-  stream << "Content-Length: " << body.size() << "\r\n\r\n" << body << std::flush;
-  std::string bytes;
-  for (std::array<char, 16384> piece{}; stream && bytes.size() < response_bytes_max;) {
-    stream.read(piece.data(), piece.size());
-    bytes.append(piece.data(), static_cast<size_t>(stream.gcount()));
-  }
-  if (bytes.empty()) {
-    return std::unexpected(stream.error().message());
-  }
-  http::response_parser<http::string_body> parser;
-  parser.body_limit(response_bytes_max);
-  parser.eager(true);
-  boost::system::error_code error;
-  parser.put(boost::asio::buffer(bytes), error);
-  if (!error && !parser.is_done()) {
-    parser.put_eof(error);
-  }
-  if (error) {
-    return invalid("its response is incomplete, or not HTTP ({})", error.message());
-  }
-  return parser.release();
+kafka::Result<kafka::HttpAnswer> send_request(boost::urls::url url, const std::string& login,
+                                              const std::string& body, const kafka::Settings& tls) {
+  kafka::HttpCall call{
+      .url = std::string(url.remove_userinfo().buffer()),
+      .authorization = login.empty() ? "" : "Basic " + kafka::to_base64(kafka::bytes_of(login)),
+      .body = body,
+      .content_type = "application/vnd.schemaregistry.v1+json",
+      .trust_setting = "the property schema.registry.ssl.truststore.location",
+      .response_bytes_max = response_bytes_max,
+      .connect_timeout_ms = response_wait_ms_max,
+      .read_timeout_ms = response_wait_ms_max};
+  TRY(kafka::configure_tls(call, tls));
+  return kafka::call_http(call, {});
 }
 
-Checked<SchemaJson> json_in(const http::response<http::string_body>& response) {
-  const SchemaJson json = read_schema_json(response.body()).value_or(SchemaJson());
-  if (response.result_int() == 200 && json.is_object()) {
+Checked<SchemaJson> json_in(const kafka::HttpAnswer& response) {
+  const SchemaJson json = read_schema_json(response.body).value_or(SchemaJson());
+  if (response.status == 200 && json.is_object()) {
     return json;
   }
   if (const auto message = text_member(json, "message")) {
     return invalid("{}; error code: {}", *message,
-                   integer_in(json, "error_code").value_or(response.result_int()));
+                   integer_in(json, "error_code").value_or(response.status));
   }
   return invalid(
       "the response, with status {}, is not that of a schema registry. Check schema.registry.url",
-      response.result_int());
+      response.status);
 }
 
 }  // namespace
@@ -78,9 +54,9 @@ Checked<SchemaJson> RegistryClient::ask(const std::vector<std::string>& path,
   for (const std::string& item : split_at(',', urls_)) {
     const std::string base(kafka::trim(item.substr(0, item.find_last_not_of("/ ") + 1)));
     const auto parsed = boost::urls::parse_uri(base);
-    if (!parsed || parsed->scheme() != "http" || parsed->encoded_host().empty()) {
-      return invalid(
-          "schema.registry.url must be like http://localhost:8081; https is not supported");
+    if (!parsed || (parsed->scheme() != "http" && parsed->scheme() != "https") ||
+        parsed->encoded_host().empty()) {
+      return invalid("schema.registry.url must be like http://localhost:8081 or https://HOST:PORT");
     }
     boost::urls::url url = *parsed;
     for (const std::string& part : path) {
@@ -90,12 +66,15 @@ Checked<SchemaJson> RegistryClient::ask(const std::vector<std::string>& path,
       url.set_query(query);
     }
     const auto response = send_request(url, login_.empty() ? url.userinfo() : login_,
-                                       body.is_null() ? "" : json_text(body));
+                                       body.is_null() ? "" : json_text(body), tls_);
     if (response) {
       return json_in(*response);
     }
     failures.push_back(
-        fmt::format("{}: {}", std::string(url.encoded_host_and_port()), response.error()));
+        fmt::format("{}: {}", std::string(url.encoded_host_and_port()), response.error().message));
+    if (response.error().code != kafka::ErrorCode::NetworkException) {
+      return invalid("the request to the schema registry failed at {}", failures.back());
+    }
   }
   return invalid(
       "the schema registry cannot be reached at {}. Start it, or give its address with --property "

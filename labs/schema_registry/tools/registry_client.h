@@ -1,6 +1,7 @@
-// RegistryClient: the tools' requests to a schema registry, by HTTP. Each call blocks.
+// RegistryClient: the tools' requests to a schema registry, by HTTP or HTTPS. Each call blocks.
 #pragma once
 
+#include "broker/credentials/settings.h"
 #include "labs/schema_registry/json/schema_json.h"
 #include "labs/schema_registry/store/store.h"
 
@@ -9,8 +10,8 @@ namespace kraftlab::schemas {
 class RegistryClient {
  public:
   // `urls` is a list with commas; the first one that responds is used. `login` is USER:PASSWORD, or empty.
-  RegistryClient(std::string urls, std::string login)
-      : urls_(std::move(urls)), login_(std::move(login)) {}
+  RegistryClient(std::string urls, std::string login, kafka::Settings tls)
+      : urls_(std::move(urls)), login_(std::move(login)), tls_(std::move(tls)) {}
 
   // GET, or POST if there is a body. `path` has its parts without escapes.
   Checked<SchemaJson> ask(const std::vector<std::string>& path, const SchemaJson& body = {},
@@ -22,6 +23,7 @@ class RegistryClient {
  private:
   std::string urls_;
   std::string login_;
+  kafka::Settings tls_;
 };
 
 }  // namespace kraftlab::schemas

@@ -18,8 +18,17 @@ Checked<bool> SerdeProperties::take_flag(const std::string& name, bool usual) {
 
 RegistryClient SerdeProperties::take_registry() {
   take("basic.auth.credentials.source");  // a login is used wherever it is given
+  kafka::ClientProperties tls = properties_;
+  std::erase_if(properties_,
+                [](const auto& one) { return one.first.starts_with("schema.registry.ssl."); });
+  const auto find = [tls = std::move(tls)](std::string_view name) {
+    const auto found = tls.find(fmt::format("schema.registry.{}", name));
+    return found != tls.end() ? std::optional(found->second) : std::nullopt;
+  };
+  const auto warn = [](std::string_view text) { fmt::print(stderr, "WARN {}\n", text); };
   return {take("schema.registry.url", "http://localhost:8081"),
-          take("basic.auth.user.info", take("schema.registry.basic.auth.user.info"))};
+          take("basic.auth.user.info", take("schema.registry.basic.auth.user.info")),
+          {find, warn}};
 }
 
 bool SerdeProperties::is_on(std::string_view name, bool usual) const {

@@ -13,7 +13,7 @@ import pytest
 from support import nodes, own_tools
 from support.clusters import Cluster, combined, wait_until
 from support.security import STORE_PASSWORD, Keys, with_listeners
-from support.tokens import BEARER, BOTH, TOKEN_READER, claims, with_java_option
+from support.tokens import BEARER, BOTH, TOKEN_READER, claims, openssl, with_java_option
 
 KEYS_URL = "listener.name.signed.oauthbearer.sasl.oauthbearer.jwks.endpoint.url"
 CREDENTIALS = {
@@ -182,6 +182,24 @@ def test_https_needs_a_trusted_certificate(provider, admits, tmp_path):
             tmp_path / "trusting", more={"listener.name.signed.oauthbearer.sasl.jaas.config": module}
         ) as node:
             assert admits(node, "rsa")
+
+
+@pytest.mark.parametrize(("variable", "path"), [("SSL_CERT_FILE", "ca.pem"), ("SSL_CERT_DIR", "")])
+def test_https_trusts_what_openssls_variables_name(variable, path, provider, admits, tmp_path, monkeypatch):
+    provider.publish("rsa")
+    keys, trusted = Keys(tmp_path), tmp_path / "trusted"
+    trusted.mkdir()
+    (trusted / "ca.pem").symlink_to(keys / "ca.pem")
+    openssl("rehash", trusted)
+    monkeypatch.setenv(variable, str(trusted / path))
+    with Mock(provider, keys) as mock, mock.node(tmp_path / "node") as node:
+        assert admits(node, "rsa")
+
+
+def test_a_libcurl_that_cannot_be_loaded_is_named_with_the_reason(mock, tmp_path, monkeypatch):
+    (tmp_path / "libcurl.so.4").touch()
+    monkeypatch.setenv("LD_LIBRARY_PATH", str(tmp_path))
+    assert "libcurl.so.4: file too short" in refusal_of(mock.node(tmp_path / "node"))
 
 
 def test_a_tool_trusts_javas_default_trust_store(tmp_path, monkeypatch):
