@@ -93,13 +93,17 @@ if(KRAFTLAB_WERROR)
 endif()
 if(KRAFTLAB_SANITIZE)
   add_compile_options(-fsanitize=address,undefined -fno-omit-frame-pointer -O1 -g1 -D_GLIBCXX_ASSERTIONS)
+  add_compile_options("$<$<CXX_COMPILER_ID:Clang>:-fno-sanitize=vptr,function>")
   add_link_options(-fsanitize=address,undefined)
 endif()
 include_directories(${CMAKE_SOURCE_DIR})
 add_compile_definitions(KRAFTLAB_VERSION="${PROJECT_VERSION}")
 
 # An installed tree has the shared libraries in kafka/libs, where the programs look first.
-list(PREPEND CMAKE_BUILD_RPATH "$ORIGIN" "$ORIGIN/kafka/libs")
+# The slashes reserve room for the folders that labs/packaging/install.cmake adds.
+string(REPEAT / 128 padding)
+set(PADDED_RPATH "$ORIGIN/kafka/libs${padding}.")
+list(PREPEND CMAKE_BUILD_RPATH "$ORIGIN" ${PADDED_RPATH})
 add_link_options(-Wl,--disable-new-dtags)  # so that the libraries find theirs there, too
 
 find_package(Threads REQUIRED)

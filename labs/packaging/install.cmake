@@ -5,6 +5,10 @@
 set(INSTALLED_ROOT lib/kraftlab)
 set(PACKAGING ${CMAKE_CURRENT_LIST_DIR})
 
+# The libraries in fallback/ come after the system's own (bundle_libraries).
+string(JOIN : installed_rpath $ORIGIN/kafka/libs /usr/lib/${CMAKE_LIBRARY_ARCHITECTURE} /usr/lib64 /usr/lib
+       $ORIGIN/fallback $ORIGIN/kafka/libs/fallback)
+
 # The programs are those that `distribution` and `kraftlab` depend on, at their places in the build.
 get_target_property(of_distribution distribution MANUALLY_ADDED_DEPENDENCIES)
 get_target_property(of_labs kraftlab MANUALLY_ADDED_DEPENDENCIES)
@@ -17,9 +21,10 @@ foreach(program ${programs})
   # Not install(TARGETS), which leaves an empty entry, the current folder, in the build's RPATH.
   install(PROGRAMS $<TARGET_FILE:${program}> DESTINATION ${folder})
   install(CODE "
+    set(file \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${folder}/$<TARGET_FILE_NAME:${program}>\")
+    file(RPATH_CHANGE FILE \"\${file}\" OLD_RPATH [[${PADDED_RPATH}]] NEW_RPATH [[${installed_rpath}]])
     if(CMAKE_INSTALL_DO_STRIP)
-      execute_process(COMMAND_ERROR_IS_FATAL ANY COMMAND \"${CMAKE_STRIP}\"
-                      \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${folder}/$<TARGET_FILE_NAME:${program}>\")
+      execute_process(COMMAND_ERROR_IS_FATAL ANY COMMAND \"${CMAKE_STRIP}\" \"\${file}\")
     endif()")
 endforeach()
 install(DIRECTORY ${KAFKA_TREE}/bin ${KAFKA_TREE}/config DESTINATION ${INSTALLED_ROOT}/build/kafka
@@ -51,4 +56,4 @@ install(FILES ${GENERATED}/commands.txt DESTINATION ${INSTALLED_ROOT}/labs/cli)
 install(FILES ${GENERATED}/kraftlab.1 DESTINATION share/man/man1)
 
 install(CODE "execute_process(COMMAND_ERROR_IS_FATAL ANY COMMAND \"${PACKAGING}/bundle_libraries\"
-                              \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${INSTALLED_ROOT}/build\")")
+                              \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${INSTALLED_ROOT}/build\" fallback)")

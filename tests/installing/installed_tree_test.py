@@ -166,11 +166,12 @@ def test_help_manual_and_completion_have_the_commands_for_learners_and_teachers(
     assert completed("start", "first-m") == ["first-message"]
 
 
-def test_the_programs_load_only_glibc_from_the_system(tree):
+def test_the_programs_need_only_glibc_and_prefer_the_systems_openssl(tree):
     programs = tree / "lib/kraftlab/build"
     loaded = subprocess.check_output(["ldd", programs / "kraftlab", programs / "kafka/libs/kafka-server"], text=True)
     outside = {line.split()[0] for line in loaded.splitlines() if " => " in line and str(tree) not in line}
-    assert outside <= {"libc.so.6", "libm.so.6"}
+    fallback = {library.name for library in (programs / "kafka/libs/fallback").iterdir()}
+    assert {"libssl.so.3", "libstdc++.so.6"} <= outside and outside - fallback <= {"libc.so.6", "libm.so.6"}
 
 
 def test_no_work_is_kept_in_the_installation(shell, tree):

@@ -1,10 +1,12 @@
 """The files of ./lab release in new Debian roots without a compiler, for a user who is not root.
 
-The release is packed from the programs that are built already. `pytest -s` shows the times.
+KRAFTLAB_PACKAGES names their folder. Without it, they are packed from the programs that are built already.
+`pytest -s` shows the times.
 """
 
 import contextlib
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -14,7 +16,11 @@ from pathlib import Path
 import pytest
 
 from support.engine import Engine, Unavailable
+from support.fixed_ports import fixed_ports
 from support.folders import BUILD, ROOT
+from support.grading import LABS
+from support.security import Keys
+from support.tokens import BEARER, VALIDATOR, Provider
 
 pytestmark = [pytest.mark.long, pytest.mark.timeout(1800)]
 
@@ -30,6 +36,30 @@ FIRST_STEPS = """
     cat /tmp/run >work/01-first-message/run
     $kraftlab grade 01
     $kraftlab down
+"""
+# A broker fetches its keys by HTTPS (libcurl), kcat uses it, a tool prepares Kerberos, and a teacher opens an archive.
+WITH_SYSTEM_LIBRARIES = f"""
+    PATH=$root/build/kafka/bin:$PATH url=https://127.0.0.1:8443/jwks.json
+    export LOG_DIR=~/logs SSL_CERT_FILE=/tmp/ca.pem KAFKA_OPTS=-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=$url
+    (cd /tmp; exec openssl s_server -quiet -WWW -accept 127.0.0.1:8443 -cert broker.pem -key broker.key) &
+    cp $root/build/kafka/config/server.properties .
+    cat >>server.properties <<END
+listeners=PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093,SASL_PLAINTEXT://127.0.0.1:9094
+sasl.enabled.mechanisms=OAUTHBEARER
+sasl.oauthbearer.jwks.endpoint.url=$url
+listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config={BEARER};
+listener.name.sasl_plaintext.oauthbearer.sasl.server.callback.handler.class={VALIDATOR}
+END
+    kafka-storage.sh format --standalone -t "$(kafka-storage.sh random-uuid)" -c server.properties
+    kafka-server-start.sh server.properties &
+    kafka-topics.sh --bootstrap-server 127.0.0.1:9092 --create --topic greetings
+    echo hello | kcat -P -b 127.0.0.1:9092 -t greetings -z zstd
+    kcat -C -b 127.0.0.1:9092 -t greetings -e -f 'kcat read %s'
+    printf '%s\\n' security.protocol=SASL_PLAINTEXT sasl.kerberos.service.name=kafka >kerberos \\
+        'sasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule required useTicketCache=true;'
+    if kafka-topics.sh --bootstrap-server 127.0.0.1:9094 --command-config kerberos --list 2>&1; then exit 1; fi
+    mkdir class && tar -czf class/anna.tar.gz -C "$(dirname "$(find ~ -path '*/runs/01*/evidence')")" evidence
+    $kraftlab verify class
 """
 
 
@@ -82,6 +112,8 @@ def release(tmp_path_factory):
         pytest.skip("a new root needs debootstrap, run by root")
     if "VERSION_CODENAME=bookworm" not in Path("/etc/os-release").read_text():
         pytest.skip("only a release that was built on Debian 12 runs on Debian 12")
+    if "KRAFTLAB_PACKAGES" in os.environ:
+        return Path(os.environ["KRAFTLAB_PACKAGES"])
     folder = tmp_path_factory.mktemp("release")
     variables = os.environ | {"KRAFTLAB_BUILD": str(folder)}
     subprocess.run([ROOT / "labs/packaging/release", "--build", BUILD], env=variables, check=True)
@@ -110,6 +142,18 @@ def take_first_steps(system, command):
         assert text in said
 
 
+def use_system_libraries(system, command, root):
+    """After the first steps, which need none of them."""
+    packages = "kcat openssl libcurl4 libarchive13 libgssapi-krb5-2"
+    system.as_root(f"apt-get update; apt-get install -y --no-install-recommends {packages}")
+    Keys(system.root / "tmp")
+    Provider(system.root / "tmp")
+    (system.root / "tmp/broker.key").chmod(0o644)
+    said = system.as_learner(f"kraftlab=$(echo {command}) root=$(echo {root}){WITH_SYSTEM_LIBRARIES}")
+    assert "kcat read hello" in said and re.search(r"anna +PASS", said)
+    assert "'GSSAPI' not enabled in the server" in said  # the tool connects only after it has loaded Kerberos
+
+
 def assert_work_is_kept(system):
     home = system.root / "home/learner/kafka"
     assert (home / "work/01-first-message/run").read_text() == SOLUTION.read_text()
@@ -120,6 +164,7 @@ def test_the_debian_package(system, release):
     package = system.receive(next(release.glob("*.deb")))
     timed("apt-get install", system.as_root, f"apt-get install -y {package}")
     take_first_steps(system, "kraftlab")
+    use_system_libraries(system, "kraftlab", "/usr/lib/kraftlab")
     assert system.as_root("dpkg --verify kraftlab") == ""
     system.as_root("cd /usr/share; test -s man/man1/kraftlab.1.gz -a -s bash-completion/completions/kraftlab")
     system.as_root("apt-get purge -y kraftlab; test ! -e /usr/lib/kraftlab -a ! -e /usr/bin/kraftlab")
@@ -140,6 +185,7 @@ def test_the_wheel(system, release):
     system.as_learner(f'venv/bin/pip install --no-index -f /tmp pytest; echo "{own_test}" >own_test.py')
     assert "1 passed" in system.as_learner("venv/bin/python -B -m pytest own_test.py; test ! -e .lab")
 
+    use_system_libraries(system, "venv/bin/kraftlab", "~/venv/lib/*/site-packages/kraftlab/_tree/lib/kraftlab")
     system.as_learner("venv/bin/pip uninstall -y kraftlab; test ! -e venv/lib/*/site-packages/kraftlab")
     assert_work_is_kept(system)
 
@@ -148,6 +194,32 @@ def test_the_archive(system, release):
     archive = system.receive(next(release.glob("*.tar.gz")))
     steps = FIRST_STEPS.replace("mkdir kafka && cd kafka", "cd kraftlab-*")
     assert "PASS  01" in system.as_learner(f"tar xf {archive}; kraftlab=./lab{steps}")
+    use_system_libraries(system, "kraftlab-*/lab", "~/kraftlab-*")
+
+
+@pytest.fixture(scope="module")
+def unpacked(release, tmp_path_factory):
+    """The environment for the archive's programs on this machine, which has the compilers and the clients."""
+    root = tmp_path_factory.mktemp("archive")
+    subprocess.run(["tar", "-xf", next(release.glob("*.tar.gz")), "--strip-components=1"], cwd=root, check=True)
+    folders = {"ROOT": root, "BUILD": root / "build", "DIST": root / "build/kafka", "STATE": root / ".lab"}
+    folders["OPTIMIZED_DIST"] = folders["DIST"]
+    return (
+        os.environ | {f"KRAFTLAB_{name}": str(path) for name, path in folders.items()} | {"LAB_PYTHON": sys.executable}
+    )
+
+
+@pytest.mark.parametrize("suite", ["clients/round_trip_test.py", "released"])
+def test_the_packed_programs_pass(suite, unpacked):
+    subprocess.run([sys.executable, "-m", "pytest", "-q", suite], cwd=ROOT / "tests", env=unpacked, check=True)
+
+
+@pytest.mark.parametrize(("folder", "lab"), LABS, ids=[lab["id"] for _, lab in LABS])
+def test_the_packed_grader_passes_a_reference(folder, lab, unpacked):
+    reference = next(one["path"] for one in lab["solutions"] if one["expect"] == "pass")
+    command = [Path(unpacked["KRAFTLAB_ROOT"], "lab"), "grade", lab["id"], "--solution", folder / reference]
+    with fixed_ports():
+        subprocess.run(command, env=unpacked, check=True)
 
 
 def test_the_image_is_built_from_the_archive_without_compiling(release, tmp_path):
