@@ -53,7 +53,7 @@ def test_solution_is_judged_as_its_lab_says(lab, folder, solution, tmp_path, com
         check_mutants(tmp_path, verdicts[-1])
     for language in languages_of(folder):
         check_translation(tmp_path, verdicts[-1], language)
-    if entry and not entry.exists():
+    if entry and not entry.exists() and entry == recordings.entry_of(folder, solution, seed):
         recordings.store(entry, tmp_path, verdicts[0])
 
 

@@ -1,23 +1,27 @@
 """A pytest plugin that caches the passes of the broker's suites, which no change to the labs can break.
 
 The unit is a whole file, because its tests share nodes. A file with a failed or skipped test is not cached.
+Nor is a file that imports ROOT, with which it reads sources or documents.
 """
 
 import collections
-import os
+import hashlib
 
 import pytest
 
 from support import cache
-from support.folders import ROOT
+from support.folders import BUILD
 
 SUITES = ("clients/", "conformance/", "faults/", "twin/")
-INPUTS = ("CMakeLists.txt", "CMakePresets.json", "lab", "protocol", "broker", "labs", "tests", "notes/manual")
-UNUSED = ("labs/[0-9]*", "labs/grader", "labs/console", "labs/testing", "tests/labs", "tests/console", "tests/unit")
-VARIABLES = ("KRAFTLAB_SEED", "CXX")
+PROGRAMS = [BUILD / name for name in ("kafka-first-tools", "log-files", "protocol-schema-dump")]
+UNUSED = ("tests/labs", "tests/console", "tests/compose", "tests/unit", "tests/sim", "*.md")
 ENTRY = pytest.StashKey()
 not_passed = collections.defaultdict(set)  # by entry: the tests that it still waits for
 spoiled = set()  # entries
+
+
+def entry_of_inputs():
+    return cache.broker_entry("suites", cache.checksum(*PROGRAMS, "tests", without=UNUSED), unused=["kraftlab-*"])
 
 
 def pytest_collection_finish(session):
@@ -27,10 +31,12 @@ def pytest_collection_finish(session):
     for item in session.items:
         if item.nodeid.startswith(SUITES) and not any(map(item.get_closest_marker, ("long", "timing"))):
             files[item.path].append(item)
+    inputs = entry_of_inputs() if files else None
     for items in files.values():
-        inputs = cache.checksum(*(name for name in INPUTS if (ROOT / name).exists()), without=(*UNUSED, ".*_cache"))
+        if inputs is None or hasattr(items[0].module, "ROOT"):
+            continue
         names = [item.nodeid for item in items]
-        entry = cache.result_entry("suites", inputs, names, *map(os.environ.get, VARIABLES))
+        entry = inputs.with_suffix(f".{hashlib.sha256(repr(names).encode()).hexdigest()[:16]}")
         not_passed[entry].update(names)
         for item in items:
             item.stash[ENTRY] = entry
@@ -53,6 +59,6 @@ def pytest_runtest_makereport(item):
         spoiled.add(entry)
     if entry and report.when == "teardown" and entry not in spoiled:
         not_passed[entry].remove(item.nodeid)
-        if not not_passed[entry]:
+        if not not_passed[entry] and entry.with_suffix("") == entry_of_inputs():
             entry.touch()
     return report

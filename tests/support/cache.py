@@ -6,11 +6,17 @@ import os
 import subprocess
 from pathlib import Path
 
-from support.folders import ROOT
+from support.folders import DIST, ROOT
 
 # What every test depends on. The two lists pin the versions of Apache Kafka and of the clients.
 COMMON_INPUTS = ("tests/conftest.py", "tests/support", "tests/conformance/pom.xml", "tests/clients/requirements.txt")
 TOOLS = "java -version; go version; g++ --version; python3 --version; kcat -V; pkg-config --modversion rdkafka libpq"
+# Such as KRAFTLAB_KILL_ROUNDS, before any test sets one. Paths differ between checkouts, and their content counts.
+VARIABLES = sorted(
+    (name, value)
+    for name, value in os.environ.items()
+    if (name == "CI" or name.startswith(("KRAFTLAB_", "LAB_"))) and not value.startswith("/")
+)
 
 
 def entry(kind, *inputs):
@@ -23,8 +29,19 @@ def entry(kind, *inputs):
 
 
 def result_entry(kind, *inputs):
-    """For what stands in for running a test. The long run takes no such entry."""
-    return None if os.environ.get("KRAFTLAB_LONG") else entry(kind, checksum(*COMMON_INPUTS), *inputs)
+    """For what stands in for running a test. The long run takes no such entry.
+
+    Ask again after the test, and store its result only if the entry is the same: a file may have changed meanwhile.
+    """
+    return None if os.environ.get("KRAFTLAB_LONG") else entry(kind, COMMON_CHECKSUM, VARIABLES, *inputs)
+
+
+def broker_entry(kind, *inputs, unused=()):
+    """For a result that also depends on the built broker and tools. A cached pass would hide a sanitizer's report."""
+    if "ASAN_OPTIONS" in os.environ:
+        return None
+    built = checksum(DIST / "bin", DIST / "config", DIST / "libs", without=("kraftlab-console", *unused))
+    return result_entry(kind, built, *inputs)
 
 
 def count_as_cached(item, kind):
@@ -37,20 +54,21 @@ def tool_versions():
 
 
 @functools.cache
+def content_checksum(path, _changed_ns):
+    with path.open("rb") as file:
+        return hashlib.file_digest(file, "sha256").hexdigest()
+
+
 def checksum(*paths, without=()):
-    """Of these files and folders of the checkout, but not of files and folders that match a pattern of `without`."""
-    total = hashlib.sha256()
+    """Of these files and folders as they are now, but not of those that match a pattern of `without`."""
 
-    def add(path):
-        if any(path.match(pattern) for pattern in ("__pycache__", *without)):
-            return
+    def describe(path):
         if path.is_dir():
-            for child in sorted(path.iterdir()):
-                add(child)
-        else:
-            total.update(f"{path.relative_to(ROOT)} {os.access(path, os.X_OK)} {path.stat().st_size}\n".encode())
-            total.update(path.read_bytes())
+            skipped = ("__pycache__", ".*_cache", *without)
+            return {one.name: describe(one) for one in sorted(path.iterdir()) if not any(map(one.match, skipped))}
+        return path.exists() and (os.access(path, os.X_OK), content_checksum(path, path.stat().st_ctime_ns))
 
-    for path in paths:
-        add(ROOT / path)
-    return total.hexdigest()
+    return hashlib.sha256(repr([describe(ROOT / path) for path in paths]).encode()).hexdigest()
+
+
+COMMON_CHECKSUM = checksum(*COMMON_INPUTS)  # now, while Python imports them

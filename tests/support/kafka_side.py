@@ -58,6 +58,6 @@ def pytest_runtest_makereport(item):
     report = yield
     if not report.passed or other_programs or fixtures_with_other_programs.intersection(item.fixturenames):
         item.stash[ENTRY] = None
-    if report.when == "teardown" and item.stash.get(ENTRY, None):
+    if report.when == "teardown" and item.stash.get(ENTRY, None) and item.stash[ENTRY] == entry_of(item):
         item.stash[ENTRY].touch()
     return report

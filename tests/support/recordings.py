@@ -5,18 +5,15 @@ import os
 import shutil
 
 from support import cache
-from support.folders import ROOT
+from support.folders import BUILD
 
-PROGRAMS = ("CMakeLists.txt", "CMakePresets.json", "protocol", "broker", "labs")
-TEXTS = ("*.md", "*.po")
-# These take no part in a run of another lab, or only show a run.
-BYSTANDERS = ("labs/[0-9]*", "labs/console", "labs/python", "grader/story", "grader/classroom", "cli/modernize")
+PROGRAMS = [BUILD / name for name in ("kraftlab", "kraftlab-links", "libkraftlab-names.so")]
+UNUSED = ("*.md", "*.po", "*.svg", "questions.toml")
 
 
 def entry_of(lab_folder, solution, seed):
-    programs = cache.checksum(*PROGRAMS, without=(*TEXTS, *BYSTANDERS))
-    lab = cache.checksum(lab_folder.relative_to(ROOT), without=TEXTS)
-    return cache.result_entry("recordings", programs, lab, solution["path"], seed)
+    inputs = cache.checksum(*PROGRAMS, "labs/runtime", "compose/image", lab_folder, without=UNUSED)
+    return cache.broker_entry("recordings", inputs, solution["path"], seed)
 
 
 def store(entry, state, verdict):
