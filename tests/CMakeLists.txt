@@ -77,6 +77,12 @@ target_compile_options(model-probe PRIVATE -O0)
 set_target_properties(model-probe PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 room_tests(unit_notes kafka_protocol unit/notes)
 
+foreach(steps "grade;02" "grade;13" console)
+  list(JOIN steps _ name)
+  add_test(NAME end_to_end.${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/labs/end_to_end ${CMAKE_BINARY_DIR} ${steps})
+  set_tests_properties(end_to_end.${name} PROPERTIES TIMEOUT 300 COST 100)  # they start first
+endforeach()
+
 add_subdirectory(sim)
 
 if(KRAFTLAB_BENCH)

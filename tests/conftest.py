@@ -42,7 +42,7 @@ def broker_and_seed_of_the_file(request):
     """For the fixtures that a file's tests share."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("KRAFTLAB_GRADE_SEED", str(seed_of(request.node)))
-        if request.node.nodeid.startswith(ON_THE_OPTIMIZED_BROKER) and "KRAFTLAB_OPTIMIZED_DIST" in os.environ:
+        if request.node.nodeid.startswith(ON_THE_OPTIMIZED_BROKER) and os.environ.get("KRAFTLAB_OPTIMIZED_DIST"):
             patch.setenv("KRAFTLAB_DIST", os.environ["KRAFTLAB_OPTIMIZED_DIST"])
         yield
 

@@ -37,6 +37,12 @@ def cluster(tmp_path):
         yield started
 
 
+@pytest.mark.parametrize("way", ["kill", "stop"])
+def test_no_acknowledged_record_is_lost(cluster, way):
+    """It has no time limit, so it also runs under the sanitizers. end_leaders compares the records."""
+    assert len(end_leaders(cluster, way, 2)) == 2
+
+
 @pytest.mark.timeout(60 + 15 * FAILOVERS)
 @pytest.mark.timing
 def test_leaders_killed(cluster):

@@ -150,6 +150,9 @@ def create_topic(port, name, partitions=1):
 
 # --- the honest client
 
+WALL_CLOCK_WAIT_SECONDS_MAX = 5  # a broker that sleeps with an unanswered request uses no CPU time
+
+
 class HonestClient:
     """Sends one small record after the other with acks=all, and knows how long each answer took.
 
@@ -188,7 +191,7 @@ def send_records(log_in, broker_pid, topic, orders):
     request = produce_request(topic, [batch(record(b"an honest record"))])
     longest, left = 0.0, None
     with log_in() as connection:
-        connection.settimeout(10)  # a broker that sleeps with an unanswered request uses no CPU time
+        connection.settimeout(WALL_CLOCK_WAIT_SECONDS_MAX)
         while True:
             waited, worked = scheduler_seconds("self")[1], scheduler_seconds(broker_pid)[0]
             connection.sendall(request)

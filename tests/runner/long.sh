@@ -36,37 +36,13 @@ long_warnings() {
 }
 
 long_sanitizers() {
-  local folder=$state/long/sanitizers findings=$reports/sanitizers
   build_or_stop all
-  heading "the broker under AddressSanitizer and UBSan"
-  if ! build_in "$folder" "kafka-server unit_node kraftlab-sim" -DKRAFTLAB_SANITIZE=ON -DKRAFTLAB_WERROR=OFF; then
-    record failed "the build with sanitizers"
-    return
-  fi
-  mkdir -p "$findings"
-  # Reports go to files, because a test that kills its broker does not read the broker's output.
-  # Some tests preload a library, which AddressSanitizer refuses by default.
-  local -x ASAN_OPTIONS=log_path=$findings/address:verify_asan_link_order=0
-  local -x UBSAN_OPTIONS=log_path=$findings/undefined:halt_on_error=1:print_stacktrace=1
-  run_ctest sanitized-ctest "$folder" -R "^unit_node\\..*$pattern"
-  record_command "simulated seeds with sanitizers" "$folder/kraftlab-sim" --seeds "${KRAFTLAB_SIM_SEEDS:-100}"
-  if fetch_peers; then run_sanitized_clients "$folder"; fi
-  record_command "the sanitizers' reports in $findings" has_no_findings "$findings"
+  if fetch_peers; then with_sanitizers "kafka-server unit_node kraftlab-sim" run_all_sanitized; fi
 }
 
-# The usual tools and labs, with the sanitized broker. That broker is too slow for the timing tests.
-run_sanitized_clients() {
-  local -x KRAFTLAB_DIST=$1/distribution KRAFTLAB_CACHE=  # a recording would not test this broker
-  unset KRAFTLAB_OPTIMIZED_DIST
-  if tree_with_broker "$1"; then
-    run_parallel_tests sanitized-pytest clients faults labs
-  else
-    record failed "the distribution with the sanitized broker could not be copied"
-  fi
-}
-
-has_no_findings() {
-  compgen -G "$1/*" >/dev/null || return 0
-  head -n 30 "$1"/*
-  return 1
+# That broker is too slow for the timing tests.
+run_all_sanitized() {
+  run_ctest sanitized-ctest "$sanitized" -R "^unit_node\\..*$pattern"
+  record_command "simulated seeds with sanitizers" "$sanitized/kraftlab-sim" --seeds "${KRAFTLAB_SIM_SEEDS:-100}"
+  run_parallel_tests sanitized-pytest clients faults labs
 }

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154  # tests/run sets $reports
+# shellcheck shell=bash disable=SC2154  # tests/run sets $root and $reports
 # The results of a test run. They are lines of $reports/results.tsv, one for each test:
 #
 #   OUTCOME <tab> NAME <tab> REASON <tab> SECONDS <tab> CPU_SECONDS
@@ -90,9 +90,18 @@ record_two_tries() {
   ' < <(results_of "$3" "$4"; echo first; results_of "$1" "$2") >>"$reports/results.tsv"
 }
 
+# Otherwise a missing tool would leave a run green.
+fail_unlisted_skips() {
+  local results=$reports/results.tsv
+  awk -F'\t' -v OFS='\t' 'NR == FNR { allowed[$0]; next }
+    $1 == "skipped" && !($3 in allowed) { $1 = "failed"; $3 = "CI does not allow this skip: " $3 }
+    { print }' "$root/tests/runner/allowed_skips.txt" "$results" >"$results.new" && mv "$results.new" "$results"
+}
+
 # Prints the summary, and exits.
 finish() {
   if [[ ! -s $reports/results.tsv ]]; then record failed "no test ran" "check the name after -k"; fi
+  if [[ ${CI:-} == true ]]; then fail_unlisted_skips || record failed "the skips could not be checked"; fi
   heading "summary"
   print_times
   awk -F'\t' -v seconds="$SECONDS" '

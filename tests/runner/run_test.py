@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 TESTS = Path(__file__).resolve().parents[1]
+SEEDS = "add_test(simulation.Simulation.Seeds true)\n"
 FAILS_ONCE = """
 def test_flaky():
     first = not Path("tried").exists()
@@ -48,7 +49,10 @@ class Project:
         self.write("tests/labs/solutions_test.py", "")
         self.write("build/kafka/libs/kafka-server", "usual")
         self.write("build-release/kafka/libs/kafka-server", "optimized")
-        self.write("build-release/CTestTestfile.cmake", "add_test(simulation.Simulation.Seeds true)\n")
+        self.write("build-sanitized/kafka/libs/kafka-server", "sanitized")
+        for name in re.findall(r"\w+/\w+_test.py", (TESTS / "runner/sanitizers.sh").read_text()):
+            self.write(f"tests/{name}", "")
+        self.write("build-release/CTestTestfile.cmake", SEEDS)
         self.write("tests/conformance/java/Some.java", "")
         self.unit_test("true")
         self.python_tests("def test_fine(): pass")
@@ -63,7 +67,7 @@ class Project:
 
     def unit_test(self, text, folder="build"):
         self.script(f"{folder}/unit", text)
-        self.write(f"{folder}/CTestTestfile.cmake", f"add_test(unit_node.Test {self.root}/{folder}/unit)\n")
+        self.write(f"{folder}/CTestTestfile.cmake", f"add_test(unit_node.Test {self.root}/{folder}/unit)\n{SEEDS}")
 
     def python_tests(self, text):
         self.write("tests/clients/some_test.py", f"import os, pytest\nfrom pathlib import Path\n{text}\n")
@@ -101,14 +105,14 @@ def test_a_python_test_that_fails_once_fails_the_run(project):
     project.python_tests(FAILS_ONCE)
     status, summary = project.run("--all")
     assert status == 1 and "FAILED: clients.some_test::test_flaky: assert not True\n" in summary
-    assert summary.endswith("\n3 passed, 1 failed, 0 skipped\n")
+    assert summary.endswith("\n4 passed, 1 failed, 0 skipped\n")
 
 
 def test_a_timing_test_runs_last_and_is_named_if_it_needs_a_second_try(project):
     project.python_tests(f"@pytest.mark.timing{FAILS_ONCE}\ndef test_other(): assert not Path('tried').exists()")
     status, summary = project.run("--all")
     assert status == 0 and "PASSED ONLY AT THE SECOND TRY: clients.some_test::test_flaky\n" in summary
-    assert summary.endswith("\n5 passed, 0 failed, 0 skipped\n")
+    assert summary.endswith("\n6 passed, 0 failed, 0 skipped\n")
 
 
 def test_a_timing_test_waits_for_the_linters(project):
@@ -197,19 +201,47 @@ def test_only_a_pass_of_apache_kafka_alone_is_cached(project):
     assert counts() == ["8 passed, 2 failed"]
 
 
-def test_the_brokers_suites_run_again_after_a_change_to_the_broker_and_not_to_a_lab(project):
+def test_the_brokers_suites_run_again_after_a_change_to_the_built_broker_or_a_variable(project):
     project.write("tests/clients/failing_test.py", "def test_passes(): pass\ndef test_fails(): assert False\n")
     project.write("tests/clients/skipping_test.py", "import pytest\ndef test_skips(): pytest.skip('no jars')\n")
 
-    def cached_after_a_change_to(name):
+    def cached_after_a_change_to(name, **variables):
         project.write(name, "changed")
-        summary = project.run("--all")[1]
+        summary = project.run("--all", **variables)[1]
         assert "1 failed, 1 skipped" in summary
         return re.findall(r"CACHED (\d+)", summary)
 
     assert cached_after_a_change_to("broker/handlers/00_produce.cc") == []
-    assert cached_after_a_change_to("labs/08_idempotence/rules.cc") == ["1"]
-    assert cached_after_a_change_to("broker/handlers/01_fetch.cc") == []
+    assert cached_after_a_change_to("notes/manual/labs.md") == ["1"]
+    assert cached_after_a_change_to("notes/manual/labs.md", KRAFTLAB_KILL_ROUNDS="9") == []
+    assert cached_after_a_change_to("build/kafka/bin/kafka-server-start.sh") == []
+
+
+def test_a_pass_is_not_cached_if_the_broker_changed_during_the_test(project):
+    project.python_tests("def test_rebuilds(): Path('../build/kafka/libs/kafka-server').write_text('new')")
+    assert project.run("--all")[0] == 0
+    assert list((project.root / "cache/results/suites").iterdir()) == []
+
+
+def test_ci_fails_for_a_skip_that_is_not_listed(project):
+    project.python_tests(
+        "def test_tool(): pytest.skip('no Docker')\ndef test_listed(): pytest.skip('this machine has no IPv6')"
+    )
+    status, summary = project.run("-k", "some_test", CI="true")
+    assert status == 1 and "test_tool: CI does not allow this skip: no Docker\n" in summary
+    assert summary.endswith(" 1 failed, 1 skipped\n")
+
+
+def test_a_sanitizers_report_fails_each_run_although_its_test_passes(project):
+    project.write(
+        "tests/faults/failover_test.py",
+        "import os, re\ndef test_passes():\n"
+        "    if open(os.environ['KRAFTLAB_DIST'] + '/libs/kafka-server').read() == 'sanitized':\n"
+        "        open(re.search('log_path=([^:]*)', os.environ['ASAN_OPTIONS'])[1], 'w').close()\n",
+    )
+    for _ in range(2):
+        status, summary = project.run("--all")
+        assert status == 1 and "FAILED: the sanitizers' reports" in summary
 
 
 def test_a_test_has_the_same_seed_except_in_the_long_run(project):
@@ -250,9 +282,8 @@ def test_a_lab_grades_all_of_its_solutions_and_installs_no_more_than_they_need(p
 
 
 def test_the_long_run_has_every_part_and_a_sanitizers_report_fails_it(project):
-    sanitized = ".lab/long/sanitizers"
+    sanitized = "build-sanitized"
     project.unit_test("true", sanitized)
-    project.write(f"{sanitized}/kafka/libs/kafka-server", "sanitized")
     project.script(f"{sanitized}/kraftlab-sim", 'log=${ASAN_OPTIONS#log_path=}; echo overflow >"${log%%:*}.1"')
     project.python_tests(
         "def test_broker():\n"

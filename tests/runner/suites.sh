@@ -1,7 +1,8 @@
 # shellcheck shell=bash disable=SC2154  # tests/run sets the folders, $all, $long, $lab and $pattern
 # Builds the programs and runs the suites: ctest, the fuzzers, pytest.
 
-# Without optimization these take five times as long, so they run on the release build, or by name.
+# Without optimization these take five times as long, so the plain run leaves them out, and the long run
+# takes the release build.
 searches='^(simulation\.Simulation|settings\.ExtremeSettings)\.'
 
 # build_in FOLDER TARGETS [CMAKE_OPTION...]
@@ -138,14 +139,33 @@ run_solutions() {
   record_report $? "$report"
 }
 
+# The files of ./lab release in the folder $packages.
+run_package_check() {
+  local report=$reports/packages.xml
+  fetch_peers || return 0
+  heading "the packages in $packages"
+  KRAFTLAB_LONG=1 KRAFTLAB_PACKAGES=$packages pytest_to "$report" installing/new_system_test.py
+  record_report $? "$report"
+}
+
+run_searches() {
+  if ((long)); then
+    test_release_build
+  elif ((all)); then
+    heading "the simulation's many seeds"
+    run_ctest searches "$build" -R "$searches"
+  else
+    record skipped "the simulation's many seeds" "./lab test --all runs them"
+  fi
+}
+
 run_suites() {
   local suites fuzzers='' has_peers=0 left_out=()
   build_or_stop "$(needed_targets)"
-  heading "unit, golden, socket and simulation tests"
+  heading "unit, golden, socket, simulation and end-to-end tests"
   if [[ -n $pattern ]]; then run_ctest ctest "$build" -R "$pattern"; else run_ctest ctest "$build" -E "$searches"; fi
-  if [[ -z $pattern ]] && ((!all)); then record skipped "the simulation's many seeds" "./lab test --all runs them, optimized"; fi
+  if [[ -z $pattern ]]; then run_searches; fi
   ((all)) || return 0
-  if [[ -z $pattern ]]; then test_release_build; fi
   if [[ -z $pattern || fuzzing == *"$pattern"* ]]; then start_fuzzers; fi
   if fetch_peers; then has_peers=1; fi
   mapfile -t suites < <(python_suites)
@@ -156,6 +176,7 @@ run_suites() {
   fi
   if [[ -n $fuzzers ]]; then await_fuzzers; fi
   ((has_peers)) || return 0
+  if [[ -z $pattern ]] && ((!long)); then run_sanitized_selection; fi
   # Those of faults/ measure milliseconds under load. The others mostly wait for a timeout.
   local suite others=()
   for suite in "${suites[@]}"; do

@@ -12,7 +12,7 @@ tests_in_sources() {
     sed -E 's#^scripts/#unit/core/#; s#^unit/(\w+)/(.*/)?(.*)\.txt#unit_\1 \3#'
   # An earlier build knows the names of all parameters.
   ctest --test-dir "$build" -N -R "$pattern" 2>/dev/null | sed -nE 's/.*#[0-9]+: ((unit_\w+)\..*)/\2 \1/p'
-  echo "all bench.smoke"
+  printf 'all %s\n' bench.smoke end_to_end.{grade_02,grade_13,console}
 }
 
 programs_with_test() {

@@ -5,7 +5,15 @@ import os
 import pytest
 
 # These take minutes, so they start first. The summary of tests/run names the slowest files.
-FIRST = ("compose/", "twin/", "released/", "conformance/boot_test.py", "runner/", "faults/hostile_table_test.py")
+FIRST = (
+    "compose/",
+    "twin/",
+    "released/",
+    "labs/notes_test.py",
+    "conformance/boot_test.py",
+    "runner/",
+    "faults/hostile_table_test.py",
+)
 # The browser has to wait for Docker (support/fixed_ports.py). The solutions are many short tests, which fill the gaps.
 LAST = ("console/", "labs/solutions_test.py")
 CPU_AT_START = pytest.StashKey()
