@@ -34,8 +34,16 @@ jobs:
             build/release/*.sha256
           if-no-files-found: error
 
-  image:
+  check:
     needs: packages
+    uses: ./.github/workflows/tests.yml
+    with:
+      name: packages
+      artifact: packages
+      command: ./lab test --packages build/release
+
+  image:
+    needs: check
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:

@@ -1,0 +1,56 @@
+# Runs one test command as root on Debian 12. The other workflows call it.
+name: Tests
+
+on:
+  workflow_call:
+    inputs:
+      name: { type: string, required: true }
+      command: { type: string, required: true }
+      artifact: { type: string, description: It is downloaded to build/release. }
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    container:
+      image: debian:12
+      # The tests create namespaces and start their own Docker engine. --init reaps the processes that they kill.
+      options: --privileged --init
+    env:
+      LANG: C.UTF-8
+      # The runner mounts its own engine's socket, whose published ports this container cannot reach.
+      DOCKER_HOST: unix:///nonexistent
+    steps:
+      - name: Install what the checkout and the cache need
+        run: |
+          apt-get update
+          apt-get install -y --no-install-recommends ca-certificates git procps zstd
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # Some tests read the commits of earlier releases.
+          persist-credentials: false
+      - uses: actions/setup-go@v5
+        with:
+          go-version: "1.25" # Debian's Go is too old for lab 19 and the twin test.
+          cache: false
+      - uses: actions/cache@v4
+        with:
+          path: |
+            ~/.cache
+            ~/.npm
+            ~/go/pkg/mod
+          key: ${{ inputs.name }}-${{ github.sha }}
+          restore-keys: ${{ inputs.name }}-
+      - uses: actions/download-artifact@v4
+        if: inputs.artifact
+        with:
+          name: ${{ inputs.artifact }}
+          path: build/release
+      - run: ${{ inputs.command }}
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: test-reports-${{ inputs.name }}
+          path: .lab/test-reports/
+          include-hidden-files: true

@@ -1,0 +1,20 @@
+name: Weekly
+
+on:
+  schedule:
+    - cron: "17 2 * * 0"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  long:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [forms, solutions, bugs, warnings, sanitizers]
+    uses: ./.github/workflows/tests.yml
+    with:
+      name: ${{ matrix.part }}
+      command: ./lab test --long --only ${{ matrix.part }}
