@@ -14,6 +14,11 @@ from support.grading import skip_without
 from support.lab_script import Lab
 
 ENGINES = ["kraftlab", pytest.param("kafka", marks=[pytest.mark.long, pytest.mark.timeout(900)])]
+# ./lab cluster records its commands in the folder of the live recording, which kraftlab's broker would create.
+START_SCRIPT = """#!/bin/sh
+for word; do case $word in kraftlab.live.path=*) mkdir -p "${{word#*=}}" ;; esac; done
+exec {start} "$@"
+"""
 
 
 def lab_on(engine, folder):
@@ -27,6 +32,6 @@ def lab_on(engine, folder):
     if engine == "kafka":
         skip_without("kafka-jars")
         start = shlex.join(nodes.java("kafka.Kafka"))
-        (tree / "bin/kafka-server-start.sh").write_text(f'#!/bin/sh\nexec {start} "$@"\n')
+        (tree / "bin/kafka-server-start.sh").write_text(START_SCRIPT.format(start=start))
     lab.options["env"]["KRAFTLAB_DIST"] = str(tree)
     return lab
