@@ -17,7 +17,7 @@ def picture(page, name):
         for width, scheme in [(900, "dark"), (900, "light"), (1366, "dark"), (1366, "light")]:
             page.set_viewport_size({"width": width, "height": 800})
             page.emulate_media(color_scheme=scheme)
-            page.screenshot(path=f"{folder}/{name}-{width}-{scheme}.png")
+            page.screenshot(path=f"{folder}/{name}-{width}-{scheme}.png", animations="disabled")
 
 
 def take_round(page, prediction, steps):

@@ -3,6 +3,7 @@
 import collections
 import json
 import re
+import time
 
 import pytest
 from confluent_kafka import Consumer, KafkaError, TopicPartition
@@ -25,6 +26,9 @@ class Experiment:
 
     def execute(self, command, status=200, **body):
         return self.console.json("POST", f"/api/experiment/{command}", body, status=status)
+
+    def processed_by_first(self):
+        return sum(each["to"] - each["from"] for each in self.state()["consumers"][0]["processed"])
 
     def client(self, group):
         settings = {"group.id": group, "enable.auto.commit": False, "enable.partition.eof": True}
@@ -107,8 +111,8 @@ def test_each_guided_round_shows_what_its_correct_prediction_says(experiment, pa
     twice = [row["twice"] for row in experiment.check_counts(page)]
     assert twice[0] > 0 == twice[1] == twice[2]
     page.reload()
-    expect(guide).to_contain_text(re.compile(f"processed 0 orders twice.*kill.*processed {twice[0]} orders? twice"))
-    after_stop, after_kill = map(float, re.findall(r"took over in (\S+) s", guide.inner_text()))
+    expect(guide).to_contain_text(re.compile(f"and 0 orders were processed twice. The kill .* and {twice[0]} order"))
+    after_stop, after_kill = map(float, re.findall(r"paused the partition for (\S+) s", guide.inner_text()))
     assert after_stop < after_kill
 
     button(page, "Next round").click()
@@ -127,9 +131,12 @@ def test_a_second_group_gets_every_order_while_a_slow_consumer_falls_behind(expe
     button(card(page, "A"), "Slow down").click()
     button(page, "Add a second group").click()
     expect(card(page, "B")).to_contain_text("owns partition 0")
-    slowed_at = experiment.state()["ends"][0]
-    wait_until(lambda: experiment.state()["ends"][0] >= slowed_at + 150, "the customers order")
+    started, before = time.monotonic(), experiment.processed_by_first()
+    wait_until(lambda: experiment.processed_by_first() >= before + 10, "the slow consumer processes")
+    assert time.monotonic() - started > 2, "each order takes 250 ms"
     picture(page, "two-groups")
+    button(card(page, "A"), "Stop").click()
+    expect(card(page, "A")).to_contain_text("stopped")
     button(page, "Pause the orders").click()
     expect(button(page, "Resume the orders")).to_be_visible()
     expect(page.get_by_role("region", name="Group billing").locator("td.n").nth(2)).to_have_text("0")

@@ -74,7 +74,7 @@ def test_each_round_on_two_brokers_changes_one_setting(page):
     button(page, "Start two brokers").click()
     steps = ["Send orders with .*", "Kill node [12]", "Restart node [12]", "Stop and count"]
     tallies = []
-    for prediction in ("lost for good", "new orders are accepted", "keeps retrying"):
+    for prediction in ("lost permanently", "new orders are accepted", "keeps retrying"):
         guide = take_round(page, prediction, steps)
         expect(guide).to_contain_text("Your prediction was correct")
         tallies.append(console.json("GET", "/api/customers"))

@@ -44,7 +44,7 @@ function logView({ end, committed, processed, repeated }, scale) {
         title: `${words}: ${offsets(from, to)}`,
         style: { left: percent(from), width: percent(to - from) },
       },
-      letter,
+      letter && h('span', null, letter),
     );
   const bars = [
     ...processed.map(({ consumer, ...range }) =>

@@ -59,7 +59,7 @@ const takeoverFrom = (name) => (group, before) => {
   return (
     ms >= 0 &&
     isPassed &&
-    `the group took over in ${(ms / 1000).toFixed(1)} s, and processed ${count(group.repeated - before.repeated, 'order')} twice`
+    `paused the partition for ${(ms / 1000).toFixed(1)} s, and ${count(group.repeated - before.repeated, 'order was', 'orders were')} processed twice`
   );
 };
 
@@ -114,7 +114,7 @@ const rounds = [
         during: 'Consumer A commits, and leaves the group …',
         observe: takeoverFrom('A'),
       },
-      addConsumer(([, stop]) => `After the stop, ${stop}. For a fair comparison, go back to three consumers.`),
+      addConsumer(([, stop]) => `The stop ${stop}. For a fair comparison, go back to three consumers.`),
       {
         words: () => 'Watch partition 0 again, which consumer B now owns.',
         button: 'Kill consumer B',
@@ -123,7 +123,7 @@ const rounds = [
         observe: takeoverFrom('B'),
       },
     ],
-    result: ([, stop, , kill]) => `${stop} after the stop. After the kill, ${kill}.`,
+    result: ([, stop, , kill]) => `the stop ${stop}. The kill ${kill}.`,
   },
   {
     title: 'A hot key',

@@ -27,7 +27,7 @@ const rounds = [
         'A replica protects only the orders that it has already fetched.',
       ),
       correct(
-        'The newest orders can be lost for good.',
+        'The newest orders can be lost permanently.',
         'With `acks=1`, the leader responds before the follower has a copy. The follower becomes the leader without those orders.',
       ),
       wrong(
@@ -97,7 +97,7 @@ function resultOf({ lost, repeated, acks, min_in_sync: least }, waiting) {
   return [
     `the cluster lost ${count(lost, 'acknowledged order')}.`,
     acks === '1' && lost === 0 && 'That was luck: the follower had just fetched.',
-    least > 1 && `${count(waiting, 'order was', 'orders were')} waiting when the broker restarted.`,
+    least > 1 && `Up to ${count(waiting, 'order')} waited while the broker was down.`,
     repeated > 0 && `Retries stored ${count(repeated, 'duplicate')}, because idempotence is off in all rounds.`,
   ]
     .filter(Boolean)
