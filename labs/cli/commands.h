@@ -2,6 +2,7 @@
 // PASS, 1 FAIL or a refused request, 2 INCONCLUSIVE.
 //
 //   grade_commands.cc    grade, explain
+//   quiz.cc              quiz
 //   watch_command.cc     watch
 //   evidence_commands.cc evidence, replay, verify
 //   course_commands.cc   list, start, reset, hint, solution, progress, export
@@ -63,7 +64,9 @@ struct DocumentOptions {
   bool translated = false;  // the verdict; else JSON is English
 };
 int print_document(const Places& places, const std::string& run, const DocumentOptions& options);
-int replay_run(const Places& places, const std::string& run, bool json);
+// With `rows`, only the rows that contain one of these comma-separated texts, and no verdict.
+int replay_run(const Places& places, const std::string& run, bool json,
+               const std::string& rows = "");
 
 // Judges an evidence file again, and with a secret seed runs the solution once more on that.
 int verify_run(const Places& places, const std::string& file, const GradeOptions& options);

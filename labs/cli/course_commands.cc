@@ -12,7 +12,9 @@
 #include "labs/cli/command_kit.h"
 #include "labs/cli/commands.h"
 #include "labs/cli/lab_material.h"
+#include "labs/cli/markdown.h"
 #include "labs/cli/python_client.h"
+#include "labs/cli/quiz.h"
 #include "labs/grader/course/chapters.h"
 #include "labs/grader/course/client_text.h"
 #include "labs/grader/course/jdk.h"
@@ -116,9 +118,10 @@ Result<> copy_starter(const Places& places, const LabFiles& lab, const fs::path&
     fs::copy(places.labs() / "runtime/cpp/setup.h", making, error);
   }
   const fs::path readme = in_language(lab.folder / "README.md", places.language);
-  if (!error && fs::is_regular_file(readme, error) &&
-      !write_run_file(making / "README.md",
-                      adapted_text(text_for(client_in(starter), read_file(readme))))) {
+  const std::string text =
+      with_linked_diagrams(adapted_text(text_for(client_in(starter), read_markdown(readme))),
+                           error ? lab.folder : fs::proximate(lab.folder, making, error));
+  if (!error && fs::is_regular_file(readme, error) && !write_run_file(making / "README.md", text)) {
     error = std::error_code(errno, std::generic_category());
   }
   if (!error && fs::exists(lab.folder / "stages")) {
@@ -145,6 +148,9 @@ void print_first_steps(const Places& places, const LabFiles& lab) {
   fmt::print("{} · {}\n\n", lab.id, words(lab.title));
   line(msgid("Goal"), words(lab.goal));
   line(msgid("First"), words(lab.first_step));
+  if (const Message quiz = quiz_invitation(checklist_of(places, lab), lab.id); !quiz.empty()) {
+    line(msgid("Think"), words(quiz));
+  }
   line(msgid("Then"),
        adapted("./lab grade {0}      {1} ./lab hint {0}", lab.id, words(msg("stuck?"))));
   if (const auto languages = starters_of(lab); !languages.empty()) {

@@ -226,7 +226,7 @@ int show_evidence(const Places& places, const std::string& run, const EvidenceOp
   return 0;
 }
 
-int replay_run(const Places& places, const std::string& run, bool json) {
+int replay_run(const Places& places, const std::string& run, bool json, const std::string& rows) {
   auto file = find_evidence(places, run);
   if (!file) {
     return refuse(file.error().message, json);
@@ -237,7 +237,10 @@ int replay_run(const Places& places, const std::string& run, bool json) {
   }
   const Verdict verdict = judge_file(places, *history, *file, run);
   if (!json) {
-    fmt::print("{}\n", tell_run(*history, verdict));
+    fmt::print("{}\n", tell_run(*history, verdict, rows));
+  }
+  if (!rows.empty()) {
+    return 0;
   }
   show_verdict(places, verdict, json, {{msg("earlier"), correction_of(verdict)}});
   return exit_status(verdict.outcome);

@@ -9,10 +9,10 @@
 #include <stdexcept>
 
 #include "broker/base/text.h"
-#include "labs/cli/checklist.h"
 #include "labs/cli/command_kit.h"
 #include "labs/cli/commands.h"
 #include "labs/cli/grade_events.h"
+#include "labs/cli/grade_progress.h"
 #include "labs/cli/try_command.h"
 #include "labs/grader/course/chapters.h"
 #include "labs/grader/course/first_answers.h"
@@ -279,23 +279,6 @@ VerdictLine next_after(const Places& places, const Graded& graded) {
   return {msg("next"), joined({verbatim(onward), path, solutions}, "   ·   ")};
 }
 
-// A pass, or the rule and the stage that the next hints are about. False if it cannot be written.
-bool note_progress(const Places& places, const Verdict& verdict, const fs::path& solution) {
-  Progress progress = progress_of(places);
-  if (verdict.outcome == Outcome::Pass) {
-    return progress.note_passed(verdict.lab, verdict.run_id) &&
-           progress.note_failed_rule(verdict.lab, "");
-  }
-  const Finding* failed = verdict.decisive();
-  if (verdict.outcome != Outcome::Fail || failed == nullptr || verdict.ended_early) {
-    return true;
-  }
-  const int stage = static_cast<int>(failed - verdict.findings.data()) + 1;
-  return progress.note_failed_rule(verdict.lab, failed->rule) &&
-         progress.note_failing_seed(verdict.lab, checksum_of_solution(solution), verdict.seed) &&
-         (failed->stages.empty() || progress.note_stage(verdict.lab, stage));
-}
-
 // Files that have failed may pass by luck. Then they must also pass on that seed and on new ones.
 Judged run_and_confirm(const Places& places, const Graded& graded, const Translation& words) {
   const Progress progress = progress_of(places);
@@ -355,6 +338,10 @@ int grade_lab(const Places& places, const std::string& wanted, const GradeOption
     }
     verdict.title = graded->lab.name;
     verdict.proved = graded->lab.proved;
+    // First the progress: the console reads it as soon as it sees the kept verdict.
+    const int done_before = options.solution.empty()
+                                ? note_progress(places, graded->lab, verdict, graded->plan.solution)
+                                : 0;
     keep_verdict(places, graded->lab, verdict);
     std::vector<VerdictLine> more;
     if (history) {
@@ -368,14 +355,10 @@ int grade_lab(const Places& places, const std::string& wanted, const GradeOption
     if (verdict.outcome == Outcome::Pass && options.runs == 1) {
       more.push_back(next_after(places, *graded));
     }
-    if (options.solution.empty() && !note_progress(places, verdict, graded->plan.solution)) {
-      print_error(fmt::format("your progress could not be written to {}", places.state.string()));
-    }
     if (options.solution.empty() && !graded->plan.quiet && !options.for_page &&
         verdict.outcome != Outcome::Inconclusive && !verdict.ended_early) {
-      print_checklist(places, graded->lab);
-    }
-    if (!events.take(places, verdict)) {
+      show_verdict_with_steps(places, graded->lab, done_before, verdict, more);
+    } else if (!events.take(places, verdict)) {
       show_verdict(places, verdict, options.json, more);
     }
     worst = verdict.outcome == Outcome::Pass || worst == Outcome::Fail ? worst : verdict.outcome;

@@ -7,9 +7,12 @@
 #include "labs/cli/command_kit.h"
 #include "labs/cli/commands.h"
 #include "labs/cli/lab_material.h"
+#include "labs/cli/markdown.h"
 #include "labs/grader/course/client_text.h"
 #include "labs/grader/course/solution_client.h"
+#include "labs/grader/verdict/recorded_run.h"
 #include "labs/local/os/installation.h"
+#include "labs/local/os/text_columns.h"
 #include "labs/local/os/text_file.h"
 
 namespace kraftlab {
@@ -70,6 +73,24 @@ ReferenceSolution read_reference(const fs::path& folder, const fs::path& work) {
   return reference;
 }
 
+// The advice that the latest verdict held back, if any.
+void print_held_advice(const Places& places, const LabFiles& lab) {
+  const std::string run = progress_of(places).lesson_run(lab.id);
+  if (run.empty()) {
+    return;
+  }
+  const auto history = load_run(places, run);
+  if (!history) {
+    print_error(history.error().message);
+    return;
+  }
+  const Verdict verdict = judge_recorded(*history, {}, run);
+  if (const Finding* failed = verdict.decisive()) {
+    const std::string advice = translation_of(places, &lab)(msg("The fix: {}", failed->advice));
+    fmt::print("\n{}\n", folded(advice, columns_of_output(), 0));
+  }
+}
+
 }  // namespace
 
 OfferedHints hints_of(const Places& places, const LabFiles& lab) {
@@ -89,7 +110,7 @@ OfferedHints hints_of(const Places& places, const LabFiles& lab) {
     }
     hints.open += hints.open == hints.numbers.size() && read.contains(number) ? 1 : 0;
     hints.numbers.push_back(number);
-    const std::string text = read_file(in_language(file, places.language));
+    const std::string text = read_markdown(in_language(file, places.language));
     hints.texts.push_back(
         adapted_text(text_for(client, text_for_stage(progress.stage(lab.id), text))));
   }
@@ -134,13 +155,15 @@ int show_hint(const Places& places, const std::string& wanted) {
   if (hints.texts.empty()) {
     fmt::print("{}\n", words(msg("Rule {} has no hint. ./lab explain {} says what it checks.",
                                  hints.rule, hints.rule)));
+    print_held_advice(places, *lab);
     return 0;
   }
   const size_t count = hints.texts.size();
   const size_t next = std::min(hints.open, count - 1);
   fmt::print("{} · {} {}{}\n\n{}", words(msg("Hint {} of {}", next + 1, count)), lab->id, lab->name,
              hints.rule.empty() ? "" : fmt::format(" · {} {}", words(msg("rule")), hints.rule),
-             hints.texts[next]);
+             without_diagrams(hints.texts[next]));
+  print_held_advice(places, *lab);
   if (hints.open < count && !progress_of(places).note_hint(lab->id, hints.numbers[next])) {
     return refuse(fmt::format("cannot write to {}", places.state.string()));
   }

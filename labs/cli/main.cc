@@ -14,6 +14,7 @@
 #include "labs/cli/layouts.h"
 #include "labs/cli/page_commands.h"
 #include "labs/cli/python_client.h"
+#include "labs/cli/quiz.h"
 #include "labs/cli/run_command.h"
 #include "labs/grader/language/language.h"
 #include "labs/grader/sandbox/sandbox.h"
@@ -102,6 +103,8 @@ class CommandLine {
     take_language(reset);
     reset->add_flag("--yes,-y", yes_, "do not ask");
     add_for_current_lab("hint", [this] { return show_hint(places_, what_); });
+    add_for_current_lab("quiz", [this] { return run_quiz(places_, what_, options_.json); })
+        ->add_flag("--json", options_.json, "ask nothing: the questions and your answers as JSON");
     add_for_current_lab("solution", [this] { return show_solution(places_, what_); });
     add("progress", [this] { return show_progress(places_); });
     CLI::App* cluster = add("cluster", [this] { return run_cluster(places_, words_, cluster_); });
@@ -231,12 +234,14 @@ class CommandLine {
     evidence->add_flag("--packed", printed_.packed, "with --document: in the console's short form");
     evidence->add_flag("--translated", printed_.translated, "with --document: the verdict in --lang");
     evidence->add_option("--frame", printed_.frame, "with --document: only this request");
-    CLI::App* replay = add("replay", [this] { return replay_run(places_, what_, json_); });
+    CLI::App* replay = add("replay", [this] { return replay_run(places_, what_, json_, rows_); });
     for (CLI::App* command : {evidence, replay}) {
       command->add_option("run", what_, "a lab (its latest run), a run's id or seed, or a file")
           ->required();
       command->add_flag("--json", json_, "as JSON");
     }
+    replay->add_option("--rows", rows_, "only the rows that contain one of these texts, like Join,Leave")
+        ->excludes("--json");
   }
 
   Places places_;
@@ -244,6 +249,7 @@ class CommandLine {
   std::function<int()> chosen_;
   std::string what_;
   std::string language_;
+  std::string rows_;
   std::string format_ = "json";
   bool json_ = false;
   bool all_ = false;

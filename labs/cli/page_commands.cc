@@ -12,8 +12,10 @@
 #include "labs/cli/checklist.h"
 #include "labs/cli/command_kit.h"
 #include "labs/cli/lab_material.h"
+#include "labs/cli/markdown.h"
 #include "labs/cli/page_texts.h"
 #include "labs/cli/python_client.h"
+#include "labs/cli/quiz.h"
 #include "labs/grader/course/chapters.h"
 #include "labs/grader/course/client_text.h"
 #include "labs/grader/course/current_lab.h"
@@ -71,6 +73,9 @@ class CoursePage {
 
   nlohmann::json answer() const {
     const std::string what = word("what");
+    if (what == "answer") {
+      return store_answer();
+    }
     nlohmann::json answer = what == "chapters"    ? chapters()
                             : what == "state"     ? state()
                             : what == "lab"       ? whole_lab()
@@ -128,6 +133,43 @@ class CoursePage {
             {"folder", fs::absolute(work_of(lab())).lexically_normal()}};
   }
 
+  nlohmann::json store_answer() const {
+    const size_t choice = asked_.at("choice");
+    const Checklist list = checklist_of(places_, lab());
+    for (const AskedQuestion& question : list.questions) {
+      if (question.id != word("question") || choice >= question.choices.size()) {
+        continue;
+      }
+      if (!progress_of(places_).note_answer(lab().id, question.id, question.choices[choice].id)) {
+        throw PageRefusal{.status = 500, .error = "cannot write to " + places_.state.string()};
+      }
+      return {{"questions", questions_json(checklist_of(places_, lab()))}};
+    }
+    throw PageRefusal{.status = 404,
+                      .error = fmt::format("the steps so far have no question '{}' with choice {}",
+                                           word("question"), choice),
+                      .next = "reload the page"};
+  }
+
+  nlohmann::json steps(const LabFiles& lab) const {
+    const Checklist list = checklist_of(places_, lab);
+    nlohmann::json step_runs = nlohmann::json::object();
+    for (const auto& [rule, run] : progress_.step_runs(lab.id)) {
+      step_runs[run] = list.steps_before(rule);
+    }
+    return {{"steps", list.steps},
+            {"steps_done", list.done},
+            {"next_graded_step", list.next_graded},
+            {"steps_error", list.error},
+            {"step_runs", step_runs},
+            {"lesson_run", progress_.lesson_run(lab.id)},
+            {"questions", questions_json(list)}};
+  }
+
+  std::string html(const std::string& markdown, const fs::path& folder) const {
+    return html_of_markdown(with_embedded_diagrams(markdown, places_, folder));
+  }
+
   // Behind this lab, if that is on it.
   const LabFiles* next_on_short_path(const LabFiles& after) const {
     bool is_behind = false;
@@ -178,11 +220,12 @@ class CoursePage {
     }
     const fs::path& english = found->file;
     const fs::path file = in_language(english, places_.language);
-    return {{"text",
-             {{"path", found->path},
-              {"language", file == english ? "en" : places_.language},
-              {"html", html_of_markdown(adapted_text(text_for(client, read_file(file))))}}},
-            {"texts", others}};
+    return {
+        {"text",
+         {{"path", found->path},
+          {"language", file == english ? "en" : places_.language},
+          {"html", html(adapted_text(text_for(client, read_markdown(file))), file.parent_path())}}},
+        {"texts", others}};
   }
 
   nlohmann::json starters(const LabFiles& lab) const {
@@ -238,15 +281,16 @@ class CoursePage {
     const fs::path starter =
         has_wanted ? files.folder / "app" / word("in") : starter_of(files, "").value_or(fs::path());
     const OfferedHints offered = hints_of(places_, files);
-    std::vector<std::string> hints(offered.open);
-    std::ranges::transform(std::span(offered.texts).first(offered.open), hints.begin(),
-                           html_of_markdown);
+    std::vector<std::string> hints;
+    for (const std::string& hint : std::span(offered.texts).first(offered.open)) {
+      hints.push_back(html(hint, files.folder / "hints"));
+    }
     nlohmann::json reading = nlohmann::json::object();
     for (const auto& [rule, help] : files.rules) {
       reading[rule] = help.reading;
     }
-    const Checklist checklist = checklist_of(places_, files);
     nlohmann::json answer = summary(files);
+    answer.update(steps(files));
     answer.update(text("/lab/" + files.id + (word("text").empty() ? "" : "/" + word("text")),
                        client_in(is_begun ? work : starter)));
     answer.update(
@@ -256,8 +300,6 @@ class CoursePage {
          {"starter", choices.empty() ? "" : starter.filename().string()},
          {"missing", missing_packages(files)},
          {"lacks_python", lacks_python_client(places_, is_begun ? work : starter)},
-         {"steps", checklist.steps},
-         {"steps_done", checklist.done},
          {"can_try", find_lab(files.id) != nullptr && find_lab(files.id)->run == nullptr},
          {"explanations", explanations(files)},
          {"hints", hints},
@@ -308,6 +350,11 @@ Result<int> answer_page(const Places& places, const Arguments& arguments) {
     fmt::print(
         "{}\n",
         json_line({{"status", refused.status}, {"error", refused.error}, {"next", refused.next}}));
+    return 1;
+  } catch (const std::invalid_argument& mistake) {  // in the files of a teacher's lab
+    fmt::print("{}\n", json_line({{"status", 500},
+                                  {"error", mistake.what()},
+                                  {"next", "correct that file, and reload this page"}}));
     return 1;
   }
 }

@@ -2,6 +2,7 @@
 // JSON object, and are no interface for other programs.
 //
 //   _page {"what", "lab", "lang", "in", "text"} --json   prints an object, or {"status", "error", "next"}
+//   _page {"what": "answer", "lab", "question", "choice"}   stores the answer to a question
 //   _grade {"lab", "lang", "watch"}                      `grade` or `watch`, with grade_event_mark.h
 #pragma once
 

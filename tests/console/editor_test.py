@@ -73,7 +73,7 @@ def test_from_lab_up_through_a_first_message_to_two_passed_labs(lab, page):
     expect(page.locator(".CodeMirror")).to_contain_text("TODO kafka-topics.sh")
     type_file(page, REFERENCE.replace("--from-beginning", ""))
     article.get_by_role("button", name="Grade").click()
-    expect(verdict(page)).to_contain_text("Failed: the consumer started at the end of more-cities")
+    expect(verdict(page)).to_contain_text(re.compile("Step 2 is done.*the consumer started at the end of more-cities"))
     expect(page.get_by_role("link", name="Read notes/consumer.md")).to_be_visible()
     type_file(page, REFERENCE + "# my own line\n")
     page.keyboard.press("Control+Enter")

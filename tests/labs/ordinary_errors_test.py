@@ -34,7 +34,7 @@ def edited_reference(state, language, pattern, replacement):
 def failure(state):
     done = kraftlab(state, "grade", "01")
     assert done.returncode == 1, done
-    return " ".join(done.stdout[done.stdout.index("FAIL") :].split())
+    return " ".join(done.stdout[re.search("(?m)^(FAIL|TODO) ", done.stdout).start() :].split())
 
 
 @pytest.mark.parametrize(

@@ -15,7 +15,7 @@ namespace kraftlab::console {
 namespace {
 
 std::string word_field(const json& body, const char* name) {
-  constexpr size_t letters_max = 32;
+  constexpr size_t letters_max = 64;
   const json field = body.value(name, json(""));
   if (!field.is_string() || field.get_ref<const std::string&>().size() > letters_max) {
     throw Refusal(400,
@@ -141,6 +141,16 @@ json Course::order(const Request& request) {
     const bool is_read = number_field(body, "number", 1, INT32_MAX) <= lab.at("hints_open");
     return is_read ? json{{"output", ""}} : run({"hint"}, id, body);
   }
+  if (what == "answer") {
+    const std::string question = word_field(body, "question");
+    const std::string language = word_field(body, "lang");
+    const auto choice = number_field(body, "choice", 0, INT32_MAX);
+    return ask({{"what", what},
+                {"lab", id},
+                {"lang", language},
+                {"question", question},
+                {"choice", choice}});
+  }
   if (what == "grade") {
     return grading_.begin(id, word_field(body, "lang"), flag_field(body, "watch"));
   }
@@ -156,8 +166,9 @@ json Course::order(const Request& request) {
   if (what == "stop") {
     return grading_.stop(id);
   }
-  throw Refusal(404, fmt::format("a lab has no order '{}'", what),
-                "it takes start, reset, hint, try, grade, unwatch, stop and install-python");
+  throw Refusal(
+      404, fmt::format("a lab has no order '{}'", what),
+      "it takes start, reset, hint, answer, try, grade, unwatch, stop and install-python");
 }
 
 }  // namespace kraftlab::console

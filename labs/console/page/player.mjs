@@ -1,5 +1,5 @@
 // Player: a recording on the page, and the cursor in it. The run view and the live view share it.
-import { beatOfFrame } from './model/beats.mjs';
+import { beatOfFrame, filteredBeats } from './model/beats.mjs';
 import { Run } from './model/run.mjs';
 import { statePanel } from './parts/state_panel.mjs';
 import { strip } from './parts/strip.mjs';
@@ -19,6 +19,7 @@ export class Player {
     this.redraw = redraw;
     this.moved = moved;
     this.withRoutine = false;
+    this.filter = '';
     this.showsJson = false;
     this.scrollTop = 0;
     this.height = 0;  // of the conversation, once it was drawn
@@ -47,8 +48,17 @@ export class Player {
   }
 
   arrange() {
-    this.beats = this.run.beats(this.withRoutine);
+    const all = this.run.beats(this.withRoutine);
+    this.beats = this.filter ? filteredBeats(all, this.filter) : all;
     this.layout = new Layout(this.beats);
+  }
+
+  // If no row matches, all rows stay.
+  filterRows(filter) {
+    this.hasNoMatch = filteredBeats(this.run.beats(), filter).length === 0;
+    this.filter = this.hasNoMatch ? '' : filter;
+    this.arrange();
+    this.show(this.nearest(this.beat?.time));
   }
 
   nearest(time) { return this.beats.findLast((beat) => beat.time <= time) ?? this.beats[0]; }
@@ -93,7 +103,10 @@ export class Player {
   go(frame) {
     const beat = beatOfFrame(this.beats, frame);
     if (beat) this.seek(beat);
-    else if (!this.withRoutine && this.run.steps.some((step) => step.frame === frame)) {
+    else if (this.filter) {
+      this.filterRows('');
+      return this.go(frame);
+    } else if (!this.withRoutine && this.run.steps.some((step) => step.frame === frame)) {
       this.toggleRoutine();
       return this.go(frame);
     }

@@ -50,8 +50,9 @@ std::vector<std::filesystem::path> reference_folders(const LabFiles& lab);
 struct StepOutcome {
   int step = 0;
   std::string verdict;
+  std::string lesson = {};  // words of the advice that would give the next step away
 };
-std::vector<StepOutcome> step_outcomes(const LabFiles& lab);
+Result<std::vector<StepOutcome>> step_outcomes(const LabFiles& lab);
 
 // "1", "01" and "first-message" all name lab 01.
 const LabFiles* find_by_name(const std::vector<LabFiles>& catalog, const std::string& wanted);

@@ -63,14 +63,55 @@ std::set<int> Progress::hints_read(const std::string& lab) const {
   return numbers;
 }
 
-std::string Progress::failed_rule(const std::string& lab) const {
+std::string Progress::latest(const char* kind, const std::string& lab) const {
   std::string last;
   for (const auto& row : rows_) {
-    if (row.size() >= 2 && row[0] == "failed" && row[1] == lab) {
+    if (row.size() >= 2 && row[0] == kind && row[1] == lab) {
       last = row.size() > 2 ? row[2] : "";
     }
   }
   return last;
+}
+
+std::map<std::string, std::string> Progress::latest_by_key(const char* kind,
+                                                           const std::string& lab) const {
+  std::map<std::string, std::string> values;
+  for (const auto& row : rows_) {
+    if (row.size() > 3 && row[0] == kind && row[1] == lab) {
+      values[row[2]] = row[3];
+    }
+  }
+  return values;
+}
+
+std::map<std::string, std::string> Progress::step_runs(const std::string& lab) const {
+  return latest_by_key("step-run", lab);
+}
+
+bool Progress::note_step_run(const std::string& lab, const std::string& rule,
+                             const std::string& run_id) {
+  return append(fmt::format("step-run\t{}\t{}\t{}", lab, rule, run_id));
+}
+
+std::map<std::string, std::string> Progress::answers(const std::string& lab) const {
+  return latest_by_key("answer", lab);
+}
+
+bool Progress::note_answer(const std::string& lab, const std::string& question,
+                           const std::string& choice) {
+  return append(fmt::format("answer\t{}\t{}\t{}", lab, question, choice));
+}
+
+std::string Progress::lesson_run(const std::string& lab) const {
+  return latest("lesson-run", lab);
+}
+
+bool Progress::note_lesson_run(const std::string& lab, const std::string& run_id) {
+  return run_id == lesson_run(lab) || append(fmt::format("lesson-run\t{}\t{}", lab, run_id));
+}
+
+std::string Progress::failed_rule(const std::string& lab) const {
+  return latest("failed", lab);
 }
 
 bool Progress::note_failed_rule(const std::string& lab, const std::string& rule) {

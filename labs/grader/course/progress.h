@@ -7,12 +7,16 @@
 //   stage<TAB>18<TAB>4
 //   failed<TAB>13<TAB>13.2
 //   failed-files<TAB>13<TAB>checksum of the solution<TAB>seed
+//   step-run<TAB>13<TAB>13.2<TAB>id of a run that completed a step, and failed this rule
+//   lesson-run<TAB>13<TAB>id of the latest run, if its advice was held back
+//   answer<TAB>13<TAB>question's id<TAB>choice's English text
 //
 // Lines of an unknown kind are kept.
 #pragma once
 
 #include <cstdint>
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -40,6 +44,9 @@ class Progress {
   std::string failed_rule(const std::string& lab) const;   // in the latest run; empty: none
   std::optional<uint64_t> failing_seed(const std::string& lab, const std::string& checksum) const;
   int stage(const std::string& lab) const;       // that failed last; at first 1
+  std::map<std::string, std::string> step_runs(const std::string& lab) const;  // by failed rule
+  std::map<std::string, std::string> answers(const std::string& lab) const;    // by question
+  std::string lesson_run(const std::string& lab) const;
 
   // These write the file at once; false when it cannot be written.
   bool note_passed(const std::string& lab, const std::string& run_id);
@@ -47,8 +54,13 @@ class Progress {
   bool note_stage(const std::string& lab, int number);
   bool note_failing_seed(const std::string& lab, const std::string& checksum, uint64_t seed);
   bool note_failed_rule(const std::string& lab, const std::string& rule);
+  bool note_step_run(const std::string& lab, const std::string& rule, const std::string& run_id);
+  bool note_answer(const std::string& lab, const std::string& question, const std::string& choice);
+  bool note_lesson_run(const std::string& lab, const std::string& run_id);
 
  private:
+  std::string latest(const char* kind, const std::string& lab) const;
+  std::map<std::string, std::string> latest_by_key(const char* kind, const std::string& lab) const;
   bool append(const std::string& line);
 
   std::filesystem::path file_;

@@ -89,8 +89,17 @@ def report_mutants(number: str, folder: Path, seed: int) -> None:
     print("A survivor is still a correct solution, or it has a bug that needs one more fault.")
 
 
+def check_questions(number: str) -> None:
+    done = subprocess.run([PROGRAM, "quiz", number, "--json"], stdout=subprocess.PIPE, check=False)
+    if done.returncode:
+        sys.exit(1)  # it has said why
+    if count := json.loads(done.stdout)["count"]:
+        print(f"{'ok':9}{'questions.toml':40}questions: {count}", flush=True)
+
+
 def check(wanted: str, seed: int) -> None:
     number, folder = find(wanted)
+    check_questions(number)
     solutions = dict(solutions_of(folder))
     if "PASS" not in solutions.values() or not any(folder.glob("app/**/run")):
         sys.exit(f"{folder} needs a starter, app/LANGUAGE/run, and a reference, author/reference_LANGUAGE/run.")

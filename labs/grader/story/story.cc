@@ -12,6 +12,7 @@
 
 #include "labs/grader/story/story_builder.h"
 #include "labs/local/os/text_columns.h"
+#include "labs/local/os/words.h"
 #include "protocol/api/18_api_versions.h"
 
 namespace kraftlab {
@@ -146,9 +147,22 @@ std::string drawn_call(const Story& story, const Call& call, double seconds) {
   return side_by_side(line + times, answer, answer_column);
 }
 
+// The page's model/beats.mjs chooses the same rows.
+bool row_matches(const StoryRow& row, const std::string& filter) {
+  const Call* call = row.call();
+  std::string text = call != nullptr ? call->verb + " " + call->object : row.mark()->text;
+  for (const std::string& fact : call != nullptr ? call->shown_facts() : row.mark()->list) {
+    text += " · " + fact;
+  }
+  text += " · " + (call != nullptr ? call->shown_answer() : row.mark()->more);
+  return std::ranges::any_of(split_at(',', filter), [&](const std::string& wanted) {
+    return text.contains(kafka::trim(wanted));
+  });
+}
+
 }  // namespace
 
-std::string tell_run(const History& history, const Verdict& verdict) {
+std::string tell_run(const History& history, const Verdict& verdict, const std::string& filter) {
   const Model model = model_of(history);
   Story story = story_of(model, verdict.findings);
   if (verdict.has_plain_picture) {
@@ -158,7 +172,10 @@ std::string tell_run(const History& history, const Verdict& verdict) {
   std::string text = is_silent ? "  The program sent no requests to the broker.\n" : "";
   text += legend_of(story, model);
   std::vector<StoryRow>& rows = story.rows;
-  std::erase_if(rows, [](const StoryRow& row) { return row.call() && row.call()->is_routine; });
+  std::erase_if(rows, [&](const StoryRow& row) {
+    return (row.call() && row.call()->is_routine) || !row_matches(row, filter);
+  });
+  text += rows.empty() && !filter.empty() ? "\n  No row of this run contains: " + filter + "\n" : "";
   text += rows.empty() ? "" : "\n seconds frame\n";
   const Finding* failed = verdict.outcome == Outcome::Fail ? verdict.decisive() : nullptr;
   const std::vector<bool> shown = shown_of(rows, failed != nullptr ? failed->rule : "");

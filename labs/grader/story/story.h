@@ -14,7 +14,9 @@
 
 namespace kraftlab {
 
-// The frames of the rule that failed are marked, and never left out.
-std::string tell_run(const History& history, const Verdict& verdict);
+// The frames of the rule that failed are marked, and never left out. With `filter`, it tells only the
+// rows that contain one of these comma-separated texts.
+std::string tell_run(const History& history, const Verdict& verdict,
+                     const std::string& filter = "");
 
 }  // namespace kraftlab

@@ -77,7 +77,11 @@ function viewOf(node, origin) {
   const tag = node.localName;
   const inside = () => [...node.childNodes].map((child) => viewOf(child, origin));
   if (tag === 'p' && /^<!--.*-->$/s.test(words)) return undefined;
-  if (tag === 'img') return node.getAttribute('alt');
+  if (tag === 'img') {
+    const [src, alt] = [node.getAttribute('src'), node.getAttribute('alt')];
+    // In an <img>, an SVG runs no script and loads nothing (labs/cli/markdown.h).
+    return src?.startsWith('data:image/svg+xml;base64,') ? h(tag, { src, alt }) : alt;
+  }
   if (tag === 'ol') return h(tag, { start: Number(node.getAttribute('start') ?? 1) }, inside());
   if (tag === 'pre') return /[─-◿→←]/.test(words) ? drawing(words) : copyable(words);
   if (tag === 'table') return h('div', { class: 'table' }, h(tag, null, inside()));

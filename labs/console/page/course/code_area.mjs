@@ -106,7 +106,6 @@ class MirrorArea {
     );
     this.editor = library(this.element, {
       lineNumbers: true,
-      lineWrapping: true,
       matchBrackets: true,
       theme: 'kraftlab',
       extraKeys: {

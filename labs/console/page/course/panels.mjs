@@ -3,7 +3,7 @@ import { t, withCode } from '../labels.mjs';
 import { clock, day } from '../model/text.mjs';
 import { h } from '../view.mjs';
 import { folding } from './folding.mjs';
-import { outcomeWord } from './words.mjs';
+import { outcomeOf } from './words.mjs';
 
 /** @typedef {import('./types.mjs').Lab} Lab */
 /** @typedef {import('../places/lab.mjs').default} LabPlace */
@@ -133,24 +133,25 @@ export function hintsPanel(place, { hints: { length: read }, hint_count: count, 
 }
 
 /** @type {(lab: Lab, most: number, shown?: string) => unknown} */
-export const runsPanel = ({ id: lab, runs }, most, shown) =>
-  runs.length > 0 &&
+export const runsPanel = (lab, most, shown) =>
+  lab.runs.length > 0 &&
   panel(
     t('Runs'),
-    h('h2', null, t('Runs'), h('small', null, `${runs.length}`)),
+    h('h2', null, t('Runs'), h('small', null, `${lab.runs.length}`)),
     h(
       'ul',
       { class: 'lab-runs' },
-      runs
+      lab.runs
         .slice(0, most)
-        .map(({ id, outcome, headline, time_ms: time }) =>
+        .map((run) => ({ ...run, ...outcomeOf(lab, run) }))
+        .map(({ id, words, isBad, headline, time_ms: time }) =>
           h(
             'li',
             { key: id },
             h(
               'a',
-              { href: `/lab/${lab}/result?run=${encodeURIComponent(id)}`, 'aria-current': id === shown && 'true' },
-              h('span', { class: outcome === 'FAIL' ? 'bad' : '' }, outcomeWord(outcome)),
+              { href: `/lab/${lab.id}/result?run=${encodeURIComponent(id)}`, 'aria-current': id === shown && 'true' },
+              h('span', { class: isBad ? 'bad' : '' }, words),
               ' ',
               h('span', { class: 'what' }, headline),
               ' ',

@@ -41,6 +41,13 @@ function readingFor({ id, texts, reading }, rule) {
   return text && h('a', { href: text.address }, t('Read {}', name));
 }
 
+/** @type {(lab: Lab, player: any, isBrief: boolean) => unknown} */
+function verdictOfStep(lab, player, isBrief) {
+  const { run } = player.run.verdict;
+  const stepDone = lab.step_runs[run];
+  return verdict(player, { isEnglish: lab.language === 'en', isBrief, stepDone, hidesFix: run === lab.lesson_run });
+}
+
 export class LabResult {
   /** @type {RunPlace | null} */
   shown = null;
@@ -55,11 +62,12 @@ export class LabResult {
 
   /**
    * @param {import('./types.mjs').App} app
-   * @param {string | null} chosen the id of a run; null: always the latest
+   * @param {URLSearchParams} query without `run`, it always shows the latest run
    */
-  constructor(app, chosen) {
+  constructor(app, query) {
     this.app = app;
-    this.chosen = chosen;
+    this.chosen = query.get('run');
+    this.rows = query.get('rows') ?? '';
     this.clock = setInterval(() => this.told?.running && app.redraw(), 1000);
   }
 
@@ -98,6 +106,7 @@ export class LabResult {
     if (wanted !== this.loading) return;
     this.shown = new RunPlace(this.app, [id], { document: unpack(document) });
     this.shown.player.moved = () => {}; // the address stays the lab's
+    if (this.rows) this.shown.player.filterRows(this.rows);
     this.app.redraw();
   }
 
@@ -127,7 +136,7 @@ export class LabResult {
       h(
         'div',
         { key: 'brief', lang: lab.language },
-        judged ? verdict(player, { isEnglish: lab.language === 'en', isBrief: true }) : this.undecided(own, id),
+        judged ? verdictOfStep(lab, player, true) : this.undecided(own, id),
         judged &&
           !judged.ended_early &&
           (judged.outcome !== 'PASS' || lab.state === 'passed') &&
@@ -166,11 +175,7 @@ export class LabResult {
     return h(
       'div',
       { class: 'result' },
-      h(
-        'div',
-        { lang: lab.language },
-        judged ? verdict(player, { isEnglish: lab.language === 'en' }) : this.undecided(own, id),
-      ),
+      h('div', { lang: lab.language }, judged ? verdictOfStep(lab, player, false) : this.undecided(own, id)),
       lab.explanations[rule] &&
         folding(
           { key: `why ${rule}`, class: 'why' },
@@ -193,6 +198,7 @@ export class LabResult {
         rule && rule === lab.hint_rule && hints,
         own && this.outputView(needsOutput, judged),
       ),
+      player && this.rows && this.aboutRows(player),
       player &&
         !judged?.ended_early &&
         h(
@@ -201,6 +207,24 @@ export class LabResult {
           recordingView(player, undefined),
         ),
       h('div', { key: 'runs', class: 'below' }, player && this.aboutRun(lab, id ?? ''), runsPanel(lab, runs_shown, id)),
+    );
+  }
+
+  /** @type {(player: any) => unknown} */
+  aboutRows(player) {
+    const showAll = () => {
+      this.rows = '';
+      player.filterRows('');
+    };
+    const rows = this.rows.replaceAll(',', ', ');
+    return h(
+      'p',
+      { key: 'rows', class: 'ways' },
+      player.hasNoMatch && t('No row of this run contains: {}', rows),
+      player.filter && [
+        h('b', null, t('Only the rows that contain: {}', rows)),
+        h('button', { class: 'link', onclick: showAll }, t('Show all rows')),
+      ],
     );
   }
 

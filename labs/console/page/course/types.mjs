@@ -11,8 +11,11 @@
  *
  * @typedef {{ id: string, name: string, trouble: string }} Starter
  * @typedef {{ id: string, outcome: string, headline: string, seed: number, time_ms: number }} ListedRun
+ * @typedef {import('../parts/question.mjs').Question & { step: number, run: string, rows: string }} LabQuestion
  * @typedef {Summary & Text & { folder: string | null, files: string[], starters: Starter[], starter: string,
  *           steps: string[], steps_done: number, can_try: boolean, lacks_python: boolean,
+ *           next_graded_step: number, steps_error: string, step_runs: Record<string, number>,
+ *           lesson_run: string, questions: LabQuestion[],
  *           missing: string[], hints: string[], hint_count: number, hint_rule: string,
  *           next: Summary | null, next_on_short_path: Summary | null, reading: Record<string, string[]>,
  *           explanations: Record<string, string>, runs: ListedRun[] }} Lab

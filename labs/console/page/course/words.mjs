@@ -5,7 +5,17 @@ import { t } from '../labels.mjs';
 export const stateWord = (state) => ({ passed: t('✓ Passed'), begun: t('Begun') })[state] ?? '';
 
 /** @type {(outcome: string) => string} */
-export const outcomeWord = (outcome) => ({ PASS: t('✓ Passed'), FAIL: t('✕ Failed') })[outcome] ?? t('? Inconclusive');
+const outcomeWord = (outcome) => ({ PASS: t('✓ Passed'), FAIL: t('✕ Failed') })[outcome] ?? t('? Inconclusive');
+
+/**
+ * A run that completed a step is no failure.
+ * @param {import('./types.mjs').Lab} lab
+ * @param {import('./types.mjs').ListedRun} run
+ */
+export const outcomeOf = ({ step_runs: steps }, { id, outcome }) =>
+  steps[id]
+    ? { words: `✓ ${t('Step {} is done', steps[id])}`, isBad: false }
+    : { words: outcomeWord(outcome), isBad: outcome === 'FAIL' };
 
 /** @type {(minutes: number) => string} */
 export const duration = (minutes) => (minutes < 120 ? t('{} min', minutes) : t('{} h', Math.round(minutes / 60)));

@@ -29,6 +29,19 @@ function settle(beat, index, next) {
                           Math.min(next ? next.time - 1 : Infinity, beat.end + settles_us));
 }
 
+// Only the rows that contain one of the comma-separated texts, as in `./lab replay --rows`.
+export function filteredBeats(beats, filter) {
+  const wanted = filter.split(',').map((text) => text.trim());
+  const matches = ({ row }) => {
+    const parts = row.frames ? [`${row.verb} ${row.object}`, row.facts, row.answer] : [row.text, row.list ?? [], row.more];
+    return wanted.some((text) => parts.flat().join(' · ').includes(text));
+  };
+  return beats.filter(({ lines }) => lines.some(matches)).map((beat, index) => {
+    const lines = beat.lines.filter(matches);
+    return { ...beat, index, lines, steps: lines.flatMap(({ steps }) => steps) };
+  });
+}
+
 // The beat that shows a frame; of a call with a late answer, the answer.
 export function beatOfFrame(beats, frame) {
   const has = (test) => beats.find((beat) => beat.steps.some((s) => s.frame === frame && test(s)));

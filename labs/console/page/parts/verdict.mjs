@@ -55,11 +55,13 @@ const plainly = (sentence) => sentence && h('p', { class: 'happened' }, sentence
 const fact = (name, value) => value && h('div', null, h('dt', null, name), h('dd', null, value));
 
 // Without a player, no frame is a link.
-function reasons(finding, player) {
+function reasons(finding, player, hidesFix) {
+  const advice = hidesFix && finding.advice
+    ? h('details', { key: finding.saw, class: 'fix' }, h('summary', null, t('Show the fix')), finding.advice) : finding.advice;
   return h('dl', { class: 'reasons' },
     fact(t('Expected'), finding.expected),
     fact(t('Saw'), linked(finding.linked.saw, player)),
-    finding.outcome !== 'PASS' && fact(t('Look at'), finding.advice),
+    finding.outcome !== 'PASS' && fact(t('Look at'), advice),
     player && fact(`◆ ${t('Planned by the lab')}`, finding.fault && linked(finding.linked.fault, player)));
 }
 
@@ -68,21 +70,25 @@ const firstError = ({ text, file, line }) => text &&
 
 // isEnglish: whether the verdict's texts are, so that a sentence of the page may stand among them.
 // isBrief: it stands without its picture.
-export function verdict(player, { isEnglish = true, isBrief = false } = {}) {
+// stepDone: the step that this run completed. The rule that fails is then the next step's task.
+export function verdict(player, { isEnglish = true, isBrief = false, stepDone = 0, hidesFix = false } = {}) {
   const { run } = player;
   if (!run.verdict) return undefined;
   const { ended_early: endedEarly, program, proved, first_error: error } = run.verdict;
   const finding = endedEarly ? undefined : run.findings.find((each) => each.rule === player.rule);
   const outcome = finding?.outcome ?? run.verdict.outcome;
-  return h('section', { class: `verdict ${outcome === 'FAIL' ? 'failed' : ''}`,
+  const isTask = stepDone > 0 && finding === run.findings.find((each) => each.outcome === 'FAIL');
+  return h('section', { class: `verdict ${outcome === 'FAIL' && !isTask ? 'failed' : ''}`,
                         'aria-label': t('Verdict') },
     h('h1', null,
-      h('i', { 'aria-hidden': 'true' }, signOf(outcome)), headline(run, finding),
+      h('i', { 'aria-hidden': 'true' }, signOf(isTask ? 'PASS' : outcome)),
+      isTask ? t('Step {} is done', stepDone) : headline(run, finding),
       !endedEarly && !isBrief && h('span', { class: 'rules' }, run.findings.map((each) => ruleButton(each, player)))),
+    isTask && plainly(t('Step {} is about this problem: {}.', stepDone + 1, finding.headline)),
     !finding && plainly(proved),
     !(endedEarly && error.text) && plainly(program && t('Program: {}', program)),
     firstError(error),
     isEnglish && finding?.outcome === 'FAIL' && plainly(happened(run, finding)),
-    finding && reasons(finding, isBrief ? undefined : player),
+    finding && reasons(finding, isBrief ? undefined : player, hidesFix),
     finding?.bytes && h('pre', { class: 'bytes' }, finding.bytes));
 }

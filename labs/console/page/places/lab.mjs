@@ -1,19 +1,23 @@
 // A lab: /lab/01 is its task with the editor, /lab/01/NAME.md another text of its folder, /lab/01/result
-// the latest run (?run=ID: an earlier one), and /lab/01/solutions what a pass unlocks.
+// the latest run (?run=ID: an earlier one; ?rows=Join: only these rows), and
+// /lab/01/solutions what a pass unlocks.
 import { get, path, send } from '../api.mjs';
 import { readArticle } from '../course/article.mjs';
-import { checklist } from '../course/checklist.mjs';
 import { CoursePlace } from '../course/course_place.mjs';
 import { Editor } from '../course/editor.mjs';
 import { LabResult } from '../course/result.mjs';
-import { folderPanel, hintsPanel, missingPackages, missingPython, runsPanel, startPanel } from '../course/panels.mjs';
+import { hintsPanel, missingPackages, missingPython } from '../course/panels.mjs';
 import { nextAfter } from '../course/short_path.mjs';
 import { solutionsView } from '../course/solutions.mjs';
-import { duration, outcomeWord, stateWord } from '../course/words.mjs';
+import { taskView } from '../course/task_view.mjs';
+import { duration, outcomeOf, stateWord } from '../course/words.mjs';
 import { t } from '../labels.mjs';
 import { h } from '../view.mjs';
 
 /** @typedef {import('../course/types.mjs').Lab} Lab */
+
+const command_pattern =
+  /^\S*lab (grade|hint|quiz|watch|evidence|replay|explain)(?: (\d\d)| ID)?(?: --rows ['"]?([^'"]+)['"]?)?$/;
 
 /** @extends {CoursePlace<Lab>} */
 export default class LabPlace extends CoursePlace {
@@ -30,6 +34,8 @@ export default class LabPlace extends CoursePlace {
   editor = null;
   pointed = ''; // the run whose error the editor has shown
   wantsHint = false; // although the program's own error is all that the verdict says
+  repeated = ''; // the question that the learner answers again
+  stepsDone = Infinity; // at the latest load
   isInstalling = false;
   notice = ''; // what the latest order did
   focused = ''; // the selector of what gets the focus with the next drawing
@@ -46,7 +52,7 @@ export default class LabPlace extends CoursePlace {
       in: localStorage.getItem('starter') ?? '',
     });
     this.tab = tab;
-    this.result = new LabResult(app, new URLSearchParams(location.search).get('run'));
+    this.result = new LabResult(app, new URLSearchParams(location.search));
   }
 
   close() {
@@ -66,6 +72,8 @@ export default class LabPlace extends CoursePlace {
     this.title = lab.title;
     this.article = h('article', { class: 'article', lang: lab.text.language }, this.query.text && heading, body);
     this.hints = lab.hints.map((hint) => readArticle(hint, origin).body);
+    if (lab.steps_done > this.stepsDone) scrollTo(0, 0); // to the steps and their questions
+    this.stepsDone = lab.steps_done;
     sessionStorage.setItem('lab', lab.id);
     if (lab.folder && this.takesOrders) {
       this.editor ??= new Editor(this.app, lab.id, () => this.grade());
@@ -90,14 +98,18 @@ export default class LabPlace extends CoursePlace {
   // What stands in a text in place of a command that the page has a control for.
   /** @type {(code: string, lab: Lab) => unknown} */
   controlFor(code, { id, folder }) {
-    const [, command, lab] = /^\S*lab (grade|hint|watch|evidence|replay|explain)(?: (\d\d)| ID)?$/.exec(code) ?? [];
+    const [, command, lab, rows] = command_pattern.exec(code) ?? [];
     if (!command || (lab ?? id) !== id || !this.takesOrders) return undefined;
     const button = (/** @type {string} */ words, /** @type {() => void} */ onclick) =>
       h('button', { class: 'plain in-text', title: code, disabled: !folder, onclick }, words);
     if (command === 'grade') return button(t('Grade'), () => this.grade());
     if (command === 'hint') return button(t('Hint'), () => this.hint());
     if (command === 'watch') return button(t('on each save'), () => this.watch(true));
-    return h('a', { href: `/lab/${id}/result`, title: code }, t('Result'));
+    if (command === 'quiz') return button(t('Questions'), () => scrollTo(0, 0));
+    const link = (/** @type {string} */ words, query = '') =>
+      h('a', { href: `/lab/${id}/result${query}`, title: code }, words);
+    if (rows) return link(t('Rows: {}', rows.replaceAll(',', ', ')), `?${new URLSearchParams({ rows })}`);
+    return link(command === 'replay' ? t('Replay') : t('Result'));
   }
 
   advanced() {
@@ -154,6 +166,20 @@ export default class LabPlace extends CoursePlace {
       return;
     await this.load();
     this.focused = '.hint:last-of-type summary';
+  }
+
+  /** @type {(question: string, choice: number) => Promise<void>} */
+  async answerQuestion(question, choice) {
+    if (!(await this.order('answer', { question, choice }))) return;
+    await this.load();
+    this.repeatQuestion('');
+  }
+
+  /** @param {string} question */
+  repeatQuestion(question) {
+    this.repeated = question;
+    this.focused = question && `#question-${question} + * .choice`;
+    this.app.redraw();
   }
 
   async installPython() {
@@ -214,7 +240,7 @@ export default class LabPlace extends CoursePlace {
         { key: this.tab, drawn: focus },
         lab.missing.length > 0 && missingPackages(lab),
         lab.lacks_python && missingPython(this),
-        this.tab === 'task' && this.task(lab),
+        this.tab === 'task' && taskView(this, lab),
         this.tab === 'result' && this.result.view(lab, this.own, hintsPanel(this, lab)),
         this.tab === 'solutions' && solutionsView(lab, this.solutions, this.editor?.workspace.files ?? []),
       ),
@@ -257,17 +283,18 @@ export default class LabPlace extends CoursePlace {
   }
 
   /** @param {Lab} lab */
-  status({ id, runs: [latest] }) {
-    const isBad = !this.own?.running && latest?.outcome === 'FAIL';
+  status(lab) {
+    const latest = lab.runs[0] && outcomeOf(lab, lab.runs[0]);
+    const isBad = !this.own?.running && latest?.isBad;
     const words = this.own?.running
       ? this.own.trying
         ? t('Running …')
         : t('Grading …')
-      : latest && t('Latest run: {}', outcomeWord(latest.outcome));
+      : latest && t('Latest run: {}', latest.words);
     return h(
       'span',
       { class: 'status', role: 'status' },
-      words && h('a', { class: isBad ? 'bad' : 'soft', href: `/lab/${id}/result` }, words),
+      words && h('a', { class: isBad ? 'bad' : 'soft', href: `/lab/${lab.id}/result` }, words),
     );
   }
 
@@ -321,56 +348,6 @@ export default class LabPlace extends CoursePlace {
         },
         t('Stop'),
       ),
-    );
-  }
-
-  /** @param {Lab} lab */
-  task(lab) {
-    const endedEarly = this.result.playerOf(lab, this.own)?.run.verdict?.ended_early;
-    return h(
-      'div',
-      { class: `task ${this.isEditing ? 'editing' : ''}` },
-      h(
-        'aside',
-        null,
-        lab.folder && this.editor?.view(),
-        this.isEditing
-          ? h(
-              'div',
-              { key: 'under', class: 'under-editor' },
-              checklist(lab, this.result.brief(lab, this.own)),
-              (!endedEarly || this.wantsHint) && hintsPanel(this, lab),
-              folderPanel(this, lab),
-            )
-          : [
-              lab.folder ? [checklist(lab, null), folderPanel(this, lab)] : startPanel(this, lab),
-              hintsPanel(this, lab),
-              runsPanel(lab, 5),
-            ],
-      ),
-      h(
-        'div',
-        null,
-        lab.text.language !== lab.language &&
-          lab.languages.includes(lab.language) &&
-          h('p', { class: 'soft untranslated' }, t('This text has no translation into your language.')),
-        this.article,
-        this.query.text && this.neighbors(lab),
-      ),
-    );
-  }
-
-  // The other texts of the lab's folder, in the order of their names.
-  /** @param {Lab} lab */
-  neighbors({ id, text, texts }) {
-    const own = texts.filter(({ address }) => address.startsWith(`/lab/${id}/`));
-    const place = own.findIndex((each) => each.path === text.path);
-    return h(
-      'p',
-      { class: 'ways' },
-      place > 0 && h('a', { href: own[place - 1].address }, t('← Previous')),
-      h('a', { href: `/lab/${id}` }, t('Overview')),
-      place + 1 < own.length && h('a', { href: own[place + 1].address }, t('Next →')),
     );
   }
 }

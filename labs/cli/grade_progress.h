@@ -1,0 +1,21 @@
+// What a verdict on the learner's own files means for the lab's steps.
+#pragma once
+
+#include <filesystem>
+#include <vector>
+
+#include "labs/grader/course/catalog.h"
+#include "labs/grader/verdict/verdict.h"
+#include "labs/local/os/places.h"
+
+namespace kraftlab {
+
+// Writes the verdict into the progress. Returns how many steps were done before it.
+int note_progress(const Places& places, const LabFiles& lab, const Verdict& verdict,
+                  const std::filesystem::path& solution);
+
+// The step that is done now, its predictions, the checklist, and then the verdict.
+void show_verdict_with_steps(const Places& places, const LabFiles& lab, int done_before,
+                             Verdict verdict, std::vector<VerdictLine> more);
+
+}  // namespace kraftlab

@@ -1,0 +1,26 @@
+// The Markdown files of labs and notes, and their diagrams: ![alternative text](NAME.svg).
+#pragma once
+
+#include <filesystem>
+#include <string>
+
+#include "labs/local/os/places.h"
+
+namespace kraftlab {
+
+// In any usual encoding. If the file cannot be decoded, the reader gets the reason as its text.
+std::string read_markdown(const std::filesystem::path& file);
+
+// For the terminal: each diagram becomes its alternative text.
+std::string without_diagrams(const std::string& markdown);
+
+// For a copy in another folder. `origin` is the path from there to the original's folder.
+std::string with_linked_diagrams(const std::string& markdown, const std::filesystem::path& origin);
+
+// For the console: each diagram becomes a data: URL, so that no address of the console serves an SVG
+// document, which could run scripts. One that is missing, too large, or outside the notes and the labs
+// becomes its alternative text. `folder` is that of the text.
+std::string with_embedded_diagrams(const std::string& markdown, const Places& places,
+                                   const std::filesystem::path& folder);
+
+}  // namespace kraftlab

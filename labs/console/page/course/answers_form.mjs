@@ -1,0 +1,69 @@
+// The learner's answers.txt as questions. Each is a line KEY=VALUE with the comment above it, and the
+// file stays the only place of the answers.
+import { t } from '../labels.mjs';
+import { h } from '../view.mjs';
+
+export const answers_file = 'answers.txt';
+
+/** @typedef {{ key: string, line: number, value: string, text: string, choices: string[][] }} Entry */
+
+/** @type {(lines: string[]) => Entry[]} */
+function entriesIn(lines) {
+  const entries = [];
+  let comment = '';
+  let choices = [];
+  for (const [line, content] of lines.map((each) => each.trim()).entries()) {
+    const choice = /^# {2,}(\S+) {2,}(.+)/.exec(content);
+    const [, key, value] = /^([\w.-]+)\s*=\s*(.*)/.exec(content) ?? [];
+    if (choice) choices.push(choice.slice(1));
+    else if (content.startsWith('#')) comment += content.slice(1);
+    else {
+      if (comment.endsWith('yes or no')) choices.push(['yes', t('Yes')], ['no', t('No')]);
+      const text = comment.replace(/(yes or no|One of:)$/, '').trim() || key;
+      if (key) entries.push({ key, line, value, text, choices });
+      comment = '';
+      choices = [];
+    }
+  }
+  return entries;
+}
+
+/** @param {import('./editor.mjs').Editor} editor */
+export function answersForm(editor) {
+  const file = editor.workspace.files.find(({ name }) => name === answers_file);
+  if (!file) return undefined;
+  /** @type {(entry: Entry) => unknown} */
+  const field = ({ key, line, value, text, choices }) => {
+    const write = (/** @type {string} */ answer) => {
+      const lines = file.text.split('\n');
+      lines[line] = lines[line].replace(/=.*/, () => `=${answer}`);
+      file.text = lines.join('\n');
+      editor.save();
+    };
+    const choice = (/** @type {string[]} */ [answer, words]) =>
+      h(
+        'label',
+        { class: 'choice' },
+        h('input', {
+          type: 'radio',
+          name: key,
+          checked: answer === value.toLowerCase(),
+          onchange: () => write(answer),
+        }),
+        words,
+      );
+    const oninput = (/** @type {{ target: HTMLInputElement }} */ { target }) => write(target.value);
+    return h(
+      'fieldset',
+      null,
+      h('legend', { lang: 'en' }, text),
+      choices.length > 0 ? choices.map(choice) : h('input', { 'aria-label': text, value, oninput }),
+    );
+  };
+  return h(
+    'section',
+    { key: answers_file, class: 'question' },
+    h('p', { class: 'question-status' }, t('Graded, and saved in {}', answers_file)),
+    entriesIn(file.text.split('\n')).map(field),
+  );
+}

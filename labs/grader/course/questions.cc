@@ -1,0 +1,137 @@
+#include "labs/grader/course/questions.h"
+
+#include <fmt/format.h>
+#include <re2/re2.h>
+#include <toml++/toml.h>
+
+#include <set>
+#include <stdexcept>
+
+#include "broker/base/text.h"
+#include "labs/local/os/installation.h"
+#include "labs/local/os/learner_file.h"
+
+namespace kraftlab {
+namespace {
+
+// A table of the file. A mistake in it throws std::invalid_argument.
+struct QuestionTable {
+  const toml::table& table;
+  std::string path;  // "questions[0]."
+
+  void require(bool holds, std::string_view key, const std::string& what) const {
+    if (!holds) {
+      const toml::node* node = table.contains(key) ? table.get(key) : &table;
+      throw std::invalid_argument(
+          fmt::format("line {}: {}{} {}", node->source().begin.line, path, key, what));
+    }
+  }
+
+  // Also checks the translations, so that a mistake shows in every language.
+  void allow_keys(const std::string& keys) const {
+    static const RE2 translation("(text|why)_[a-z]{2,3}");
+    for (const auto& entry : table) {
+      const std::string key(entry.first.str());
+      std::string original = key;
+      if (RE2::FullMatch(key, translation, &original)) {
+        text(key);
+      }
+      require((", " + keys + ",").contains(", " + original + ","), key, "is not one of: " + keys);
+    }
+  }
+
+  std::string text(const std::string& key) const {
+    static const RE2 blanks(R"([ [:cntrl:]]+)");
+    std::string value = table[key].value_or(std::string{});
+    RE2::GlobalReplace(&value, blanks, " ");
+    require(!kafka::trim(value).empty(), key, "must be a text in quotes");
+    return std::string(kafka::trim(value));
+  }
+
+  std::string translated(const std::string& key, const std::string& language) const {
+    const std::string english = text(key);
+    const std::string own = key + "_" + language;
+    return adapted_text(table.contains(own) ? text(own) : english);
+  }
+
+  size_t count(const char* key, size_t least, size_t most) const {
+    const toml::array* list = table[key].as_array();
+    const size_t size = list != nullptr && list->is_array_of_tables() ? list->size() : 0;
+    require(size >= least && size <= most, key,
+            fmt::format("must be a list of {} to {} tables", least, most));
+    return size;
+  }
+
+  QuestionTable item(const char* key, size_t index) const {
+    return {*table[key][index].as_table(), fmt::format("{}{}[{}].", path, key, index)};
+  }
+};
+
+std::vector<QuestionChoice> choices_in(const QuestionTable& question, const std::string& language) {
+  constexpr size_t choices_max = 6;
+  std::vector<QuestionChoice> choices;
+  std::set<std::string> texts;
+  int correct = 0;
+  for (size_t i = 0; i < question.count("choices", 2, choices_max); ++i) {
+    const QuestionTable row = question.item("choices", i);
+    row.allow_keys("text, why, correct, check");
+    const auto flag = row.table["correct"];
+    row.require(!flag || flag.is_boolean(), "correct", "must be true or false, without quotes");
+    row.require(texts.insert(row.text("text")).second, "text", "repeats an earlier choice");
+    choices.push_back({.id = row.text("text"),
+                       .text = row.translated("text", language),
+                       .why = row.translated("why", language),
+                       .is_correct = flag.value_or(false)});
+    correct += choices.back().is_correct ? 1 : 0;
+  }
+  question.require(correct == 1, "choices",
+                   fmt::format("must have one choice with correct = true, not {}", correct));
+  return choices;
+}
+
+std::vector<LabQuestion> questions_in(const QuestionTable& file, const std::string& language,
+                                      int step_count) {
+  constexpr size_t questions_max = 50;
+  std::vector<LabQuestion> questions;
+  std::set<std::string> ids;
+  file.allow_keys("questions");
+  for (size_t i = 0; !file.table.empty() && i < file.count("questions", 1, questions_max); ++i) {
+    const QuestionTable row = file.item("questions", i);
+    row.allow_keys("id, step, kind, text, rows, choices, check");
+    const std::string id = row.text("id");
+    const std::string kind = row.text("kind");
+    const int step = row.table["step"].value_or(0);
+    row.require(RE2::FullMatch(id, R"([\w-]{1,64})"), "id",
+                "must be up to 64 letters, digits and '-'");
+    row.require(ids.insert(id).second, "id", "belongs to an earlier question");
+    row.require(kind == "predict" || kind == "explain", "kind", "must be one of: predict, explain");
+    row.require(step >= 1 && step <= step_count, "step",
+                fmt::format("must be the number of a step, from 1 to {}", step_count));
+    LabQuestion question{.id = id, .step = step, .is_prediction = kind == "predict"};
+    question.text = row.translated("text", language);
+    question.rows = row.table.contains("rows") ? row.text("rows") : "";
+    question.choices = choices_in(row, language);
+    questions.push_back(std::move(question));
+  }
+  return questions;
+}
+
+}  // namespace
+
+Result<std::vector<LabQuestion>> load_questions(const LabFiles& lab, const std::string& language,
+                                                int step_count) {
+  const std::string file = lab.folder / "questions.toml";
+  const std::string text = TRY(learner_text(file));
+  try {
+    const toml::table table = toml::parse(text);
+    return questions_in({table, ""}, language, step_count);
+  } catch (const toml::parse_error& problem) {
+    return kafka::fail(
+        kafka::ErrorCode::InvalidConfig,
+        fmt::format("{}, line {}: {}", file, problem.source().begin.line, problem.description()));
+  } catch (const std::invalid_argument& mistake) {
+    return kafka::fail(kafka::ErrorCode::InvalidConfig, file + ", " + mistake.what());
+  }
+}
+
+}  // namespace kraftlab

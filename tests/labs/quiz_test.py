@@ -1,0 +1,143 @@
+"""A lab's questions and steps in the terminal and in the console's API, and a teacher's mistakes in them."""
+
+import json
+import shlex
+import subprocess
+
+import pytest
+
+from support.course_console import REFERENCE, CourseConsole, copy_of_course
+from support.folders import BUILD
+from support.grading import LABS, kraftlab
+from support.lab_script import Lab
+from support.learner import environment_of
+
+QUESTIONS = """
+[[questions]]
+id = "before"
+step = 1
+kind = "predict"
+text = "How many partitions?"
+text_ru = "Сколько партиций?"
+rows = "Create cities"
+choices = [{ text = "One", why = "You asked for one.", correct = true }, { text = "Two", why = "Nobody adds one." }]
+
+[[questions]]
+id = "after"
+step = 1
+kind = "explain"
+text = "Why is it empty?"
+choices = [{ text = "Expired", why = "Not so soon." }, { text = "No writes", why = "None came.", correct = true }]
+"""
+FIRST_STEP = (
+    'kafka-topics.sh --bootstrap-server "$BOOTSTRAP" --create --topic cities --partitions 1 --replication-factor 1'
+)
+
+
+@pytest.fixture
+def course(tmp_path):
+    root = copy_of_course(tmp_path / "root")
+    with CourseConsole(tmp_path / "state", KRAFTLAB_ROOT=str(root)) as made:
+        made.lab = root / "labs/01_first_message"
+        (made.lab / "questions.toml").write_text(QUESTIONS, encoding="utf-16", newline="\r\n")
+        yield made
+
+
+def said(course, *words, typed=""):
+    variables = environment_of(course.state) | {"KRAFTLAB_ROOT": str(course.lab.parents[1]), "COLUMNS": "1000"}
+    done = subprocess.run([BUILD / "kraftlab", *words], env=variables, input=typed, text=True, capture_output=True)
+    return done.stdout + done.stderr
+
+
+def test_a_prediction_is_explained_after_its_step_and_can_be_repeated(course):
+    assert "./lab quiz 01: predict step 1" in said(course, "start", "01")
+    assert "Сколько партиций?" in said(course, "quiz", "--lang", "ru")
+    asked = said(course, "quiz", typed="3\nmany\n2\n")
+    assert "prediction is noted" in asked and "Nobody" not in asked and "empty?" not in asked, asked
+    [shown] = course.json("GET", "/api/labs/01")["questions"]
+    assert (shown["chosen"], shown["choices"]) == (1, [{"text": "One"}, {"text": "Two"}])
+    course.order("answer", question="after", choice=0, status=404)
+    course.order("answer", question="before", choice=2, status=404)
+
+    course.write(FIRST_STEP)
+    graded = said(course, "grade")
+    for words in ("Step 1 is done", "prediction was not correct", "Nobody adds one.", "? 1. ", "TODO  01"):
+        assert words in graded and "FAIL" not in graded, graded
+    [command] = [line for line in graded.splitlines() if line.startswith("  ./lab replay")]
+    rows = said(course, *shlex.split(command)[1:])
+    assert "Create cities" in rows and "Produce" not in rows, rows
+    assert "No row of this run" in said(course, "replay", "01", "--rows", "Abort")
+    assert "FAIL  01" in said(course, "grade"), "the second run made no progress"
+
+    assert "partitions?" not in said(course, "quiz", typed="2\n")
+    assert "prediction was correct" in said(course, "quiz", typed="1\n")
+    assert said(course, "quiz").startswith("Questions answered: 2 of 2.\nContinue with step 2")
+
+
+@pytest.mark.parametrize("is_lesson", [True, False])
+def test_only_the_fix_that_is_the_lesson_waits_for_a_hint(course, is_lesson):
+    course.write(FIRST_STEP.replace("--partitions 1", "--partitions 2"))
+    advice = json.loads(said(course, "grade", "--json"))["findings"][0]["advice"]
+    lesson = json.dumps(advice if is_lesson else "another cause")
+    (course.lab / "author/steps.toml").write_text(f'[[steps]]\nstep = 1\nverdict = "01.1"\nlesson = {lesson}')
+    assert (advice in said(course, "grade")) != is_lesson
+    assert (f"The fix: {advice}" in said(course, "hint")) == is_lesson
+
+
+def test_broken_questions_do_not_change_a_verdict(course):
+    (course.lab / "questions.toml").write_text("[[questions")
+    course.write("")
+    (course.folder / "run").write_text(REFERENCE)
+    graded = said(course, "grade")
+    assert "PASS  01" in graded and "questions.toml, line 1" in graded, graded
+    assert "questions.toml, line 1" in course.json("GET", "/api/labs/01")["steps_error"]
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
+def test_a_text_from_windows_keeps_its_heading_and_steps(course, encoding):
+    (course.lab / "README.md").write_text("# Title\n\n## Steps  \n\n1. Begin. \n", encoding=encoding, newline="\r\n")
+    shown = course.json("GET", "/api/labs/01")
+    assert shown["steps"] == ["Begin."] and shown["text"]["html"].startswith("<h1>Title</h1>")
+
+
+def test_a_diagram_is_embedded_linked_or_told(course, tmp_path):
+    for file, size in ((course.lab / "a.svg", 1), (course.lab / "large.svg", 50_000), (tmp_path / "outside.svg", 1)):
+        file.write_text("<svg/>" * size)
+    others = "![B](large.svg) ![C](../../../outside.svg) ![D](missing.svg) `![E](a.svg)`"
+    (course.lab / "README.md").write_text(f"![A](a.svg) {others}")
+    (course.lab / "hints/1.md").write_text("![A log\ngrows.](../a.svg)")
+    html = course.json("GET", "/api/labs/01")["text"]["html"]
+    assert html == '<p><img src="data:image/svg+xml;base64,PHN2Zy8+" alt="A"> B C D <code>![E](a.svg)</code></p>\n'
+    assert said(course, "hint", "01").endswith("\n\nA log\ngrows.\n")
+    course.order("start")
+    link = (course.folder / "README.md").read_text().removeprefix("![A](<").split(">")[0]
+    assert (course.folder / link).samefile(course.lab / "a.svg")
+
+
+def test_a_teachers_mistake_is_named_with_its_file_and_key(tmp_path):
+    lab = Lab(tmp_path)
+    assert lab("author", "new", "capitals").returncode == 0
+    assert json.loads(lab("quiz", "50", "--json").stdout)["count"] == 1
+    folder = lab.state / "my-labs/50_capitals"
+    for old, new, message in [
+        ("step = 1", "step = 9", "line 4: questions[0].step must be the number of a step, from 1 to 3"),
+        ('"predict"', '"guess"', "line 5: questions[0].kind must be one of"),
+        ('"Сколько партиций?"', "1", "line 7: questions[0].text_ru must be a text"),
+        ("rows", "row", "line 8: questions[0].row is not one of"),
+        ("true", "false", "line 9: questions[0].choices must have one choice with correct = true"),
+        (', why = "Nobody adds one."', "", "line 9: questions[0].choices[1].why must be a text"),
+        ('"after"', '"before"', "line 12: questions[1].id belongs to an earlier question"),
+    ]:
+        (folder / "questions.toml").write_text(QUESTIONS.replace(old, new))
+        done = lab("author", "check", "50")
+        assert done.returncode == 1 and f"questions.toml, {message}" in done.stderr, done
+    (folder / "lab.toml").write_text((folder / "lab.toml").read_text().replace("ordering", "order"))
+    with CourseConsole(lab.state, KRAFTLAB_LABS=str(folder.parent)) as console:
+        assert "lab.toml: task.order" in console.json("GET", "/api/labs/50", status=500)["error"]
+
+
+def test_the_questions_of_every_lab_load(tmp_path):
+    for folder, lab in LABS:
+        done = kraftlab(tmp_path, "quiz", lab["id"], "--json")
+        assert done.returncode == 0, done.stderr
+        assert (json.loads(done.stdout)["count"] > 0) == (folder / "questions.toml").exists()
