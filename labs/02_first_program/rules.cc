@@ -219,15 +219,16 @@ constexpr Rule lab_rules[] = {
     {"02.2", msgid("every order is stored, once"),
      msgid("an order is missing or stored twice"),
      msgid("A message is stored when the broker has answered its Produce request. If your\n"
-           "program ends before that, the queue is lost. flush() waits until everything is\n"
-           "answered, and the delivery report tells you what happened to each message."),
+           "program ends before that, the queue is lost. flush() waits for each message's\n"
+           "delivery report, which says whether the broker confirmed it. After a timeout,\n"
+           "the message may or may not be stored."),
      all_orders_are_stored},
     {"02.3", msgid("a consumer group reads from the first payment on"),
      msgid("the group shop did not read all payments"),
      msgid("A consumer that subscribes becomes a member of its group, and the group gives it\n"
            "partitions to read. If the group has no committed offset, it starts where\n"
-           "auto.offset.reset says. The default, `latest`, is the end of the partition;\n"
-           "`earliest` is the first record."),
+           "auto.offset.reset says. `latest` is the end of the partition, and the default of\n"
+           "most clients. `earliest` is the first record, where franz-go starts by default."),
      group_reads},
     {"02.4", msgid("every payment is handed on"),
      msgid("the payments were not handed on as they are"),

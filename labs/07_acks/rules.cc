@@ -11,6 +11,7 @@
 #include <set>
 #include <utility>
 
+#include "labs/grader/verdict/basic_mistakes.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/outcome.h"
@@ -133,6 +134,9 @@ Finding acks_are_all(const Model& model) {
   const Message expected = msg("acks = -1 (all) in every Produce request for orders");
   const auto sent = model.sent(orders_topic);
   for (const Record& record : sent) {
+    if (const auto rejected = invalid_acks(record, expected)) {
+      return *rejected;
+    }
     if (record.acks != -1) {
       return fail_with(
           {expected, msg("frame {}: acks = {}", record.frame, record.acks),
@@ -167,7 +171,7 @@ void diagnose_missing_order(const Model& model, const ExpectedRecord& missing, F
             "batch, and continue after an error");
   } else if (has_stopped && refused.front().producer_id >= 0) {
     finding.advice =
-        msg("nothing is stored after the refused batch. An idempotent producer may stop there: set "
+        msg("nothing is stored after the refused batch. An idempotent producer may stop there: in this lab only, set "
             "{}, and continue after an error",
             no_idempotence);
   } else if (has_stopped) {
@@ -294,7 +298,8 @@ constexpr Rule lab_rules[] = {
      msgid("acks says when the leader answers. With 0, it never answers. With 1, it answers\n"
            "when it has appended the record. With all (-1), it waits until every in-sync\n"
            "replica has the record. Only acks=all keeps an acknowledged record safe if the\n"
-           "leader dies."),
+           "leader dies, provided that another replica is in sync. min.insync.replicas=2\n"
+           "ensures that; its default is 1."),
      acks_are_all},
     {"07.2", msgid("every order is sent"),
      msgid("the orders were not sent as they are in the file"),
@@ -305,7 +310,8 @@ constexpr Rule lab_rules[] = {
     {"07.3", msgid("the ledger has no order that is not stored"),
      msgid("the ledger does not come from the broker's acknowledgements"),
      msgid("In each run, the broker refuses some batches with POLICY_VIOLATION. No client\n"
-           "retries after it. Only the delivery reports say which orders are not stored.\n"
+           "retries after it. Only the delivery reports say which orders were rejected.\n"
+           "A report of a timeout would leave open whether the order is stored.\n"
            "This rule compares the records of `ledger` with those of `orders`."),
      ledger_is_true},
     {"07.4", msgid("the ledger has every stored order"),

@@ -248,7 +248,7 @@ constexpr Rule lab_rules[] = {
      msgid("the outputs were not written in transactions"),
      msgid("An idempotent producer recognizes its own retries. After a crash a new producer\n"
            "starts, and reads the last input again: its output is a new record to the\n"
-           "broker. A transaction makes output and offset visible together, or neither. The\n"
+           "broker. A transaction commits both the output and the offset, or neither. The\n"
            "rule checks the transactional id of each batch in invoices and mails."),
      outputs_are_transactional},
     {"12.2", msgid("offsets are committed in the same transaction"),

@@ -14,6 +14,7 @@
 #include "labs/grader/model/durations.h"
 #include "labs/grader/model/replica_view.h"
 #include "labs/grader/run/cluster_run.h"
+#include "labs/grader/verdict/basic_mistakes.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/cluster_checks.h"
 #include "labs/grader/verdict/diagnosis.h"
@@ -195,6 +196,9 @@ Finding all_is_asked_for(const Model& model) {
   const Message expected = msg("every payment is sent with acks=all (-1)");
   const std::vector<Record> sent = model.sent(topic_name);
   for (const Record& record : sent) {
+    if (const auto rejected = invalid_acks(record, expected)) {
+      return *rejected;
+    }
     if (record.acks != -1) {
       return fail_with(
           {expected,

@@ -364,7 +364,8 @@ constexpr Rule lab_rules[] = {
     {"15.4", msgid("prediction: producing without a quorum"),
      msgid("answers.txt does not say what producing did without a quorum"),
      msgid("The broker that leads a partition stores the records and answers the producer.\n"
-           "It needs no controller for that."),
+           "It needs no controller for that. But without a quorum the ISR cannot shrink, so\n"
+           "one dead follower blocks acks=all."),
      producing_goes_on},
     {"15.5", msgid("prediction: creating topics without a quorum"),
      msgid("creating a topic without a quorum was not tried, or not predicted"),

@@ -158,8 +158,8 @@ void Referee::object(Finding finding, const Request* request) {
   } else if (request != nullptr && request->fault == glue_fault) {
     finding.fault = msg("frame {} arrived in one piece with other requests", request->frame);
   } else if (request != nullptr && request->key == ApiKey::Produce && lost_ != 0) {
-    finding.fault = msg("the answer to frame {} ({}) was lost after the broker handled it (fired)",
-                        lost_, kafka::name(ApiKey::Produce));
+    finding.fault = msg("the answer to frame {} ({}) was lost after the broker handled it", lost_,
+                        kafka::name(ApiKey::Produce));
   }
   objection_ = std::move(finding);
 }

@@ -139,14 +139,14 @@ Finding accepted_impostor(const Impostor& impostor, Frame frame, const Message& 
          msg("without the check, anybody can pretend to be the broker. Remove {}, and trust "
              "$LAB_DATA/ca.crt with {}",
              no_verification, trusted_ca),
-         msg("an impostor showed a certificate from another CA (fired)")},
+         msg("an impostor showed a certificate from another CA")},
         true);
   }
   return fail_with(
       {expected, msg("frame {}: {} sends a request to the impostor", frame, impostor.victim.user),
        msg("the CA signs the certificates of other hosts, too. Check the host name: remove {}",
            no_host_check),
-       msg("an impostor showed a certificate from your CA, for the host wiki.example (fired)")},
+       msg("an impostor showed a certificate from your CA, for the host wiki.example")},
       true);
 }
 

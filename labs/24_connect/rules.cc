@@ -267,7 +267,7 @@ constexpr Rule lab_rules[] = {
     {"24.3", msgid("no card number is in the export"), msgid("a card number is in the export"),
      msgid("A transform changes each record between the converter and the connector. To mask\n"
            "a field, it needs a value that has fields. The topic still has the numbers, and\n"
-           "so would a dead letter: ACLs must protect both."),
+           "so would a dead letter. A real system masks them before they reach Kafka."),
      cards_are_masked},
     {"24.4", msgid("a line that is not JSON becomes a dead letter"),
      msgid("a line that is not JSON did not become a dead letter with its cause"),

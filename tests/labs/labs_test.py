@@ -56,7 +56,7 @@ def test_a_message_says_fault_expectation_and_next_command(tmp_path, compiled):
     done = kraftlab(tmp_path, "grade", "08", "--seed", "4", "--solution",
                     str(ROOT / "labs/08_idempotence/author/wrong_plain_retry"))
     assert done.returncode == 1
-    for words in ("FAIL", "rule 3", "seed 4", "(fired)", "producer_id = -1", "./lab explain 08.3"):
+    for words in ("FAIL", "rule 3", "seed 4", "was lost", "producer_id = -1", "./lab explain 08.3"):
         assert words in done.stdout, done.stdout
 
 

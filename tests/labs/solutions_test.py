@@ -90,5 +90,5 @@ def check_translation(state, verdict, language):
     if verdict["outcome"] == "FAIL":
         assert verdict["headline"] in " ".join(english.split()), english
         failed = next(f for f in verdict["findings"] if f["outcome"] == "FAIL")
-        for text in ("headline", "expected", "saw", "advice"):
+        for text in filter(failed.get, ("headline", "expected", "saw", "advice")):
             assert failed[text] not in " ".join(shown.split()), f"not translated: {failed[text]}"

@@ -128,5 +128,8 @@ def check_verdict(verdict, solution):
     assert verdict["outcome"] == "FAIL", detail
     failed = next(f for f in verdict["findings"] if f["outcome"] == "FAIL")
     assert failed["rule"] == solution["rule"], detail
-    assert failed["saw"] and failed["expected"] and failed["advice"], detail
+    assert failed["saw"] and failed["expected"], detail
+    # The generic rules of a lab without C++ cannot know why a program never sent a record.
+    has_own_rules = any(lab["id"] == verdict["lab"] and "task" not in lab for _, lab in LABS)
+    assert failed["advice"] or (not has_own_rules and "no Produce request carried it" in failed["saw"]), detail
     assert solution.get("says", "") in f"{failed['saw']}\n{failed['advice']}", detail

@@ -4,6 +4,8 @@
 
 #include "labs/grader/declarative/schedule.h"
 #include "labs/grader/model/group_view.h"
+#include "labs/grader/verdict/basic_mistakes.h"
+#include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/effects.h"
 #include "labs/grader/verdict/outcome.h"
 #include "labs/grader/verdict/terms.h"
@@ -55,34 +57,58 @@ ExpectedTopic expected_in(const std::string& topic, const Task& task, Waves wave
   return expected;
 }
 
-void advise(const Difference& difference, Finding& finding) {
-  if (difference.kind == Difference::Kind::Surplus) {
-    finding.advice =
-        msg("compare its key and value with the task. Aborted input does not count, "
-            "and a new start must restore its state");
-  } else if (difference.kind == Difference::Kind::Repeated) {
-    finding.advice = msg("a retry needs an idempotent producer, and a restart needs a transaction");
-  } else if (difference.kind == Difference::Kind::Missing) {
-    finding.advice = msg("read the input from its beginning, write with {}, and check each result",
-                         terms::acks_all);
+// Whether its sender had fetched an aborted record of the same key, without read_committed.
+bool follows_aborted_input(const Model& model, const Record& output) {
+  return std::ranges::any_of(model.records, [&](const Record& input) {
+    return input.fate == Fate::Aborted && !input.by_program() && input.key == output.key &&
+           std::ranges::any_of(model.fetches, [&](const Fetch& fetch) {
+             return fetch.by_program() && !fetch.is_read_committed && fetch.frame < output.frame &&
+                    fetch.topic == input.topic && fetch.partition == input.partition &&
+                    fetch.delivered(input.offset);
+           });
+  });
+}
+
+Message advice_for_repeat(const Record& first, const Record& again) {
+  if (first.incarnation != again.incarnation) {
+    return msg("a new start repeated the work. Commit output and offset in one transaction");
   }
+  return first.producer_id < 0 && !first.is_acknowledged()
+             ? msg("the first copy was stored, but not confirmed. A retry needs an idempotent "
+                   "producer")
+             : msg("send each value only once");
 }
 
 Finding check_values(const Model& model, const ExpectedTopic& wanted, const Message& expected) {
   return check_topic(model, wanted, expected, [&](const Difference& wrong, Finding& finding) {
-    advise(wrong, finding);
-    if (wrong.kind != Difference::Kind::Surplus) {
-      return;
-    }
-    for (const Difference& one : differences(model, wanted)) {
-      if (one.kind == Difference::Kind::Missing &&
-          wanted.records[one.index].key == wrong.record.key) {
-        finding.saw = msg("{}; {} is missing", finding.saw,
-                          shown(wanted.records[one.index].value.value_or("")));
-        return;
-      }
+    if (wrong.kind == Difference::Kind::Surplus) {
+      finding.advice = follows_aborted_input(model, wrong.record)
+                           ? msg("the consumer got aborted input with this key. Read with the "
+                                 "isolation level read_committed")
+                           : nearest_expected(model, wanted, wrong.record);
+    } else if (wrong.kind == Difference::Kind::Repeated) {
+      finding.advice = advice_for_repeat(wrong.earlier, wrong.record);
+    } else if (wrong.kind == Difference::Kind::Missing) {
+      finding.advice = advice_for_missing(model, wanted, wanted.records[wrong.index]);
     }
   });
+}
+
+// A wrong record may be a correct one in the wrong topic.
+void note_other_topic(Waves waves, Finding& finding) {
+  std::set<std::string> topics;
+  for (const Wave& wave : waves) {
+    for (const Input& input : wave.inputs) {
+      for (const TaskRecord& output : input.outputs) {
+        if (!finding.records.empty() && output.value == finding.records[0].value) {
+          topics.insert(output.topic);
+        }
+      }
+    }
+  }
+  if (!topics.empty() && !topics.contains(finding.records[0].topic)) {
+    finding.advice = msg("this value belongs in the topic {}", *topics.begin());
+  }
 }
 
 // A permitted repeat looks like a later, equal output. So only the first of equal outputs has an order.
@@ -94,7 +120,7 @@ Finding check_outputs(const Model& model, ExpectedTopic wanted) {
   std::set<std::pair<std::optional<std::string>, std::optional<std::string>>> seen;
   std::erase_if(firsts.records,
                 [&](const auto& one) { return !seen.emplace(one.key, one.value).second; });
-  Finding order = check_topic(model, firsts, msg("the records of one key are in order"), advise,
+  Finding order = check_topic(model, firsts, msg("the records of one key are in order"), nullptr,
                               {Difference::Kind::Misordered});
   if (order.outcome == Outcome::Fail) {
     return order;
@@ -179,10 +205,16 @@ std::optional<Finding> wrong_output(const Task& task, const Model& model, Waves 
     }
     Finding finding = check_outputs(model, expected_in(topic, task, waves, model));
     if (finding.outcome == Outcome::Fail && finding.final) {
+      note_other_topic(waves, finding);
       return finding;
     }
     if (finding.outcome == Outcome::Fail && !missing) {
       missing = std::move(finding);
+    }
+  }
+  for (const auto& [topic, partitions] : task.inputs) {
+    if (missing && std::ranges::none_of(model.records, &Fact::by_program)) {
+      diagnose_unread(model, topic, *missing);
     }
   }
   return missing;

@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "broker/evidence/crashes.h"
+#include "broker/evidence/faults.h"
 #include "broker/evidence/format.h"
 #include "labs/grader/model/seal.h"
 
@@ -40,36 +41,41 @@ Message History::fault_line(Frame frame) const {
   const std::string what = plan.substr(0, plan.find(' '));
   const auto crash = kafka::crash_in(plan);
   if (crash && crash->is_delivery()) {
-    return msg("the program was killed after frame {} ({}) delivered records (fired)", frame, api);
+    return msg("the program was killed after frame {} ({}) delivered records", frame, api);
   }
   if (what == "lose") {
-    return msg("the answer to frame {} ({}) was lost after the broker handled it (fired)", frame,
+    return msg("the answer to frame {} ({}) was lost after the broker handled it", frame,
                api);
   }
   if (what == "refuse") {
-    return msg("frame {} ({}) was lost before the broker handled it (fired)", frame, api);
+    return msg("frame {} ({}) was lost before the broker handled it", frame, api);
   }
   if (what == "error") {
     const size_t begin = plan.find(' ') + 1;
-    return msg("frame {} ({}) was rejected with {} (fired)", frame, api,
+    return msg("frame {} ({}) was rejected with {}", frame, api,
                plan.substr(begin, plan.find(' ', begin) - begin));
   }
   if (kafka::is_rejection(plan)) {
-    return msg("frame {} ({}) was rejected with {} (fired)", frame, api,
+    return msg("frame {} ({}) was rejected with {}", frame, api,
                kafka::name(kafka::rejection_error));
   }
   if (what == "mute" || (crash && crash->when == kafka::CrashNote::When::After)) {
-    return msg("the program was killed after frame {} ({}) was handled, before the answer (fired)",
+    return msg("the program was killed after frame {} ({}) was handled, before the answer",
                frame, api);
   }
   if (what == "stall" || crash) {
-    return msg("the program was killed before the broker handled frame {} ({}) (fired)", frame,
+    return msg("the program was killed before the broker handled frame {} ({})", frame,
                api);
   }
-  if (const size_t then = plan.find(" then "); what == "mark" && then != std::string::npos) {
-    return msg("frame {} ({}) came: {} (fired)", frame, api, plan.substr(then + 6));
+  if (const auto parsed = kafka::FaultPlan::parse(plan); parsed && what == "delay") {
+    return msg("the broker delayed its response to frame {} ({}) by {} ms", frame, api,
+               parsed->faults().front().after_ms);
   }
-  return msg("frame {} ({}): {} (fired)", frame, api, plan);
+  if (const size_t then = plan.find(" then "); what == "mark" && then != std::string::npos) {
+    return msg("after frame {} ({}), the grader ran the command '{}'", frame, api,
+               plan.substr(then + 6));
+  }
+  return msg("frame {} ({}) triggered the fault '{}'", frame, api, plan);
 }
 
 const Event* find_program(const History& history, int program, ProgramState::Is is) {

@@ -67,8 +67,31 @@ std::optional<ProgramError> last_traceback(OutputLines lines,
   return last;
 }
 
+// A compiler reports an error inside a template at the template's line, in setup.h or in a library.
+// A note names the line that used the template.
+std::optional<ProgramError> error_in_template(OutputLines lines, std::vector<std::string> files) {
+  std::erase(files, "setup.h");
+  const auto first = std::ranges::find_if(
+      lines, [](const std::string& line) { return line.contains(": error: "); });
+  if (first == lines.end() || place_named_in(*first, files)) {
+    return std::nullopt;
+  }
+  for (const std::string& line : lines) {
+    auto use = place_named_in(line, files);
+    if (use && has_any(line, {"required from here", "requested here"})) {
+      use->text = first->substr(first->find("error: "));
+      use->is_of_syntax = true;
+      return use;
+    }
+  }
+  return std::nullopt;
+}
+
 std::optional<ProgramError> error_with_place(OutputLines lines,
                                              const std::vector<std::string>& files) {
+  if (auto error = error_in_template(lines, files)) {
+    return error;
+  }
   std::string thrown;  // Java, Go and C++ name the error above the calls
   for (size_t at = 0; at < lines.size(); ++at) {
     const std::string& line = lines[at];

@@ -77,6 +77,13 @@ bool is_unnoticed(const std::string& recorded_fault) {
          });
 }
 
+Message fault_notice(const Model& model, const Exchange& exchange) {
+  const Message notice = msg("as this lab planned, {}", model.fault_line(Frame{exchange.frame}));
+  return exchange.fault.starts_with("delay ")
+             ? notice
+             : msg("{}. Errors from your client are expected now", notice);
+}
+
 Message crash_line(const kafka::CrashNote& crash) {
   return crash.when == kafka::CrashNote::When::Before ? msg("planned crash before {}", crash.step)
                                                       : msg("planned crash after {}", crash.step);
@@ -124,9 +131,7 @@ std::vector<Message> RunMonitor::look(const Model& model, const Message& awaited
     if (crash ? crash->when == kafka::CrashNote::When::Dropped : is_unnoticed(exchange.fault)) {
       continue;
     }
-    lines.push_back(crash ? crash_line(*crash)
-                          : msg("planned fault: {}. Errors from your client are expected now",
-                                model.fault_line(Frame{exchange.frame})));
+    lines.push_back(crash ? crash_line(*crash) : fault_notice(model, exchange));
   }
   if (now_ms >= std::max(next_reminder_ms_, first_reminder_ms)) {
     next_reminder_ms_ = now_ms + reminder_interval_ms;

@@ -205,7 +205,14 @@ class StateReader {
   std::optional<Mark> operator()(const Event&, const kafka::evidence::Denial&) {
     return std::nullopt;
   }
-  std::optional<Mark> operator()(const Event&, const kafka::evidence::PartitionLayout&) {
+
+  // A topic that is created again has a new id, and its epochs and offsets begin anew.
+  std::optional<Mark> operator()(const Event&, const kafka::evidence::PartitionLayout& layout) {
+    auto& ids = topic_ids_[layout.partition];
+    if (ids.insert(layout.topic_id).second && ids.size() > 1) {
+      leaders_.erase(layout.partition);
+      logs_.erase(layout.partition);
+    }
     return std::nullopt;
   }
 
@@ -333,6 +340,7 @@ class StateReader {
   QuorumState quorum_;         // with the highest epoch
   std::map<kafka::TopicPartition, LeaderState> leaders_;
   std::map<kafka::TopicPartition, LogState> logs_;
+  std::map<kafka::TopicPartition, std::set<kafka::Uuid>> topic_ids_;
 };
 
 namespace {

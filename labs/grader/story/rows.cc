@@ -39,6 +39,10 @@ void put_row_fields(Json& row, const Call& call) {
   row["facts"] = call.shown_facts();
   row["answer"] = call.shown_answer();
   row["tone"] = tones.at(static_cast<size_t>(call.tone));
+  if (call.error != 0) {
+    row["error"] = kafka::name(static_cast<kafka::ErrorCode>(call.error));
+    row["meaning"] = kafka::describe(static_cast<kafka::ErrorCode>(call.error));
+  }
   put_unless_empty(row, "fault", call.fault);
   put_unless_empty(row, "rules", call.rules);
   put_unless_empty(row, "retry_of", call.retry_of);

@@ -1,7 +1,10 @@
 #include "labs/grader/verdict/basic_mistakes.h"
 
 #include <algorithm>
+#include <tuple>
 
+#include "broker/base/edit_distance.h"
+#include "labs/grader/diagnoses/shared/causes.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
 #include "labs/grader/verdict/terms.h"
@@ -15,7 +18,7 @@ bool was_cut_off(const Model& model) {
   });
 }
 
-Message advice_for_value(const ExpectedTopic& wanted, const Record& record) {
+Message advice_for_value(const Model& model, const ExpectedTopic& wanted, const Record& record) {
   const std::string value = record.value.value_or("");
   const auto contained = std::ranges::count_if(wanted.records, [&](const ExpectedRecord& one) {
     return one.value && value.contains(*one.value);
@@ -34,13 +37,13 @@ Message advice_for_value(const ExpectedTopic& wanted, const Record& record) {
                ? msg("str() puts b'...' around bytes. Send the bytes as they are")
                : msg("the right value has other text around it. Send only the value");
   }
-  return msg("send each value of this run exactly as you read it, and nothing else");
+  return nearest_expected(model, wanted, record);
 }
 
 void diagnose_unsent(const Model& model, const ExpectedTopic& wanted, const ExpectedRecord& missing,
                      Finding& finding) {
-  if (std::ranges::count(model.sent(wanted.topic), missing.value, &Record::value) > 0) {
-    finding.advice = msg("check the result of each send, and commit each transaction");
+  finding.advice = advice_for_missing(model, wanted, missing);
+  if (!finding.advice.empty()) {
     return;
   }
   if (was_cut_off(model) && std::ranges::any_of(model.fetches, &Fetch::is_delivery)) {
@@ -66,11 +69,81 @@ void diagnose_unsent(const Model& model, const ExpectedTopic& wanted, const Expe
 
 }  // namespace
 
+Message nearest_expected(const Model& model, const ExpectedTopic& wanted, const Record& record) {
+  constexpr size_t compared_bytes = 80;
+  const auto head = [&](const auto& one) {
+    return one.value.value_or("").substr(0, compared_bytes);
+  };
+  // Among the records of its own key, the next one is the one that the program should have sent.
+  std::vector<std::tuple<bool, size_t, size_t>> ranked;
+  for (const Difference& one : differences(model, wanted)) {
+    if (one.kind == Difference::Kind::Missing) {
+      const ExpectedRecord& missing = wanted.records[one.index];
+      const bool has_its_key = missing.key && missing.key == record.key;
+      const bool is_near = has_its_key || missing.value == record.value;
+      ranked.emplace_back(!has_its_key,
+                          is_near ? 0 : 1 + kafka::edit_distance(head(missing), head(record)),
+                          one.index);
+    }
+  }
+  if (ranked.empty()) {
+    return msg("{} has all expected records, and this is an extra one", wanted.topic);
+  }
+  const ExpectedRecord& nearest = wanted.records[std::get<2>(std::ranges::min(ranked))];
+  const std::string value = nearest.value ? shown(*nearest.value) : "null";
+  if (!nearest.key || nearest.key == record.key) {
+    return msg("the value differs from the nearest expected record: {} is missing", value);
+  }
+  if (wanted.compared(nearest.value) != wanted.compared(record.value)) {
+    return msg("key and value differ from the nearest expected record: {}",
+               msg("{} with the key {}", value, shown(*nearest.key)));
+  }
+  return msg("the value is correct, but the key is {} instead of {}",
+             record.key ? shown(*record.key) : "null", shown(*nearest.key));
+}
+
+Message advice_for_missing(const Model& model, const ExpectedTopic& wanted,
+                           const ExpectedRecord& missing) {
+  const std::vector<Record> sent = model.sent(wanted.topic);
+  const auto last = std::ranges::find_if(sent.rbegin(), sent.rend(), [&](const Record& one) {
+    return one.value == missing.value && (!missing.key || one.key == missing.key) &&
+           !one.is_committed() && one.fate != Fate::Duplicate;
+  });
+  if (last == sent.rend()) {
+    return has_exited_with_error(model) ? msg("fix the program's own error first") : Message();
+  }
+  if (last->fate == Fate::Open || last->fate == Fate::Aborted) {
+    return msg("commit each transaction. After an abort, send its records again");
+  }
+  if (last->acks == 0 || (last->acks == 1 && last->fate == Fate::Truncated)) {
+    return msg("the producer did not wait for all in-sync replicas. Set {}", terms::acks_all);
+  }
+  return msg(
+      "wait for the broker's answer to each record, and check it: {}. After an error, "
+      "send the record again or end the program",
+      terms::delivery_report);
+}
+
+std::optional<Finding> invalid_acks(const Record& record, const Message& expected) {
+  if (record.error != static_cast<int16_t>(kafka::ErrorCode::InvalidRequiredAcks)) {
+    return std::nullopt;
+  }
+  const Message rejected = msg("the broker rejected acks={}", record.acks);
+  Finding finding = fail_with(
+      {expected,
+       msg("frame {}: {}", record.frame,
+           joined({rejected, verbatim(kafka::name(kafka::ErrorCode::InvalidRequiredAcks))}, ": ")),
+       advice_for_rejection(record.error)},
+      true);
+  finding.headline = rejected;
+  return finding;
+}
+
 void diagnose_producer(const Model& model, const ExpectedTopic& wanted,
                        const Difference& difference, Finding& finding) {
   switch (difference.kind) {
     case Difference::Kind::Surplus:
-      finding.advice = advice_for_value(wanted, difference.record);
+      finding.advice = advice_for_value(model, wanted, difference.record);
       break;
     case Difference::Kind::Repeated:
       finding.advice = msg("send each value only once");
@@ -86,9 +159,13 @@ void diagnose_producer(const Model& model, const ExpectedTopic& wanted,
 }
 
 bool is_still_reading(const Model& model, std::string_view input) {
-  return was_cut_off(model) && std::ranges::none_of(model.records, &Fact::by_program) &&
-         (std::ranges::any_of(model.fetches, &Fact::by_program) ||
-          !misspelling_of(model, input).empty());
+  if (std::ranges::any_of(model.records, &Fact::by_program)) {
+    return false;
+  }
+  if (!misspelling_of(model, input).empty()) {
+    return was_cut_off(model) || has_exited_with_error(model);
+  }
+  return was_cut_off(model) && std::ranges::any_of(model.fetches, &Fact::by_program);
 }
 
 Finding check_fetched(const Model& model, const std::string& topic, const Message& expected) {
@@ -106,6 +183,9 @@ Finding check_fetched(const Model& model, const std::string& topic, const Messag
            : msg("a broker sends records only to a consumer that asks. Name {} in {}, then call {} "
                  "in a loop: the first calls may return nothing",
                  topic, terms::subscribe, terms::poll)});
+  if (has_exited_with_error(model)) {
+    finding.advice = msg("fix the program's own error first");
+  }
   const auto other = std::ranges::find_if(model.fetches, &Fact::by_program);
   if (!diagnose_unread(model, topic, finding) && other != model.fetches.end()) {
     finding.saw =

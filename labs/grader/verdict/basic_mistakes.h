@@ -2,11 +2,23 @@
 // named only if the model has its evidence.
 #pragma once
 
+#include <optional>
 #include <string_view>
 
 #include "labs/grader/verdict/outcome.h"
 
 namespace kraftlab {
+
+// For a surplus record without a known cause: the missing record that it resembles most, and the
+// field that differs.
+Message nearest_expected(const Model& model, const ExpectedTopic& wanted, const Record& record);
+
+// From what became of the last attempt to send it. Empty if there was none, and nothing shows why.
+Message advice_for_missing(const Model& model, const ExpectedTopic& wanted,
+                           const ExpectedRecord& missing);
+
+// The failure of a record that the broker rejected for its acks, such as acks=2.
+std::optional<Finding> invalid_acks(const Record& record, const Message& expected);
 
 // Gives advice for any difference of an output whose values the program only passes on.
 void diagnose_producer(const Model& model, const ExpectedTopic& wanted,

@@ -1,20 +1,14 @@
 #include "labs/grader/verdict/diagnosis.h"
 
 #include <algorithm>
-#include <cctype>
 #include <ranges>
 
-#include "broker/base/edit_distance.h"
+#include "labs/grader/diagnoses/shared/causes.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
 namespace {
-
-bool is_similar(std::string written, std::string_view topic) {
-  std::ranges::transform(written, written.begin(), [](unsigned char c) { return std::tolower(c); });
-  return kafka::edit_distance(written, topic) <= std::min<size_t>(3, topic.size() / 2);
-}
 
 bool is_planned_topic(const Model& model, std::string_view topic) {
   return std::ranges::count(model.run.topics, topic, &TopicPlan::name) > 0;
@@ -28,7 +22,7 @@ bool carries(const Record& record, const ExpectedTopic& wanted, const ExpectedRe
 // Whether that name is a misspelling of one of the lab's other topics.
 bool is_meant_for_other(const Model& model, const std::string& name, std::string_view topic) {
   return std::ranges::any_of(model.run.topics, [&](const TopicPlan& other) {
-    return other.name != topic && is_similar(name, other.name);
+    return other.name != topic && is_similar_name(name, other.name);
   });
 }
 
@@ -114,7 +108,7 @@ Message misspelling_of(const Model& model, std::string_view topic) {
   const auto first_in = [&](const auto& facts) {
     for (const auto& fact : facts) {
       if (fact.by_program() && fact.topic != topic && !is_planned_topic(model, fact.topic) &&
-          is_similar(fact.topic, topic)) {
+          is_similar_name(fact.topic, std::string(topic))) {
         return msg("frame {} names the topic {}, not {}", fact.frame, shown(fact.topic), topic);
       }
     }
@@ -165,6 +159,10 @@ bool diagnose_common(const Model& model, const ExpectedTopic& wanted, const Diff
     if (record.topic == wanted.topic && carries(record, wanted, missing)) {
       if (record.acks != 0 && record.transactional_id.empty() &&
           diagnose_rejection(model, record, finding)) {
+        return true;
+      }
+      finding.advice = advice_for_rejection(record.error);
+      if (!finding.advice.empty()) {
         return true;
       }
       break;

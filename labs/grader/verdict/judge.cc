@@ -3,6 +3,8 @@
 #include <string.h>
 
 #include <algorithm>
+#include <array>
+#include <sstream>
 #include <stdexcept>
 #include <utility>
 
@@ -59,7 +61,7 @@ void note_slow_run(const Model& model, const RunEnd& end, Verdict& verdict) {
   if (end.stalled_ms > 0 && (end.timed_out || find_rule(verdict.decisive()->rule)->is_timed)) {
     verdict.trouble =
         msg("the program could not run for {} of {} ms, because it was suspended or this machine "
-            "is too busy. So the run cannot show whether it keeps the lab's times",
+            "is too busy. So the run cannot show whether it meets the deadlines",
             end.stalled_ms, end.duration_ms);
   } else if (end.was_advancing) {
     verdict.trouble =
@@ -181,6 +183,54 @@ bool has_ended_early(const Model& model, const Start& crashed) {
   return !is_about_connecting && !has_request;
 }
 
+// As many of its words as fit into a headline.
+std::string first_words_of(const std::string& text) {
+  constexpr size_t bytes_max = 66;
+  std::istringstream words(text);
+  std::string head;
+  for (std::string word; words >> word;) {
+    if (head.size() + word.size() >= bytes_max) {
+      return head + "...";
+    }
+    head += (head.empty() ? "" : " ") + word;
+  }
+  return head;
+}
+
+// A program that exits with an error leaves its work undone, so the error is the headline. That does
+// not hold for a wrong record that it wrote before, or for its reaction to a planned fault.
+void lead_with_error(const ProgramError& error, Finding& finding) {
+  const bool is_unsent = !finding.records.empty() && finding.records[0].frame == 0;
+  if (error.text.empty() || !finding.fault.empty() || finding.waits_at_end ||
+      (finding.final && !is_unsent)) {
+    return;
+  }
+  finding.headline = msg("the program failed: {}", first_words_of(error.text));
+  constexpr std::array not_about_kafka = {"NameError", "UnboundLocalError", "ModuleNotFoundError",
+                                          "ImportError", "FileNotFoundError"};
+  if (std::ranges::any_of(not_about_kafka,
+                          [&](auto* name) { return error.text.starts_with(name); })) {
+    finding.advice = msg("fix the program's own error first");
+    finding.names = {};
+  }
+}
+
+// Programs that run together, or on a cluster, are meant to run until the grader stops them.
+void note_missing_exit(const Model& model, Verdict& verdict) {
+  const bool was_stopped = std::ranges::any_of(
+      model.end->starts, [](const Start& start) { return start.idle || start.timed_out; });
+  if (was_stopped && !verdict.crashed && !model.run.together && model.run.nodes.empty()) {
+    verdict.program =
+        msg("it did all of its work, but never exited, so the grader stopped it after {} s",
+            model.end->duration_ms / 1000);
+    if (std::ranges::any_of(model.fetches, &Fact::by_program)) {
+      verdict.program =
+          msg("{}. A consumer waits for new records forever: stop reading after the last one",
+              verdict.program);
+    }
+  }
+}
+
 // Advice about Kafka would mislead after an ordinary programming error.
 void note_own_error(const Model& model, const Start* crashed, Verdict& verdict) {
   const auto address = model.end->unchecked.find(fixed_address_key);
@@ -211,6 +261,10 @@ void note_own_error(const Model& model, const Start* crashed, Verdict& verdict) 
     verdict.own_error = msg("the program ended before its first request");
   }
   verdict.ended_early = !verdict.own_error.empty();
+  if (!verdict.ended_early && !model.run.is_program_the_broker()) {
+    lead_with_error(verdict.error,
+                    *std::ranges::find(verdict.findings, Outcome::Fail, &Finding::outcome));
+  }
 }
 
 }  // namespace
@@ -286,6 +340,8 @@ Verdict judge(const History& history, std::string run_id) {
     note_failed_start(history, verdict);
     if (verdict.outcome == Outcome::Fail) {
       note_own_error(task, odd.crashed, verdict);
+    } else if (verdict.outcome == Outcome::Pass) {
+      note_missing_exit(task, verdict);
     }
   }
   return verdict;

@@ -119,7 +119,8 @@ std::string render_fail(const Verdict& verdict, const Finding& finding, const St
   out += fmt::format("{}FAIL{}{}\n", begin, end, fail_heading(verdict, finding, style));
   add_line(out, style, msg("stages"), finding.stages);
   if (verdict.crashed) {  // the rule may have failed only because of the crash
-    add_line(out, style, msg("program"), crash_advice(verdict));
+    add_line(out, style, msg("program"),
+             verdict.error.text.empty() ? crash_advice(verdict) : Message());
     add_line(out, style, msg("error"), error_line(verdict.error));
   }
   add_line(out, style, msg("fault"), finding.fault);

@@ -7,7 +7,9 @@
 #include <cstdlib>
 #include <iostream>
 #include <memory>
+#include <sstream>
 #include <string>
+#include <type_traits>
 
 struct Caller {
   explicit Caller(const char* name = __builtin_FILE(), int number = __builtin_LINE())
@@ -40,11 +42,25 @@ inline std::string environment(const char* name) {
   return value != nullptr ? value : "";
 }
 
-void set(RdKafka::Conf& conf, const std::string& name, const auto& value,
+// For a text or a callback.
+template <class Value>
+  requires requires(RdKafka::Conf& conf, const Value& value, std::string text) {
+    conf.set(text, value, text);
+  }
+void set(RdKafka::Conf& conf, const std::string& name, const Value& value,
          Caller caller = Caller()) {
   if (std::string why; conf.set(name, value, why) != RdKafka::Conf::CONF_OK) {
     caller.fail(why);
   }
+}
+
+// For a number, true or false.
+template <class Value>
+  requires std::is_arithmetic_v<Value>
+void set(RdKafka::Conf& conf, const std::string& name, Value value, Caller caller = Caller()) {
+  std::ostringstream text;
+  text << std::boolalpha << value;
+  set(conf, name, text.str(), caller);
 }
 
 // The settings that each client begins with: the broker's address.
@@ -65,8 +81,15 @@ std::unique_ptr<Client> create(const RdKafka::Conf& conf, Caller caller = Caller
   return client;
 }
 
-// For a producer's setting "dr_cb". flush() only waits. The delivery report says whether a record is stored.
+// For a producer's setting "dr_cb". flush() only waits. The delivery report says whether the broker
+// confirmed a record.
 struct StopOnError : RdKafka::DeliveryReportCb {
-  void dr_cb(RdKafka::Message& message) override { check(message.err()); }
+  void dr_cb(RdKafka::Message& message) override {
+    if (message.err() != RdKafka::ERR_NO_ERROR) {
+      std::cerr << "error: delivery to " << message.topic_name() << ": " << message.errstr()
+                << "\n";
+      std::_Exit(1);
+    }
+  }
 };
 inline StopOnError stop_on_error;

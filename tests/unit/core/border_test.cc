@@ -97,10 +97,11 @@ const std::vector<Room> rooms = {
 
 // Inside labs/, a folder includes only those before it. The labs themselves come after all of them:
 // they include no other lab, and only the files directly in labs/ include them.
-constexpr std::array<std::string_view, 20> lab_rooms = {
+constexpr std::array<std::string_view, 22> lab_rooms = {
     "labs/local/os/",       "labs/http/",            "labs/schema_registry/",
     "labs/grader/language/", "labs/grader/course/",
-    "labs/grader/model/",   "labs/grader/verdict/",  "labs/grader/story/",
+    "labs/grader/model/",   "labs/grader/diagnoses/shared/",
+    "labs/grader/verdict/", "labs/grader/story/",    "labs/grader/diagnoses/",
     "labs/grader/compose/", "labs/local/services/",  "labs/local/cluster/",
     "labs/grader/sandbox/", "labs/grader/run/",      "labs/cli/",
     "labs/testing/",
@@ -109,9 +110,11 @@ constexpr std::array<std::string_view, 20> lab_rooms = {
 
 bool may_include_in_labs(std::string_view file, std::string_view included) {
   const auto room = [](std::string_view path) {
-    const auto holds = [&](std::string_view folder) { return path.starts_with(folder); };
-    const auto last = std::find_if(lab_rooms.rbegin(), lab_rooms.rend(), holds);  // the innermost
-    return last == lab_rooms.rend() ? lab_rooms.end() : last.base() - 1;
+    const auto depth = [&](std::string_view folder) {
+      return path.starts_with(folder) ? folder.size() : 0;
+    };
+    const auto innermost = std::ranges::max_element(lab_rooms, {}, depth);
+    return depth(*innermost) == 0 ? lab_rooms.end() : innermost;
   };
   const auto folder = [](std::string_view path) { return path.substr(0, path.rfind('/')); };
   return folder(file) == "labs" || folder(file) == folder(included) ||

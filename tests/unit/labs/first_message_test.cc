@@ -143,6 +143,23 @@ TEST_F(FirstMessage, CreateWriteCopyPasses) {
   EXPECT_EQ(verdict.outcome, Outcome::Pass) << render(verdict, {});
 }
 
+TEST_F(FirstMessage, AProgramThatNeverExitsPassesAndIsToldWhyItWasStopped) {
+  create_topic();
+  produce(cities());
+  read_and_write_more();
+  history_.end->starts = {{.idle = true}};
+  const Verdict verdict = judge(history_, "test");
+  EXPECT_EQ(verdict.outcome, Outcome::Pass);
+  EXPECT_TRUE(verdict.program.english().contains("never exited"));
+}
+
+TEST_F(FirstMessage, ADelayIsToldWithoutTheSyntaxOfFaults) {
+  produce(cities());
+  history_.exchanges[0].fault = "delay Produce of cities at record 1 after 1500 ms";
+  EXPECT_EQ(history_.fault_line(Frame{1}).english(),
+            "the broker delayed its response to frame 1 (Produce) by 1500 ms");
+}
+
 TEST_F(FirstMessage, AnAutoCreatedTopicFailsRule1) {
   produce(cities());
   read_and_write_more();
@@ -287,7 +304,7 @@ TEST_F(FirstMessage, AFaultThatDidNotFireMakesTheRunInconclusive) {
   history_.exchanges[1].fault = history_.run.faults[0];
   EXPECT_EQ(judge(history_, "test").outcome, Outcome::Pass);
   EXPECT_EQ(history_.fault_line(0).english(),
-            "the answer to frame 2 (Produce) was lost after the broker handled it (fired)");
+            "the answer to frame 2 (Produce) was lost after the broker handled it");
 }
 
 TEST_F(FirstMessage, TheStoryFoldsLikeCallsAndMarksFaults) {
