@@ -75,7 +75,7 @@ class CommandLine {
   }
   CLI::App* add_for_lab(const char* name, std::function<int()> run) {
     CLI::App* command = add_for_current_lab(name, std::move(run));
-    command->get_option("lab")->description("its number or name")->required();
+    command->get_option("lab")->description("the lab's number or name")->required();
     return command;
   }
   CLI::App* add_for_current_lab(const char* name, std::function<int()> run) {
@@ -87,7 +87,7 @@ class CommandLine {
       what_ = *lab;
       return run();
     });
-    command->add_option("lab", what_, "its number or name (default: the lab that you work on)");
+    command->add_option("lab", what_, "the lab's number or name (default: your current lab)");
     return command;
   }
   void take_language(CLI::App* command) {
@@ -96,12 +96,12 @@ class CommandLine {
   }
 
   void add_course_commands() {
-    add("list", [this] { return list_labs(places_, json_); })->add_flag("--json", json_, "as JSON");
+    add("list", [this] { return list_labs(places_, json_); })->add_flag("--json", json_, "print JSON");
     take_language(add_for_lab("start", [this] { return start_lab(places_, what_, language_); }));
     CLI::App* reset =
         add_for_lab("reset", [this] { return reset_lab(places_, what_, language_, yes_); });
     take_language(reset);
-    reset->add_flag("--yes,-y", yes_, "do not ask");
+    reset->add_flag("--yes,-y", yes_, "do not ask for confirmation");
     add_for_current_lab("hint", [this] { return show_hint(places_, what_); });
     add_for_current_lab("quiz", [this] { return run_quiz(places_, what_, options_.json); })
         ->add_flag("--json", options_.json, "ask nothing: the questions and your answers as JSON");
@@ -114,7 +114,7 @@ class CommandLine {
     cluster->add_flag("--json", cluster_.json, "status: as JSON, without the quorum");
     cluster->add_flag("--yes,-y", yes_, "install what is missing without asking");
     CLI::App* layout = add("switch", [this] { return switch_layout(places_, what_); });
-    layout->add_option("layout", what_, "what to run")->required()->check(CLI::IsMember(layout_names));
+    layout->add_option("layout", what_, "the layout to start")->required()->check(CLI::IsMember(layout_names));
     add("install-python", [this] { return install_python_client(places_); });
     add_modernize();
     add("doctor", [this] { return examine_machine(places_); });
@@ -132,40 +132,40 @@ class CommandLine {
 
   void add_run() {
     CLI::App* run = add("run", [this] { return run_with_nodes(places_, run_); });
-    run->add_option("COMMAND", words_, "after --; it finds the nodes in BOOTSTRAP")
+    run->add_option("COMMAND", words_, "the command, after --; BOOTSTRAP has the brokers' addresses")
         ->check([](const std::string&) { return "it must follow --"; });
     const auto add_list = [&](const char* name, auto& values, const char* type, const char* text) {
       run->add_option(name, values, text)->allow_extra_args(false)->type_name(type);
     };
-    run->add_option("--nodes", run_.cluster.nodes, "how many nodes (default: 1)")
+    run->add_option("--nodes", run_.cluster.nodes, "the number of nodes (default: 1)")
         ->check(CLI::Range(1, 9));
     add_list("--topic", run_.cluster.topics, "TOPIC",
-             "create it first: NAME[:PARTITIONS[:REPLICAS]][:SETTING=VALUE]...");
-    add_list("--set", run_.cluster.settings, "NAME=VALUE", "a setting of each node");
-    add_list("--fault", run_.cluster.faults, "FAULT", "like 'lose Produce at request 3'");
-    run->add_option("--record", run_.record, "keep the recording here, also if COMMAND succeeds")
+             "create a topic first: NAME[:PARTITIONS[:REPLICAS]][:SETTING=VALUE]...");
+    add_list("--set", run_.cluster.settings, "NAME=VALUE", "set a broker setting on every node");
+    add_list("--fault", run_.cluster.faults, "FAULT", "inject a fault, like 'lose Produce at request 3'");
+    run->add_option("--record", run_.record, "save the recording to this file, even if COMMAND succeeds")
         ->type_name("FILE");
-    run->add_option("--port", run_.cluster.port, "of node 1; the others follow (default: free ones)")
+    run->add_option("--port", run_.cluster.port, "the port of node 1; other nodes use the next ports (default: free ports)")
         ->check(CLI::Range(1024, 65000));
-    run->add_flag("--secure", run_.cluster.is_secure, "TLS, users and ACLs; the clients' files are in LOGINS");
-    run->add_flag("--registry", run_.cluster.has_registry, "a schema registry, at SCHEMA_REGISTRY_URL");
-    CLI::Option* search = run->add_flag("--every-fault", run_.tries_every_fault, "run it again with each fault that it can meet")
+    run->add_flag("--secure", run_.cluster.is_secure, "turn on TLS, users and ACLs; the clients' files are in LOGINS");
+    run->add_flag("--registry", run_.cluster.has_registry, "start a schema registry at SCHEMA_REGISTRY_URL");
+    CLI::Option* search = run->add_flag("--every-fault", run_.tries_every_fault, "run COMMAND once for each fault that can affect its requests")
         ->excludes("--record");
-    run->add_option("--client", run_.clients, "only the faults that this client id can meet")
+    run->add_option("--client", run_.clients, "inject faults only for this client ID")
         ->allow_extra_args(false)->type_name("ID")->needs(search);
-    run->add_option("--only", run_.only, "only the faults that contain this text")
+    run->add_option("--only", run_.only, "inject only the faults that contain this text")
         ->allow_extra_args(false)->type_name("TEXT")->needs(search);
     run->add_option("--outage", run_.outage_s, "how long the broker is unavailable (default: 12)")
         ->type_name("SECONDS")->check(CLI::Range(1, 3600))->needs(search);
     run->add_option("--runs", run_.runs_max, "try at most this many faults (default: 50)")
         ->check(CLI::Range(1, 10'000))->needs(search);
-    run->add_flag("--json", run_.is_json, "the table as JSON")->needs(search);
+    run->add_flag("--json", run_.is_json, "print the results as JSON")->needs(search);
     add("supervise", [this] { return supervise(run_.command); })
-        ->add_option("COMMAND", words_, "after --")
+        ->add_option("COMMAND", words_, "the service's command, after --")
         ->check([](const std::string&) { return "it must follow --"; });
     run->footer(adapted(
         "COMMAND can call `kraftlab cluster` with kill, pause, cut, heal, restart or requests.\n"
-        "notes/manual/your_tests.md has these, and the syntax of faults."));
+        "notes/manual/your_tests.md describes these commands and the syntax of faults."));
   }
 
   void add_teacher_commands() {
@@ -174,7 +174,7 @@ class CommandLine {
     });
     progress->add_option("--format", format_, "json or csv")->check(CLI::IsMember({"json", "csv"}));
     progress->add_option("--to", folder_,
-                         "copy your programs and their evidence to this folder, to hand in");
+                         "copy your programs and their evidence to this folder for submission");
     add_verify();
   }
 
@@ -190,10 +190,10 @@ class CommandLine {
                      "an evidence file, a run's id, or a folder with an entry for each learner")
         ->required();
     verify
-        ->add_option("--secret-seed", options_.seed, "also run the handed-in program on this seed")
+        ->add_option("--secret-seed", options_.seed, "also run the submitted program with this seed")
         ->check(refuse_seed);
     verify->add_option("--solution", options_.solution, "for one file: the folder with `run`");
-    verify->add_flag("--json", options_.json, "for one file: verdicts as JSON");
+    verify->add_flag("--json", options_.json, "for one file: print the verdicts as JSON");
     verify->add_option("--html", class_.html, "for a folder: write the table as HTML");
     verify->add_option("--csv", class_.csv, "for a folder: write the table as CSV");
     verify->add_option("--lab", class_.lab,
@@ -208,15 +208,15 @@ class CommandLine {
           ->check(refuse_seed);
       command->add_option("--solution", options_.solution,
                           "a folder with a different `run`, or a patch in author/");
-      command->add_option("--engine", options_.engine, "kafka: on Apache Kafka, through a proxy")
+      command->add_option("--engine", options_.engine, "kafka: grade on Apache Kafka, through a proxy")
           ->check(CLI::IsMember({"kraftlab", "kafka"}));
     }
     CLI::App* trial = add_for_current_lab("try", [this] { return try_lab(places_, what_, options_); });
     trial->add_option("--seed", options_.seed, "repeat a run's data")->check(refuse_seed);
     trial->add_option("--solution", options_.solution, "a folder with a different `run`");
     trial->add_flag("--hold", options_.holds, "start no program: keep the broker running, and print its variables");
-    grade->add_option("--runs", options_.runs, "how many runs")->check(CLI::Range(1, 1000));
-    grade->add_flag("--json", options_.json, "the verdict as JSON");
+    grade->add_option("--runs", options_.runs, "the number of runs")->check(CLI::Range(1, 1000));
+    grade->add_flag("--json", options_.json, "print the verdict as JSON");
     grade->add_flag("--sandbox", options_.sandbox,
                     "run the program in a sandbox, where it reaches only the run's broker");
   }
@@ -230,15 +230,15 @@ class CommandLine {
                        : show_evidence(places_, what_, {.json = json_, .all = all_});
     });
     evidence->add_flag("--all", all_, "also show routine requests");
-    evidence->add_flag("--document", document_, "the whole run as the JSON that the console draws");
-    evidence->add_flag("--packed", printed_.packed, "with --document: in the console's short form");
-    evidence->add_flag("--translated", printed_.translated, "with --document: the verdict in --lang");
-    evidence->add_option("--frame", printed_.frame, "with --document: only this request");
+    evidence->add_flag("--document", document_, "print the whole run as the JSON that the console draws");
+    evidence->add_flag("--packed", printed_.packed, "with --document: use the console's packed format");
+    evidence->add_flag("--translated", printed_.translated, "with --document: translate the verdict to --lang");
+    evidence->add_option("--frame", printed_.frame, "with --document: print only this request");
     CLI::App* replay = add("replay", [this] { return replay_run(places_, what_, json_, rows_); });
     for (CLI::App* command : {evidence, replay}) {
       command->add_option("run", what_, "a lab (its latest run), a run's id or seed, or a file")
           ->required();
-      command->add_flag("--json", json_, "as JSON");
+      command->add_flag("--json", json_, "print JSON");
     }
     replay->add_option("--rows", rows_, "only the rows that contain one of these texts, like Join,Leave")
         ->excludes("--json");

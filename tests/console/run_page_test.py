@@ -27,7 +27,7 @@ def test_failed_run_opens_at_the_frame_that_decided_it(console):
         re.compile("Failed: 2 records are repeated in payments"))
     expect(here(page)).to_contain_text("stored again at 4–5")
     expect(page.get_by_role("region", name="Verdict")).to_contain_text(
-        "The broker's answer was lost, so writer sent the same 2 records again. "
+        "The broker's response was lost, so writer sent the same 2 records again. "
         "The broker stored them twice.")
     state = page.get_by_role("region", name="State at the cursor")
     expect(state).to_contain_text("the same 2 records twice")

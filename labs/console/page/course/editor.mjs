@@ -124,7 +124,7 @@ export class Editor {
       file?.theirs && this.conflict(file),
       file &&
         (file.stored.why_not
-          ? h('p', { class: 'empty' }, t('This file is not edited here: {}.', file.stored.why_not))
+          ? h('p', { class: 'empty' }, t('You cannot edit this file here: {}.', file.stored.why_not))
           : h('div', {
               key: 'area',
               class: 'code-area',

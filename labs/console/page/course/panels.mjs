@@ -60,7 +60,7 @@ export const startPanel = (place, lab) =>
           { class: 'soft' },
           withCode(
             t(
-              'You can only read here: {}. In a terminal, run `./lab start {}`.',
+              'This page is read-only: {}. In a terminal, run `./lab start {}`.',
               place.app.console.why_no_grading ?? '',
               lab.id,
             ),
@@ -119,13 +119,13 @@ export function hintsPanel(place, { hints: { length: read }, hint_count: count, 
     (read > 0 || place.takesOrders) &&
     panel(
       t('Hints'),
-      h('h2', null, t('Hints'), h('small', null, t('They cost nothing'))),
+      h('h2', null, t('Hints'), h('small', null, t('Hints have no penalty'))),
       place.hints.map(hint),
       read < count &&
         place.takesOrders &&
         h(
           'button',
-          { key: 'more', class: 'plain next-hint', title: t('They cost nothing'), onclick: () => place.hint() },
+          { key: 'more', class: 'plain next-hint', title: t('Hints have no penalty'), onclick: () => place.hint() },
           t('Show hint {} of {}', read + 1, count),
         ),
     )

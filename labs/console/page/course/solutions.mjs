@@ -68,7 +68,7 @@ export function solutionsView({ state }, solutions, own) {
         { class: 'soft' },
         t('Each of these programs passes. The one that is most like yours comes first.'),
         ' ',
-        own.length > 0 && t('A marked line is only on its own side.'),
+        own.length > 0 && t('The marked lines differ between the two programs.'),
       ),
       solutions.map((solution, place) => solutionView(solution, place === 0, own)),
     )

@@ -33,12 +33,12 @@ const records = (step) => count(step.count, 'record');
 const sentences = {
   twice: (step, client) => {
     const { retryOf: first } = step;
-    const why = first?.fault && first.tone === 'lost' ? "The broker's answer was lost, so " : '';
+    const why = first?.fault && first.tone === 'lost' ? "The broker's response was lost, so " : '';
     return `${why}${client} sent the same ${records(step)} again. The broker stored them twice.`;
   },
   error: (step, client) => `The broker rejected ${records(step)} of ${client}.` +
     (step.row.is_retried ? '' : ' They were not sent again.'),
-  lost: (step, client) => `The broker got ${records(step)} of ${client}, and the answer was lost.` +
+  lost: (step, client) => `The broker got ${records(step)} of ${client}, and the response was lost.` +
     (step.row.is_retried ? '' : ' They were not sent again.'),
 };
 
