@@ -1,28 +1,45 @@
 # The labs on a machine that has only Docker. From the checkout's root:
 #
-#   docker compose -f compose/workbench.yml run --rm lab              a shell with ./lab and all it needs
-#   docker compose -f compose/workbench.yml run --rm lab grade 01     one command
+#   docker compose -f compose/workbench.yml up                      starts the workbench, and prints its address
+#   docker compose -f compose/workbench.yml run --rm lab            a shell in it
+#   docker compose -f compose/workbench.yml run --rm lab grade 01   one command of ./lab
 #
-# The checkout is mounted, so work/ and .lab/ (progress, evidence) are on your machine. What is built
-# is kept in a volume of Docker's: `docker compose -f compose/workbench.yml down -v` throws it away.
+# The checkout is mounted, so work/ and .lab/ (progress, evidence) are on your machine. The build
+# is kept in a volume, which `docker compose -f compose/workbench.yml down -v` deletes.
+x-container: &container
+  image: kraftlab-workbench:latest
+  build:
+    context: ..
+    dockerfile: compose/workbench/Dockerfile
+  init: true
+  environment:
+    TERM:
+    NO_COLOR:
+    LANG: ${LANG:-C.UTF-8}
+    KRAFTLAB_STATE: /kraftlab/.lab/workbench
+  volumes:
+    - ..:/kraftlab
+    - keep:/keep
+
 services:
+  workbench:
+    <<: *container
+    pull_policy: build
+    command: --stay ${WORKBENCH_COMMAND:-up}
+    stop_grace_period: 1m
+    # workbench/session.py relays each port to the container's loopback address.
+    ports:
+      - "127.0.0.1:8081:61081"  # the schema registry
+      - "127.0.0.1:8088:61088"  # the console
+      - "127.0.0.1:9092-9096:62092-62096"  # the brokers
+
+  # Passes its terminal to the workbench if that is running, and works alone otherwise.
   lab:
-    image: kraftlab-workbench:latest
-    pull_policy: never  # it is built here and stands in no registry
-    build:
-      context: ..
-      dockerfile: compose/workbench/Dockerfile
-    init: true
+    <<: *container
+    pull_policy: never  # a build at each start would add its output to the command's
+    profiles: [terminal]  # so that `up` neither starts it nor builds the image twice
     stdin_open: true
     tty: true
-    environment:
-      TERM:
-      NO_COLOR:
-      LANG: ${LANG:-C.UTF-8}
-      KRAFTLAB_STATE: /kraftlab/.lab/workbench
-    volumes:
-      - ..:/kraftlab
-      - keep:/keep
 
 volumes:
   keep:

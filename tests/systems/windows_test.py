@@ -152,8 +152,8 @@ def test_without_wsl_the_workbench_is_started_and_gets_the_arguments(wine, check
     done, calls = typed(wine, tmp_path, checkout / "work", f"..\\lab.cmd {TYPED}", FAILS="true")
     assert (done.returncode, done.stdout) == (42, "piped"), done.stderr
     compose = ["docker.exe", "compose", "-f", on_windows(checkout / "compose/workbench.yml")]
-    assert calls[-2] == [*compose, "up", "-d", "lab"]
-    assert calls[-1][:9] == [*compose, "exec", "-T", "lab", "bash", f"/kraftlab/{WINDOWS}/from-windows"]
+    assert calls[-2] == [*compose, "up", "-d", "workbench"]
+    assert calls[-1][:9] == [*compose, "exec", "-T", "workbench", "bash", f"/kraftlab/{WINDOWS}/from-windows"]
     inside = on_linux(tmp_path, "/", "bash", checkout / WINDOWS / "from-windows", *calls[-1][9:])
     assert json.loads(inside.stdout) == [str(checkout / "work"), *MEANT]
 

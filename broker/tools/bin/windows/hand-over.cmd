@@ -21,10 +21,11 @@ if not "%errorlevel%"=="0" goto neither
 rem This file is four folders below the checkout, among the sources and in build\kafka.
 for %%f in ("%~dp0..\..\..\..") do set "checkout=%%~ff"
 if not exist "%checkout%\compose\workbench.yml" goto no_checkout
-rem The container stays, and with it the broker of "lab up".
-docker.exe compose -f "%checkout%\compose\workbench.yml" exec -T lab true <nul >nul 2>&1
+rem The container stays, and with it the broker of "lab up". It starts no broker by itself.
+set "WORKBENCH_COMMAND=--version"
+docker.exe compose -f "%checkout%\compose\workbench.yml" exec -T workbench true <nul >nul 2>&1
 if "%errorlevel%"=="0" goto in_container
-docker.exe compose -f "%checkout%\compose\workbench.yml" up -d lab <nul 1>&2
+docker.exe compose -f "%checkout%\compose\workbench.yml" up -d workbench <nul 1>&2
 if not "%errorlevel%"=="0" exit /b 1
 
 :in_container
@@ -32,7 +33,7 @@ rem timeout.exe fails if its input is no console.
 set "terminal="
 "%SystemRoot%\System32\timeout.exe" /t 0 >nul 2>&1
 if not "%errorlevel%"=="0" set "terminal=-T"
-docker.exe compose -f "%checkout%\compose\workbench.yml" exec %terminal% lab bash /kraftlab/broker/tools/bin/windows/from-windows --docker "%checkout%\." "%cd%\." %*
+docker.exe compose -f "%checkout%\compose\workbench.yml" exec %terminal% workbench bash /kraftlab/broker/tools/bin/windows/from-windows --docker "%checkout%\." "%cd%\." %*
 exit /b %errorlevel%
 
 :neither
