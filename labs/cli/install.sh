@@ -125,12 +125,9 @@ have_package() {
 
 docker_answers() { command -v docker >/dev/null && docker info >/dev/null 2>&1; }
 
-as_root() {
-  if [[ $(id -u) == 0 ]]; then "$@"
-  elif command -v sudo >/dev/null; then sudo "$@"
-  else die "packages must be installed as root, and there is no sudo here" "run as root: $*"
-  fi
-}
+can_be_root() { [[ $(id -u) == 0 ]] || command -v sudo >/dev/null; }
+
+as_root() { if [[ $(id -u) == 0 ]]; then "$@"; else sudo "$@"; fi; }
 
 # refuse_without_apt LINE...: ends with these lines of packages_of, in the names of this system.
 refuse_without_apt() {
@@ -162,12 +159,14 @@ install_missing() {
   fi
   say "${bold}Missing packages:${plain}"
   printf '  %s\n' "${missing[@]}"
+  can_be_root || die "packages must be installed as root, and there is no sudo here" \
+    "run as root: apt-get update && apt-get install ${missing[*]%%:*}"
   if ((!assume_yes)); then
     if [[ ! -t 0 ]]; then
       die "installing packages needs your confirmation" "run again with --yes, or: apt-get install ${missing[*]%%:*}"
     fi
     local answer
-    read -r -p "Install them with apt-get$([[ $(id -u) == 0 ]] || echo ' (sudo)')? [Y/n] " answer
+    read -r -p "Install them with apt-get$([[ $(id -u) == 0 ]] || echo ' (sudo)')? [Y/n] " answer || answer=no
     if [[ $answer == [nN]* ]]; then die "nothing was installed" "install: ${missing[*]%%:*}"; fi
   fi
   mkdir -p "$state"
@@ -216,7 +215,7 @@ name_missing() {
 
 apt_lists_done=0
 apt_lists() {
-  ((apt_lists_done)) && return
+  if ((apt_lists_done)) || ! can_be_root; then return; fi
   apt_lists_done=1
   mkdir -p "$state"
   note "reading the package lists ..."
@@ -233,11 +232,15 @@ check_compiler() {
     die "${compiler[*]} is too old: it lacks std::expected of C++23" "$advice"
 }
 
-install_lab_packages() {  # install_lab_packages COMMAND LAB
+install_lab_packages() {  # install_lab_packages COMMAND ARGUMENT...
   local toml folder
   [[ $1 == start || $1 == grade ]] || return 0
+  shift
+  while [[ ${1:-} == -* ]]; do  # options may come before the lab
+    if [[ $1 =~ ^--(json|sandbox)$|= ]]; then shift; else shift $(($# > 1 ? 2 : 1)); fi
+  done
   for toml in "$root"/labs/[0-9]*/lab.toml; do
     folder=${toml#"$root"/labs/}
-    if grep -qxE "(id|name) = \"0?${2:-none}\"" "$toml"; then install_missing "lab-${folder%%_*}" >&2; fi
+    if grep -qxE "(id|name) = \"0?${1:-none}\"" "$toml"; then install_missing "lab-${folder%%_*}" >&2; fi
   done
 }
