@@ -87,19 +87,20 @@ void show_verdict(const Places& places, const Verdict& verdict, bool json,
   std::fflush(stdout);
 }
 
-std::string console_url(const Places& places) {
-  const std::string url(kafka::trim(read_file(places.state / "console/url")));
-  const uint16_t port = port_in(url);
-  return port == 0 || is_free(port) ? "" : url;  // a console that was killed left its address
+std::string console_url(const Places& places, const std::string& path) {
+  std::string url(kafka::trim(read_file(places.state / "console/url")));
+  if (const uint16_t port = port_in(url); port == 0 || is_free(port)) {
+    return "";  // a console that was killed left its address
+  }
+  return url.replace(std::min(url.find("/?"), url.size()), 1, path);
 }
 
 VerdictLine link_to(const Places& places, const Verdict& verdict) {
-  const std::string url = console_url(places);
+  const std::string url = console_url(places, "/run/" + verdict.run_id);
   const Finding* finding = verdict.decisive();
   const auto frames = finding != nullptr ? frames_of(*finding) : std::vector<uint64_t>{};
   const std::string frame = frames.empty() ? "" : fmt::format("#f{}", frames.front());
-  const std::string link = url.empty() ? adapted("./lab replay {}", verdict.run_id)
-                                       : fmt::format("{}/run/{}{}", url, verdict.run_id, frame);
+  const std::string link = url.empty() ? adapted("./lab replay {}", verdict.run_id) : url + frame;
   return {msg("see it"), verbatim(link)};
 }
 

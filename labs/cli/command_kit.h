@@ -21,8 +21,8 @@ Style style_of_output();
 
 void show_verdict(const Places& places, const Verdict& verdict, bool json,
                   const std::vector<VerdictLine>& more = {});
-// Where the console runs, "http://127.0.0.1:8088"; empty: nowhere.
-std::string console_url(const Places& places);
+// The address of a page, such as "/labs", with the token if reading needs one. Empty: no console runs.
+std::string console_url(const Places& places, const std::string& path = "");
 // How to see the run, opened at the frame that decided it.
 VerdictLine link_to(const Places& places, const Verdict& verdict);
 

@@ -168,9 +168,9 @@ int watch_lab(const Places& places, const std::string& wanted, const GradeOption
   if (const auto ready = watcher.turn_to(wanted); !ready) {
     return refuse(ready.error().message);
   }
-  if (const std::string url = console_url(places); !url.empty()) {
-    fmt::print("{}\n\n", translation_of(places)(msg("This page always shows the newest run: {}",
-                                                    url + "/run/latest")));
+  if (const std::string url = console_url(places, "/run/latest"); !url.empty()) {
+    fmt::print("{}\n\n",
+               translation_of(places)(msg("This page always shows the newest run: {}", url)));
   }
   watcher.run();
   return 0;
