@@ -213,6 +213,18 @@ def test_requests_are_seen_while_they_happen(tmp_path):
         assert produce["frame"] in [entry.get("frame") for entry in history]
 
 
+def test_a_log_that_was_written_before_the_history_is_not_empty(tmp_path):
+    live = tmp_path / "live"
+    with nodes.Kraftlab(tmp_path / "node", {"kraftlab.live.path": str(live)}) as node, \
+            Console("--live", str(live), bootstrap=node.bootstrap) as console:
+        for topic, count in [("early", 1), ("busy", 2000)]:
+            nodes.run([nodes.dist() / "bin/kafka-console-producer.sh", "--bootstrap-server", node.bootstrap,
+                       "--topic", topic, "--sync", "--timeout", "0"], stdin="hello\n" * count, check=True)
+        history = console.json("GET", "/api/live/history")
+        logs = [entry for entry in history["entries"] if entry.get("event") == "log" and entry["topic"] == "early"]
+        assert history["skipped"] > 0 and [log["log_end"] for log in logs] == [1]
+
+
 def test_a_graded_run_is_listed_and_shown(tmp_path):
     console = Console("--state", str(tmp_path), "--labs", str(BUILD / "kraftlab"),
                       environment={"KRAFTLAB_STATE": str(tmp_path)})

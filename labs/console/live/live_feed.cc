@@ -45,6 +45,27 @@ bool is_about_nodes(const evidence::Entry& entry) {
           (entry.text.contains(": leader ") || entry.text.contains(": truncated ")));
 }
 
+// The positions of each replica's last log event and last layout before `end`; the newest `most`.
+std::set<size_t> last_replica_states(const std::vector<evidence::Entry>& entries, size_t end,
+                                     size_t most) {
+  std::set<std::pair<int, std::string_view>> seen;
+  std::set<size_t> positions;
+  for (size_t i = end; i-- > 0 && positions.size() < most;) {
+    const std::string_view text = entries[i].text;
+    if (entries[i].type != evidence::Type::Event || text.starts_with("__")) {
+      continue;
+    }
+    const int node = evidence::node_of(entries[i].connection);
+    for (const std::string_view kind : {": log end ", ": topic id "}) {
+      const size_t at = text.find(kind);
+      if (at != text.npos && seen.emplace(node, text.substr(0, at + kind.size())).second) {
+        positions.insert(i);
+      }
+    }
+  }
+  return positions;
+}
+
 // What has to be read of an entry that is not shown, so that later ones can be.
 bool is_needed_later(const evidence::Entry& entry) {
   switch (entry.type) {
@@ -164,9 +185,10 @@ class LiveFeed::Recording {
  private:
   void show(const std::vector<evidence::Entry>& entries, size_t most) {
     const size_t shown_from = entries.size() - std::min(entries.size(), most);
+    const std::set<size_t> states = last_replica_states(entries, shown_from, most);
     auto batch = std::make_shared<LiveBatch>();
     for (size_t i = 0; i < entries.size(); ++i) {
-      const bool is_shown = i >= shown_from || is_about_nodes(entries[i]);
+      const bool is_shown = i >= shown_from || is_about_nodes(entries[i]) || states.contains(i);
       if (!is_shown && !is_needed_later(entries[i])) {
         ++batch->skipped;
       } else if (!is_known(entries[i])) {

@@ -7,7 +7,7 @@
 //
 // A busy broker writes more than a person can look at, and a browser can be slow. Both cost entries,
 // and never the broker's time or the console's memory: what waits for a browser has a limit, and the
-// oldest of it goes first.
+// oldest of it goes first. Of the entries that a look skips, each replica's last state is still sent.
 //
 // What happens to nodes and leaders is never left out. The history also has the rows about that as `news`,
 // however long ago they were told. While nobody follows, the feed reads nothing and holds only these.

@@ -28,8 +28,11 @@ export class Cast {
     // What the lab did has node 0; so has a broker that is alone, and one with the id 0.
     this.nodesSeen = new Set();
     entries.forEach((entry) => entry.kind === 'exchange' && this.nodesSeen.add(entry.node));
+    // The requests of a node that died long ago have left a live recording, but its logs have not.
+    if (!run) entries.forEach((entry) => entry.event === 'log' && this.nodesSeen.add(entry.node));
     this.isCluster = this.roles.length > 0 || this.nodesSeen.size > 1;
-    this.voters = this.isCluster && this.roles.length === 0 ? votersIn(entries) : new Set();
+    this.isLiveCluster = this.isCluster && this.roles.length === 0;
+    this.voters = this.isLiveCluster ? votersIn(entries) : new Set();
     this.actors = new Map();
     this.members = new Map();  // a group member's id -> its actor's id
     this.addNodes();
@@ -124,18 +127,28 @@ function roleOf(node, state, controllers) {
     : own.some((partition) => partition.leader === node);
   if (state.down.has(node)) return state.down.get(node);
   if (state.isCut(node)) return leads ? 'cut leads' : 'cut';
+  // Nobody records a `docker kill`. The cluster stops listing the broker, as it does for a paused one.
+  const isInSync = own.some((partition) => partition.leader >= 0 && partition.isr.includes(node));
+  if (own.length > 0 && !isInSync && state.listed?.includes(node) === false) return 'offline';
   if (leads) return 'leads';
   if (controllers > 1) return state.quorum ? 'follows' : 'up';
   if (own.every((partition) => partition.leader === null)) return 'up';
-  return own.every((partition) => partition.isr.includes(node)) ? 'follows' : 'behind';
+  return own.every((partition) => partition.isr.includes(node)) ? 'follows' : 'out of sync';
 }
 
-// How each node of a cluster fared: [{ from, to, now }], where now is "leads", "follows", "behind",
-// "up", "cut", "cut leads", "paused" or "dead". Looks at the state once for each of the times.
+function timesOfNewListings({ moments }) {
+  const listings = moments.filter(({ kind, entry }) => kind === 'answer' && entry.api === 'Metadata');
+  const ids = listings.map(({ entry }) => entry.response.brokers?.map((broker) => broker.node_id).join());
+  return listings.filter((_, at) => ids[at] !== ids[at - 1]).map(({ time }) => time);
+}
+
+// How each node of a cluster fared: [{ from, to, now }], where now is "leads", "follows", "out of sync",
+// "offline", "up", "cut", "cut leads", "paused" or "dead". Looks at the state once for each of the times.
 export function livesOfNodes(cast, times, timeline) {
   const controllers = controllersOf(cast);
   const lives = new Map(cast.nodes.map(({ node }) => [node, []]));
   if (!cast.isCluster) return lives;
+  if (cast.isLiveCluster) times = times.concat(timesOfNewListings(timeline)).sort((a, b) => a - b);
   for (const time of times) {
     const state = timeline.at(time);
     for (const [node, spans] of lives) {

@@ -10,7 +10,7 @@ import { noteSpeaker } from './cast.mjs';
 const entries_max = 3000;
 const entries_after_cut = 2000;
 
-const states = new Set(['log', 'leader', 'quorum', 'group']);
+const states = new Set(['log', 'layout', 'leader', 'quorum', 'group']);
 
 // What an entry has the last word on; undefined for what only happened.
 function subjectOf(entry) {

@@ -2,7 +2,7 @@
 // kind "exchange" (labs/grader/story/run_entries.h).
 
 const nobody = { error_code: 0 };
-const topicOf = (topic) => topic.name || topic.topic || topic.topic_id || '?';
+export const topicOf = (topic) => topic.name || topic.topic || topic.topic_id || '?';
 
 // "orders[0]". Each is made once: it is the key of many maps.
 const places = new Map();

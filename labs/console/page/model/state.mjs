@@ -4,7 +4,7 @@
 // A log is a list of segments: records that one Produce request wrote, in the order of offsets:
 //   { from, to, who, frame, records, transaction }   who and frame are missing for unknown writers
 import { onGroups } from './groups.mjs';
-import { committedIn, placeOf, producedIn } from './messages.mjs';
+import { committedIn, placeOf, producedIn, replicaOf, topicOf } from './messages.mjs';
 
 const after_append = new Set([7, 20]);  // errors that leave the records in the log
 const waiting_max = 100;                // batches that a log has not appended yet
@@ -19,6 +19,7 @@ export class State {
     this.groups = new Map();  // replaced with each change: other states share it (groups.mjs)
     this.down = new Map();  // node -> 'dead' | 'paused'
     this.cuts = [];         // [[1, 2]]: the link between two nodes; [[1]]: all links of one
+    this.listed = null;     // the brokers of the last Metadata response
     this.quorum = null;
     this.waiting = new Map();  // sent to a log and not appended yet
     this.begun = new Map();    // transactional id -> how many of its transactions have ended
@@ -98,6 +99,7 @@ export class State {
 
   request(entry) {
     if (entry.api === 'JoinGroup') onGroups.join.call(this, entry);
+    if (entry.api === 'Fetch' && this.cast.isLiveCluster) this.followerFetch(entry);
     if (entry.api !== 'Produce') return;
     const node = this.cast.nodeAt(entry);
     for (const produced of producedIn(entry)) {
@@ -108,6 +110,17 @@ export class State {
       waiting.push({ produced, who: entry.who, frame: entry.frame,
                      transaction: this.transactionOf(entry.request) });
       if (waiting.length > waiting_max) waiting.shift();
+    }
+  }
+
+  // A follower fetches from its log's end. If it is killed, its own last events may never be written.
+  followerFetch(entry) {
+    const node = replicaOf(entry);
+    for (const topic of entry.request?.topics ?? []) {
+      for (const { partition: index, fetch_offset: end, current_leader_epoch: epoch } of topic.partitions ?? []) {
+        const partition = this.partitions.get(placeOf(topicOf(topic), index));
+        if (end > partition?.logs.get(node)?.end && epoch === partition.epoch) this.moveEnd(partition, node, end);
+      }
     }
   }
 
@@ -210,6 +223,13 @@ State.prototype.events = {
       log.segments = log.segments.filter((segment) => segment.to > log.start);
     }
   },
+  // A topic that is created again starts with empty logs and with epoch 0.
+  layout({ topic, partition: index, topic_id: id }) {
+    if (!this.cast.isLiveCluster) return;
+    const known = this.partition(topic, index);
+    if (known.id && known.id !== id) this.partitions.delete(known.place);
+    this.partition(topic, index).id = id;
+  },
   leader(entry) {
     const partition = this.partition(entry.topic, entry.partition);
     if (entry.epoch < partition.epoch) return;
@@ -238,6 +258,9 @@ State.prototype.answers = {
       if (end > this.log(partition, node).end) this.moveEnd(partition, node, end);
       this.log(partition, node).highWatermark = end;
     }
+  },
+  Metadata({ response: { brokers } }) {
+    if (this.cast.isLiveCluster && brokers?.length > 0) this.listed = brokers.map((broker) => broker.node_id);
   },
   OffsetCommit(entry) {
     this.commit(entry);

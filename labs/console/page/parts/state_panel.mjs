@@ -27,6 +27,7 @@ export function statePanel(player, live) {
       run.controllers > 1 && quorum(run, state, beat.settled),
       !run.isPlain && [...state.groups.values()].map((group) => groupMembers(run, group))),
     denialPanel(player, live),
+    errorPanel(player, live),
     requestPanel(player, state));
 }
 
@@ -58,6 +59,13 @@ function topicsOf(run) {
   }
   for (const partitions of topics.values()) partitions.sort((a, b) => a.index - b.index);
   return [...topics];
+}
+
+// What the error at the cursor means, and its cause if the live recording has a diagnosis.
+function errorPanel({ beat }, { diagnoses } = {}) {
+  const step = beat.steps.find(({ row }) => row?.meaning);
+  return step && h('div', { class: 'meaning' }, h('h2', null, 'What this error means'),
+    h('p', null, step.row.meaning, diagnoses?.causeOf(step)));
 }
 
 // The scale: from the first known record, when a long log was there before the recording.
@@ -124,8 +132,9 @@ function replicaRail(shared, state, { run, beat }, { final, now, node, isLone })
 
 function nodeLabel(life, partition, node) {
   const role = partition.leader === null ? 'role not known' : partition.leader === node ? 'leader' : 'follower';
-  const word = life === 'dead' ? '✕ dead' : `${role}${/cut/.test(life) ? ', cut off' : ''}`;
-  return [h('b', null, `node ${node}`), h('span', { class: life === 'dead' ? 'bad' : '' }, word)];
+  const isGone = /dead|offline/.test(life);
+  const word = isGone ? `✕ ${life}` : `${role}${/cut/.test(life) ? ', cut off' : ''}`;
+  return [h('b', null, `node ${node}`), h('span', { class: isGone ? 'bad' : '' }, word)];
 }
 
 // Which member of a group has the partition.
@@ -138,7 +147,7 @@ function partitionLabel(run, state, { topic, index }) {
 
 function quorum(run, state, time) {
   const voters = run.cast.nodes.filter((node) => /controller/.test(node.role));
-  const isReached = ({ node }) => !/dead|cut|paused/.test(run.nodeAt(node, time));
+  const isReached = ({ node }) => !/dead|offline|cut|paused/.test(run.nodeAt(node, time));
   const reached = voters.filter(isReached);
   const majority = (voters.length >> 1) + 1;
   const leader = state.quorum && reached.find(({ node }) => node === state.quorum.leader);
@@ -148,7 +157,7 @@ function quorum(run, state, time) {
       : state.quorum ? 'no leader' : 'leader not known')),
     h('div', { class: 'voters' }, voters.map((voter) => {
       const now = run.nodeAt(voter.node, time);
-      const [kind, word] = now === 'dead' ? ['off', '✕ dead'] : /cut|paused/.test(now)
+      const [kind, word] = /dead|offline/.test(now) ? ['off', `✕ ${now}`] : /cut|paused/.test(now)
         ? ['apart', now === 'paused' ? 'paused' : 'cut off']
         : voter === leader ? ['leads', 'leader'] : ['', state.quorum ? 'follower' : 'voter'];
       return h('span', { class: kind }, h('b', null, voter.name), ` ${word}`);

@@ -177,7 +177,7 @@ class Strip {
       const width = Math.max(this.x(Math.min(to, this.run.finish)) - start - 2, 2);
       const word = wordsOf(now).find((each) => each.length * 6.2 + 8 < width) ?? '';
       const kind = now === 'dead' ? 'none'
-        : `${/leads/.test(now) ? 'leads' : ''} ${/cut|paused/.test(now) ? 'apart' : ''}`;
+        : `${/leads/.test(now) ? 'leads' : ''} ${/cut|paused|offline/.test(now) ? 'apart' : ''}`;
       return h('g', null, h('title', null, wordsOf(now)[0]),
         h('rect', { class: `band ${kind}`, x: start + 0.5, y: y - 6.5, width, height: 13, rx: 2 }),
         h('text', { class: now === 'dead' ? `strong ${this.run.deathHue}` : 'ink', x: start + 6, y: y + 4 }, word));
@@ -237,6 +237,7 @@ class Strip {
 
 function wordsOf(now) {
   if (now === 'dead') return ['✕ dead', '✕'];
+  if (now === 'offline') return ['✕ offline', '✕'];
   if (now === 'paused') return ['paused', '‖'];
   if (now === 'cut leads') return ['leads, cut off', 'cut off', 'cut'];
   if (now === 'cut') return ['cut off', 'cut'];

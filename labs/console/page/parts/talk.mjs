@@ -146,7 +146,7 @@ function nodeLane(run, layout, { node }, x, clip) {
     if (now === 'dead') {
       return h('path', { class: `thick ${run.deathHue}`, d: `M${x - 4} ${start + 2}l8 8m0 -8l-8 8` });
     }
-    const kind = `lane ${/leads/.test(now) ? 'leads' : ''} ${/cut|paused/.test(now) ? 'apart' : ''}`;
+    const kind = `lane ${/leads/.test(now) ? 'leads' : ''} ${/cut|paused|offline/.test(now) ? 'apart' : ''}`;
     return end > start && h('path', { class: kind, d: `M${x} ${start}V${end}` });
   });
 }
