@@ -11,27 +11,43 @@
 #
 # It can replace the images of Kafka, ZooKeeper and Schema Registry that image/vendors.txt lists.
 
-FROM debian:bookworm-slim AS build
+# Selects the built tree or the sources. The next stage runs again only if the selected files have changed.
+FROM debian:bookworm-slim AS input
 ARG TREE=
-ARG PRESET=quick
-WORKDIR /src
+WORKDIR /context
 COPY . .
 RUN set -eu; \
     if [ -z "$TREE" ] && [ -d build/kafka/libs/licences ]; then TREE=build/kafka; fi; \
-    if [ -z "$TREE" ]; then \
+    mkdir -p /src/build; \
+    if [ -n "$TREE" ]; then \
+      cp -r "$TREE" /src/build/kafka; \
+      touch /packages; \
+    else \
+      cp -r CMakeLists.txt CMakePresets.json broker lab labs protocol /src; \
+      awk '/^[^#]/ && $2 ~ /build|quick/ { print $1 }' labs/packaging/packages.txt >/packages; \
+    fi
+
+FROM debian:bookworm-slim AS build
+COPY --from=input /packages /packages
+RUN set -eu; \
+    if [ -s /packages ]; then \
       apt-get update; \
-      DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-        $(awk '/^[^#]/ && $2 ~ /build|quick/ { print $1 }' labs/packaging/packages.txt); \
-      cmake --preset "$PRESET" -B /build -DCMAKE_EXE_LINKER_FLAGS=-s \
+      DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends $(cat /packages); \
+    fi
+ARG PRESET=quick
+WORKDIR /src
+COPY --from=input /src .
+RUN set -eu; \
+    if [ ! -d build/kafka ]; then \
+      cmake --preset "$PRESET" -B build -DCMAKE_EXE_LINKER_FLAGS=-s \
         -DKRAFTLAB_TESTS=OFF -DKRAFTLAB_BENCH=OFF; \
-      cmake --build /build --target distribution -j "$(KRAFTLAB_BUILD=/build ./lab _jobs)"; \
-      TREE=/build/kafka; \
+      cmake --build build --target distribution -j "$(./lab _jobs)"; \
     fi; \
     mkdir -p /image/opt /image/etc/kafka/secrets /image/var/lib/kafka/live /image/mnt/shared/config; \
-    cp -r "$TREE" /image/opt/kafka; \
-    rm -rf /image/opt/kafka/logs; \
-    cp -r compose/image /image/etc/kafka/docker; \
-    chmod -R 755 /image/etc/kafka/docker
+    cp -r build/kafka /image/opt/kafka; \
+    rm -rf build /image/opt/kafka/logs
+COPY compose/image /image/etc/kafka/docker
+RUN chmod -R 755 /image/etc/kafka/docker
 
 FROM debian:bookworm-slim
 COPY labs/packaging/packages.txt /tmp/

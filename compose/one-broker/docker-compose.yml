@@ -7,7 +7,7 @@
 services:
   broker:
     image: kraftlab:latest
-    pull_policy: never  # the image is built locally and is not in a registry
+    pull_policy: build  # each `up` looks for changed sources
     build:
       context: ../..
       dockerfile: compose/Dockerfile

@@ -8,6 +8,11 @@
 x-node: &node
   image: kraftlab:latest
   pull_policy: never  # the image is built locally and is not in a registry
+
+# Only one service builds the image, because simultaneous builds of one tag can fail.
+x-builder: &builder
+  image: kraftlab:latest
+  pull_policy: build  # each `up` looks for changed sources
   build:
     context: ../..
     dockerfile: compose/Dockerfile
@@ -32,7 +37,7 @@ x-settings: &settings
 
 services:
   kafka1:
-    <<: *node
+    <<: *builder
     container_name: kafka1
     hostname: kafka1
     ports:

@@ -9,6 +9,11 @@
 x-node: &node
   image: kraftlab:latest
   pull_policy: never  # the image is built locally and is not in a registry
+
+# Only one service builds the image, because simultaneous builds of one tag can fail.
+x-builder: &builder
+  image: kraftlab:latest
+  pull_policy: build  # each `up` looks for changed sources
   build:
     context: ../..
     dockerfile: compose/Dockerfile
@@ -16,8 +21,11 @@ x-node: &node
 x-broker: &broker
   CLUSTER_ID: 5L6g3nShT-eMCtK--X86sw
   KAFKA_PROCESS_ROLES: broker
-  KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: PLAINTEXT:PLAINTEXT,PLAINTEXT_HOST:PLAINTEXT,CONTROLLER:PLAINTEXT
-  KAFKA_INTER_BROKER_LISTENER_NAME: PLAINTEXT
+  KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: PLAINTEXT:PLAINTEXT,PLAINTEXT_HOST:PLAINTEXT,REPLICATION:PLAINTEXT,CONTROLLER:PLAINTEXT
+  # Followers fetch over a network of their own, which the exercise in README.md disconnects. A follower that
+  # is behind stays in the ISR for an hour instead of the default 30 seconds, so that you can take your time.
+  KAFKA_INTER_BROKER_LISTENER_NAME: REPLICATION
+  KAFKA_REPLICA_LAG_TIME_MAX_MS: 3600000
   KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
   KAFKA_CONTROLLER_QUORUM_VOTERS: 3@controller:9093
   # Every topic has a replica on both brokers; one replica is enough to accept a record. To require
@@ -35,7 +43,7 @@ x-broker: &broker
 
 services:
   controller:
-    <<: *node
+    <<: *builder
     container_name: controller
     hostname: controller
     environment:
@@ -61,13 +69,14 @@ services:
     <<: *node
     container_name: kafka1
     hostname: kafka1
+    networks: [default, replication]
     ports:
       - "127.0.0.1:9093:9093"
     environment:
       <<: *broker
       KAFKA_NODE_ID: 1
-      KAFKA_LISTENERS: PLAINTEXT://:9092,PLAINTEXT_HOST://:9093
-      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka1:9092,PLAINTEXT_HOST://localhost:9093
+      KAFKA_LISTENERS: PLAINTEXT://:9092,PLAINTEXT_HOST://:9093,REPLICATION://:9095
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka1:9092,PLAINTEXT_HOST://localhost:9093,REPLICATION://kafka1.replication:9095
     volumes:
       - kafka1:/var/lib/kafka/data
       - live:/var/lib/kafka/live
@@ -83,13 +92,14 @@ services:
     <<: *node
     container_name: kafka2
     hostname: kafka2
+    networks: [default, replication]
     ports:
       - "127.0.0.1:9094:9094"
     environment:
       <<: *broker
       KAFKA_NODE_ID: 2
-      KAFKA_LISTENERS: PLAINTEXT://:9092,PLAINTEXT_HOST://:9094
-      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka2:9092,PLAINTEXT_HOST://localhost:9094
+      KAFKA_LISTENERS: PLAINTEXT://:9092,PLAINTEXT_HOST://:9094,REPLICATION://:9095
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka2:9092,PLAINTEXT_HOST://localhost:9094,REPLICATION://kafka2.replication:9095
     volumes:
       - kafka2:/var/lib/kafka/data
       - live:/var/lib/kafka/live
@@ -139,6 +149,11 @@ services:
       interval: 5s
       timeout: 5s
       retries: 30
+
+networks:
+  replication:
+    name: replication  # Docker resolves CONTAINER.NETWORK to the address in that network
+    internal: true
 
 volumes:
   controller:

@@ -10,6 +10,11 @@
 x-node: &node
   image: kraftlab:latest
   pull_policy: never  # the image is built locally and is not in a registry
+
+# Only one service builds the image, because simultaneous builds of one tag can fail.
+x-builder: &builder
+  image: kraftlab:latest
+  pull_policy: build  # each `up` looks for changed sources
   build:
     context: ../..
     dockerfile: compose/Dockerfile
@@ -33,7 +38,7 @@ x-broker: &broker
 
 services:
   zookeeper:
-    <<: *node
+    <<: *builder
     container_name: zookeeper
     hostname: zookeeper
     ports:

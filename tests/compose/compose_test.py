@@ -9,6 +9,7 @@ import time
 
 import confluent_kafka
 import pytest
+import yaml
 
 from support import nodes
 from support.clusters import wait_until
@@ -176,8 +177,11 @@ FILES = sorted(COMPOSE.glob("*/docker-compose.yml"))
 
 @pytest.mark.parametrize("file", FILES, ids=lambda file: file.parent.name)
 def test_the_file_is_whole(engine, file):
-    services = engine.compose(file.parent, "config").stdout
-    assert services.count("image: kraftlab:latest") == services.count("pull_policy: never") > 0  # it is in no registry
+    services = yaml.safe_load(engine.compose(file.parent, "config").stdout)["services"].values()
+    # Two builds of one tag race in containerd's image store. The image is in no registry.
+    [builder] = [service for service in services if "build" in service]
+    assert builder["pull_policy"] == "build" and "depends_on" not in builder
+    assert {each["pull_policy"] for each in services if each["image"] == IMAGE and each is not builder} == {"never"}
 
 
 class Cluster:

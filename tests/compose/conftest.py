@@ -6,10 +6,10 @@ from support.engine import Engine, Unavailable
 
 
 @pytest.fixture(scope="package")
-def engine(tmp_path_factory):
+def engine(request, tmp_path_factory):
     """A Docker engine that has the image."""
     try:
-        with contextlib.closing(Engine()) as made:
+        with contextlib.closing(Engine(current=getattr(request, "param", None) == "current")) as made:
             made.have_base()
             made.build(tmp_path_factory.mktemp("context"))
             yield made

@@ -1,7 +1,8 @@
 """A Docker engine for the tests: the one that runs, or one started by hand for them.
 
-    engine()      DOCKER_HOST's value ("" for the default one), or Unavailable with the reason
-    base_image()  debian:bookworm-slim, made with debootstrap; only an engine that ran already pulls it
+    Engine()              raises Unavailable with the reason if there is none
+    Engine(current=True)  one with BuildKit and containerd's image store, as a new installation has them
+    have_base()           debian:bookworm-slim, made with debootstrap; only an engine that ran already pulls it
 
 What is made by hand stands in .lab/docker, so that a second run starts at once.
 """
@@ -33,13 +34,36 @@ def state():
     return (pathlib.Path(os.environ.get("KRAFTLAB_STATE", root / ".lab")) / "docker").resolve()
 
 
+def unpack_current_engine(folder):
+    """Returns the variables that select it. Debian's testing keeps only its newest versions, so none can be pinned."""
+    if not (folder / "config.json").exists():
+        (folder / "lists/partial").mkdir(parents=True, exist_ok=True)
+        mirrors = subprocess.check_output(["apt-get", "indextargets", "--format", "$(REPO_URI)", "Label: Debian"], text=True)
+        if not mirrors:
+            raise Unavailable("apt knows no mirror of Debian")
+        (folder / "sources.list").write_text(f"deb {mirrors.split()[0]} forky main\n")
+        places = {"Etc::sourcelist": "sources.list", "Etc::sourceparts": "none", "State::lists": "lists", "Cache": ""}
+        apt = ["apt-get", *(f"-oDir::{name}={folder / place}" for name, place in places.items())]
+        subprocess.run([*apt, "update"], check=True)
+        subprocess.run([*apt, "download", "docker.io", "docker-cli", "containerd", "docker-buildx", "docker-compose"],
+                       cwd=folder, check=True)
+        for package in folder.glob("*.deb"):
+            subprocess.run(["dpkg-deb", "-x", package, folder], check=True)
+        plugins = str(folder / "usr/libexec/docker/cli-plugins")
+        (folder / "config.json").write_text(json.dumps({"cliPluginsExtraDirs": [plugins]}))
+    return {"PATH": f"{folder}/usr/sbin:{folder}/usr/bin:{os.environ['PATH']}", "DOCKER_CONFIG": str(folder)}
+
+
 class Engine:
-    def __init__(self):
+    def __init__(self, current=False):
+        self.current = current
+        self.environment = {**os.environ, "DOCKER_BUILDKIT": str(int(current))}
         self.daemon = self.lock = None
         self.held = contextlib.ExitStack()
         with contextlib.ExitStack() as held:
             held.enter_context(networks(changes=True))
             self.host = self.running() or self.started()
+            self.environment["DOCKER_HOST"] = self.host
             self.compose_command = self.find_compose()
             self.held = held.pop_all()
         if self.daemon is not None:  # its data outlives a run, also one that was interrupted
@@ -53,6 +77,8 @@ class Engine:
             return None
         host = os.environ.get("DOCKER_HOST", "unix:///var/run/docker.sock")
         answered = subprocess.run(["docker", "info"], capture_output=True, env={**os.environ, "DOCKER_HOST": host})
+        if self.current and answered.returncode == 0 and b"io.containerd.snapshotter" not in answered.stdout:
+            raise Unavailable("the running engine does not use containerd's image store")
         return host if answered.returncode == 0 else None
 
     def started(self):
@@ -65,11 +91,16 @@ class Engine:
         folder.mkdir(parents=True, exist_ok=True)
         self.lock = open(folder / "lock", "w")  # one engine at a time: whoever started it stops it
         fcntl.flock(self.lock, fcntl.LOCK_EX)
+        features = []
+        if self.current:
+            folder /= "current"
+            self.environment |= unpack_current_engine(folder)
+            features = ["--feature", "containerd-snapshotter=true"]
         socket = f"unix://{folder}/sock"
         self.log = open(folder / "dockerd.log", "w")
         self.daemon = subprocess.Popen(
             ["dockerd", "--data-root", folder / "data", "--exec-root", folder / "exec", "-H", socket,
-             "-p", folder / "pid", "--ip", "127.0.0.1"], stdout=self.log, stderr=self.log)
+             "-p", folder / "pid", "--ip", "127.0.0.1", *features], stdout=self.log, stderr=self.log, env=self.environment)
         for _ in range(300):
             if self.daemon.poll() is not None:
                 break
@@ -96,8 +127,7 @@ class Engine:
 
     def run(self, command, check, timeout=200, stdin=None, **options):
         ended = subprocess.run([str(c) for c in command], capture_output=True, text=True, timeout=timeout,
-                               input=stdin, **options,
-                               env={**os.environ, "DOCKER_HOST": getattr(self, "host", ""), "DOCKER_BUILDKIT": "0"})
+                               input=stdin, env=self.environment, **options)
         assert not check or ended.returncode == 0, f"{command}\n{ended.stdout[-3000:]}{ended.stderr[-3000:]}"
         return ended
 
@@ -136,13 +166,16 @@ class Engine:
         """The image, from a tree that is built already where that is a Debian 12's."""
         root = pathlib.Path(os.environ["KRAFTLAB_ROOT"])
         tree = pathlib.Path(os.environ["KRAFTLAB_DIST"])
-        shutil.copytree(root / "compose/image", context / "compose/image")
+        self.context = context
+        shutil.copytree(root / "compose", context / "compose")
+        shutil.copy(root / ".dockerignore", context)
         arguments = []
         if 'VERSION_CODENAME=bookworm' in pathlib.Path("/etc/os-release").read_text():
             shutil.copytree(tree, context / "build/kafka", symlinks=True,
                             ignore=shutil.ignore_patterns("logs"))
             for program in (context / "build/kafka/libs").iterdir():
                 subprocess.run(["strip", program], check=True)
+            (context / "build/kafka/libs/licences").mkdir()  # as in a release, so that Compose uses the tree, too
             (context / "labs/packaging").mkdir(parents=True)
             shutil.copy(root / "labs/packaging/packages.txt", context / "labs/packaging")
             arguments = ["--build-arg", "TREE=build/kafka"]
