@@ -23,6 +23,9 @@
 #include "labs/local/services/daemon.h"
 #include "labs/local/services/local_services.h"
 #include "labs/local/services/port_owner.h"
+#include "labs/local/services/registry_process.h"
+#include "labs/local/services/secure_broker.h"
+#include "labs/local/services/service_command.h"
 
 namespace kraftlab {
 namespace {
@@ -145,7 +148,11 @@ QuorumAnswer read_quorum_answer(const fs::path& file) {
 // right.
 Result<std::string> quorum_status(const Places& places, const Cluster& cluster) {
   const fs::path patience = folder_of(places) / "status.properties";
-  TRY(write_run_file(patience, "default.api.timeout.ms=1500\nrequest.timeout.ms=1500\n"));
+  std::string login = is_cluster_secure(places) ? read_file(admin_properties(places)) : "";
+  if (const size_t at = login.find("bootstrap.servers="); at != std::string::npos) {
+    login.insert(at, "#");  // it excludes --bootstrap-controller
+  }
+  TRY(write_private_file(patience, login + "default.api.timeout.ms=1500\nrequest.timeout.ms=1500\n"));
   std::vector<Process> asked;
   for (int node = 1; node <= cluster.size(); ++node) {
     const fs::path says = cluster.folder_of(node) / "quorum";
@@ -187,7 +194,8 @@ int show_cluster(const Places& places, Cluster& cluster) {
 
 // --- the others ----------------------------------------------------------------------------------
 
-void stop_cluster(Cluster& cluster) {
+void stop_cluster(const Places& places, Cluster& cluster) {
+  stop_registry(folder_of(places));
   for (const int node : cluster.stop(stop_patience)) {
     fmt::print("node {} did not stop within {} s: killed\n", node, stop_patience.count());
   }
@@ -237,7 +245,11 @@ int do_to_nodes(Cluster& cluster, const std::vector<std::string>& words) {
 
 }  // namespace
 
-int start_cluster(const Places& places, const std::string& size, const std::string& port) {
+int start_cluster(const Places& places, const std::string& size, const std::string& port,
+                  bool is_secure) {
+  if (const auto rest = Cluster::find(places.dist, folder_of(places)); rest && rest->is_unfinished()) {
+    stop_cluster(places, *rest);
+  }
   const bool is_pair = size == "two-brokers";
   const std::string name = is_pair ? size : "cluster";
   if (!is_cluster_running(places)) {  // from now on, the commands mean this cluster
@@ -269,9 +281,17 @@ int start_cluster(const Places& places, const std::string& size, const std::stri
        .settings = settings_of(places, nodes) + *own_settings,
        .cluster_id = *id,
        .base_port = static_cast<uint16_t>(std::atoi(port.c_str())),
-       .lasting = true});
+       .lasting = true,
+       .is_secure = is_secure,
+       .logins = secure_folder(places)});
   if (!cluster) {
     return refuse(cluster.error().message);
+  }
+  if (is_secure) {
+    fmt::print("\n{} with TLS, logins and ACLs: {}\n\n  export PATH=\"{}/bin:$PATH\" BOOTSTRAP={}\n\n{}",
+               styled("1;32", "the cluster is up"), (*cluster)->bootstrap(),
+               in_double_quotes(places.dist.string()), (*cluster)->bootstrap(), secure_first_steps(places));
+    return 0;
   }
   const bool colour = style_of_output().colour;
   fmt::print(
@@ -298,7 +318,7 @@ int run_cluster(const Places& places, const std::vector<std::string>& words,
   }
   const std::string& action = words.at(0);
   if (action.find_first_not_of("0123456789") == std::string::npos) {
-    return start_cluster(places, action, options.port);
+    return start_cluster(places, action, options.port, false);
   }
   const fs::path folder = folder_of(places);
   const auto cluster = Cluster::find(places.dist, folder);
@@ -323,15 +343,16 @@ int run_cluster(const Places& places, const std::vector<std::string>& words,
     return show_node_log(*cluster, words.size() > 1 ? words[1] : "", options.follow);
   }
   if (action == "stop" && words.size() == 1) {
-    stop_cluster(*cluster);
+    stop_cluster(places, *cluster);
     fmt::print("{}", adapted("Stopped. Its data stays in {}; ./lab {} starts it again.\n",
                              short_path(places, folder),
                              folder.filename() == "two-brokers" ? "switch two-brokers"
+                             : is_cluster_secure(places)        ? "switch three-nodes"
                                                                 : fmt::format("cluster {}", cluster->size())));
     return 0;
   }
   if (action == "reset") {
-    stop_cluster(*cluster);
+    stop_cluster(places, *cluster);
     fs::remove_all(folder);
     fmt::print("The cluster and its data are deleted.\n");
     return 0;

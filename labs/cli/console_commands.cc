@@ -1,6 +1,5 @@
 // ./lab console and ./lab tap.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -27,30 +26,47 @@ namespace fs = std::filesystem;
 using std::chrono::steady_clock;
 
 // The console shows ./lab cluster if that runs, else the broker of ./lab up.
+bool is_source_secure(const Places& places) {
+  return is_cluster_running(places) ? is_cluster_secure(places) : is_broker_secure(places);
+}
+
 Arguments console_source(const Places& places, const Arguments& options) {
+  Arguments source;
   const auto cluster = Cluster::find(places.dist, cluster_folder(places));
   if (cluster != nullptr && cluster->is_running()) {
-    return {"--cluster", "--live", cluster->live_folder(), "--bootstrap", cluster->bootstrap()};
+    source = {"--cluster", "--live", cluster->live_folder(), "--bootstrap", cluster->bootstrap()};
+  } else if (const std::string address = broker_address(places); !address.empty()) {
+    source = {"--live", broker_folder(places) / "live", "--bootstrap", address};
   }
-  const std::string address = broker_address(places);
-  if (address.empty()) {
-    return {};
-  }
-  Arguments source = {"--live", broker_folder(places) / "live", "--bootstrap", address};
   // admin's password is for this broker alone.
   const bool chooses = std::ranges::any_of(options, [](const std::string& option) {
     return option.starts_with("--bootstrap") || option.starts_with("--command-config");
   });
-  if (is_broker_secure(places) && !chooses) {
+  if (is_source_secure(places) && !chooses) {
     source.insert(source.end(), {"--command-config", admin_properties(places)});
   }
   return source;
+}
+
+// Without the options that belong to one broker, and their values.
+Arguments without_source(const Arguments& options) {
+  Arguments rest;
+  for (size_t at = 0; at < options.size(); ++at) {
+    const std::string name = options[at].substr(0, options[at].find('='));
+    if (name != "--bootstrap" && name != "--command-config" && name != "--live") {
+      rest.push_back(options[at]);
+    } else if (name == options[at]) {
+      ++at;
+    }
+  }
+  return rest;
 }
 
 // Replaces the one that runs. `options` are those of kraftlab-console.
 Result<> start_console(const Places& places, const Arguments& options,
                        const std::map<std::string, std::string>& variables = {}) {
   const fs::path folder = console_folder(places);
+  const HeldEndings held;  // the next command would find no console, or one without an address
   stop_console(places);
   fs::create_directories(folder);
   std::error_code has_no_modes;
@@ -61,11 +77,11 @@ Result<> start_console(const Places& places, const Arguments& options,
       options, [](const std::string& option) { return option.starts_with("--bootstrap"); });
   // The login of a secured broker goes only to a new console, so its page does not switch.
   if (const std::string layout = running_layout(places);
-      !names_broker && !is_broker_secure(places)) {
+      !names_broker && !is_broker_secure(places) && !is_source_secure(places)) {
     line.insert(line.end(), {"--layout", layout.empty() ? "none" : layout});
   }
   TRY(write_run_file(folder / "options",
-                     names_broker ? "" : fmt::format("{}", fmt::join(options, "\n"))));
+                     kafka::join_with("\n", names_broker ? without_source(options) : options)));
   for (const Arguments& more : {console_source(places, options), options}) {
     line.insert(line.end(), more.begin(), more.end());
   }
@@ -126,14 +142,22 @@ Result<int> show_console(const Places& places, const Arguments&) {
 // After a change of the layout. A console that runs keeps its options, its port and its token.
 Result<int> restart_console(const Places& places, const Arguments&) {
   const fs::path folder = console_folder(places);
-  if (find_console(places)) {
+  Arguments options = split_at('\n', read_file(folder / "options"));
+  std::erase(options, "");
+  const bool is_read_only = std::ranges::count(options, "--read-only") > 0;
+  if (const auto console = find_console(places)) {
+    // An earlier release did not always write its options down.
+    if (!is_read_only &&
+        read_file(fmt::format("/proc/{}/cmdline", console->pid())).contains("--read-only")) {
+      options.emplace_back("--read-only");
+    }
     const std::string url = read_file(folder / "url");
-    Arguments options = split_at('\n', read_file(folder / "options"));
-    std::erase(options, "");
     TRY(start_console(
         places, options,
         {{"KRAFTLAB_CONSOLE_PORT", std::to_string(std::atoi(&url[url.rfind(':') + 1]))},
          {"KRAFTLAB_CONSOLE_TOKEN", std::string(kafka::trim(read_file(folder / "token")))}}));
+  } else if (is_read_only && fs::exists(folder / "pid")) {  // it was killed
+    TRY(start_console(places, options));
   }
   return 0;
 }

@@ -1,4 +1,5 @@
-// ./lab switch: replaces the running brokers with another layout, on the same first port.
+// ./lab switch: replaces the running brokers with another layout. It keeps the first port, --secure
+// and the schema registry.
 //
 //   single        the broker of ./lab up
 //   two-brokers   two brokers and a separate controller, as in compose/two-brokers
@@ -20,6 +21,7 @@ std::string running_layout(const Places& places);
 int switch_layout(const Places& places, const std::string& wanted);
 
 // cluster_commands.cc. `size` is a number of nodes, or "two-brokers".
-int start_cluster(const Places& places, const std::string& size, const std::string& port);
+int start_cluster(const Places& places, const std::string& size, const std::string& port,
+                  bool is_secure);
 
 }  // namespace kraftlab

@@ -31,6 +31,7 @@
 #include "labs/local/os/stderr_tee.h"
 #include "labs/local/os/text_file.h"
 #include "labs/local/services/broker_process.h"
+#include "labs/local/services/node_properties.h"
 #include "labs/local/services/registry_process.h"
 
 namespace kraftlab {
@@ -42,13 +43,6 @@ using std::chrono::steady_clock;
 constexpr int port_tries = 5;
 constexpr std::chrono::milliseconds database_run_ahead{400};  // a program may have to start psql
 
-std::string plaintext_listeners(uint16_t port, uint16_t controller_port) {
-  return fmt::format(
-      "listeners=PLAINTEXT://127.0.0.1:{},CONTROLLER://127.0.0.1:{}\n"
-      "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT\n",
-      port, controller_port);
-}
-
 std::string properties(const fs::path& folder, const RunData& data, const std::string& listeners,
                        uint16_t controller_port) {
   const std::string faults = fmt::format("{}", fmt::join(data.faults, "; "));
@@ -58,20 +52,8 @@ std::string properties(const fs::path& folder, const RunData& data, const std::s
   for (const auto& [name, value] : data.broker) {
     more += fmt::format("{}={}\n", name, value);
   }
-  return fmt::format(
-      "process.roles=broker,controller\n"
-      "node.id=1\n"
-      "{0}"
-      "controller.listener.names=CONTROLLER\n"
-      "controller.quorum.voters=1@127.0.0.1:{1}\n"
-      "log.dirs={2}\n"
-      "offsets.topic.replication.factor=1\n"
-      "transaction.state.log.replication.factor=1\n"
-      "transaction.state.log.min.isr=1\n"
-      "group.initial.rebalance.delay.ms=0\n"
-      "kraftlab.evidence.path={3}\n"
-      "{4}",
-      listeners, controller_port, (folder / "data").string(), (folder / "evidence").string(), more);
+  return single_node_properties(listeners, controller_port, folder / "data") +
+         fmt::format("kraftlab.evidence.path={}\n{}", (folder / "evidence").string(), more);
 }
 
 struct Broker {
@@ -87,7 +69,7 @@ Result<Broker> start_broker(const RunPlan& plan, const RunData& data, const fs::
     const uint16_t port = free_port();
     const uint16_t controller_port = free_port(port);
     const std::string listeners = security ? security->listen(port, controller_port)
-                                           : plaintext_listeners(port, controller_port);
+                                           : single_node_listeners("PLAINTEXT", port, controller_port);
     auto written = write_private_file(folder / "server.properties",
                                       properties(folder, data, listeners, controller_port));
     if (written && attempt == 0) {

@@ -14,7 +14,6 @@
 #include "labs/local/os/places.h"
 #include "labs/local/os/process.h"
 #include "labs/local/os/text_file.h"
-#include "labs/local/os/user_settings.h"
 #include "labs/local/services/broker_process.h"
 #include "labs/local/services/daemon.h"
 #include "labs/local/services/secure_broker.h"
@@ -73,18 +72,6 @@ std::string own_metrics_port(const std::string& settings, int node) {
 
 // --- the files, and what is found in them --------------------------------------------------------
 
-std::string replication_settings(int nodes) {
-  const int copies = std::min(nodes, 3);
-  const int in_sync = copies > 2 ? 2 : 1;
-  return fmt::format(
-      "default.replication.factor={0}\nmin.insync.replicas={1}\n"
-      "offsets.topic.replication.factor={0}\n"
-      "transaction.state.log.replication.factor={0}\ntransaction.state.log.min.isr={1}\n"
-      "share.coordinator.state.topic.replication.factor={0}\n"
-      "share.coordinator.state.topic.min.isr=1\n",
-      copies, in_sync);
-}
-
 std::optional<uint16_t> Cluster::taken_port(uint16_t base, size_t nodes) {
   for (int node = 1; node <= static_cast<int>(nodes); ++node) {
     for (const PortOffset offset :
@@ -120,13 +107,9 @@ std::string Cluster::properties(int node) const {
                             port(id, needs_relay() ? controller_link : controller));
     }
   }
-  std::string listeners;
-  std::string advertised;
+  std::vector<NodeListener> listeners;
   const auto listen = [&](const char* name, PortOffset at, PortOffset link) {
-    const char* comma = listeners.empty() ? "" : ",";
-    listeners += fmt::format("{}{}://127.0.0.1:{}", comma, name, port(node, at));
-    advertised += fmt::format("{}{}://127.0.0.1:{}", comma, name,
-                              port(node, needs_relay() ? link : at));
+    listeners.push_back({name, port(node, at), port(node, needs_relay() ? link : at)});
   };
   const bool is_broker = has_role(roles, "broker");
   const char* protocol = plan_.is_secure ? "SASL_SSL" : "PLAINTEXT";
@@ -137,17 +120,15 @@ std::string Cluster::properties(int node) const {
   if (has_role(roles, "controller")) {
     listen("CONTROLLER", controller, controller_link);
   }
-  return fmt::format(
-      "process.roles={}\nnode.id={}\nlisteners={}\nadvertised.listeners={}\n{}"
-      "listener.security.protocol.map={}\n"
-      "controller.listener.names=CONTROLLER\ncontroller.quorum.voters={}\nlog.dirs={}\n"
-      "group.initial.rebalance.delay.ms=0\n{}",
-      roles, node, listeners, advertised, is_broker ? "inter.broker.listener.name=INTERNAL\n" : "",
-      fmt::format("{0}:{0},INTERNAL:{0},CONTROLLER:{0}", protocol), voters, (folder_of(node) / "data").string(),
-      plan_.settings + own_metrics_port(plan_.settings, node));
+  const std::string lines =
+      listener_properties(listeners) + (is_broker ? "inter.broker.listener.name=INTERNAL\n" : "") +
+      fmt::format("listener.security.protocol.map={0}:{0},INTERNAL:{0},CONTROLLER:{0}\n", protocol);
+  return node_properties({roles, node, lines, voters, folder_of(node) / "data"}) + plan_.settings +
+         own_metrics_port(plan_.settings, node);
 }
 
 Result<> Cluster::write_files() {
+  const HeldEndings held;  // the number of folders is the cluster's size
   if (plan_.is_secure) {
     const std::string security = TRY(prepare_security(logins_folder(), bootstrap(), "INTERNAL"));
     plan_.settings.insert(0, security);
@@ -155,8 +136,10 @@ Result<> Cluster::write_files() {
   for (const auto& [id, node] : nodes_) {
     std::error_code error;  // the write tells
     fs::create_directories(folder_of(id), error);
-    TRY(write_run_file(folder_of(id) / "server.properties", properties(id)));
+    const auto write = plan_.is_secure ? write_private_file : write_run_file;  // it has passwords
+    TRY(write(folder_of(id) / "server.properties", properties(id), false));
   }
+  TRY(write_run_file(unfinished_mark(), ""));
   TRY(write_run_file(folder_ / "cluster.id", plan_.cluster_id + "\n"));
   return write_run_file(folder_ / "port", fmt::format("{}\n", plan_.base_port));
 }
@@ -281,8 +264,10 @@ Result<> Cluster::launch(int id) {
                                     ? fmt::format("kraftlab.evidence.path={}/evidence-{}-{}",
                                                   folder_.string(), id, node.starts)
                                     : fmt::format("kraftlab.live.path={}", live_folder().string());
-  std::vector<std::string> arguments = {(dist_ / "bin/kafka-server-start.sh").string(),
-                                        file.string(), "--override", recording};
+  Command command = broker_command(dist_, file, folder_of(id) / "server.log");
+  command.lasting = plan_.lasting;
+  std::vector<std::string>& arguments = command.arguments;
+  arguments.insert(arguments.end(), {"--override", recording});
   if (plan_.faults.contains(id) && node.starts == 1) {  // a new start would count from 1 again
     arguments.insert(arguments.end(), {"--override", "kraftlab.faults=" + plan_.faults.at(id)});
   }
@@ -290,12 +275,7 @@ Result<> Cluster::launch(int id) {
     TRY(write_run_file(faults_file(id), ""));
     arguments.insert(arguments.end(), {"--override", "kraftlab.faults.path=" + faults_file(id).string()});
   }
-  auto process = TRY(start_daemon({.arguments = arguments,
-                                   .environment = {{"KRAFTLAB_LOG_FILE", ""}},
-                                   .output = folder_of(id) / "server.log",
-                                   .lasting = plan_.lasting,
-                                   .drops = points_elsewhere},
-                                  folder_of(id) / "pid"));
+  auto process = TRY(start_daemon(command, folder_of(id) / "pid"));
   node.process.emplace(std::move(process));
   TRY(ask_links(fmt::format("node {} {}", id, node.process->pid())));
   return {};
@@ -358,10 +338,12 @@ Result<std::unique_ptr<Cluster>> Cluster::start(const fs::path& dist, const fs::
     }
   }
   TRY(cluster->await_all());
+  fs::remove(cluster->unfinished_mark());
   return cluster;
 }
 
 std::vector<int> Cluster::stop(std::chrono::seconds patience) {
+  (void)write_run_file(unfinished_mark(), "");  // a full disk must not prevent the stop
   if (links_) {
     (void)ask_links("heal");  // who is cut off stops all the same, only later
   }
@@ -382,6 +364,7 @@ std::vector<int> Cluster::stop(std::chrono::seconds patience) {
     await_end(*links_, folder_ / "links.pid", steady_clock::now() + broker_stop_max);
     links_.reset();
   }
+  fs::remove(unfinished_mark());
   return killed;
 }
 

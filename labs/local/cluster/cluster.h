@@ -31,6 +31,7 @@
 
 #include "labs/local/os/port_claim.h"
 #include "labs/local/os/process.h"
+#include "labs/local/services/node_properties.h"
 
 namespace kraftlab {
 
@@ -45,10 +46,8 @@ struct ClusterPlan {
   bool takes_faults = false;  // later ones: from faults_file(), which each start empties
   std::vector<int> spare_nodes = {};  // that only `restart` starts
   bool is_secure = false;  // as ./lab up --secure; logins_folder() has the clients' files
+  std::filesystem::path logins = "secure";  // that folder, absolute or in the cluster's
 };
-
-// Properties that give topics, also the internal ones, as many replicas as fit that many nodes.
-std::string replication_settings(int nodes);
 
 class Cluster {
  public:
@@ -69,10 +68,12 @@ class Cluster {
   std::string controller_address(int node) const;
   std::filesystem::path live_folder() const { return folder_ / "live"; }  // evidence/live.h
   std::filesystem::path faults_file(int node) const { return folder_of(node) / "faults"; }
-  std::filesystem::path logins_folder() const { return folder_ / "secure"; }
+  std::filesystem::path logins_folder() const { return folder_ / plan_.logins; }
   std::filesystem::path folder_of(int node) const { return folder_ / std::to_string(node); }
   int size() const { return static_cast<int>(nodes_.size()); }
   bool is_running() const { return links_.has_value(); }
+  // A start or a stop of all nodes was interrupted or has failed, so any of them may be running.
+  bool is_unfinished() const { return std::filesystem::exists(unfinished_mark()); }
   pid_t pid(int node) const;  // 0: it is down
 
   // "kill 2", "cut 1 3": one of the words above. A node that restarts is ready later.
@@ -99,6 +100,7 @@ class Cluster {
 
   // A test's single node starts sooner without one. A lasting cluster is found by its relay.
   bool needs_relay() const { return plan_.lasting || size() > 1; }
+  std::filesystem::path unfinished_mark() const { return folder_ / "unfinished"; }
   std::string properties(int node) const;
   Result<> choose_ports();
   Result<> write_files();

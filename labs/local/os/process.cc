@@ -68,6 +68,8 @@ void end_with_groups(int signal) {
   raise(signal);  // taken when this handler returns
 }
 
+thread_local int endings_holders = 0;  // one HeldEndings may live inside another
+
 void mask_endings(int how) {
   sigset_t set;
   sigemptyset(&set);
@@ -122,9 +124,16 @@ void become(char* const* argv, char* const* envp, const Command& command, int ou
 
 }  // namespace
 
-HeldEndings::HeldEndings() { mask_endings(SIG_BLOCK); }
+HeldEndings::HeldEndings() {
+  ++endings_holders;
+  mask_endings(SIG_BLOCK);
+}
 
-HeldEndings::~HeldEndings() { mask_endings(SIG_UNBLOCK); }
+HeldEndings::~HeldEndings() {
+  if (--endings_holders == 0) {
+    mask_endings(SIG_UNBLOCK);
+  }
+}
 
 void release_endings_in_child() {
   for (const int signal : ending_signals) {

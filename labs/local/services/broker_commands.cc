@@ -1,12 +1,10 @@
-// ./lab up, down, status, logs and reset-broker.
+// ./lab up, down, logs and reset-broker.
 #include <fmt/format.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <cstdio>
-#include <ctime>
 #include <sstream>
 
 #include "labs/local/os/installation.h"
@@ -16,10 +14,12 @@
 #include "labs/local/services/broker_process.h"
 #include "labs/local/services/daemon.h"
 #include "labs/local/services/local_services.h"
+#include "labs/local/services/node_properties.h"
 #include "labs/local/services/port_owner.h"
 #include "labs/local/services/registry_process.h"
 #include "labs/local/services/secure_broker.h"
 #include "labs/local/services/service_command.h"
+#include "labs/local/services/status_command.h"
 
 namespace kraftlab {
 namespace {
@@ -27,27 +27,7 @@ namespace {
 namespace fs = std::filesystem;
 using std::chrono::steady_clock;
 
-constexpr int status_when_down = 3;
 constexpr uint16_t usual_port = 9092;
-
-constexpr std::string_view broker_properties =
-    R"({head} your own settings go to {extra}
-process.roles=broker,controller
-node.id=1
-listeners={protocol}://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller}
-advertised.listeners={protocol}://127.0.0.1:{port}
-listener.security.protocol.map={protocol}:{protocol},CONTROLLER:{protocol}
-controller.listener.names=CONTROLLER
-controller.quorum.voters=1@127.0.0.1:{controller}
-log.dirs={folder}/data
-kraftlab.live.path={folder}/live
-offsets.topic.replication.factor=1
-transaction.state.log.replication.factor=1
-transaction.state.log.min.isr=1
-share.coordinator.state.topic.replication.factor=1
-share.coordinator.state.topic.min.isr=1
-group.initial.rebalance.delay.ms=0
-)";
 
 constexpr std::string_view broker_is_up = R"(
 {}: broker 1 listens on {}{}   (data: {})
@@ -66,18 +46,8 @@ constexpr std::string_view first_steps = R"(Send a first message and read it bac
 Next: {} begins your first graded lab. ./lab down stops the broker.
 )";
 
-std::string_view security_remark(const Places& places) {
-  return is_broker_secure(places) ? " with TLS, logins and ACLs" : "";
-}
-
 std::string data_folder(const Places& places) {
   return short_path(places, broker_folder(places) / "data");
-}
-
-void print_registry(const Places& places) {
-  if (const auto registry = find_registry(broker_folder(places))) {
-    fmt::print("Schema registry: {}\n", styled("1", registry->url));
-  }
 }
 
 // --- up ------------------------------------------------------------------------------------------
@@ -122,12 +92,13 @@ Result<> write_broker_properties(const Places& places, uint16_t port, bool is_se
   const fs::path extra = folder / "extra.properties";
   const std::string own_settings = TRY(learner_text(extra));
   fs::create_directories(folder);
+  const auto controller_port = static_cast<uint16_t>(port + 1);
+  const std::string listeners =
+      single_node_listeners(is_secure ? "SASL_SSL" : "PLAINTEXT", port, controller_port);
   const std::string settings = fmt::format(
-      broker_properties,
-      fmt::arg("head", is_secure ? secure_properties_head : "# Written by ./lab up;"),
-      fmt::arg("extra", short_path(places, extra)),
-      fmt::arg("protocol", is_secure ? "SASL_SSL" : "PLAINTEXT"), fmt::arg("port", port),
-      fmt::arg("controller", port + 1), fmt::arg("folder", folder.string()));
+      "{} your own settings go to {}\n{}kraftlab.live.path={}/live\n",
+      is_secure ? secure_properties_head : "# Written by ./lab up;", short_path(places, extra),
+      single_node_properties(listeners, controller_port, folder / "data"), folder.string());
   if (!is_secure) {
     return write_run_file(folder / "server.properties", settings + own_settings);
   }
@@ -171,15 +142,18 @@ void print_last_errors(const fs::path& log) {
   }
 }
 
-Result<> start_broker(const Places& places) {
+Result<Process> launch_own_broker(const Places& places) {
+  const fs::path folder = broker_folder(places);
+  Command command =
+      broker_command(places.dist, folder / "server.properties", folder / "server.log");
+  command.lasting = true;
+  command.drops = nullptr;  // the user's variables apply to the user's own broker
+  return start_daemon(command, folder / "pid");
+}
+
+Result<> await_own_broker(const Places& places, Process& broker) {
   const fs::path folder = broker_folder(places);
   const fs::path log = folder / "server.log";
-  auto broker = TRY(start_daemon(
-      {.arguments = {places.dist / "bin/kafka-server-start.sh", folder / "server.properties"},
-       .environment = {{"KRAFTLAB_LOG_FILE", ""}},
-       .output = log,
-       .lasting = true},
-      folder / "pid"));
   if (await_broker(broker, log)) {
     return {};
   }
@@ -196,7 +170,7 @@ Result<int> up(const Places& places, const Arguments& arguments) {
   const uint16_t port = TRY(port_argument(arguments));
   const bool is_secure = has_secure_option(arguments);
   const bool changes_security = is_secure != is_broker_secure(places);
-  if (const auto broker = find_broker(places)) {
+  if (auto broker = find_broker(places)) {
     if (changes_security) {
       return refusal(
           fmt::format("the broker is already up, {} --secure", is_secure ? "without" : "with"),
@@ -204,15 +178,18 @@ Result<int> up(const Places& places, const Arguments& arguments) {
                   is_secure ? " --secure" : "",
                   port == usual_port ? "" : fmt::format(" --port {}", port)));
     }
+    TRY(await_own_broker(places, *broker));  // its start may have been interrupted
     fmt::print("The broker is already up (pid {}).\n", broker->pid());
   } else {
-    if (changes_security || is_secure) {
+    // ./lab switch restarts the console itself, with its options.
+    if ((changes_security || is_secure) && !fs::exists(places.state / "switching")) {
       stop_console(places);  // one that outlived its broker has that broker's login, or none
     }
     stop_registry(broker_folder(places));  // likewise, and its port
     TRY(write_broker_properties(places, port, is_secure));
     TRY(format_once(places));
-    TRY(start_broker(places));
+    auto started = TRY(launch_own_broker(places));
+    TRY(await_own_broker(places, started));
     if (changes_security && !is_secure) {
       fmt::print("Without --secure, every client may do everything. The data keeps its ACLs.\n");
     }
@@ -243,7 +220,7 @@ Result<int> up_registry(const Places& places, const Arguments& arguments) {
                         .port = port,
                         .lasting = true}));
   }
-  print_registry(places);
+  print_registry(folder);
   return 0;
 }
 
@@ -268,65 +245,11 @@ Result<int> stop_own_broker(const Places& places, const Arguments&) {
   return 0;
 }
 
-void mention_cluster(const Places& places) {
-  if (is_cluster_running(places)) {
-    fmt::print("{}",
-               adapted("A cluster is running: see ./lab cluster status and ./lab cluster stop.\n"));
-  }
-}
-
 Result<int> down(const Places& places, const Arguments&) {
   stop_console(places);
   TRY(stop_own_broker(places, {}));
   mention_cluster(places);
   return 0;
-}
-
-// "Sun Dec 27 01:06:45 2026"
-std::string time_of_writing(const fs::path& file) {
-  struct stat about{};
-  std::array<char, 32> text{};
-  if (stat(file.c_str(), &about) == 0) {
-    std::strftime(text.data(), text.size(), "%a %b %e %T %Y", std::localtime(&about.st_mtime));
-  }
-  return text.data();
-}
-
-// It asks the running program, because a later build may have replaced the file.
-void print_build(pid_t broker) {
-  const auto said = output_of({.arguments = {fmt::format("/proc/{}/exe", broker), "--build"}},
-                              steady_clock::now() + broker_start_max);
-  // A broker of an earlier release does not have the option.
-  fmt::print("Build: {}", said && said->exit_code == 0 ? said->text : "unknown\n");
-}
-
-Result<int> status(const Places& places, const Arguments&) {
-  const auto broker = find_broker(places);
-  if (!broker) {
-    fmt::print("The broker is not running.{}\n",
-               is_cluster_running(places) ? "" : adapted(" Start it: ./lab up"));
-    mention_cluster(places);
-    return status_when_down;
-  }
-  const std::string address = broker_address(places);
-  fmt::print("The broker is up: pid {}, listens on {}{}, since {}, {:.0f} MB of memory\n",
-             broker->pid(), address, security_remark(places),
-             time_of_writing(broker_folder(places) / "pid"), memory_mb(broker->pid()));
-  print_build(broker->pid());
-  print_registry(places);
-  fmt::print("Topics:\n");
-  Arguments list = {places.dist / "bin/kafka-topics.sh", "--bootstrap-server", address, "--list"};
-  if (is_broker_secure(places)) {
-    list.insert(list.end(), {"--command-config", admin_properties(places)});
-  }
-  const ProgramOutput topics =
-      TRY(output_of({.arguments = list, .shares_stderr = true},
-                    steady_clock::now() + std::chrono::minutes(2)));  // the tool gives up after one
-  std::istringstream lines(topics.text);
-  for (std::string line; std::getline(lines, line);) {
-    fmt::print("  {}\n", line);
-  }
-  return topics.exit_code < 0 ? 1 : topics.exit_code;
 }
 
 Result<int> logs(const Places& places, const Arguments& arguments) {
@@ -380,7 +303,7 @@ std::span<const ServiceCommand> broker_commands() {
                                                                {"_stop-console", close_console},
                                                                {"_stop-broker", stop_own_broker},
                                                                {"down", down},
-                                                               {"status", status},
+                                                               {"status", show_status},
                                                                {"logs", logs},
                                                                {"reset-broker", reset_broker}}};
   return commands;

@@ -44,6 +44,7 @@ Result<> format_storage(const fs::path& dist, const fs::path& properties,
                         .folder = {},
                         .output = log,
                         .drops = points_elsewhere};
+  const HeldEndings held;  // no node could start from half of the files
   auto process = TRY(Process::start(command));
   if (!process.wait_until(steady_clock::now() + broker_start_max) || process.exit_code() != 0) {
     return kafka::fail(kafka::ErrorCode::KafkaStorageError,
@@ -52,15 +53,17 @@ Result<> format_storage(const fs::path& dist, const fs::path& properties,
   return {};
 }
 
+Command broker_command(const fs::path& dist, const fs::path& properties, const fs::path& log) {
+  return {.arguments = {dist / "bin/kafka-server-start.sh", properties},
+          .environment = {{"KRAFTLAB_LOG_FILE", ""}},
+          .output = log,
+          .drops = points_elsewhere};
+}
+
 Result<Process> launch_broker(const fs::path& dist, const fs::path& properties,
                               const fs::path& log) {
   TRY(write_run_file(log, ""));
-  return Process::start(
-      {.arguments = {(dist / "bin/kafka-server-start.sh").string(), properties.string()},
-       .environment = {{"KRAFTLAB_LOG_FILE", ""}},
-       .folder = {},
-       .output = log,
-       .drops = points_elsewhere});
+  return Process::start(broker_command(dist, properties, log));
 }
 
 Result<> await_broker(Process& broker, const fs::path& log) {

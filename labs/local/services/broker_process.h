@@ -20,6 +20,9 @@ inline constexpr std::string_view run_cluster_id = "5L6g3nShT-eMCtK--X86sw";
 Result<> format_storage(const std::filesystem::path& dist, const std::filesystem::path& properties,
                         const std::string& cluster_id = std::string(run_cluster_id));
 
+Command broker_command(const std::filesystem::path& dist, const std::filesystem::path& properties,
+                       const std::filesystem::path& log);
+
 // Starts a broker; what it says goes to `log`. It is ready when await_broker says so: an Error
 // holds its last words.
 Result<Process> launch_broker(const std::filesystem::path& dist,

@@ -9,6 +9,22 @@ namespace kraftlab {
 
 namespace fs = std::filesystem;
 
+namespace {
+
+// Empty if the node in that folder has no such listener.
+std::string client_address(const fs::path& node, bool is_secure) {
+  const std::string properties = read_file(node / "server.properties");
+  const std::string_view key = is_secure ? "\nlisteners=SASL_SSL://" : "\nlisteners=PLAINTEXT://";
+  const size_t line = properties.rfind(key);  // extra.properties may set it again
+  if (line == std::string::npos) {
+    return "";
+  }
+  const size_t from = line + key.size();
+  return properties.substr(from, properties.find_first_of(",\n", from) - from);
+}
+
+}  // namespace
+
 // Not `state / "broker"`: a command line has the path as it was typed, even with two slashes.
 fs::path broker_folder(const Places& places) {
   return places.state.string() + "/broker";
@@ -19,15 +35,7 @@ std::optional<Process> find_broker(const Places& places) {
 }
 
 std::string broker_address(const Places& places) {
-  const std::string properties = read_file(broker_folder(places) / "server.properties");
-  const std::string_view key =
-      is_broker_secure(places) ? "\nlisteners=SASL_SSL://" : "\nlisteners=PLAINTEXT://";
-  const size_t line = properties.rfind(key);  // extra.properties may set it again
-  if (line == std::string::npos) {
-    return "";
-  }
-  const size_t from = line + key.size();
-  return properties.substr(from, properties.find_first_of(",\n", from) - from);
+  return client_address(broker_folder(places), is_broker_secure(places));
 }
 
 bool is_broker_secure(const Places& places) {
@@ -42,6 +50,22 @@ fs::path cluster_folder(const Places& places) {
 bool is_cluster_running(const Places& places) {
   const fs::path folder = cluster_folder(places);
   return find_daemon(folder / "links.pid", "kraftlab-links", folder).has_value();
+}
+
+bool is_cluster_secure(const Places& places) {
+  return !client_address(cluster_folder(places) / "1", true).empty();
+}
+
+std::string cluster_bootstrap(const Places& places) {
+  std::string all;
+  for (int node = 1;; ++node) {  // the brokers come before a separate controller
+    const std::string address =
+        client_address(cluster_folder(places) / std::to_string(node), is_cluster_secure(places));
+    if (address.empty()) {
+      return all;
+    }
+    all += (all.empty() ? "" : ",") + address;
+  }
 }
 
 fs::path console_folder(const Places& places) {

@@ -3,7 +3,10 @@
 //   broker/    server.properties, extra.properties, data/, live/, format.log, server.log, pid, secure/,
 //              registry.log, registry.pid
 //   console/   url, token, options, log, pid
-//   cluster/, two-brokers/   the nodes of ./lab cluster and ./lab switch; `layout` names the latest
+//   cluster/, two-brokers/   the nodes of ./lab cluster and ./lab switch; `layout` names the latest.
+//              The file `unfinished` is in there while all nodes start or stop
+//   switched   exists if ./lab switch started the cluster
+//   switching  exists during ./lab switch, with the options that it keeps
 //
 // Every release keeps them there, and finds the processes that an earlier one started.
 #pragma once
@@ -29,6 +32,8 @@ inline constexpr std::string_view secure_properties_head = "# Written by ./lab u
 // Of the cluster that was started last.
 std::filesystem::path cluster_folder(const Places& places);
 bool is_cluster_running(const Places& places);
+bool is_cluster_secure(const Places& places);
+std::string cluster_bootstrap(const Places& places);
 
 std::filesystem::path console_folder(const Places& places);
 std::optional<Process> find_console(const Places& places);

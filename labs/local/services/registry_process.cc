@@ -16,6 +16,15 @@ std::string registry_url_in(const std::filesystem::path& folder) {
   return log.substr(start, log.find(' ', start) - start);
 }
 
+std::optional<Process> find_registry_daemon(const std::filesystem::path& folder) {
+  return find_daemon(folder / "registry.pid", "libs/kraftlab-registry");
+}
+
+bool await_registry(Process& registry, const std::filesystem::path& folder) {
+  return wait_for_text(folder / "registry.log", "Server started", registry,
+                       std::chrono::steady_clock::now() + broker_start_max);
+}
+
 }  // namespace
 
 Result<RegistryProcess> start_registry(const RegistryPlan& plan) {
@@ -29,8 +38,7 @@ Result<RegistryProcess> start_registry(const RegistryPlan& plan) {
   const std::filesystem::path log = plan.folder / "registry.log";
   auto process = TRY(start_daemon({.arguments = line, .output = log, .lasting = plan.lasting},
                                   plan.folder / "registry.pid"));
-  if (!wait_for_text(log, "Server started", process,
-                     std::chrono::steady_clock::now() + broker_start_max)) {
+  if (!await_registry(process, plan.folder)) {
     process.signal_group(SIGKILL);
     return refusal("the schema registry did not start", last_lines(log));
   }
@@ -38,15 +46,18 @@ Result<RegistryProcess> start_registry(const RegistryPlan& plan) {
 }
 
 std::optional<RegistryProcess> find_registry(const std::filesystem::path& folder) {
-  auto process = find_daemon(folder / "registry.pid", "libs/kraftlab-registry");
-  return process ? std::optional(RegistryProcess{std::move(*process), registry_url_in(folder)})
-                 : std::nullopt;
+  auto process = find_registry_daemon(folder);
+  if (!process) {
+    return std::nullopt;
+  }
+  await_registry(*process, folder);  // the command that started it may have been interrupted
+  return RegistryProcess{std::move(*process), registry_url_in(folder)};
 }
 
 void stop_registry(const std::filesystem::path& folder) {
-  if (auto registry = find_registry(folder)) {
-    ask_to_stop(registry->process);
-    await_end(registry->process, folder / "registry.pid",
+  if (auto registry = find_registry_daemon(folder)) {
+    ask_to_stop(*registry);
+    await_end(*registry, folder / "registry.pid",
               std::chrono::steady_clock::now() + broker_stop_max);
   }
 }
