@@ -1,4 +1,3 @@
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <unistd.h>
@@ -22,8 +21,8 @@
 #include "labs/grader/run/run.h"
 #include "labs/grader/verdict/rule.h"
 #include "labs/local/os/installation.h"
-#include "labs/local/os/local_time.h"
 #include "labs/local/os/process.h"
+#include "labs/local/os/replace.h"
 #include "labs/local/os/text_columns.h"
 #include "labs/local/os/text_file.h"
 
@@ -97,17 +96,11 @@ void copy_stages(const fs::path& from, const fs::path& to, const std::string& la
   }
 }
 
-// The starter, what its language needs beside it, and the text. Half of it is never there: what
-// was cut short (a full disk, Ctrl-C) would be taken for the learner's own.
-Result<> copy_starter(const Places& places, const LabFiles& lab, const fs::path& starter,
-                      const fs::path& folder) {
-  const fs::path making =
-      folder.parent_path() / fmt::format(".{}.{}", folder.filename().string(), getpid());
+// The starter, what its language needs beside it, and the text.
+Result<> write_starter(const Places& places, const LabFiles& lab, const fs::path& starter,
+                       const fs::path& making) {
   std::error_code error;
-  fs::create_directories(making, error);
-  if (!error) {
-    fs::copy(starter, making, fs::copy_options::recursive, error);
-  }
+  fs::copy(starter, making, fs::copy_options::recursive, error);
   if (!error) {
     fs::remove_all(making / "__pycache__", error);  // pip compiles each file that it installs
   }
@@ -127,16 +120,21 @@ Result<> copy_starter(const Places& places, const LabFiles& lab, const fs::path&
   if (!error && fs::exists(lab.folder / "stages")) {
     copy_stages(lab.folder / "stages", making / "stages", places.language, error);
   }
-  if (!error) {
-    fs::rename(making, folder, error);
-  }
   if (error) {
-    std::error_code ignored;
-    fs::remove_all(making, ignored);
     return kafka::fail(kafka::ErrorCode::KafkaStorageError,
-                       fmt::format("cannot create {}: {}", folder.string(), error.message()));
+                       fmt::format("cannot create {}: {}", making.string(), error.message()));
   }
   return {};
+}
+
+fs::path backup_of(const Places& places, const LabFiles& lab) {
+  return unused_backup_path(places.state / "before-reset" / lab.work_name());
+}
+
+Result<> copy_starter(const Places& places, const LabFiles& lab, const fs::path& starter,
+                      const fs::path& folder, const fs::path& backup) {
+  return replace_folder({.target = folder, .sources = {starter, backup}, .backup = backup},
+                        [&](const fs::path& fresh) { return write_starter(places, lab, starter, fresh); });
 }
 
 void print_first_steps(const Places& places, const LabFiles& lab) {
@@ -190,6 +188,13 @@ std::vector<Row> rows_of(const Places& places, const std::vector<Chapter>& chapt
   }
   std::ranges::sort(rows, {}, &Row::id);
   return rows;
+}
+
+void print_new_start(const Places& places, const LabFiles& lab, const fs::path& folder) {
+  print_first_steps(places, lab);
+  if (lacks_python_client(places, folder)) {
+    print_error(translation_of(places)(msg("Python's Kafka client is not installed. Run: ./lab install-python")));
+  }
 }
 
 }  // namespace
@@ -248,13 +253,10 @@ int start_lab(const Places& places, const std::string& wanted, const std::string
   if (!starter) {
     return refuse(starter.error().message);
   }
-  if (auto copied = copy_starter(places, *lab, *starter, folder); !copied) {
+  if (auto copied = copy_starter(places, *lab, *starter, folder, backup_of(places, *lab)); !copied) {
     return refuse(copied.error().message);
   }
-  print_first_steps(places, *lab);
-  if (lacks_python_client(places, folder)) {
-    print_error(translation_of(places)(msg("Python's Kafka client is not installed. Run: ./lab install-python")));
-  }
+  print_new_start(places, *lab, folder);
   return 0;
 }
 
@@ -272,9 +274,7 @@ int reset_lab(const Places& places, const std::string& wanted, const std::string
   if (!fs::exists(folder)) {
     return start_lab(places, wanted, language);
   }
-  const fs::path kept =
-      places.state / "before-reset" /
-      fmt::format("{}-{:%Y%m%d-%H%M%S}", lab->work_name(), local_time(std::time(nullptr)));
+  const fs::path kept = backup_of(places, *lab);
   const Translation words = translation_of(places);
   if (!yes) {
     fmt::print("{} [y/N] ", words(msg("Start {} over? Your files move to {}",
@@ -285,25 +285,12 @@ int reset_lab(const Places& places, const std::string& wanted, const std::string
       return refuse(words(msg("nothing was changed")));
     }
   }
-  std::error_code error;
-  fs::create_directories(kept.parent_path(), error);
-  if (error) {
-    return refuse(
-        fmt::format("cannot create {}: {}", kept.parent_path().string(), error.message()));
-  }
-  fs::rename(folder, kept, error);
-  if (error) {  // another disk
-    error.clear();
-    fs::copy(folder, kept, fs::copy_options::recursive, error);
-    if (!error) {
-      fs::remove_all(folder, error);
-    }
-  }
-  if (error) {
-    return refuse(fmt::format("cannot move {}: {}", folder.string(), error.message()));
+  if (const auto copied = copy_starter(places, *lab, *starter, folder, kept); !copied) {
+    return refuse(copied.error().message);
   }
   fmt::print("{}\n", words(msg("Your old files are in {}.", short_path(places, kept))));
-  return start_lab(places, wanted, language);
+  print_new_start(places, *lab, folder);
+  return 0;
 }
 
 int show_progress(const Places& places) {

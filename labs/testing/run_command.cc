@@ -15,12 +15,14 @@
 #include <cstdlib>
 #include <cstring>
 
+#include "broker/evidence/format.h"
 #include "labs/cli/command_kit.h"
 #include "labs/cli/run_socket.h"
 #include "labs/local/os/abstract_socket.h"
 #include "labs/local/os/descriptor.h"
 #include "labs/local/os/installation.h"
 #include "labs/local/os/local_time.h"
+#include "labs/local/os/replace.h"
 #include "labs/local/os/text_file.h"
 #include "labs/local/os/words.h"
 #include "labs/local/services/service_command.h"
@@ -198,6 +200,10 @@ int run_with_nodes(const Places& places, const RunOptions& options) {
   if (std::error_code error;
       fs::exists(options.record, error) && !fs::is_regular_file(options.record, error)) {
     return refuse(fmt::format("--record takes a file's name, and {} is no file", options.record));
+  }
+  if (const auto free = check_overwritable(options.record, kafka::evidence::magic, ".recording");
+      !free) {
+    return refuse(free.error().message);
   }
   const auto status =
       options.tries_every_fault ? try_every_fault(places, options) : run_wrapped(places, options);

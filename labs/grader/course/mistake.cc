@@ -9,6 +9,7 @@
 #include <system_error>
 
 #include "labs/local/os/process.h"
+#include "labs/local/os/replace.h"
 
 namespace kraftlab {
 namespace {
@@ -48,16 +49,18 @@ Result<fs::path> make_mistake(const fs::path& patch, const fs::path& workshop) {
   }
   const fs::path from = patch.parent_path() / *reference;
   fs::path made = workshop / patch.stem();
-  std::error_code failed;
-  fs::remove_all(made, failed);
-  fs::create_directories(workshop, failed);
-  fs::copy(from, made, fs::copy_options::recursive, failed);
-  if (failed) {
-    return spoilt(patch, fmt::format("{} cannot be copied to {}: {}", from.string(), made.string(),
-                                     failed.message()));
+  if (patch.filename().string().starts_with("..")) {
+    return spoilt(patch, "its name must not begin with two dots");
+  }
+  const auto copied = replace_folder({.target = made, .sources = {from, patch}}, [&](const fs::path& fresh) {
+    fs::copy(from, fresh, fs::copy_options::recursive);
+    return Result<>();
+  });
+  if (!copied) {
+    return spoilt(patch, fmt::format("{} cannot be copied: {}", from.string(), copied.error().message));
   }
   const fs::path said = workshop / (patch.stem().string() + ".log");
-  fs::remove(said, failed);
+  fs::remove(said);
   auto patching = TRY(Process::start(
       {.arguments = {"/usr/bin/env", "patch", "--strip=1", "--force", "--no-backup-if-mismatch",
                      "--input", fs::absolute(patch).string()},

@@ -1,0 +1,131 @@
+#include "labs/local/os/replace.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <array>
+#include <ctime>
+#include <fstream>
+
+#include "labs/local/os/local_time.h"
+#include "labs/local/os/process.h"
+
+namespace kraftlab {
+namespace {
+
+namespace fs = std::filesystem;
+
+fs::path resolved_path(const fs::path& path) {
+  std::error_code error;  // a loop of links leads nowhere else
+  const fs::path resolved = fs::weakly_canonical(fs::absolute(path), error);
+  return error ? fs::absolute(path) : resolved;
+}
+
+// equivalent() also sees through bind mounts, and through file systems that ignore case.
+bool is_within(const fs::path& inner, const fs::path& outer) {
+  const fs::path wanted = resolved_path(outer);
+  for (fs::path at = resolved_path(inner); at.has_relative_path(); at = at.parent_path()) {
+    if (std::error_code is_missing; at == wanted || fs::equivalent(at, wanted, is_missing)) {
+      return true;
+    }
+  }
+  return false;
+}
+
+void move_folder(const fs::path& from, const fs::path& to) {
+  fs::create_directories(to.parent_path());
+  std::error_code error;
+  fs::rename(from, to, error);
+  if (error == std::errc::cross_device_link) {
+    fs::copy(from, to, fs::copy_options::recursive | fs::copy_options::copy_symlinks);
+    fs::remove_all(from);
+  } else if (error) {
+    throw fs::filesystem_error("rename", from, to, error);
+  }
+}
+
+void swap_in(const fs::path& fresh, const Replacement& plan) {
+  const HeldEndings held;
+  if (plan.backup.empty()) {
+    fs::remove_all(plan.target);
+  } else if (fs::exists(fs::symlink_status(plan.target))) {
+    move_folder(plan.target, plan.backup);
+  }
+  fs::rename(fresh, plan.target);
+}
+
+}  // namespace
+
+Result<> check_no_overlap(const fs::path& target, const std::vector<fs::path>& sources) {
+  for (const fs::path& source : sources) {
+    bool overlaps = is_within(target, source) || is_within(source, target);
+    std::error_code error;  // it is missing, or a file
+    for (fs::recursive_directory_iterator at(source, error), end; !overlaps && !error && at != end;
+         at.increment(error)) {
+      overlaps = at->is_symlink() && is_within(at->path(), target);
+    }
+    if (overlaps) {
+      return kafka::fail(
+          kafka::ErrorCode::InvalidRequest,
+          fmt::format("writing {} would change your files in {}. Choose another folder",
+                      target.string(), source.string()));
+    }
+  }
+  return {};
+}
+
+Result<> replace_folder(const Replacement& plan,
+                        const std::function<Result<>(const fs::path&)>& fill) {
+  const fs::path fresh =
+      plan.target.parent_path() / fmt::format(".{}.{}", plan.target.filename().string(), getpid());
+  Result<> done;
+  try {
+    fs::create_directories(
+        fs::absolute(fresh).parent_path());  // only then can its ".." be resolved
+    TRY(check_no_overlap(plan.target, plan.sources));
+    fs::remove_all(fresh);
+    fs::create_directory(fresh);
+    done = fill(fresh);
+    if (done) {
+      swap_in(fresh, plan);
+    }
+  } catch (const fs::filesystem_error& error) {
+    done = kafka::fail(kafka::ErrorCode::KafkaStorageError,
+                       fmt::format("cannot create {}: {} ({})", plan.target.string(),
+                                   error.code().message(), error.path1().string()));
+  }
+  std::error_code ignored;  // `done` has the cause
+  fs::remove_all(fresh, ignored);
+  return done;
+}
+
+fs::path unused_backup_path(const fs::path& stem) {
+  std::array<char, 32> time{};
+  const std::tm now = local_time(std::time(nullptr));
+  std::strftime(time.data(), time.size(), "-%Y%m%d-%H%M%S", &now);
+  std::string path = stem.string() + time.data();
+  for (int number = 2; access(path.c_str(), F_OK) == 0; ++number) {
+    path = fmt::format("{}{}-{}", stem.string(), time.data(), number);
+  }
+  return path;
+}
+
+Result<> check_overwritable(const fs::path& file, std::string_view beginning,
+                            std::string_view extension) {
+  std::error_code error;  // the write tells
+  if (!fs::is_regular_file(file, error) || fs::is_empty(file, error) || file == "/dev/stdout" ||
+      resolved_path(file).extension() == extension) {
+    return {};
+  }
+  std::string found(beginning.size(), '\0');
+  std::ifstream(file, std::ios::binary).read(found.data(), std::ssize(found));
+  if (found == beginning) {
+    return {};
+  }
+  return kafka::fail(
+      kafka::ErrorCode::InvalidRequest,
+      fmt::format("{} exists and holds something else. Choose another name, or delete the file",
+                  file.string()));
+}
+
+}  // namespace kraftlab
