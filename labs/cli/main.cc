@@ -19,6 +19,7 @@
 #include "labs/grader/language/language.h"
 #include "labs/grader/sandbox/sandbox.h"
 #include "labs/grader/verdict/verdict.h"
+#include "labs/local/os/archive_name.h"
 #include "labs/local/os/installation.h"
 #include "labs/local/services/service_command.h"
 
@@ -182,12 +183,12 @@ class CommandLine {
     CLI::App* verify =
         add("verify", [this] {
           class_.seed = options_.seed;
-          return std::filesystem::is_directory(what_) ? verify_class(places_, what_, class_)
-                                                      : verify_run(places_, what_, options_);
+          const bool is_class = std::filesystem::is_directory(what_) || !archive_stem(what_).empty();
+          return is_class ? verify_class(places_, what_, class_) : verify_run(places_, what_, options_);
         });
     verify
         ->add_option("file", what_,
-                     "an evidence file, a run's id, or a folder with an entry for each learner")
+                     "an evidence file, a run's id, or a folder or archive with an entry for each learner")
         ->required();
     verify
         ->add_option("--secret-seed", options_.seed, "also run the submitted program with this seed")

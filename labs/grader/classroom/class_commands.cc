@@ -15,6 +15,7 @@
 #include "labs/grader/run/run.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/local/os/installation.h"
+#include "labs/local/os/replace.h"
 #include "labs/local/os/text_columns.h"
 #include "labs/local/os/text_file.h"
 
@@ -41,33 +42,67 @@ fs::path evidence_to_hand_in(const Places& places, const std::string& lab) {
   return newest.empty() ? fs::path{} : evidence_path(places.runs(), newest);
 }
 
-// True if the learner has a program or evidence for this lab.
-Result<bool> collect_lab(const Places& places, const LabFiles& lab, const fs::path& folder) {
-  const fs::path work = places.work() / lab.work_name();
-  const fs::path evidence = evidence_to_hand_in(places, lab.id);
+// Unlike the original, the copy is for another user to read. A link in its place is not followed.
+Result<> export_evidence(const fs::path& evidence, const fs::path& copy) {
+  const fs::path fresh = copy.parent_path() / fmt::format(".evidence.{}", getpid());
   std::error_code error;
-  if (evidence.empty() && !fs::exists(work, error)) {
-    return false;
+  fs::create_directories(copy.parent_path(), error);  // the write tells
+  if (access(evidence.c_str(), R_OK) != 0) {
+    return kafka::fail(kafka::ErrorCode::KafkaStorageError,
+                       fmt::format("cannot read {}: only its owner may", evidence.string()));
   }
-  const fs::path to = folder / lab.work_name();
-  fs::remove_all(to, error);
-  fs::create_directories(to, error);
-  if (!error && fs::exists(work)) {
-    fs::copy(work, to, fs::copy_options::recursive | fs::copy_options::copy_symlinks, error);
-  }
-  if (!error && !evidence.empty()) {
-    // Unlike the original, the copy is for another user to read.
-    const fs::path copy = folder / (lab.work_name() + ".evidence");
-    if (fs::copy_file(evidence, copy, fs::copy_options::overwrite_existing, error)) {
-      const fs::perms readers = fs::perms::group_read | fs::perms::others_read;
-      fs::permissions(copy, fs::status(to).permissions() & readers, fs::perm_options::add, error);
+  TRY(write_run_file(fresh, read_file(evidence)));
+  fs::rename(fresh, copy);
+  return {};
+}
+
+// The number of labs with a program or evidence. Programs that were in `folder` move to `backup`.
+Result<size_t> export_labs(const Places& places, const fs::path& folder, const fs::path& backup) {
+  const auto catalog = TRY(load_catalog(places.labs()));
+  std::vector<fs::path> own = {backup};
+  std::vector<const LabFiles*> started;
+  for (const LabFiles& lab : catalog) {
+    const fs::path work = places.work() / lab.work_name();
+    if (fs::exists(work) || !evidence_to_hand_in(places, lab.id).empty()) {
+      own.push_back(work);
+      started.push_back(&lab);
     }
   }
-  if (error) {
-    return kafka::fail(kafka::ErrorCode::KafkaStorageError,
-                       fmt::format("cannot write {}: {}", to.string(), error.message()));
+  for (const LabFiles* lab : started) {  // before anything is written
+    TRY(check_no_overlap(folder / lab->work_name(), own));
   }
-  return true;
+  for (const LabFiles* lab : started) {
+    const std::string name = lab->work_name();
+    if (const fs::path work = places.work() / name; fs::exists(work)) {
+      const auto fill = [&](const fs::path& fresh) {
+        fs::copy(fs::canonical(work), fresh, fs::copy_options::recursive | fs::copy_options::copy_symlinks);
+        return Result<>();
+      };
+      TRY(replace_folder({.target = folder / name, .sources = {work}, .backup = backup / name}, fill));
+    }
+    if (const fs::path evidence = evidence_to_hand_in(places, lab->id); !evidence.empty()) {
+      TRY(export_evidence(evidence, folder / (name + ".evidence")));
+    }
+  }
+  return started.size();
+}
+
+// A terminal gets one line that changes, and a log gets a line now and then.
+ClassProgress progress_line(const char* verb, const char* things) {
+  constexpr size_t log_step = 50;
+  return [=, is_watched = isatty(STDERR_FILENO) == 1](size_t done, size_t all) {
+    if (is_watched || done % log_step == 0) {
+      fmt::print(stderr, "{} {} of {} {}{}", verb, done, all, things, is_watched && done < all ? "\r" : "\n");
+    }
+  };
+}
+
+Result<> check_table_files(const ClassOptions& options) {
+  if (!options.csv.empty() && !options.html.empty() && !check_no_overlap(options.csv, {options.html})) {
+    return kafka::fail(kafka::ErrorCode::InvalidRequest, "--csv and --html need different files");
+  }
+  TRY(check_overwritable(options.html, "<!doctype html>", ".html"));
+  return check_overwritable(options.csv, "learner,lab,", ".csv");
 }
 
 void print_ignored(std::vector<std::string> names) {
@@ -91,22 +126,18 @@ Result<> write_tables(const std::vector<HandedIn>& rows, const ClassOptions& opt
 }  // namespace
 
 int collect_work(const Places& places, const fs::path& folder) {
-  const auto catalog = load_catalog(places.labs());
-  if (!catalog) {
-    return refuse(catalog.error().message);
+  const fs::path backup = unused_backup_path(places.state / "before-export/work");
+  const auto count = export_labs(places, folder, backup);
+  if (fs::exists(backup)) {
+    fmt::print("The programs that were there before are in {}.\n", short_path(places, backup));
   }
-  size_t count = 0;
-  for (const LabFiles& lab : *catalog) {
-    const auto collected = collect_lab(places, lab, folder);
-    if (!collected) {
-      return refuse(collected.error().message);
-    }
-    count += *collected ? 1 : 0;
+  if (!count) {
+    return refuse(count.error().message);
   }
-  if (count == 0) {
+  if (*count == 0) {
     return refuse(adapted("you have nothing to hand in yet; begin with ./lab start 01"));
   }
-  fmt::print("Your work on {} is now in {}. Hand in this folder.\n", counted(count, "lab"),
+  fmt::print("Your work on {} is now in {}. Hand in this folder.\n", counted(*count, "lab"),
              folder.string());
   return 0;
 }
@@ -121,8 +152,16 @@ int verify_class(const Places& places, const fs::path& folder, const ClassOption
     return refuse(fmt::format("your own labs ({}) are among the submissions, and their generators "
                               "would run; run this command from outside that folder", own.string()));
   }
+  if (const auto checked = check_table_files(options); !checked) {
+    return refuse(checked.error().message);
+  }
   WorkingCopies copies;
-  std::vector<HandedIn> rows = read_handed_in(*catalog, folder, options.lab, &copies);
+  const auto roster = roster_of(*catalog, folder, options.lab, copies);
+  if (!roster) {
+    return refuse(roster.error().message);
+  }
+  std::vector<HandedIn> rows =
+      read_handed_in(*catalog, *roster, options.lab, copies, progress_line("judged", "learners"));
   if (rows.empty()) {
     return refuse(
         fmt::format("{} has no work to judge; it needs one folder, archive or NAME.evidence file "
@@ -131,26 +170,20 @@ int verify_class(const Places& places, const fs::path& folder, const ClassOption
   }
   flag_copies(rows);
   if (options.seed) {
-    const bool is_watched = isatty(STDERR_FILENO) == 1;
-    const auto ran = run_class(places, rows, *options.seed, [&](size_t done, size_t all) {
-      if (is_watched) {
-        fmt::print(stderr, "\rran {} of {}{}", done, all, done == all ? "\n" : "");
-      }
-    });
+    const auto ran = run_class(places, rows, *options.seed, progress_line("ran", "programs"));
     if (!ran) {
       return refuse(ran.error().message);
     }
   }
   fmt::print("{}\n{}{}\n", table_as_text(rows, columns_of_output()),
              grid_as_text(rows, columns_of_output()), summary_of(rows));
-  const Roster roster = roster_of(*catalog, folder, options.lab);
-  print_ignored(roster.ignored);
+  print_ignored(roster->ignored);
   for (const HandedIn& row : rows) {
     print_ignored(row.ignored);
   }
-  for (const auto& entry : roster.unclaimed) {
+  for (const std::string& name : roster->unclaimed) {
     fmt::print("Not judged, because it is in no learner's folder: {}\n",
-               kafka::printable(entry.path().filename().string()));
+               kafka::printable(name));
   }
   if (std::ranges::any_of(rows, [](const HandedIn& row) {
         return row.verdict == "NOT RUN" && row.again.empty();

@@ -3,6 +3,7 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <re2/re2.h>
 
 #include <algorithm>
 #include <map>
@@ -70,7 +71,7 @@ std::string csv_cell(std::string text) {
   if (!text.empty() && std::string_view("=+-@\t\r").find(text[0]) != std::string_view::npos) {
     text.insert(0, 1, '\'');
   }
-  if (text.find_first_of(",\"\n") == std::string::npos) {
+  if (text.find_first_of(",;\t\"\r\n") == std::string::npos) {
     return text;
   }
   std::string quoted = "\"";
@@ -78,6 +79,13 @@ std::string csv_cell(std::string text) {
     quoted += c == '"' ? "\"\"" : std::string(1, c);
   }
   return quoted + "\"";
+}
+
+// A spreadsheet that splits at semicolons or tabs honors only the quotes of a line's first cell.
+std::string later_csv_cell(std::string text) {
+  static const RE2 formula(R"(([;\t\r\n][ "]*)([-=+@]))", RE2::Latin1);
+  RE2::GlobalReplace(&text, formula, R"(\1'\2)");
+  return csv_cell(std::move(text));
 }
 
 bool ran_again(const std::vector<HandedIn>& rows) {
@@ -233,11 +241,11 @@ std::string table_as_csv(const std::vector<HandedIn>& rows) {
   std::string text = "learner,lab,name,verdict,rule,on_secret_seed,run_at,seconds,seed,notes\n";
   for (const HandedIn& row : rows) {
     text += fmt::format(
-        "{},{},{},{},{},{},{},{},{},{}\n", csv_cell(row.learner), csv_cell(row.lab),
-        csv_cell(row.title), row.verdict, row.rule, with_rule(row.again, row.again_rule), when(row),
+        "{},{},{},{},{},{},{},{},{},{}\n", csv_cell(row.learner), later_csv_cell(row.lab),
+        later_csv_cell(row.title), row.verdict, row.rule, with_rule(row.again, row.again_rule), when(row),
         row.began_us == 0 ? "" : fmt::format("{:.1f}", static_cast<double>(row.duration_ms) / 1000),
         row.began_us == 0 ? "" : std::to_string(row.seed),
-        csv_cell(fmt::format("{}", fmt::join(row.notes, "; "))));
+        later_csv_cell(fmt::format("{}", fmt::join(row.notes, "; "))));
   }
   return text;
 }

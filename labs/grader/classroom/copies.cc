@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <functional>
 #include <map>
 
 #include "labs/grader/classroom/handed_in.h"
@@ -18,43 +17,38 @@ constexpr size_t crowd = 10;     // with fewer programs, "most of them" means no
 
 using Rows = std::vector<HandedIn*>;
 
-// The others of a row for which `same` holds.
-std::vector<std::string> others(const HandedIn& row, const Rows& rows,
-                                const std::function<bool(const HandedIn&)>& same) {
+// Names the learners of `group` other than the row's own, if there are any.
+void note(HandedIn& row, std::string_view what, const Rows& group, bool has_row) {
+  const size_t count = group.size() - (has_row ? 1 : 0);
   std::vector<std::string> names;
-  for (const HandedIn* other : rows) {
-    if (other != &row && other->learner != row.learner && same(*other)) {
-      names.push_back(other->learner);
+  for (size_t at = 0; at < group.size() && names.size() < names_max; ++at) {
+    if (group[at] != &row) {
+      names.push_back(group[at]->learner);
     }
   }
-  return names;
-}
-
-void note(HandedIn& row, std::string_view what, const std::vector<std::string>& names) {
-  const size_t shown = std::min(names.size(), names_max);
-  row.notes.push_back(fmt::format(
-      "{} {}{}", what,
-      fmt::join(names.begin(), names.begin() + static_cast<std::ptrdiff_t>(shown), ", "),
-      shown == names.size() ? "" : fmt::format(" and {} more", names.size() - shown)));
+  if (count > 0) {
+    row.notes.push_back(
+        fmt::format("{} {}{}", what, fmt::join(names, ", "),
+                    count == names.size() ? "" : fmt::format(" and {} more", count - names.size())));
+  }
 }
 
 // Seeds are random, so two runs with one seed mean that somebody chose it.
 void flag_runs(const Rows& rows) {
+  std::map<uint64_t, Rows> by_seed;
+  std::map<std::pair<uint64_t, int64_t>, Rows> by_run;
   for (HandedIn* row : rows) {
-    if (row->began_us == 0) {
-      continue;
+    if (row->began_us != 0) {
+      by_seed[row->seed].push_back(row);
+      by_run[{row->seed, row->began_us}].push_back(row);
     }
-    const auto same_run = [row](const HandedIn& other) {
-      return other.began_us == row->began_us && other.seed == row->seed;
-    };
-    const auto same_seed = [&](const HandedIn& other) {
-      return other.began_us != 0 && other.seed == row->seed && !same_run(other);
-    };
-    if (const auto names = others(*row, rows, same_run); !names.empty()) {
-      note(*row, "COPIED: the same run as", names);
-    }
-    if (const auto names = others(*row, rows, same_seed); !names.empty()) {
-      note(*row, "the same seed as", names);
+  }
+  for (const auto& [run, same_run] : by_run) {
+    Rows other_runs = by_seed[run.first];
+    std::erase_if(other_runs, [time = run.second](const HandedIn* row) { return row->began_us == time; });
+    for (HandedIn* row : same_run) {
+      note(*row, "COPIED: the same run as", same_run, true);
+      note(*row, "the same seed as", other_runs, false);
     }
   }
 }
@@ -78,24 +72,32 @@ void forget_the_obvious(const Rows& rows) {
 }
 
 void flag_identical(const Rows& rows) {
+  std::map<std::string_view, Rows> by_text;
   for (HandedIn* row : rows) {
-    const auto identical = [row](const HandedIn& other) {
-      return !row->program.empty() && other.files == row->files;
-    };
-    if (const auto names = others(*row, rows, identical); !names.empty()) {
-      note(*row, "IDENTICAL: the same program as", names);
+    by_text[row->files].push_back(row);
+  }
+  for (HandedIn* row : rows) {
+    if (!row->program.empty()) {
+      note(*row, "IDENTICAL: the same program as", by_text[row->files], true);
     }
   }
 }
 
 void flag_alike(const Rows& rows) {
-  for (HandedIn* row : rows) {
-    const auto alike = [&](const HandedIn& other) {
-      return other.files != row->files && likeness(row->program, other.program) >= alike_min;
-    };
-    if (const auto names = others(*row, rows, alike); !names.empty()) {
-      note(*row, "ALIKE: except for names and layout, nearly the same program as", names);
+  std::vector<const Fingerprint*> programs;
+  for (const HandedIn* row : rows) {
+    programs.push_back(&row->program);
+  }
+  const LikenessIndex index(programs);
+  for (size_t at = 0; at < rows.size(); ++at) {
+    const std::vector<double> likeness = index.likeness_to(at);
+    Rows alike;
+    for (size_t other = 0; other < rows.size(); ++other) {
+      if (likeness[other] >= alike_min && rows[other]->files != rows[at]->files) {
+        alike.push_back(rows[other]);
+      }
     }
+    note(*rows[at], "ALIKE: except for names and layout, nearly the same program as", alike, false);
   }
 }
 

@@ -5,8 +5,10 @@
 #include <cctype>
 #include <deque>
 #include <functional>
+#include <map>
 #include <ranges>
 #include <string>
+#include <unordered_map>
 #include <utility>
 
 namespace kraftlab {
@@ -130,13 +132,40 @@ Fingerprint fingerprint_of(std::string_view program) {
   return grams;
 }
 
-double likeness(const Fingerprint& a, const Fingerprint& b) {
-  const size_t smaller = std::min(a.size(), b.size());
-  if (smaller < grams_min) {
-    return 0;
+LikenessIndex::LikenessIndex(const std::vector<const Fingerprint*>& programs)
+    : passages_of_(programs.size()) {
+  std::unordered_map<uint64_t, std::vector<size_t>> programs_by_gram;
+  for (size_t at = 0; at < programs.size(); ++at) {
+    sizes_.push_back(programs[at]->size());
+    for (const uint64_t gram : *programs[at]) {
+      programs_by_gram[gram].push_back(at);
+    }
   }
-  const auto common = std::ranges::count_if(a, [&](uint64_t gram) { return b.contains(gram); });
-  return static_cast<double>(common) / static_cast<double>(smaller);
+  std::map<std::vector<size_t>, size_t> grams_by_programs;
+  for (auto& [gram, owners] : programs_by_gram) {
+    ++grams_by_programs[std::move(owners)];
+  }
+  for (const auto& [owners, grams] : grams_by_programs) {
+    for (const size_t owner : owners) {
+      passages_of_[owner].push_back(passages_.size());
+    }
+    passages_.push_back({owners, grams});
+  }
+}
+
+std::vector<double> LikenessIndex::likeness_to(size_t program) const {
+  std::vector<double> shares(sizes_.size());
+  for (const size_t passage : passages_of_[program]) {
+    const auto grams = static_cast<double>(passages_[passage].grams);
+    for (const size_t other : passages_[passage].programs) {
+      shares[other] += grams;
+    }
+  }
+  for (size_t other = 0; other < shares.size(); ++other) {
+    const size_t smaller = std::min(sizes_[program], sizes_[other]);
+    shares[other] = smaller < grams_min ? 0 : shares[other] / static_cast<double>(smaller);
+  }
+  return shares;
 }
 
 GivenText::GivenText(std::string_view text)

@@ -13,6 +13,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace kraftlab {
 
@@ -22,8 +23,25 @@ inline constexpr size_t gram_tokens = 12;
 
 Fingerprint fingerprint_of(std::string_view program);
 
-// The part of the smaller one that is also in the other, from 0 to 1. 0 if one is too small to tell.
-double likeness(const Fingerprint& a, const Fingerprint& b);
+// Compares many programs. Grams that occur in exactly the same programs are counted together, so a
+// passage that a hundred programs share costs no more than one gram.
+class LikenessIndex {
+ public:
+  explicit LikenessIndex(const std::vector<const Fingerprint*>& programs);
+
+  // For each program: the part of the smaller of the two that is also in the other, from 0 to 1.
+  // 0 if one is too small to tell.
+  std::vector<double> likeness_to(size_t program) const;
+
+ private:
+  struct Passage {
+    std::vector<size_t> programs;
+    size_t grams = 0;
+  };
+  std::vector<Passage> passages_;
+  std::vector<std::vector<size_t>> passages_of_;  // by program
+  std::vector<size_t> sizes_;
+};
 
 // What all learners were given. Programs may agree in that without being copies.
 class GivenText {

@@ -1,5 +1,4 @@
-// Finds the work of all learners in one folder. Each entry of the folder is a learner, unless the
-// folder itself is the work of a single learner.
+// Judges the work of each learner of a roster.
 //
 //   handed-in/anna/01-first-message.evidence    as `./lab export --to` writes it
 //   handed-in/anna/01-first-message/run         and the program
@@ -13,11 +12,12 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <string>
 #include <vector>
 
 #include "labs/grader/classroom/fingerprint.h"
-#include "labs/grader/classroom/working_copies.h"
+#include "labs/grader/classroom/roster.h"
 #include "labs/grader/course/catalog.h"
 
 namespace kraftlab {
@@ -42,20 +42,12 @@ struct HandedIn {
   std::vector<std::string> ignored = {};  // in a learner's first row: files that hold no work
 };
 
-struct Roster {
-  std::vector<std::filesystem::directory_entry> learners;
-  std::vector<std::filesystem::directory_entry> unclaimed;  // work on a lab, beside the learners
-  std::vector<std::string> ignored = {};
-};
-
-// The folder itself is the only learner if its entries are labs.
-Roster roster_of(const std::vector<LabFiles>& catalog, const std::filesystem::path& folder,
-                 const std::string& lab);
+using ClassProgress = std::function<void(size_t done, size_t all)>;
 
 // `lab`: for programs whose folder does not name one; empty: they are ignored.
 std::vector<HandedIn> read_handed_in(const std::vector<LabFiles>& catalog,
-                                     const std::filesystem::path& folder, const std::string& lab,
-                                     WorkingCopies* copies = nullptr);
+                                     const Roster& roster, const std::string& lab,
+                                     WorkingCopies& copies, const ClassProgress& progress);
 
 // The verdict on one evidence file.
 HandedIn judge_evidence(const std::filesystem::path& file);

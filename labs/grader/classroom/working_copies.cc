@@ -3,7 +3,7 @@
 #include <archive.h>
 #include <archive_entry.h>
 #include <dlfcn.h>
-#include <re2/re2.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <clocale>
@@ -33,7 +33,7 @@ void* archive_function(const char* name) {
 
 class ArchiveReader {
  public:
-  ArchiveReader(const fs::path& file, int64_t& bytes_left) : bytes_left_(bytes_left) {
+  ArchiveReader(const fs::path& file, UnpackBudget& budget) : budget_(budget) {
     for (auto* enable :
          {LIBARCHIVE(read_support_format_zip), LIBARCHIVE(read_support_format_tar),
           LIBARCHIVE(read_support_format_7zip), LIBARCHIVE(read_support_filter_gzip),
@@ -44,12 +44,11 @@ class ArchiveReader {
   }
 
   void extract_to(const fs::path& folder, std::vector<std::string>& skipped) {
-    constexpr int files_max = 20'000;
     archive_entry* entry = nullptr;
     for (int count = 1; check(LIBARCHIVE(read_next_header)(handle_.get(), &entry)) != ARCHIVE_EOF;
          ++count) {
-      if (count > files_max) {
-        throw std::runtime_error("it has more than 20,000 files");
+      if (count > budget_.files_max) {
+        throw std::runtime_error(fmt::format("it has more than {} files", budget_.files_max));
       }
       const char* text = LIBARCHIVE(entry_pathname)(entry);
       const fs::path name = fs::path(text != nullptr ? text : "").lexically_normal();
@@ -70,6 +69,16 @@ class ArchiveReader {
     }
   }
 
+  void list_paths(std::vector<fs::path>& paths) {
+    archive_entry* entry = nullptr;
+    while (std::ssize(paths) < budget_.files_max &&
+           check(LIBARCHIVE(read_next_header)(handle_.get(), &entry)) != ARCHIVE_EOF &&
+           LIBARCHIVE(filter_count)(handle_.get()) == 1) {  // else each step would decompress
+      const char* text = LIBARCHIVE(entry_pathname)(entry);
+      paths.emplace_back(text != nullptr ? text : "");
+    }
+  }
+
  private:
   int64_t check(int64_t status, int64_t least = ARCHIVE_WARN) {
     if (status < least) {
@@ -83,9 +92,10 @@ class ArchiveReader {
     std::ofstream out(file, std::ios::binary);
     while (const int64_t size =
                check(LIBARCHIVE(read_data)(handle_.get(), buffer_.data(), buffer_.size()), 0)) {
-      bytes_left_ -= size;
-      if (bytes_left_ < 0) {
-        throw std::runtime_error("this learner's archives hold more than 256 MiB");
+      budget_.bytes_used += size;
+      if (budget_.bytes_used > budget_.mebibytes_max << 20) {
+        throw std::runtime_error(
+            fmt::format("the unpacked files take more than {} MiB", budget_.mebibytes_max));
       }
       out.write(buffer_.data(), size);
     }
@@ -97,16 +107,27 @@ class ArchiveReader {
   std::unique_ptr<archive, int (*)(archive*)> handle_{LIBARCHIVE(read_new)(),
                                                       LIBARCHIVE(read_free)};
   std::string buffer_ = std::string(1 << 16, '\0');
-  int64_t& bytes_left_;
+  UnpackBudget& budget_;
 };
+
+// libarchive converts names to the encoding of the thread's locale.
+std::shared_ptr<void> scoped_utf8_locale() {
+  static auto* const utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
+  return {nullptr, [old = uselocale(utf8)](void*) { uselocale(old); }};
+}
 
 }  // namespace
 
-std::string archive_stem(const fs::path& file) {
-  static const RE2 name(R"((?i)([^.].*?)\.(?:zip|7z|tgz|tar(?:\.gz|\.xz|\.bz2)?))", RE2::Latin1);
-  std::string stem;
-  RE2::FullMatch(file.filename().string(), name, &stem);
-  return stem;
+std::vector<fs::path> paths_in_zip(const fs::path& file) {
+  const auto locale = scoped_utf8_locale();
+  std::vector<fs::path> paths;
+  UnpackBudget budget;
+  try {
+    ArchiveReader(file, budget).list_paths(paths);
+  } catch (const std::runtime_error&) {
+    return paths;  // unpack() reports the problem
+  }
+  return paths;
 }
 
 WorkingCopies::WorkingCopies() : root_(fs::temp_directory_path() / "kraftlab-class-XXXXXX") {
@@ -127,13 +148,11 @@ fs::path WorkingCopies::new_folder(const std::string& name) {
 }
 
 Result<fs::path> WorkingCopies::unpack(const fs::path& file, std::vector<std::string>& skipped,
-                                       int64_t& bytes_left) {
-  // libarchive converts names to the encoding of the thread's locale.
-  static auto* const utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
-  const std::shared_ptr<void> restore(nullptr, [old = uselocale(utf8)](void*) { uselocale(old); });
+                                       UnpackBudget& budget) {
+  const auto locale = scoped_utf8_locale();
   const fs::path folder = new_folder(archive_stem(file));
   try {
-    ArchiveReader(file, bytes_left).extract_to(folder, skipped);
+    ArchiveReader(file, budget).extract_to(folder, skipped);
     return folder;
   } catch (const std::runtime_error& problem) {
     fs::remove_all(folder);

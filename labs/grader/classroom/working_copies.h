@@ -5,12 +5,20 @@
 #include <string>
 #include <vector>
 
+#include "labs/local/os/archive_name.h"
 #include "protocol/result.h"
 
 namespace kraftlab {
 
-// "anna" for anna.zip or anna.tar.gz; empty if the name is not that of an archive.
-std::string archive_stem(const std::filesystem::path& file);
+// What may be unpacked for one learner, or for a class.
+struct UnpackBudget {
+  int files_max = 20'000;       // of each archive
+  int64_t mebibytes_max = 256;  // of all
+  int64_t bytes_used = 0;
+};
+
+// The first paths in a zip file, as far as it can be read.
+std::vector<std::filesystem::path> paths_in_zip(const std::filesystem::path& file);
 
 class WorkingCopies {
  public:
@@ -22,15 +30,15 @@ class WorkingCopies {
   // A folder that is named after the archive. `skipped` gets links, and paths that lead outside.
   kafka::Result<std::filesystem::path> unpack(const std::filesystem::path& file,
                                               std::vector<std::string>& skipped,
-                                              int64_t& bytes_left);
+                                              UnpackBudget& budget);
 
   // A copy whose scripts are executable, in UTF-8 and with LF. `repaired` gets the names of the others.
   kafka::Result<std::filesystem::path> repair(const std::filesystem::path& solution,
                                               std::vector<std::string>& repaired);
 
- private:
   std::filesystem::path new_folder(const std::string& name);
 
+ private:
   std::string root_;
   int count_ = 0;
 };

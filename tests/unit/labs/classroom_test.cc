@@ -60,6 +60,10 @@ std::string replaced(std::string text, std::string_view from, std::string_view t
   return text;
 }
 
+double likeness(const Fingerprint& one, const Fingerprint& other) {
+  return LikenessIndex({&one, &other}).likeness_to(0).at(1);
+}
+
 TEST(Classroom, OtherNamesCommentsAndBlanksHideNoCopy) {
   std::string copy = replaced(std::string(program), "total", "amount");
   copy = replaced(copy, "record", "x");
@@ -150,6 +154,13 @@ TEST(ClassTable, AWideGridContinuesBelowAndTheSecretSeedCounts) {
 
 class Classes : public FolderTest {
  protected:
+  static std::vector<HandedIn> read_class(const std::vector<LabFiles>& labs,
+                                          const std::filesystem::path& folder) {
+    WorkingCopies copies;
+    const Roster roster = roster_of(labs, folder, "", copies).value();
+    return read_handed_in(labs, roster, "", copies, [](size_t, size_t) {});
+  }
+
   void hand_in(const std::string& learner, std::string_view text) const {
     const auto folder = folder_ / learner / "02-first-program";
     std::filesystem::create_directories(folder);
@@ -165,7 +176,7 @@ TEST_F(Classes, ACopyIsFlaggedAtBothLearnersAndNobodyElse) {
   LabFiles lab;
   lab.id = "02";
   lab.name = "first-program";
-  std::vector<HandedIn> rows = read_handed_in({lab}, folder_, "");
+  std::vector<HandedIn> rows = read_class({lab}, folder_);
   flag_copies(rows);
   ASSERT_EQ(rows.size(), 3U);
   EXPECT_NE(rows[0].notes.back().find("ben"), std::string::npos);
@@ -178,14 +189,14 @@ TEST_F(Classes, OneLearnersFolderIsOneLearner) {
   LabFiles lab;
   lab.id = "02";
   lab.name = "first-program";
-  EXPECT_EQ(read_handed_in({lab}, folder_ / "anna", "").at(0).learner, "anna");
+  EXPECT_EQ(read_class({lab}, folder_ / "anna").at(0).learner, "anna");
 }
 
 TEST_F(Classes, ALinkIsNotFollowed) {
   std::filesystem::create_directories(folder_ / "anna");
   std::filesystem::create_symlink("/etc/passwd", folder_ / "anna/a.evidence");
   std::filesystem::create_directory_symlink("/", folder_ / "anna/root");
-  EXPECT_EQ(read_handed_in({}, folder_, "").at(0).verdict, "NOTHING");
+  EXPECT_EQ(read_class({}, folder_).at(0).verdict, "NOTHING");
 }
 
 TEST_F(Classes, ARunThatLinksToItselfIsNoProgram) {
@@ -194,7 +205,7 @@ TEST_F(Classes, ARunThatLinksToItselfIsNoProgram) {
   lab.name = "first-program";
   std::filesystem::create_directories(folder_ / "anna/02-first-program");
   std::filesystem::create_symlink("run", folder_ / "anna/02-first-program/run");
-  EXPECT_EQ(read_handed_in({lab}, folder_, "").at(0).verdict, "NOTHING");
+  EXPECT_EQ(read_class({lab}, folder_).at(0).verdict, "NOTHING");
 }
 
 }  // namespace

@@ -1,0 +1,57 @@
+// Finds programs and evidence in files that nobody vouches for: it follows no links, and has limits.
+#pragma once
+
+#include <filesystem>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "labs/grader/classroom/working_copies.h"
+#include "labs/grader/course/catalog.h"
+
+namespace kraftlab {
+
+// Not a link to one.
+bool is_plain_file(const std::filesystem::directory_entry& entry);
+bool is_plain_folder(const std::filesystem::directory_entry& entry);
+
+std::vector<std::filesystem::directory_entry> sorted_entries(const std::filesystem::path& folder);
+
+struct FoundPath {
+  std::filesystem::path path;
+  std::string name;  // for the teacher: `path` may be that of a temporary copy
+};
+
+// What one learner handed in, found below a folder.
+class Finder {
+ public:
+  // Without `copies`, archives are ignored.
+  Finder(const std::vector<LabFiles>& catalog, const std::string& lab, WorkingCopies* copies)
+      : catalog_(catalog), lab_(lab), copies_(copies) {}
+
+  // `name` is its path for the teacher. A folder without any work is ignored as a whole.
+  void look(const std::filesystem::directory_entry& entry, const std::filesystem::path& name,
+            int depth = 0);
+
+  size_t count() const { return evidence.size() + programs_; }
+
+  std::vector<FoundPath> evidence;
+  std::map<std::string, std::vector<FoundPath>> solutions;  // by lab
+  std::vector<std::string> ignored;
+  std::vector<std::string> problems;
+
+ private:
+  void look_in_folder(const std::filesystem::path& folder, const std::filesystem::path& name,
+                      int depth);
+  void look_in_archive(const std::filesystem::path& file, const std::filesystem::path& name,
+                       int depth);
+
+  const std::vector<LabFiles>& catalog_;
+  const std::string& lab_;
+  WorkingCopies* copies_;
+  size_t programs_ = 0;
+  size_t seen_ = 0;
+  UnpackBudget budget_;
+};
+
+}  // namespace kraftlab
