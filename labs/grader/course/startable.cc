@@ -5,9 +5,12 @@
 
 #include <algorithm>
 #include <fstream>
+#include <set>
 #include <string>
+#include <vector>
 
 #include "labs/local/os/learner_file.h"
+#include "labs/local/os/text_file.h"
 
 namespace kraftlab {
 namespace {
@@ -57,6 +60,34 @@ bool has_command_with_crlf(const std::filesystem::path& script) {
   return false;
 }
 
+// A compiler would report NUL bytes or stray characters, but not their cause.
+Result<> check_source_encodings(const std::filesystem::path& run) {
+  const std::set<std::string> compiled = {".cc", ".cpp", ".go", ".java"};
+  const std::set<std::string> used_by_name = {".h", ".hpp", ".py", ".sh", ".ipynb"};
+  std::vector<std::filesystem::path> readable = {run};
+  std::vector<std::filesystem::path> in_utf16;
+  std::error_code error;  // what cannot be read is for the compiler to report
+  for (const auto& file : std::filesystem::directory_iterator(run.parent_path(), error)) {
+    const std::string extension = file.path().extension();
+    if (file.is_regular_file(error) && !file.path().filename().string().starts_with('.') &&
+        (compiled.contains(extension) || used_by_name.contains(extension))) {
+      const auto decoded = kafka::decode_user_text(beginning(file).substr(0, 4));
+      const bool is_utf16 = decoded && decoded->format.encoding != kafka::TextEncoding::Utf8;
+      (is_utf16 ? in_utf16 : readable).push_back(file);
+    }
+  }
+  for (const std::filesystem::path& file : in_utf16) {
+    const auto uses_it = [&](const std::filesystem::path& other) {
+      return (compiled.contains(file.extension()) && other.extension() == file.extension()) ||
+             read_file(other).contains(file.stem().string());
+    };
+    if (std::ranges::any_of(readable, uses_it)) {
+      return cannot_start(file, "is in UTF-16, which compilers and interpreters cannot read. Save it as UTF-8");
+    }
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<> is_startable(const std::filesystem::path& run) {
@@ -87,7 +118,7 @@ Result<> is_startable(const std::filesystem::path& run) {
   if (access(reader.c_str(), X_OK) != 0) {
     return cannot_start(run, fmt::format("begins with {}, but that program does not exist", line));
   }
-  return {};
+  return check_source_encodings(run);
 }
 
 }  // namespace kraftlab

@@ -54,6 +54,7 @@ Command Programs::command_of(std::vector<std::string> arguments, Environment var
   const fs::path folder = fs::absolute(plan_.solution);
   variables.insert(plan_.environment.begin(), plan_.environment.end());
   variables.merge(no_user_files());
+  variables["PYTHONUNBUFFERED"] = "1";  // a program that is stopped loses what it has buffered
   if (needs_sandbox(folder)) {
     arguments = enclosed(folder, arguments, variables);
   }

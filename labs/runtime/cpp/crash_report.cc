@@ -1,4 +1,5 @@
 // lab-cpp links this into each program. After a crash it prints the calls, with their files and lines.
+// It also turns off the buffer of stdout, whose content a crash or the grader's signal would lose.
 #include <execinfo.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -7,6 +8,9 @@
 #include <csignal>
 #include <cstdio>
 #include <cstring>
+#ifdef COUT_HAS_OWN_BUFFER
+#include <iostream>  // slow to compile
+#endif
 
 namespace {
 
@@ -47,6 +51,14 @@ void report_crash(int number) {
   for (const int number : {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT}) {
     sigaction(number, &action, nullptr);
   }
+}
+
+[[gnu::constructor]] void unbuffer_stdout() {
+  std::setvbuf(stdout, nullptr, _IONBF, 0);
+#ifdef COUT_HAS_OWN_BUFFER
+  const std::ios_base::Init streams;
+  std::cout << std::unitbuf;
+#endif
 }
 
 }  // namespace
