@@ -125,6 +125,22 @@ MadeLog make_log(uint64_t seed, int version) {
   return log;
 }
 
+// The evidence has only the files' names, so the program's output tells which log it was given.
+MadeLog log_of(const Model& model) {
+  constexpr size_t samples_max = 20;
+  {
+    const LegacyArmOrder order;
+    MadeLog log = make_log(model.run.seed, model.run.lab_version);
+    for (size_t at = 0; at < std::min(model.records.size(), samples_max); ++at) {
+      const std::string value = model.records[at].value.value_or("");
+      if (std::ranges::any_of(log.intact, [&](const LogRecord& own) { return value.contains(own.value); })) {
+        return log;
+      }
+    }
+  }
+  return make_log(model.run.seed, model.run.lab_version);
+}
+
 BinaryFiles make_files(uint64_t seed) {
   return make_log(seed, lab_version).files;
 }
@@ -204,7 +220,7 @@ Finding values_are_records(const Model& model) {
          msg("read the bytes of the files in your own code. In your shell, the tool works: compare "
              "your result with what it prints")});
   }
-  const MadeLog log = make_log(model.run.seed, model.run.lab_version);
+  const MadeLog log = log_of(model);
   if (is_empty) {
     return check_topic(model, values_of(log.intact), expected, [](const auto&, Finding& finding) {
       finding.advice =
@@ -224,7 +240,7 @@ Finding values_are_records(const Model& model) {
 }
 
 Finding checksums_are_checked(const Model& model) {
-  const MadeLog log = make_log(model.run.seed, model.run.lab_version);
+  const MadeLog log = log_of(model);
   const Message expected =
       msg("no record of a batch whose CRC32C is wrong, and none of the batch that is cut short");
   const auto decoded = model.output(topic_name);
@@ -268,7 +284,7 @@ Message key_advice(const Record& record, const LogRecord& origin) {
 }
 
 Finding offsets_are_right(const Model& model) {
-  const MadeLog log = make_log(model.run.seed, model.run.lab_version);
+  const MadeLog log = log_of(model);
   const Message expected = msg("each record's key is its offset: base offset plus delta");
   std::vector<Record> right;
   for (const Record& record : model.output(topic_name)) {
@@ -326,7 +342,7 @@ void diagnose_missing(const Model& model, const MadeLog& log, Finding& finding) 
 }
 
 Finding nothing_is_missing(const Model& model) {
-  const MadeLog log = make_log(model.run.seed, model.run.lab_version);
+  const MadeLog log = log_of(model);
   const Message expected =
       msg("the {} records of all intact batches, each once", log.intact.size());
   const auto diagnose = [&](const Difference& one, Finding& finding) {

@@ -8,14 +8,15 @@
 namespace kraftlab {
 namespace {
 
-// Stored runs have their parts in the sequence in which GCC evaluates arguments on this processor.
-#if defined(__x86_64__) || defined(__i386__)
-constexpr bool draws_last_part_first = true;
-#else
-constexpr bool draws_last_part_first = false;
-#endif
+thread_local bool draws_last_part_first = true;
 
 }  // namespace
+
+LegacyArmOrder::LegacyArmOrder() : before_(std::exchange(draws_last_part_first, false)) {}
+
+LegacyArmOrder::~LegacyArmOrder() {
+  draws_last_part_first = before_;
+}
 
 LinePart a_word(size_t letters) {
   return [letters](WordMaker& make) { return make.word(letters); };

@@ -5,6 +5,7 @@
 #include "labs/grader/course/progress.h"
 #include "labs/grader/model/json_text.h"
 #include "labs/grader/model/seal.h"
+#include "labs/grader/verdict/random_line.h"
 #include "labs/grader/verdict/rule.h"
 #include "labs/local/os/text_file.h"
 
@@ -69,9 +70,7 @@ Message why_not_judged(Origin origin, const RunData& run, const std::string& out
   return outcome.empty() ? why : msg("{}; its verdict was {}", why, outcome);
 }
 
-}  // namespace
-
-Origin origin_of(const History& history) {
+Origin origin_by_data(const History& history) {
   const LabCode* lab = find_lab(history.run.lab);
   if (lab == nullptr || !history.end) {
     return Origin::SameTask;
@@ -93,6 +92,17 @@ Origin origin_of(const History& history) {
   }
   // From version 0 to 1, a lab that kept its data kept its task.
   return recorded == 0 && judged == 1 && has_same_data ? Origin::SameTask : Origin::EarlierVersion;
+}
+
+}  // namespace
+
+Origin origin_of(const History& history) {
+  const Origin origin = origin_by_data(history);
+  if (origin == Origin::SameTask) {
+    return origin;
+  }
+  const LegacyArmOrder order;
+  return origin_by_data(history);
 }
 
 Verdict judge_recorded(const History& history, const fs::path& file, std::string run_id) {
