@@ -19,7 +19,7 @@ target_link_libraries(kraftlab_registry PUBLIC kraftlab_schemas kraftlab_http
 file(GLOB tools CONFIGURE_DEPENDS tools/*.cc)
 add_library(kraftlab_schema_tools STATIC ${tools})
 compile_together(kraftlab_schema_tools)
-target_link_libraries(kraftlab_schema_tools PUBLIC kraftlab_registry PRIVATE kafka_first_tools)
+target_link_libraries(kraftlab_schema_tools PUBLIC kraftlab_registry PRIVATE kafka_tools)
 
 add_executable(kraftlab-registry main.cc)
 target_link_libraries(kraftlab-registry PRIVATE kraftlab_schema_tools)

@@ -69,6 +69,10 @@ class ParsedSchema {
   // several in a Protobuf schema; empty: the first.
   virtual Checked<std::string> decode(std::string_view payload) const = 0;
   virtual Checked<std::string> encode(std::string_view json, std::string_view message) const = 0;
+  // For a text that kraftlab 0.4 may have stored, in another order than the producer's.
+  virtual Checked<std::string> decode_legacy(std::string_view payload) const {
+    return decode(payload);
+  }
 };
 
 using Parsed = Checked<std::unique_ptr<ParsedSchema>>;

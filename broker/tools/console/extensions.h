@@ -18,4 +18,8 @@ using FormatterFactory = std::function<decltype(make_formatter)>;
 int run_console_producer_with(const Words& words, const EncoderFactory& make_encoder);
 int run_console_consumer_with(const Words& words, const FormatterFactory& formatter_named);
 
+// Replaces --zookeeper with the brokers that it knows, as the plain consumer does. False if that
+// fails; stderr then has the reason. It is in zookeeper/old_command.cc, so not among the first tools.
+bool replace_zookeeper_option(std::string_view script, Words& words);
+
 }  // namespace kafka

@@ -12,6 +12,7 @@
 #include "broker/client/common/console.h"
 #include "broker/client/common/text.h"
 #include "broker/tools/common/topic_filter.h"
+#include "broker/tools/console/extensions.h"
 #include "broker/tools/tools.h"
 #include "broker/tools/zookeeper/brokers.h"
 
@@ -142,10 +143,10 @@ std::string quoted_for_shell(const std::string& word) {
   return shell_quoted(word);
 }
 
-std::string as_shell_line(const std::vector<ModernCommand>& commands) {
+std::string as_shell_line(const std::vector<ModernCommand>& commands, std::string_view suffix) {
   Words lines;
   for (const ModernCommand& command : commands) {
-    lines.push_back(fmt::format("bin/{}.sh", command.tool));
+    lines.push_back(fmt::format("bin/{}{}", command.tool, suffix));
     for (const std::string& word : command.words) {
       lines.back() += " " + quoted_for_shell(word);
     }
@@ -209,7 +210,36 @@ Result<std::vector<ModernCommand>> translate_command(std::string_view tool, cons
   return modern_commands(tool, words, *servers, topics);
 }
 
+// Prints the translation, or why there is none. `suffix` ends the names of the scripts.
+Result<std::vector<ModernCommand>> translate_and_explain(std::string_view tool, const Words& words,
+                                                         std::string_view suffix) {
+  auto commands = translate_command(tool, words);
+  if (!commands) {
+    print_error(
+        "{}. Kafka has run without ZooKeeper since 4.0 and the tools ask a broker; use: {}\n",
+        commands.error().message,
+        as_shell_line(
+            modern_commands(tool, words, "localhost:9092", values_of_option(words, "topic")),
+            suffix));
+  } else if (!commands->empty()) {
+    print_error("Kafka 4 has no --zookeeper. There, this command is: {}\n",
+                as_shell_line(*commands, suffix));
+  }
+  return commands;
+}
+
 }  // namespace
+
+bool replace_zookeeper_option(std::string_view script, Words& words) {
+  if (!has_option_word(words, "zookeeper")) {
+    return true;
+  }
+  const auto commands = translate_and_explain(script, words, "");
+  if (commands) {
+    words = commands->front().words;
+  }
+  return commands.has_value();
+}
 
 std::optional<int> run_with_zookeeper(std::string_view tool, const Words& words) {
   const auto find = [](std::string_view name) {
@@ -218,18 +248,9 @@ std::optional<int> run_with_zookeeper(std::string_view tool, const Words& words)
   if (!has_option_word(words, "zookeeper") || find(tool) == tools_with_zookeeper.end()) {
     return std::nullopt;
   }
-  const auto commands = translate_command(tool, words);
+  const auto commands = translate_and_explain(tool, words, ".sh");
   if (!commands) {
-    print_error(
-        "{}. Kafka has run without ZooKeeper since 4.0 and the tools ask a broker; use: {}\n",
-        commands.error().message,
-        as_shell_line(
-            modern_commands(tool, words, "localhost:9092", values_of_option(words, "topic"))));
     return 1;
-  }
-  if (!commands->empty()) {
-    print_error("Kafka 4 has no --zookeeper. There, this command is: {}\n",
-                as_shell_line(*commands));
   }
   for (const ModernCommand& command : *commands) {
     if (const int status = find(command.tool)->run(command.words); status != 0) {

@@ -161,7 +161,8 @@ const Schemas::Known* Schemas::known(int32_t id) {
                                   {"type", stored->schema.type},
                                   {"subject", subject},
                                   {"version", version}},
-                                 request ? ask_codec(*request) : std::unexpected(request.error())});
+                                 request ? ask_codec(*request) : std::unexpected(request.error()),
+                                 store.is_legacy(id)});
       }
     });
   }
@@ -179,7 +180,8 @@ std::optional<Schemas::Decoded> Schemas::decode(std::optional<kafka::BytesView> 
                ? std::nullopt
                : std::optional(Decoded{{{"id", frame->id}}, std::unexpected(read_topic().error())});
   }
-  return Decoded{schema->about, schema->parsed ? ask_codec({"decode", std::to_string(frame->id),
+  const char* verb = schema->is_legacy ? "decode-legacy" : "decode";
+  return Decoded{schema->about, schema->parsed ? ask_codec({verb, std::to_string(frame->id),
                                                             std::string(frame->payload)})
                                                : std::unexpected(schema->parsed.error())};
 }

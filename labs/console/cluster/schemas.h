@@ -42,6 +42,7 @@ class Schemas {
   struct Known {
     json about;
     schemas::Checked<std::string> parsed;  // by the codec
+    bool is_legacy = false;
   };
   struct Codec {
     Descriptor socket;

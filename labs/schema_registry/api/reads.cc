@@ -150,6 +150,9 @@ Outcome<Decision> get_schema(const Call& call) {
   const auto own = stored->versions.lower_bound({subject, 0});
   const bool has_own = own != stored->versions.end() && own->subject == subject;
   add_metadata(*call.store.version(has_own ? *own : *stored->versions.begin()), described);
+  if (call.flag("fetchLegacy")) {  // kraftlab's own, for its console consumers
+    described["legacy"] = call.store.is_legacy(call.store.version(*stored->versions.begin())->id);
+  }
   if (call.flag("fetchMaxId")) {
     described["maxId"] = call.store.highest_id();
   }

@@ -1,6 +1,7 @@
 // The routes that take a schema: register it, look it up, test it.
 #include <algorithm>
 #include <ranges>
+#include <utility>
 
 #include "broker/base/text.h"
 #include "labs/schema_registry/api/handlers.h"
@@ -41,6 +42,19 @@ std::optional<int32_t> version_with(const Call& call, const Candidate& candidate
     const Version& version = *call.store.version({call.subject, at});
     return (takes_deleted || !version.is_deleted) && (number < 1 || at == number) &&
            fields.are_in(version);
+  });
+}
+
+// kraftlab 0.4 accepted metadata and did not store it, so its versions match any metadata.
+std::optional<int32_t> legacy_version_with(const Call& call, const Candidate& candidate) {
+  VersionFields fields(call.body);
+  if (std::exchange(fields.metadata, nullptr).is_null()) {
+    return std::nullopt;
+  }
+  return find_version(call.store, call.subject, candidate, [&](int32_t at) {
+    const Version& version = *call.store.version({call.subject, at});
+    return (call.flag("deleted") || !version.is_deleted) && call.store.is_legacy(version.id) &&
+           version.other_fields.empty() && fields.are_in(version);
   });
 }
 
@@ -193,6 +207,7 @@ Outcome<Decision> look_up_version(const Call& call) {
   const Candidate candidate = TRY(candidate_of(call));
   auto version = version_with(call, candidate, false);
   version = version || !call.flag("deleted") ? version : version_with(call, candidate, true);
+  version = version ? version : legacy_version_with(call, candidate);
   if (!version) {
     return failure(Code::NoSchema, "Schema not found: no version of {} has it", call.subject);
   }

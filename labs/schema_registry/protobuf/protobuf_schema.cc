@@ -4,6 +4,12 @@
 #include <google/protobuf/dynamic_message.h>
 #include <google/protobuf/util/json_util.h>
 
+#include <algorithm>
+#include <functional>
+#include <set>
+#include <utility>
+
+#include "broker/base/text.h"
 #include "labs/schema_registry/json/schema_json.h"
 #include "labs/schema_registry/protobuf/proto_files.h"
 #include "labs/schema_registry/varint.h"
@@ -14,6 +20,22 @@ namespace kraftlab::schemas {
 namespace {
 
 namespace pb = google::protobuf;
+
+// The nested messages that an index may mean. kraftlab 0.4 stored them before all maps and groups,
+// each of which also takes an index. So a message may have lost that many places.
+void add_legacy_candidates(const pb::Descriptor& outer, int64_t index,
+                           std::vector<const pb::Descriptor*>& types) {
+  int places = 0;
+  for (int at = 0; at < outer.field_count(); ++at) {
+    const pb::FieldDescriptor& field = *outer.field(at);
+    places += field.is_map() || field.type() == pb::FieldDescriptor::TYPE_GROUP ? 1 : 0;
+  }
+  for (int at = 0; at < outer.nested_type_count(); ++at) {
+    if (at <= index && index <= at + places && outer.nested_type(at)->map_key() == nullptr) {
+      types.push_back(outer.nested_type(at));
+    }
+  }
+}
 
 class ProtobufSchema : public ParsedSchema {
  public:
@@ -48,6 +70,30 @@ class ProtobufSchema : public ParsedSchema {
       return json;
     }
     return json_of(*files_.main->message_type(0), payload);
+  }
+
+  Checked<std::string> decode_legacy(std::string_view payload) const override {
+    std::string_view rest = payload;
+    auto types = take_legacy_candidates(rest);
+    if (!types) {
+      return decode(payload);
+    }
+    const auto fits = [&](const pb::Descriptor* type) { return knows_all_fields(*type, rest); };
+    if (types->size() > 1 && std::ranges::any_of(*types, fits)) {
+      std::erase_if(*types, std::not_fn(fits));
+    }
+    std::vector<std::string> readings;
+    std::set<std::string> texts;
+    for (const pb::Descriptor* type : *types) {
+      if (const auto json = json_of(*type, rest)) {
+        readings.push_back(fmt::format(R"("{}":{})", type->full_name(), *json));
+        texts.insert(*json);
+      }
+    }
+    if (texts.size() > 1) {
+      return fmt::format(R"({{"uncertain message type":{{{}}}}})", kafka::join_with(",", readings));
+    }
+    return texts.empty() ? decode(payload) : *texts.begin();
   }
 
   Checked<std::string> encode(std::string_view json, std::string_view name) const override {
@@ -97,6 +143,35 @@ class ProtobufSchema : public ParsedSchema {
 
   std::unique_ptr<pb::Message> new_message(const pb::Descriptor& type) const {
     return std::unique_ptr<pb::Message>(factory_.GetPrototype(&type)->New());
+  }
+
+  bool knows_all_fields(const pb::Descriptor& type, std::string_view payload) const {
+    const auto message = new_message(type);
+    if (payload.size() > decoded_bytes_max ||
+        !message->ParsePartialFromArray(payload.data(), static_cast<int>(payload.size()))) {
+      return false;
+    }
+    const size_t bytes = message->ByteSizeLong();
+    message->DiscardUnknownFields();
+    return message->ByteSizeLong() == bytes;
+  }
+
+  // Empty unless the indexes name a nested message.
+  Checked<std::vector<const pb::Descriptor*>> take_legacy_candidates(
+      std::string_view& payload) const {
+    const int64_t levels = TRY(take_varint(payload));
+    const int64_t first = TRY(take_varint(payload));
+    std::vector<const pb::Descriptor*> types;
+    if (levels > 1 && first >= 0 && first < files_.main->message_type_count()) {
+      types.push_back(files_.main->message_type(static_cast<int>(first)));
+    }
+    for (int64_t level = 1; level < levels && !types.empty(); ++level) {
+      const int64_t index = TRY(take_varint(payload));
+      for (const pb::Descriptor* outer : std::exchange(types, {})) {
+        add_legacy_candidates(*outer, index, types);
+      }
+    }
+    return types;
   }
 
   Checked<const pb::Descriptor*> take_message_type(std::string_view& payload) const {

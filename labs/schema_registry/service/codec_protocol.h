@@ -3,6 +3,7 @@
 //
 //   parse ID TYPE TEXT [NAME TEXT]...     the response is "ok" and the result,
 //   decode ID PAYLOAD                     or "error" and its reason
+//   decode-legacy ID PAYLOAD
 //   encode ID JSON MESSAGE
 //
 // A message is its size in 8 bytes, and then each string after its size as a varint.

@@ -15,6 +15,7 @@ struct SchemaFormatter {
   bool keeps_field_names = false;
   kafka::Formatter plain = {};
   std::map<int32_t, std::shared_ptr<ParsedSchema>> schemas = {};
+  std::set<int32_t> legacy_ids = {};
 
   kafka::ToolResult<> operator()(kafka::ConsumedRecord record, std::string& out) {
     std::map<std::string, std::string> texts;  // the record points into them
@@ -41,7 +42,12 @@ struct SchemaFormatter {
           part);
     }
     if (!schemas.contains(frame->id)) {
-      const SchemaJson found = TRY(registry.ask({"schemas", "ids", std::to_string(frame->id)}));
+      const SchemaJson found =
+          TRY(registry.ask({"schemas", "ids", std::to_string(frame->id)}, {}, "fetchLegacy=true"));
+      if (const SchemaJson* legacy = member_of(found, "legacy");
+          legacy != nullptr && *legacy == true) {
+        legacy_ids.insert(frame->id);
+      }
       const Schema schema = TRY(schema_in(found));
       const bool is_readable = keeps_field_names && schema.type == "PROTOBUF";
       auto parsed =
@@ -51,7 +57,10 @@ struct SchemaFormatter {
       }
       schemas[frame->id] = std::move(parsed);
     }
-    const std::string json = TRY(schemas[frame->id]->decode(frame->payload));
+    const ParsedSchema& writer = *schemas[frame->id];
+    const std::string json =
+        TRY(legacy_ids.contains(frame->id) ? writer.decode_legacy(frame->payload)
+                                           : writer.decode(frame->payload));
     return id_separator ? fmt::format("{}{}{}", json, *id_separator, frame->id) : json;
   }
 };

@@ -28,6 +28,9 @@ Checked<std::string> run_codec(const CodecMessage& request,
                                std::map<std::string, std::unique_ptr<ParsedSchema>>& schemas) {
   if (request.at(0) != "parse") {
     const ParsedSchema& schema = *schemas.at(request.at(1));
+    if (request[0] == "decode-legacy") {
+      return schema.decode_legacy(request.at(2));
+    }
     return request[0] == "decode" ? schema.decode(request.at(2))
                                   : schema.encode(request.at(2), request.at(3));
   }
@@ -65,7 +68,47 @@ void rename_deprecated_options(kafka::Words& words, const std::string& role) {
   }
 }
 
-int run_console_tool(const std::string& type, const std::string& role, kafka::Words words) {
+// Tutorials for Confluent's tools have these. The warnings are like that of --broker-list.
+void replace_removed_options(kafka::Words& words) {
+  if (std::erase(words, "--new-consumer") > 0) {
+    fmt::print(stderr, "Warning: --new-consumer is gone from Kafka 4; leave it out.\n");
+  }
+  for (std::string& word : words) {
+    if (word.substr(0, word.find('=')) == "--whitelist") {
+      word.replace(0, word.find('='), "--include");
+      fmt::print(stderr, "Warning: --whitelist is gone from Kafka 4; use --include.\n");
+    }
+  }
+}
+
+// Removes a --line-reader of Confluent's, and returns the type of schema that it reads.
+std::optional<std::string> take_line_reader(kafka::Words& words) {
+  for (const auto& [name, type] : {std::pair{"Avro", "AVRO"},
+                                   {"protobuf.Protobuf", "PROTOBUF"},
+                                   {"json.JsonSchema", "JSON"}}) {
+    const kafka::Words option = {"--line-reader",
+                                 fmt::format("io.confluent.kafka.formatter.{}MessageReader", name)};
+    if (const auto found = std::ranges::search(words, option)) {
+      words.erase(found.begin(), found.end());
+      return type;
+    }
+    if (std::erase(words, option[0] + "=" + option[1]) > 0) {
+      return type;
+    }
+  }
+  return std::nullopt;
+}
+
+int run_console_tool(std::string_view tool, std::string type, const std::string& role,
+                     kafka::Words words) {
+  if (role == "producer") {
+    type = take_line_reader(words).value_or(type);
+  } else {
+    replace_removed_options(words);
+    if (!kafka::replace_zookeeper_option(tool, words)) {
+      return 1;
+    }
+  }
   rename_deprecated_options(words, role);
   const int status =
       role == "producer"
@@ -87,7 +130,7 @@ int run_schema_tool(std::string_view tool, const std::vector<std::string>& words
        {std::pair{"avro", "AVRO"}, {"protobuf", "PROTOBUF"}, {"json-schema", "JSON"}}) {
     for (const char* role : {"producer", "consumer"}) {
       if (tool == fmt::format("kafka-{}-console-{}", format, role)) {
-        return run_console_tool(type, role, words);
+        return run_console_tool(tool, type, role, words);
       }
     }
   }
