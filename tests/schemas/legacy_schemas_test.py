@@ -51,7 +51,7 @@ def test_a_nested_message_is_decoded_correctly_or_called_uncertain(node, own_reg
     create_topic(node.bootstrap, "nested")
     cases = [
         (7, 1, b"\x0a\x01x", {"a": "x"}),
-        (7, 2, b"\x08\x05", {"uncertain message type": {"O.B": {"b": 5}, "O.C": {"c": 5}}}),
+        (7, 2, b"\x08\x05", {"uncertain message type": {"shop.O.B": {"b": 5}, "shop.O.C": {"c": 5}}}),
         (7, 3, b"\x08\x05", {"c": 5}),
         (8, 2, b"\x08\x05", {"c": 5}),
     ]
