@@ -14,6 +14,7 @@
 #include "labs/grader/verdict/disturbances.h"
 #include "labs/grader/verdict/error_probe.h"
 #include "labs/grader/verdict/rule.h"
+#include "labs/local/os/text_columns.h"
 
 namespace kraftlab {
 
@@ -183,18 +184,15 @@ bool has_ended_early(const Model& model, const Start& crashed) {
   return !is_about_connecting && !has_request;
 }
 
-// As many of its words as fit into a headline.
+// As much of it as fits into a headline, with single blanks.
 std::string first_words_of(const std::string& text) {
-  constexpr size_t bytes_max = 66;
+  constexpr size_t columns_max = 66;
   std::istringstream words(text);
-  std::string head;
+  std::string line;
   for (std::string word; words >> word;) {
-    if (head.size() + word.size() >= bytes_max) {
-      return head + "...";
-    }
-    head += (head.empty() ? "" : " ") + word;
+    line += (line.empty() ? "" : " ") + word;
   }
-  return head;
+  return columns_in(line) <= columns_max ? line : std::string(clipped(line, columns_max)) + "...";
 }
 
 // A program that exits with an error leaves its work undone, so the error is the headline. That does
