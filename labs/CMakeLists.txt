@@ -1,6 +1,6 @@
 # Each room links only those before it.
 foreach(room local/os http schema_registry grader/language grader/model grader/compose local/services local/cluster
-        cli testing grader/classroom cli/modernize grader/proxy console)
+        cli grader/diagnoses testing grader/classroom cli/modernize grader/proxy console)
   add_subdirectory(${room})
 endforeach()
 
@@ -21,7 +21,7 @@ target_link_libraries(kraftlab_main PUBLIC kraftlab_cli)
 
 add_executable(kraftlab $<TARGET_OBJECTS:kraftlab_main>)
 target_link_libraries(kraftlab PRIVATE kraftlab_labs kraftlab_testing)
-add_dependencies(kraftlab kraftlab-names kraftlab-links kraftlab-proxy kraftlab-console kraftlab-registry kafka-tools)
+add_dependencies(kraftlab kraftlab-names kraftlab-links kraftlab-proxy kraftlab-console kraftlab-diagnose kraftlab-registry kafka-tools)
 
 add_executable(kraftlab-first-lab first_lab.cc)
 target_link_libraries(kraftlab-first-lab PRIVATE kraftlab_main kraftlab_first_rules)

@@ -7,6 +7,7 @@
 
 #include "broker/base/check.h"
 #include "broker/evidence/recorder.h"
+#include "broker/evidence/wrong_protocol.h"
 
 namespace kafka {
 
@@ -401,6 +402,11 @@ void Connection::close(std::string_view reason) {
   close_reason_ = reason;
   if (!reason.empty() && !dropped_from_) {
     outbox_.flush(*transport_.stream);  // as far as it goes: earlier requests were answered
+  }
+  for (const auto& wrong : {evidence::unexpected_tls, evidence::unexpected_plaintext}) {
+    if (recorder_ != nullptr && reason.contains(wrong.reason)) {
+      recorder_->on_request(info_.id, 0, {&wrong.first_byte, 1});
+    }
   }
   end_recording();
   if (holds_ == 0) {

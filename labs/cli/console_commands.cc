@@ -1,5 +1,6 @@
-// ./lab console and ./lab tap.
+// ./lab console, ./lab tap and ./lab diagnose.
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -231,7 +232,7 @@ Result<int> run_tap(const Places& places, const Arguments& arguments) {
       if (++i == arguments.size()) {
         return refusal_with_usage(places, "tap", "--command-config needs a file's name");
       }
-      security = {"--command-config", arguments[i]};
+      security = {"--command-config", fs::absolute(arguments[i])};
     } else if (arguments[i].contains(':')) {
       broker = arguments[i];
     } else {
@@ -251,22 +252,67 @@ Result<int> run_tap(const Places& places, const Arguments& arguments) {
     line.insert(line.end(), security.begin(), security.end());
     return line;
   };
-  print_console(
-      places, start_console(places, secured({"--bootstrap", broker, "--live", live})).has_value());
+  const Arguments source = secured({"--bootstrap", broker, "--live", fs::absolute(live)});
+  TRY(write_run_file(places.state / "tap/source", kafka::join_with("\n", source)));
+  TRY(write_run_file(places.state / "tap/pid", std::to_string(getpid())));
+  print_console(places, start_console(places, source).has_value());
   const size_t colon = broker.rfind(':');
   auto status = run_proxy(
       secured({program_beside("kraftlab-proxy"), "--broker-host", broker.substr(0, colon),
                "--broker-port", broker.substr(colon + 1), "--port", port, "--live", live}));
   stop_console(places);
+  fs::remove(places.state / "tap/pid");
   return status;
+}
+
+// The options of kraftlab-diagnose for a recording, or else for what runs now.
+Result<Arguments> diagnosed_source(const Places& places, const Arguments& recordings) {
+  if (recordings.size() > 1 || (!recordings.empty() && recordings[0].starts_with('-'))) {
+    return refusal_with_usage(places, "diagnose",
+                              "diagnose: unknown argument '" + recordings.back() + "'");
+  }
+  if (!recordings.empty()) {
+    std::error_code is_not_there;
+    if (fs::is_directory(recordings[0], is_not_there)) {
+      return Arguments{recordings[0]};
+    }
+    const fs::path file = TRY(find_evidence(places, recordings[0]));
+    return Arguments{file.string()};
+  }
+  if (find_daemon(places.state / "tap/pid", "tap")) {
+    return split_at('\n', read_file(places.state / "tap/source"));
+  }
+  if (!is_cluster_running(places) && !find_broker(places)) {
+    return refusal("no broker, cluster or tap is running",
+                   adapted("start one with ./lab up, or name a recording: ./lab diagnose FILE"));
+  }
+  Arguments source = console_source(places, {});
+  std::erase(source, "--cluster");
+  return source;
+}
+
+Result<int> run_diagnose(const Places& places, const Arguments& arguments) {
+  Arguments recordings = arguments;
+  const bool is_json = std::erase(recordings, "--json") > 0;
+  auto line = diagnosed_source(places, recordings);
+  if (!line) {
+    return refuse(line.error().message, is_json);
+  }
+  line->push_back(is_json ? "--json" : fmt::format("--columns={}", columns_of_output()));
+  line->insert(line->begin(), (places.dist / "libs/kraftlab-diagnose").string());
+  auto program = TRY(Process::start({.arguments = *line}));
+  while (!program.wait_until(steady_clock::now() + std::chrono::minutes(1))) {
+  }
+  return program.exit_code();
 }
 
 }  // namespace
 
 std::span<const ServiceCommand> console_commands() {
-  static constexpr std::array<ServiceCommand, 4> commands = {{{"_show-console", show_console},
+  static constexpr std::array<ServiceCommand, 5> commands = {{{"_show-console", show_console},
                                                               {"_restart-console", restart_console},
                                                               {"console", run_console},
+                                                              {"diagnose", run_diagnose},
                                                               {"tap", run_tap}}};
   return commands;
 }

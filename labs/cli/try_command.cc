@@ -92,6 +92,22 @@ void print_topic_records(const Translation& words, const Model& model) {
   }
 }
 
+// The first build makes that program in its last stage, and lab 01 does not wait for it.
+void print_diagnoses(const Places& places, const fs::path& evidence) {
+  const fs::path program = places.dist / "libs/kraftlab-diagnose";
+  if (!fs::exists(program)) {
+    return;
+  }
+  const auto printed = output_of({.arguments = {program, fs::absolute(evidence), "--brief",
+                                                fmt::format("--columns={}", columns_of_output())}},
+                                 std::chrono::steady_clock::now() + std::chrono::minutes(1));
+  if (!printed) {
+    print_error(printed.error().message);
+  } else if (!printed->text.empty()) {
+    fmt::print("\n{}", printed->text);
+  }
+}
+
 }  // namespace
 
 Result<int> try_solution(const Places& places, const LabCode& lab, RunPlan plan, bool holds) {
@@ -134,6 +150,7 @@ Result<int> try_solution(const Places& places, const LabCode& lab, RunPlan plan,
   }
   print_input_files(words, plan.runs / id / "lab-data");
   print_topic_records(words, model);
+  print_diagnoses(places, evidence_path(plan.runs, id));
   fs::remove_all(plan.runs / id);
   return status;
 }

@@ -145,6 +145,11 @@ constexpr std::array routes = {
           [](ConsoleParts& parts, const Request& request) {
             return reset_offset(parts.writer, request.path[2], object_in(request));
           }},
+    Route{"GET", "api/diagnoses",
+          [](ConsoleParts& parts, const Request&) {
+            const ConsolePlan& plan = parts.plan;
+            return parts.diagnoses.report(plan.live, plan.bootstrap, plan.command_config);
+          }},
     Route{"GET", "api/acls",
           [](ConsoleParts& parts, const Request&) { return list_acls(parts.client); }},
     Route{"GET", "api/runs", [](ConsoleParts& parts, const Request&) { return parts.runs.list(); }},

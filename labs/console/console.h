@@ -12,6 +12,7 @@
 #include "labs/console/cluster/sampler.h"
 #include "labs/console/course/course.h"
 #include "labs/console/course/runs.h"
+#include "labs/console/live/live_diagnoses.h"
 #include "labs/console/live/live_feed.h"
 #include "labs/console/server/gate.h"
 #include "labs/console/server/page_files.h"
@@ -49,6 +50,7 @@ struct ConsoleParts {
   GroupExperiment experiment;
   PageFiles page;
   LiveFeed live;
+  LiveDiagnoses diagnoses;
   Runs runs;
   Course course;
 };

@@ -1,12 +1,12 @@
 # The distribution tree, build/kafka, laid out like Apache Kafka's:
 #   bin/     scripts under Kafka's names, a few lines of sh each; in windows/, their .bat files;
 #            in runtime/, what starts Java
-#   libs/    the programs that they run, the console and the schema registry
+#   libs/    the programs that they run, the console, its diagnoses and the schema registry
 #   config/  broker.properties, controller.properties, server.properties, ...
 # It holds no absolute path, so that it can be copied to /opt/kafka as it is.
 set(KAFKA_TREE ${CMAKE_BINARY_DIR}/kafka)
 
-set_target_properties(kafka-server kafka-tools kraftlab-console kraftlab-registry PROPERTIES
+set_target_properties(kafka-server kafka-tools kraftlab-console kraftlab-diagnose kraftlab-registry PROPERTIES
                       RUNTIME_OUTPUT_DIRECTORY ${KAFKA_TREE}/libs)
 
 # Scripts that all are bin/kafka-tool.sh. Those that stand for nothing here say so in one sentence.
@@ -70,7 +70,7 @@ foreach(config ${CONFIGS})
 endforeach()
 
 add_custom_target(distribution ALL DEPENDS ${TREE_FILES})
-add_dependencies(distribution kafka-server kafka-tools kraftlab-console kraftlab-registry)
+add_dependencies(distribution kafka-server kafka-tools kraftlab-console kraftlab-diagnose kraftlab-registry)
 
 # The stages of the first ./lab up. A command that needs a later stage runs through when-built.
 add_custom_target(first-message DEPENDS ${TREE_FILES})

@@ -1,2 +1,2 @@
 add_room(kraftlab_testing)
-target_link_libraries(kraftlab_testing PUBLIC kraftlab_cli PRIVATE kafka_client)
+target_link_libraries(kraftlab_testing PUBLIC kraftlab_cli PRIVATE kraftlab_diagnoses kafka_client)

@@ -9,6 +9,7 @@
 #include <ranges>
 
 #include "labs/cli/command_kit.h"
+#include "labs/grader/diagnoses/risks.h"
 #include "labs/grader/model/json_text.h"
 #include "labs/local/os/local_time.h"
 #include "labs/local/os/text_file.h"
@@ -16,7 +17,6 @@
 #include "labs/testing/fault_report.h"
 #include "labs/testing/fault_runner.h"
 #include "labs/testing/fault_search.h"
-#include "labs/testing/risks.h"
 
 namespace kraftlab {
 namespace {

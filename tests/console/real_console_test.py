@@ -153,7 +153,7 @@ def test_share_group_shows_deliveries_and_its_start_offset(broker, console, page
     expect(page.get_by_text("delivery 2 of offset 0")).to_be_visible()
     page.goto(f"{console.address}/groups")
     page.get_by_role("link", name="crew").click()
-    expect(page.get_by_role("heading", name="Start offsets")).to_contain_text("the group has read everything")
+    expect(page.get_by_role("heading", name="Start offsets")).to_contain_text("at the end of each partition")
     page.get_by_label("New offset of jobs 0").fill("0")
     page.get_by_role("button", name="Set").click()
     expect(page.get_by_role("heading", name="Start offsets")).to_contain_text("1 record behind")

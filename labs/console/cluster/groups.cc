@@ -74,6 +74,8 @@ struct ShareProgress {
   Offsets starts;
   Offsets lags;
   int64_t lag = 0;
+
+  bool has_lag() const { return !lags.empty() && lags.size() == starts.size(); }
 };
 
 ShareProgress share_progress_at(KafkaCalls& client, HostPort coordinator, const std::string& id) {
@@ -153,6 +155,21 @@ json describe_offsets(KafkaCalls& client, Offsets committed, const Offsets& know
   return described;
 }
 
+// Null if a partition has no leader, or if 0 would hide records that have no committed offset.
+json known_lag(const Offsets& committed, const Offsets& ends) {
+  const int64_t lag = lag_of(committed, ends);
+  for (const std::string& topic : topics_in(committed)) {
+    for (auto end = ends.lower_bound({topic, 0}); end != ends.end() && end->first.first == topic;
+         ++end) {
+      if (end->second > 0 && !committed.contains(end->first) && lag == 0) {
+        return nullptr;
+      }
+    }
+  }
+  const auto has_end = [&](const auto& offset) { return ends.contains(offset.first); };
+  return std::ranges::all_of(committed, has_end) ? json(lag) : json();
+}
+
 void set_start_offset(KafkaCalls& client, HostPort coordinator, const std::string& id,
                       const json& wanted) {
   kafka::AlterShareGroupOffsetsRequest request{.group_id = id};
@@ -182,7 +199,7 @@ std::map<std::string, GroupProgress> progress_at(KafkaCalls& client, const HostP
   for (const ListedGroup& group : groups) {
     if (is_share(group)) {
       ShareProgress share = share_progress_at(client, coordinator, group.group_id);
-      const bool is_whole = !share.lags.empty() && share.lags.size() == share.starts.size();
+      const bool is_whole = share.has_lag();
       std::erase_if(share.starts, [](const auto& start) { return start.second < 0; });
       if (is_whole) {
         progress[group.group_id] = {std::move(share.starts), share.lag};
@@ -211,10 +228,10 @@ json list_groups(KafkaCalls& client) {
           {"state", group.group_state},
           {"protocol", group.group_type.empty() ? group.protocol_type : group.group_type},
           {"members", nullptr},
-          {"lag", offsets == committed.end() ? 0 : lag_of(offsets->second, ends)}};
+          {"lag", offsets == committed.end() ? json() : known_lag(offsets->second, ends)}};
       if (group.group_type == "share") {
         const ShareProgress progress = share_progress_at(client, address, group.group_id);
-        described[group.group_id]["lag"] = progress.lag;
+        described[group.group_id]["lag"] = progress.has_lag() ? json(progress.lag) : json();
       }
     }
     const MembersOfGroups all = members_at(client, address, groups);

@@ -193,8 +193,10 @@ json list_topics(KafkaCalls& client) {
       bytes += value_of(sizes, *topic.name, partition.partition_index);
     }
     json& listed = topics.emplace_back(named(topic));
-    listed["records"] = records;
-    listed["size_bytes"] = bytes;
+    const bool is_online =
+        std::ranges::all_of(topic.partitions, [](const auto& one) { return one.leader_id >= 0; });
+    listed["records"] = is_online ? json(records) : json();
+    listed["size_bytes"] = is_online ? json(bytes) : json();
   }
   return {{"topics", std::move(topics)}};
 }

@@ -11,12 +11,14 @@
 //   /experiment            the experiment with groups   places/experiment.mjs
 //   /cluster               nodes, leaders, the network  places/cluster.mjs
 //   /runs, /run/ID#f23     graded runs                  places/runs.mjs, places/run.mjs
+//   /diagnoses             why a client has a problem   places/diagnoses.mjs
 //   /acls                  who may do what              places/acls.mjs
 //   /schemas/NAME/VERSION  subjects and their versions  places/schemas.mjs, places/subject.mjs
 //
 // A place is made with (app, parts of the path). It has view(), and may have title, labels,
 // key(name), which is true if it used the key, moved(), for a new #hash, and close().
 import { ApiError, askEarly, get } from './api.mjs';
+import { Diagnoses } from './diagnoses.mjs';
 import { useLabels } from './labels.mjs';
 import { draw, h, styled, whenSizesChange } from './view.mjs';
 
@@ -31,6 +33,7 @@ const places = {
   cluster: () => styled(import('./places/cluster.mjs')),
   runs: () => styled(import('./places/runs.mjs')),
   acls: () => styled(import('./places/acls.mjs')),
+  diagnoses: () => styled(import('./places/diagnoses.mjs')),
   schemas: (parts) => styled(parts.length > 0 ? import('./places/subject.mjs') : import('./places/schemas.mjs')),
   run: () => import('./places/run.mjs'),
   labs: () => styled(import('./places/labs.mjs')),
@@ -53,6 +56,7 @@ let before = location.pathname + location.search;  // the address that is shown
 class App {
   constructor() {
     this.console = {};
+    this.diagnoses = new Diagnoses(this);
     this.place = null;
     this.error = null;
     this.failed = null;  // what failed, if it will be tried again
@@ -101,6 +105,7 @@ class App {
       h('a', { class: 'name', href: '/' }, 'kraftlab'),
       h('div', { class: 'about' }, this.place?.about?.()),
       this.console.read_only && h('span', { class: 'tag' }, 'read-only'),
+      this.diagnoses.counter(),
       h('nav', { 'aria-label': 'Pages' }, shown.map(([path, name]) =>
         h('a', { href: path, 'aria-current': isHere(path) ? 'page' : undefined }, name))),
       h('button', { class: 'theme', title: 'Light or dark (d)', onclick: switchTheme,
@@ -211,6 +216,7 @@ app.redraw();  // the head, while the place is loaded
 app.open();
 get('/api/console').then((answer) => {
   app.console = answer;
+  app.diagnoses.follow();
   app.place?.informed?.();
   app.redraw();
 }, (error) => app.fail(error));

@@ -112,7 +112,7 @@ Message advice_for_missing(const Model& model, const ExpectedTopic& wanted,
   if (last == sent.rend()) {
     return has_exited_with_error(model) ? msg("fix the program's own error first") : Message();
   }
-  if (last->fate == Fate::Open || last->fate == Fate::Aborted) {
+  if (!last->transactional_id.empty()) {
     return msg("commit each transaction. After an abort, send its records again");
   }
   if (last->acks == 0 || (last->acks == 1 && last->fate == Fate::Truncated)) {

@@ -64,14 +64,15 @@ export default class GroupsPlace {
   }
 
   view() {
-    if (!this.answer) return this.app.waiting('Asking for the groups …');
+    if (!this.answer) return this.app.waiting('Loading the groups …');
     return this.id === undefined ? this.all() : this.one();
   }
 
   all() {
     const { groups } = this.answer;
     return h('main', { class: 'list-place' },
-      h('h1', null, 'Groups', h('small', null, `${groups.length}`)),
+      h('h1', null, 'Groups', h('small', null, `${groups.length}`),
+        h('a', { class: 'plain aside', href: '/experiment' }, 'Experiment: how does a group share the work?')),
       groups.length === 0
         ? h('p', { class: 'soft' }, 'No groups yet. A consumer with a ', h('code', null, 'group.id'),
             ' creates one.')
@@ -89,7 +90,6 @@ export default class GroupsPlace {
     const history = this.history?.view();
     const members = this.answer.members.map((member) =>
       ({ ...member, actor: this.actorOf(member.id, member.client_id) }));
-    const lag = offsets.reduce((sum, each) => sum + Math.max(each.lag ?? 0, 0), 0);
     const facts = [`${state}: ${states[state] ?? ''}`, `${type} protocol`, protocol,
                    generation !== null && `epoch ${generation}`,
                    type === 'classic' && this.history?.generation > 0 &&
@@ -97,12 +97,13 @@ export default class GroupsPlace {
     return h('main', { class: 'list-place' },
       h('h1', null, this.id, h('small', null, facts.join(' · '))),
       h('p', { class: 'soft' }, protocols[/cooperative/.test(protocol) ? 'cooperative' : type]),
+      this.app.diagnoses.list((one) => one.group === this.id),
       this.chart.view(),
       members.length > 0 && [h('h2', null, 'Members', h('small', null, `${members.length}`)),
                              this.memberTable(members)],
       history,
       h('h2', null, type === 'share' ? 'Start offsets' : 'Committed offsets',
-        h('small', null, lag > 0 ? `${count(lag, 'record')} behind` : 'the group has read everything')),
+        h('small', null, lagSummary(offsets))),
       this.offsetTable(offsets, members),
       !this.app.console.read_only && members.length > 0 &&
         h('p', { class: 'soft after' }, 'To reset an offset, stop the members first.'));
@@ -163,6 +164,16 @@ export default class GroupsPlace {
                    placeholder: `${before ?? ''}`, 'aria-label': `New offset of ${topic} ${partition}` }),
       h('button', { class: 'plain' }, 'Set'));
   }
+}
+
+// A commit at the log end does not show that the group has read the records before it.
+function lagSummary(offsets) {
+  const lag = offsets.reduce((sum, each) => sum + Math.max(each.lag ?? 0, 0), 0);
+  const unknown = offsets.filter((each) => each.lag === null && each.end !== 0).length;
+  if (offsets.every((each) => each.committed === null)) return 'none yet, so the lag is unknown';
+  return [lag > 0 && `${count(lag, 'record')} behind`,
+          unknown > 0 && `the lag of ${count(unknown, 'partition')} is unknown`]
+    .filter(Boolean).join(' · ') || 'at the end of each partition';
 }
 
 // By "topic,partition". Only in a share group does a partition have several.

@@ -78,7 +78,7 @@ export default class TopicPlace {
 
   async remove() {
     const { records } = this.summary();
-    if (!confirm(`Delete the topic ${this.name} and its ${count(records, 'record')}?`)) return;
+    if (!confirm(`Delete the topic ${this.name} and its ${records}?`)) return;
     await this.app.try(async () => {
       await send('DELETE', path('api', 'topics', this.name));
       this.app.go('/t');
@@ -100,23 +100,25 @@ export default class TopicPlace {
 
   summary() {
     const { partitions } = this.reader.topic;
-    return { partitions: partitions.length,
-             records: partitions.reduce((sum, each) => sum + each.end - each.start, 0) };
+    const records = count(partitions.reduce((sum, each) => sum + each.end - each.start, 0), 'record');
+    const isOffline = partitions.some(({ leader }) => leader === null || leader < 0);
+    return { partitions: partitions.length, records: isOffline ? 'unknown number of records' : records };
   }
 
   view() {
     const { topic } = this.reader;
     if (!topic) {  // the configuration can be read even if the messages cannot
-      return this.app.waiting('Asking for the messages …') ?? (this.app.error.status > 500 &&
+      return this.app.waiting('Loading the messages …') ?? (this.app.error.status > 500 &&
         h('main', { class: 'topic-place' }, h('h1', null, this.name), topicTabs(this.name, 'Messages')));
     }
     const { partitions, records } = this.summary();
     return h('main', { class: 'topic-place' },
       h('h1', null, this.name, h('small', null,
-        `${count(partitions, 'partition')} · ${count(records, 'record')}`,
+        `${count(partitions, 'partition')} · ${records}`,
         Object.entries(topic.config ?? {}).map(([key, value]) => ` · ${key}=${value}`)),
       this.buttons()),
       topicTabs(this.name, 'Messages'),
+      this.app.diagnoses.list((one) => one.topic === this.name),
       this.isSending && sendForm(this.app, topic, this.subjects, (at) => this.sent(at)),
       topicRails(this),
       this.chart.view(),

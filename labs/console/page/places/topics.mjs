@@ -8,7 +8,7 @@ import { h } from '../view.mjs';
 const columns = [['Topic', 'wide'], ['Partitions', 'n'], ['Replicas', 'n'], ['Records', 'n'],
                  ['Size', 'n']];
 
-const known = (value, shown) => (value === undefined ? '…' : shown(value));
+const known = (value, shown) => (value === undefined ? '…' : value === null ? 'unknown' : shown(value));
 
 export default class TopicsPlace {
   constructor(app) {

@@ -65,7 +65,8 @@ export default class WirePlace {
     if (isFirst || !this.follows) this.moved();
   }
 
-  // To what the address names: a moment, or "#w=orders/0/142", the request that wrote that record.
+  // To what the address names: a moment, "#w=orders/0/142", the request that wrote that record, or
+  // "#r1797517004212772", the request that arrived then.
   moved() {
     const [, name, partition, offset] = /^#w=(.+)\/(\d+)\/(\d+)$/.exec(location.hash) ?? [];
     if (name) {
@@ -73,6 +74,9 @@ export default class WirePlace {
       const frame = this.writerOf(placeOf(topic, partition), Number(offset));
       if (!frame) this.miss(`the request that wrote offset ${offset} of ${topic}`);
       else this.player.go(frame);
+    } else if (location.hash.startsWith('#r')) {
+      const step = this.player.run.steps.find(({ exchange }) => `#r${exchange?.time_us}` === location.hash);
+      if (!step || !this.player.go(step.frame)) this.miss('this request any more');
     } else if (timeInHash()) {
       const { run, beats } = this.player;
       if (beats.length === 0 || timeInHash() < run.start) this.miss('this moment any more');
@@ -134,7 +138,8 @@ export default class WirePlace {
   informed() { this.start?.informed(); }
 
   view() {
-    if (!this.isAtStart) return recordingView(this.player, undefined, this.app.console);
+    const { console, diagnoses } = this.app;
+    if (!this.isAtStart) return recordingView(this.player, undefined, { ...console, diagnoses });
     const { live } = this.app.console;
     if (live !== false && this.follower.early) return this.app.waiting('Connecting to the recording …');
     this.isLoading ||= styled(import('./start.mjs')).then(({ default: StartPlace }) => {

@@ -1,4 +1,4 @@
-#include "labs/testing/risks.h"
+#include "labs/grader/diagnoses/risks.h"
 
 #include <fmt/format.h>
 

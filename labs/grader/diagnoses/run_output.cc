@@ -1,4 +1,4 @@
-#include "labs/testing/run_output.h"
+#include "labs/grader/diagnoses/run_output.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

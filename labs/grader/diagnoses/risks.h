@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "labs/testing/run_output.h"
+#include "labs/grader/diagnoses/run_output.h"
 
 namespace kraftlab {
 

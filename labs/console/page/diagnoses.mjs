@@ -1,0 +1,92 @@
+// The diagnoses of the live recording (notes/manual/diagnoses.md). Every page shows their number, and
+// the page of a group or topic shows its own.
+import { get, path } from './api.mjs';
+import { withCode } from './labels.mjs';
+import { clock, count } from './model/text.mjs';
+import { copyable } from './parts/copyable.mjs';
+import { h } from './view.mjs';
+
+/**
+ * @typedef {object} Diagnosis
+ * @property {string} code
+ * @property {'problem' | 'info'} level
+ * @property {string} title
+ * @property {string} text begins with the title
+ * @property {string} note
+ * @property {{ api: string, time_us: number }[]} requests
+ * @property {string} [topic]
+ * @property {string} [group]
+ * @property {string} [error]
+ * @property {string} [command]
+ */
+
+const refresh_ms = 3000;
+
+export class Diagnoses {
+  /** @type {{ diagnoses: Diagnosis[], past: Diagnosis[], summary: string }} */
+  report = { diagnoses: [], past: [], summary: '' };
+
+  /** @param {import('./place.mjs').App} app */
+  constructor(app) {
+    this.app = app;
+  }
+
+  // A failure takes the summary's place: it must not cover a page that is about something else.
+  async follow() {
+    if (!document.hidden) {
+      const shown = () => JSON.stringify([this.report.diagnoses, this.report.past]);
+      const before = shown();
+      this.report = await get('/api/diagnoses').catch((error) => ({ diagnoses: [], past: [], summary: error.message }));
+      if (shown() !== before || location.pathname === '/diagnoses') this.app.redraw();
+    }
+    if (this.app.console.live) setTimeout(() => this.follow(), refresh_ms);
+  }
+
+  counter() {
+    const all = this.report.diagnoses;
+    const problems = all.filter(({ level }) => level === 'problem').length;
+    const text = problems > 0 ? `✕ ${count(problems, 'problem')}` : count(all.length, 'diagnosis', 'diagnoses');
+    const props = { key: 'diagnoses', class: `counter ${problems > 0 ? 'bad' : ''}`, href: '/diagnoses' };
+    return all.length > 0 && h('a', props, text);
+  }
+
+  // It has a key, so that a form below it keeps its input when a diagnosis appears.
+  /** @param {(one: Diagnosis) => boolean} isShown */
+  list(isShown) {
+    const cards = this.report.diagnoses.filter(isShown).map((one) => this.card(one));
+    return cards.length > 0 && h('div', { key: 'diagnoses' }, cards);
+  }
+
+  /** @param {Diagnosis} one */
+  card({ code, level, title, text, note, requests, topic, group, command }) {
+    const link = (/** @type {string} */ href, /** @type {string} */ name) =>
+      href !== location.pathname && h('a', { href }, name);
+    const hasTopicPage = !['unknown-topic', 'replication-factor'].includes(code);
+    return h(
+      'div',
+      { class: `diagnosis ${level}`, 'data-code': code },
+      h('p', null, h('b', null, level === 'problem' && '✕ ', withCode(title)), withCode(text.slice(title.length))),
+      command && copyable(command),
+      h(
+        'p',
+        { class: 'sources' },
+        requests.map(({ api, time_us: time }) => link(`/#r${time}`, `${api} at ${clock(time / 1000)}`)),
+        group && link(path('groups', group), 'Its group'),
+        topic && hasTopicPage && link(path('t', topic), 'Its topic'),
+        this.app.console.labs === false ? h('span', null, `Read on: ${note}`) : link(`/${note}`, 'Read the note'),
+      ),
+    );
+  }
+
+  // The cause of a request's error, also if it has been fixed since. Of equal errors, only the latest has a diagnosis.
+  /** @param {{ row: { error?: string, object: string }, exchange: { time_us: number } }} step */
+  causeOf({ row, exchange }) {
+    const alike = [...this.report.diagnoses, ...this.report.past].filter(
+      ({ error, topic, code }) =>
+        error === row.error && code !== 'not-authorized' && (!topic || row.object.split(/[[, ]/).includes(topic)),
+    );
+    const own = alike.find(({ requests }) => requests.some(({ time_us: time }) => time === exchange.time_us));
+    const one = own ?? alike[0];
+    return one && [!own && ' About the latest such error:', withCode(one.text.slice(one.title.length))];
+  }
+}

@@ -1,0 +1,252 @@
+// Why a client does not get to its work: wrong-security-protocol, authentication-failed and
+// advertised-address.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "broker/core/lost_clients.h"
+#include "broker/evidence/wrong_protocol.h"
+#include "labs/grader/diagnoses/catalog.h"
+#include "labs/grader/model/access_view.h"
+#include "protocol/api/03_metadata.h"
+#include "protocol/api/10_find_coordinator.h"
+#include "protocol/error_codes.h"
+
+namespace kraftlab::diagnoses {
+namespace {
+
+using kafka::ApiKey;
+using Route = std::pair<std::string, std::string>;  // a client's host, and the listener
+
+constexpr Term security_protocol{.usual = "security.protocol", .kafka_python = "security_protocol"};
+
+ApiKey api_of(const Exchange* exchange) {
+  return static_cast<ApiKey>(exchange->header.api_key);
+}
+
+bool is_past_login(const Exchange* exchange) {
+  const ApiKey api = api_of(exchange);
+  return api != ApiKey::ApiVersions && api != ApiKey::SaslHandshake &&
+         api != ApiKey::SaslAuthenticate;
+}
+
+bool was_served(const Connection& connection) {
+  return std::ranges::any_of(connection.exchanges, [](const Exchange* exchange) {
+    return exchange->response && is_past_login(exchange);
+  });
+}
+
+// Of a connection that was never served. `last` is its last request, with the error of its login.
+std::optional<Diagnosis> failed_login(const Traffic& traffic, const Fact& last, bool needs_sasl) {
+  const Connection& connection = traffic.connection(last);
+  const std::string who = last.frame != 0 ? "Client " + in_backticks(last.client_id)
+                                          : "A client at " + in_backticks(connection.host);
+  const auto mismatch = [&](std::string_view did, std::string_view is, std::string_view values) {
+    return Diagnosis{.code = "wrong-security-protocol",
+                     .proof = {last},
+                     .title = fmt::format("{} {}, but the listener {} {}.", who, did,
+                                          in_backticks(connection.listener), is),
+                     .text = fmt::format("Set {} to {}, or connect to another listener's port.",
+                                         spelled(traffic, last, security_protocol), values),
+                     .note = "security.md"};
+  };
+  if (connection.first_byte == kafka::evidence::unexpected_tls.first_byte) {
+    return mismatch("uses TLS", "does not", needs_sasl ? "`SASL_PLAINTEXT`" : "`PLAINTEXT`");
+  }
+  if (connection.first_byte == kafka::evidence::unexpected_plaintext.first_byte) {
+    return mismatch("uses no TLS", "requires it",
+                    needs_sasl ? "`SASL_SSL`" : "`SSL` or `SASL_SSL`");
+  }
+  if (has_error(last, kafka::ErrorCode::IllegalSaslState)) {
+    return mismatch("uses SASL", "does not", "`PLAINTEXT`, or with TLS to `SSL`");
+  }
+  if (last.error > 0) {
+    return Diagnosis{.code = "authentication-failed",
+                     .proof = {last},
+                     .title = fmt::format("{} could not authenticate.", who),
+                     .text = has_error(last, kafka::ErrorCode::UnsupportedSaslMechanism)
+                                 ? "The listener does not offer its SASL mechanism. Choose one of "
+                                   "the broker's `sasl.enabled.mechanisms`."
+                                 : "Check its user name and password, and that the user has "
+                                   "credentials for this SASL mechanism.",
+                     .note = "security.md"};
+  }
+  const auto& all = connection.exchanges;
+  if (needs_sasl && !connection.is_open() && std::ranges::any_of(all, is_past_login) &&
+      all.front()->sequence == 0 && std::ranges::count(all, ApiKey::SaslHandshake, api_of) == 0) {
+    return mismatch("did not authenticate", "requires SASL",
+                    "`SASL_PLAINTEXT`, or with TLS to `SASL_SSL`, and give it credentials");
+  }
+  return std::nullopt;
+}
+
+void failed_logins(const Traffic& traffic, Diagnoses& found) {
+  std::set<std::string> with_sasl;
+  for (const UserLogin& login : logins_of(traffic.model)) {
+    if (!login.mechanism.empty()) {
+      with_sasl.insert(traffic.connection(login).listener);
+    }
+  }
+  std::map<uint64_t, Fact> refused;
+  for (const Fact& login : refused_logins_of(traffic.model)) {
+    refused[login.connection] = login;
+  }
+  // By host and client id. A client that fails before its first request has no id.
+  std::map<std::pair<std::string, std::string>, Diagnosis> latest;
+  std::multimap<int64_t, uint64_t> by_time;
+  for (const auto& [id, connection] : traffic.connections) {
+    by_time.emplace(connection.opened_us, id);
+  }
+  for (const auto& [opened_us, id] : by_time) {
+    const Connection& connection = traffic.connections.at(id);
+    const Fact last = refused.contains(id) ? refused[id]
+                      : connection.exchanges.empty()
+                          ? Fact{.connection = id, .arrived_us = opened_us}
+                          : traffic.model.fact_of(*connection.exchanges.back());
+    const std::pair key(connection.host, std::string(client_name(last)));
+    const bool needs_sasl =
+        with_sasl.contains(connection.listener) || connection.listener.starts_with("SASL");
+    if (was_served(connection)) {
+      latest.erase(key);
+      latest.erase({connection.host, ""});
+    } else if (auto one = failed_login(traffic, last, needs_sasl)) {
+      latest[key] = std::move(*one);
+    }
+  }
+  for (auto& [key, one] : latest) {
+    found.push_back(std::move(one));
+  }
+}
+
+// Where a Metadata response sends its client. Empty if it names a topic that does not exist.
+std::string advertised_in(const Exchange& exchange) {
+  const auto response = response_in<kafka::MetadataResponse>(exchange);
+  if (!response || response->brokers.empty() ||
+      std::ranges::any_of(response->topics, [](auto& topic) { return topic.error_code != 0; })) {
+    return "";
+  }
+  return fmt::format("{}:{}", response->brokers[0].host, response->brokers[0].port);
+}
+
+bool is_reachable(const Traffic& traffic, const Connection& from, const std::string& address) {
+  return from.host == "127.0.0.1" &&
+         (traffic.reachable.contains(address) ||
+          (address.starts_with("localhost:") &&
+           traffic.reachable.contains(from.host + address.substr(address.find(':')))));
+}
+
+// Asks the broker's own detector (broker/core/lost_clients.h) about the requests of one route.
+std::optional<Diagnosis> lost_client(const Traffic& traffic,
+                                     const std::vector<const Fact*>& facts) {
+  kafka::LostClients clients;
+  std::string address;
+  for (const Fact* fact : facts) {
+    const Exchange& exchange = traffic.exchange(*fact);
+    const Connection& connection = traffic.connection(*fact);
+    const ApiKey api = api_of(&exchange);
+    kafka::ClientQuestion question{.client = {.client_id = connection.client},
+                                   .connection_id = fact->connection,
+                                   .text = exchange.request,
+                                   .about_group = api == ApiKey::FindCoordinator,
+                                   .is_java = connection.library == Client::Java};
+    const int64_t now_ms = fact->arrived_us / 1000;
+    if (const auto request = request_in<kafka::MetadataRequest>(exchange)) {
+      address = advertised_in(exchange);
+      question.sends_here = request->topics.has_value();
+    } else if (const auto response = response_in<kafka::FindCoordinatorResponse>(exchange)) {
+      question.sends_here = std::ranges::max(kafka::error_codes_in(*response)) == 0;
+    } else if (api == ApiKey::ApiVersions) {
+      clients.on_connect(fact->connection, now_ms);
+    } else if (!kafka::LostClients::is_greeting(api)) {
+      clients.on_served(question.client, now_ms);
+    }
+    const auto lost =
+        question.sends_here && !address.empty() && !is_reachable(traffic, connection, address)
+            ? clients.on_question(question, now_ms)
+            : std::nullopt;
+    if (lost) {
+      return Diagnosis{
+          .code = "advertised-address",
+          .proof = {*fact},
+          .title = fmt::format("Client {} probably cannot reach the advertised address {}.",
+                               in_backticks(fact->client_id), in_backticks(address)),
+          .text = fmt::format("It reached the listener {} from {}, and was told to connect there. "
+                              "Instead, it asked {} more times in {} s. Set `advertised.listeners` "
+                              "to an address that this client can reach, or give its network a "
+                              "listener of its own.",
+                              in_backticks(connection.listener), in_backticks(connection.host),
+                              lost->retries, lost->for_ms / 1000),
+          .note = "listeners.md"};
+    }
+    if (&exchange == connection.exchanges.back() && !connection.is_open()) {
+      clients.on_disconnect(fact->connection, question.client);
+    }
+  }
+  return std::nullopt;
+}
+
+// Some clients ask only once, and then retry the advertised address in silence. A tap, which records
+// no events, advertises its own addresses.
+std::optional<Diagnosis> silent_client(const Traffic& traffic,
+                                       const std::vector<const Fact*>& facts) {
+  constexpr int64_t patience_us = 5 * second_us;
+  const Fact* told = nullptr;
+  for (const Fact* fact : facts) {
+    const ApiKey api = api_of(&traffic.exchange(*fact));
+    if (!kafka::LostClients::is_greeting(api) && api != ApiKey::GetTelemetrySubscriptions) {
+      return std::nullopt;
+    }
+    told = api == ApiKey::Metadata && traffic.age_us(*fact) > patience_us ? fact : told;
+  }
+  const std::string address = told != nullptr ? advertised_in(traffic.exchange(*told)) : "";
+  if (address.empty() || traffic.reachable.empty() || traffic.model.events.empty() ||
+      is_reachable(traffic, traffic.connection(*told), address)) {
+    return std::nullopt;
+  }
+  return Diagnosis{
+      .code = "advertised-address",
+      .is_problem = false,
+      .proof = {*told},
+      .title = fmt::format("Client {} was told to connect to {}, and has done no work since.",
+                           in_backticks(told->client_id), in_backticks(address)),
+      .text =
+          fmt::format("Either it only wanted metadata, or it cannot reach that address from {}. "
+                      "In that case, correct the listener {} in `advertised.listeners`.",
+                      in_backticks(traffic.connection(*told).host),
+                      in_backticks(traffic.connection(*told).listener)),
+      .note = "listeners.md"};
+}
+
+// Only a partition's leader gets Produce and Fetch, so they prove that a route's addresses work.
+void lost_clients(const Traffic& traffic, Diagnoses& found) {
+  std::map<Route, std::vector<const Fact*>> unproven;
+  std::map<Route, const Fact*> proven;
+  for (const Fact& fact : traffic.model.requests) {
+    const Connection& connection = traffic.connection(fact);
+    const Route route(connection.host, connection.listener);
+    const ApiKey api = api_of(&traffic.exchange(fact));
+    const Fact*& proof = proven[route];
+    if (api == ApiKey::Produce || api == ApiKey::Fetch) {
+      proof = &fact;
+      unproven.erase(route);
+    } else if (proof == nullptr || (proof->node == fact.node && !is_same_broker(*proof, fact))) {
+      unproven[route].push_back(&fact);
+    }
+  }
+  for (const auto& [route, facts] : unproven) {
+    if (auto one = lost_client(traffic, facts)) {
+      found.push_back(std::move(*one));
+    } else if (auto silent = silent_client(traffic, facts)) {
+      found.push_back(std::move(*silent));
+    }
+  }
+}
+
+}  // namespace
+
+void diagnose_connections(const Traffic& traffic, Diagnoses& found) {
+  failed_logins(traffic, found);
+  lost_clients(traffic, found);
+}
+
+}  // namespace kraftlab::diagnoses

@@ -1,0 +1,193 @@
+// The traffic's readings and members. A Fetch names no group, so a reading gets the group whose
+// committed offset its client asked for just before.
+#include <algorithm>
+
+#include "labs/grader/diagnoses/traffic.h"
+#include "labs/grader/model/offset_lookups.h"
+#include "protocol/api/09_offset_fetch.h"
+#include "protocol/api/11_join_group.h"
+#include "protocol/api/12_heartbeat.h"
+#include "protocol/api/13_leave_group.h"
+#include "protocol/api/14_sync_group.h"
+#include "protocol/api/68_consumer_group_heartbeat.h"
+#include "protocol/consumer_protocol.h"
+
+namespace kraftlab::diagnoses {
+namespace {
+
+struct CommittedOffset : Fact {
+  std::string group;
+  int64_t offset = -1;
+};
+
+// What one client has done about one partition.
+struct Cursor {
+  std::map<uint64_t, CommittedOffset> committed;  // by frame, until a Fetch uses it
+  std::map<uint64_t, OffsetLookup> ends;          // likewise
+  std::map<uint64_t, Reading*> readings;          // by connection
+  Reading* latest = nullptr;
+};
+using Cursors = std::map<std::pair<std::string, Place>, Cursor>;
+
+void note_committed(const Traffic& traffic, const Fact& fact, const std::string& group,
+                    const auto& topics, Cursors& cursors) {
+  for (const auto& topic : topics) {
+    std::string name = topic.name;
+    if constexpr (requires { topic.topic_id; }) {
+      name = traffic.model.topic_named(topic.name, topic.topic_id);
+    }
+    for (const auto& one : topic.partitions) {
+      if (one.error_code == 0) {
+        cursors[{traffic.connection(fact).client, {name, one.partition_index}}]
+            .committed[fact.frame] = {fact, group, one.committed_offset};
+      }
+    }
+  }
+}
+
+// Removes and returns the newest one before that frame, if it fits.
+template <class T>
+std::optional<T> take_before(std::map<uint64_t, T>& pending, uint64_t frame, const auto& fits) {
+  const auto later = pending.lower_bound(frame);
+  if (later == pending.begin() || !fits(std::prev(later)->second)) {
+    return std::nullopt;
+  }
+  return pending.extract(std::prev(later)).mapped();
+}
+
+bool continues(const Reading& reading, const Fetch& fetch) {
+  return fetch.offset >= reading.last().offset &&
+         fetch.offset <= std::max(reading.last().offset, reading.last().next);
+}
+
+Reading& reading_for(Traffic& traffic, Cursor& cursor, const Fetch& fetch) {
+  Reading* own = cursor.readings[fetch.connection];
+  const auto committed =
+      take_before(cursor.committed, fetch.frame, [&](const CommittedOffset& one) {
+        return traffic.connection(one).closed_us > fetch.arrived_us &&
+               (own == nullptr || own->group == one.group);
+      });
+  if (own != nullptr && (!committed || continues(*own, fetch))) {
+    return *own;
+  }
+  const auto end = take_before(cursor.ends, fetch.frame,
+                               [&](const OffsetLookup& one) { return one.offset == fetch.offset; });
+  if (!committed && !end && cursor.latest != nullptr && continues(*cursor.latest, fetch)) {
+    return *cursor.latest;
+  }
+  Reading reading{.is_from_end = end.has_value()};
+  if (committed) {
+    reading.group = committed->group;
+    reading.committed = committed->offset;
+    reading.start.push_back(*committed);
+  }
+  if (end) {
+    reading.start.push_back(*end);
+  }
+  reading.start.push_back(fetch);
+  const std::string reader = committed ? committed->group : '\0' + fetch.client_id;
+  return traffic.readings[fetch.topic][reader][fetch.partition].emplace_back(std::move(reading));
+}
+
+int64_t partitions_in(const auto& topics) {
+  int64_t count = 0;
+  for (const auto& topic : topics) {
+    count += std::ssize(topic.partitions);
+  }
+  return count;
+}
+
+// `fact` is a request of that member. Before version 4, a first JoinGroup has no member id.
+Member& member_of(Traffic& traffic, const Fact& fact, const std::string& group,
+                  const std::string& id) {
+  Member& member = traffic.groups[group][id.empty() ? std::to_string(fact.connection) : id];
+  member.heard = fact.frame > member.heard.frame ? fact : member.heard;
+  return member;
+}
+
+void read_member_request(Traffic& traffic, const Exchange& exchange) {
+  const Fact& fact = traffic.model.requests[exchange.frame - 1];
+  if (const auto heartbeat = request_in<kafka::HeartbeatRequest>(exchange)) {
+    member_of(traffic, fact, heartbeat->group_id, heartbeat->member_id);
+  } else if (const auto sync = request_in<kafka::SyncGroupRequest>(exchange)) {
+    Member& member = member_of(traffic, fact, sync->group_id, sync->member_id);
+    const auto response = response_in<kafka::SyncGroupResponse>(exchange);
+    if (response && response->error_code == 0) {
+      const auto assigned = kafka::decode_assignment(response->assignment);
+      member.partitions = assigned ? partitions_in(assigned->assigned_partitions) : 0;
+    }
+  } else if (const auto leave = request_in<kafka::LeaveGroupRequest>(exchange)) {
+    for (const auto& one : leave->members) {
+      member_of(traffic, fact, leave->group_id, one.member_id).reason = one.reason.value_or("");
+    }
+  } else if (const auto request = request_in<kafka::ConsumerGroupHeartbeatRequest>(exchange)) {
+    const auto response = response_in<kafka::ConsumerGroupHeartbeatResponse>(exchange);
+    if (response && response->error_code == 0) {
+      Member& member = member_of(traffic, fact, request->group_id,
+                                 response->member_id.value_or(request->member_id));
+      member.topics = request->subscribed_topic_names.value_or(member.topics);
+      if (response->assignment) {
+        member.partitions = partitions_in(response->assignment->topic_partitions);
+      }
+    }
+  }
+}
+
+}  // namespace
+
+void read_readings(Traffic& traffic) {
+  const Model& model = traffic.model;
+  Cursors cursors;
+  for_each<kafka::OffsetFetchRequest, kafka::OffsetFetchResponse>(
+      model, [&](const Exchange& exchange, const auto& request, const auto* response) {
+        if (response == nullptr) {
+          return;
+        }
+        const Fact fact = model.fact_of(exchange);
+        note_committed(traffic, fact, request.group_id, response->topics, cursors);
+        for (const auto& group : response->groups) {
+          note_committed(traffic, fact, group.group_id, group.topics, cursors);
+        }
+      });
+  for (const OffsetLookup& lookup : offset_lookups(model)) {
+    if (lookup.is_for_end && lookup.error == 0) {
+      cursors[{traffic.connection(lookup).client, {lookup.topic, lookup.partition}}]
+          .ends[lookup.frame] = lookup;
+    }
+  }
+  for (const Fetch& fetch : model.fetches) {
+    if (fetch.replica >= 0 || traffic.is_before_deletion(fetch.topic, fetch.arrived_us)) {
+      continue;
+    }
+    Cursor& cursor = cursors[{traffic.connection(fetch).client, {fetch.topic, fetch.partition}}];
+    Reading& reading = reading_for(traffic, cursor, fetch);
+    cursor.latest = cursor.readings[fetch.connection] = &reading;
+    reading.fetches.push_back(&fetch);
+    reading.lowest = std::min(reading.lowest, fetch.offset);
+    reading.answered = fetch.error == 0 && fetch.high_watermark >= 0 ? &fetch : reading.answered;
+    reading.delivery = fetch.is_delivery() ? &fetch : reading.delivery;
+  }
+}
+
+void read_members(Traffic& traffic) {
+  for (const Join& join : joins_of(traffic.model)) {
+    if (join.error > 0 || join.protocol > GroupProtocol::Consumer) {
+      continue;
+    }
+    Member& member = member_of(traffic, join, join.group, join.member);
+    member.join = join;
+    const auto request = request_in<kafka::JoinGroupRequest>(traffic.exchange(join));
+    if (request && request->protocol_type == "consumer" && !request->protocols.empty()) {
+      const auto subscription = kafka::decode_subscription(request->protocols[0].metadata);
+      member.topics = subscription ? subscription->topics : member.topics;
+    }
+  }
+  for (const Exchange& exchange : traffic.model.exchanges) {
+    read_member_request(traffic, exchange);
+  }
+  for (const Leave& leave : leaves_of(traffic.model)) {
+    member_of(traffic, leave, leave.group, leave.member).left = leave;
+  }
+}
+
+}  // namespace kraftlab::diagnoses

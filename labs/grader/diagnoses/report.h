@@ -1,0 +1,18 @@
+// The diagnoses of a recording for programs and for people. notes/manual/diagnoses.md has the fields.
+#pragma once
+
+#include <nlohmann/json.hpp>
+#include <string>
+
+#include "labs/grader/diagnoses/traffic.h"
+
+namespace kraftlab::diagnoses {
+
+// `bootstrap` goes into the commands, unless it is empty. `remark` ends the summary.
+nlohmann::json report_on(const Traffic& traffic, const std::string& bootstrap,
+                         const std::string& remark);
+
+// `is_brief`: the recording and its broker are gone, so there are no requests, commands or summary.
+std::string report_text(const nlohmann::json& report, size_t columns, bool is_brief);
+
+}  // namespace kraftlab::diagnoses

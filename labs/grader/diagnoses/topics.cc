@@ -1,0 +1,252 @@
+// What follows a topic's lookup: unknown-topic and closed-without-produce.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <ranges>
+
+#include "broker/base/edit_distance.h"
+#include "broker/core/lost_clients.h"
+#include "labs/grader/diagnoses/catalog.h"
+#include "labs/grader/diagnoses/shared/causes.h"
+#include "labs/grader/verdict/terms.h"
+#include "protocol/api/03_metadata.h"
+#include "protocol/api/10_find_coordinator.h"
+
+namespace kraftlab::diagnoses {
+namespace {
+
+constexpr size_t examined_topics_max = 100;  // each is compared with all topics or connections
+
+// The latest requests about one topic.
+struct TopicUse {
+  const Fact* miss = nullptr;  // a lookup that did not find it
+  int misses = 0;
+  const Fact* write = nullptr;
+  const Fact* fetch = nullptr;
+  const Member* subscriber = nullptr;
+  bool has_delivery = false;
+};
+using TopicUses = std::map<std::string, TopicUse>;
+
+TopicUses topic_uses(const Traffic& traffic) {
+  using enum kafka::ErrorCode;
+  TopicUses uses;
+  for (const TopicLookup& lookup : traffic.model.lookups) {
+    if (has_error(lookup, UnknownTopicOrPartition) || has_error(lookup, InvalidTopicException)) {
+      uses[lookup.topic].miss = &lookup;
+      ++uses[lookup.topic].misses;
+    }
+  }
+  for (const auto& [topic, writes] : traffic.writes) {
+    uses[topic].write = &writes.back();
+  }
+  for (const Fetch& fetch : traffic.model.fetches) {
+    TopicUse& use = uses[fetch.topic];
+    use.fetch = &fetch;
+    use.has_delivery = use.has_delivery || fetch.is_delivery();
+  }
+  for (const auto& [group, members] : traffic.groups) {
+    for (const auto& [id, member] : members) {
+      for (const std::string& topic : member.topics) {
+        TopicUse& use = uses[topic];
+        use.subscriber = &member;
+        // In the consumer protocol, only the coordinator looks for the topic.
+        if (use.miss == nullptr && member.partitions == 0 && !traffic.topics.contains(topic)) {
+          use.miss = &member.heard;
+        }
+      }
+    }
+  }
+  return uses;
+}
+
+// The nearest first, and then the oldest. orders-1 is no misspelling of orders-2.
+std::vector<std::string> similar_topics(const Traffic& traffic, const std::string& name,
+                                        const TopicUses& uses) {
+  const auto without_numbers = [](std::string text) {
+    std::ranges::replace_if(text, [](char c) { return c >= '0' && c <= '9'; }, '0');
+    return text;
+  };
+  const std::string pattern = without_numbers(name);
+  std::multimap<std::pair<size_t, int64_t>, std::string> ranked;
+  for (const std::string& topic : traffic.topics) {
+    if (without_numbers(topic) != pattern && is_similar_name(name, topic)) {
+      const Fact* miss = all_at(uses, topic).miss;
+      ranked.insert(
+          {{kafka::edit_distance(name, topic), miss != nullptr ? miss->arrived_us : 0}, topic});
+    }
+  }
+  const auto names = std::views::values(ranked);
+  return {names.begin(), names.end()};
+}
+
+// librdkafka looks for its coordinator, but does not join while none of its topics exists.
+std::string group_behind(const Traffic& traffic, const TopicUse& use) {
+  if (use.subscriber != nullptr || use.write != nullptr) {
+    return use.subscriber != nullptr ? use.subscriber->join.group : "";
+  }
+  const Connection& own = traffic.connection(*use.miss);
+  std::string group;
+  for (const auto& [id, other] : traffic.connections) {
+    if (other.client != own.client || other.opened_us > own.closed_us ||
+        other.closed_us < own.opened_us - second_us) {
+      continue;
+    }
+    for (const Exchange* exchange : other.exchanges) {
+      const auto asked = request_in<kafka::FindCoordinatorRequest>(*exchange);
+      if (asked && asked->key_type == 0) {
+        group =
+            asked->coordinator_keys.empty() ? asked->coordinator_key : asked->coordinator_keys[0];
+      }
+    }
+  }
+  const bool is_at_work = std::ranges::any_of(all_at(traffic.groups, group), [&](const auto& one) {
+    return one.second.join.frame < use.miss->frame &&
+           traffic.connection(one.second.heard).closed_us > use.miss->arrived_us;
+  });
+  return is_at_work ? "" : group;
+}
+
+bool may_create_topic(const Traffic& traffic, const Fact& lookup) {
+  const auto request = request_in<kafka::MetadataRequest>(traffic.exchange(lookup));
+  return request && request->allow_auto_topic_creation && request->topics &&
+         !request->topics->empty();
+}
+
+// Since `last`, a client with the same id has used the other topic in the same way.
+bool has_corrected_name(const Traffic& traffic, const Fact& last, const TopicUse& wrong,
+                        const TopicUse& other, bool is_consumer) {
+  const auto follows = [&](const Fact* use) {
+    return use != nullptr && client_name(*use) == client_name(last) &&
+           traffic.connection(*use).opened_us > last.arrived_us;
+  };
+  return (wrong.write == nullptr && follows(other.fetch)) ||
+         (wrong.fetch == nullptr && !is_consumer && follows(other.write));
+}
+
+bool has_other_subscription(const Traffic& traffic, const Diagnosis& one) {
+  return std::ranges::any_of(all_at(traffic.groups, one.group), [&](const auto& member) {
+    return member.second.join.frame > one.proof.back().frame &&
+           std::ranges::count(member.second.topics, one.topic) == 0;
+  });
+}
+
+bool is_known_topic(const Traffic& traffic, const std::string& topic, const TopicUse& use) {
+  if (use.miss == nullptr || traffic.is_before_deletion(topic, use.miss->arrived_us)) {
+    return true;
+  }
+  if (!traffic.topics.contains(topic)) {  // Kafka Streams creates its topics in the rebalance
+    return use.subscriber != nullptr && use.subscriber->partitions < 0 &&
+           traffic.is_open(use.subscriber->heard);
+  }
+  const Topic* known = traffic.model.topic(topic);
+  return (known != nullptr && known->created) || use.has_delivery ||
+         (use.write != nullptr) == (use.fetch != nullptr) || !may_create_topic(traffic, *use.miss);
+}
+
+std::optional<Diagnosis> unknown_topic(const Traffic& traffic, const std::string& topic,
+                                       const TopicUses& uses) {
+  const TopicUse& use = uses.at(topic);
+  const bool exists = traffic.topics.contains(topic);
+  const std::vector<std::string> candidates = similar_topics(traffic, topic, uses);
+  const std::string similar = candidates.empty() ? "" : candidates[0];
+  const TopicUse& other = all_at(uses, similar);
+  const Fact& last = !exists ? *use.miss : use.write != nullptr ? *use.write : *use.fetch;
+  const bool is_older = other.miss == nullptr || other.miss->frame < use.miss->frame;
+  if (exists && use.write != nullptr && (similar.empty() || !is_older)) {
+    return std::nullopt;
+  }
+  Diagnosis one{.code = "unknown-topic",
+                .topic = topic,
+                .group = group_behind(traffic, use),
+                .proof = {*use.miss, last},
+                .text = similar.empty() ? "" : "Did you mean " + in_backticks(similar) + "? ",
+                .note = "topic.md"};
+  const auto is_used_instead = [&](const std::string& name) {
+    return has_corrected_name(traffic, last, use, all_at(uses, name), !one.group.empty());
+  };
+  one.is_past = !traffic.is_open(last) && (has_other_subscription(traffic, one) ||
+                                           std::ranges::any_of(candidates, is_used_instead));
+  if (exists) {
+    one.is_problem =
+        use.write != nullptr ? other.fetch != nullptr && !other.has_delivery : !similar.empty();
+    one.title = fmt::format("Client {} {} {}, which did not exist until a client asked for it.",
+                            in_backticks(last.client_id),
+                            use.write != nullptr ? "writes to" : "reads the empty topic",
+                            in_backticks(topic));
+    one.text +=
+        "With `auto.create.topics.enable`, a misspelled name becomes a new topic. Check that the "
+        "producer and the consumer use the same name.";
+    return one;
+  }
+  // A tool may only check that a topic is absent.
+  one.is_problem = !traffic.deleted_us.contains(topic) &&
+                   (!similar.empty() || !one.group.empty() || use.misses > 2);
+  one.title = fmt::format("Client {} asked for the topic {}, which does not exist.",
+                          in_backticks(last.client_id), in_backticks(topic));
+  one.text +=
+      has_error(last, kafka::ErrorCode::InvalidTopicException)
+          ? "A name may have up to 249 ASCII letters, digits, dots, underscores and hyphens."
+          : "Correct the name, or create the topic.";
+  return one;
+}
+
+// Since the lookup's connection began, its client has only introduced itself and disconnected.
+bool has_only_looked(const Traffic& traffic, const TopicLookup& lookup) {
+  const Connection& own = traffic.connection(lookup);
+  const auto is_introduction = [](const Exchange* exchange) {
+    const auto api = static_cast<kafka::ApiKey>(exchange->header.api_key);
+    return (kafka::LostClients::is_greeting(api) && api != kafka::ApiKey::FindCoordinator) ||
+           api == kafka::ApiKey::GetTelemetrySubscriptions;
+  };
+  return own.opened_us >= traffic.recording.from_us &&
+         std::ranges::all_of(std::views::values(traffic.connections), [&](const Connection& one) {
+           return one.closed_us < own.opened_us || one.client != own.client ||
+                  (!one.is_open() && std::ranges::all_of(one.exchanges, is_introduction));
+         });
+}
+
+void closed_without_produce(const Traffic& traffic, Diagnoses& found) {
+  std::set<std::pair<std::string_view, std::string_view>> seen;
+  for (const TopicLookup& lookup : traffic.model.lookups | std::views::reverse) {
+    if (seen.size() < examined_topics_max &&
+        seen.emplace(client_name(lookup), lookup.topic).second &&
+        (lookup.error == 0 || has_error(lookup, kafka::ErrorCode::UnknownTopicOrPartition)) &&
+        traffic.topics.contains(lookup.topic) && has_only_looked(traffic, lookup) &&
+        may_create_topic(traffic, lookup)) {
+      found.push_back(
+          {.code = "closed-without-produce",
+           .is_problem = false,
+           .topic = lookup.topic,
+           .proof = {lookup},
+           .title =
+               fmt::format("Client {} looked up {}, and disconnected without sending a record.",
+                           in_backticks(lookup.client_id), in_backticks(lookup.topic)),
+           .text = fmt::format("It may have had nothing to send. Otherwise, its records were still "
+                               "in its queue: call {} before the program exits, and check each "
+                               "record's result.",
+                               spelled(traffic, lookup, terms::flush)),
+           .note = "producer.md"});
+    }
+  }
+}
+
+}  // namespace
+
+void diagnose_topics(const Traffic& traffic, Diagnoses& found) {
+  const TopicUses uses = topic_uses(traffic);
+  std::multimap<uint64_t, std::string, std::greater<>> unknown;  // the newest first
+  for (const auto& [topic, use] : uses) {
+    if (!is_known_topic(traffic, topic, use)) {
+      unknown.emplace(use.miss->frame, topic);
+    }
+  }
+  for (const auto& [frame, topic] : unknown | std::views::take(examined_topics_max)) {
+    if (auto one = unknown_topic(traffic, topic, uses)) {
+      found.push_back(std::move(*one));
+    }
+  }
+  closed_without_produce(traffic, found);
+}
+
+}  // namespace kraftlab::diagnoses

@@ -1,0 +1,143 @@
+// Traffic: the model of a recording, with the views that the diagnoses share. Pure.
+//
+// A recording may be of a load test, whose records would fill the memory. So the model has none, and
+// `writes` has their batches. The views leave out what happened to a topic before it was deleted.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "labs/grader/diagnoses/recording.h"
+#include "labs/grader/model/group_view.h"
+#include "labs/grader/model/model.h"
+#include "protocol/api/01_fetch.h"
+
+namespace kraftlab::diagnoses {
+
+inline constexpr int64_t second_us = 1'000'000;
+
+using Place = std::pair<std::string, int32_t>;  // topic and partition
+using Settings = std::map<std::string, std::string>;
+
+struct Connection {
+  std::string listener;
+  std::string host;
+  // Host, process and client id. Clients that have all three in common cannot be told apart.
+  std::string client;
+  Client library = Client::Unknown;
+  int64_t opened_us = 0;
+  int64_t closed_us = INT64_MAX;
+  std::vector<const Exchange*> exchanges;
+  int first_byte = -1;  // broker/evidence/wrong_protocol.h
+
+  bool is_open() const { return closed_us == INT64_MAX; }
+};
+
+// One partition of a Produce request.
+struct Write : Fact {
+  std::string topic;
+  int32_t partition = 0;
+  int16_t acks = 0;
+  int64_t count = 0;
+  int64_t offset = -1;
+  int64_t timestamp_ms = -1;
+  bool is_idempotent = false;
+  std::string transactional_id;
+  std::string message;             // of its error
+  std::span<const uint8_t> batch;  // of a large one, the beginning and then zeros
+};
+
+// A consumer's way through one partition, from where it started. It continues after a reconnect.
+struct Reading {
+  std::string group;  // empty: it asked for no committed offset
+  int64_t committed = -1;
+  bool is_from_end = false;
+  std::vector<Fact> start;  // the OffsetFetch and ListOffsets that chose its offset
+  std::vector<const Fetch*> fetches;
+  const Fetch* answered = nullptr;  // the last one without an error
+  const Fetch* delivery = nullptr;  // the last one with records
+  int64_t lowest = INT64_MAX;       // offset that it asked for
+
+  const Fetch& first() const { return *fetches.front(); }
+  const Fetch& last() const { return *fetches.back(); }
+};
+
+struct Member {
+  Join join;   // its latest
+  Fact heard;  // its latest request
+  std::vector<std::string> topics;
+  int64_t partitions = -1;  // that it was assigned; -1: not known
+  std::optional<Fact> left;
+  std::string reason;  // for leaving, if the client gave one
+};
+
+struct Traffic {
+  Traffic(Recording source, History history);
+  Traffic(const Traffic&) = delete;  // the views point into the model
+  Traffic& operator=(const Traffic&) = delete;
+
+  const Connection& connection(const Fact& fact) const { return connections.at(fact.connection); }
+  const Exchange& exchange(const Fact& fact) const { return model.exchanges.at(fact.frame - 1); }
+  bool is_open(const Fact& fact) const { return connection(fact).is_open(); }
+  int64_t age_us(const Fact& fact) const { return recording.to_us - fact.arrived_us; }
+  bool is_before_deletion(const std::string& topic, int64_t time_us) const;
+  // Empty if it is not known.
+  std::string setting(const std::string& topic, const std::string& name) const;
+  kafka::FetchResponse::PartitionData response_to(const Fetch& fetch) const;
+
+  Recording recording;  // without its entries
+  Model model;
+  std::map<uint64_t, Connection> connections;
+  std::set<std::string> topics;  // that exist
+  std::map<std::string, int64_t> deleted_us;
+  std::map<std::string, std::vector<Write>> writes;  // by topic
+  // By topic, group and partition. Without a group, the key is a zero byte and the client id.
+  std::map<std::string, std::map<std::string, std::map<int32_t, std::deque<Reading>>>> readings;
+  std::map<std::pair<std::string, Place>, std::vector<const Commit*>>
+      commits;                                                  // accepted; by group
+  std::map<std::string, std::map<std::string, Member>> groups;  // and by member id
+
+  // From the admin API, if the brokers run:
+  std::map<std::string, Settings> settings;  // by topic
+  std::set<std::string> reachable;           // addresses, from this machine
+};
+
+void read_readings(Traffic& traffic);  // consumers.cc
+void read_members(Traffic& traffic);
+
+// The keys and values of its first records.
+std::vector<std::pair<std::optional<std::string>, std::string>> sample_of(const Write& write,
+                                                                          size_t count);
+
+inline bool has_error(const Fact& fact, kafka::ErrorCode code) {
+  return fact.error == static_cast<int16_t>(code);
+}
+
+// Its client id, without the number that Java and kafka-python give to each new producer.
+inline std::string_view client_name(const Fact& fact) {
+  const std::string_view id = fact.client_id;
+  const std::string_view stem = id.substr(0, id.find_last_not_of("0123456789") + 1);
+  return stem.ends_with("producer-") ? stem : id;
+}
+
+// Both connections are to the same node, which did not restart in between.
+inline bool is_same_broker(const Fact& one, const Fact& other) {
+  return (one.connection ^ other.connection) < kafka::evidence::node_connection(0, 1, 0);
+}
+
+// Empty if the map has no such key.
+template <class Map>
+const typename Map::mapped_type& all_at(const Map& map, const typename Map::key_type& key) {
+  static const typename Map::mapped_type none{};
+  const auto found = map.find(key);
+  return found != map.end() ? found->second : none;
+}
+
+}  // namespace kraftlab::diagnoses

@@ -1,0 +1,70 @@
+"""A verdict gives only the advice that its run supports."""
+
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from support.folders import ROOT
+from support.grading import kraftlab
+
+
+def edit(state: Path, lab: str, language: str, *changes: tuple[str, str]) -> None:
+    """Makes the lab's reference, with these changes, the learner's program."""
+    assert kraftlab(state, "start", lab, "--in", language).returncode == 0
+    [source] = state.glob("work/*/main.*")
+    [reference] = ROOT.glob(f"labs/{lab}_*/author/reference_{language}/{source.name}")
+    text = reference.read_text()
+    for old, new in changes:
+        assert old in text
+        text = text.replace(old, new)
+    source.write_text(text)
+
+
+def graded(state: Path, lab: str) -> dict[str, Any]:
+    """The verdict, with the fields of the rule that failed."""
+    verdict: dict[str, Any] = json.loads(kraftlab(state, "grade", lab, "--json").stdout)
+    failed: dict[str, Any] = next((one for one in verdict["findings"] if one["outcome"] == "FAIL"), {})
+    return failed | verdict
+
+
+def write(state: Path, lab: str, text: str) -> None:
+    assert kraftlab(state, "start", lab, "--in", "python").returncode == 0
+    [source] = state.glob("work/*/main.py")
+    source.write_text(
+        f"import os\nfrom confluent_kafka import *\nbroker = {{'bootstrap.servers': os.environ['BOOTSTRAP']}}\n{text}"
+    )
+
+
+def test_an_error_after_the_first_request_is_the_headline(tmp_path: Path) -> None:
+    consumer = "c = Consumer(broker | {'group.id': 'shop'}); c.subscribe(['paymnts'])\n"
+    write(tmp_path, "02", consumer + "raise KafkaException(c.poll(60).error().name())")
+    verdict = graded(tmp_path, "02")
+    assert verdict["headline"].endswith("KafkaException: UNKNOWN_TOPIC_OR_PART")
+    assert (verdict["rule"], verdict["advice"]) == ("02.3", "correct the topic's name: it is payments")
+    assert "Did you mean `payments`?" in " ".join(kraftlab(tmp_path, "try", "02").stdout.split())
+
+
+def test_acks_2_is_a_rejection(tmp_path: Path) -> None:
+    write(tmp_path, "07", "p = Producer(broker | {'acks': 2}); p.produce('orders', 'x'); p.flush()")
+    assert graded(tmp_path, "07")["headline"] == "the broker rejected acks=2"
+
+
+def test_a_missing_key_is_named(tmp_path: Path) -> None:
+    edit(tmp_path, "28", "python", (".key()", ".key() and None"))
+    assert "the value is correct, but the key is null" in graded(tmp_path, "28")["advice"]
+
+
+@pytest.mark.parametrize("statement", ['set(*configuration(), "a", std::cout);', "create<int>(*configuration());"])
+def test_a_compiler_error_is_at_the_learners_line(statement: str, tmp_path: Path) -> None:
+    edit(tmp_path, "01", "cpp", ("int main() {", "int main() {" + statement))
+    assert graded(tmp_path, "01")["first_error"]["file"] == "main.cc"
+
+
+def test_a_setting_may_be_a_number_or_a_boolean(tmp_path: Path) -> None:
+    sets = """auto c = configuration(); std::string a, b;
+        set(*c, "retries", 0); set(*c, "enable.auto.commit", false);
+        c->get("retries", a); c->get("enable.auto.commit", b); Caller().fail("got " + a + " " + b);"""
+    edit(tmp_path, "01", "cpp", ("int main() {", "int main() {" + sets))
+    assert graded(tmp_path, "01")["first_error"]["text"] == "got 0 false"

@@ -1,0 +1,37 @@
+"""The diagnoses of a live recording, as the console and ./lab diagnose get them."""
+
+import json
+import subprocess
+import time
+from pathlib import Path
+from typing import Any
+
+from support.folders import DIST
+
+PROGRAM = DIST / "libs/kraftlab-diagnose"
+Diagnosis = dict[str, Any]
+
+
+class Diagnoses:
+    def __init__(self, live: Path, bootstrap: str = "") -> None:
+        self.live, self.bootstrap = live, bootstrap
+
+    def current(self, **fields: str) -> list[Diagnosis]:
+        assert any(self.live.iterdir()), "nothing was recorded"
+        brokers = ["--bootstrap", self.bootstrap] if self.bootstrap else []
+        report = json.loads(subprocess.check_output([PROGRAM, "--json", "--live", self.live, *brokers]))
+        return [one for one in report["diagnoses"] if fields.items() <= one.items()]
+
+    def _wait(self, is_wanted: bool, **fields: str) -> list[Diagnosis]:
+        deadline = time.monotonic() + 60
+        while bool(found := self.current(**fields)) != is_wanted:
+            assert time.monotonic() < deadline, (fields, self.current())
+            time.sleep(0.3)
+        return found
+
+    def appears(self, code: str, **fields: str) -> str:
+        """Returns its text."""
+        return str(self._wait(True, code=code, **fields)[0]["text"])
+
+    def disappears(self, code: str, **fields: str) -> None:
+        self._wait(False, code=code, **fields)
