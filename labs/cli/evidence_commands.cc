@@ -9,6 +9,7 @@
 
 #include "labs/cli/command_kit.h"
 #include "labs/cli/commands.h"
+#include "labs/cli/grade_progress.h"
 #include "labs/grader/model/seal.h"
 #include "labs/grader/story/describe.h"
 #include "labs/grader/story/run_document.h"
@@ -242,7 +243,8 @@ int replay_run(const Places& places, const std::string& run, bool json, const st
   if (!rows.empty()) {
     return 0;
   }
-  show_verdict(places, verdict, json, {{msg("earlier"), correction_of(verdict)}});
+  show_verdict(places, json ? verdict : with_lesson_hidden(places, verdict), json,
+               {{msg("earlier"), correction_of(verdict)}});
   return exit_status(verdict.outcome);
 }
 

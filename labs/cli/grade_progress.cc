@@ -62,6 +62,15 @@ int note_progress(const Places& places, const LabFiles& lab, const Verdict& verd
   return before.done;
 }
 
+Verdict with_lesson_hidden(const Places& places, Verdict verdict) {
+  const Finding* failed = verdict.decisive();
+  if (failed != nullptr && verdict.run_id == progress_of(places).lesson_run(verdict.lab)) {
+    verdict.findings[failed - verdict.findings.data()].advice =
+        msg("try to find the fix yourself first; ./lab hint {} shows it", verdict.lab);
+  }
+  return verdict;
+}
+
 void show_verdict_with_steps(const Places& places, const LabFiles& lab, int done_before,
                              Verdict verdict, std::vector<VerdictLine> more) {
   const Checklist list = checklist_of(places, lab);
@@ -72,10 +81,7 @@ void show_verdict_with_steps(const Places& places, const LabFiles& lab, int done
   }
   print_predictions(list, done_before, words);
   print_checklist(list);
-  if (list.is_lesson(verdict)) {
-    verdict.findings[verdict.decisive() - verdict.findings.data()].advice =
-        msg("try to find the fix yourself first; ./lab hint {} shows it", lab.id);
-  }
+  verdict = with_lesson_hidden(places, verdict);
   more.push_back({msg("think"), quiz_invitation(list, lab.id)});
   if (has_next_task && !verdict.crashed) {
     show_verdict_as_task(verdict, words, more);

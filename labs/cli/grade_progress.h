@@ -14,6 +14,9 @@ namespace kraftlab {
 int note_progress(const Places& places, const LabFiles& lab, const Verdict& verdict,
                   const std::filesystem::path& solution);
 
+// Without its advice, if this is the learner's latest run and finding the fix is the step's lesson.
+Verdict with_lesson_hidden(const Places& places, Verdict verdict);
+
 // The step that is done now, its predictions, the checklist, and then the verdict.
 void show_verdict_with_steps(const Places& places, const LabFiles& lab, int done_before,
                              Verdict verdict, std::vector<VerdictLine> more);

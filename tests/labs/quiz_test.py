@@ -81,6 +81,7 @@ def test_only_the_fix_that_is_the_lesson_waits_for_a_hint(course, is_lesson):
     lesson = json.dumps(advice if is_lesson else "another cause")
     (course.lab / "author/steps.toml").write_text(f'[[steps]]\nstep = 1\nverdict = "01.1"\nlesson = {lesson}')
     assert (advice in said(course, "grade")) != is_lesson
+    assert (advice in said(course, "replay", "01")) != is_lesson
     assert (f"The fix: {advice}" in said(course, "hint")) == is_lesson
 
 

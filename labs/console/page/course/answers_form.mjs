@@ -12,11 +12,11 @@ function entriesIn(lines) {
   const entries = [];
   let comment = '';
   let choices = [];
-  for (const [line, content] of lines.map((each) => each.trim()).entries()) {
+  for (const [line, content] of lines.map((each) => each.trimStart()).entries()) {
     const choice = /^# {2,}(\S+) {2,}(.+)/.exec(content);
     const [, key, value] = /^([\w.-]+)\s*=\s*(.*)/.exec(content) ?? [];
     if (choice) choices.push(choice.slice(1));
-    else if (content.startsWith('#')) comment += content.slice(1);
+    else if (content.startsWith('#')) comment += content.slice(1).trimEnd();
     else {
       if (comment.endsWith('yes or no')) choices.push(['yes', t('Yes')], ['no', t('No')]);
       const text = comment.replace(/(yes or no|One of:)$/, '').trim() || key;
@@ -47,7 +47,7 @@ export function answersForm(editor) {
         h('input', {
           type: 'radio',
           name: key,
-          checked: answer === value.toLowerCase(),
+          checked: answer === value.trim().toLowerCase(),
           onchange: () => write(answer),
         }),
         words,

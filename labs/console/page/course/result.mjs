@@ -195,7 +195,7 @@ export class LabResult {
       h(
         'div',
         { key: 'help', class: 'help-row' },
-        rule && rule === lab.hint_rule && hints,
+        rule && rule === lab.hint_rule && !this.rows && hints,
         own && this.outputView(needsOutput, judged),
       ),
       player && this.rows && this.aboutRows(player),
