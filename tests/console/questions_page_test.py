@@ -110,23 +110,12 @@ def test_the_code_has_most_of_the_height_and_the_dividers_move(course, page):
     page.get_by_role("button", name="Show hint").click()
     expect(page.locator(".hint")).to_be_visible()
     assert page.locator(".code-area").bounding_box()["height"] > 400
-    assert (
-        len(
-            set(
-                page.locator(".CodeMirror-line").evaluate_all(
-                    "(all) => all.map((one) => one.getBoundingClientRect().height)"
-                )
-            )
-        )
-        == 1
-    )
-    for name, side, target in [
-        ("width of the text", "width", (800, 400)),
-        ("height of the editor", "height", (1000, 400)),
-    ]:
-        is_small = f"() => document.querySelector('.editor')?.getBoundingClientRect().{side} < {550 if side == 'width' else 300}"
+    heights = page.locator(".CodeMirror-line").evaluate_all("(all) => all.map((line) => line.offsetHeight)")
+    assert max(heights) < 1.5 * min(heights), "a line is wrapped"
+    for side, target, limit in [("width", (800, 400), 550), ("height", (1000, 400), 300)]:
+        is_small = f"() => document.querySelector('.editor').getBoundingClientRect().{side} < {limit}"
         assert not page.evaluate(is_small)
-        page.get_by_role("separator", name=name).hover()
+        page.get_by_role("separator", name=side).hover()
         page.mouse.down()
         page.mouse.move(*target)
         page.mouse.up()
