@@ -2,7 +2,6 @@
 
 #include <archive.h>
 #include <archive_entry.h>
-#include <dlfcn.h>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -11,6 +10,7 @@
 #include <fstream>
 #include <memory>
 
+#include "broker/base/optional_library.h"
 #include "broker/base/user_text.h"
 #include "labs/grader/sandbox/sandbox.h"
 #include "labs/local/os/text_file.h"
@@ -20,16 +20,14 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Only a teacher needs libarchive, and its dependencies would slow the start of every command.
-void* archive_function(const char* name) {
-  static void* const library = ::dlopen("libarchive.so.13", RTLD_NOW);
-  if (library == nullptr) {
-    throw std::runtime_error("libarchive is missing: apt-get install libarchive13");
+const kafka::OptionalLibrary& libarchive() {
+  static const kafka::OptionalLibrary library("libarchive.so.13", "libarchive13");
+  if (!library.is_loaded()) {
+    throw std::runtime_error(library.error());
   }
-  return ::dlsym(library, name);
+  return library;
 }
-#define LIBARCHIVE(name) \
-  reinterpret_cast<decltype(&archive_##name)>(archive_function("archive_" #name))
+#define LIBARCHIVE(name) libarchive().find<decltype(archive_##name)>("archive_" #name)
 
 class ArchiveReader {
  public:
