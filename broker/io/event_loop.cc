@@ -127,7 +127,11 @@ class AsioWatch final : public Watch {
       state.get()->*awaits = false;
       // An error is news too: the handler's next system call finds it.
       if (state->handler != nullptr) {
-        state->loop.event([&] { (state->handler->*call)(); });
+        state->loop.event([&] {
+          if (state->handler != nullptr) {  // a signal's callback runs first, and may destroy it
+            (state->handler->*call)();
+          }
+        });
       }
     });
   }
