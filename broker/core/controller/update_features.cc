@@ -73,6 +73,26 @@ Result<> check_dependencies(const Update& update, const std::map<std::string, in
   return {};
 }
 
+// With ELR, the controller and all brokers must agree on min.insync.replicas (KIP-966).
+void add_min_isr_records(const MetadataImage& image, int32_t static_value,
+                         std::vector<MetadataRecord>& records) {
+  ConfigRecord record;
+  record.resource_type = static_cast<int8_t>(ConfigResourceType::Broker);
+  record.name = "min.insync.replicas";
+  if (!image.configs({ConfigResourceType::Broker, ""}).contains(record.name)) {
+    record.value = std::to_string(static_value);
+    records.emplace_back(record);
+  }
+  record.value = std::nullopt;
+  for (const auto& [resource, configs] : image.all_configs()) {
+    if (resource.type == ConfigResourceType::Broker && !resource.name.empty() &&
+        configs.contains(record.name)) {
+      record.resource_name = resource.name;
+      records.emplace_back(record);
+    }
+  }
+}
+
 }  // namespace
 
 std::optional<std::string> Controller::reason_not_supported(const Update& update) const {
@@ -167,6 +187,9 @@ Decision<UpdateFeaturesResponse> Controller::decide_update_features(
           "The update failed for all features since the following feature had an error: " +
           valid.error().message;
       return decision;
+    }
+    if (update.feature == elr_feature && update.max_version_level > 0) {
+      add_min_isr_records(state_, config_.min_insync_replicas, decision.records);
     }
     if (update.feature != kraft_version_feature) {
       FeatureLevelRecord record;

@@ -68,6 +68,31 @@ TEST_F(FeatureUpdates, MetadataVersionDoesNotGoDownWhereRecordsChanged) {
             Lines{"FeatureLevel metadata.version=28"});
 }
 
+TEST_F(FeatureUpdates, EnablingElrLeavesOneMinIsrForAllBrokers) {
+  const auto set_min_isr = [this](const std::string& broker, const std::string& value) {
+    ConfigRecord record;
+    record.resource_type = static_cast<int8_t>(ConfigResourceType::Broker);
+    record.resource_name = broker;
+    record.name = "min.insync.replicas";
+    record.value = value;
+    apply({record});
+  };
+  const auto changes = [this] {
+    Lines lines;
+    for (const MetadataRecord& record : update(std::string(elr_feature), 1).records) {
+      if (const auto* config = std::get_if<ConfigRecord>(&record)) {
+        lines.push_back(config->resource_name + "=" + config->value.value_or("removed"));
+      }
+    }
+    return lines;
+  };
+  set_feature(elr_feature, 0);
+  set_min_isr("7", "3");
+  EXPECT_EQ(changes(), (Lines{"=1", "7=removed"}));
+  set_min_isr("", "2");
+  EXPECT_EQ(changes(), Lines{"7=removed"});
+}
+
 TEST_F(FeatureUpdates, OneRefusalRefusesAll) {
   UpdateFeaturesRequest request;
   request.feature_updates.push_back({"group.version", 1, false, upgrade});
