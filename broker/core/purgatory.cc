@@ -134,6 +134,19 @@ void Purgatory::expire(int64_t now_ms) {
   expired_ms_ = now_ms;
 }
 
+void Purgatory::yield_to(const ReplyTo& request) {
+  const auto of_connection = parked_.find(request.connection_id);
+  if (of_connection == parked_.end()) {
+    return;
+  }
+  for (Parked& parked : of_connection->second) {
+    if (parked.request.yields_to == static_cast<ApiKey>(request.api_key)) {
+      parked.expired = true;
+      make_due({request.connection_id, parked.id}, parked);
+    }
+  }
+}
+
 int64_t Purgatory::next_deadline_ms() const {
   return deadlines_.empty() ? INT64_MAX : deadlines_.begin()->first;
 }

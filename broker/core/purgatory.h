@@ -21,6 +21,7 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <unordered_map>
@@ -29,6 +30,7 @@
 
 #include "broker/base/types.h"
 #include "broker/core/reply_to.h"
+#include "protocol/api_keys.h"
 
 namespace kafka {
 
@@ -45,6 +47,8 @@ struct ParkedRequest {
   bool try_soon = false;  // they may have moved since the caller read them
   // The memory that it holds, if it may be answered early to free memory: a Fetch may.
   size_t bytes = 0;
+  // Responses leave in order. A request of this API on the same connection ends the wait.
+  std::optional<ApiKey> yields_to;
   // Answers and returns true, or returns false to keep waiting.
   std::function<bool(const Try&)> attempt;
 };
@@ -62,6 +66,8 @@ class Purgatory {
   void moved(const TopicIdPartition& partition);
   // Requests whose deadline has come will be tried for the last time.
   void expire(int64_t now_ms);
+  // So will the requests that yield to this new one.
+  void yield_to(const ReplyTo& request);
   int64_t next_deadline_ms() const;  // INT64_MAX when nothing waits
 
   // Checks or tries one request. False: there is nothing left to do.

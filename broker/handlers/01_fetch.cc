@@ -243,6 +243,9 @@ void park_fetch(Node& node, FetchJob job, int32_t max_wait_ms, int64_t waiting_b
   parked.reply_to = job.reply_to;
   parked.deadline_ms = node.now_ms() + max_wait_ms;
   parked.try_soon = paused;
+  // If FindCoordinator takes longer than librdkafka's retry backoff, its response fails the retried
+  // commit, again and again. For followers, see replica_fetcher.h.
+  parked.yields_to = job.follower ? ApiKey::ApiVersions : ApiKey::FindCoordinator;
   parked.bytes = job.context.items.size() * (sizeof(FetchItem) + sizeof(TopicIdPartition));
   for (FetchItem& item : job.context.items) {
     item.data.records = {};  // a request that waits keeps no descriptor

@@ -111,6 +111,9 @@ void NodeParts::dispatch(Caller& connection, uint64_t sequence, std::span<uint8_
   }
   slow_events.note(request.reply_to);
   lost_clients->on_request(request);
+  if (row->key != ApiKey::Produce) {  // nothing yields to it, and many may be waiting
+    purgatory.yield_to(request.reply_to);
+  }
   throttle.begin_work(request.reply_to);
   if (const auto error = planned_faults ? planned_faults->refusal_of(connection.id, sequence) : std::nullopt) {
     refuse_request(*node, request, {*error});

@@ -79,7 +79,7 @@ void NodeParts::finish_event() {
   }
   start_share_changes();
   note_controller_started();
-  fetchers->finish_event();
+  fetchers->finish_event(is_published());
   isr->finish_event();
   directory_moves->finish_event();
   directories->finish_event();

@@ -8,10 +8,8 @@
 #include <utility>
 
 #include "labs/grader/model/group_view.h"
-#include "labs/local/os/installation.h"
 #include "labs/testing/search_notes.h"
 #include "protocol/api/11_join_group.h"
-#include "protocol/api/18_api_versions.h"
 
 namespace kraftlab {
 namespace {
@@ -102,15 +100,6 @@ class Planner {
     return other == facts.end();
   }
 
-  bool uses_librdkafka(const Fact& fact) const {
-    return std::ranges::any_of(model_.exchanges, [&](const Exchange& exchange) {
-      const auto hello = request_in<kafka::ApiVersionsRequest>(exchange);
-      return hello && exchange.connection == fact.connection &&
-             (hello->client_software_name.contains("rdkafka") ||
-              hello->client_software_name.starts_with("confluent-kafka"));
-    });
-  }
-
   const Join* join_of(int program) const {
     const auto found = std::ranges::find_if(joins_, [&](const Join& join) {
       return program_of(join) == program && join.error == 0 && why_left_out(join) == nullptr;
@@ -175,16 +164,8 @@ class Planner {
     const std::string request = api + " at request 1";
     add_error("GROUP_AUTHORIZATION_FAILED", request, "a commit for " + topic);
     add_error("GROUP_AUTHORIZATION_FAILED", request, "a commit for " + topic, late_error_ms);
-    if (is_plain && uses_librdkafka(first)) {
-      plan_.notes.insert(
-          adapted("Left out: a lost response to a commit for {}, because a race in librdkafka "
-                  "can then block a correct service for more than 30 s. See \"Known problems "
-                  "in librdkafka\" in notes/manual/your_tests.md.",
-                  topic));
-    } else {
-      add("lose " + request,
-          fmt::format("A commit for {} was stored, and its response was lost.", topic));
-    }
+    add("lose " + request,
+        fmt::format("A commit for {} was stored, and its response was lost.", topic));
     if (const Join* join = join_of(program_of(first));
         is_plain && join != nullptr && join->protocol == GroupProtocol::Classic) {
       add(fmt::format("error REBALANCE_IN_PROGRESS {} then rebalance", request),

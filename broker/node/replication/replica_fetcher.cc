@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "broker/base/loggers.h"
+#include "broker/base/versions.h"
 #include "broker/config/broker_config.h"
 #include "broker/core/controller/image.h"
 #include "broker/core/purgatory.h"
@@ -13,6 +14,7 @@
 #include "broker/io/log_format.h"
 #include "broker/node/metrics/metrics.h"
 #include "broker/node/node.h"
+#include "protocol/api/18_api_versions.h"
 
 namespace kafka {
 
@@ -54,6 +56,7 @@ struct ReplicaFetchers::Fetcher {
   Follower follower;
   uint64_t call = 0;     // under way; 0: none
   bool failing = false;  // said once
+  uint64_t ended_poll = 0;  // the last call that end_long_poll() saw
   TimerId timer = 0;
   int64_t timer_ms = INT64_MAX;
   int64_t paused_until_ms = 0;
@@ -89,20 +92,27 @@ void ReplicaFetchers::on_role(Partition& partition) {
                            static_cast<size_t>(node_.config().num_replica_fetchers));
   const Key key{partition.leader(), number};
   if (const auto known = fetched_by_.find(name);
-      known != fetched_by_.end() && known->second != key) {
-    forget(name);
+      known != fetched_by_.end() && known->second == key) {
+    follow(name, key);
+    return;
   }
-  fetched_by_[name] = key;
+  forget(name);
+  if (joining_.empty()) {
+    join_deadline_ms_ = now_ms_ + node_.config().replica_lag_time_max_ms / 3;
+  }
+  joining_[name] = key;
+}
+
+void ReplicaFetchers::follow(const TopicIdPartition& partition, const Key& key) {
+  fetched_by_[partition] = key;
   Fetcher& by = fetcher(key);
-  by.follower.follow(name);
+  by.follower.follow(partition);
   dirty_.insert(key);
-  if (by.call != 0) {
-    timers_.run_at(now_ms_ + patience_ms, now_ms_,
-                   [this, key, call = by.call] { give_up_waiting(key, call); });
-  }
+  end_long_poll(by);
 }
 
 void ReplicaFetchers::forget(const TopicIdPartition& partition) {
+  joining_.erase(partition);
   const auto known = fetched_by_.find(partition);
   if (known == fetched_by_.end()) {
     return;
@@ -117,7 +127,12 @@ void ReplicaFetchers::forget(const TopicIdPartition& partition) {
   }
 }
 
-void ReplicaFetchers::finish_event() {
+void ReplicaFetchers::finish_event(bool has_all_roles) {
+  if (!joining_.empty() && (has_all_roles || now_ms_ >= join_deadline_ms_)) {
+    for (const auto& [partition, key] : std::exchange(joining_, {})) {
+      follow(partition, key);
+    }
+  }
   while (!dirty_.empty()) {
     const Key key = *dirty_.begin();
     dirty_.erase(dirty_.begin());
@@ -134,6 +149,7 @@ void ReplicaFetchers::stop() {
   }
   fetchers_.clear();
   fetched_by_.clear();
+  joining_.clear();
   dirty_.clear();
 }
 
@@ -191,7 +207,7 @@ template <class Response>
 void ReplicaFetchers::on_answer(const Key& key, uint64_t call, const Result<Response>& answer) {
   const auto found = fetchers_.find(key);
   if (found == fetchers_.end() || found->second->call != call) {
-    return;  // nothing is fetched there any more, or it was asked anew
+    return;  // nothing is fetched there any more, or by a new fetcher
   }
   Fetcher& fetcher = *found->second;
   fetcher.call = 0;
@@ -248,17 +264,18 @@ void ReplicaFetchers::arm(Fetcher& fetcher, int64_t at_ms) {
   });
 }
 
-void ReplicaFetchers::give_up_waiting(const Key& key, uint64_t call) {
-  const auto found = fetchers_.find(key);
-  if (found == fetchers_.end() || found->second->call != call) {
+void ReplicaFetchers::end_long_poll(Fetcher& fetcher) {
+  if (fetcher.call == 0 || std::exchange(fetcher.ended_poll, fetcher.call) == fetcher.call) {
     return;
   }
-  if (const auto leader = address_of(key)) {
-    node_.peers().forget(*leader);
+  if (const auto leader = address_of(fetcher.key)) {
+    ApiVersionsRequest request;
+    request.client_software_name = "kraftlab";
+    request.client_software_version = kraftlab_version;
+    node_.peers().send<ApiVersionsRequest, ApiVersionsResponse>(
+        *leader, request, node_.config().replica_socket_timeout_ms,
+        [](const Result<ApiVersionsResponse>& /*a fetch reports the same failure*/) {});
   }
-  found->second->call = 0;
-  found->second->follower.on_failure(now_ms_ - Follower::backoff_min_ms);  // nobody failed
-  dirty_.insert(key);
 }
 
 }  // namespace kafka

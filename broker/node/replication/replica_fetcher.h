@@ -3,8 +3,9 @@
 //
 // For each leader there are num.replica.fetchers fetchers, each with a connection of its own and
 // one request under way; a partition belongs to one of them. A fetch may wait at the leader for
-// replica.fetch.wait.max.ms, so a partition that comes to a fetcher meanwhile would wait as long:
-// such a fetch is given up and asked anew.
+// replica.fetch.wait.max.ms, so a partition that comes to a fetcher meanwhile would wait as long.
+// The fetcher then sends ApiVersions behind the fetch, which makes kraftlab's broker respond at once.
+// It never abandons the fetch: a busy leader would get no chance to respond to any.
 #pragma once
 
 #include <cstdint>
@@ -25,9 +26,6 @@ class Node;
 
 class ReplicaFetchers {
  public:
-  // How long a fetch that is under way may keep a new partition waiting.
-  static constexpr int64_t patience_ms = 10;
-
   ReplicaFetchers(Node& node, ReplicaTable& replicas, Timers& timers, const int64_t& now_ms);
   ~ReplicaFetchers();
 
@@ -36,8 +34,9 @@ class ReplicaFetchers {
   // It is gone from here.
   void forget(const TopicIdPartition& partition);
 
-  // At the end of an event: sends what there is to send.
-  void finish_event();
+  // At the end of an event: sends what there is to send. Each fetch costs time for all its
+  // partitions, so new ones join together, once no more roles are about to change.
+  void finish_event(bool has_all_roles);
   // Nothing is fetched any more.
   void stop();
 
@@ -46,6 +45,7 @@ class ReplicaFetchers {
   struct Fetcher;
 
   Fetcher& fetcher(const Key& key);
+  void follow(const TopicIdPartition& partition, const Key& key);
   void pump(Fetcher& fetcher);
   void send(Fetcher& fetcher, const PeerAddress& leader);
   std::optional<PeerAddress> address_of(const Key& key) const;
@@ -55,7 +55,7 @@ class ReplicaFetchers {
   void on_answer(const Key& key, uint64_t call, const Result<Response>& answer);
   void after_answer(Fetcher& fetcher);
   void arm(Fetcher& fetcher, int64_t at_ms);
-  void give_up_waiting(const Key& key, uint64_t call);
+  void end_long_poll(Fetcher& fetcher);
 
   Node& node_;
   ReplicaTable& replicas_;
@@ -64,6 +64,8 @@ class ReplicaFetchers {
   FollowerSettings settings_;
   std::map<Key, std::unique_ptr<Fetcher>> fetchers_;
   std::unordered_map<TopicIdPartition, Key> fetched_by_;
+  std::map<TopicIdPartition, Key> joining_;
+  int64_t join_deadline_ms_ = 0;  // well before their leaders would shrink the ISR
   std::set<Key> dirty_;  // to be looked at when the event ends
   uint64_t last_call_ = 0;
   bool stopped_ = false;

@@ -3,6 +3,7 @@
 
 #include "protocol/api/01_fetch.h"
 #include "protocol/api/03_metadata.h"
+#include "protocol/api/10_find_coordinator.h"
 #include "protocol/api/20_delete_topics.h"
 #include "protocol/api/21_delete_records.h"
 #include "tests/unit/node/node_fixture.h"
@@ -202,6 +203,20 @@ TEST_F(FetchTest, RequestsBehindAWaitingFetchAreAnsweredAfterIt) {
   EXPECT_EQ(reader_->last_correlation_id(), first);
   ASSERT_TRUE(reader_->receive<MetadataResponse>(9));
   EXPECT_EQ(reader_->last_correlation_id(), second);
+}
+
+TEST_F(FetchTest, FindCoordinatorEndsTheWaitOnItsOwnConnection) {
+  FetchRequest request = fetch_request("t", 0);
+  request.max_wait_ms = 600'000;
+  TestClient other = connect();
+  other.send(request, 12);
+  reader_->send(request, 12);
+  reader_->send(FindCoordinatorRequest{}, 2);
+  const auto response = reader_->receive<FetchResponse>(12);
+  ASSERT_TRUE(response);
+  EXPECT_EQ(error_of(response->responses.at(0).partitions.at(0)), ErrorCode::None);
+  EXPECT_TRUE(reader_->receive<FindCoordinatorResponse>(2));
+  EXPECT_TRUE(other.is_silent_for(50));
 }
 
 TEST_F(FetchTest, ATopicThatIsDeletedEndsTheWait) {
