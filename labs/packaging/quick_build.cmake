@@ -56,3 +56,7 @@ foreach(target ${unoptimized})
     use_precompiled_header(${target} broker_headers)
   endif()
 endforeach()
+
+add_library(optimized_templates OBJECT broker/optimized_templates.cc)
+target_link_libraries(optimized_templates PRIVATE fmt::fmt)
+target_sources(kafka-server PRIVATE $<TARGET_OBJECTS:optimized_templates>)
