@@ -35,7 +35,7 @@ namespace kafka {
 namespace {
 
 // Who asks for the leader of the quorum wants to know soon that there is none: an election takes
-// less.
+// less. A timeout closes the connection, so DescribeQuorum shares none with other requests.
 constexpr int64_t describe_quorum_timeout_ms = 5000;
 
 void refuse_envelope(Node& node, const ReplyTo& to, ErrorCode code) {
@@ -119,7 +119,8 @@ void forward_to_controller(Node& node, const Request& request, Handler handler) 
           node.reply_frame(to, *answer->response_data);
         }
       },
-      asks_who_leads ? describe_quorum_timeout_ms : forward_timeout_ms);
+      asks_who_leads ? describe_quorum_timeout_ms : forward_timeout_ms,
+      asks_who_leads ? "describe-quorum" : "forward");
 }
 
 void handle_envelope(Node& node, Request& request) {

@@ -122,6 +122,9 @@ void PeerConnection::on_timeout(uint64_t call_id) {
     note_unanswered(call);
     const std::string why =
         fmt::format("{} did not answer {} in time", shown(), api_info(call.key).name);
+    if (state_ != State::Ready) {
+      peers_.note_unreachable(address_, why);
+    }
     fail_later(std::move(call), {ErrorCode::RequestTimedOut, why});
     close({ErrorCode::NetworkException, why});
     return;
@@ -130,8 +133,14 @@ void PeerConnection::on_timeout(uint64_t call_id) {
   CHECK(unsent != waiting_.end(), "call {} timed out and is not there", call_id);
   PeerCall call = std::move(*unsent);
   waiting_.erase(unsent);
-  fail_later(std::move(call),
-             {ErrorCode::RequestTimedOut, fmt::format("{} could not be reached in time", shown())});
+  std::string why = fmt::format("{} could not be reached in time", shown());
+  if (state_ != State::Backoff) {  // in a backoff, the last attempt has given the reason
+    why += state_ == State::Resolving    ? ": the lookup of its name has not finished"
+           : state_ == State::Connecting ? ": the host does not respond"
+                                         : ": the port is open, but nothing responds";
+    peers_.note_unreachable(address_, why);
+  }
+  fail_later(std::move(call), {ErrorCode::RequestTimedOut, why});
 }
 
 // --- connecting
@@ -164,7 +173,8 @@ void PeerConnection::dial() {
                                 return;
                               }
                               if (!addresses) {
-                                lose(addresses.error().message);
+                                lose(fmt::format("{} cannot be reached: {}", shown(),
+                                                 addresses.error().message));
                                 return;
                               }
                               candidates_ = *addresses;
@@ -310,6 +320,9 @@ void PeerConnection::on_frame(std::span<const uint8_t> frame) {
 void PeerConnection::lose(const std::string& why) {
   const bool was_open = state_ == State::Handshake || state_ == State::Ready;
   log_debug(client_logger, "{}", why);
+  if (state_ != State::Ready) {
+    peers_.note_unreachable(address_, why, why == last_refusal_);
+  }
   close({ErrorCode::NetworkException, why});
   if (failing_since_ms_ < 0) {
     failing_since_ms_ = peers_.now_ms_;

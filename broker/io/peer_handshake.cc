@@ -68,6 +68,10 @@ bool PeerConnection::on_versions(std::span<const uint8_t> body) {
   for (const auto& api : response->api_keys) {
     offered_[api.api_key] = {api.min_version, api.max_version};
   }
+  if (address_.is_controller && offered_.contains(static_cast<int16_t>(ApiKey::Produce))) {
+    lose(fmt::format("{} is a broker's listener, not a controller's", shown()));
+    return true;
+  }
   security().login ? log_in() : become_ready();
   return true;
 }
@@ -75,6 +79,7 @@ bool PeerConnection::on_versions(std::span<const uint8_t> body) {
 void PeerConnection::become_ready() {
   state_ = State::Ready;
   last_refusal_.clear();
+  peers_.note_reached(address_);
   failing_since_ms_ = -1;
   retry_at_ms_ = 0;
   std::deque<PeerCall> waiting;

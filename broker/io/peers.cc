@@ -4,6 +4,8 @@
 
 #include <utility>
 
+#include "broker/base/loggers.h"
+#include "broker/io/log_format.h"
 #include "broker/io/probe.h"
 #include "broker/io/resolver.h"
 
@@ -57,8 +59,37 @@ void Peers::on_disconnect(std::function<void(const PeerAddress&)> callback) {
   on_disconnect_.push_back(std::move(callback));
 }
 
+void Peers::note_unreachable(const PeerAddress& address, const std::string& why, bool is_logged) {
+  constexpr int64_t warning_interval_ms = 60'000;
+  Unreachable& peer = unreachable_[{address.host, address.port}];
+  peer.why = why;
+  if (is_logged || now_ms_ < peer.next_warning_ms) {
+    return;
+  }
+  peer.next_warning_ms = now_ms_ + warning_interval_ms;
+  log_warn(client_logger, "{}. If that {}.", why,
+           address.is_controller
+               ? "controller is running, compare its listeners with controller.quorum.voters or "
+                 "controller.quorum.bootstrap.servers"
+               : "broker is running, check its advertised.listeners");
+}
+
+void Peers::note_reached(const PeerAddress& address) {
+  if (unreachable_.erase({address.host, address.port}) > 0) {
+    log_info(client_logger, "{}:{} is reachable now.", address.host, address.port);
+  }
+}
+
+std::vector<std::string> Peers::connect_failures() const {
+  std::vector<std::string> failures;
+  for (const auto& [address, peer] : unreachable_) {
+    failures.push_back(peer.why);
+  }
+  return failures;
+}
+
 void Peers::probe(const std::string& host, uint16_t port, int64_t timeout_ms,
-                  std::function<void(bool accepted)> done) {
+                  std::function<void(bool accepted)> done, Lookup lookup) {
   const uint64_t id = ++last_probe_;
   const auto finish = [this, id, done = std::move(done)](bool accepted) {
     const auto found = probes_.find(id);
@@ -79,9 +110,8 @@ void Peers::probe(const std::string& host, uint16_t port, int64_t timeout_ms,
       loop_.post([finish] { finish(false); });
     }
   };
-  // A name that was known a moment ago may stand for nothing now, and finding that out takes long.
   std::vector<NetAddress> known = resolver_->last_known(host, port);
-  if (!known.empty()) {
+  if (lookup == Lookup::Cached && !known.empty()) {
     start(std::move(known));
     return;
   }

@@ -19,7 +19,7 @@
 //
 // After a failure, Peers waits before it connects to that address again: an eighth of the time
 // since it last reached it, at least 20 ms and at most 1 s. Meanwhile requests wait, up to
-// their timeouts.
+// their timeouts. The log names an address that cannot be reached at once, and then once a minute.
 #pragma once
 
 #include <algorithm>
@@ -126,8 +126,14 @@ class Peers {
 
   // Whether a process accepts connections there: opens a connection and closes it again. False if
   // nobody listens, the host cannot be reached, or there is no answer within `timeout_ms`.
+  // The name of a dead container may stand for nothing, and finding that out takes long. So by
+  // default the probe goes to the address of the name's last lookup.
+  enum class Lookup : uint8_t { Cached, Fresh };
   void probe(const std::string& host, uint16_t port, int64_t timeout_ms,
-             std::function<void(bool accepted)> done);
+             std::function<void(bool accepted)> done, Lookup lookup = Lookup::Cached);
+
+  // For each address whose last attempt to connect failed, the address and the reason.
+  std::vector<std::string> connect_failures() const;
 
   // At the end of every event: sends the requests of that event.
   void finish_event();
@@ -141,6 +147,8 @@ class Peers {
 
   PeerConnection& connection(const PeerAddress& address);
   std::string client_id(const PeerAddress& address) const;
+  void note_unreachable(const PeerAddress& address, const std::string& why, bool is_logged = false);
+  void note_reached(const PeerAddress& address);
 
   EventLoop& loop_;
   Timers& timers_;
@@ -157,6 +165,11 @@ class Peers {
   std::vector<std::function<void(const PeerAddress&)>> on_disconnect_;
   Unanswered on_unanswered_;
   uint64_t last_call_ = 0;
+  struct Unreachable {
+    std::string why;
+    int64_t next_warning_ms = INT64_MIN;
+  };
+  std::map<std::pair<std::string, uint16_t>, Unreachable> unreachable_;  // by host and port
   struct RunningProbe {
     std::unique_ptr<Probe> probe;
     TimerId deadline = 0;

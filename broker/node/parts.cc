@@ -141,7 +141,9 @@ void NodeParts::on_metadata(const MetadataDelta& delta) {
 }
 
 void NodeParts::on_leader_moved(bool became_active) {
-  controller_calls.on_moved();
+  if (const Raft& raft = metadata.kraft().raft(); raft.leader_id() >= 0) {
+    controller_calls.on_leader(raft.epoch());
+  }
   if (became_active) {
     log_info("kafka.server.ControllerServer",
              "[ControllerServer id={}] Leading the metadata quorum in epoch {}", config.node_id,

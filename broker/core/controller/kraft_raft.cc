@@ -38,6 +38,9 @@ Result<int64_t> Kraft::upgrade_kraft_version(int16_t level, TimeMs now_ms) {
 }
 
 Result<> Kraft::carry_out(RaftOutput output, TimeMs now_ms) {
+  if (output.fatal) {
+    return fail(ErrorCode::UnknownServerError, std::move(*output.fatal));
+  }
   if (output.lost_leadership) {
     lose_leadership();
   }

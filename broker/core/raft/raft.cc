@@ -130,6 +130,21 @@ std::optional<RaftAddress> Raft::address_of(int32_t voter_id) const {
   return RaftAddress{voter_id, found->host, found->port};
 }
 
+std::vector<RaftAddress> Raft::controllers() const {
+  std::vector<RaftAddress> addresses;
+  for (const auto& [id, voter] : voters()) {
+    if (const auto address = address_of(id)) {
+      addresses.push_back(*address);
+    }
+  }
+  if (addresses.empty()) {
+    for (const HostPort& server : config_.bootstrap_servers) {
+      addresses.push_back({-1, server.host, static_cast<uint16_t>(server.port)});
+    }
+  }
+  return addresses;
+}
+
 // What only the leader may answer, and only in the epoch that both know.
 ErrorCode Raft::check_leader_request(int32_t epoch) const {
   if (epoch < epoch_) {

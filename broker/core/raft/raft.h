@@ -125,6 +125,8 @@ class Raft {
   int64_t durable_end() const { return durable_end_; }
   const LogHistory& history() const { return log_; }
   const VoterSet& voters() const { return log_.voters().voters; }
+  // Where the voters listen; the bootstrap servers, if this node knows no voters.
+  std::vector<RaftAddress> controllers() const;
   int16_t kraft_version() const { return log_.voters().kraft_version; }
   bool is_voter() const;
   bool is_only_voter() const { return is_voter() && voters().size() == 1; }
@@ -262,6 +264,8 @@ class Raft {
   void send_fetch(const RaftAddress& to, int32_t max_wait_ms);
   void handle(const raft_event::Request& event, const FetchRequest& request);
   void handle(const InFlight& sent, const FetchResponse& response);
+  void note_refusal(const RaftAddress& by, ErrorCode error);
+  void stop_for_lost_log(const RaftAddress& controller, const std::string& evidence);
   void take_fetched(const FetchResponse::PartitionData& partition);
   void truncate_for(const FetchResponse::EpochEndOffset& diverging);
   HistoryAt history_at(const FetchRequest::FetchPartition& asked) const;
@@ -334,6 +338,7 @@ class Raft {
   int64_t next_fetch_ms_ = 0;
   size_t next_bootstrap_ = 0;
   int discovery_tries_ = 0;
+  std::map<int32_t, ErrorCode> refusals_;  // of the last fetch, by node: each is logged once
   std::optional<SnapshotFetch> snapshot_fetch_;
   int64_t next_update_voter_ms_ = INT64_MAX;
   int32_t told_epoch_ = -1;                  // whose leader knows this voter (kraft.version 0)

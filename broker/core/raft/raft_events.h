@@ -104,6 +104,7 @@ struct RaftSend {
 
 // What to do, in this order. If one of 1 to 5 fails, the node must stop.
 struct RaftOutput {
+  std::optional<std::string> fatal;             // 0. why the node must stop instead
   std::optional<QuorumState> save;              // 1. make durable before anything else; but
   bool save_may_wait = false;                   //    where only who leads is news, at leisure
   std::optional<int64_t> truncate_to;           // 2. drop the log from this offset on

@@ -12,7 +12,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/base/check.h"
 #include "broker/base/types.h"
 #include "broker/core/raft/raft.h"
 
@@ -119,11 +118,19 @@ void Raft::handle(const InFlight& sent, const FetchResponse& response) {
   next_fetch_ms_ = now_ms_ + config_.timeouts.retry_backoff_ms;  // unless all goes well
   const auto* partition = metadata_partition(response.responses);
   if (response.error_code != 0 || partition == nullptr) {
-    say(fmt::format("Node {} refuses the fetch: {}", sent.to.id,
-                    name(static_cast<ErrorCode>(response.error_code))));
+    note_refusal(sent.to, static_cast<ErrorCode>(response.error_code));
     return;
   }
+  refusals_.erase(sent.to.id);
   const auto& told = partition->current_leader;
+  // One of several voters may be a deposed leader. The only voter has seen every epoch.
+  if (voters().size() == 1 && voters().contains(sent.to.id) && told.leader_id == sent.to.id &&
+      leader_.id < 0 && told.leader_epoch < std::min(sent.epoch, log_.last_epoch())) {
+    stop_for_lost_log(sent.to,
+                      fmt::format("it leads epoch {}, but this node has records of epoch {}",
+                                  told.leader_epoch, log_.last_epoch()));
+    return;
+  }
   if (told.leader_epoch >= 0 &&
       !learn(told.leader_id, told.leader_epoch, endpoint_in(response, told.leader_id))) {
     return;
@@ -133,6 +140,24 @@ void Raft::handle(const InFlight& sent, const FetchResponse& response) {
   if (of_leader && !snapshot_fetch_) {
     take_fetched(*partition);
   }
+}
+
+void Raft::note_refusal(const RaftAddress& by, ErrorCode error) {
+  if (error == ErrorCode::InconsistentClusterId && voters().size() == 1 &&
+      voters().contains(by.id) && log_.end_offset() > 0) {
+    stop_for_lost_log(by, fmt::format("its cluster ID is not {}", config_.cluster_id));
+  } else if (std::exchange(refusals_[by.id], error) != error) {
+    say(fmt::format("The controller at {}:{} refuses the fetch: {}", by.host, by.port, name(error)));
+  }
+}
+
+void Raft::stop_for_lost_log(const RaftAddress& controller, const std::string& evidence) {
+  out_.fatal = fmt::format(
+      "controller {} at {}:{} does not have this cluster's metadata: {}. This happens when a "
+      "controller's data directory or volume is wiped or replaced. Restore that directory, and "
+      "start this node again. To start an empty cluster instead, delete the data of every node, "
+      "which loses all topics",
+      controller.id, controller.host, controller.port, evidence);
 }
 
 void Raft::take_fetched(const FetchResponse::PartitionData& partition) {
@@ -171,9 +196,11 @@ void Raft::truncate_for(const FetchResponse::EpochEndOffset& diverging) {
   const OffsetAndEpoch own = log_.end_of_epoch(diverging.epoch);
   const int64_t end =
       own.epoch == diverging.epoch ? std::min(own.offset, diverging.end_offset) : own.offset;
-  CHECK(end >= high_watermark_ && end >= log_.start_offset(),
-        "the leader of epoch {} asks to truncate to {}, and everything below {} is committed",
-        epoch_, end, std::max(high_watermark_, log_.start_offset()));
+  // A leader has all committed records, and all that it has appended in its own epoch.
+  if (end < std::max(high_watermark_, log_.start_offset()) || log_.last_epoch() == epoch_) {
+    stop_for_lost_log(leader_, fmt::format("it lacks the records from offset {} on", end));
+    return;
+  }
   if (end < log_.end_offset()) {
     say(fmt::format("Truncating from {} to {}: epoch {} ended there", log_.end_offset(), end,
                     diverging.epoch));

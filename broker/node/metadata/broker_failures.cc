@@ -35,26 +35,25 @@ void BrokerFailures::on_metadata(const MetadataDelta& delta) {
     if (broker == nullptr) {
       reached_.erase(id);
     } else if (id != node_.broker_id() && broker->usable()) {
-      find_listener(id, broker->epoch, 0);
+      find_listener(*broker);
     }
   }
 }
 
-void BrokerFailures::find_listener(int32_t broker_id, int64_t broker_epoch, size_t index) {
-  const BrokerImage* broker = node_.image().broker(broker_id);
-  if (broker == nullptr || broker->epoch != broker_epoch || index >= broker->endpoints.size() ||
-      reached_[broker_id].broker_epoch == broker_epoch) {
-    return;
+void BrokerFailures::find_listener(const BrokerImage& broker) {
+  for (size_t index = 0; index < broker.endpoints.size(); ++index) {
+    const Endpoint& endpoint = broker.endpoints[index];
+    const Reached tried{broker.epoch, index, {endpoint.host, endpoint.port}};
+    const auto note = [this, id = broker.id, tried](bool accepted) {
+      Reached& known = reached_[id];
+      if (accepted && (tried.broker_epoch > known.broker_epoch ||
+                       (tried.broker_epoch == known.broker_epoch && tried.index < known.index))) {
+        known = tried;
+      }
+    };
+    peers_.probe(endpoint.host, endpoint.port, node_.config().request_timeout_ms, note,
+                 Peers::Lookup::Fresh);
   }
-  const Endpoint& endpoint = broker->endpoints[index];
-  const HostPort address{endpoint.host, endpoint.port};
-  peers_.probe(endpoint.host, endpoint.port, probe_timeout_ms, [=, this](bool accepted) {
-    if (accepted) {
-      reached_[broker_id] = {broker_epoch, address};
-    } else {
-      find_listener(broker_id, broker_epoch, index + 1);
-    }
-  });
 }
 
 // --- brokers, as the active controller sees them

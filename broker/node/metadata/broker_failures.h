@@ -11,7 +11,8 @@
 //
 // A refusal counts only at a listener that this controller has reached before. A broker may advertise
 // addresses that work only for its clients. So every controller tries a broker's listeners when the
-// broker is unfenced, and remembers the first one that accepts.
+// broker is unfenced, and remembers the first one that accepts. It looks their names up again each
+// time, because a container may come back with another address.
 //
 // If the listener accepts the connection, now and again a moment later, nothing is
 // decided: the session timeout and the fetch timeout apply, as in Apache Kafka. They also
@@ -67,10 +68,11 @@ class BrokerFailures {
 
   struct Reached {
     int64_t broker_epoch = -1;
+    size_t index = 0;  // among the broker's listeners
     HostPort address;
   };
 
-  void find_listener(int32_t broker_id, int64_t broker_epoch, size_t index);
+  void find_listener(const BrokerImage& broker);
   void on_peer_disconnect(const PeerAddress& address);
   void probe(int32_t broker_id, int64_t broker_epoch);
   bool is_suspect(int32_t broker_id, int64_t broker_epoch) const;

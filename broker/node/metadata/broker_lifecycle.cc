@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 
 #include "broker/base/loggers.h"
@@ -20,7 +21,8 @@ namespace {
 constexpr std::string_view channel = "lifecycle";
 constexpr int64_t registration_retry_ms = 100;
 constexpr int64_t shutdown_heartbeat_ms = 20;  // the longest pause in a controlled shutdown
-constexpr int64_t shutdown_silence_ms = 600;   // without an answer: no controller to wait for
+constexpr int64_t quorum_probe_interval_ms = 500;
+constexpr int64_t quorum_probe_timeout_ms = 2000;  // TCP repeats a lost SYN after a second
 
 std::string said_by(ErrorCode code) {
   return fmt::format("{} ({})", name(code), describe(code));
@@ -50,7 +52,11 @@ void BrokerLifecycle::on_registered(const Result<BrokerRegistrationResponse>& an
     return;
   }
   if (!answer) {
-    try_again(answer.error().message);
+    std::string why = answer.error().message;
+    for (const std::string& failure : node_.peers().connect_failures()) {
+      why += why.contains(failure) ? "" : "; " + failure;
+    }
+    try_again(why);
     return;
   }
   const ErrorCode error{answer->error_code};
@@ -83,7 +89,7 @@ void BrokerLifecycle::try_again(const std::string& why) {
     return;
   }
   if (std::exchange(last_refusal_, why) != why) {
-    log_warn(lifecycle_logger, "[BrokerLifecycleManager id={}] The registration was refused: {}",
+    log_warn(lifecycle_logger, "[BrokerLifecycleManager id={}] The registration failed: {}",
              id, why);
   }
   timers_.run_at(now_ms_ + registration_retry_ms, now_ms_, [this] {
@@ -177,12 +183,13 @@ void BrokerLifecycle::heartbeat() {
         }
         on_heartbeat(answer);
       },
-      state_ == State::Stopping ? shutdown_silence_ms / 2
-                                : node_.config().broker_session_timeout_ms / 2,
-      channel);
+      node_.config().broker_session_timeout_ms / 2, channel);
 }
 
 void BrokerLifecycle::on_heartbeat(const Result<BrokerHeartbeatResponse>& answer) {
+  if (state_ == State::Stopped) {
+    return;
+  }
   in_flight_ = false;
   const bool again = std::exchange(again_, false);
   const bool accepted = answer && answer->error_code == 0;
@@ -200,7 +207,7 @@ void BrokerLifecycle::on_heartbeat(const Result<BrokerHeartbeatResponse>& answer
     last_answer_ms_ = now_ms_;
   }
   if (state_ == State::Stopping) {
-    note_shutdown_answer(accepted ? &*answer : nullptr);
+    note_shutdown_answer(answer);
     return;
   }
   // A refused heartbeat is repeated soon, but never without a pause.
@@ -222,20 +229,56 @@ void BrokerLifecycle::begin_shutdown() {
   state_ = State::Stopping;
   last_answer_ms_ = now_ms_;
   heartbeat_now();
+  watch_shutdown();
 }
 
-void BrokerLifecycle::note_shutdown_answer(const BrokerHeartbeatResponse* answer) {
-  if (answer != nullptr && answer->should_shut_down) {
+void BrokerLifecycle::watch_shutdown() {
+  timers_.run_at(now_ms_ + quorum_probe_interval_ms, now_ms_, [this] {
+    if (now_ms_ - last_answer_ms_ >= node_.config().broker_session_timeout_ms) {
+      abandon_shutdown("No controller has responded within broker.session.timeout.ms");
+    } else if (state_ == State::Stopping) {
+      probe_quorum();
+      watch_shutdown();
+    }
+  });
+}
+
+// The kernel accepts connections for a busy or paused controller, but not for one that has exited.
+void BrokerLifecycle::probe_quorum() {
+  const std::vector<RaftAddress> controllers = node_.kraft().raft().controllers();
+  const auto running = std::make_shared<size_t>(controllers.size());
+  const auto count = [this, running, all = controllers.size()](bool accepted) {
+    *running -= accepted ? 0 : 1;
+    if (*running <= all / 2 && now_ms_ - last_answer_ms_ >= quorum_probe_interval_ms / 2) {
+      abandon_shutdown("Too few controllers accept connections to form a quorum");
+    }
+  };
+  for (const RaftAddress& controller : controllers) {
+    if (controller.id != registration_.broker_id) {
+      node_.peers().probe(controller.host, controller.port, quorum_probe_timeout_ms, count);
+    }
+  }
+}
+
+void BrokerLifecycle::abandon_shutdown(std::string_view why) {
+  if (state_ == State::Stopping) {
+    log_warn(lifecycle_logger,
+             "[BrokerLifecycleManager id={}] {}: stopping without a controlled shutdown.",
+             registration_.broker_id, why);
+    finish_shutdown();
+  }
+}
+
+void BrokerLifecycle::note_shutdown_answer(const Result<BrokerHeartbeatResponse>& answer) {
+  const ErrorCode error = answer ? ErrorCode{answer->error_code} : ErrorCode::RequestTimedOut;
+  if (error == ErrorCode::None && answer->should_shut_down) {
     log_info(lifecycle_logger,
              "[BrokerLifecycleManager id={}] The controller has asked us to exit "
              "controlled shutdown.",
              registration_.broker_id);
     finish_shutdown();
-  } else if (now_ms_ - last_answer_ms_ >= shutdown_silence_ms) {
-    log_warn(lifecycle_logger,
-             "[BrokerLifecycleManager id={}] No controller answers: stopping without it.",
-             registration_.broker_id);
-    finish_shutdown();
+  } else if (error != ErrorCode::None && error != ErrorCode::RequestTimedOut) {
+    abandon_shutdown("The controller refuses this broker's heartbeats");
   } else {
     heartbeat_at(now_ms_ + shutdown_pause_ms_);
     shutdown_pause_ms_ = std::min(2 * shutdown_pause_ms_, shutdown_heartbeat_ms);

@@ -21,6 +21,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "broker/core/controller/image.h"
@@ -68,7 +69,8 @@ class BrokerLifecycle {
   bool wants_fence() const { return wants_fence_; }
 
   // Controlled shutdown: asks the controller to move leaderships away, then Callbacks::stopped.
-  // Without an answer for half a second and a bit it gives up and stops as it is.
+  // It waits for a silent controller until broker.session.timeout.ms has passed, which moves the
+  // leaderships anyway. It does not wait if too few controllers are running to form a quorum.
   void begin_shutdown();
 
   State state() const { return state_; }
@@ -85,7 +87,10 @@ class BrokerLifecycle {
   void heartbeat_at(int64_t at_ms);
   void heartbeat_now() { heartbeat_at(now_ms_); }
   void on_heartbeat(const Result<BrokerHeartbeatResponse>& answer);
-  void note_shutdown_answer(const BrokerHeartbeatResponse* answer);
+  void note_shutdown_answer(const Result<BrokerHeartbeatResponse>& answer);
+  void watch_shutdown();
+  void probe_quorum();
+  void abandon_shutdown(std::string_view why);
   void finish_shutdown();
 
   Node& node_;

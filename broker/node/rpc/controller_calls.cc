@@ -58,10 +58,11 @@ PeerCall ControllerCalls::one_try(const Shared& running) {
   return once;
 }
 
-void ControllerCalls::on_moved() {
-  std::set<PeerAddress> used;
-  used.swap(used_);
-  for (const PeerAddress& address : used) {
+void ControllerCalls::on_leader(int32_t epoch) {
+  if (std::exchange(epoch_, epoch) == epoch) {
+    return;
+  }
+  for (const PeerAddress& address : std::exchange(used_, {})) {
     peers_.forget(address);
   }
 }

@@ -5,8 +5,9 @@
 //   nobody is known, it is gone, or it says NOT_CONTROLLER
 //                          once more after retry_ms, until the call's deadline
 //
-// When leadership moves, connections to the old controller are closed, so that calls which wait
-// there start again at the new one and not when their time is over.
+// When a new leader is known, connections to the old controller are closed, so that calls which wait
+// there start again at the new one and not when their time is over. A controller that is only silent
+// keeps its calls: it may still carry them out, and would refuse a second CreateTopics.
 #pragma once
 
 #include <cstdint>
@@ -49,8 +50,8 @@ class ControllerCalls {
 
   void start(Node& node, ControllerCall call);
 
-  // The active controller changed.
-  void on_moved();
+  // The leader of this epoch is known, perhaps not for the first time.
+  void on_leader(int32_t epoch);
 
  private:
   struct Running {
@@ -68,6 +69,7 @@ class ControllerCalls {
   Peers& peers_;
   const int64_t& now_ms_;
   std::function<std::optional<Where>()> where_;
+  int32_t epoch_ = -1;
   std::set<PeerAddress> used_;  // connections to the current controller
 };
 

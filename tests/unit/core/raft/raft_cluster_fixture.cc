@@ -369,6 +369,7 @@ void RaftCluster::step(int id, const RaftEvent& event) {
 }
 
 void RaftCluster::carry_out(Node& node, RaftOutput output) {
+  CHECK(!output.fatal, "node {} stops: {}", node.id, output.fatal.value_or(""));
   if (output.save && !output.save_may_wait) {  // what may wait is lost in every crash
     node.saved = output.save;
   }
