@@ -22,13 +22,13 @@ SHOP_HAS_BEGUN = "repeat '(?i)shop' 'kafka-transactions.sh --bootstrap-server $B
 @pytest.fixture
 def lab(request, tmp_path):
     made = lab_on(getattr(request, "param", "kraftlab"), tmp_path)
+    request.addfinalizer(lambda: made("down"))
     made.port = nodes.free_block(10)
     assert made("up", "--port", str(made.port)).returncode == 0
     for name, target in {"labs": ROOT / "labs", "build": made.build}.items():
         (made.state / name).symlink_to(target)
     yield made
     made("cluster", "reset", "--yes")
-    made("down")
 
 
 def follow(lab, script):
