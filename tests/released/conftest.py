@@ -25,9 +25,9 @@ class Release:
 
 @pytest.fixture
 def unpack(tmp_path):
-    def unpacked(commit):
+    def unpacked(commit, name="files"):
         folder = tmp_path / commit
-        with tarfile.open(HERE / commit / "files.tar.xz") as archive:
+        with tarfile.open(HERE / commit / f"{name}.tar.xz") as archive:
             archive.extractall(folder)
         return Release(commit, folder, Checkout(folder / "state"), json.loads((folder / "verdicts.json").read_text()))
 

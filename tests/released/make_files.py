@@ -6,6 +6,7 @@ COMMIT/interface.txt    its commands, flags, settings, JSON fields and the conso
 COMMIT/files.tar.xz     data/            a broker's data folder
                         live/            its live recording, if the commit makes one
                         state/           a learner's progress, and of each lab a run that passed and one that failed
+                        state/my-labs/   a teacher's lab, if the commit can make one
                         class/learner/   what the learner hands in
                         verdicts.json    the outcome and the failed rule that each run got
 """
@@ -64,15 +65,25 @@ def fill_with_transactions(node):
         (producer.commit_transaction if is_committed else producer.abort_transaction)(60)
 
 
-def grade_labs(checkout):
-    """A solution that passes is graded as the learner's own, so that the progress has it."""
-    verdicts = {}
+def labs_with_solutions(checkout):
+    """Each lab, a solution that passes, and one that fails."""
     for folder, lab in labs_in(checkout.root):
         solutions = [each for each in lab["solutions"] if each["path"].startswith("author/")]
         passes, fails = (
             folder / next(each["path"] for each in solutions if each["expect"] == expected)
             for expected in ("pass", "fail")
         )
+        yield lab, passes, fails
+    if (checkout.root / "labs/_template/generate").exists():
+        checkout.run(checkout.root / "lab", "author", "new", "capitals").check_returncode()
+        folder = checkout.state / "my-labs/50_capitals"
+        yield {"id": "50", "name": "capitals"}, folder / "author/reference_python", folder / "app/python"
+
+
+def grade_labs(checkout):
+    """A solution that passes is graded as the learner's own, so that the progress has it."""
+    verdicts = {}
+    for lab, passes, fails in labs_with_solutions(checkout):
         shutil.copytree(passes, checkout.state / "work" / f"{lab['id']}-{lab['name']}")
         for expected, options in (("PASS", []), ("FAIL", ["--solution", fails])):
             verdict = json.loads(checkout.lab("grade", lab["id"], "--json", *options).stdout)
@@ -111,7 +122,8 @@ def without_owner(entry):
 def pack(folder, archive):
     """Without the logs and the programs, which are large and name the machine's folders."""
     patterns = "data/**/* live/* verdicts.json class/*/*.evidence state/progress.tsv state/runs/*/evidence"
-    files = [file for pattern in [*patterns.split(), "state/runs/*/verdict.json"] for file in folder.glob(pattern)]
+    patterns += " state/runs/*/verdict.json state/my-labs/**/*"
+    files = [file for pattern in patterns.split() for file in folder.glob(pattern)]
     with tarfile.open(archive, "w:xz", preset=9) as packed:
         for file in sorted(filter(Path.is_file, files)):
             packed.add(file, file.relative_to(folder), filter=without_owner)

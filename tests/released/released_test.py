@@ -23,7 +23,7 @@ from support.traffic import QUIET
 
 # The labs whose task has changed since each release.
 CHANGED = {"fa72465": {"01", "02", "04", "05", "10", "11"}, "fa9b8ab": {"05", "06", "11", "12", "16", "19"}}
-CHANGED |= {"46df1b70": set(), "8912d473": set()}
+CHANGED |= {"46df1b70": set(), "8912d473": set(), "33c8b48b": set()}
 EARLIER = "an earlier version of the lab recorded this run"
 STATUS = {"PASS": 0, "FAIL": 1, "INCONCLUSIVE": 2}
 
@@ -80,6 +80,14 @@ def test_a_run_keeps_its_verdict_or_says_that_the_task_has_changed(release):
             assert EARLIER in verdict["trouble"]
             if then["outcome"] == "PASS":  # the first release kept no trace of a FAIL
                 assert verdict["trouble"].endswith("its verdict was PASS") and verdict["recorded_outcome"] == "PASS"
+
+
+def test_a_run_with_the_data_of_arm64_keeps_its_verdict(unpack):
+    """0.5 made these runs on x86, compiled with the branch of random_line.cc that it has for arm64."""
+    release = unpack("33c8b48b", "arm64_order")
+    for run, then in release.verdicts.items():
+        done = release.checkout.lab("verify", run, "--json")
+        assert not done.stderr and summary_of(json.loads(done.stdout)) == then, done
 
 
 def test_a_run_can_be_read(release):
