@@ -69,7 +69,7 @@ admin may do everything. Send a first message and read it back:
   kafka-console-consumer.sh --bootstrap-server $BOOTSTRAP --topic hello \
     --command-config "$LOGINS/admin.properties" --from-beginning --max-messages 1
 
-alice and bob begin without rights. The broker denies this, and ./lab logs says why:
+alice and bob begin without rights. The broker denies this, and ./lab {} says why:
   echo 'Hello from alice' | kafka-console-producer.sh --bootstrap-server $BOOTSTRAP \
     --command-config "$LOGINS/alice.properties" --topic hello
 
@@ -191,7 +191,8 @@ Result<std::string> prepare_security(const fs::path& folder, const std::string& 
 }
 
 std::string secure_first_steps(const Places& places) {
-  return adapted(secure_steps, in_double_quotes(secure_folder(places).string()));
+  return adapted(secure_steps, in_double_quotes(secure_folder(places).string()),
+                 find_broker(places) ? "logs" : "cluster logs 1");
 }
 
 }  // namespace kraftlab
