@@ -10,6 +10,7 @@ import subprocess
 
 from support import nodes
 from support.clusters import Cluster, broker, combined, controller, wait_until
+from support.diagnoses import Diagnoses
 from support.members import Member, shared
 from support.share_groups import QUICK, configure_group
 from support.traffic import create_topic, metadata
@@ -64,6 +65,7 @@ def test_three_kinds_of_groups_go_through_a_rolling_restart(kafka_libs, tmp_path
     properties = {**SOON, **QUICK, "min.insync.replicas": "2", "group.streams.session.timeout.ms": "30000",
                   "transaction.state.log.replication.factor": "3", "transaction.state.log.min.isr": "2",
                   "group.consumer.heartbeat.interval.ms": "200", "group.consumer.min.heartbeat.interval.ms": "200"}
+    properties["kraftlab.live.path"] = tmp_path / "live"
     with Cluster(tmp_path, {i: combined(nodes.Kraftlab) for i in (1, 2, 3)}, properties=properties) as cluster:
         for topic in ("lines", "counts"):
             create_topic(cluster.bootstrap, topic, PARTITIONS, replicas=3)
@@ -81,6 +83,7 @@ def test_three_kinds_of_groups_go_through_a_rolling_restart(kafka_libs, tmp_path
         wait_until(lambda: sum(len(reader.got) for reader in readers) >= 5 * LINES, "the readers have everything")
         for reader in readers:
             reader.close()
+        assert Diagnoses(tmp_path / "live").current(level="problem") == []
     assert [len(reader.got) for reader in readers] == [5 * LINES // PARTITIONS] * 2
     assert dict(counts.by_word) == {word: list(range(1, 5 * LINES + 1)) for word in WORDS}
 

@@ -12,6 +12,7 @@ from kafka.protocol.consumer.group import OffsetFetchRequest
 from kafka.protocol.metadata import FindCoordinatorRequest, MetadataRequest
 
 from support import nodes
+from support.diagnoses import Diagnoses
 from support.java_tools import JavaTools
 from support.traffic import create_topic
 from support.wire import Wire
@@ -168,6 +169,8 @@ def test_what_one_client_compressed_another_reads(shared_node, writer):
 @pytest.mark.parametrize("client", [*CLIENTS, ConsumerProtocolLibrdkafka, ConsumerProtocolJava])
 @pytest.mark.parametrize("end", ["stop", "kill"])
 def test_a_restart_loses_and_doubles_nothing(node, client, end):
+    node.properties["kraftlab.live.path"] = node.folder / "live"
+    node.restart()
     connected = client(node)
     create_topic(node.bootstrap, "orders", 3)
     first, second = values("first"), values("second")
@@ -180,6 +183,7 @@ def test_a_restart_loses_and_doubles_nothing(node, client, end):
     assert collections.Counter(connected.consume("orders", COUNT, "readers")) == collections.Counter(second)
     everything = connected.consume("orders", 2 * COUNT, "others")
     assert collections.Counter(everything) == collections.Counter(first + second)
+    assert Diagnoses(node.folder / "live").current(level="problem") == []
 
 
 def test_two_members_share_the_partitions(shared_node):

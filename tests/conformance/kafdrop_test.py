@@ -9,6 +9,7 @@ from confluent_kafka.admin import AdminClient, NewTopic
 
 from support import nodes
 from support.clusters import Cluster, broker, controller, wait_until
+from support.diagnoses import Diagnoses
 from support.nodes import ApacheKafka, Kraftlab
 from support.producers import GROUP_KEY, RawProducer
 from support.traffic import QUIET, metadata
@@ -84,6 +85,8 @@ def told(kind, folder, classes):
     shown = {}
     properties = {"broker.session.timeout.ms": "3000", "broker.heartbeat.interval.ms": "300",
                   "offsets.topic.num.partitions": "2"}
+    if kind is Kraftlab:
+        properties["kraftlab.live.path"] = folder / "live"
     with Cluster(folder, {1: controller(kind), 2: broker(kind), 3: broker(kind)}, properties=properties) as cluster:
         fill(cluster)
         wait_until(lambda: in_sync(cluster), "all in sync")
@@ -101,6 +104,7 @@ def told(kind, folder, classes):
 
 def test_kafdrop_sees_what_it_sees_of_apache_kafka(classes, tmp_path):
     ours = told(Kraftlab, tmp_path / "ours", classes)
+    assert Diagnoses(tmp_path / "ours/live").current(level="problem") == []
     dead = ours["one dead"]
     assert "consumer orders-0 leader 2 replicas 2,3 isr [2] offline [3]" in dead, dead
     assert "consumer audit-1 leader none replicas 3 isr [] offline [3]" in dead, dead

@@ -200,21 +200,28 @@ def test_rejections(s: Scene) -> None:
     assert s.current() == []
 
 
-@pytest.mark.timing
 def test_uneven_and_wasteful_producers(s: Scene) -> None:
     s.create(partitions=3)
     for _ in range(10):
         s.write()
     s.appears("client-per-record")
-    with s.producer(linger_ms=0) as producer:
-        for _ in range(120):
-            s.send(producer, [b"acme"])
+    s.write(120, key=b"acme", linger_ms=1000)
     assert "`acme` has about 100 %" in s.appears("hot-key")
-    s.appears("tiny-batches")
     with s.producer(linger_ms=1000) as producer:
         s.send(producer, [b"%d" % number for number in range(300)])
     s.disappears("hot-key")
     assert s.current() == []
+
+
+@pytest.mark.long
+@pytest.mark.timing
+def test_a_flush_after_each_record(s: Scene) -> None:
+    with s.producer(linger_ms=0) as producer:
+        for _ in range(120):
+            s.send(producer, [None])
+    assert "120 records to `orders` in 120 batches" in s.appears("tiny-batches")
+    s.write(120, linger_ms=1000)
+    s.disappears("tiny-batches")
 
 
 def test_a_member_that_was_killed(s: Scene) -> None:

@@ -12,7 +12,7 @@
 namespace kraftlab::diagnoses {
 namespace {
 
-using Writes = std::vector<const Write*>;  // of one client id to one topic
+using Writes = std::vector<const Write*>;  // to one topic
 
 constexpr int64_t enough_to_count = 100;
 constexpr Term idempotence{.usual = "enable.idempotence=true",
@@ -143,15 +143,19 @@ std::optional<Diagnosis> acknowledged_then_lost(const Traffic& traffic, const Wr
       .note = "acks.md"};
 }
 
-// The newest writes of the producers that were connected at the last write.
+// The newest writes since the last moment at which no producer was connected.
 Writes latest_run(const Traffic& traffic, const Writes& writes) {
   constexpr size_t writes_max = 300;
   Writes run;
-  for (const Write* write : std::span(writes).last(std::min(writes.size(), writes_max))) {
-    if (write->took_effect() && traffic.connection(*write).closed_us >= writes.back()->arrived_us) {
+  int64_t since_us = writes.back()->arrived_us;
+  for (const Write* write : writes | std::views::reverse | std::views::take(writes_max)) {
+    const Connection& connection = traffic.connection(*write);
+    if (write->took_effect() && connection.closed_us >= since_us) {
+      since_us = std::min(since_us, connection.opened_us);
       run.push_back(write);
     }
   }
+  std::ranges::reverse(run);
   return run;
 }
 
@@ -210,7 +214,8 @@ std::optional<Diagnosis> tiny_batches(const Traffic& traffic, const Writes& run)
   }
   int64_t quick = 0;
   for (size_t i = 1; i < run.size(); ++i) {
-    quick += run[i]->arrived_us - run[i - 1]->arrived_us < gap_us_max ? 1 : 0;
+    const int64_t ready_us = std::max(run[i - 1]->arrived_us, run[i - 1]->answered_us);
+    quick += run[i]->arrived_us - ready_us < gap_us_max ? 1 : 0;
   }
   if (2 * quick < batches) {
     return std::nullopt;
@@ -260,19 +265,23 @@ std::optional<Diagnosis> client_per_record(const Traffic& traffic, const Writes&
 void diagnose_writes(const Traffic& traffic, Diagnoses& found) {
   const auto cuts = log_cuts(traffic);
   for (const auto& [topic, all] : traffic.writes) {
+    Writes of_topic;
     std::map<std::string_view, Writes> producers;
     for (const Write& write : all) {
+      of_topic.push_back(&write);
       producers[client_name(write)].push_back(&write);
     }
-    for (const auto& [name, writes] : producers) {
-      const Writes run = latest_run(traffic, writes);
-      for (const auto& one : {retry_duplicate(traffic, writes),
-                              acknowledged_then_lost(traffic, writes, cuts), hot_key(traffic, run),
-                              tiny_batches(traffic, run), client_per_record(traffic, writes)}) {
-        if (one) {
-          found.emplace_back(*one).topic = topic;
-        }
+    const auto add = [&](const std::optional<Diagnosis>& one) {
+      if (one) {
+        found.emplace_back(*one).topic = of_topic[0]->topic;
       }
+    };
+    add(hot_key(traffic, latest_run(traffic, of_topic)));
+    for (const auto& [name, writes] : producers) {
+      add(retry_duplicate(traffic, writes));
+      add(acknowledged_then_lost(traffic, writes, cuts));
+      add(tiny_batches(traffic, latest_run(traffic, writes)));
+      add(client_per_record(traffic, writes));
     }
   }
 }
