@@ -101,7 +101,7 @@ json Grading::begin(const std::string& lab, const std::string& language,
   const json asked = {{"lab", lab}, {"lang", language}, {"watch", will_watch}, {"try", tries}};
   // The page folds lines itself. Python would keep what it prints into a pipe until it ends.
   Command command{.arguments = {program_.string(), "_grade", json_line(asked)},
-                  .environment = {{"COLUMNS", "1000"}, {"PYTHONUNBUFFERED", "1"}}};
+                  .environment = {{"COLUMNS", "1000"}}};
   worker_ = std::jthread(
       [this, command = std::move(command)](const std::stop_token& stop) { work(stop, command); });
   return state();
