@@ -1,6 +1,7 @@
 """Relay and sink work in batches, and the relay deletes the rows that it has published."""
 
 import asyncio
+import json
 import os
 import pathlib
 import subprocess
@@ -11,9 +12,10 @@ ROLE = os.environ["ROLE"]
 KAFKA = {"bootstrap_servers": os.environ["BOOTSTRAP"], "client_id": ROLE}
 
 
-def run(*statements: str) -> list[list[str]] | None:
+def run(*statements: str, **values: str) -> list[list[str]] | None:
     """All statements in one transaction; the rows, or None if the database refuses it."""
     psql = ["psql", "-XqtA", "-v", "ON_ERROR_STOP=1", "--single-transaction", "-f", "-"]
+    psql += [f"--set={name}={value}" for name, value in values.items()]  # psql quotes each :'name'
     script = ";\n".join(statements) + ";"
     done = subprocess.run(psql, input=script, stdout=subprocess.PIPE, text=True, check=False)
     return None if done.returncode else [line.split("|") for line in done.stdout.splitlines()]
@@ -22,9 +24,9 @@ def run(*statements: str) -> list[list[str]] | None:
 def shop() -> None:
     for order in pathlib.Path(os.environ["LAB_DATA"], "orders.txt").read_text().splitlines():
         name, amount = order.split()
-        insert_order = f"insert into orders values ('{name}', {amount})"
-        insert_event = f"insert into outbox (event) values ('{order}')"
-        run(insert_order, insert_event)
+        insert_order = "insert into orders values (:'name', :'amount')"
+        insert_event = "insert into outbox (event) values (:'order')"
+        run(insert_order, insert_event, name=name, amount=amount, order=order)
 
 
 async def relay() -> None:
@@ -33,23 +35,25 @@ async def relay() -> None:
             if rows := run("select id, event from outbox order by id"):
                 answers = [await producer.send("events", event.encode()) for _, event in rows]
                 await asyncio.gather(*answers)
-                run(*(f"delete from outbox where id = {number}" for number, _ in rows))
+                ids = ",".join(number for number, _ in rows)
+                run("delete from outbox where id = any(:'ids')", ids="{" + ids + "}")
             await asyncio.sleep(0.1)
 
 
-def insert_invoice(event: bytes) -> str:
-    name, amount = event.decode().split()
-    return f"""with new as (insert into handled values ('{name}')
-                         on conflict do nothing returning order_id)
-            insert into invoices select order_id, {amount} from new"""
+INSERT_INVOICES = """
+    with events as (select distinct on (1) value->>0 as order_id, (value->>1)::int as amount
+                    from json_array_elements(:'events')),
+         new as (insert into handled select order_id from events on conflict do nothing returning order_id)
+    insert into invoices select order_id, amount from events join new using (order_id)"""
 
 
 async def sink() -> None:
     group = {"group_id": "sink", "auto_offset_reset": "earliest", "enable_auto_commit": False}
     async with AIOKafkaConsumer("events", **KAFKA, **group) as consumer:
         while True:  # the grader stops the program
-            for batch in (await consumer.getmany(timeout_ms=1000)).values():
-                if run(*(insert_invoice(record.value) for record in batch)) is None:
+            for batch in (await consumer.getmany(timeout_ms=1000, max_records=500)).values():
+                events = json.dumps([record.value.decode().split() for record in batch])
+                if run(INSERT_INVOICES, events=events) is None:
                     raise SystemExit(1)  # without a commit of the offset
                 await consumer.commit()
 

@@ -10,9 +10,10 @@ from confluent_kafka import Consumer, KafkaException, Producer
 kafka = {"bootstrap.servers": os.environ["BOOTSTRAP"], "client.id": os.environ["ROLE"]}
 
 
-def run(*statements: str) -> list[list[str]] | None:
+def run(*statements: str, **values: str) -> list[list[str]] | None:
     """All statements in one transaction; the rows, or None if the database refuses it."""
     psql = ["psql", "-XqtA", "-v", "ON_ERROR_STOP=1", "--single-transaction", "-f", "-"]
+    psql += [f"--set={name}={value}" for name, value in values.items()]  # psql quotes each :'name'
     script = ";\n".join(statements) + ";"
     done = subprocess.run(psql, input=script, stdout=subprocess.PIPE, text=True, check=False)
     return None if done.returncode else [line.split("|") for line in done.stdout.splitlines()]
@@ -21,9 +22,9 @@ def run(*statements: str) -> list[list[str]] | None:
 def shop() -> None:
     for order in pathlib.Path(os.environ["LAB_DATA"], "orders.txt").read_text().splitlines():
         name, amount = order.split()
-        insert_order = f"insert into orders values ('{name}', {amount})"
-        insert_event = f"insert into outbox (event) values ('{order}')"
-        run(insert_order, insert_event)
+        insert_order = "insert into orders values (:'name', :'amount')"
+        insert_event = "insert into outbox (event) values (:'order')"
+        run(insert_order, insert_event, name=name, amount=amount, order=order)
 
 
 def publish(producer: Producer, event: str) -> bool:
@@ -39,16 +40,16 @@ def relay() -> None:
     while True:  # the grader stops the program
         for number, event in run("select id, event from outbox where not sent order by id") or []:
             if publish(producer, event):
-                run(f"update outbox set sent = true where id = {number}")
+                run("update outbox set sent = true where id = :'number'", number=number)
         time.sleep(0.1)
 
 
 def write_invoice(event: bytes) -> None:
     name, amount = event.decode().split()
-    sql = f"""with new as (insert into handled values ('{name}')
+    sql = """with new as (insert into handled values (:'name')
                          on conflict do nothing returning order_id)
-            insert into invoices select order_id, {amount} from new"""
-    if run(sql) is None:
+            insert into invoices select order_id, :'amount' from new"""
+    if run(sql, name=name, amount=amount) is None:
         raise SystemExit(1)  # without a commit of the offset
 
 

@@ -4,7 +4,6 @@ package main
 import (
 	"bufio"
 	"context"
-	"fmt"
 	"log"
 	"os"
 	"os/exec"
@@ -26,11 +25,14 @@ func recordsOf(fetches kgo.Fetches) []*kgo.Record {
 	return fetches.Records()
 }
 
-// run gives all statements to psql, in one transaction. It returns the rows ("1|kfmwqzr 17"), or an error if the
-// database refuses it.
-func run(statements ...string) ([]string, error) {
+// run gives the statements to psql, in one transaction. It returns the rows ("1|kfmwqzr 17"), or an error if the
+// database refuses it. A variable is "name=value", and psql puts the quoted value in place of :'name'.
+func run(statements string, variables ...string) ([]string, error) {
 	psql := exec.Command("psql", "-XqtA", "-v", "ON_ERROR_STOP=1", "--single-transaction", "-f", "-")
-	psql.Stdin = strings.NewReader(strings.Join(statements, ";\n") + ";")
+	for _, variable := range variables {
+		psql.Args = append(psql.Args, "--set="+variable)
+	}
+	psql.Stdin = strings.NewReader(statements + ";")
 	psql.Stderr = os.Stderr
 	rows, err := psql.Output()
 	return strings.FieldsFunc(string(rows), func(c rune) bool { return c == '\n' }), err
@@ -49,8 +51,8 @@ func shop() {
 	defer file.Close()
 	for lines := bufio.NewScanner(file); lines.Scan(); {
 		order := strings.Fields(lines.Text()) // an id and an amount
-		_, err := run(fmt.Sprintf("insert into orders values ('%s', %s)", order[0], order[1]),
-			fmt.Sprintf("insert into outbox (event) values ('%s')", lines.Text()))
+		_, err := run("insert into orders values (:'id', :'amount'); insert into outbox (event) values (:'event')",
+			"id="+order[0], "amount="+order[1], "event="+lines.Text())
 		if err != nil {
 			log.Printf("the database refused %s", order[0])
 		}
@@ -67,15 +69,15 @@ func relay() {
 			number, event, _ := strings.Cut(row, "|")
 			record := &kgo.Record{Topic: "events", Value: []byte(event)}
 			check(producer.ProduceSync(context.Background(), record).FirstErr())
-			_, err = run("update outbox set sent = true where id = " + number)
+			_, err = run("update outbox set sent = true where id = :'id'", "id="+number)
 			check(err)
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
 }
 
-const insertInvoice = `with new as (insert into handled values ('%s') on conflict do nothing returning order_id)
-	insert into invoices select order_id, %s from new`
+const insertInvoice = `with new as (insert into handled values (:'id') on conflict do nothing returning order_id)
+	insert into invoices select order_id, :'amount' from new`
 
 func sink() {
 	consumer := connect(kgo.ConsumerGroup("sink"), kgo.ConsumeTopics("events"),
@@ -84,7 +86,7 @@ func sink() {
 	for { // the grader stops the program
 		for _, record := range recordsOf(consumer.PollFetches(context.Background())) {
 			event := strings.Fields(string(record.Value))
-			_, err := run(fmt.Sprintf(insertInvoice, event[0], event[1]))
+			_, err := run(insertInvoice, "id="+event[0], "amount="+event[1])
 			check(err)
 			check(consumer.CommitRecords(context.Background(), record))
 		}

@@ -16,8 +16,8 @@ public class Main {
   static final String ROLE = System.getenv("ROLE");
   static final String INSERT_INVOICE =
       """
-      with new as (insert into handled values ('%s') on conflict do nothing returning order_id)
-      insert into invoices select order_id, %s from new""";
+      with new as (insert into handled values (:'id') on conflict do nothing returning order_id)
+      insert into invoices select order_id, :'amount' from new""";
 
   static Properties settings() {
     var settings = new Properties();
@@ -41,13 +41,19 @@ public class Main {
     return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
   }
 
-  /** Runs all statements in one transaction. Returns the rows, such as "1|kfmwqzr 17". */
-  static List<String> run(String... statements) throws Exception {
-    var command = new ArrayList<>(List.of("psql", "-XqtA", "-v", "ON_ERROR_STOP=1", "-1"));
-    for (String statement : statements) {
-      command.addAll(List.of("-c", statement));
+  /**
+   * Runs all statements in one transaction. Returns the rows, such as "1|kfmwqzr 17". A variable is
+   * "name=value", and psql puts the quoted value in place of :'name'.
+   */
+  static List<String> run(String statements, String... variables) throws Exception {
+    var command = new ArrayList<>(List.of("psql", "-XqtA", "-v", "ON_ERROR_STOP=1", "-1", "-f-"));
+    for (String variable : variables) {
+      command.add("--set=" + variable);
     }
     var psql = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    try (var input = psql.outputWriter()) {
+      input.write(statements + ";");
+    }
     List<String> rows = psql.inputReader().lines().toList();
     if (psql.waitFor() != 0) {
       throw new SQLException("the database refused the transaction");
@@ -60,8 +66,11 @@ public class Main {
       String[] words = order.split(" "); // "kfmwqzr 17": an id and an amount
       try {
         run(
-            "insert into orders values ('%s', %s)".formatted(words[0], words[1]),
-            "insert into outbox (event) values ('%s')".formatted(order));
+            "insert into orders values (:'id', :'amount');"
+                + " insert into outbox (event) values (:'event')",
+            "id=" + words[0],
+            "amount=" + words[1],
+            "event=" + order);
       } catch (SQLException refused) {
         System.err.println("skipped: " + order);
       }
@@ -74,7 +83,7 @@ public class Main {
       for (String row : run("select id, event from outbox where not sent order by id")) {
         String[] columns = row.split("\\|");
         producer.send(new ProducerRecord<>("events", columns[1])).get();
-        run("update outbox set sent = true where id = " + columns[0]);
+        run("update outbox set sent = true where id = :'id'", "id=" + columns[0]);
       }
       Thread.sleep(100);
     }
@@ -86,7 +95,7 @@ public class Main {
     while (true) { // the grader stops the program
       for (var event : consumer.poll(Duration.ofSeconds(1))) {
         String[] words = event.value().split(" ");
-        run(INSERT_INVOICE.formatted(words[0], words[1]));
+        run(INSERT_INVOICE, "id=" + words[0], "amount=" + words[1]);
         consumer.commitSync();
       }
     }

@@ -11,9 +11,10 @@ ADDRESS = {"bootstrap_servers": os.environ["BOOTSTRAP"], "client_id": os.environ
 EVENTS = TopicPartition("events", 0)
 
 
-def run(*statements):
+def run(*statements, **values):
     """All statements in one transaction; returns the rows. It raises an error if the database refuses it."""
-    done = subprocess.run(["psql", "-XqtA", "-v", "ON_ERROR_STOP=1", "--single-transaction", "-f", "-"],
+    variables = [f"--set={name}={value}" for name, value in values.items()]  # psql quotes each :'name'
+    done = subprocess.run(["psql", "-XqtA", "-v", "ON_ERROR_STOP=1", "--single-transaction", "-f", "-", *variables],
                           input=";\n".join(statements) + ";", stdout=subprocess.PIPE, text=True, check=True)
     return [line.split("|") for line in done.stdout.split("\n") if line]
 
@@ -22,7 +23,8 @@ def shop():
     for order in pathlib.Path(os.environ["LAB_DATA"], "orders.txt").read_text().splitlines():
         name, amount = order.split()
         try:
-            run(f"insert into orders values ('{name}', {amount})", f"insert into outbox (event) values ('{order}')")
+            run("insert into orders values (:'name', :'amount')", "insert into outbox (event) values (:'order')",
+                name=name, amount=amount, order=order)
         except subprocess.CalledProcessError as error:
             if error.returncode != 3:  # 3: the order is refused, and psql has printed why
                 raise
@@ -33,7 +35,7 @@ def relay():
     while True:  # the grader stops the program
         for number, event in run("select id, event from outbox where not sent order by id"):
             producer.send("events", event.encode()).get(30)
-            run(f"update outbox set sent = true where id = {number}")
+            run("update outbox set sent = true where id = :'number'", number=number)
         time.sleep(0.1)
 
 
@@ -46,9 +48,9 @@ def sink():
     consumer.seek(EVENTS, int(run("select next from position")[0][0]))
     for record in consumer:
         name, amount = record.value.decode().split()
-        run(f"""insert into invoices select '{name}', {amount}
-                where not exists (select from invoices where order_id = '{name}')""",
-            f"update position set next = {record.offset + 1}")
+        run("""insert into invoices select :'name', :'amount'
+                where not exists (select from invoices where order_id = :'name')""",
+            "update position set next = :'next'", name=name, amount=amount, next=record.offset + 1)
 
 
 {"shop": shop, "relay": relay, "sink": sink}[os.environ["ROLE"]]()
