@@ -81,4 +81,6 @@ def test_by_hand(lab, number):
         script += SHOP_HAS_BEGUN
     status, output = follow(lab, script)
     assert status == 0, output
+    if number == "15":  # its text leaves out the results that the learner predicts
+        assert "single:0:1\n" in output and "not created\n" in output, output
     assert ("A cluster is running" in lab("down").stdout) == ("./lab cluster 4" in script)
