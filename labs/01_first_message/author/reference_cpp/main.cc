@@ -11,10 +11,13 @@
 void create_topic(RdKafka::Handle& client, const char* name, int partitions,
                   int replication_factor);
 
-// It returns at once. The producer sends the record in the background.
+// Puts the record in a queue. The producer sends it in the background.
 void send(RdKafka::Producer& producer, const std::string& topic, std::string value) {
   check(producer.produce(topic, RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
                          value.data(), value.size(), nullptr, 0, 0, nullptr));
+  while (producer.outq_len() >= 10000) {  // the queue is limited
+    producer.poll(100);
+  }
 }
 
 int main() {

@@ -35,4 +35,6 @@ consumer.close()
 producer = Producer({"bootstrap.servers": BOOTSTRAP, "on_delivery": stop_on_error})
 for city in cities + more:
     producer.produce("cities", city)
+    while len(producer) >= 10_000:  # the queue is limited
+        producer.poll(0.1)
 producer.flush()

@@ -59,6 +59,9 @@ void send_orders() {
   for (std::string line; std::getline(orders, line);) {
     check(producer->produce("orders", RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
                             line.data(), line.size(), nullptr, 0, 0, nullptr, nullptr));
+    while (producer->outq_len() >= 10000) {  // the queue is limited
+      producer->poll(100);
+    }
   }
   check(producer->flush(30000));
 }
@@ -83,6 +86,9 @@ void read_payments() {
       check(producer->produce("shipping", RdKafka::Topic::PARTITION_UA,
                               RdKafka::Producer::RK_MSG_COPY, message->payload(), message->len(),
                               nullptr, 0, 0, nullptr, nullptr));
+      while (producer->outq_len() >= 10000) {  // the queue is limited
+        producer->poll(100);
+      }
     }
   }
   check(producer->flush(30000));

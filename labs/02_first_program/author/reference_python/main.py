@@ -17,6 +17,8 @@ BOOTSTRAP = os.environ["BOOTSTRAP"]
 producer = Producer({"bootstrap.servers": BOOTSTRAP, "on_delivery": stop_on_error})
 for order in Path(os.environ["LAB_DATA"], "orders.txt").read_text(encoding="utf-8").splitlines():
     producer.produce("orders", order)
+    while len(producer) >= 10_000:  # the queue is limited
+        producer.poll(0.1)
 producer.flush()
 
 consumer = Consumer(
@@ -38,6 +40,8 @@ while True:
             break
         raise KafkaException(error)
     producer.produce("shipping", message.value())
+    while len(producer) >= 10_000:  # the queue is limited
+        producer.poll(0.1)
 producer.flush()
 consumer.commit(asynchronous=False)
 consumer.close()

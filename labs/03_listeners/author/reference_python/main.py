@@ -17,4 +17,6 @@ producer = Producer({"bootstrap.servers": bootstrap, "client.id": os.environ["CL
 with open(f"{os.environ['LAB_DATA']}/{place}.txt", encoding="utf-8") as orders:
     for line in orders:
         producer.produce("orders", line.rstrip("\n"))
+        while len(producer) >= 10_000:  # the queue is limited
+            producer.poll(0.1)
 producer.flush()

@@ -91,6 +91,9 @@ void send(RdKafka::Producer& producer, const std::string& topic, int32_t partiti
   check(producer.produce(topic, partition, RdKafka::Producer::RK_MSG_COPY, value.data(),
                          value.size(), key.empty() ? nullptr : key.data(), key.size(), 0, nullptr,
                          nullptr));
+  while (producer.outq_len() >= 10000) {  // the queue is limited
+    producer.poll(100);
+  }
 }
 
 }  // namespace

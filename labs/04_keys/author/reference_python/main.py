@@ -28,8 +28,12 @@ lines = Path(os.environ["LAB_DATA"], "orders.txt").read_text(encoding="utf-8").s
 for line in lines:
     customer, order = line.split("\t")
     producer.produce("orders", order, key=customer, on_delivery=report)
+    while len(producer) >= 10_000:  # the queue is limited
+        producer.poll(0.1)
 producer.flush()
 
 for record in stored:
     producer.produce("receipts", f"{record.partition()}/{record.offset()}", key=record.key())
+    while len(producer) >= 10_000:  # the queue is limited
+        producer.poll(0.1)
 producer.flush()

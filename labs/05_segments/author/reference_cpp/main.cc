@@ -139,6 +139,9 @@ int main() {
     check(producer->produce("decoded", RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
                             value.data(), value.size(), key.data(), key.size(), 0, nullptr,
                             nullptr));
+    while (producer->outq_len() >= 10000) {  // the queue is limited
+      producer->poll(100);
+    }
   };
 
   std::vector<std::filesystem::path> files;

@@ -78,4 +78,6 @@ folder = pathlib.Path(os.environ["LAB_DATA"]) / "orders-0"
 for file in sorted(folder.glob("*.log")):
     for offset, value in decode(file.read_bytes()):
         producer.produce("decoded", value, key=str(offset))
+        while len(producer) >= 10_000:  # the queue is limited
+            producer.poll(0.1)
 producer.flush()

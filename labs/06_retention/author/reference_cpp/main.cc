@@ -83,6 +83,9 @@ class Writer {
     check(producer_->produce(topic, 0, RdKafka::Producer::RK_MSG_COPY,
                              value ? value->data() : nullptr, value ? value->size() : 0, key.data(),
                              key.size(), 0, nullptr));
+    while (producer_->outq_len() >= 10000) {  // the queue is limited
+      producer_->poll(100);
+    }
   }
 
  private:

@@ -36,8 +36,12 @@ def send_day(producer: Producer) -> None:
     for line in lines_of("addresses", DAY):
         event, name, *address = line.split(" ", 2)
         producer.produce("addresses", None if event == "left" else "".join(address), key=name)
+        while len(producer) >= 10_000:  # the queue is limited
+            producer.poll(0.1)
     for line in lines_of("visits", DAY):
         producer.produce("visits", line)
+        while len(producer) >= 10_000:  # the queue is limited
+            producer.poll(0.1)
 
 
 def send_forecast(producer: Producer) -> None:
@@ -79,6 +83,8 @@ writer = Producer({"bootstrap.servers": BOOTSTRAP, "on_delivery": stop_on_error}
 if DAY == "9":
     for customer, current in read_addresses().items():
         writer.produce("book", current, key=customer)
+        while len(writer) >= 10_000:  # the queue is limited
+            writer.poll(0.1)
 else:
     send_day(writer)
 if DAY == "7":

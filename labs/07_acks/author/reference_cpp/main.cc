@@ -69,6 +69,9 @@ class Reports : public RdKafka::DeliveryReportCb {
 void send(RdKafka::Producer& producer, const std::string& topic, std::string line) {
   check(producer.produce(topic, RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
                          line.data(), line.size(), nullptr, 0, 0, nullptr, nullptr));
+  while (producer.outq_len() >= 10000) {  // the queue is limited
+    producer.poll(100);
+  }
 }
 
 }  // namespace

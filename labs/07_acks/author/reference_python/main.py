@@ -26,9 +26,13 @@ with open(os.environ["LAB_DATA"] + "/orders.txt", "rb") as file:
 orders = Producer({"bootstrap.servers": BOOTSTRAP, "acks": "all", "batch.num.messages": 10})
 for line in lines:
     orders.produce("orders", line, on_delivery=report)
+    while len(orders) >= 10_000:  # the queue is limited
+        orders.poll(0.1)
 orders.flush()
 
 ledger = Producer({"bootstrap.servers": BOOTSTRAP, "on_delivery": stop_on_error})
 for order in stored:
     ledger.produce("ledger", order)
+    while len(ledger) >= 10_000:  # the queue is limited
+        ledger.poll(0.1)
 ledger.flush()

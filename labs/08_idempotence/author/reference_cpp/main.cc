@@ -70,6 +70,9 @@ int main() {
                             RdKafka::Producer::RK_MSG_COPY, line.data(), line.size(), nullptr, 0, 0,
                             nullptr, nullptr));
     producer->poll(0);
+    while (producer->outq_len() >= 10000) {  // the queue is limited
+      producer->poll(100);
+    }
   }
   check(producer->flush(30000));
   return reports.failed == 0 ? 0 : 1;

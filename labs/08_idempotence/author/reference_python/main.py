@@ -22,4 +22,6 @@ with open(os.environ["LAB_DATA"] + "/payments.txt", "rb") as file:
 producer = Producer(SETTINGS)
 for payment in payments:
     producer.produce("payments", payment, on_delivery=report)
+    while len(producer) >= 10_000:  # the queue is limited
+        producer.poll(0.1)
 producer.flush()

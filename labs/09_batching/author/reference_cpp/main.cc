@@ -74,6 +74,9 @@ int main() {
     check(producer->produce("readings", RdKafka::Topic::PARTITION_UA,
                             RdKafka::Producer::RK_MSG_COPY, line.data(), line.size(), nullptr, 0, 0,
                             nullptr, nullptr));
+    while (producer->outq_len() >= 10000) {  // the queue is limited
+      producer->poll(100);
+    }
   }
   check(producer->flush(30000));
 }

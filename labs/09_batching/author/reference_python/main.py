@@ -27,5 +27,7 @@ producer = Producer(
 producer.list_topics("readings")  # otherwise the first reading may wait a second for the topic's metadata
 for reading in readings:
     producer.produce("readings", reading)
+    while len(producer) >= 10_000:  # the queue is limited
+        producer.poll(0.1)
     time.sleep(gap)
 producer.flush()

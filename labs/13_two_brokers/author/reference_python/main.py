@@ -16,4 +16,6 @@ producer = Producer({"bootstrap.servers": os.environ["BOOTSTRAP"],
 with open(f"{os.environ['LAB_DATA']}/{os.environ['STEP']}.txt", encoding="utf-8") as payments:
     for line in payments:
         producer.produce("payments", line.rstrip("\n"))
+        while len(producer) >= 10_000:  # the queue is limited
+            producer.poll(0.1)
 producer.flush()

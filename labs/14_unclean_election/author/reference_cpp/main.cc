@@ -68,6 +68,9 @@ void send(RdKafka::Producer& producer, const std::string& topic, const std::stri
   check(producer.produce(topic, RdKafka::Topic::PARTITION_UA, RdKafka::Producer::RK_MSG_COPY,
                          const_cast<char*>(text.data()), text.size(), nullptr, 0, 0, nullptr,
                          nullptr));
+  while (producer.outq_len() >= 10000) {  // the queue is limited
+    producer.poll(100);
+  }
 }
 
 void send_lines(RdKafka::Producer& producer, const std::string& topic) {

@@ -41,6 +41,8 @@ def read(producer):
             if message.value() not in copied:
                 copied.add(message.value())
                 producer.produce("seen", message.value())
+                while len(producer) >= 10_000:  # the queue is limited
+                    producer.poll(0.1)
         elif message.error().code() in LOST:
             print("clicks were lost: reading the log again")
             consumer.assign([TopicPartition("clicks", 0, 0)])
@@ -53,6 +55,8 @@ def send(producer):
         lines = pathlib.Path(os.environ["LAB_DATA"], f"{topic}-{STEP}.txt")
         for line in lines.read_text(encoding="utf-8").splitlines() if lines.exists() else []:
             producer.produce(topic, line)
+            while len(producer) >= 10_000:  # the queue is limited
+                producer.poll(0.1)
     producer.flush()
 
 

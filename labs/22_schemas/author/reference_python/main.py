@@ -29,6 +29,8 @@ def shop() -> None:
         order_id, customer, amount, currency = line.split()
         order = {"id": order_id, "customer": customer, "amount": int(amount), "currency": currency}
         producer.produce("orders", serialize(order, ORDERS))
+        while len(producer) >= 10_000:  # the queue is limited
+            producer.poll(0.1)
     producer.flush()
 
 

@@ -15,6 +15,9 @@ int main() {
                             RdKafka::Producer::RK_MSG_COPY, reading.data(), reading.size(),
                             meter.data(), meter.size(), 0, nullptr));
     producer->poll(0);
+    while (producer->outq_len() >= 10000) {  // the queue is limited
+      producer->poll(100);
+    }
   }
   check(producer->flush(-1));
   if (!file.eof()) {

@@ -17,4 +17,6 @@ for line in Path(os.environ["LAB_DATA"], f"input-{os.environ['STAGE']}.txt").rea
     meter, reading = line.split(",")
     producer.produce("readings", reading, meter, on_delivery=stop_on_error)
     producer.poll(0)
+    while len(producer) >= 10_000:  # the queue is limited
+        producer.poll(0.1)
 producer.flush()
