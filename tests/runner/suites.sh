@@ -1,8 +1,7 @@
 # shellcheck shell=bash disable=SC2154  # tests/run sets the folders, $all, $long, $lab and $pattern
 # Builds the programs and runs the suites: ctest, the fuzzers, pytest.
 
-# Without optimization these take five times as long, so the plain run leaves them out, and the long run
-# takes the release build.
+# Without optimization these take five times as long, so they run on the release build, or by name.
 searches='^(simulation\.Simulation|settings\.ExtremeSettings)\.'
 
 # build_in FOLDER TARGETS [CMAKE_OPTION...]
@@ -148,24 +147,14 @@ run_package_check() {
   record_report $? "$report"
 }
 
-run_searches() {
-  if ((long)); then
-    test_release_build
-  elif ((all)); then
-    heading "the simulation's many seeds"
-    run_ctest searches "$build" -R "$searches"
-  else
-    record skipped "the simulation's many seeds" "./lab test --all runs them"
-  fi
-}
-
 run_suites() {
   local suites fuzzers='' has_peers=0 left_out=()
   build_or_stop "$(needed_targets)"
   heading "unit, golden, socket, simulation and end-to-end tests"
   if [[ -n $pattern ]]; then run_ctest ctest "$build" -R "$pattern"; else run_ctest ctest "$build" -E "$searches"; fi
-  if [[ -z $pattern ]]; then run_searches; fi
+  if [[ -z $pattern ]] && ((!all)); then record skipped "the simulation's many seeds" "./lab test --all runs them, optimized"; fi
   ((all)) || return 0
+  if [[ -z $pattern ]]; then test_release_build; fi
   if [[ -z $pattern || fuzzing == *"$pattern"* ]]; then start_fuzzers; fi
   if fetch_peers; then has_peers=1; fi
   mapfile -t suites < <(python_suites)
