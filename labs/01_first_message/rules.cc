@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "labs/grader/diagnoses/shared/causes.h"
 #include "labs/grader/verdict/basic_mistakes.h"
 #include "labs/grader/verdict/check.h"
 #include "labs/grader/verdict/diagnosis.h"
@@ -158,6 +159,12 @@ Model with_only_list(Model model, const std::string& list) {
   return model;
 }
 
+bool was_read_before(const Model& model, const Record& original, const Record& copy) {
+  return std::ranges::any_of(model.fetches_from(original.topic), [&](const Fetch& fetch) {
+    return fetch.frame < copy.frame && fetch.delivered(original.offset);
+  });
+}
+
 Finding list_was_written(const Model& whole, const std::string& list, const Message& expected) {
   const Model model = with_only_list(whole, list);
   const ExpectedTopic wanted{.topic = topic_name,
@@ -171,6 +178,18 @@ Finding list_was_written(const Model& whole, const std::string& list, const Mess
     } else if (value.starts_with("Processed a total of")) {
       finding.advice = msg(
           "the consumer prints this to its standard error. Keep that out of the pipe: remove 2>&1");
+    } else if (difference.kind == Difference::Kind::Repeated &&
+               model.fetches_from(more_name).empty() &&
+               was_read_before(model, difference.earlier, difference.record)) {
+      finding.advice =
+          msg("your consumer read this record from cities. Read the topic more-cities instead");
+    } else if (difference.kind == Difference::Kind::Missing && list == more_name &&
+               model.client == Client::Shell && difference.index > 0 &&
+               difference.index == model.sent(topic_name).size() && !has_exited_with_error(model)) {
+      finding.advice =
+          msg("the copy stops after city {} of {}. Check what limits the consumer, "
+              "such as --max-messages",
+              difference.index, city_count);
     }
   });
 }

@@ -78,13 +78,14 @@ Finding check_list(const Model& model, const std::string& list, const std::strin
   const auto diagnose = [&](const Difference& difference, Finding& finding) {
     diagnose_producer(model, wanted, difference, finding);
     if (difference.kind == Difference::Kind::Missing && difference.index > 0 &&
-        topic == shipping_topic) {
+        topic == shipping_topic && difference.index == model.output(topic).size()) {
       finding.advice =
           msg("forward every payment up to the end of the partition: their number "
               "differs in each run. Then call {}",
               terms::flush);
     }
-    if (difference.kind != Difference::Kind::Surplus) {
+    if (difference.kind != Difference::Kind::Surplus ||
+        std::ranges::count(values, difference.record.key.value_or("")) > 0) {
       return;
     }
     const std::string value = difference.record.value.value_or("");

@@ -298,6 +298,11 @@ Finding receipts_name_places(const Model& model) {
   const auto diagnose = [&](const Difference& difference, Finding& finding) {
     if (difference.kind == Difference::Kind::Surplus) {
       finding.advice = advice_for_receipts(orders, receipts);
+      const Record& receipt = difference.record;
+      const auto order = std::ranges::find(orders, receipt.value.value_or(""), receipt_for);
+      if (order != orders.end() && receipt.key == fmt::format("b'{}'", order->key.value_or(""))) {
+        finding.advice = msg("str() puts b'...' around bytes. Send the bytes as they are");
+      }
       return;
     }
     diagnose_producer(model, wanted, difference, finding);

@@ -272,7 +272,13 @@ Finding ledger_is_complete(const Model& model) {
   const ExpectedTopic wanted = expected_ledger(model);
   const auto diagnose = [&](const Difference& one, Finding& finding) {
     finding.advice = msg("write one record for each delivery report without an error");
-    if (one.kind == Kind::Missing) {
+    const auto ledger = model.output(ledger_topic);
+    if (one.kind == Kind::Repeated && ledger.size() > 2 &&
+        std::ranges::count(ledger, one.record.value, &Record::value) == std::ssize(ledger)) {
+      finding.advice =
+          msg("all records of the ledger have the same value. Take each value from its delivery "
+              "report: a loop's variable may have changed before the report arrives");
+    } else if (one.kind == Kind::Missing) {
       const auto stored = model.output(orders_topic);
       const Record& order =
           *std::ranges::find(stored, wanted.records[one.index].value, &Record::value);

@@ -58,6 +58,13 @@ def test_a_consumer_that_waits_at_the_end_for_ever_is_not_waited_for(tmp_path):
     assert verdict["program"] == "", "it was stopped for lack of progress"
 
 
+def test_a_misspelled_setting_is_not_blamed_on_the_topic(tmp_path):
+    work = begin(tmp_path, "13", "python")
+    (work / "cluster.properties").write_text("default.replication.factor=2\nmin.in.sync.replicas=2\n")
+    verdict = json.loads(kraftlab(tmp_path, "grade", "13", "--json").stdout)
+    assert verdict["headline"] == "the grader cannot use cluster.properties"
+
+
 def test_the_hints_are_those_of_the_rule_that_failed(tmp_path):
     work = begin(tmp_path, "13", "python")
     (work / "cluster.properties").write_text("default.replication.factor=2\n")

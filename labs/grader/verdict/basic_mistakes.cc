@@ -40,13 +40,38 @@ Message advice_for_value(const Model& model, const ExpectedTopic& wanted, const 
   return nearest_expected(model, wanted, record);
 }
 
+// A queue that is not flushed loses the end of a partition, and leaves no gap before it.
+Message advice_for_gap(const Model& model, const ExpectedTopic& wanted) {
+  constexpr size_t pattern_min = 3;
+  std::vector<size_t> missing;
+  for (const Difference& one : differences(model, wanted)) {
+    if (one.kind == Difference::Kind::Missing) {
+      missing.push_back(one.index);
+    }
+  }
+  const Topic* topic = model.topic(wanted.topic);
+  if (missing.empty() || missing.front() + missing.size() == wanted.records.size() ||
+      topic == nullptr || topic->partitions != 1 || model.run.acts.size() > 1) {
+    return {};
+  }
+  const bool alternates =
+      missing.size() >= std::max(pattern_min, wanted.records.size() / 2) &&
+      std::ranges::all_of(missing, [&](size_t index) { return index % 2 == missing.front() % 2; });
+  return alternates ? msg("only every second value was sent. Check whether your loop reads twice "
+                          "in each iteration")
+                    : msg("a later value was sent, but this value was not. Check that your program "
+                          "sends each value that it reads");
+}
+
 void diagnose_unsent(const Model& model, const ExpectedTopic& wanted, const ExpectedRecord& missing,
                      Finding& finding) {
   finding.advice = advice_for_missing(model, wanted, missing);
   if (!finding.advice.empty()) {
     return;
   }
-  if (was_cut_off(model) && std::ranges::any_of(model.fetches, &Fetch::is_delivery)) {
+  if (const Message gap = advice_for_gap(model, wanted); !gap.empty()) {
+    finding.advice = gap;
+  } else if (was_cut_off(model) && std::ranges::any_of(model.fetches, &Fetch::is_delivery)) {
     finding.advice =
         msg("the program was still running. Stop reading after the last record, and "
             "send every value");
@@ -184,7 +209,11 @@ Finding check_fetched(const Model& model, const std::string& topic, const Messag
                  "in a loop: the first calls may return nothing",
                  topic, terms::subscribe, terms::poll)});
   if (has_exited_with_error(model)) {
-    finding.advice = msg("fix the program's own error first");
+    // This error of librdkafka is the result of reading nothing, and not its cause.
+    finding.advice =
+        model.end && model.end->error.text.contains("No offset stored")
+            ? msg("the commit failed because the consumer had read nothing: {}", finding.advice)
+            : msg("fix the program's own error first");
   }
   const auto other = std::ranges::find_if(model.fetches, &Fact::by_program);
   if (!diagnose_unread(model, topic, finding) && other != model.fetches.end()) {

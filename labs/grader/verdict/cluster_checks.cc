@@ -91,9 +91,11 @@ std::optional<Finding> refused_settings(const Model& model, const Message& expec
   if (refused == nullptr) {
     return std::nullopt;
   }
-  return fail_with(
+  Finding finding = fail_with(
       {expected, message_in_text(refused->text), msg("correct that line of cluster.properties")},
       true);
+  finding.headline = msg("the grader cannot use cluster.properties");
+  return finding;
 }
 
 int64_t act_started_us(const Model& model, int act) {

@@ -22,6 +22,24 @@ bool is_held_at(const Model& model, const Record& write, const Commit& commit) {
          (never_left || write.answered_us > commit.arrived_us);
 }
 
+// Waiting does not help if the program sends the record elsewhere, or not at all.
+void note_unsent_effect(const Model& model, const Effect& effect, Finding& finding) {
+  const auto stray = std::ranges::find_if(model.records, [&](const Record& record) {
+    return record.by_program() && record.value == effect.value &&
+           std::ranges::count(model.run.topics, record.topic, &TopicPlan::name) == 0;
+  });
+  if (stray == model.records.end()) {
+    finding.advice =
+        msg("{}. No request carried this record to {}, so also check that you do not skip it",
+            finding.advice, effect.topic);
+    return;
+  }
+  finding.saw = joined({finding.saw, msg("frame {}: the records went to the topic {}, not to {}",
+                                         stray->frame, shown(stray->topic), effect.topic)},
+                       "; ");
+  finding.advice = msg("this value belongs in the topic {}", effect.topic);
+}
+
 Finding too_early(const Model& model, const Commit& commit, const Effect& effect,
                   const std::vector<const Record*>& attempts) {
   Finding finding = fail_with(
@@ -33,6 +51,9 @@ Finding too_early(const Model& model, const Commit& commit, const Effect& effect
                      "then commit",
                      terms::no_auto_commit, terms::flush)},
       true);
+  if (attempts.empty()) {
+    note_unsent_effect(model, effect, finding);
+  }
   for (const Record* attempt : attempts) {
     if (attempt->acks == 0) {
       finding.advice = msg("with acks=0, the broker confirms nothing. Set {}", terms::acks_all);
