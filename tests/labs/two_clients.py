@@ -60,6 +60,9 @@ class Clients:
         usual = {"group_id": GROUP, "auto_offset_reset": "earliest", "enable_auto_commit": False}
         with contextlib.closing(self.make("Consumer", **usual | settings)) as consumer:
             consumer.subscribe([topic])
+            if not self.is_c:
+                # Without metadata it joins twice, and hangs if a poll times out during the second join.
+                consumer.partitions_for_topic(topic)
             yield consumer
 
     def poll(self, consumer: Any) -> int:
