@@ -55,7 +55,7 @@ void diagnose_dropout(const Model& model, const Dropout& dropout, const Join& jo
   constexpr int32_t batch_ms = 2000;  // all other parcels together take less
   if (join.rebalance_timeout_ms <= slow_ms + (dropout.has_left ? batch_ms : 0)) {
     finding.saw =
-        msg("{}; its {} said {} ms", finding.saw, join.request, join.rebalance_timeout_ms);
+        msg("{}; its {} set a limit of {} ms", finding.saw, join.request, join.rebalance_timeout_ms);
     finding.advice =
         msg("a packer that does not poll for {} loses its partitions. Another packer then repeats "
             "the parcel. Set it well above the time of the slowest parcel",

@@ -2,7 +2,7 @@
 import { t } from '../labels.mjs';
 
 /** @type {(state: string) => string} */
-export const stateWord = (state) => ({ passed: t('✓ Passed'), begun: t('Begun') })[state] ?? '';
+export const stateWord = (state) => ({ passed: t('✓ Passed'), begun: t('Started') })[state] ?? '';
 
 /** @type {(outcome: string) => string} */
 const outcomeWord = (outcome) => ({ PASS: t('✓ Passed'), FAIL: t('✕ Failed') })[outcome] ?? t('? Inconclusive');

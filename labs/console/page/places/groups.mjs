@@ -16,7 +16,7 @@ const lag_width = 120;  // px, of the largest lag
 // Kafka's states, for somebody who reads them the first time.
 const states = {
   Stable: 'every partition has a member',
-  Empty: 'no members, the offsets remain',
+  Empty: 'no members; any committed offsets remain',
   PreparingRebalance: 'waiting for the members to join again',
   CompletingRebalance: 'waiting for the new assignment',
   Assigning: 'computing the new assignment',
