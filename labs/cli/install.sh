@@ -53,6 +53,7 @@ probes_succeed() {  # probes_succeed PACKAGE
     case $probe in
       '<'*) have_header "${probe:1:-1}" ;;
       *.pc) PKG_CONFIG_PATH=$path pkg-config --exists "${probe%.pc}" ;;
+      libclang_rt.*) compgen -G "$(clang++-19 -print-resource-dir)/lib/*/$probe*" ;;
       *) command -v -- "$probe" ;;
     esac &>/dev/null && return
   done

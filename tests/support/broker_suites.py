@@ -24,7 +24,9 @@ spoiled = set()  # entries
 
 
 def entry_of_inputs():
-    return cache.broker_entry("suites", cache.checksum(*PROGRAMS, "tests", without=UNUSED), unused=["kraftlab-registry"])
+    return cache.broker_entry(
+        "suites", cache.checksum(*PROGRAMS, "tests", without=UNUSED), unused=["kraftlab-registry"]
+    )
 
 
 def pytest_collection_finish(session):
