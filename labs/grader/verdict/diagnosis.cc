@@ -161,8 +161,8 @@ bool diagnose_common(const Model& model, const ExpectedTopic& wanted, const Diff
           diagnose_rejection(model, record, finding)) {
         return true;
       }
-      finding.advice = advice_for_rejection(record.error);
-      if (!finding.advice.empty()) {
+      if (const Message advice = advice_for_rejection(record.error); !advice.empty()) {
+        finding.advice = advice;
         return true;
       }
       break;
