@@ -202,6 +202,9 @@ Finding brokers_restart_in_turn(const Model& model) {
                             .advice = msg("call lab-node restart for each, also for the new one")});
   }
   if (final_placements(model).empty()) {
+    if (!model.end) {  // the grader's last survey is still to come, and a failure would cancel it
+      return not_reached(expected);
+    }
     return left_out(model, {.expected = expected,
                             .saw = msg("run did not end"),
                             .advice = msg("end when the last broker has restarted")});
