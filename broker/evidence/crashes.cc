@@ -68,14 +68,14 @@ bool is_watched(const Fault& fault, const std::set<std::string>& watched,
           !fault.writing.contains(topic));
 }
 
+}  // namespace
+
 bool is_fetch_of_client(const RequestFrame& request) {
   const auto key = static_cast<ApiKey>(request.header.api_key);
   const auto fetch = request_as<FetchRequest>(request);
   return key == ApiKey::ShareFetch ||
          (key == ApiKey::Fetch && fetch.replica_id < 0 && fetch.replica_state.replica_id < 0);
 }
-
-}  // namespace
 
 bool CrashNote::is_delivery() const {
   return step.starts_with(delivery_words);
@@ -264,8 +264,8 @@ std::optional<Rejection> BoundaryCrashes::rejection_of(uint64_t connection,
   return std::nullopt;
 }
 
-std::vector<std::string> BoundaryCrashes::topics_delivered(const RequestHeader& header,
-                                                           const Writer& answer) const {
+std::vector<std::string> topics_delivered(const FaultPlan& plan, const RequestHeader& header,
+                                          const Writer& answer) {
   const auto key = static_cast<ApiKey>(header.api_key);
   const Bytes whole = with_splices_as_zeros(answer);
   const auto frame = decode_response_frame(whole, key, header.api_version);
@@ -273,7 +273,7 @@ std::vector<std::string> BoundaryCrashes::topics_delivered(const RequestHeader& 
   const auto add = [&](const std::string& name, const auto& topic) {
     if (std::ranges::any_of(topic.partitions,
                             [](const auto& part) { return !part.records.bytes.empty(); })) {
-      topics.push_back(plan_.topic_named(name, topic.topic_id));
+      topics.push_back(plan.topic_named(name, topic.topic_id));
     }
   };
   if (frame && key == ApiKey::Fetch) {
@@ -300,7 +300,7 @@ std::optional<CrashNote> BoundaryCrashes::at_response(uint64_t connection, uint6
   if (!fetch || response == nullptr || crashed_.contains(program)) {
     return std::nullopt;
   }
-  for (const std::string& topic : topics_delivered(fetch.mapped(), *response)) {
+  for (const std::string& topic : topics_delivered(plan_, fetch.mapped(), *response)) {
     const std::string step = std::string(delivery_words) + topic;
     for (Progress& progress : progress_) {
       const Fault& fault = *progress.fault;

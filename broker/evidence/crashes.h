@@ -74,6 +74,11 @@ struct Rejection {
 std::string to_string(const Rejection& rejection);
 bool is_rejection(std::string_view recorded_fault);
 
+// A Fetch or ShareFetch that is not a follower's, and the topics of which its response has records.
+bool is_fetch_of_client(const RequestFrame& request);
+std::vector<std::string> topics_delivered(const FaultPlan& plan, const RequestHeader& header,
+                                          const Writer& answer);
+
 class BoundaryCrashes {
  public:
   explicit BoundaryCrashes(const FaultPlan& plan);  // it must live longer
@@ -106,8 +111,6 @@ class BoundaryCrashes {
   };
 
   std::vector<std::string> steps_in(const RequestFrame& request, Progress& progress) const;
-  std::vector<std::string> topics_delivered(const RequestHeader& header,
-                                            const Writer& answer) const;
   void count_records(const RequestFrame& request);
   // Those outside transactions, each with its topic. None if the plan has no reject.
   std::set<std::pair<std::string, std::string>> values_in(const RequestFrame& request) const;

@@ -151,6 +151,7 @@ FaultInjector::AtRequest FaultInjector::at_request(uint64_t connection, uint64_t
                                      rejection && !rejection->is_first};
   }
   if (fault == nullptr) {
+    hold_.on_request({connection, sequence}, *request);
     return {};
   }
   if (fault->for_ms > 0) {
@@ -169,6 +170,7 @@ FaultInjector::AtRequest FaultInjector::at_request(uint64_t connection, uint64_t
     case FaultAction::MoveClock:
     case FaultAction::Rebalance:
     case FaultAction::Mark:
+    case FaultAction::Hold:
     case FaultAction::Crash:
       return {};
     case FaultAction::Refuse:
@@ -199,7 +201,11 @@ FaultInjector::AtResponse FaultInjector::at_response(uint64_t connection, uint64
   }
   const auto found = open_.find({connection, sequence});
   if (found == open_.end()) {
-    return {};
+    const auto held = hold_.on_response({connection, sequence}, peers_[connection].process_group, response);
+    if (held.fired != nullptr) {
+      fired_(connection, sequence, held.fired->text);
+    }
+    return {.what = held.ms > 0 ? AtResponse::Do::Delay : AtResponse::Do::Send, .delay_ms = held.ms};
   }
   const Open open = found->second;
   open_.erase(found);
@@ -226,6 +232,7 @@ FaultInjector::AtResponse FaultInjector::at_response(uint64_t connection, uint64
     case FaultAction::MoveClock:
       break;
     case FaultAction::Mark:
+    case FaultAction::Hold:
     case FaultAction::Crash:
     case FaultAction::Refuse:
     case FaultAction::Stall:

@@ -24,6 +24,7 @@
 #include <string_view>
 #include <utility>
 
+#include "broker/evidence/delivery_hold.h"
 #include "broker/evidence/faults.h"
 #include "protocol/wire.h"
 
@@ -75,6 +76,11 @@ class FaultInjector {
   };
   AtResponse at_response(uint64_t connection, uint64_t sequence, const Writer& response);
 
+  // A delayed response is due. Returns how much longer it must wait; 0: it leaves now.
+  int64_t at_end_of_delay(uint64_t connection, uint64_t sequence) {
+    return hold_.goes_on({connection, sequence}) ? DeliveryHold::check_interval_ms : 0;
+  }
+
   // The request was handled and needs no answer (acks=0). True: close the connection now.
   bool at_no_response(uint64_t connection, uint64_t sequence);
 
@@ -102,6 +108,7 @@ class FaultInjector {
   bool crashes_unanswered(uint64_t connection, uint64_t sequence, const Writer* response);
 
   FaultPlan plan_;
+  DeliveryHold hold_{plan_};
   std::unique_ptr<BoundaryCrashes> crashes_;  // null: the plan has none
   FaultEffects* effects_;
   Fired fired_;

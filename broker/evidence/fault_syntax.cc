@@ -31,6 +31,7 @@ constexpr ActionName action_names[] = {
     {"move-clock", FaultAction::MoveClock},
     {"rebalance", FaultAction::Rebalance},
     {"mark", FaultAction::Mark},
+    {"hold", FaultAction::Hold},
     {"crash", FaultAction::Crash},
     {"reject", FaultAction::Reject},
 };
@@ -106,6 +107,7 @@ bool is_answered_late(FaultAction action) {
     case FaultAction::Mute:
     case FaultAction::Twice:
     case FaultAction::Mark:
+    case FaultAction::Hold:
     case FaultAction::Crash:
       return false;
     case FaultAction::Delay:
@@ -220,6 +222,18 @@ Result<Fault> parse_crash(std::string_view text, Words& words, Fault fault) {
   return words.done() ? std::move(fault) : refuse_fault(text, "unexpected text after the fault");
 }
 
+// What follows `hold`.
+Result<Fault> parse_hold(std::string_view text, Words& words, Fault fault) {
+  fault.api = ApiKey::Fetch;
+  fault.reading = topics_after("reading", words);
+  const bool has_deed = words.take("then");
+  fault.deed = words.rest();
+  if (fault.reading.empty() || has_deed == fault.deed.empty()) {
+    return refuse_fault(text, "write `hold reading TOPIC`, or `hold reading TOPIC then ACTION`");
+  }
+  return fault;
+}
+
 Result<Fault> parse_fault(std::string_view text) {
   Fault fault;
   fault.text = text;
@@ -229,10 +243,13 @@ Result<Fault> parse_fault(std::string_view text) {
   if (named == std::end(action_names)) {
     return refuse_fault(text,
                         "lose, refuse, stall, mute, delay, twice, error NAME, fail-write, "
-                        "fail-sync, slow-disk, move-clock, rebalance, crash, reject or mark "
+                        "fail-sync, slow-disk, move-clock, rebalance, hold, crash, reject or mark "
                         "comes first");
   }
   fault.action = named->action;
+  if (fault.action == FaultAction::Hold) {
+    return parse_hold(text, words, std::move(fault));
+  }
   if (fault.is_at_boundaries()) {
     return parse_crash(text, words, std::move(fault));
   }

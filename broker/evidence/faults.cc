@@ -61,7 +61,8 @@ std::string FaultPlan::topic_named(const std::string& name, const Uuid& id) cons
 // How far this request brings the fault; 0 if it has nothing to do with it.
 int64_t FaultPlan::weight(const Fault& fault, const Progress& progress,
                           const RequestFrame& request) const {
-  if (fault.is_removed || fault.is_at_boundaries() || request.header.api_key != static_cast<int16_t>(fault.api)) {
+  if (fault.is_removed || fault.is_at_boundaries() || fault.action == FaultAction::Hold ||
+      request.header.api_key != static_cast<int16_t>(fault.api)) {
     return 0;
   }
   if (fault.count == FaultCount::Requests) {

@@ -5,6 +5,7 @@
 //             [after MS ms] [by MS ms] [for MS ms] [then DEED]
 //           | crash ...     at every boundary of a program's cycle: crashes.h
 //           | reject ...    each step of that cycle fails once: crashes.h
+//           | hold ...      a delivery waits for a rebalance: delivery_hold.h
 //   action := lose          handled; the connection breaks before the answer
 //           | refuse        not handled; the connection breaks. With `for`, so does that of each
 //                           request to the same listener in the next MS: an outage
@@ -74,6 +75,7 @@ enum class FaultAction {
   MoveClock,
   Rebalance,
   Mark,
+  Hold,
   Crash,
   Reject
 };
@@ -98,7 +100,7 @@ struct Fault {
   std::string deed;   // what follows `then`
   // Of crash and reject, whose `topic` and `nth` say when it begins:
   std::string programs;  // NAME=VALUE; empty: all
-  std::set<std::string> reading;
+  std::set<std::string> reading;  // also of hold
   std::set<std::string> writing;
   bool is_removed = false;
 

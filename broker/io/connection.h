@@ -55,7 +55,7 @@ class ConnectionOwner {
   virtual void on_answered_later(Connection& connection) = 0;
   // It has sent more requests than it may handle in one turn: call go_on() after the others.
   virtual void on_frames_left(Connection& connection) = 0;
-  // Calls connection.send_delayed(sequence, response) after so many ms, if it is still open.
+  // Calls connection.end_delay(sequence, response) after so many ms, if it is still open.
   virtual void send_later(Connection& connection, uint64_t sequence, Writer&& response,
                           int64_t delay_ms) = 0;
   virtual RequestMemory& request_memory() = 0;
@@ -89,6 +89,7 @@ class Connection : public ReadyHandler, public RequestHolder {
   void reply(uint64_t sequence, Writer&& response);
   void reply_nothing(uint64_t sequence);
   void send_delayed(uint64_t sequence, Writer&& response);  // what a planned fault held back
+  void end_delay(uint64_t sequence, Writer&& response);     // the same, unless it still holds it
   void flush();
 
   // For ZooKeeper's protocol, and before a SASL login. `setting` names the limit in the log.

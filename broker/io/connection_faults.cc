@@ -52,4 +52,13 @@ bool Connection::fault_at_response(uint64_t sequence, Writer& response) {
   return fault.what != Do::Send;
 }
 
+void Connection::end_delay(uint64_t sequence, Writer&& response) {
+  if (const int64_t more_ms = recorder_->faults()->at_end_of_delay(info_.id, sequence);
+      more_ms > 0) {
+    owner_.send_later(*this, sequence, std::move(response), more_ms);
+  } else {
+    send_delayed(sequence, std::move(response));
+  }
+}
+
 }  // namespace kafka

@@ -208,7 +208,7 @@ void Server::send_later(Connection& connection, uint64_t sequence, Writer&& resp
   auto held = std::make_shared<Writer>(std::move(response));
   timers_.run_at(now_ms_ + delay_ms, now_ms_, [this, id = connection.info().id, sequence, held] {
     if (Connection* waiting = find(id)) {
-      waiting->send_delayed(sequence, std::move(*held));
+      waiting->end_delay(sequence, std::move(*held));
     }
   });
 }

@@ -50,6 +50,9 @@ Message History::fault_line(Frame frame) const {
   if (what == "refuse") {
     return msg("frame {} ({}) was lost before the broker handled it", frame, api);
   }
+  if (what == "hold") {
+    return msg("the broker held the records of frame {} ({}) until a rebalance", frame, api);
+  }
   if (what == "error") {
     const size_t begin = plan.find(' ') + 1;
     return msg("frame {} ({}) was rejected with {}", frame, api,

@@ -79,7 +79,7 @@ bool is_unnoticed(const std::string& recorded_fault) {
 
 Message fault_notice(const Model& model, const Exchange& exchange) {
   const Message notice = msg("as this lab planned, {}", model.fault_line(Frame{exchange.frame}));
-  return exchange.fault.starts_with("delay ")
+  return exchange.fault.starts_with("delay ") || exchange.fault.starts_with("hold ")
              ? notice
              : msg("{}. Errors from your client are expected now", notice);
 }

@@ -24,6 +24,7 @@ constexpr auto fault_words = std::to_array<FaultWords>({
     {"stall", "never answered", Call::Tone::Silent},
     {"mute", "never answered", Call::Tone::Silent},
     {"delay", "answered late"},
+    {"hold", "answered late"},
     {"twice", "answered twice"},
     {"error", "rejected", Call::Tone::Ok, false},
     {"reject", "rejected", Call::Tone::Ok, false},

@@ -4,10 +4,12 @@
 #include <gtest/gtest.h>
 
 #include "broker/evidence/crashes.h"
+#include "broker/evidence/delivery_hold.h"
 #include "protocol/api/00_produce.h"
 #include "protocol/api/01_fetch.h"
 #include "protocol/api/03_metadata.h"
 #include "protocol/api/08_offset_commit.h"
+#include "protocol/api/12_heartbeat.h"
 #include "protocol/api/22_init_producer_id.h"
 #include "protocol/api/26_end_txn.h"
 #include "protocol/api/28_txn_offset_commit.h"
@@ -335,9 +337,53 @@ TEST(Crashes, AStarIsEachTopicThatTheFaultDoesNotName) {
   EXPECT_EQ(crashes.at_request(1, 1, Sent(produce("own", 1), 7)).value().step, "Produce own");
 }
 
+class Holds : public testing::Test {
+ protected:
+  template <class Request, class Response>
+  DeliveryHold::Delay exchange(int32_t program, const Request& request, const Response& response, int16_t version) {
+    Writer answer;
+    EXPECT_TRUE(encode_response_frame(version, 7, response, answer).has_value());
+    hold_.on_request({1, ++sequence_}, Sent(request, version));
+    return hold_.on_response({1, sequence_}, program, answer);
+  }
+  DeliveryHold::Delay fetch(const std::string& topic, int records) {
+    const Records batch = records > 0 ? produce(topic, records).topic_data[0].partition_data[0].records : Records{};
+    return exchange(1, FetchRequest{}, FetchResponse{.responses = {{.topic = topic, .partitions = {{.records = batch}}}}}, 11);
+  }
+  int64_t heartbeat(int32_t program, ErrorCode error) {
+    return exchange(program, HeartbeatRequest{}, HeartbeatResponse{.error_code = static_cast<int16_t>(error)}, 3).ms;
+  }
+
+  const FaultPlan plan_ = plan_of("hold reading in then rebalance");
+  DeliveryHold hold_{plan_};
+  uint64_t sequence_ = 0;
+};
+
+TEST_F(Holds, TheRecordsLeaveJustBeforeTheirProgramHearsOfTheRebalance) {
+  EXPECT_FALSE(fetch("in", 0).fired);
+  EXPECT_FALSE(fetch("other", 1).fired);
+  EXPECT_TRUE(fetch("in", 1).fired);
+  const DeliveryHold::Place held = {1, sequence_};
+  EXPECT_EQ(heartbeat(1, ErrorCode::None), 0);
+  EXPECT_EQ(heartbeat(2, ErrorCode::RebalanceInProgress), 0);
+  EXPECT_TRUE(hold_.goes_on(held));
+  EXPECT_EQ(heartbeat(1, ErrorCode::RebalanceInProgress), 200);
+  EXPECT_FALSE(hold_.goes_on(held));
+  EXPECT_FALSE(fetch("in", 1).fired);
+}
+
+TEST_F(Holds, WithoutARebalanceTheRecordsWaitSixSeconds) {
+  int64_t waited_ms = fetch("in", 1).ms;
+  while (hold_.goes_on({1, sequence_})) {
+    waited_ms += DeliveryHold::check_interval_ms;
+  }
+  EXPECT_EQ(waited_ms, 6000);
+}
+
 TEST(Crashes, APlanNeedsItsTopics) {
   for (const char* text :
-       {"crash", "crash A=b", "crash reading a from record 2", "crash reading a at request 1"}) {
+       {"crash", "crash A=b", "crash reading a from record 2", "crash reading a at request 1", "hold",
+        "hold reading a then", "hold reading a after 5 ms"}) {
     EXPECT_FALSE(FaultPlan::parse(text).has_value()) << text;
   }
 }
