@@ -106,7 +106,7 @@ RunData data_of(uint64_t seed, int version) {
   // gets an older record of each key.
   std::vector<std::string> changes;
   for (const std::string& line : customers.later_day()) {
-    const auto [value, key] = address_in(line);
+    const auto [value, key, headers] = address_in(line);
     changes.push_back(key.value_or("") + (value ? ":" + *value : ""));
   }
   if (version >= 3) {  // a customer who leaves and comes back

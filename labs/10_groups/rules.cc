@@ -78,7 +78,12 @@ RunData data_of(uint64_t seed, int version) {
   }
   if (version >= 4) {
     const std::string last = fmt::format("parcel {} takes 10 ms", make.word(8));
-    add_error_probe(data, make.word(6) + ":" + last, last);
+    const std::string street = make.word(6);
+    add_probe_input(data, street + ":" + last, last);
+    if (version >= 5) {
+      const std::string next = fmt::format("parcel {} takes 10 ms", make.word(8));
+      add_probe_input(data, street + ":" + next, next);
+    }
   }
   data.together = true;
   data.broker = with_session_timeout(3'000);
@@ -88,7 +93,7 @@ RunData data_of(uint64_t seed, int version) {
 }
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 4);
+  return data_of(seed, 5);
 }
 
 bool has_joined(const std::vector<Join>& joins, const std::string& client, uint64_t before) {
@@ -401,7 +406,7 @@ constexpr Rule lab_rules[] = {
 }  // namespace
 
 LabCode groups_lab() {
-  static constexpr ErrorProbe probe{"10.6", "parcels", "packed", Times::AtLeastOnce};
+  static constexpr ErrorProbe probe{"10.6", "parcels", {"packed"}, Times::AtLeastOnce};
   // Longer than the slow parcel and a client's interval of automatic commits together.
   return {.id = "10",
           .make_data = make_data,

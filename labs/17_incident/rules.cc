@@ -361,7 +361,7 @@ constexpr Rule lab_rules[] = {
 }  // namespace incident
 
 LabCode incident_lab() {
-  static constexpr ErrorProbe probe{"17.6", "usage", "bills"};
+  static constexpr ErrorProbe probe{"17.6", "usage", {"bills", "rejected"}};
   return {.id = "17",
           .make_data = incident::make_data,
           .rules = incident::lab_rules,

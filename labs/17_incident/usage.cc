@@ -48,8 +48,14 @@ RunData data_of(uint64_t seed, int version) {
   if (version >= 4) {  // for the busiest customer, so that the report stays true
     std::vector<Use> uses = uses_of(data);
     std::erase_if(uses, [&](const Use& use) { return use.customer != customers[0]; });
-    add_error_probe(data, customers[0] + ":used 10 MB",
-                    uses.back().bill_of(uses.back().total + 10));
+    const Use& last = uses.back();
+    add_probe_input(data, last.customer + ":used 10 MB", last.bill_of(last.total + 10));
+    if (version >= 5) {
+      add_probe_input(data, last.customer + ":used 20 MB", last.bill_of(last.total + 30));
+      const Use stranger{make.word(7)};  // has no total that a restart could lose
+      add_probe_input(data, stranger.customer + ":" + broken_value, broken_value);
+      add_probe_input(data, stranger.customer + ":used 5 MB", stranger.bill_of(5));
+    }
   }
   data.topics = {{.name = std::string(usage_topic),
                   .partitions = partition_count,
@@ -66,7 +72,7 @@ RunData data_of(uint64_t seed, int version) {
 }
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 4);
+  return data_of(seed, 5);
 }
 
 std::vector<Use> uses_of(const RunData& run) {

@@ -57,15 +57,15 @@ RunData data_of(uint64_t seed, int version) {
   // Among the later orders, even though the intruder's record and a few retries count, too.
   data.faults = {fmt::format("refuse Produce of {} at record {}", orders_topic,
                              data.list(orders_topic).size() + make.number(6, 8))};
-  if (version >= 2) {
+  for (int input = 1; input < std::min(version, 3); ++input) {  // version 2 has only the first
     const std::string last = "1 of " + make.word(8);
-    add_error_probe(data, last, invoice_for(last));
+    add_probe_input(data, last, invoice_for(last));
   }
   return data;
 }
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 2);
+  return data_of(seed, 3);
 }
 
 std::vector<Action> cue(const Model& model) {

@@ -62,10 +62,16 @@ class OldProducer {
   // Alone, and no text: somebody has compressed it.
   void write_last() { data_.lists[".last"] = {in_base64("\x1f\x8b\x08" + make_.word(9))}; }
 
-  void write_probe() {
+  void write_probe_order() {
     const std::string last = in_base64(order(1));
-    add_error_probe(data_, last, data_.lists[".invoices"].back());
+    add_probe_input(data_, last, data_.lists[".invoices"].back());
     data_.lists[".invoices"].pop_back();
+  }
+
+  void write_probe_unreadable() {
+    const std::string last = unreadable();
+    add_probe_input(data_, in_base64(last), last);
+    data_.lists[".unreadable"].pop_back();
   }
 
  private:
@@ -118,13 +124,18 @@ RunData data_of(uint64_t seed, int version) {
   data.faults = {"delay Produce of invoices at record 1 after 1500 ms",
                  "delay Produce of unreadable at record 3 after 500 ms"};
   if (version >= 2) {
-    old.write_probe();
+    old.write_probe_order();
+  }
+  if (version >= 3) {
+    old.write_probe_order();
+    old.write_probe_unreadable();
+    old.write_probe_order();
   }
   return data;
 }
 
 RunData make_data(uint64_t seed) {
-  return data_of(seed, 2);
+  return data_of(seed, 3);
 }
 
 RegistryHistory::RegistryHistory(const Model& model) {

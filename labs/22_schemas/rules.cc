@@ -300,7 +300,7 @@ constexpr Rule lab_rules[] = {
 }  // namespace order_versions
 
 LabCode schemas_lab() {
-  static constexpr ErrorProbe probe{"22.6", "orders", "invoices"};
+  static constexpr ErrorProbe probe{"22.6", "orders", {"invoices", "unreadable"}};
   return {.id = "22",
           .make_data = order_versions::make_data,
           .rules = order_versions::lab_rules,

@@ -16,13 +16,14 @@
 //   unfired                  the planned faults that have had no effect, one a line
 //   recording                the evidence file so far
 //   logs N                   the log of that node's latest start
-//   supervision              JSON: is there an `outage`, how many `starts`, which supervisors `gave_up`
+//   supervision              JSON: is there an `outage`, how many `starts`, which supervisors `gave_up` or `finished`
 //
 // A supervisor (supervise_command.cc) reports on the process group of each start:
 //
 //   supervised GROUP PID     the supervisor PID restarts it, so faults may kill or terminate it
 //   exited GROUP             its sessions and transactions expire now
 //   gave-up PID              that supervisor starts nothing more
+//   finished PID             nor does this one, whose service has exited with status 0
 //
 // Thread: one.
 #pragma once
@@ -65,6 +66,9 @@ class TestCluster {
   int size() const { return cluster_->size(); }
   // The supervisor of each process group, also of those that have exited.
   const std::map<int, pid_t>& supervised() const { return supervised_; }
+  // How many services have exited with status 0 by themselves.
+  size_t finished_services() const { return finished_.size(); }
+  bool has_supervisor_given_up() const { return !gave_up_.empty(); }
   // From now on, the recording also has the records of Produce requests above 64 KB.
   Result<> record_whole_requests();
 
@@ -109,6 +113,7 @@ class TestCluster {
   std::vector<PlannedFault> faults_;
   std::map<int, pid_t> supervised_;
   std::set<pid_t> gave_up_;
+  std::set<pid_t> finished_;
   bool records_whole_ = false;
   size_t entries_read_ = 0;
   kafka::evidence::History leaders_;  // only the events that name a leader

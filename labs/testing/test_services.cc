@@ -7,11 +7,11 @@
 
 #include "labs/grader/model/json_text.h"
 #include "labs/grader/run/run_kit.h"
+#include "labs/grader/run/session_expiry.h"
 #include "labs/grader/story/traffic_model.h"
 #include "labs/local/os/words.h"
 #include "labs/local/services/service_command.h"
 #include "labs/testing/recorded_json.h"
-#include "labs/testing/session_expiry.h"
 #include "labs/testing/test_cluster.h"
 
 namespace kraftlab {
@@ -66,8 +66,10 @@ Result<std::string> TestCluster::supervision() {
       has_outage = has_outage || (realtime_us() - began_us) / 1000 < planned.fault.for_ms;
     }
   }
-  return json_line(nlohmann::json{
-             {"outage", has_outage}, {"starts", supervised_.size()}, {"gave_up", gave_up_}}) +
+  return json_line(nlohmann::json{{"outage", has_outage},
+                                  {"starts", supervised_.size()},
+                                  {"gave_up", gave_up_},
+                                  {"finished", finished_}}) +
          "\n";
 }
 
@@ -80,12 +82,21 @@ Result<> TestCluster::expire(int process_group, bool has_exited) {
   auto history = TRY(whole_history(file));
   const Model model = model_of_traffic(std::move(history));
   TRY(tell_nodes(0, fmt::format("spare {}", grader_client_id)));
-  auto expired = expire_sessions(model, {.bootstrap = cluster_->address(awake.front()),
+  const auto is_own = [&](const Fact& fact) {
+    return model.exchanges.at(fact.frame - 1).process.group == process_group;
+  };
+  auto members = expire_sessions(model, {.bootstrap = cluster_->address(awake.front()),
                                          .login = topic_maker_.login,
-                                         .process_group = process_group,
-                                         .has_exited = has_exited});
+                                         .is_own = is_own,
+                                         .aborts_transactions = has_exited,
+                                         .keeps_static_members = has_exited});
   TRY(tell_nodes(0, "spare "));
-  return expired;
+  const size_t count = TRY(std::move(members));
+  if (count == 0 && !has_exited) {
+    return refusal("the program that sent this request is in no group",
+                   "plan the fault for a request of the consumer's process");
+  }
+  return {};
 }
 
 // Nothing if it is another command.
@@ -101,6 +112,8 @@ std::optional<Result<std::string>> TestCluster::answer_supervisor(
     supervised_[process(1)] = process(2);
   } else if (words[0] == "gave-up" && process(1) != 0) {
     gave_up_.insert(process(1));
+  } else if (words[0] == "finished" && process(1) != 0) {
+    finished_.insert(process(1));
   } else if (words[0] != "exited" || process(1) == 0) {
     return std::nullopt;
   } else if (const auto expired = expire(process(1), true); !expired) {

@@ -1,8 +1,10 @@
 """A teacher's declarative lab: from its creation to a verified submission, and the mistakes on the way."""
 
 import json
+import re
 import shutil
 
+import mutants
 import pytest
 
 from support.course_console import CourseConsole
@@ -52,7 +54,11 @@ def test_the_check_reports_mutants_and_a_reference_that_fails(lab):
     done = lab("author", "check", "50")
     rows = [line.split()[:2] for line in done.stdout.splitlines()]
     assert done.returncode == 0 and ["caught", "commit_first"] in rows, done
-    assert ["survives", "ignore_delivery_errors"] in rows
+    advice = done.stdout.splitlines()[rows.index(["survives", "ignore_delivery_errors"]) + 1]
+    assert advice.strip() == 'To catch it, add the fault "rejection".'
+    edit(lab.folder / "lab.toml", '# ["crash", "rejection"]', 'faults = ["rejection"]')
+    deaf = mutants.make_client_mutant(lab.folder, "ignore_delivery_errors", lab.state / "deaf")
+    assert lab("grade", "50", "--solution", deaf).returncode == 1
     edit(lab.folder / "generate", "upper", "title")
     done = lab("author", "check", "50")
     assert done.returncode == 1 and "It must get PASS" in done.stdout, done
@@ -68,6 +74,9 @@ def test_the_check_reports_mutants_and_a_reference_that_fails(lab):
         ("lab.toml", 'id = "50"', 'id = "01"', "id 01 belongs to"),
         ("lab.toml", 'id = "50"', 'id = "x"', "id must be two digits"),
         ("generate", "text.upper()", "5", "stages[0][0].outputs[0].value must be a string"),
+        ("generate", "text.upper()", '{"base64": "a"}', "outputs[0].value.base64 must be base64"),
+        ("generate", '"value": text,', "", "stages[0][0].value is missing"),
+        ("generate", '"value": text,', '"value": text, "headers": [],', "stages[0][0].headers must have names"),
         ("generate", '"topic": "words"', '"topic": "word"', "stages[0][0].topic must be one of: words"),
         ("generate", "range(3)", "range(2)", "stages must have 3 lists"),
         ("generate", "json.dumps", "str", "is not JSON"),
@@ -113,3 +122,46 @@ def test_a_repeat_is_not_taken_for_a_later_equal_output(lab):
     edit(twice / "main.py", "    producer.produce(", "    for _ in range(2): producer.produce(")
     done = lab("grade", "50", "--seed", "1", "--solution", twice)
     assert done.returncode == 0, done
+
+
+GENERATOR = """#!/usr/bin/env python3
+import json
+def copied(value, output, **more):
+    return {"topic": "words", "value": value, **more, "outputs": [{"topic": "capitals", "value": output, **more}]}
+def stage(n):
+    return [
+        copied({"json": n}, {"json": {"n": n, "name": "\u00e9"}}),
+        copied(None, None, key=f"gone {n}"),
+        copied({"base64": "/wA="}, {"base64": "/wA="}, headers={"a b": "c:d", "raw": {"base64": "/w=="}}),
+    ]
+print(json.dumps({"stages": [stage(n) for n in range(3)]}))
+"""
+COPY = """    value = record.value()
+    if value and value.isdigit():
+        value = '{ "name": "\\\\u00e9", "n": %d.0 }' % int(value)
+    producer.produce("capitals", value, record.key(), headers=record.headers())
+"""
+
+
+@pytest.mark.parametrize(
+    "old, new, advice",
+    [
+        ("", "", None),
+        ("% int(value)", "% (int(value) + 10)", ""),
+        ("value, record.key()", 'value or b"", record.key()', ""),
+        ("record.headers()", "None", 'this record needs the header "a b" with the value "c:d"'),
+    ],
+)
+def test_records_have_json_null_and_binary_values_and_headers(lab, old, new, advice):
+    without_faults(lab)
+    (lab.folder / "generate").write_text(GENERATOR)
+    main = lab.folder / "author/reference_python/main.py"
+    main.write_text(re.sub(r"    producer.produce\(.*\n", COPY.replace(old, new), main.read_text()))
+    verdict = json.loads(lab("grade", "50", "--json", "--solution", main.parent).stdout)
+    assert verdict["outcome"] == ("PASS" if advice is None else "FAIL"), verdict
+    if advice is not None:
+        assert "does not belong" in verdict["findings"][0]["saw"] and advice in verdict["findings"][0]["advice"]
+
+
+def test_each_mutant_says_what_catches_it():
+    assert mutants.client.CAUGHT_BY.keys() == mutants.client.CATALOGUE.keys()

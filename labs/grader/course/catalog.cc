@@ -30,6 +30,8 @@ RuleHelp rule_help_in(toml::node_view<const toml::node> row) {
   return help;
 }
 
+}  // namespace
+
 Result<LabFiles> load_lab(const fs::path& folder) {
   const std::string text = TRY(learner_text(folder / "lab.toml"));
   try {
@@ -82,6 +84,8 @@ Result<LabFiles> load_lab(const fs::path& folder) {
                                    problem.source().begin.line, problem.description()));
   }
 }
+
+namespace {
 
 Result<> add_labs_in(const fs::path& labs_folder, std::vector<LabFiles>& catalog) {
   std::vector<fs::path> folders;

@@ -39,6 +39,8 @@ struct LabFiles {
   std::string work_name() const { return id + "-" + name; }
 };
 
+Result<LabFiles> load_lab(const std::filesystem::path& folder);
+
 // Every labs/NN_*/lab.toml in order, and then the user's own labs. Fails with the file and the reason.
 Result<std::vector<LabFiles>> load_catalog(const std::filesystem::path& labs_folder);
 

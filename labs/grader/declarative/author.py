@@ -16,6 +16,12 @@ ROOT, OWN_LABS = Path(os.environ["KRAFTLAB_ROOT"]), Path(os.environ["KRAFTLAB_LA
 PROGRAM = Path(os.environ["KRAFTLAB_BUILD"], "kraftlab")
 COMMAND = os.environ.get("KRAFTLAB_COMMAND", "./lab")
 OWN_IDS = range(50, 100)
+OTHER_CHANGES = {
+    "aborted": 'inputs with "aborted": true',
+    "by-key": 'ordering = "by-key", with several outputs of one key',
+    "exactly-once": 'guarantee = "exactly-once"',
+    "leader-death": 'the fault "leader-death", with brokers = 2',
+}
 
 
 def ids_by_name() -> dict[str, str]:
@@ -74,6 +80,19 @@ def solutions_of(folder: Path) -> Iterator[tuple[Path, str]]:
             yield solution, "PASS" if passes else f"FAIL {rule[1] if rule else ''}".strip()
 
 
+def what_would_catch(needs: list[str], folder: Path) -> str:
+    """For a surviving mutant, from the words of lab.toml that it needs."""
+    declared = re.sub(r"#.*", "", (folder / "lab.toml").read_text(errors="replace"))
+    changes = [
+        OTHER_CHANGES.get(need, f'the fault "{need}"') for need in needs if not re.search(f"[\"']{need}[\"']", declared)
+    ]
+    if changes:
+        return f"To catch it, add {' and '.join(changes)}."
+    if not needs:
+        return "No fault catches it: a commit that is late only repeats work."
+    return f"The lab has {' and '.join(needs)} already. If the output values are unique, it is harmless here."
+
+
 def report_mutants(number: str, folder: Path, seed: int) -> None:
     if importlib.util.find_spec("confluent_kafka") is None:
         sys.exit(f"The mutants need confluent-kafka: {COMMAND} install-python")
@@ -86,7 +105,8 @@ def report_mutants(number: str, folder: Path, seed: int) -> None:
             outcome, why = grade(number, mutants.make_client_mutant(folder, name, Path(scratch, name)), seed)
         label = {"PASS": "survives", "FAIL": "caught"}.get(outcome.split()[0], "unknown")
         print(f"{label:9}{name:40}{outcome}", why if label == "unknown" else "", flush=True)
-    print("A survivor is still a correct solution, or it has a bug that needs one more fault.")
+        if label == "survives":
+            print(f"{'':9}{what_would_catch(mutants.client.CAUGHT_BY[name], folder)}", flush=True)
 
 
 def check_questions(number: str) -> None:

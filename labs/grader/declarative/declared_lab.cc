@@ -141,7 +141,9 @@ class DeclaredLab {
              .make_data = [this](uint64_t seed) { return data_of(seed); },
              .rules = rules_,
              .cue = cue,
-             .idle_limit_s = 20};
+             .idle_limit_s = 20,
+             .make_earlier_data = [this](uint64_t seed,
+                                         int version) { return earlier_data_of(seed, version); }};
   }
 
   [[nodiscard]] const LabCode& code() const { return code_; }
@@ -156,6 +158,19 @@ class DeclaredLab {
       latest_ = generate_data(files_, task_, seed);
     }
     return latest_;
+  }
+
+  // Without that version's files, it is today's data, and the run counts as one of another task.
+  RunData earlier_data_of(uint64_t seed, int version) {
+    const auto folder = files_.folder / "earlier" / std::to_string(version);
+    if (!std::filesystem::exists(folder)) {
+      return data_of(seed);
+    }
+    const auto files = load_lab(folder);
+    if (!files) {
+      throw std::invalid_argument(files.error().message);
+    }
+    return generate_data(*files, parse_task(folder / "lab.toml", files->declaration), seed);
   }
 
   LabFiles files_;

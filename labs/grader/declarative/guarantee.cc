@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "labs/grader/declarative/schedule.h"
+#include "labs/grader/declarative/takeover.h"
 #include "labs/grader/model/group_view.h"
 #include "labs/grader/verdict/basic_mistakes.h"
 #include "labs/grader/verdict/diagnosis.h"
@@ -49,7 +50,8 @@ ExpectedTopic expected_in(const std::string& topic, const Task& task, Waves wave
     for (const Input& input : wave.inputs) {
       for (const TaskRecord& output : input.outputs) {
         if (output.topic == topic && (!may_lack || take_stored(output))) {
-          expected.records.push_back({output.value, output.key});
+          expected.records.push_back(
+              {.value = output.value, .key = output.key, .headers = output.headers});
         }
       }
     }
@@ -79,10 +81,30 @@ Message advice_for_repeat(const Record& first, const Record& again) {
              : msg("send each value only once");
 }
 
+// Empty unless the record differs from an expected one only in its headers.
+Message advice_for_headers(const ExpectedTopic& wanted, const Record& record) {
+  for (const ExpectedRecord& listed : wanted.records) {
+    for (const auto& [name, value] : listed.headers) {
+      const auto found = record.headers.find(name);
+      if (listed.value == record.value && (!listed.key || listed.key == record.key) &&
+          (found == record.headers.end() || found->second != value)) {
+        return msg("this record needs the header {} with the value {}", shown(name), shown(value));
+      }
+    }
+  }
+  return {};
+}
+
 Finding check_values(const Model& model, const ExpectedTopic& wanted, const Message& expected) {
   return check_topic(model, wanted, expected, [&](const Difference& wrong, Finding& finding) {
+    if (wrong.kind != Difference::Kind::Missing &&
+        diagnose_takeover(model, wrong.record, finding)) {
+      return;
+    }
     if (wrong.kind == Difference::Kind::Surplus) {
-      finding.advice = follows_aborted_input(model, wrong.record)
+      const Message headers = advice_for_headers(wanted, wrong.record);
+      finding.advice = !headers.empty() ? headers
+                       : follows_aborted_input(model, wrong.record)
                            ? msg("the consumer got aborted input with this key. Read with the "
                                  "isolation level read_committed")
                            : nearest_expected(model, wanted, wrong.record);
@@ -100,7 +122,7 @@ void note_other_topic(Waves waves, Finding& finding) {
   for (const Wave& wave : waves) {
     for (const Input& input : wave.inputs) {
       for (const TaskRecord& output : input.outputs) {
-        if (!finding.records.empty() && output.value == finding.records[0].value) {
+        if (!finding.records.empty() && output.value.value_or("") == finding.records[0].value) {
           topics.insert(output.topic);
         }
       }
@@ -147,7 +169,8 @@ std::optional<Finding> scattered_key(const Model& model, const std::string& topi
 // An input that is listed twice is left out, because it is not known which one a record is.
 std::optional<Finding> commit_before_output(const Model& model, const std::string& topic,
                                             Waves waves) {
-  std::map<std::pair<std::optional<std::string>, std::string>, std::vector<const Input*>> listed;
+  using Bytes = std::optional<std::string>;
+  std::map<std::pair<Bytes, Bytes>, std::vector<const Input*>> listed;
   size_t outputs_max = 0;
   for (const Wave& wave : waves) {
     for (const Input& input : wave.inputs) {
@@ -160,7 +183,7 @@ std::optional<Finding> commit_before_output(const Model& model, const std::strin
   std::optional<Finding> found;
   for (size_t at = 0; !found && at < outputs_max; ++at) {
     found = early_commit(model, topic, [&](const Record& record) {
-      const auto& same = listed[{record.key, record.value.value_or("")}];
+      const auto& same = listed[{record.key, record.value}];
       return same.size() == 1 && at < same[0]->outputs.size()
                  ? Effect{same[0]->outputs[at].topic, same[0]->outputs[at].value}
                  : Effect{};
@@ -220,9 +243,7 @@ std::optional<Finding> wrong_output(const Task& task, const Model& model, Waves 
   return missing;
 }
 
-}  // namespace
-
-std::optional<Finding> first_violation(const Task& task, const Model& model) {
+std::optional<Finding> violation_in(const Task& task, const Model& model) {
   std::vector<Wave> waves = waves_of(task);
   waves.resize(std::min(waves.size(), current_wave(model) + 1));
   std::optional<Finding> wrong = wrong_output(task, model, waves);
@@ -233,6 +254,9 @@ std::optional<Finding> first_violation(const Task& task, const Model& model) {
     if (auto early = commit_before_output(model, topic, waves)) {
       return early;
     }
+  }
+  if (auto early = unfenced_restore(model)) {
+    return early;
   }
   if (!task.is_job()) {
     return wrong ? wrong : unshared_progress(task, model);
@@ -245,6 +269,21 @@ std::optional<Finding> first_violation(const Task& task, const Model& model) {
                       msg("wait with {}, and then exit", terms::flush)});
   }
   return wrong;
+}
+
+}  // namespace
+
+std::optional<Finding> first_violation(const Task& task, const Model& model) {
+  if (task.json_outputs.empty()) {
+    return violation_in(task, model);
+  }
+  Model canonical = model;
+  for (Record& record : canonical.records) {
+    if (task.json_outputs.contains(record.topic)) {
+      record.value = record.value.transform(canonical_json);
+    }
+  }
+  return violation_in(task, canonical);
 }
 
 }  // namespace kraftlab::declarative

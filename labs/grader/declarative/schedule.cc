@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "labs/grader/declarative/takeover.h"
 #include "labs/grader/model/group_view.h"
 #include "protocol/base64.h"
 
@@ -17,8 +18,17 @@ std::string list_name(size_t wave, const std::string& topic, bool is_aborted) {
   return fmt::format("{}-{}-{}", is_aborted ? aborted_list_prefix : ".input", wave, topic);
 }
 
-std::string encoded(const std::string& text) {
-  return kafka::to_base64(std::vector<uint8_t>(text.begin(), text.end()));
+std::string encoded(const std::optional<std::string>& text) {
+  return text ? kafka::to_base64(std::vector<uint8_t>(text->begin(), text->end())) : "-";
+}
+
+// In the form of a TopicPlan's lines.
+std::string line_of(const Input& input, bool is_keyed) {
+  std::string line = (is_keyed ? encoded(input.key) + ":" : "") + encoded(input.value);
+  for (const auto& [name, value] : input.headers) {
+    line += fmt::format(" {}:{}", encoded(name), encoded(value));
+  }
+  return line;
 }
 
 std::string names_of(const std::map<std::string, int>& topics) {
@@ -69,15 +79,19 @@ std::string replicas_from(int first, const Task& task, int partitions) {
 
 void plan_topics(const Task& task, RunData& data) {
   std::set<std::string> keyed;
+  for (const Stage& stage : task.stages) {
+    for (const Input& input : stage.inputs) {
+      keyed.insert(input.key ? input.topic : "");
+    }
+  }
   for (size_t at = 0; const Wave& wave : waves_of(task)) {
     for (const Input& input : wave.inputs) {
       if (task.is_job()) {
-        data.lists[fmt::format("input-{}", at + 1)].push_back(input.value);
+        data.lists[fmt::format("input-{}", at + 1)].push_back(input.value.value_or(""));
         continue;
       }
       data.lists[list_name(at, input.topic, input.is_aborted)].push_back(
-          (input.key ? encoded(*input.key) + ":" : "") + encoded(input.value));
-      keyed.insert(input.key ? input.topic : "");
+          line_of(input, keyed.contains(input.topic)));
     }
     ++at;
   }
@@ -105,13 +119,26 @@ void begin_stage(const Task& task, size_t number, std::vector<Action>& due) {
   for (int other = 2; stage.faults.contains("leader-death") && other <= task.brokers; ++other) {
     due.emplace_back(action::CutLink{output_leader, other});
   }
-  for (int program = 2; stage.faults.contains("rebalance") && program <= task.instances;
-       ++program) {
-    due.emplace_back(action::StartProgram{program});
-  }
   if (task.is_job()) {
     due.emplace_back(action::StartProgram{static_cast<int>(number) + 1});
   }
+}
+
+// The first instance gets this wave just before the others take partitions from it. Its write is slow,
+// so the work is pending whether it waits in a buffer or for its confirmation.
+void hold_for_rebalance(const Task& task, const Wave& wave, std::vector<Action>& due) {
+  const auto first =
+      std::ranges::find_if(wave.inputs, [](const Input& input) { return !input.outputs.empty(); });
+  due.emplace_back(action::AddFault{"hold reading " + names_of(task.inputs)});
+  due.emplace_back(action::AddFault{
+      fmt::format("delay Produce of {} at request 1 after 900 ms", first->outputs[0].topic)});
+}
+
+// It needs two waves in which no other fault restarts the program.
+bool begins_takeover(const Task& task, const std::vector<Wave>& waves, size_t wave) {
+  const size_t stage = waves[wave].stage;
+  return task.stages[stage].faults == std::set<std::string>{"crash"} &&
+         waves[wave - 1].stage == stage && waves[wave - 2].stage != stage;
 }
 
 // A crash could hide the effect of the other faults, so it has the first of several waves to itself.
@@ -226,15 +253,28 @@ std::vector<Action> due_actions(const Task& task, const Model& model, bool is_co
       })) {
     due.emplace_back(action::KillNode{output_leader});
   }
+  const bool awaits_commit = continue_takeover(task, model, due);
   const std::vector<Wave> waves = waves_of(task);
-  if (const size_t next = current_wave(model) + 1; is_complete && next < waves.size()) {
+  if (const size_t next = current_wave(model) + 1;
+      is_complete && !awaits_commit && next < waves.size()) {
     const size_t stage = waves[next].stage;
     due.emplace_back(action::Note{fmt::format("stage {}, input {}", stage + 1, next + 1)});
     change_faults(task, waves, next, due);
-    if (stage != waves[next - 1].stage) {
+    const bool is_first = stage != waves[next - 1].stage;
+    const bool rebalances = is_first && task.stages[stage].faults.contains("rebalance");
+    if (is_first) {
       begin_stage(task, stage, due);
     }
+    if (rebalances) {
+      hold_for_rebalance(task, waves[next], due);
+    }
+    if (begins_takeover(task, waves, next)) {
+      begin_takeover(task, model, due);
+    }
     send_wave(task, model.run, next, due);
+    for (int program = 2; rebalances && program <= task.instances; ++program) {
+      due.emplace_back(action::StartProgram{program});
+    }
   }
   return due;
 }

@@ -5,9 +5,11 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <cmath>
 #include <stdexcept>
 
 #include "labs/grader/model/json_text.h"
+#include "protocol/base64.h"
 
 namespace kraftlab::declarative {
 namespace {
@@ -54,6 +56,21 @@ struct Field {
     return value;
   }
 
+  // None: null.
+  [[nodiscard]] std::optional<std::string> bytes() const {
+    if (value.is_null() || value.is_string()) {
+      return value.is_null() ? std::nullopt : std::optional(text());
+    }
+    require(value.size() == 1 && (value.contains("json") || value.contains("base64")),
+            R"(must be a string, null, {"json": ...} or {"base64": "..."})");
+    if (value.contains("json")) {
+      return json_line(value["json"]);
+    }
+    auto decoded = kafka::from_base64((*this)["base64"].text());
+    (*this)["base64"].require(decoded.has_value(), "must be base64 with padding");
+    return decoded;
+  }
+
   [[nodiscard]] std::string one_of(const Names& choices) const {
     require(value.is_string() && std::ranges::count(choices, text()) > 0,
             fmt::format("must be one of: {}", fmt::join(choices, ", ")));
@@ -94,7 +111,7 @@ void add_stage(const Field& row, Task& task, std::set<std::string>& used) {
     fault.require(name != "leader-death" || task.brokers > 1, "needs task.brokers = 2 or 3");
     stage.faults.insert(name);
   }
-  // A restart ends the sessions and transactions of all instances, which needs all brokers.
+  // Their restarts are planned for one instance, and need all brokers.
   const bool restarts = stage.faults.contains("crash") || stage.faults.contains("rejection");
   row["faults"].require(
       !restarts || !(used.contains("rebalance") || used.contains("leader-death")),
@@ -105,14 +122,23 @@ void add_stage(const Field& row, Task& task, std::set<std::string>& used) {
 TaskRecord record_in(const Field& row, const std::map<std::string, int>& topics) {
   Names names(topics.size());
   std::ranges::transform(topics, names.begin(), [](const auto& topic) { return topic.first; });
-  return {.topic = row["topic"].one_of(names),
-          .key = row["key"].value.is_null() ? std::nullopt : std::optional(row["key"].text()),
-          .value = row["value"].text()};
+  TaskRecord record{.topic = row["topic"].one_of(names),
+                    .key = row["key"].bytes(),
+                    .value = row["value"].bytes()};
+  row["value"].require(row.value.contains("value"), "is missing; write null for a tombstone");
+  const Field headers = row["headers"];
+  headers.require(headers.value.is_null() || headers.value.is_object(),
+                  R"(must have names and values: {"source": "shop"})");
+  for (const auto& item : headers.value.items()) {
+    headers[item.key()].require(!item.value().is_null(), "must not be null");
+    record.headers[item.key()] = headers[item.key()].bytes().value_or("");
+  }
+  return record;
 }
 
-Input input_in(const Field& row, const Task& task) {
+Input input_in(const Field& row, Task& task) {
   row.allow_keys(task.is_job() ? Names{"line", "outputs"}
-                               : Names{"topic", "key", "value", "aborted", "outputs"});
+                               : Names{"topic", "key", "value", "headers", "aborted", "outputs"});
   Input input{task.is_job() ? TaskRecord{.value = row["line"].text()}
                             : record_in(row, task.inputs)};
   const Field aborted = row["aborted"];
@@ -120,13 +146,56 @@ Input input_in(const Field& row, const Task& task) {
   input.is_aborted = aborted.value.is_boolean() && aborted.value.get<bool>();
   for (const Field& output : row["outputs"].elements()) {
     output.require(!input.is_aborted, "must be left out: an aborted record has no outputs");
-    output.allow_keys({"topic", "key", "value"});
+    output.allow_keys({"topic", "key", "value", "headers"});
     input.outputs.push_back(record_in(output, task.outputs));
+    if (output["value"].value.contains("json")) {
+      task.json_outputs.insert(input.outputs.back().topic);
+    }
   }
   return input;
 }
 
+// 80.0 and 80 are the same number.
+void write_whole_numbers_as_integers(nlohmann::json& root) {
+  constexpr double exact_max = 0x1p53;
+  for (std::vector<nlohmann::json*> left = {&root}; !left.empty();) {
+    nlohmann::json& value = *left.back();
+    left.pop_back();
+    if (value.is_structured()) {
+      for (nlohmann::json& part : value) {
+        left.push_back(&part);
+      }
+    } else if (value.is_number_float()) {
+      const double number = value;
+      if (std::trunc(number) == number && std::abs(number) <= exact_max) {
+        value = static_cast<int64_t>(number);
+      }
+    }
+  }
+}
+
+void make_outputs_canonical(Task& task) {
+  for (Stage& stage : task.stages) {
+    for (Input& input : stage.inputs) {
+      for (TaskRecord& output : input.outputs) {
+        if (task.json_outputs.contains(output.topic)) {
+          output.value = output.value.transform(canonical_json);
+        }
+      }
+    }
+  }
+}
+
 }  // namespace
+
+std::string canonical_json(const std::string& text) {
+  nlohmann::json value = parse_json(text);
+  if (value.is_discarded()) {
+    return text;
+  }
+  write_whole_numbers_as_integers(value);
+  return json_line(value);
+}
 
 Task parse_task(const std::string& file, const std::string& text) {
   const Field lab{parse_json(text), file};
@@ -167,19 +236,15 @@ void parse_inputs(const std::string& file, const std::string& text, Task& task) 
   all["stages"].require(
       stages.size() == task.stages.size(),
       fmt::format("must have {} lists, as lab.toml has stages", task.stages.size()));
-  std::map<std::string, bool> has_keys;
   for (size_t at = 0; at < stages.size(); ++at) {
     stages[at].require(json_line(stages[at].value).size() <= stage_bytes_max, "is over 32 KiB");
     size_t outputs = 0;
     for (const Field& row : stages[at].elements()) {
-      const Input& input = task.stages[at].inputs.emplace_back(input_in(row, task));
-      const bool has_key = input.key.has_value();
-      row["key"].require(has_keys.try_emplace(input.topic, has_key).first->second == has_key,
-                         "must be in all records of an input topic, or in none");
-      outputs += input.outputs.size();
+      outputs += task.stages[at].inputs.emplace_back(input_in(row, task)).outputs.size();
     }
     stages[at].require(outputs > 0, "must have at least one output");
   }
+  make_outputs_canonical(task);
 }
 
 }  // namespace kraftlab::declarative

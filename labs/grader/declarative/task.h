@@ -15,7 +15,8 @@ inline constexpr size_t stages_max = 8;
 struct TaskRecord {
   std::string topic;  // empty: `value` is a line of a file
   std::optional<std::string> key;
-  std::string value;
+  std::optional<std::string> value;  // none: null
+  std::map<std::string, std::string> headers = {};
 };
 
 struct Input : TaskRecord {
@@ -37,11 +38,15 @@ struct Task {
   bool is_ordered = true;
   std::map<std::string, int> inputs;  // topics, with their partitions
   std::map<std::string, int> outputs;
+  std::set<std::string> json_outputs;  // topics whose values are compared as JSON
   std::vector<Stage> stages;
 
   // A job reads a file and exits, once for each stage. A service reads topics until it is stopped.
   [[nodiscard]] bool is_job() const { return inputs.empty(); }
 };
+
+// One spelling for all texts that mean the same JSON value. Any other text stays as it is.
+std::string canonical_json(const std::string& text);
 
 // Both take JSON. They throw std::invalid_argument with `file` and the key that is wrong.
 Task parse_task(const std::string& file, const std::string& text);

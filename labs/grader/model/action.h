@@ -56,6 +56,20 @@ struct RestartSilent {  // as a liveness probe would
   static constexpr const char* format = "restart the silent program {}";
   int program = 0;
 };
+struct RestartProgram {  // that has exited after a planned error
+  static constexpr const char* format = "start program {} again";
+  int program = 0;
+};
+struct ReplaceProgram {  // labs/grader/declarative/takeover.h
+  static constexpr const char* format = "replace program {} with a new start";
+  int program = 0;
+};
+struct DeliverCommit {  // the EndTxn that its program had sent when it was killed
+  static constexpr const char* format = "the commit of producer {} in epoch {} arrives late: {}";
+  std::string producer_id;
+  std::string epoch;
+  std::string transactional_id;
+};
 struct AbortTransaction {  // that its program has abandoned, as its timeout would
   static constexpr const char* format = "abort the transaction of frame {}: {}";
   int frame = 0;  // in which it began
@@ -156,6 +170,10 @@ struct Intrude {  // labs/grader/run/intruder.h
 
 // --- What the grader only records.
 
+struct BeginProbe {  // labs/grader/verdict/error_probe.h
+  static constexpr const char* format = "One more input follows, and the broker rejects its {}";
+  std::string write;  // "write to bills"; in earlier releases, "result"
+};
 struct Setting {  // of the learner's cluster.properties
   static constexpr const char* format = "setting {}={}";
   std::string name;
@@ -240,7 +258,8 @@ using Any =
                  KeepGroupsOn, ChangePassword, Intrude, Setting, Answer, Table, SettingsRefused,
                  ComposeRefused, BrokerRefused, ComposeRemark, Listens, Publishes, HiddenToolCalled,
                  Missing, NoSandbox, LookupFailed, Dialled, DeleteRecords, StopNode, ServeOrder,
-                 SurveyReplicas, AddFault, RemoveFault, FileLine, Replicas, RestartSilent, Note>;
+                 SurveyReplicas, AddFault, RemoveFault, FileLine, Replicas, RestartSilent,
+                 RestartProgram, ReplaceProgram, DeliverCommit, BeginProbe, Note>;
 
 }  // namespace action
 

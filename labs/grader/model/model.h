@@ -162,6 +162,13 @@ struct Transaction {
   std::vector<size_t> commits;  // in Model::commits
 };
 
+// An EndTxn that would commit, and that the fault `stall` keeps from the broker.
+struct StalledCommit : Fact {
+  std::string transactional_id;
+  int64_t producer_id = 0;
+  int16_t producer_epoch = 0;
+};
+
 struct Model : History {
   Client client = Client::Unknown;
   std::vector<Incarnation> incarnations;
@@ -208,6 +215,8 @@ struct Model : History {
 };
 
 Model model_of(History history);
+
+std::optional<StalledCommit> stalled_commit(const Model& model);  // the first
 
 // Whether the broker had completed one step when the other arrived, or both are one transaction.
 bool is_done_before(const Model& model, const auto& first, const auto& second) {

@@ -25,7 +25,8 @@ struct TopicPlan {
       false;  // LAB_DATA does not have the list: who wants its lines has to read the topic
   std::string replicas;    // of a cluster's topic: "1:2", the leader first; empty: as it comes
   bool unbatched = false;  // each line is a batch: members of a share group acquire whole batches
-  bool in_base64 = false;  // its keys and values, which are any bytes
+  // Its keys and values are any bytes, and `-` is null. Headers follow as " NAME:VALUE", likewise.
+  bool in_base64 = false;
   bool timed = false;      // a line begins with its record's timestamp and a space
 
   bool operator==(const TopicPlan&) const = default;

@@ -100,6 +100,19 @@ class TransactionReader {
 
 }  // namespace
 
+std::optional<StalledCommit> stalled_commit(const Model& model) {
+  for (const Exchange& exchange : model.exchanges) {
+    const auto end = exchange.fault.starts_with("stall ")
+                         ? request_in<kafka::EndTxnRequest>(exchange)
+                         : std::nullopt;
+    if (end && end->committed) {
+      return StalledCommit{model.fact_of(exchange), end->transactional_id, end->producer_id,
+                           end->producer_epoch};
+    }
+  }
+  return std::nullopt;
+}
+
 void read_transactions(Model& model) {
   TransactionReader reader(model);
   for (const Exchange& exchange : model.exchanges) {

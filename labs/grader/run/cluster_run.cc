@@ -146,7 +146,7 @@ Result<RunEnd> run_beside_cluster(const RunPlan& plan, const LabCode& lab, const
                                      .settings = all,
                                      .cluster_id = std::string(run_cluster_id),
                                      .recording = true,
-                                     .takes_faults = !data.faults.empty(),
+                                     .takes_faults = !data.faults.empty() || !data.services.empty(),
                                      .spare_nodes = data.spare_nodes}));
   NodeKeeper keeper(*cluster, data, folder);
   TRY(prepare_topics(data, cluster->bootstrap()));

@@ -105,7 +105,8 @@ class Crew {
       return start_next();
     }
     const auto patience = done_.empty() ? first_cue_max : cue_max;
-    return plan_.cue != nullptr && looked_ - last_sign_ < patience;
+    const bool is_probed = phases_.awaits_probe && !done_.empty();  // its next round restarts one
+    return (plan_.cue != nullptr || is_probed) && looked_ - last_sign_ < patience;
   }
 
   // In turn. False: there is no more act.
@@ -149,7 +150,8 @@ class Crew {
       announce(plan_.program, standing.hint);
     }
     phases_.has_several_sources = watch_.has_nodes() || plan_.before_look != nullptr;
-    phases_.awaits_probe = !standing.probe.empty();
+    TRY(follow_cue(standing.probe.due));
+    phases_.awaits_probe = !standing.probe.next_round.empty();
     const Phases::Next next = phases_.decide(
         model, standing.outcome,
         {realtime_us(), (now - began_) / milliseconds(1), monitor_.idle_ms(), -milliseconds_since(deadline())});
@@ -159,7 +161,7 @@ class Crew {
     if (next == Phases::Next::Probe) {
       announce(plan_.program,
                msg("last check: the broker will reject a write. Your program may exit with that error"));
-      return follow_cue(standing.probe);
+      return follow_cue(standing.probe.next_round);
     }
     if (next != Phases::Next::GoOn) {
       why_over_ = next == Phases::Next::StopIdle ? &Start::idle : &Start::stopped;

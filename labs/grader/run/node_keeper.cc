@@ -7,6 +7,7 @@
 
 #include "labs/grader/run/replica_survey.h"
 #include "labs/grader/run/run_kit.h"
+#include "labs/grader/run/session_expiry.h"
 #include "labs/grader/run/topic_setup.h"
 #include "labs/local/os/text_file.h"
 
@@ -68,6 +69,10 @@ Result<> NodeKeeper::carry_out(const Action& due) {
   }
   if (is_one_of<action::AddFault, action::RemoveFault>(due)) {
     return tell_faults(due);
+  }
+  if (const auto* commit = std::get_if<action::DeliverCommit>(&due)) {
+    TRY(deliver_commit(cluster_.bootstrap(), *commit));
+    return add_deed(folder_, due);
   }
   is_whole_ = is_whole_ && !is_one_of<action::KillNode, action::CutNode>(due);
   if (is_one_of<action::KillNode>(due)) {  // the others may elect a leader before obey() returns

@@ -6,8 +6,8 @@
 #include <map>
 #include <vector>
 
-#include "labs/grader/run/dead_members.h"
 #include "labs/grader/run/run_kit.h"
+#include "labs/grader/run/session_expiry.h"
 #include "labs/grader/sandbox/sandbox.h"
 #include "labs/local/os/process.h"
 #include "labs/local/os/text_file.h"
@@ -57,10 +57,9 @@ Result<> add_program_host(CrewPlan& crew, const RunData& data, const std::string
     const fs::path state = writable / "state";
     TRY(make_empty_folder(state));
     crew.program.environment["STATE_DIR"] = state;
-    crew.before_restart = [=](size_t) -> Result<> {
+    crew.before_restart = [=, evidence = crew.program.evidence](size_t act) -> Result<> {
       if (is_whole == nullptr || is_whole()) {
-        TRY(abort_open_transactions(bootstrap));
-        TRY(remove_group_members(bootstrap));
+        TRY(expire_latest_start(evidence, bootstrap, act));
       }
       return make_empty_folder(state);
     };

@@ -2,6 +2,7 @@
 //
 //   STATE_DIR   a service's folder. It is empty after each restart, and the sessions and
 //               transactions of the start before have ended, as their timeouts would end them
+//               (session_expiry.h)
 //   LAB_OUT     a folder that stays. Each new line of a watched file becomes a deed
 //   a port      for each variable that asks for one
 #pragma once

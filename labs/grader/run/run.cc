@@ -18,12 +18,12 @@
 #include "labs/grader/run/composed_run.h"
 #include "labs/grader/run/crew.h"
 #include "labs/grader/run/database.h"
-#include "labs/grader/run/dead_members.h"
 #include "labs/grader/run/evidence_watch.h"
 #include "labs/grader/run/program_error.h"
 #include "labs/grader/run/program_host.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/run_security.h"
+#include "labs/grader/run/session_expiry.h"
 #include "labs/grader/run/topic_setup.h"
 #include "labs/grader/sandbox/sandbox.h"
 #include "labs/grader/verdict/check.h"
@@ -188,7 +188,7 @@ void add_database(CrewPlan& crew, Database& database, const RunData& data,
     TRY(database.settle_crash(act));
     const bool is_consumer =
         std::ranges::count(data.database.consumers, static_cast<int>(act) + 1) > 0;
-    return is_consumer ? remove_group_members(bootstrap) : Result<>{};
+    return is_consumer ? expire_latest_start(crew.program.evidence, bootstrap, act) : Result<>{};
   };
 }
 
@@ -246,6 +246,11 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
   }
   if (database) {
     add_database(crew, *database, data, broker.bootstrap);
+  }
+  if (lab.error_probe != nullptr) {
+    crew.before_restart = [&](size_t act) {
+      return expire_latest_start(program.evidence, broker.bootstrap, act);
+    };
   }
   TRY(add_program_host(crew, data, broker.bootstrap));
   crew.carry_out = [&](const Action& due) -> Result<> {

@@ -66,6 +66,13 @@ Result<> Supervisor::restart(size_t member) {
   return programs_.start(act);
 }
 
+Result<> Supervisor::restart_ended(size_t member) {
+  announce(plan_.program, msg("the program ended after that error, and starts again"));
+  restarted_.insert(member);
+  signal_all_with(programs_.members()[member].marker, SIGKILL);
+  return restart(member);
+}
+
 // The program that sent the request, even if it has ended. If that is not known, all running ones
 // that the plan names.
 Result<Supervisor::Members> Supervisor::senders_of(const Fired& fired) const {
@@ -113,14 +120,22 @@ Result<> Supervisor::carry_out(const Action& due) {
                                            Note, ServeOrder, SurveyReplicas, KeepGroupsOn>(due)) {
     return {};
   }
-  if (is_one_of<CutNode, CutLink, StartProgram>(due) && has_services_) {  // its calls may fail now
+  if (is_one_of<CutNode, CutLink, StartProgram, ReplaceProgram>(due) &&
+      has_services_) {  // its calls may fail now
     restarts_left_ = restarts_after_node_loss;
   }
   if (const auto* start = std::get_if<StartProgram>(&due)) {
     return programs_.start(static_cast<size_t>(start->program - 1));
   }
-  if (is_one_of<Note>(due)) {
+  if (is_one_of<Note, BeginProbe>(due)) {
     return add_deed(plan_.program.evidence.parent_path(), due);
+  }
+  if (const auto* again = std::get_if<RestartProgram>(&due)) {
+    size_t latest = programs_.members().size() - 1;
+    while (latest > 0 && programs_.members()[latest].start.act + 1 != again->program) {
+      --latest;
+    }
+    return restart_ended(latest);
   }
   if (const auto* pause = std::get_if<SuspendProgramFor>(&due)) {
     const Members meant = running_program(pause->program);
@@ -129,7 +144,7 @@ Result<> Supervisor::carry_out(const Action& due) {
     return each_of(meant, &Programs::resume);
   }
   if (!is_one_of<RunSql, SendLines, SendList, AppendList, Intrude, AbortTransaction, DeleteRecords,
-                 ServeOrder, SurveyReplicas, AddFault, RemoveFault>(due)) {
+                 ServeOrder, SurveyReplicas, AddFault, RemoveFault, DeliverCommit>(due)) {
     announce(plan_.program,
              msg("planned step: {}. Errors from your client are expected now", to_text(due)));
   }
@@ -142,6 +157,10 @@ Result<> Supervisor::carry_out(const Action& due) {
   if (const auto* silent = std::get_if<RestartSilent>(&due)) {
     TRY(add_deed(plan_.program.evidence.parent_path(), due));
     return crash(running_program(silent->program));
+  }
+  if (const auto* replaced = std::get_if<ReplaceProgram>(&due)) {
+    TRY(add_deed(plan_.program.evidence.parent_path(), due));
+    return crash(running_program(replaced->program));
   }
   if (const auto* commit = std::get_if<CrashAtCommit>(&due)) {
     return crash(running_program(commit->program));
@@ -162,10 +181,7 @@ Result<> Supervisor::restart_rejected() {
     if (one.ended && !one.start.killed && !is_done && !restarted_.contains(i) &&
         (rejected_.erase(i) > 0 || restarts_left_ > 0)) {
       restarts_left_ = std::max(restarts_left_ - 1, 0);
-      announce(plan_.program, msg("the program ended after that error, and starts again"));
-      restarted_.insert(i);
-      signal_all_with(one.marker, SIGKILL);
-      TRY(restart(i));
+      TRY(restart_ended(i));
     }
   }
   return {};

@@ -44,6 +44,7 @@ class Supervisor {
   Result<> crash(const Members& members);
   Result<> crash_at(const Fired& fired, const kafka::CrashNote& note);
   Result<> restart(size_t member);
+  Result<> restart_ended(size_t member);
 
   static constexpr int restarts_after_node_loss = 5;
 

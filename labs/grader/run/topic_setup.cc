@@ -161,6 +161,34 @@ ToolResult<> create_and_await(const TopicMaker& maker, const std::vector<std::st
 }
 
 // A keyed line without a colon is a tombstone.
+kafka::ProducerRecord record_in(const TopicPlan& topic, const std::string& whole) {
+  const size_t time_end = topic.timed ? whole.find(' ') : std::string::npos;
+  const std::string untimed = whole.substr(time_end + 1);
+  const std::vector<std::string> words =
+      topic.in_base64 ? split_at(' ', untimed) : std::vector{untimed};
+  const std::string& line = words.front();
+  kafka::ProducerRecord record{.value = line};
+  if (topic.keyed) {
+    const size_t colon = line.find(':');
+    record = {.key = line.substr(0, colon)};
+    if (colon != std::string::npos) {
+      record.value = line.substr(colon + 1);
+    }
+  }
+  if (topic.timed) {
+    record.timestamp_ms = std::stoll(whole.substr(0, time_end));
+  }
+  for (auto* part : {&record.key, &record.value}) {
+    *part = topic.in_base64 && *part ? kafka::from_base64(**part) : *part;
+  }
+  for (size_t i = 1; i < words.size(); ++i) {
+    const std::vector<std::string> header = split_at(':', words[i]);
+    record.headers.emplace_back(kafka::from_base64(header.at(0)).value_or(""),
+                                kafka::from_base64(header.at(1)));
+  }
+  return record;
+}
+
 ToolResult<> send_records(const std::string& bootstrap, const TopicPlan& topic,
                           const std::vector<std::string>& lines, const char* client_id,
                           bool aborts = false) {
@@ -182,23 +210,7 @@ ToolResult<> send_records(const std::string& bootstrap, const TopicPlan& topic,
     TRY(producer.init_transactions());
   }
   for (const std::string& whole : lines) {
-    const size_t time_end = topic.timed ? whole.find(' ') : std::string::npos;
-    const std::string line = whole.substr(time_end + 1);
-    kafka::ProducerRecord record{.value = line};
-    if (topic.keyed) {
-      const size_t colon = line.find(':');
-      record = {.key = line.substr(0, colon)};
-      if (colon != std::string::npos) {
-        record.value = line.substr(colon + 1);
-      }
-    }
-    if (topic.timed) {
-      record.timestamp_ms = std::stoll(whole.substr(0, time_end));
-    }
-    for (auto* part : {&record.key, &record.value}) {
-      *part = topic.in_base64 && *part ? kafka::from_base64(**part) : *part;
-    }
-    if (!producer.send(std::move(record))) {
+    if (!producer.send(record_in(topic, whole))) {
       break;
     }
     if (topic.unbatched) {

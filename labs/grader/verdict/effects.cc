@@ -40,18 +40,38 @@ void note_unsent_effect(const Model& model, const Effect& effect, Finding& findi
   finding.advice = msg("this value belongs in the topic {}", effect.topic);
 }
 
-Finding too_early(const Model& model, const Commit& commit, const Effect& effect,
-                  const std::vector<const Record*>& attempts) {
+// The fault `hold` has delivered this input just before a rebalance.
+bool note_dropped_buffer(const Model& model, const Record& input, const Effect& effect,
+                         Finding& finding) {
+  const auto held = std::ranges::find_if(model.fetches, [&](const Fetch& fetch) {
+    return fetch.topic == input.topic && fetch.partition == input.partition &&
+           fetch.delivered(input.offset) &&
+           model.exchanges.at(fetch.frame - 1).fault.starts_with("hold ");
+  });
+  if (held == model.fetches.end()) {
+    return false;
+  }
+  finding.headline = loss_headline(effect.topic);
+  finding.fault = model.fault_line(held->frame);
+  finding.advice = msg(
+      "the program got this record just before the rebalance, and committed its offset without "
+      "writing it. When you lose partitions, write what you have buffered before you commit, or "
+      "do not commit");
+  return true;
+}
+
+Finding too_early(const Model& model, const Commit& commit, const Record& input,
+                  const Effect& effect, const std::vector<const Record*>& attempts) {
   Finding finding = fail_with(
       {.expected = msg("an offset is committed after the broker has confirmed its record in {}",
                        effect.topic),
        .saw = msg("frame {}: the commit of offset {} came before the broker had confirmed {}",
-                  commit.frame, commit.offset, shown(effect.value.value_or(""))),
+                  commit.frame, commit.offset, effect.value ? shown(*effect.value) : "null"),
        .advice = msg("a crash at this moment loses the record. Set {}. Write, wait with {}, and "
                      "then commit",
                      terms::no_auto_commit, terms::flush)},
       true);
-  if (attempts.empty()) {
+  if (attempts.empty() && !note_dropped_buffer(model, input, effect, finding)) {
     note_unsent_effect(model, effect, finding);
   }
   for (const Record* attempt : attempts) {
@@ -65,6 +85,10 @@ Finding too_early(const Model& model, const Commit& commit, const Effect& effect
 }
 
 }  // namespace
+
+Message loss_headline(std::string_view topic) {
+  return msg("a record is lost: it never reached {}", topic);
+}
 
 std::optional<Finding> early_commit(const Model& model, std::string_view source,
                                     const EffectOf& effect_of) {
@@ -90,9 +114,10 @@ std::optional<Finding> early_commit(const Model& model, std::string_view source,
         continue;
       }
       const Effect effect = effect_of(input);
-      const auto& attempts = written[{effect.topic, effect.value}];
+      std::vector<const Record*> attempts = written[{effect.topic, effect.value}];
+      std::erase_if(attempts, [&](const Record* write) { return write->frame <= effect.after; });
       if (!effect.topic.empty() && std::ranges::none_of(attempts, is_in_time)) {
-        return too_early(model, commit, effect, attempts);
+        return too_early(model, commit, input, effect, attempts);
       }
     }
   }

@@ -16,6 +16,7 @@ namespace kraftlab {
 struct Effect {
   std::string topic;  // empty: nothing
   std::optional<std::string> value;
+  uint64_t after = 0;  // a frame: equal records up to it do not count
 };
 
 using EffectOf = std::function<Effect(const Record& input)>;
@@ -24,5 +25,8 @@ using EffectOf = std::function<Effect(const Record& input)>;
 // A commit that was refused or lost counts, too: the program could not know that.
 std::optional<Finding> early_commit(const Model& model, std::string_view source,
                                     const EffectOf& effect_of);
+
+// For a record whose input was committed without it.
+Message loss_headline(std::string_view topic);
 
 }  // namespace kraftlab

@@ -1,10 +1,17 @@
-// The error probe runs a service's error path, in a lab whose task has no restarts. When all rules
-// pass, the service gets one more input, and the broker rejects the first write of its result. The
-// service may send that record again, or exit. It must not commit the input without its result.
+// The error probe runs a service's error paths, in a lab whose task has no restarts. When all rules
+// pass, it takes one round for each output:
+//
+//   1. The service gets one more input, and the broker rejects the first write of its result.
+//   2. After that response, another input follows in the same partition. So a service that goes on
+//      without the rejected record commits an offset behind it.
+//
+// The service may send that record again, or exit. It must not commit the input without its result.
+// After an exit, it is started again for the next round, whose inputs must therefore need no state.
 //
 // The lab's rules judge the run up to the probe, so they need not know of it.
 #pragma once
 
+#include <array>
 #include <optional>
 #include <string>
 #include <vector>
@@ -16,23 +23,27 @@
 namespace kraftlab {
 
 struct ErrorProbe {
-  const char* rule = nullptr;   // that demands a commit after its effect
-  const char* input = nullptr;  // topics
-  const char* output = nullptr;
+  const char* rule = nullptr;               // that demands a commit after its effect
+  const char* input = nullptr;              // topics
+  std::array<const char*, 2> outputs = {};  // the second may be null
   Times times = Times::OnceConfirmed;
   const char* file = nullptr;  // in LAB_DATA, if a program copies the input from there
 };
 
-// `line` is in the form of the input's other lines.
-void add_error_probe(RunData& data, std::string line, std::string result);
+// Call it twice for each output: for the input whose result is rejected, and for the one that
+// follows. `line` is in the form of the input's other lines.
+void add_probe_input(RunData& data, std::string line, std::string result);
 
-std::vector<Action> actions_to_begin(const ErrorProbe& probe);
+struct ProbeActions {
+  std::vector<Action> due;         // in the current round
+  std::vector<Action> next_round;  // when all rules pass; empty: there is none
+};
+ProbeActions probe_actions(const ErrorProbe& probe, const Model& model);
 
 // None: the probe has not begun.
 std::optional<Model> before_error_probe(const Model& model);
 
 // A failure, or not_reached() while the service has not reacted. None: it has done nothing wrong.
-std::optional<Finding> check_error_probe(const ErrorProbe& probe, const Model& before,
-                                         const Model& model);
+std::optional<Finding> check_error_probe(const ErrorProbe& probe, const Model& model);
 
 }  // namespace kraftlab

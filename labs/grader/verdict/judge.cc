@@ -104,7 +104,7 @@ Finding finding_of(const LabCode& lab, const Rule& rule, const Model& model,
     }
     const Finding finding = rule.check(*before_probe);
     return finding.outcome == Outcome::Pass && rule.id == lab.error_probe->rule
-               ? check_error_probe(*lab.error_probe, *before_probe, model).value_or(finding)
+               ? check_error_probe(*lab.error_probe, model).value_or(finding)
                : finding;
   } catch (const std::logic_error&) {  // at(), substr() and stoi()
     return {.outcome = Outcome::Inconclusive,
@@ -285,8 +285,8 @@ Standing standing_of(const Model& model) {
   for (size_t i = 0; i < model.run.faults.size(); ++i) {
     standing.outcome = model.fault(i) != nullptr ? standing.outcome : Outcome::Inconclusive;
   }
-  if (lab != nullptr && lab->error_probe != nullptr && !before_probe) {
-    standing.probe = actions_to_begin(*lab->error_probe);
+  if (lab != nullptr && lab->error_probe != nullptr) {
+    standing.probe = probe_actions(*lab->error_probe, model);
   }
   return standing;
 }

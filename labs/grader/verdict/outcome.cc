@@ -106,7 +106,8 @@ std::vector<Difference> differences(const Model& model, const ExpectedTopic& exp
   for (const Record& record : output) {
     std::vector<size_t> equal = listed[expected.compared(record.value)];
     std::erase_if(equal, [&](size_t i) {
-      return expected.records[i].key && expected.records[i].key != record.key;
+      return (expected.records[i].key && expected.records[i].key != record.key) ||
+             !std::ranges::includes(record.headers, expected.records[i].headers);
     });
     const auto unmatched = std::ranges::find(equal, nullptr, [&](size_t i) { return matches[i]; });
     if (equal.empty()) {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -14,8 +15,9 @@
 namespace kraftlab {
 
 struct ExpectedRecord {
-  std::optional<std::string> value;     // none: null
-  std::optional<std::string> key = {};  // none: any
+  std::optional<std::string> value;                 // none: null
+  std::optional<std::string> key = {};              // none: any
+  std::map<std::string, std::string> headers = {};  // it may have others, too
 };
 
 std::vector<ExpectedRecord> with_values(const std::vector<std::string>& values);

@@ -6,17 +6,12 @@
 #include <utility>
 #include <vector>
 
-#include "labs/grader/language/client.h"
 #include "labs/grader/model/offset_lookups.h"
 #include "labs/grader/verdict/check.h"
+#include "labs/grader/verdict/terms.h"
 
 namespace kraftlab {
 namespace {
-
-constexpr Term init_transactions{.usual = "init_transactions()",
-                                 .aiokafka = "await producer.start()",
-                                 .franz_go = "client.ProducerID(ctx)",
-                                 .java = "producer.initTransactions()"};
 
 // A start's first committed transaction with one transactional id, and what came before it.
 struct Takeover {
@@ -100,7 +95,7 @@ std::optional<Finding> early_restore(const Model& model) {
                     read->frame, shown(read->topic), init.frame, takeover.commit),
          .advice = msg("a transaction that is still committing would be missing from that state. "
                        "Call {} first, and then read the state",
-                       init_transactions)},
+                       terms::init_transactions)},
         true);
     finding.headline = msg("the program read its state too early");
     return finding;

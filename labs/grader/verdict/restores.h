@@ -1,6 +1,6 @@
 // A restore follows the fence: a restarted program reads its state after InitProducerId has ended its
 // predecessor's transaction. Before that, a read_committed consumer stops in front of a transaction that
-// may still commit. No outcome shows this, because the grader ends such transactions before a restart.
+// may still commit. Few outcomes would show this, because the commit must arrive at just that moment.
 #pragma once
 
 #include <optional>

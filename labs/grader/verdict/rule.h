@@ -14,12 +14,12 @@
 #include "labs/grader/model/action.h"
 #include "labs/grader/model/model.h"
 #include "labs/grader/model/run_data.h"
+#include "labs/grader/verdict/error_probe.h"
 #include "labs/grader/verdict/verdict.h"
 
 namespace kraftlab {
 
 struct RunPlan;  // labs/grader/run/run.h
-struct ErrorProbe;  // error_probe.h
 
 struct Rule {
   std::string_view id;                       // "01.2"
@@ -47,7 +47,7 @@ struct LabCode {
   int idle_limit_s = 0;
 
   // The data of an earlier version of the lab, or else of the oldest whose runs the rules can judge.
-  RunData (*make_earlier_data)(uint64_t seed, int version) = nullptr;
+  std::function<RunData(uint64_t seed, int version)> make_earlier_data = nullptr;
 
   // Of a lab whose program is the broker: it starts the program and its clients, and records them.
   Result<RunEnd> (*run)(const RunPlan& plan, const RunData& data,
@@ -69,7 +69,7 @@ struct Standing {
   Outcome outcome = Outcome::Inconclusive;  // Fail only if nothing that may come can undo it
   Message awaited;                          // what the first rule that does not pass expects
   Message hint = {};                        // a likely mistake, which the program can still correct
-  std::vector<Action> probe = {};           // begins the error probe, if that is still to come
+  ProbeActions probe = {};
 };
 Standing standing_of(const Model& model);
 

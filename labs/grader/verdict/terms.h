@@ -39,6 +39,10 @@ inline constexpr Term commit{
     .aiokafka = "await consumer.commit()",
     .franz_go = "client.CommitRecords()",
     .java = "consumer.commitSync()"};
+inline constexpr Term init_transactions{.usual = "init_transactions()",
+                                        .aiokafka = "await producer.start()",
+                                        .franz_go = "client.ProducerID(ctx)",
+                                        .java = "producer.initTransactions()"};
 inline constexpr Term acks_all{.usual = "acks=all",
                                .kafka_python = "acks='all'",
                                .franz_go = "kgo.RequiredAcks(kgo.AllISRAcks())"};

@@ -11,6 +11,25 @@ from confluent_kafka import AcknowledgeType, Consumer, KafkaException, Producer,
 
 CATALOGUE = {}  # name: (a pattern that a program's source must have, the classes that it replaces)
 
+# What shows each mistake in a declarative lab, in the words of lab.toml. `aborted` is a key of an input.
+CAUGHT_BY = {
+    "acks_0": ["rejection"],
+    "acks_1": ["leader-death"],
+    "auto_commit": ["slow-response"],
+    "commit_asynchronously": [],
+    "commit_first": ["crash"],
+    "idempotence_off": ["lost-response", "exactly-once"],
+    "ignore_delivery_errors": ["rejection"],
+    "read_uncommitted": ["aborted"],
+    "send_again_from_the_start": ["rejection", "exactly-once"],
+    "several_threads": ["by-key"],
+    "short_waits": ["slow-response"],
+    "skip_after_an_abort": ["rejection"],
+    "sleep_for_a_wait": ["slow-response"],
+    "swallow_exceptions": ["rejection"],
+    "waits_of_five_seconds": ["slow-response"],
+}
+
 
 def mutant(name, pattern):
     def register(replacement):

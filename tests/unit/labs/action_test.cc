@@ -35,6 +35,9 @@ TEST(Action, HasTheWordsOfReleasedEvidence) {
       {NoSandbox{"no"}, "the sandbox did not start: no"},
       {LookupFailed{"outside", "broker"}, "outside looks up broker: there is no such name"},
       {Dialled{"inside", "broker:9092"}, "inside dials broker:9092"},
+      {BeginProbe{"result"}, "One more input follows, and the broker rejects its result"},
+      {ReplaceProgram{1}, "replace program 1 with a new start"},
+      {DeliverCommit{"0", "3", "a: b"}, "the commit of producer 0 in epoch 3 arrives late: a: b"},
       {Note{"The intruder logs in"}, "The intruder logs in"}};
   for (const auto& [done, text] : recorded) {
     EXPECT_EQ(to_text(done), text);

@@ -1,0 +1,33 @@
+// The takeover tests how a service restores its state. A service has state if it has read a topic
+// besides its inputs. Other restarts test little of that, because the grader ends the old transaction
+// for the program, and the next crash replaces a wrong state before it shows.
+//
+//   1. The program is killed. If it uses transactions, its commit is then still on its way to the broker.
+//   2. The successor's first fetch of its state is slow, so a poll with a timeout returns nothing.
+//   3. If the successor has not fenced its predecessor when it has had its turn, the commit arrives.
+//   4. More input follows, without a restart.
+//
+// Its faults are not in the run's data, because they depend on the program.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "labs/grader/declarative/task.h"
+#include "labs/grader/model/action.h"
+#include "labs/grader/model/model.h"
+#include "labs/grader/verdict/verdict.h"
+
+namespace kraftlab::declarative {
+
+// Both add to `due`. The second returns whether the old commit is still to arrive.
+void begin_takeover(const Task& task, const Model& model, std::vector<Action>& due);
+bool continue_takeover(const Task& task, const Model& model, std::vector<Action>& due);
+
+// The failure of a program that restores before it fences (restores.h), in a run with a takeover.
+std::optional<Finding> unfenced_restore(const Model& model);
+
+// Explains a wrong output of the successor, if the model shows the cause.
+bool diagnose_takeover(const Model& model, const Record& wrong, Finding& finding);
+
+}  // namespace kraftlab::declarative
