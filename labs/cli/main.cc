@@ -160,6 +160,8 @@ class CommandLine {
         ->type_name("SECONDS")->check(CLI::Range(1, 3600))->needs(search);
     run->add_option("--runs", run_.runs_max, "try at most this many faults (default: 50)")
         ->check(CLI::Range(1, 10'000))->needs(search);
+    run->add_option("--jobs", run_.jobs, "try this many faults at a time, if COMMAND shares no files or ports (default: 1)")
+        ->check(CLI::Range(1, 16))->needs(search);
     run->add_flag("--json", run_.is_json, "print the results as JSON")->needs(search);
     add("supervise", [this] { return supervise(run_.command); })
         ->add_option("COMMAND", words_, "the service's command, after --")

@@ -30,6 +30,7 @@ struct RunOptions {
   std::vector<std::string> only = {};  // a fault must contain one of these texts
   int outage_s = 12;
   int runs_max = 50;
+  int jobs = 1;
   bool is_json = false;
 };
 

@@ -6,7 +6,10 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <ranges>
+#include <atomic>
+#include <functional>
+#include <mutex>
+#include <thread>
 
 #include "labs/cli/command_kit.h"
 #include "labs/grader/diagnoses/risks.h"
@@ -17,9 +20,31 @@
 #include "labs/testing/fault_report.h"
 #include "labs/testing/fault_runner.h"
 #include "labs/testing/fault_search.h"
+#include "labs/testing/search_notes.h"
 
 namespace kraftlab {
 namespace {
+
+// Calls `work` with 0 to count - 1, in at most `jobs` threads. No more calls begin after a failure.
+Result<> in_parallel(size_t count, size_t jobs, const std::function<Result<>(size_t)>& work) {
+  std::vector<Result<>> results(count);
+  std::atomic<size_t> next = 0;
+  const auto take_turns = [&] {
+    for (size_t at = next++; at < count; at = next++) {
+      if (results[at] = work(at); !results[at]) {
+        next = count;
+      }
+    }
+  };
+  std::vector<std::jthread> others;
+  while (others.size() + 1 < std::min(jobs, count)) {
+    others.emplace_back(take_turns);
+  }
+  take_turns();
+  others.clear();
+  const auto failure = std::ranges::find(results, false, &Result<>::has_value);
+  return failure != results.end() ? *failure : Result<>{};
+}
 
 class FaultSearch {
  public:
@@ -34,22 +59,23 @@ class FaultSearch {
     const auto faults = TRY(run_baselines());
     const size_t count = std::min(faults.size(), static_cast<size_t>(options_.runs_max));
     report_.untried = faults.size() - count;
-    for (const FaultToTry& fault : faults | std::views::take(count)) {
-      fmt::print(stderr, "{:>2} of {}  {}: ", report_.runs.size(), count, fault.fault);
-      TRY(try_fault(fault));
-      fmt::print(stderr, "{}\n", report_.runs.back().outcome());
-    }
+    report_.runs.resize(count + 1);
+    TRY(in_parallel(count, jobs(), [&](size_t at) { return try_fault(faults[at], at + 1); }));
+    accepted_.note(report_.notes);
     return report_;
   }
 
   bool has_nothing_to_try() const { return has_nothing_to_try_; }
 
  private:
-  Result<CommandRun> run_without_fault(const char* problem, const char* advice) {
+  size_t jobs() const { return static_cast<size_t>(options_.jobs); }
+
+  Result<CommandRun> run_without_fault(const std::string& problem, const char* advice) {
     auto run = TRY(runner_.run(""));
     if (run.has_failed()) {
+      const std::scoped_lock lock(mutex_);
       FaultResult kept;
-      TRY(keep_files(run, kept));
+      TRY(keep_files(run, 0, kept));
       return refusal(
           fmt::format("{}, with status {}:\n{}\nIts output is in {}", problem, run.status,
                       fmt::join(failure_lines(run.output), "\n"), kept.output),
@@ -59,6 +85,10 @@ class FaultSearch {
   }
 
   Result<std::vector<FaultToTry>> run_baselines() {
+    if (jobs() > 1 && options_.cluster.port != 0) {
+      return refusal("several jobs cannot share the ports of --port",
+                     "leave out one of the options");
+    }
     fmt::print(stderr, "First twice without a fault.\n");
     const auto first =
         TRY(run_without_fault("the command fails without any fault", "make it pass first"));
@@ -67,10 +97,28 @@ class FaultSearch {
     const auto second = TRY(run_without_fault(
         "the command passed once, but its second run fails without any fault",
         "make it remove the files or other state that it leaves, so that it passes twice"));
+    TRY(check_parallel_runs());
     const Model again = TRY(second.model());
     baseline_ = baseline_of(run_output_of(model), run_output_of(again));
-    TRY(add_result({"", "There was no fault."}, second, again));
+    usually_finished_ = second.finished;
+    note_doubled_topics(baseline_, report_.notes);
+    report_.runs.resize(1);
+    TRY(set_result({"", "There was no fault."}, 0, second, again));
     return faults;
+  }
+
+  // Otherwise a fault would be blamed for what one run does to another.
+  Result<> check_parallel_runs() {
+    if (jobs() == 1) {
+      return {};
+    }
+    fmt::print(stderr, "Then {} times at once without a fault.\n", jobs());
+    return in_parallel(jobs(), jobs(), [&](size_t) -> Result<> {
+      TRY(run_without_fault(
+          fmt::format("the command passes alone, but fails if it runs {} times at once", jobs()),
+          "give each run its own files and ports, or use one job"));
+      return {};
+    });
   }
 
   Result<std::vector<FaultToTry>> choose_faults(const CommandRun& run, const Model& model) {
@@ -110,47 +158,68 @@ class FaultSearch {
     return std::move(plan.faults);
   }
 
-  Result<> try_fault(const FaultToTry& fault) {
+  Result<> try_fault(const FaultToTry& fault, size_t number) {
+    const std::string line =
+        fmt::format("{:>2} of {}  {}: ", number, report_.runs.size() - 1, fault.fault);
+    fmt::print(stderr, "{}", jobs() == 1 ? line : "");
     const auto run = TRY(runner_.run(fault.fault));
     const Model model = TRY(run.model());
-    TRY(add_result(fault, run, model));
-    if (run.has_failed()) {
+    TRY(set_result(fault, number, run, model));
+    FaultResult& result = report_.runs[number];
+    if (result.is_broken()) {
       const auto repeated = TRY(runner_.run(fault.fault));
-      report_.runs.back().is_reproduced = repeated.has_failed();
+      result.is_reproduced = repeated.has_failed();
     }
+    fmt::print(stderr, "{}{}\n", jobs() == 1 ? "" : line, result.outcome());
     return {};
   }
 
-  Result<> add_result(const FaultToTry& fault, const CommandRun& run, const Model& model) {
+  Result<> set_result(const FaultToTry& fault, size_t number, const CommandRun& run,
+                      const Model& model) {
+    const std::scoped_lock lock(mutex_);
     Risks risks = risks_in(model, baseline_);
-    FaultResult result{.fault = fault.fault,
-                       .story = fault.story,
-                       .status = run.status,
-                       .has_timed_out = run.has_timed_out,
-                       .has_fired = run.has_fired,
-                       .risks = std::move(risks.unsafe),
-                       .repeat = run.repeat};
-    if (run.has_failed()) {
+    FaultResult& result = report_.runs[number] = {.fault = fault.fault,
+                                                  .story = fault.story,
+                                                  .status = run.status,
+                                                  .has_timed_out = run.has_timed_out,
+                                                  .has_fired = run.has_fired,
+                                                  .risks = std::move(risks.unsafe),
+                                                  .repeat = run.repeat};
+    RunOutput records = run_output_of(model);
+    if (!run.recording.empty() && (run.has_failed() || !result.risks.empty())) {
+      result.differences = output_differences(baseline_, records);
+    }
+    // A service that goes on covers a failed commit with its next one, for which the test has no input.
+    result.is_excused = run.has_failed() && run.finished == 0 && !run.has_given_up &&
+                        lacks_only_rejected_commits(baseline_, model);
+    if (result.is_excused) {
+      report_.notes.insert(fmt::format(
+          "With `{}`, the test failed, but the outputs are complete, and only the rejected commit "
+          "is missing. That is not a bug: the service kept running, and its next commit would "
+          "cover this one.",
+          fault.fault));
+    } else if (run.has_failed()) {
       result.failure = failure_lines(run.output);
       std::ranges::copy(risks.retry_duplicates, std::back_inserter(result.risks));
+      if (run.finished > usually_finished_) {
+        result.risks.emplace_back(
+            "A service exited with status 0, so it was not restarted. Without faults, it keeps "
+            "running. Make it exit with another status after an error.");
+      }
     } else if (!risks.retry_duplicates.empty()) {
       report_.notes.insert(fmt::format(
           "With `{}`, a producer without idempotence stored a record twice. The test accepts that.",
           fault.fault));
     }
-    if (run.has_failed() || !result.risks.empty()) {
-      if (!run.recording.empty()) {
-        result.differences = output_differences(baseline_, run_output_of(model));
-      }
-      TRY(keep_files(run, result));
+    if (!run.has_failed()) {
+      accepted_.add(fault.fault, baseline_, std::move(records));
     }
-    report_.runs.push_back(std::move(result));
-    return {};
+    return run.has_failed() || !result.risks.empty() ? keep_files(run, number, result) : Result<>{};
   }
 
-  Result<> keep_files(const CommandRun& run, FaultResult& result) const {
+  Result<> keep_files(const CommandRun& run, size_t number, FaultResult& result) const {
     std::filesystem::create_directories(kept_.parent_path());
-    const std::string name = fmt::format("{}-{}", kept_.string(), report_.runs.size() + 1);
+    const std::string name = fmt::format("{}-{}", kept_.string(), number + 1);
     if (!run.recording.empty()) {
       result.recording = name;
       TRY(write_private_file(name, run.recording));
@@ -163,7 +232,10 @@ class FaultSearch {
   FaultRunner runner_;
   const std::filesystem::path kept_;  // the beginning of the kept files' names
   RunOutput baseline_;
+  size_t usually_finished_ = 0;
+  std::mutex mutex_;  // for the notes and `accepted_`. Each job has its own entry of `runs`
   SearchReport report_;
+  AcceptedDifferences accepted_;
   bool has_nothing_to_try_ = false;
 };
 

@@ -109,8 +109,10 @@ Result<> FaultRunner::read_report(const std::filesystem::path& folder, pid_t own
   }
   if (const auto report = parse_json(read_file(file)); report.is_object()) {
     report.at("has_fired").get_to(run.has_fired);
+    report.at("has_given_up").get_to(run.has_given_up);
     report.at("nodes").get_to(run.nodes);
     report.at("supervised").get_to(run.supervised);
+    report.at("finished").get_to(run.finished);
     is_in_fixture_ = file.stem() != std::to_string(own_run);
     run.recording = read_file(file.replace_extension(".recording"));
   }
@@ -128,7 +130,9 @@ Result<> report_to_search(const std::filesystem::path& folder, TestCluster& clus
   const auto groups = std::views::keys(cluster.supervised());
   const nlohmann::json report = {
       {"has_fired", fault.empty() || std::ranges::count(split_at('\n', unfired), fault) == 0},
+      {"has_given_up", cluster.has_supervisor_given_up()},
       {"nodes", cluster.size()},
+      {"finished", cluster.finished_services()},
       {"supervised", std::vector<int>(groups.begin(), groups.end())}};
   TRY(write_private_file(folder / fmt::format("{}.recording", getpid()), recording));
   return write_private_file(folder / fmt::format("{}.json", getpid()), json_line(report));

@@ -5,6 +5,7 @@
 //   KRAFTLAB_SEARCH   a directory. Nodes that had clients leave PID.json and PID.recording there
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <filesystem>
 #include <set>
@@ -20,8 +21,10 @@ struct CommandRun {
   int status = 0;
   bool has_timed_out = false;
   bool has_fired = false;
+  bool has_given_up = false;  // a supervisor
   int nodes = 1;
   std::set<int> supervised;
+  size_t finished = 0;    // services that exited with status 0 by themselves
   std::string repeat;     // the command line for that
   std::string output;     // all that the command printed
   std::string recording;  // empty: no client connected
@@ -34,14 +37,15 @@ class FaultRunner {
  public:
   explicit FaultRunner(const RunOptions& options) : options_(options) {}
 
-  // `fault` may be empty. The first run sets the time limit of the others.
+  // `fault` may be empty. The first run sets the time limit of the others, which may then run
+  // in several threads.
   Result<CommandRun> run(const std::string& fault);
 
  private:
   Result<> read_report(const std::filesystem::path& folder, pid_t own_run, CommandRun& run);
 
   const RunOptions& options_;
-  bool is_in_fixture_ = false;
+  std::atomic<bool> is_in_fixture_ = false;
   std::optional<std::chrono::steady_clock::duration> time_limit_;
 };
 

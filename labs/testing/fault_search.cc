@@ -233,8 +233,15 @@ class Planner {
         fetches, [](const Fetch* one) { return one->offset > 0 && one->answered_us != 0; });
     add_midpoint(**delivery,
                  {request + (continues ? "1" : "0"), "a fetch from " + topic, is_killable});
-    note_missing_commits(model_, **delivery, join_of(program_of(**delivery)) != nullptr,
-                         plan_.notes);
+    // A consumer has other code for these events while it fetches than while it writes or commits.
+    const Join* join = join_of(program_of(**delivery));
+    if (join != nullptr) {
+      add(fmt::format("hold reading {} then {}", topic, is_eager(*join) ? "rebalance" : "evict"),
+          fmt::format("The group {} took the program's partitions just after a fetch from {}.",
+                      join->group, topic));
+    }
+    add_outage(request + "0", "a fetch from " + topic);
+    note_missing_commits(model_, **delivery, join != nullptr, plan_.notes);
   }
 
   // A request that a program sends in the middle of its work.
@@ -252,14 +259,8 @@ class Planner {
   void add_operations(int program, const Midpoint& at) {
     const std::string held = fmt::format("delay {} after {} ms", at.request, signal_hold_ms);
     if (const Join* join = join_of(program)) {
-      // Only the eager protocol revokes partitions that stay with the same member.
-      const auto joined =
-          response_in<kafka::JoinGroupResponse>(model_.exchanges.at(join->frame - 1));
-      const bool is_eager = join->protocol == GroupProtocol::Classic && joined &&
-                            joined->protocol_name != "cooperative-sticky" &&
-                            joined->protocol_name != "stream";
-      add(is_eager ? fmt::format("rebalance {} after {} ms", at.request, rebalance_hold_ms)
-                   : held + " then evict",
+      add(is_eager(*join) ? fmt::format("rebalance {} after {} ms", at.request, rebalance_hold_ms)
+                          : held + " then evict",
           fmt::format("The group {} rebalanced and took the program's partitions during {}.",
                       join->group, at.what));
     }
@@ -267,9 +268,20 @@ class Planner {
       add(held + " then terminate",
           fmt::format("The program got SIGTERM during {}, and was restarted.", at.what));
     }
-    add(fmt::format("refuse {} for {} ms", at.request, scope_.outage_s * 1000),
+    add_outage(at.request, at.what);
+  }
+
+  void add_outage(const std::string& request, const std::string& what) {
+    add(fmt::format("refuse {} for {} ms", request, scope_.outage_s * 1000),
         fmt::format("The broker was unavailable for {} s, beginning at {}.", scope_.outage_s,
-                    at.what));
+                    what));
+  }
+
+  // Only the eager protocol revokes partitions that stay with the same member.
+  bool is_eager(const Join& join) const {
+    const auto joined = response_in<kafka::JoinGroupResponse>(model_.exchanges.at(join.frame - 1));
+    return join.protocol == GroupProtocol::Classic && joined &&
+           joined->protocol_name != "cooperative-sticky" && joined->protocol_name != "stream";
   }
 
   const Model& model_;

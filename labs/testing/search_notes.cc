@@ -1,7 +1,10 @@
 #include "labs/testing/search_notes.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include <algorithm>
+#include <cstdlib>
 #include <ranges>
 
 #include "protocol/api/78_share_fetch.h"
@@ -63,6 +66,40 @@ void note_other_clients(const Model& model, std::set<std::string> known,
     if (!known.contains(client)) {
       notes.insert(fmt::format("Left out: the client '{}', because it never connected.", client));
     }
+  }
+}
+
+void note_doubled_topics(const RunOutput& baseline, std::set<std::string>& notes) {
+  for (const auto& [name, topic] : baseline.topics) {
+    if (topic.copies.size() > 1 && std::ranges::min(std::views::values(topic.copies)) > 1) {
+      notes.insert(fmt::format(
+          "Even without a fault, every record is repeated in {}: it has {} records, but "
+          "only {} different ones. The test accepts that.",
+          name, topic.count, topic.copies.size()));
+    }
+  }
+}
+
+void AcceptedDifferences::add(const std::string& fault, const RunOutput& baseline,
+                              RunOutput output) {
+  output.offsets = baseline.offsets;  // a test may end before the last commit
+  const std::vector<std::string> sentences = output_differences(baseline, output);
+  if (sentences.empty()) {
+    return;
+  }
+  int64_t count = 0;
+  for (const auto& [name, topic] : baseline.topics) {
+    count += std::abs(output.topic(name).count - topic.count);
+  }
+  ++runs_;
+  largest_ = std::max(largest_, {count, fmt::format("`{}`, {}", fault, fmt::join(sentences, " "))});
+}
+
+void AcceptedDifferences::note(std::set<std::string>& notes) const {
+  if (runs_ > 0) {
+    notes.insert(fmt::format(
+        "The test passed {} although the topics differed from the runs without faults. With {}",
+        runs_ == 1 ? "once" : fmt::format("{} times", runs_), largest_.second));
   }
 }
 

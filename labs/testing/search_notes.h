@@ -1,10 +1,14 @@
-// Notes on what a fault search cannot cover, because the run without faults did not do it. Pure.
+// Notes on what a fault search cannot cover, because the run without faults did not do it, and on
+// what the test does not notice. Pure.
 #pragma once
 
+#include <cstdint>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "labs/grader/diagnoses/run_output.h"
 #include "labs/grader/model/model.h"
 
 namespace kraftlab {
@@ -16,5 +20,20 @@ void note_missing_commits(const Model& model, const Fetch& delivery, bool is_mem
 // `known` are the client ids that wrote, fetched or committed; `selected` are those of --client.
 void note_other_clients(const Model& model, std::set<std::string> known,
                         const std::vector<std::string>& selected, std::set<std::string>& notes);
+
+// A topic in which even the run without faults stores every record several times.
+void note_doubled_topics(const RunOutput& baseline, std::set<std::string>& notes);
+
+// The runs that the test passed although topics had other records than without faults.
+class AcceptedDifferences {
+ public:
+  void add(const std::string& fault, const RunOutput& baseline, RunOutput output);
+  // One note, with the run that differed most.
+  void note(std::set<std::string>& notes) const;
+
+ private:
+  size_t runs_ = 0;
+  std::pair<int64_t, std::string> largest_;  // how many records differed, and the note's example
+};
 
 }  // namespace kraftlab

@@ -85,7 +85,11 @@ Result<int> keep_running(const std::string& run, const std::vector<std::string>&
     auto process = TRY(Process::start({.arguments = arguments, .names_its_group = true}));
     await_service(process);
     const int status = process.exit_code();
-    if (supervisors_ending != 0 || (status == 0 && !is_restart_wanted)) {
+    if (supervisors_ending != 0) {
+      return status;
+    }
+    if (status == 0 && !is_restart_wanted) {
+      TRY(ask_nodes_of_run(run, fmt::format("finished {}", getpid())));
       return status;
     }
     const bool is_unstartable = status == unstartable_status || status == unstartable_status + 1;

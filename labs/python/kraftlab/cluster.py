@@ -211,7 +211,7 @@ class Cluster:
         for _ in self._looks(timeout):
             if len(records := self.records(topic)) >= count:
                 return records
-        raise TimeoutError(f"after {timeout} s, {topic} has {len(records)} of {count} records")
+        raise TimeoutError(f"after {timeout} s, {topic} has {len(records)} of {count} records{self._exits()}")
 
     def wait_for_commit(self, group: str, topic: str, offset: int, partition: int = 0, timeout: float = 30) -> None:
         """Returns once the group has committed this offset or a later one, or raises TimeoutError."""
@@ -220,6 +220,7 @@ class Cluster:
                 return
         raise TimeoutError(
             f"after {timeout} s, the offset of {group} in {topic}[{partition}] is {committed}, not {offset}"
+            f"{self._exits()}"
         )
 
     def add_fault(self, fault: str) -> None:
@@ -261,6 +262,12 @@ class Cluster:
             if left <= 0:
                 return
             time.sleep(0.05)
+
+    def _exits(self) -> str:
+        """For a timeout's message: the services that are gone although they did not fail."""
+        finished = json.loads(self._ask("supervision"))["finished"]
+        commands = [self._services[pid] for pid in finished if pid in self._services]
+        return "".join(f"; `{command}` exited with status 0, and was not restarted" for command in commands)
 
     def _ask(self, *words: object) -> bytes:
         order = " ".join(str(word) for word in words if word is not None)

@@ -37,6 +37,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     add("--fault-client", action="append", metavar="ID", help="only the faults for this client id")
     add("--fault-only", action="append", metavar="TEXT", help="only the faults that contain this text")
     add("--fault-outage", type=int, metavar="SECONDS", help="how long the broker is unavailable (default: 12)")
+    add("--fault-jobs", type=int, metavar="N", help="try this many faults at a time (default: 1)")
     add("--fault-test", metavar="NODEID", help="run only this test, once, as each run of the search does")
 
 
@@ -45,7 +46,7 @@ def pytest_cmdline_main(config: pytest.Config) -> None:
     option = config.option
     if option.every_fault or option.fault_test:  # a worker of pytest-xdist cannot add results
         option.numprocesses, option.dist, option.tx = 0, "no", []
-    elif option.fault_runs or option.fault_client or option.fault_only or option.fault_outage:
+    elif option.fault_runs or option.fault_client or option.fault_only or option.fault_outage or option.fault_jobs:
         raise pytest.UsageError("the options that begin with --fault- need --every-fault")
     if option.fault_test:  # the search writes that report, and reads the assertion from plain text
         option.xmlpath, option.color = None, "no"

@@ -53,7 +53,7 @@ class FaultSearch:
 
     def _search(self, item: pytest.Item) -> tuple[int, dict[str, Any]]:
         words = [str(self._program.path), "run", "--every-fault", "--json"]
-        for name in ("runs", "client", "only", "outage"):
+        for name in ("runs", "client", "only", "outage", "jobs"):
             given = self._config.getoption(f"fault_{name}")
             words += [f"--{name}={one}" for one in (given if isinstance(given, list) else [given]) if one is not None]
         invocation = self._config.invocation_params
