@@ -12,7 +12,7 @@ link_to_cache() {
 
 # use_empty_cache STATE: for --no-cache.
 use_empty_cache() {
-  export KRAFTLAB_CACHE=$1/empty-cache CCACHE_DISABLE=true
+  export KRAFTLAB_CACHE=$1/empty-cache CCACHE_DIR=$1/empty-cache/ccache
   rm -rf "$KRAFTLAB_CACHE"
 }
 
