@@ -146,7 +146,6 @@ void print_checklist(const Checklist& list) {
     const std::string line = fmt::format("{} {}. {}", sign, at + 1, text);
     fmt::print("{}\n", styled(at < done ? "32" : at == done ? "1" : "2", line));
   }
-  fmt::print("{}", steps.empty() ? "" : "\n");
 }
 
 }  // namespace kraftlab

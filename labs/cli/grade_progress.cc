@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdio>
 
 #include "labs/cli/checklist.h"
@@ -37,6 +38,20 @@ bool write_progress(Progress progress, const Checklist& before, const Verdict& v
   return progress.note_failed_rule(lab, failed->rule) &&
          (failed->stages.empty() || progress.note_stage(lab, stage)) &&
          (!completes_step || progress.note_step_run(lab, failed->rule, verdict.run_id));
+}
+
+void print_checklist_with_legend(const Checklist& list, const Translation& words) {
+  if (list.steps.empty()) {
+    return;
+  }
+  print_checklist(list);
+  if (std::ranges::any_of(list.questions, [&](const AskedQuestion& question) {
+        return question.step <= list.done && !question.chosen;
+      })) {
+    fmt::print("{}\n",
+               styled("2", words(msg("(? = the step is done, but has an unanswered question)"))));
+  }
+  fmt::print("\n");
 }
 
 // The rule that fails now is the next step's task, and no mistake of the learner.
@@ -80,7 +95,7 @@ void show_verdict_with_steps(const Places& places, const LabFiles& lab, int done
     fmt::print("{}\n\n", styled("1;32", words(msg("Step {} is done", list.done))));
   }
   print_predictions(list, done_before, words);
-  print_checklist(list);
+  print_checklist_with_legend(list, words);
   verdict = with_lesson_hidden(places, verdict);
   more.push_back({msg("think"), quiz_invitation(list, lab.id)});
   if (has_next_task && !verdict.crashed) {

@@ -70,7 +70,9 @@ def test_lab_10_is_taken_with_its_questions(course, page):
     assert questions[0]["kind"] == "predict" and "rows" in questions[0] and "lesson" in steps[1]
     program = begin(course, page, "10") / "main.py"
     verdict = page.get_by_role("region", name="Verdict")
+    legend = page.get_by_text("? = the step is done, but has an unanswered question")
     expect(box_of(page, questions[-1])).to_have_count(0)
+    expect(legend).to_have_count(0)
     picture(page, "begun")
     for step in steps:
         predictions = [one for one in questions if (one["step"], one["kind"]) == (step["step"], "predict")]
@@ -97,10 +99,13 @@ def test_lab_10_is_taken_with_its_questions(course, page):
 
     last = box_of(page, questions[-1])
     expect(page.locator(".checklist > li > p > i").last).to_have_text("?")
+    expect(legend).to_be_visible()
     answer(page, questions[-1], correctly=False)
     last.get_by_role("button", name="Answer again").click()
     answer(page, questions[-1], correctly=True)
     expect(last).to_contain_text("That is correct")
+    answer(page, questions[-2], correctly=True)
+    expect(legend).to_have_count(0)
     page.reload()
     expect(last).to_contain_text("That is correct")
 

@@ -74,6 +74,19 @@ def test_a_prediction_is_explained_after_its_step_and_can_be_repeated(course):
     assert said(course, "quiz").startswith("Questions answered: 2 of 2.\nContinue with step 2")
 
 
+def test_the_question_mark_has_a_legend_only_while_it_is_shown(course):
+    legend = "(? = the step is done, but has an unanswered question)"
+    course.write("")
+    assert legend not in said(course, "grade"), "a prediction is open, but its step is not done"
+    course.write(FIRST_STEP)
+    graded = said(course, "grade")
+    assert "? 1. " in graded and f"\n{legend}\n\n" in graded, graded
+    assert "(? = шаг выполнен" in said(course, "grade", "--lang", "ru")
+    said(course, "quiz", typed="1\n2\n")
+    graded = said(course, "grade")
+    assert "✓ 1. " in graded and legend not in graded, graded
+
+
 @pytest.mark.parametrize("is_lesson", [True, False])
 def test_only_the_fix_that_is_the_lesson_waits_for_a_hint(course, is_lesson):
     course.write(FIRST_STEP.replace("--partitions 1", "--partitions 2"))

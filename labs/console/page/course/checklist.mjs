@@ -49,6 +49,7 @@ export function checklist(place, lab) {
         `${at + 1}. `,
         isNear ? text.split('`').map(withControl) : withCode(text),
       ),
+      sign === '?' && h('small', { class: 'soft' }, t('? = the step is done, but has an unanswered question')),
       own.map((asked) => questionView(place, lab, asked)),
       at === withAnswers && at < reached && place.editor && answersForm(place.editor),
     );
