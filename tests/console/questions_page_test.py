@@ -132,8 +132,7 @@ def test_the_code_has_most_of_the_height_and_the_dividers_move(course, page):
 @pytest.mark.parametrize(
     "lab, choice, line", [("13", "No", "=no"), ("14", "had fetched", "=fetched"), ("15", "Yes", "=yes")]
 )
-def test_the_answers_file_is_shown_as_questions(course, page, lab, choice, line):
-    (course.state / "progress.tsv").write_text(f"passed\t{lab}\t2026-01-01T00:00:00Z\trun\n")
+def test_the_answers_file_is_shown_as_questions_before_the_first_run(course, page, lab, choice, line):
     file = begin(course, page, lab) / "answers.txt"
     before = file.read_text()
     form = page.locator(".question", has_text="saved in answers.txt")
@@ -142,6 +141,20 @@ def test_the_answers_file_is_shown_as_questions(course, page, lab, choice, line)
         form.get_by_role("radio", name=choice).first.click()
     picture(page, f"answers-{lab}")
     assert line in file.read_text() and file.read_text().replace(f"{line}\n", "=\n") == before
+
+
+def test_the_answers_of_an_earlier_step_are_folded_once_they_are_given(course, page):
+    (course.state / "progress.tsv").write_text("passed\t13\t2026-01-01T00:00:00Z\trun\n")
+    begin(course, page, "13")
+    choice = page.get_by_role("radio", name="No")
+    with page.expect_response(lambda response: response.request.method == "POST"):
+        choice.click()
+    page.reload()
+    summary = page.get_by_text("saved in answers.txt")
+    expect(summary).to_be_visible()
+    expect(choice).to_be_hidden()
+    summary.click()
+    expect(choice).to_be_checked()
 
 
 def test_a_diagram_follows_the_theme(tmp_path, page):

@@ -2,6 +2,7 @@
 // file stays the only place of the answers.
 import { t } from '../labels.mjs';
 import { h } from '../view.mjs';
+import { folding } from './folding.mjs';
 
 export const answers_file = 'answers.txt';
 
@@ -28,8 +29,11 @@ function entriesIn(lines) {
   return entries;
 }
 
-/** @param {import('./editor.mjs').Editor} editor */
-export function answersForm(editor) {
+/**
+ * @param {import('./editor.mjs').Editor} editor
+ * @param {boolean} isEarlier its step lies behind the learner, so a completed form is folded
+ */
+export function answersForm(editor, isEarlier) {
   const file = editor.workspace.files.find(({ name }) => name === answers_file);
   if (!file) return undefined;
   /** @type {(entry: Entry) => unknown} */
@@ -60,10 +64,15 @@ export function answersForm(editor) {
       choices.length > 0 ? choices.map(choice) : h('input', { 'aria-label': text, value, oninput }),
     );
   };
-  return h(
+  const entries = entriesIn(file.text.split('\n'));
+  const title = t('Graded, and saved in {}', answers_file);
+  const form = h(
     'section',
     { key: answers_file, class: 'question' },
-    h('p', { class: 'question-status' }, t('Graded, and saved in {}', answers_file)),
-    entriesIn(file.text.split('\n')).map(field),
+    !isEarlier && h('p', { class: 'question-status' }, title),
+    entries.map(field),
   );
+  if (!isEarlier) return form;
+  const isIncomplete = entries.some(({ value }) => !value);
+  return folding({ key: 'folded answers', class: 'earlier-question' }, isIncomplete, h('summary', null, title), form);
 }

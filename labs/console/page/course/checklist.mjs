@@ -51,7 +51,7 @@ export function checklist(place, lab) {
       ),
       sign === '?' && h('small', { class: 'soft' }, t('? = the step is done, but has an unanswered question')),
       own.map((asked) => questionView(place, lab, asked)),
-      at === withAnswers && at < reached && place.editor && answersForm(place.editor),
+      at === withAnswers && at < reached && place.editor && answersForm(place.editor, at + 1 < done),
     );
   };
   return h(
