@@ -63,7 +63,8 @@ struct ProbeRound {
   [[nodiscard]] const std::string& result() const {
     return model.run.list(probe_list("result", 2 * number)).at(0);
   }
-  [[nodiscard]] bool has(const Fact& fact) const { return fact.frame > begin.after_frame; }
+  // By time, because the broker may record a request of the round before after the deed.
+  [[nodiscard]] bool has(const Fact& fact) const { return fact.arrived_us > begin.time_us; }
 
   // Null: there is none yet.
   [[nodiscard]] const Record* first_record_in(const char* topic) const {
@@ -91,7 +92,7 @@ struct ProbeRound {
     auto failure = early_commit(model, probe.input, [&](const Record& one) {
       const bool is_probed =
           input != nullptr && one.partition == input->partition && one.offset == input->offset;
-      return is_probed ? Effect{.topic = output(), .value = result(), .after = begin.after_frame}
+      return is_probed ? Effect{.topic = output(), .value = result(), .after = one.frame}
                        : Effect();
     });
     if (const Record* write = first_record_in(output()); failure && write != nullptr) {
