@@ -4,11 +4,13 @@
 
 #include <filesystem>
 #include <map>
+#include <memory>
 #include <vector>
 
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/session_expiry.h"
 #include "labs/grader/sandbox/sandbox.h"
+#include "labs/local/os/port_claim.h"
 #include "labs/local/os/process.h"
 #include "labs/local/os/text_file.h"
 #include "labs/local/os/words.h"
@@ -28,6 +30,20 @@ Result<> make_empty_folder(const fs::path& folder) {
   return error ? kafka::fail(kafka::ErrorCode::KafkaStorageError,
                              fmt::format("cannot empty {}: {}", folder.string(), error.message()))
                : Result<>{};
+}
+
+using PortClaims = std::vector<std::shared_ptr<PortClaim>>;
+
+// Above the clusters' ports, and below those that the system gives to outgoing connections: one of
+// these could take the port while its program restarts.
+Result<uint16_t> claim_port(PortClaims& claims) {
+  for (uint16_t port = 31'000; port < 32'768; ++port) {
+    if (auto claim = PortClaim::of(port); claim && is_free(port)) {
+      claims.emplace_back(std::move(claim));
+      return port;
+    }
+  }
+  return kafka::fail(kafka::ErrorCode::BrokerNotAvailable, "no port from 31000 to 32767 is free");
 }
 
 // The program may have put a link or a pipe there.
@@ -50,14 +66,17 @@ Result<> add_program_host(CrewPlan& crew, const RunData& data, const std::string
   const fs::path run = crew.program.evidence.parent_path();
   const fs::path solution = fs::absolute(crew.program.solution);
   const fs::path writable = needs_sandbox(solution) ? solution.parent_path() : run;
+  PortClaims claims;
   for (const std::string& variable : data.ports) {
-    crew.program.environment[variable] = std::to_string(free_port());
+    const uint16_t port = TRY(claim_port(claims));
+    crew.program.environment[variable] = std::to_string(port);
   }
   if (!data.services.empty()) {
     const fs::path state = writable / "state";
     TRY(make_empty_folder(state));
     crew.program.environment["STATE_DIR"] = state;
-    crew.before_restart = [=, evidence = crew.program.evidence](size_t act) -> Result<> {
+    crew.before_restart = [=, held = std::move(claims),
+                           evidence = crew.program.evidence](size_t act) -> Result<> {
       if (is_whole == nullptr || is_whole()) {
         TRY(expire_latest_start(evidence, bootstrap, act));
       }
