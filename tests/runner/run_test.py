@@ -26,6 +26,7 @@ def test_side_with_our_tool(broker): os.system("true")
 def test_side_that_starts_our_node(broker, our_node): pass
 def test_side_that_shares_our_node(broker, our_node): pass
 """
+SEEDS = "add_test(simulation.Simulation.NoRuleIsBroken true)\n"
 
 
 class Project:
@@ -51,7 +52,7 @@ class Project:
         self.write("build-sanitized/kafka/libs/kafka-server", "sanitized")
         for name in re.findall(r"\w+/\w+_test.py", (TESTS / "runner/sanitizers.sh").read_text()):
             self.write(f"tests/{name}", "")
-        self.write("build-release/CTestTestfile.cmake", "add_test(simulation.Simulation.Seeds true)\n")
+        self.write("build-release/CTestTestfile.cmake", SEEDS)
         self.write("tests/conformance/java/Some.java", "")
         self.unit_test("true")
         self.python_tests("def test_fine(): pass")
@@ -66,7 +67,7 @@ class Project:
 
     def unit_test(self, text, folder="build"):
         self.script(f"{folder}/unit", text)
-        self.write(f"{folder}/CTestTestfile.cmake", f"add_test(unit_node.Test {self.root}/{folder}/unit)\n")
+        self.write(f"{folder}/CTestTestfile.cmake", f"add_test(unit_node.Test {self.root}/{folder}/unit)\n{SEEDS}")
 
     def python_tests(self, text):
         self.write("tests/clients/some_test.py", f"import os, pytest\nfrom pathlib import Path\n{text}\n")
@@ -214,7 +215,7 @@ def test_the_brokers_suites_run_again_after_a_change_to_the_built_broker_or_a_va
     assert cached_after_a_change_to("notes/manual/labs.md") == ["1"]
     assert cached_after_a_change_to("notes/manual/labs.md", KRAFTLAB_KILL_ROUNDS="9") == []
     assert cached_after_a_change_to("build/kafka/bin/kafka-server-start.sh") == []
-    assert cached_after_a_change_to("build-release/kafka/libs/kafka-server") == []
+    assert cached_after_a_change_to("build/kafka/libs/kafka-server") == []
 
 
 def test_a_pass_is_not_cached_if_the_broker_changed_during_the_test(project):

@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154  # tests/run sets the folders, $all, $long, $lab and $pattern
 # Builds the programs and runs the suites: ctest, the fuzzers, pytest.
 
-# Without optimization these take five times as long, so they run on the release build, or by name.
+# Without optimization these take five times as long, so the long run has them on the release build.
 searches='^(simulation\.Simulation|settings\.ExtremeSettings)\.'
 
 # build_in FOLDER TARGETS [CMAKE_OPTION...]
@@ -40,6 +40,12 @@ test_release_build() {
   export KRAFTLAB_OPTIMIZED_DIST=$folder/distribution
   heading "the simulation, on the optimized broker"
   run_ctest optimized-ctest "$folder" -R "$searches"
+}
+
+# What CI has of the searches: the optimized build would cost it about ten minutes.
+test_first_seeds() {
+  heading "the simulation's first seeds"
+  KRAFTLAB_SIM_SEEDS=${KRAFTLAB_SIM_SEEDS:-12} run_ctest seeds-ctest "$build" -R '^simulation\.Simulation\.NoRuleIsBroken$'
 }
 
 # run_ctest REPORT_NAME FOLDER [OPTION...]
@@ -152,9 +158,9 @@ run_suites() {
   build_or_stop "$(needed_targets)"
   heading "unit, golden, socket, simulation and end-to-end tests"
   if [[ -n $pattern ]]; then run_ctest ctest "$build" -R "$pattern"; else run_ctest ctest "$build" -E "$searches"; fi
-  if [[ -z $pattern ]] && ((!all)); then record skipped "the simulation's many seeds" "./lab test --all runs them, optimized"; fi
+  if [[ -z $pattern ]] && ((!all)); then record skipped "the simulation's many seeds" "./lab test --all runs more of them"; fi
   ((all)) || return 0
-  if [[ -z $pattern ]]; then test_release_build; fi
+  if [[ -z $pattern ]] && ((long)); then test_release_build; elif [[ -z $pattern ]]; then test_first_seeds; fi
   if [[ -z $pattern || fuzzing == *"$pattern"* ]]; then start_fuzzers; fi
   if fetch_peers; then has_peers=1; fi
   mapfile -t suites < <(python_suites)

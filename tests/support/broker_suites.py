@@ -6,7 +6,6 @@ Nor is a file that imports ROOT, with which it reads sources or documents.
 
 import collections
 import hashlib
-import os
 
 import pytest
 
@@ -15,8 +14,6 @@ from support.folders import BUILD
 
 SUITES = ("clients/", "conformance/", "faults/", "twin/")
 PROGRAMS = [BUILD / name for name in ("kafka-first-tools", "log-files", "protocol-schema-dump")]
-if os.environ.get("KRAFTLAB_OPTIMIZED_DIST"):
-    PROGRAMS.append(os.environ["KRAFTLAB_OPTIMIZED_DIST"] + "/libs/kafka-server")
 UNUSED = ("tests/labs", "tests/console", "tests/compose", "tests/unit", "tests/sim", "*.md")
 ENTRY = pytest.StashKey()
 not_passed = collections.defaultdict(set)  # by entry: the tests that it still waits for
