@@ -2,6 +2,7 @@
 
 import csv
 import json
+import os
 import re
 from pathlib import Path
 
@@ -61,6 +62,8 @@ def test_every_command_flag_field_and_route_is_still_there(release):
     promised = set((Path(__file__).parent / release.commit / "interface.txt").read_text().splitlines())
     samples = "./lab grade --seed|kafka-topics.sh --create|setting log.dirs|./lab replay RUN --json .outcome: string"
     assert set(samples.split("|")) <= promised
+    if "KRAFTLAB_PACKAGES" in os.environ:  # no package has had the simulator, whose help lists these flags
+        promised = {line for line in promised if not line.startswith("./lab sim -")}
     with broker_in(release.folder) as node:
         send_orders(node)  # the release's own producer expired a day after its last record
         offered = interface(release.checkout, failed_run_of_lab_08(release.verdicts), node)
