@@ -76,6 +76,7 @@ class Cluster:
             raise TypeError("topics and faults are lists: put the string in brackets")
         self.faults = tuple(faults)
         self._services: dict[int, str] = {}  # the command of each supervisor, by its process id
+        self._finished: list[int] = []  # those whose service had exited with status 0 at the latest look
         self.program = find_program()
         options = [f"--nodes={nodes}", *(f"--topic={topic}" for topic in topics)]
         options += [f"--set={setting}" for setting in _assignments(settings or {})]
@@ -256,6 +257,7 @@ class Cluster:
             if state["starts"] != starts:
                 left = timeout
             before, starts = now, state["starts"]
+            self._finished = state.get("finished", [])
             yield
             if failed := [self._services[pid] for pid in state["gave_up"] if pid in self._services]:
                 raise ServiceFailedError(f"the supervisor gave up on `{failed[0]}`; the service's output says why")
@@ -265,8 +267,7 @@ class Cluster:
 
     def _exits(self) -> str:
         """For a timeout's message: the services that are gone although they did not fail."""
-        finished = json.loads(self._ask("supervision"))["finished"]
-        commands = [self._services[pid] for pid in finished if pid in self._services]
+        commands = [self._services[pid] for pid in self._finished if pid in self._services]
         return "".join(f"; `{command}` exited with status 0, and was not restarted" for command in commands)
 
     def _ask(self, *words: object) -> bytes:
