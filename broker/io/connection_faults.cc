@@ -52,9 +52,11 @@ bool Connection::fault_at_response(uint64_t sequence, Writer& response) {
   return fault.what != Do::Send;
 }
 
+// There is no recorder once the client has closed its side.
 void Connection::end_delay(uint64_t sequence, Writer&& response) {
-  if (const int64_t more_ms = recorder_->faults()->at_end_of_delay(info_.id, sequence);
-      more_ms > 0) {
+  const int64_t more_ms =
+      recorder_ != nullptr ? recorder_->faults()->at_end_of_delay(info_.id, sequence) : 0;
+  if (more_ms > 0) {
     owner_.send_later(*this, sequence, std::move(response), more_ms);
   } else {
     send_delayed(sequence, std::move(response));

@@ -322,6 +322,15 @@ TEST_F(PlannedFaultsTest, TheEvidenceSaysWhoAskedAndWhenTheAnswerLeft) {
   EXPECT_EQ(asked[2].sent_time_us, 0);
 }
 
+TEST_F(PlannedFaultsTest, ADelayedResponseReachesAClientThatHasClosedItsSide) {
+  start_with("delay Produce of orders at request 1 after 200 ms");
+  TestClient client = connect();
+  client.send(produce_request("orders", make_batch(), -1), 9);
+  client.stop_sending();
+  EXPECT_TRUE(client.receive<ProduceResponse>(9));
+  EXPECT_TRUE(client.is_closed_by_node());
+}
+
 // The client that an answer wakes often runs before the broker goes on.
 TEST_F(PlannedFaultsTest, NoClientHasAnAnswerBeforeTheEvidenceSaysThatItLeft) {
   start_with("delay Produce of orders at request 1 times 1000 after 1 ms");
