@@ -304,6 +304,14 @@ def test_nothing_is_left_running(tmp_path):
         assert not stat.exists() or stat.read_text().split()[2] == "Z"
 
 
+@pytest.mark.parametrize("lab, log", [("01", "broker.log"), ("13", "1/server.log")])
+def test_the_death_of_the_broker_is_not_the_programs_failure(tmp_path, lab, log):
+    settings = pathlib.Path(log).with_name("server.properties")
+    verdict = judged(tmp_path, lab, f'#!/bin/sh\npkill -KILL -f "$(dirname "$LAB_DATA")/{settings}"\n')
+    assert verdict["outcome"] == "INCONCLUSIVE", verdict
+    assert "ended by signal 9" in verdict["trouble"] and verdict["trouble"].endswith(log)
+
+
 def test_an_earlier_runs_evidence_is_not_this_ones(tmp_path, compiled, seed):
     (tmp_path / "compiled").symlink_to(compiled)
     passed = grade(tmp_path, "08", ROOT / "labs/08_idempotence/author/reference_cpp", seed + 1)[1]

@@ -159,6 +159,7 @@ Result<RunEnd> run_beside_cluster(const RunPlan& plan, const LabCode& lab, const
   TRY(add_program_host(crew, data, cluster->bootstrap(), [&] { return keeper.is_whole(); }));
   auto end = run_crew(crew, data);
   customers.clear();
+  TRY(cluster->check_nodes());
   if (end) {
     end->began_us = began_us;
   }

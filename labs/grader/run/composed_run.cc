@@ -151,6 +151,7 @@ Result<RunEnd> run_composed(const RunPlan& plan, RunData data, const fs::path& f
   program.environment.erase("BOOTSTRAP");
   auto end = run_crew({.program = program, .idle_limit_s = find_lab(data.lab)->idle_limit_s}, data);
   for (Process& recorder : broker->recorders) {
+    TRY(check_broker(recorder, folder / "broker.log"));
     TRY(stop_broker(recorder));
   }
   return end;

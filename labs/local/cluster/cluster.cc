@@ -309,6 +309,15 @@ bool Cluster::is_ready(int id) const {
   return read_file(folder_of(id) / "server.log").contains("Kafka Server started");
 }
 
+Result<> Cluster::check_nodes() {
+  for (auto& [id, node] : nodes_) {
+    if (node.process) {
+      TRY(check_broker(*node.process, folder_of(id) / "server.log"));
+    }
+  }
+  return {};
+}
+
 // False when it had to be killed.
 bool Cluster::end_node(int id, Deadline deadline) {
   Process& process = *nodes_.at(id).process;

@@ -82,6 +82,7 @@ class Cluster {
   static Result<> check_order(const std::string& order, int nodes);
   Result<> await_node(int node);
   bool is_ready(int node) const;  // its latest start has got that far
+  Result<> check_nodes();  // an Error if a signal that no order sent has ended one
   Result<std::string> cuts();  // "1-2 1-3"
 
   // All at once, so that a quorum is there while brokers hand over what they lead. Returns those

@@ -73,6 +73,15 @@ Result<> await_broker(Process& broker, const fs::path& log) {
   return kafka::fail(kafka::ErrorCode::BrokerNotAvailable, last_lines(log));
 }
 
+Result<> check_broker(Process& broker, const fs::path& log) {
+  constexpr int signal_base = 128;
+  if (broker.wait_until(steady_clock::now()) && broker.exit_code() > signal_base) {
+    return kafka::fail(kafka::ErrorCode::BrokerNotAvailable,
+                       fmt::format(broker_died, broker.exit_code() - signal_base, log.string()));
+  }
+  return {};
+}
+
 Result<> stop_broker(Process& broker) {
   broker.signal_group(SIGTERM);
   return broker.wait_until(steady_clock::now() + broker_stop_max)

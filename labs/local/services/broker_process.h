@@ -29,6 +29,8 @@ Result<Process> launch_broker(const std::filesystem::path& dist,
                               const std::filesystem::path& properties,
                               const std::filesystem::path& log);
 Result<> await_broker(Process& broker, const std::filesystem::path& log);
+// An Error if a signal has ended it: a crash, or the kernel's lack of memory.
+Result<> check_broker(Process& broker, const std::filesystem::path& log);
 Result<> stop_broker(Process& broker);
 
 }  // namespace kraftlab
