@@ -123,7 +123,16 @@ void ReplicaFetchers::forget(const TopicIdPartition& partition) {
   if (found->second->follower.empty()) {
     timers_.cancel(found->second->timer);
     dirty_.erase(found->first);
+    close_if_leader_is_fenced(found->first);
     fetchers_.erase(found);  // an answer that is still to come finds nobody
+  }
+}
+
+// The connection may have ended without a word, and the next fetcher would wait behind its request.
+// That to a live leader stays open, because its end would make this broker a suspect (departures.h).
+void ReplicaFetchers::close_if_leader_is_fenced(const Key& key) {
+  if (const auto leader = address_of(key); leader && node_.image().broker(key.first)->fenced) {
+    node_.peers().forget(*leader);
   }
 }
 

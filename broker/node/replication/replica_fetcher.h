@@ -46,6 +46,7 @@ class ReplicaFetchers {
 
   Fetcher& fetcher(const Key& key);
   void follow(const TopicIdPartition& partition, const Key& key);
+  void close_if_leader_is_fenced(const Key& key);
   void pump(Fetcher& fetcher);
   void send(Fetcher& fetcher, const PeerAddress& leader);
   std::optional<PeerAddress> address_of(const Key& key) const;
