@@ -131,6 +131,16 @@ def test_a_timing_test_must_pass_its_second_try(second_try, project):
     assert status == 1 and "FAILED: clients.some_test::test_flaky: assert not True\n" in summary
 
 
+def test_the_package_check_takes_exactly_one_release(project):
+    project.write("tests/installing/new_system_test.py", "def test_packages(): pass")
+    for kind in ("tar.gz", "deb", "whl"):
+        assert project.run("--packages", "release") == (2, "")
+        project.write(f"release/kraftlab-1.{kind}", "")
+    assert project.run("--packages", "release")[0] == 0
+    project.write("release/kraftlab-2.deb", "")
+    assert project.run("--packages", "release") == (2, "")
+
+
 def test_a_finding_of_the_fuzzers_fails_the_run(project):
     project.script("tests/fuzz/run", "exit 1")
     status, summary = project.run("--all")
