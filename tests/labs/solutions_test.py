@@ -48,11 +48,12 @@ def test_solution_is_judged_as_its_lab_says(lab, folder, solution, tmp_path, com
         again = kraftlab(tmp_path, "replay", verdict["run"], "--json")
         assert again.returncode == STATUS[solution["expect"]]
         assert json.loads(again.stdout) == verdict
-    check_fits(tmp_path, verdicts[-1])
+    english = kraftlab(tmp_path, "replay", verdicts[-1]["run"]).stdout
+    check_fits(english, verdicts[-1])
     if solution["expect"] == "pass":
         check_mutants(tmp_path, verdicts[-1])
     for language in languages_of(folder):
-        check_translation(tmp_path, verdicts[-1], language)
+        check_translation(tmp_path, verdicts[-1], language, english)
     if entry and not entry.exists() and entry == recordings.entry_of(folder, solution, seed):
         recordings.store(entry, tmp_path, verdicts[0])
 
@@ -64,17 +65,16 @@ def check_mutants(state, verdict):
     assert "caught" in judged and "missed" not in judged, judged
 
 
-def check_fits(state, verdict):
+def check_fits(english, verdict):
     """A verdict fits a terminal of 80 by 24, and the last line of a PASS says so."""
-    shown = kraftlab(state, "replay", verdict["run"]).stdout.rpartition("\n\n")[2].splitlines()
+    shown = english.rpartition("\n\n")[2].splitlines()
     assert len(shown) <= 23 and max(map(len, shown)) <= 80, "\n".join(shown)
     assert shown[-1 if verdict["outcome"] == "PASS" else 0].startswith(verdict["outcome"])
 
 
-def check_translation(state, verdict, language):
+def check_translation(state, verdict, language, english):
     """Not one sentence of the verdict is left in English."""
     shown = kraftlab(state, "replay", verdict["run"], "--lang", language).stdout
-    english = kraftlab(state, "replay", verdict["run"], "--lang", "en").stdout
     assert verdict["outcome"] in shown and shown != english, shown
     [folder] = [folder for folder, lab in LABS if lab["id"] == verdict["lab"]]
     catalog = gettext.translation(folder.name, BUILD / "locale", [language])

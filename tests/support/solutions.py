@@ -58,16 +58,18 @@ def solutions_in(lab_folder, listed=()):
 
 
 def graded_in_ci(lab):
-    """The paths of the unusual solutions, of one that fails each rule, and of the usual starters and references."""
-    chosen, by_rule = set(), {}
+    """The paths of the unusual solutions, of the usual starters and references, and of one that fails each rule."""
+
+    def is_always_graded(solution):
+        kind = kind_of(solution["path"])
+        is_usual = lab["id"] == "02" or language_of(solution["path"]) in FIRST_LANGUAGES  # lab 02 tries each client
+        return not solution.get("long") and (kind == "unusual" or (kind in ("app", "reference") and is_usual))
+
+    chosen = list(filter(is_always_graded, lab["solutions"]))
     for solution in sorted(lab["solutions"], key=lambda one: kind_of(one["path"]) == "app"):
-        path, kind = solution["path"], kind_of(solution["path"])
-        is_usual = lab["id"] == "02" or language_of(path) in FIRST_LANGUAGES  # lab 02 tries each client
-        if not solution.get("long") and (kind == "unusual" or (kind in ("app", "reference") and is_usual)):
-            chosen.add(path)
-        if "rule" in solution:
-            by_rule.setdefault(solution["rule"], path)
-    return chosen | set(by_rule.values())
+        if solution.get("rule") not in {None, *(one.get("rule") for one in chosen)}:
+            chosen.append(solution)
+    return {solution["path"] for solution in chosen}
 
 
 def labs_in(root):
