@@ -105,14 +105,14 @@ def test_a_python_test_that_fails_once_fails_the_run(project):
     project.python_tests(FAILS_ONCE)
     status, summary = project.run("--all")
     assert status == 1 and "FAILED: clients.some_test::test_flaky: assert not True\n" in summary
-    assert summary.endswith("\n4 passed, 1 failed, 0 skipped\n")
+    assert summary.endswith("\n3 passed, 1 failed, 0 skipped\n")
 
 
 def test_a_timing_test_runs_last_and_is_named_if_it_needs_a_second_try(project):
     project.python_tests(f"@pytest.mark.timing{FAILS_ONCE}\ndef test_other(): assert not Path('tried').exists()")
     status, summary = project.run("--all")
     assert status == 0 and "PASSED ONLY AT THE SECOND TRY: clients.some_test::test_flaky\n" in summary
-    assert summary.endswith("\n6 passed, 0 failed, 0 skipped\n")
+    assert summary.endswith("\n5 passed, 0 failed, 0 skipped\n")
 
 
 def test_a_timing_test_waits_for_the_linters(project):
@@ -143,8 +143,9 @@ def test_the_package_check_takes_exactly_one_release(project):
 
 def test_a_finding_of_the_fuzzers_fails_the_run(project):
     project.script("tests/fuzz/run", "exit 1")
-    status, summary = project.run("--all")
-    assert status == 1 and "FAILED: fuzzing\n" in summary
+    for options in (["--long", "--only", "forms"], ["--all", "-k", "fuzzing"]):
+        status, summary = project.run(*options)
+        assert status == 1 and "FAILED: fuzzing\n" in summary
 
 
 def test_a_suite_that_ends_without_a_report_fails(project):

@@ -161,7 +161,7 @@ run_suites() {
   if [[ -z $pattern ]] && ((!all)); then record skipped "the simulation's many seeds" "./lab test --all runs more of them"; fi
   ((all)) || return 0
   if [[ -z $pattern ]] && ((long)); then test_release_build; elif [[ -z $pattern ]]; then test_first_seeds; fi
-  if [[ -z $pattern || fuzzing == *"$pattern"* ]]; then start_fuzzers; fi
+  if [[ fuzzing == *"$pattern"* ]] && [[ -n $pattern || $long == 1 ]]; then start_fuzzers; fi
   if fetch_peers; then has_peers=1; fi
   mapfile -t suites < <(python_suites)
   if ((has_peers)); then
