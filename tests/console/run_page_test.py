@@ -197,7 +197,7 @@ def test_evidence_file_that_is_chosen_opens_as_a_run(console):
     console.page.get_by_label("Open an evidence file").set_input_files(
         {"name": "evidence", "mimeType": "", "buffer": b"KLEVID01"})
     expect(here(console.page)).to_contain_text("stored again at 4–5")
-    assert console.asked[-1] == ("POST", "/api/runs/read", "KLEVID01")
+    assert console.asked_with("POST") == [("/api/runs/read", "KLEVID01")]
 
 
 def test_page_of_the_latest_run_moves_on_to_each_new_one(console):
