@@ -7,7 +7,7 @@ import subprocess
 import pytest
 
 from support.grading import LABS, kraftlab
-from support.solutions import folder_of, graded_in_ci, solutions_in
+from support.solutions import folder_of, is_graded_in_ci, solutions_in
 
 each_lab = pytest.mark.parametrize("folder, lab", LABS, ids=[lab["id"] for _, lab in LABS])
 
@@ -24,11 +24,11 @@ def test_each_solution_has_its_verdict(folder, lab):
 
 
 @each_lab
-def test_ci_grades_a_failure_of_each_rule_and_each_unusual_solution(folder, lab, tmp_path):
+def test_a_solution_fails_each_rule_and_ci_grades_each_unusual_solution(folder, lab, tmp_path):
     rules = set(re.findall(rf"\b{lab['id']}\.\d+\b", kraftlab(tmp_path, "explain", lab["id"]).stdout))
-    in_ci = [solution for solution in lab["solutions"] if solution["path"] in graded_in_ci(lab)]
-    assert {solution["rule"] for solution in in_ci if "rule" in solution} == rules
-    assert {f"author/{path.name}" for path in folder.glob("author/unusual_*")} <= graded_in_ci(lab)
+    assert {solution["rule"] for solution in lab["solutions"] if "rule" in solution} == rules
+    in_ci = {solution["path"] for solution in lab["solutions"] if is_graded_in_ci(lab, solution)}
+    assert {f"author/{path.name}" for path in folder.glob("author/unusual_*")} <= in_ci
 
 
 @each_lab

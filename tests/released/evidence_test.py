@@ -114,7 +114,8 @@ def with_something_missing(entries):
 
 
 @pytest.mark.timeout(300 + 30 * RANDOM_LOSSES)
-@pytest.mark.parametrize("outcome", ["PASS", pytest.param("FAIL", marks=pytest.mark.long)])
+@pytest.mark.long
+@pytest.mark.parametrize("outcome", ["PASS", "FAIL"])
 def test_no_rule_crashes_whatever_a_file_lacks(outcome, unpack, tmp_path):
     release = unpack("fa9b8ab")  # it has a run of each lab
     runs = [run for run, verdict in release.verdicts.items() if verdict["outcome"] == outcome]

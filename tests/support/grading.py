@@ -15,7 +15,7 @@ from support import nodes, postgres
 from support.fixed_ports import fixed_ports
 from support.folders import BUILD, ROOT
 from support.learner import environment_of
-from support.solutions import graded_in_ci, labs_in
+from support.solutions import is_graded_in_ci, labs_in
 
 LABS = labs_in(ROOT)
 # CI grades these solutions on these seeds, too: {"08-reference_cpp": [4711]}.
@@ -24,11 +24,10 @@ FOUND_A_BUG = {}
 
 def solutions():
     for folder, lab in LABS:
-        in_ci = graded_in_ci(lab)
         for solution in lab["solutions"]:
             name = solution["path"].removeprefix("author/").removesuffix(".patch").replace("/", "_")
             name = f"{lab['id']}-{name}"
-            marks = [] if solution["path"] in in_ci else [pytest.mark.long]
+            marks = [] if is_graded_in_ci(lab, solution) else [pytest.mark.long]
             yield pytest.param(lab["id"], folder, solution, None, id=name, marks=marks)
             for seed in FOUND_A_BUG.get(name, ()):
                 yield pytest.param(lab["id"], folder, solution, seed, id=f"{name}-{seed}")

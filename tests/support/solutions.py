@@ -57,19 +57,11 @@ def solutions_in(lab_folder, listed=()):
     return sorted((described(lab_folder, path) | said.get(path, {}) for path in paths), key=usual_order)
 
 
-def graded_in_ci(lab):
-    """The paths of the unusual solutions, of the usual starters and references, and of one that fails each rule."""
-
-    def is_always_graded(solution):
-        kind = kind_of(solution["path"])
-        is_usual = lab["id"] == "02" or language_of(solution["path"]) in FIRST_LANGUAGES  # lab 02 tries each client
-        return not solution.get("long") and (kind == "unusual" or (kind in ("app", "reference") and is_usual))
-
-    chosen = list(filter(is_always_graded, lab["solutions"]))
-    for solution in sorted(lab["solutions"], key=lambda one: kind_of(one["path"]) == "app"):
-        if solution.get("rule") not in {None, *(one.get("rule") for one in chosen)}:
-            chosen.append(solution)
-    return {solution["path"] for solution in chosen}
+def is_graded_in_ci(lab, solution):
+    """The unusual solutions, and the usual starters and references."""
+    kind = kind_of(solution["path"])
+    is_usual = lab["id"] == "02" or language_of(solution["path"]) in FIRST_LANGUAGES  # lab 02 tries each client
+    return not solution.get("long") and (kind == "unusual" or (kind in ("app", "reference") and is_usual))
 
 
 def labs_in(root):
