@@ -23,6 +23,11 @@ void handle_update_features(Node& node, Request& request) {
   const auto& updates = message->feature_updates;
   const auto kraft = std::ranges::find_if(
       updates, [](const auto& update) { return update.feature == kraft_version_feature; });
+  if (kraft != updates.end() && decision.reply.error_code == 0) {
+    if (auto voters = node.kraft().raft().voters_after_upgrade(kraft->max_version_level); !voters) {
+      decision = Controller::reject_all_features(voters.error());
+    }
+  }
   if (kraft == updates.end() || message->validate_only || decision.reply.error_code != 0) {
     reply_when_committed(node, request.reply_to, std::move(decision));
     return;

@@ -13,11 +13,14 @@ class Operator:
     def __init__(self, cluster, folder):
         self.cluster, self.folder = cluster, folder
 
-    def tool(self, words):
+    def run(self, words):
         name, *arguments = words.split()
         at = 1 if name == "cluster" else 0  # this tool takes its subcommand first
         arguments[at:at] = ["--bootstrap-server", self.cluster[1].bootstrap]
-        ended = own_tools.run(f"kafka-{name}", *arguments)
+        return own_tools.run(f"kafka-{name}", *arguments)
+
+    def tool(self, words):
+        ended = self.run(words)
         assert ended.code == 0, f"{words}: {ended.out}{ended.err}"
         return ended.out
 
@@ -83,7 +86,9 @@ class Operator:
         self.tool("consumer-groups --delete --group g")
 
     def upgrade_to_a_dynamic_quorum(self):
-        self.tool("features upgrade --feature kraft.version=1")
+        upgrade = "features upgrade --feature kraft.version=1"
+        wait_until(lambda: self.run(f"{upgrade} --dry-run").code == 0, "the leader knows every voter's versions")
+        self.tool(upgrade)
         servers = ",".join(self.cluster[node].bootstrap_controller for node in (1, 2, 3))
         self.roll(
             lambda own: own.update({"controller.quorum.voters": "", "controller.quorum.bootstrap.servers": servers})

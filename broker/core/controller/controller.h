@@ -182,6 +182,7 @@ class Controller {
   // --- features (update_features.cc). Only checks kraft.version: raft changes it.
   Decision<UpdateFeaturesResponse> decide_update_features(const UpdateFeaturesRequest& request,
                                                           int16_t version) const;
+  static Decision<UpdateFeaturesResponse> reject_all_features(const Error& error);
 
   // --- upkeep (upkeep.cc). Fences silent brokers; returns leadership to preferred leaders
   // (auto.leader.rebalance.enable); elects unclean leaders where allowed; removes expired

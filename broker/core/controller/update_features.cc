@@ -168,6 +168,15 @@ Result<> Controller::check_feature_update(const Update& update, int16_t version,
   return check_dependencies(update, proposed);
 }
 
+Decision<UpdateFeaturesResponse> Controller::reject_all_features(const Error& error) {
+  Decision<UpdateFeaturesResponse> decision;
+  decision.reply.error_code = static_cast<int16_t>(error.code);
+  decision.reply.error_message =
+      "The update failed for all features since the following feature had an error: " +
+      error.message;
+  return decision;
+}
+
 Decision<UpdateFeaturesResponse> Controller::decide_update_features(
     const UpdateFeaturesRequest& request, int16_t version) const {
   Decision<UpdateFeaturesResponse> decision;
@@ -179,14 +188,7 @@ Decision<UpdateFeaturesResponse> Controller::decide_update_features(
   }
   for (const Update& update : request.feature_updates) {
     if (auto valid = check_feature_update(update, version, proposed); !valid) {
-      // All or nothing.
-      decision.records.clear();
-      reply.results.clear();
-      reply.error_code = static_cast<int16_t>(valid.error().code);
-      reply.error_message =
-          "The update failed for all features since the following feature had an error: " +
-          valid.error().message;
-      return decision;
+      return reject_all_features(valid.error());
     }
     if (update.feature == elr_feature && update.max_version_level > 0) {
       add_min_isr_records(state_, config_.min_insync_replicas, decision.records);

@@ -108,6 +108,9 @@ class Raft {
   // Turns static voters into dynamic ones (kraft.version 0 to 1). This needs the directory id of
   // every voter. Returns the offset that must be committed; `output` says what to do.
   Result<int64_t> upgrade_kraft_version(int16_t level, RaftOutput& output, int64_t now_ms);
+  // An Error until every voter has described itself to this leader. As in Apache Kafka, a voter
+  // does so one fetch timeout after it begins to follow.
+  Result<VoterSet> voters_after_upgrade(int16_t level) const;
 
   // Call step(Tick) at this time at the latest; INT64_MAX: never.
   int64_t next_deadline_ms() const { return next_deadline_ms_; }

@@ -380,6 +380,27 @@ void Raft::handle(const InFlight& sent, const RemoveRaftVoterResponse& response)
 
 // --- From static to dynamic voters ---
 
+Result<VoterSet> Raft::voters_after_upgrade(int16_t level) const {
+  if (level == kraft_version()) {
+    return voters();
+  }
+  if (level != kraft_version_max || kraft_version() != 0) {
+    return fail(ErrorCode::InvalidUpdateVersion,
+                fmt::format("kraft.version cannot go from {} to {}", kraft_version(), level));
+  }
+  VoterSet next = updated_voters_;
+  next[config_.node_id] = own_voter();
+  for (const auto& [id, voter] : voters()) {
+    if (!next.contains(id) || next.at(id).max_kraft_version < level) {
+      return fail(ErrorCode::InvalidUpdateVersion,
+                  fmt::format("Invalid upgrade of kraft.version to KRAFT_VERSION_{} because not "
+                              "all of the voters support it",
+                              level));
+    }
+  }
+  return next;
+}
+
 Result<int64_t> Raft::upgrade_kraft_version(int16_t level, RaftOutput& output, int64_t now_ms) {
   if (!is_active() || change_) {
     return fail(ErrorCode::NotController, "this node does not lead the quorum");
@@ -387,21 +408,7 @@ Result<int64_t> Raft::upgrade_kraft_version(int16_t level, RaftOutput& output, i
   if (level == kraft_version()) {
     return log_.end_offset() - 1;
   }
-  if (level != kraft_version_max || kraft_version() != 0) {
-    return fail(ErrorCode::InvalidUpdateVersion,
-                fmt::format("kraft.version cannot go from {} to {}", kraft_version(), level));
-  }
-  VoterSet next;
-  updated_voters_[config_.node_id] = own_voter();
-  for (const auto& [id, voter] : voters()) {
-    const auto told = updated_voters_.find(id);
-    if (told == updated_voters_.end() || told->second.max_kraft_version < level) {
-      return fail(
-          ErrorCode::InvalidUpdateVersion,
-          fmt::format("voter {} has not said that it supports kraft.version {}", id, level));
-    }
-    next.emplace(id, told->second);
-  }
+  VoterSet next = TRY(voters_after_upgrade(level));
   for (const auto& [id, voter] : next) {  // from now on they are known by their directories
     if (const auto progress = progress_.find({id, {}}); progress != progress_.end()) {
       progress_[{id, voter.directory_id}] = progress->second;
