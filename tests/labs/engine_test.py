@@ -71,6 +71,19 @@ def test_database_and_quota_work_on_apache_kafka(folder, lab, tmp_path, compiled
     grading.check_verdict(verdict, solution)
 
 
+@pytest.mark.long
+def test_the_death_of_apache_kafka_is_not_the_programs_failure(tmp_path):
+    program = tmp_path / "program/run"
+    program.parent.mkdir()
+    program.write_text('#!/bin/sh\nkafka=$(pgrep -f "$(dirname "$LAB_DATA")/server.properties")\nkill -KILL $kafka\n'
+                       'until grep -qx "Threads:.1" /proc/$kafka/status; do sleep 0.1; done\n')
+    program.chmod(0o755)
+    done = grading.kraftlab(tmp_path, "grade", "01", "--json", "--engine", "kafka", "--solution", str(program.parent))
+    [verdict] = grading.verdicts_in(done.stdout)
+    assert verdict["outcome"] == "INCONCLUSIVE", verdict
+    assert "ended by signal 9" in verdict["trouble"] and verdict["trouble"].endswith("broker.log")
+
+
 def test_verify_runs_again_where_the_run_was_made(scratch, tmp_path, compiled, monkeypatch):
     grading.skip_without_sandbox()
     folder, lab = ONE_NODE[0]

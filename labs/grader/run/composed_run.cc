@@ -150,8 +150,11 @@ Result<RunEnd> run_composed(const RunPlan& plan, RunData data, const fs::path& f
   ProgramPlan program = program_plan(plan, folder, "");
   program.environment.erase("BOOTSTRAP");
   auto end = run_crew({.program = program, .idle_limit_s = find_lab(data.lab)->idle_limit_s}, data);
+  if (broker->behind) {
+    TRY(check_broker(*broker->behind));
+  }
   for (Process& recorder : broker->recorders) {
-    TRY(check_broker(recorder, folder / "broker.log"));
+    TRY(check_broker(recorder));
     TRY(stop_broker(recorder));
   }
   return end;

@@ -273,7 +273,10 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
                                       : send_input(broker.bootstrap, data, due);
   };
   auto end = run_crew(crew, security ? security->with_addresses() : data);
-  TRY(check_broker(broker.process, folder / (broker.behind ? "proxy.log" : "broker.log")));
+  if (broker.behind) {
+    TRY(check_broker(*broker.behind));
+  }
+  TRY(check_broker(broker.process));
   if (database) {
     TRY(database->finish());
   }

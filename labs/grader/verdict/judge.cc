@@ -14,6 +14,7 @@
 #include "labs/grader/verdict/disturbances.h"
 #include "labs/grader/verdict/error_probe.h"
 #include "labs/grader/verdict/rule.h"
+#include "labs/local/os/process.h"
 #include "labs/local/os/text_columns.h"
 
 namespace kraftlab {
@@ -148,7 +149,7 @@ OddEnd odd_end(const History& history) {
         history.run.expects_errors_of(start.act)) {
       continue;  // a rule says how it should end
     }
-    const int signal = start.exit_code > 128 ? start.exit_code - 128 : 0;
+    const int signal = signal_of(start.exit_code);
     if (start.killed || start.stopped || start.idle || start.timed_out || start.exit_code == 0 ||
         (stopped_by_us && (signal == SIGTERM || signal == SIGKILL))) {
       continue;
@@ -234,7 +235,7 @@ void note_own_error(const Model& model, const Start* crashed, Verdict& verdict) 
   const auto address = model.end->unchecked.find(fixed_address_key);
   const bool has_fixed_address = address != model.end->unchecked.end() &&
                                  model.run.compose.empty() && !model.run.is_program_the_broker();
-  const int signal = crashed != nullptr ? crashed->exit_code - 128 : 0;
+  const int signal = crashed != nullptr ? signal_of(crashed->exit_code) : 0;
   const Message use_bootstrap =
       has_fixed_address
           ? msg("{} is not this run's broker. Take its address from $BOOTSTRAP", address->second)

@@ -312,7 +312,7 @@ bool Cluster::is_ready(int id) const {
 Result<> Cluster::check_nodes() {
   for (auto& [id, node] : nodes_) {
     if (node.process) {
-      TRY(check_broker(*node.process, folder_of(id) / "server.log"));
+      TRY(check_broker(*node.process));
     }
   }
   return {};

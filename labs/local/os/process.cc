@@ -188,7 +188,8 @@ Result<Process> Process::start(const Command& command) {
     return kafka::fail(kafka::ErrorCode::UnknownServerError,
                        fmt::format("cannot start {}: {}", arguments[0], std::strerror(errno)));
   }
-  return Process(pid, static_cast<int>(syscall(SYS_pidfd_open, pid, 0)), command.lasting);
+  return Process(pid, static_cast<int>(syscall(SYS_pidfd_open, pid, 0)), command.lasting,
+                 command.output);
 }
 
 std::optional<Process> Process::find(pid_t pid) {
@@ -197,7 +198,8 @@ std::optional<Process> Process::find(pid_t pid) {
 }
 
 Process::Process(Process&& other) noexcept
-    : pid_(std::exchange(other.pid_, -1)),
+    : output_(std::move(other.output_)),
+      pid_(std::exchange(other.pid_, -1)),
       pidfd_(std::exchange(other.pidfd_, -1)),
       lasting_(other.lasting_),
       ended_(other.ended_),

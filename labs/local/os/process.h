@@ -70,19 +70,26 @@ class Process {
   // for another program's child.
   bool wait_until(Deadline deadline);
   int exit_code() const { return exit_code_; }
+  const std::filesystem::path& output() const { return output_; }  // that of its Command
 
   void signal_group(int signal) const;
 
  private:
-  explicit Process(pid_t pid, int pidfd, bool lasting)
-      : pid_(pid), pidfd_(pidfd), lasting_(lasting) {}
+  explicit Process(pid_t pid, int pidfd, bool lasting, std::filesystem::path output = {})
+      : output_(std::move(output)), pid_(pid), pidfd_(pidfd), lasting_(lasting) {}
 
+  std::filesystem::path output_;
   pid_t pid_ = -1;
   int pidfd_ = -1;
   bool lasting_ = false;
   bool ended_ = false;
   int exit_code_ = -1;
 };
+
+// The signal that an exit code stands for, or 0.
+constexpr int signal_of(int exit_code) {
+  return exit_code > 128 ? exit_code - 128 : 0;
+}
 
 // Signals whatever has this in its environment, such as "LAB_START=4711-1": what a program left
 // behind in a session of its own, where no signal to its group comes. A last * stands for any rest.

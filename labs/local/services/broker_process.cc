@@ -73,11 +73,11 @@ Result<> await_broker(Process& broker, const fs::path& log) {
   return kafka::fail(kafka::ErrorCode::BrokerNotAvailable, last_lines(log));
 }
 
-Result<> check_broker(Process& broker, const fs::path& log) {
-  constexpr int signal_base = 128;
-  if (broker.wait_until(steady_clock::now()) && broker.exit_code() > signal_base) {
+Result<> check_broker(Process& broker) {
+  const int signal = broker.wait_until(steady_clock::now()) ? signal_of(broker.exit_code()) : 0;
+  if (signal != 0) {
     return kafka::fail(kafka::ErrorCode::BrokerNotAvailable,
-                       fmt::format(broker_died, broker.exit_code() - signal_base, log.string()));
+                       fmt::format(broker_died, signal, broker.output().string()));
   }
   return {};
 }

@@ -30,7 +30,7 @@ Result<Process> launch_broker(const std::filesystem::path& dist,
                               const std::filesystem::path& log);
 Result<> await_broker(Process& broker, const std::filesystem::path& log);
 // An Error if a signal has ended it: a crash, or the kernel's lack of memory.
-Result<> check_broker(Process& broker, const std::filesystem::path& log);
+Result<> check_broker(Process& broker);
 Result<> stop_broker(Process& broker);
 
 }  // namespace kraftlab
