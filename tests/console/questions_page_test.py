@@ -88,6 +88,7 @@ def test_lab_10_is_taken_with_its_questions(course, page):
         expect(page.get_by_role("main")).not_to_contain_text("Failed")
         picture(page, f"step-{step['step']}")
         if "lesson" in step:
+            expect(page.get_by_role("button", name="Show hint")).to_be_in_viewport(ratio=0.9)
             assert step["lesson"] not in verdict.inner_text()
             verdict.get_by_text("Show the fix").click()
             expect(verdict).to_contain_text(step["lesson"], use_inner_text=True)
@@ -155,6 +156,19 @@ def test_the_answers_of_an_earlier_step_are_folded_once_they_are_given(course, p
     expect(choice).to_be_hidden()
     summary.click()
     expect(choice).to_be_checked()
+
+
+def test_a_part_that_reveals_the_solution_is_folded(course, page):
+    begin(course, page, "13")
+    solution = page.get_by_text("--config min.insync.replicas=2")
+    expect(page.get_by_role("heading", name="What is graded")).to_be_visible()
+    expect(solution).to_be_hidden()
+    page.get_by_text("Show the exercise").click()
+    expect(solution).to_be_visible()
+    picture(page, "spoiler")
+    page.get_by_role("button", name="Show hint").click()
+    expect(page.locator(".hint")).to_be_visible()
+    expect(solution).to_be_visible()
 
 
 def test_a_diagram_follows_the_theme(tmp_path, page):

@@ -26,6 +26,8 @@ const elements = new Set([
   'tr',
   'th',
   'td',
+  'details',
+  'summary',
 ]);
 
 // As GitHub names a heading, so that the same links work there and here.
@@ -106,6 +108,20 @@ function viewOf(node, origin) {
   return h(tag, /^h\d$/.test(tag) ? { id: anchorOf(words) } : null, inside());
 }
 
+// md4c leaves HTML as text. Only the two paragraphs around a folded part become elements, as on GitHub.
+/** @param {HTMLElement} body */
+function foldDetails(body) {
+  for (const opening of body.querySelectorAll('p')) {
+    const title = /^<details>\s*<summary>(.+)<\/summary>$/.exec(opening.textContent ?? '')?.[1];
+    if (!title) continue;
+    const details = body.ownerDocument.createElement('details');
+    details.appendChild(body.ownerDocument.createElement('summary')).append(title);
+    while (opening.nextSibling && opening.nextSibling.textContent !== '</details>') details.append(opening.nextSibling);
+    opening.nextSibling?.remove();
+    opening.replaceWith(details);
+  }
+}
+
 /**
  * `title` is its first heading, `heading` the view of that, and `body` of the rest.
  * @param {string} html
@@ -115,6 +131,7 @@ export function readArticle(html, origin) {
   const { body } = new DOMParser().parseFromString(html, 'text/html');
   const heading = body.querySelector('h1');
   heading?.remove();
+  foldDetails(body);
   return {
     title: heading?.textContent ?? '',
     heading: heading && viewOf(heading, origin),
