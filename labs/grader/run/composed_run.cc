@@ -42,28 +42,22 @@ Result<ComposeService> read_service(const fs::path& solution, const std::string&
   return service;
 }
 
-// What stands for the broker; all of it ends with this, the first first.
-struct Composed {
-  std::vector<Process> recorders;  // our broker itself, or the proxies before Apache Kafka
-  std::optional<Process> behind = std::nullopt;  // that
-};
-
-Result<Composed> start_ours(const RunPlan& plan, const fs::path& folder) {
+Result<RunBroker> start_ours(const RunPlan& plan, const fs::path& folder) {
   const fs::path log = folder / "broker.log";
   auto process = TRY(launch_broker(plan.dist, folder / "server.properties", log));
   TRY(await_broker(process, log));
-  Composed composed;
+  RunBroker composed;
   composed.recorders.push_back(std::move(process));
   return composed;
 }
 
-Result<Composed> start_theirs(const KafkaEngine& engine, const fs::path& folder,
-                              const ContainerNet& net) {
+Result<RunBroker> start_theirs(const KafkaEngine& engine, const fs::path& folder,
+                               const ContainerNet& net) {
   auto kafka = start_apache_kafka(engine, folder);
   if (!kafka) {
     return std::unexpected(kafka.error());
   }
-  Composed composed{.recorders = {}, .behind = std::move(*kafka)};
+  RunBroker composed{std::move(*kafka), {}, ""};
   for (const ContainerNet::Relay& relay : net.relays()) {
     const size_t number = composed.recorders.size() + 1;
     auto proxy = start_proxy(engine, {.broker = relay.behind,
@@ -82,8 +76,8 @@ Result<Composed> start_theirs(const KafkaEngine& engine, const fs::path& folder,
 
 // The broker as the learner's compose file has it. An Error is the learner's (the broker does not
 // take what the file says), but for UnknownServerError, which is ours.
-Result<Composed> start_composed(const RunPlan& plan, const fs::path& folder,
-                                const ContainerNet& net) {
+Result<RunBroker> start_composed(const RunPlan& plan, const fs::path& folder,
+                                 const ContainerNet& net) {
   std::string properties = net.properties(folder / "data");
   if (!plan.kafka) {
     properties += fmt::format("kraftlab.evidence.path={}\n", (folder / "evidence").string());
@@ -150,13 +144,8 @@ Result<RunEnd> run_composed(const RunPlan& plan, RunData data, const fs::path& f
   ProgramPlan program = program_plan(plan, folder, "");
   program.environment.erase("BOOTSTRAP");
   auto end = run_crew({.program = program, .idle_limit_s = find_lab(data.lab)->idle_limit_s}, data);
-  if (broker->behind) {
-    TRY(check_broker(*broker->behind));
-  }
-  for (Process& recorder : broker->recorders) {
-    TRY(check_broker(recorder));
-    TRY(stop_broker(recorder));
-  }
+  TRY(broker->check());
+  TRY(broker->stop_recorders());
   return end;
 }
 

@@ -9,6 +9,7 @@
 #include "labs/local/os/installation.h"
 #include "labs/local/os/places.h"
 #include "labs/local/os/user_settings.h"
+#include "labs/local/services/broker_process.h"
 
 namespace kraftlab {
 namespace {
@@ -118,7 +119,7 @@ Result<StartedProxy> start_proxy(const KafkaEngine& engine, const ProxyPlan& pla
   return StartedProxy{std::move(process), said.substr(from, said.find('\n', from) - from)};
 }
 
-Result<ProxiedKafka> start_kafka(const KafkaPlan& plan, const RunData& data) {
+Result<RunBroker> start_kafka(const KafkaPlan& plan, const RunData& data) {
   std::optional<Process> server;
   if (plan.engine.scratch.empty()) {
     auto started = TRY(start_apache_kafka(plan.engine, plan.folder));
@@ -131,7 +132,26 @@ Result<ProxiedKafka> start_kafka(const KafkaPlan& plan, const RunData& data) {
                     .evidence = plan.folder / "evidence",
                     .log = plan.folder / "proxy.log",
                     .faults = data.faults}));
-  return ProxiedKafka{std::move(server), std::move(proxy.process), std::move(proxy.address)};
+  RunBroker broker{std::move(server), {}, std::move(proxy.address)};
+  broker.recorders.push_back(std::move(proxy.process));
+  return broker;
+}
+
+Result<> RunBroker::check() {
+  if (apache_kafka) {
+    TRY(check_broker(*apache_kafka));
+  }
+  for (Process& recorder : recorders) {
+    TRY(check_broker(recorder));
+  }
+  return {};
+}
+
+Result<> RunBroker::stop_recorders() {
+  for (Process& recorder : recorders) {
+    TRY(stop_broker(recorder));
+  }
+  return {};
 }
 
 }  // namespace kraftlab

@@ -46,11 +46,14 @@ struct StartedProxy {
 };
 Result<StartedProxy> start_proxy(const KafkaEngine& engine, const ProxyPlan& plan);
 
-// A started proxy, and the Kafka behind it if it was started too; both end with this.
-struct ProxiedKafka {
-  std::optional<Process> kafka;
-  Process proxy;
-  std::string bootstrap;
+// The processes that serve as a run's broker. They end with this.
+struct RunBroker {
+  std::optional<Process> apache_kafka;  // only if the run started it
+  std::vector<Process> recorders;       // our broker itself, or the proxies before Apache Kafka
+  std::string bootstrap;                // empty if a compose file gives the addresses
+
+  Result<> check();  // an Error if a signal has ended one of them
+  Result<> stop_recorders();
 };
 
 struct KafkaPlan {
@@ -60,6 +63,6 @@ struct KafkaPlan {
 };
 
 // server.properties and a formatted data folder are there already.
-Result<ProxiedKafka> start_kafka(const KafkaPlan& plan, const RunData& data);
+Result<RunBroker> start_kafka(const KafkaPlan& plan, const RunData& data);
 
 }  // namespace kraftlab

@@ -56,14 +56,8 @@ std::string properties(const fs::path& folder, const RunData& data, const std::s
          fmt::format("kraftlab.evidence.path={}\n{}", (folder / "evidence").string(), more);
 }
 
-struct Broker {
-  Process process;
-  std::string bootstrap;
-  std::optional<Process> behind = std::nullopt;  // Apache Kafka, when `process` is its proxy
-};
-
-Result<Broker> start_broker(const RunPlan& plan, const RunData& data, const fs::path& folder,
-                            std::optional<RunSecurity>& security) {
+Result<RunBroker> start_broker(const RunPlan& plan, const RunData& data, const fs::path& folder,
+                               std::optional<RunSecurity>& security) {
   std::string reason;
   for (int attempt = 0; attempt < port_tries; ++attempt) {
     const uint16_t port = free_port();
@@ -79,16 +73,15 @@ Result<Broker> start_broker(const RunPlan& plan, const RunData& data, const fs::
       return std::unexpected(written.error());
     }
     if (plan.kafka) {
-      auto kafka = start_kafka({*plan.kafka, folder, port}, data);
-      return kafka ? Result<Broker>(Broker{std::move(kafka->proxy), std::move(kafka->bootstrap),
-                                           std::move(kafka->kafka)})
-                   : std::unexpected(kafka.error());
+      return start_kafka({*plan.kafka, folder, port}, data);
     }
     const fs::path log = folder / "broker.log";
     auto process = TRY(launch_broker(plan.dist, folder / "server.properties", log));
     const auto ready = await_broker(process, log);
     if (ready) {
-      return Broker{std::move(process), fmt::format("127.0.0.1:{}", port)};
+      RunBroker broker{std::nullopt, {}, fmt::format("127.0.0.1:{}", port)};
+      broker.recorders.push_back(std::move(process));
+      return broker;
     }
     reason = ready.error().message;
   }
@@ -234,8 +227,9 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
     database = TRY(Database::start(data, folder, niceness));
   }
   const auto night = [&](size_t act) {
-    return pass_night(data, act,
-                      {broker.process, broker.bootstrap, folder / "broker.log", folder / "evidence"});
+    return pass_night(
+        data, act,
+        {broker.recorders.front(), broker.bootstrap, folder / "broker.log", folder / "evidence"});
   };
   CrewPlan crew{.program = program,
                 .in_turn = !data.together,
@@ -273,10 +267,7 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
                                       : send_input(broker.bootstrap, data, due);
   };
   auto end = run_crew(crew, security ? security->with_addresses() : data);
-  if (broker.behind) {
-    TRY(check_broker(*broker.behind));
-  }
-  TRY(check_broker(broker.process));
+  TRY(broker.check());
   if (database) {
     TRY(database->finish());
   }
@@ -286,7 +277,7 @@ Result<RunEnd> run_beside_broker(const RunPlan& plan, const LabCode& lab, const 
   for (const std::string& tool : called_in_vain(folder / shelf_folder)) {
     TRY(add_deed(folder, action::HiddenToolCalled{tool}));
   }
-  TRY(stop_broker(broker.process));
+  TRY(broker.stop_recorders());
   return end;
 }
 
