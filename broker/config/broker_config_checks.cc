@@ -292,8 +292,35 @@ Result<> check_broker_config(const BrokerConfig& config) {
   return {};
 }
 
+Result<> check_advertised_subset(const BrokerConfig& config) {
+  std::vector<std::string> defined;
+  for (const Listener& listener : config.listeners) {
+    defined.push_back(listener.name);
+  }
+  std::vector<std::string> advertised;
+  bool is_subset = true;
+  for (const Listener& listener : config.advertised_listeners) {
+    if (config.is_broker && !config.is_controller_listener(listener.name)) {
+      advertised.push_back(listener.name);
+      is_subset = is_subset && std::ranges::find(defined, listener.name) != defined.end();
+    }
+  }
+  if (is_subset) {
+    return {};
+  }
+  return invalid_config(fmt::format(
+      "advertised.listeners listener names must be equal to or a subset of the ones defined in "
+      "listeners. Found {}. The valid options based on the current configuration are {}",
+      join_with(",", advertised), join_with(",", defined)));
+}
+
 std::vector<std::string> broker_config_warnings(const BrokerConfig& config) {
   std::vector<std::string> warnings;
+  if (const Result<> subset = check_advertised_subset(config); !subset) {
+    warnings.push_back(subset.error().message +
+                       ". Apache Kafka would not start. Add the missing name to listeners, or "
+                       "remove it from advertised.listeners");
+  }
   if (!config.is_controller && config.controller_listener_names.size() > 1) {
     warnings.push_back(fmt::format(
         "controller.listener.names has several entries, of which a broker uses the first: {}",

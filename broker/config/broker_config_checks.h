@@ -12,6 +12,10 @@ namespace kafka {
 // The rules of Apache Kafka: roles and listeners fit, limits do not contradict each other.
 Result<> check_broker_config(const BrokerConfig& config);
 
+// Each advertised listener is among the listeners. At startup this is only a warning, because
+// released versions accept such a file.
+Result<> check_advertised_subset(const BrokerConfig& config);
+
 // What Apache Kafka does and this broker does not yet, where going on would mislead.
 Result<> check_supported(const BrokerConfig& config);
 

@@ -182,9 +182,10 @@ Result<> check_listener_changes(const BrokerConfig& before, const BrokerConfig& 
           fmt::format("Security protocol cannot be updated for existing listener {}", old.name));
     }
     if (kept == after.listeners.end() && before.advertised(old.name) != nullptr) {
+      const Result<> subset = check_advertised_subset(after);
       return refuse(fmt::format(
-          "Advertised listeners must be a subset of listeners. To remove {}, first leave it out of "
-          "advertised.listeners, and restart the broker",
+          "{}. To remove {}, first leave it out of advertised.listeners, and restart the broker",
+          subset ? "Advertised listeners must be a subset of listeners" : subset.error().message,
           old.name));
     }
   }

@@ -140,7 +140,8 @@ def test_a_listener_is_added_and_removed_while_the_broker_runs(cluster_of, tmp_p
             assert served_certificate(port, keys)
             node.restart()
         assert "Security protocol cannot be updated" in add("PLAINTEXT").err
-        assert "must be a subset" in alter(node, "--add-config", f"listeners={old.split(',')[0]}").err
+        rejected = alter(node, "--add-config", f"listeners={old.split(',')[0]}").err
+        assert "a subset of the ones defined in listeners. Found PLAINTEXT,INTERNAL. The valid options" in rejected
         assert alter(node, "--delete-config", "listeners").code == 0
         wait_until(lambda: not is_open(port), "the listener closes")
         assert add("PLAINTEXT").code == 0
