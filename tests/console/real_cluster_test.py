@@ -78,6 +78,7 @@ def test_cut_off_leader_and_lost_quorum(tmp_path, new_page):
         expect(cells(page)).to_have_text(["! thinks it leads ends at 10", "new leader ends at 10", ""])
         write(addresses[1], "payments", 5)
         expect(page.get_by_role("region", name="Node 1")).to_contain_text("1 out of sync, 5 behind")
+        page.once("dialog", lambda dialog: dialog.accept())  # this loses the quorum
         press(page, 3, "Pause")
         quorum = page.get_by_role("region", name="Quorum")
         expect(quorum).to_contain_text("The quorum is lost: it needs 2 of 3 voters, and has 1.")
