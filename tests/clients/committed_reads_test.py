@@ -5,8 +5,9 @@ from confluent_kafka import Consumer, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient
 
 from support import nodes
+from support.cluster_metadata import metadata
 from support.clusters import Cluster, combined, wait_until
-from support.traffic import QUIET, create_topic, metadata
+from support.traffic import QUIET, create_topic
 
 SEGMENT = 1 << 20  # the smallest that Apache Kafka allows
 

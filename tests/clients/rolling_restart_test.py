@@ -9,11 +9,12 @@ import collections
 import subprocess
 
 from support import nodes
+from support.cluster_metadata import metadata
 from support.clusters import Cluster, broker, combined, controller, wait_until
 from support.diagnoses import Diagnoses
 from support.members import Member, shared
 from support.share_groups import QUICK, configure_group
-from support.traffic import create_topic, metadata
+from support.traffic import create_topic
 from support.word_count import PARTITIONS, SOON, STREAMS, WORDS, Application, Counts, write_lines
 
 LINES = 100  # at a time

@@ -6,12 +6,13 @@ The same holds for a streams group (KIP-1071)."""
 import pytest
 
 from support import nodes
+from support.cluster_metadata import metadata
 from support.clusters import Cluster, broker, controller, wait_until
 from support.heartbeats import coordinator_of
 from support.members import Member, fill, shared
 from support.nodes import ApacheKafka, Kraftlab
 from support.stream_threads import RawThread, settle, word_count
-from support.traffic import create_topic, metadata
+from support.traffic import create_topic
 
 OFFSETS = "__consumer_offsets"
 PROPERTIES = {"offsets.topic.num.partitions": "1", "group.consumer.heartbeat.interval.ms": "500",

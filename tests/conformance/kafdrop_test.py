@@ -5,14 +5,14 @@ import subprocess
 
 import pytest
 from confluent_kafka import Consumer, Producer, TopicPartition
-from confluent_kafka.admin import AdminClient, NewTopic
 
 from support import nodes
+from support.cluster_metadata import metadata
 from support.clusters import Cluster, broker, controller, wait_until
 from support.diagnoses import Diagnoses
 from support.nodes import ApacheKafka, Kraftlab
 from support.producers import GROUP_KEY, RawProducer
-from support.traffic import QUIET, metadata
+from support.traffic import QUIET, create_topic
 
 ASSIGNMENT = {"orders": [[2, 3], [3, 2]], "audit": [[2], [3]]}
 GROUP = "billing"
@@ -53,12 +53,8 @@ def await_coordinator(cluster):
 
 def fill(cluster):
     bootstrap = cluster.bootstrap
-    admin = AdminClient({"bootstrap.servers": bootstrap, **QUIET})
-    topics = [NewTopic(name, len(placed), replica_assignment=placed,
-                       config={"retention.ms": "7200000"} if name == "orders" else {})
-              for name, placed in ASSIGNMENT.items()]
-    for done in admin.create_topics(topics, request_timeout=30).values():
-        done.result(30)
+    create_topic(bootstrap, "orders", assignment=ASSIGNMENT["orders"], retention_ms="7200000")
+    create_topic(bootstrap, "audit", assignment=ASSIGNMENT["audit"])
     producer = Producer({"bootstrap.servers": bootstrap, "acks": "all", **QUIET})
     for number in range(100):
         producer.produce("orders", str(number).encode(), partition=number % len(ASSIGNMENT["orders"]))
@@ -71,9 +67,7 @@ def fill(cluster):
 
 
 def partitions(cluster):
-    """As each broker sees them: Kafdrop asks any."""
-    return [p for node in cluster.brokers for topic in metadata(node.bootstrap).topics.values()
-            for p in topic.partitions.values()]
+    return [p for topic in metadata(cluster.bootstrap).topics.values() for p in topic.partitions.values()]
 
 
 def in_sync(cluster):

@@ -5,11 +5,11 @@ import socket
 import threading
 
 import pytest
-from confluent_kafka.admin import AdminClient, NewTopic
 
 from support import nodes
+from support.cluster_metadata import metadata
 from support.clusters import Cluster, broker, controller, wait_until
-from support.traffic import QUIET, Traffic, metadata
+from support.traffic import Traffic, create_topic
 
 HOUR = "3600000"
 SETTINGS = {
@@ -56,8 +56,7 @@ class LossyRelay:
 
 
 def replicate_from_1_to_2(cluster, topic):
-    admin = AdminClient({"bootstrap.servers": cluster[2].bootstrap, **QUIET})
-    admin.create_topics([NewTopic(topic, 1, replica_assignment=[[1, 2]])])[topic].result(30)
+    create_topic(cluster.bootstrap, topic, assignment=[[1, 2]])
     with Traffic(cluster[2].bootstrap, topic) as traffic:
         assert not traffic.errors
 

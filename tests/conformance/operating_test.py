@@ -5,21 +5,16 @@ import time
 
 import pytest
 from confluent_kafka import Producer
-from confluent_kafka.admin import AdminClient, NewTopic
 
+from support.cluster_metadata import metadata
 from support.clusters import Cluster, broker, combined, controller, wait_until
 from support.nodes import ApacheKafka, Kraftlab
-from support.traffic import QUIET, Traffic, create_topic, metadata
+from support.traffic import QUIET, Traffic, create_topic
 
 THREE = {i: combined(Kraftlab) for i in (1, 2, 3)}
 # With these, Apache Kafka 4.3 takes the first level of 4.4.
 NEWER = {"unstable.feature.versions.enable": "true", "unstable.api.versions.enable": "true"}
 WAY_OUT = "kafka-storage.sh format --release-version 4.3"
-
-
-def create_on(cluster, name, *replicas):
-    admin = AdminClient({"bootstrap.servers": cluster.bootstrap, **QUIET})
-    admin.create_topics([NewTopic(name, 1, replica_assignment=[list(replicas)])])[name].result(30)
 
 
 def leader_of(node, topic):
@@ -36,7 +31,7 @@ def next_offset(bootstrap, topic):
 
 def test_a_stopped_broker_counts_for_new_topics_and_the_first_group(tmp_path):
     with Cluster(tmp_path, THREE) as cluster:
-        create_on(cluster, "led", 3, 1, 2)
+        create_topic(cluster.bootstrap, "led", assignment=[[3, 1, 2]])
         assert cluster[3].stop() == 0
         create_topic(cluster[1].bootstrap, "later", replicas=3)
         with Traffic(cluster[1].bootstrap, "later") as traffic:
@@ -47,8 +42,8 @@ def test_a_stopped_broker_counts_for_new_topics_and_the_first_group(tmp_path):
 @pytest.mark.parametrize("end", ["stop", "kill"])
 def test_a_replaced_disk_serves_its_partitions_again(tmp_path, end):
     with Cluster(tmp_path, {1: controller(Kraftlab), 2: broker(Kraftlab), 3: broker(Kraftlab)}) as cluster:
-        create_on(cluster, "single", 2)
-        create_on(cluster, "double", 2, 3)
+        create_topic(cluster.bootstrap, "single", assignment=[[2]])
+        create_topic(cluster.bootstrap, "double", assignment=[[2, 3]])
         assert [next_offset(cluster.bootstrap, topic) for topic in ("single", "double")] == [0, 0]
         getattr(cluster[2], end)()
         shutil.rmtree(cluster[2].data)
@@ -61,7 +56,7 @@ def test_the_failover_can_wait_as_apache_kafkas_does(tmp_path):
     properties = {"kraftlab.fast.failover.enable": "false", "broker.session.timeout.ms": "4000"}
     with Cluster(tmp_path, THREE, properties=properties | {"broker.heartbeat.interval.ms": "300"}) as cluster:
         victim, other, _ = sorted(THREE, key=lambda i: i == cluster.quorum().leader)
-        create_on(cluster, "t", victim, other)
+        create_topic(cluster.bootstrap, "t", assignment=[[victim, other]])
         began = time.monotonic()
         cluster[victim].kill()
         wait_until(lambda: leader_of(cluster[other], "t") == other, "another leader", 60, 0.1)

@@ -3,9 +3,10 @@
 import json
 
 from support import nodes, own_tools
+from support.cluster_metadata import metadata
 from support.clusters import wait_until
 from support.security import Keys
-from support.traffic import Traffic, metadata
+from support.traffic import Traffic
 from twin.cluster.shape import NodeShape, Shape, make_cluster
 
 
@@ -24,8 +25,8 @@ class Operator:
         assert ended.code == 0, f"{words}: {ended.out}{ended.err}"
         return ended.out
 
-    def partition(self, node=1):
-        return metadata(self.cluster[node].bootstrap).topics["t"].partitions[0]
+    def partition(self):
+        return metadata(self.cluster.bootstrap).topics["t"].partitions[0]
 
     def reassign(self, replicas, options="", **more):
         plan = {"version": 1, "partitions": [{"topic": "t", "partition": 0, "replicas": replicas, **more}]}
@@ -39,10 +40,10 @@ class Operator:
         for number in (1, 2, 3):
             change(self.cluster[number].properties)
             self.cluster[number].restart()
-            wait_until(lambda number=number: len(self.partition(number).isrs) == 3, "all replicas are in sync")
+            wait_until(lambda: len(self.partition().isrs) == 3, "all replicas are in sync")
 
     def change_topics(self):
-        self.tool("topics --create --topic other --replication-factor 2")
+        own_tools.create_topic(self.cluster.bootstrap, "other", "--replication-factor", 2)
         self.tool("topics --alter --topic other --partitions 3")
         self.tool("configs --alter --topic t --add-config segment.ms=1000")
         self.tool("configs --alter --topic t --delete-config segment.ms")
@@ -74,7 +75,7 @@ class Operator:
         own_tools.check("kafka-configs", *controller, "--alter", "--broker", 2, "--delete-config", "cordoned.log.dirs")
         node.properties["log.dirs"] = kept
         node.start()
-        wait_until(lambda: len(self.partition(2).isrs) == 3, "the broker is in sync")
+        wait_until(lambda: len(self.partition().isrs) == 3, "the broker is in sync")
 
     def set_quotas(self):
         self.tool("configs --alter --entity-type clients --entity-default --add-config producer_byte_rate=1000000")
@@ -100,7 +101,7 @@ class Operator:
         self.tool(f"metadata-quorum remove-controller -i 3 -d {directory}")
         node.restart()
         self.tool(f"metadata-quorum --command-config {node.file} add-controller")
-        wait_until(lambda: len(self.partition(3).isrs) == 3, "the broker is in sync")
+        wait_until(lambda: len(self.partition().isrs) == 3, "the broker is in sync")
 
     def add_racks_and_tls(self):
         keys = Keys(self.folder)

@@ -9,9 +9,10 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource
 
+from support.cluster_metadata import metadata
 from support.clusters import Cluster, addresses, broker, combined, controller, wait_until
 from support.nodes import ApacheKafka, Kraftlab, free_ports, java, run, tool
-from support.traffic import Traffic, create_topic, metadata
+from support.traffic import Traffic, create_topic
 
 
 def partition_of(cluster, topic, partition=0):

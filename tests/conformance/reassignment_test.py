@@ -11,9 +11,10 @@ import pytest
 from confluent_kafka import Producer
 
 from support import own_tools
+from support.cluster_metadata import metadata
 from support.clusters import Cluster, broker, controller, wait_until
 from support.nodes import Kraftlab, java
-from support.traffic import QUIET, Traffic, create_topic, metadata
+from support.traffic import QUIET, Traffic, create_topic
 
 
 @pytest.fixture
@@ -30,12 +31,6 @@ def tools(request):
 
 def partition_of(cluster, topic):
     return metadata(cluster.bootstrap).topics[topic].partitions[0]
-
-
-def on_every_broker(cluster, holds, what):
-    """Each broker learns of a change by itself, and a client asks any of them."""
-    for node in cluster.brokers:
-        wait_until(lambda: holds(metadata(node.bootstrap).topics), what)
 
 
 class Reassignment:
@@ -56,7 +51,6 @@ class Reassignment:
 
 def test_a_partition_moves_under_traffic(tools, cluster, tmp_path):
     create_topic(cluster.bootstrap, "numbers", replicas=2, min_insync_replicas="1")
-    on_every_broker(cluster, lambda topics: "numbers" in topics, "the topic is known")
     before = partition_of(cluster, "numbers").replicas
     new = next(i for i in (2, 3, 4) if i not in before)
     moved = [new, before[1]]
@@ -66,7 +60,7 @@ def test_a_partition_moves_under_traffic(tools, cluster, tmp_path):
         assert "Successfully started partition reassignment for numbers-0" in reassignment.tell("--execute")
         wait_until(reassignment.verified, "the partition has moved")
         traffic.more(100)
-        on_every_broker(cluster, lambda topics: topics["numbers"].partitions[0].replicas == moved, "the move is known")
+        wait_until(lambda: partition_of(cluster, "numbers").replicas == moved, "the move is known")
         found = partition_of(cluster, "numbers")
         assert (found.replicas, sorted(found.isrs)) == (moved, sorted(moved))
         wait_until(lambda: not (pathlib.Path(cluster[before[0]].data) / "numbers-0").exists(), "the old copy is gone")
@@ -105,7 +99,6 @@ def verify_replicas(cluster, topic):
 @pytest.mark.parametrize("tools", ["java", pytest.param("ours", marks=pytest.mark.long)], indirect=True)
 def test_a_throttle_slows_a_move_down_and_is_taken_away(tools, cluster, tmp_path):
     create_topic(cluster.bootstrap, "heavy")
-    on_every_broker(cluster, lambda topics: "heavy" in topics, "the topic is known")
     producer = Producer({"bootstrap.servers": cluster.bootstrap, **QUIET})
     for _ in range(40):
         producer.produce("heavy", bytes(100_000), partition=0)

@@ -11,10 +11,11 @@ import pytest
 from confluent_kafka import Consumer, TopicPartition
 from confluent_kafka.admin import AdminClient
 
+from support.cluster_metadata import metadata
 from support.clusters import Cluster, broker, controller, wait_until
 from support.members import ask_coordinator
 from support.nodes import ApacheKafka, Kraftlab
-from support.traffic import QUIET, Traffic, create_topic, metadata
+from support.traffic import QUIET, Traffic, create_topic
 
 
 def partition_of(cluster, topic, partition=0):

@@ -7,9 +7,10 @@ import time
 import pytest
 
 from support import nodes, own_tools
+from support.cluster_metadata import metadata
 from support.clusters import wait_until
 from support.security import API_VERSIONS, Keys, served_certificate
-from support.traffic import Traffic, metadata
+from support.traffic import Traffic
 from twin.cluster.shape import NodeShape, Shape, make_cluster
 
 COMBINED = "broker,controller"

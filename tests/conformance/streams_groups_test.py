@@ -8,11 +8,11 @@ pytest.importorskip("kafka.protocol.schemas", reason="needs kafka-python 3")
 from kafka.protocol.consumer import OffsetCommitRequest  # noqa: E402
 
 from support import nodes, own_tools  # noqa: E402
+from support.cluster_metadata import metadata  # noqa: E402
 from support.clusters import wait_until  # noqa: E402
 from support.heartbeats import RawMember, coordinator_of  # noqa: E402
 from support.members import create, fill  # noqa: E402
 from support.stream_threads import RawThread, described, internal, settle, subtopology, topology, word_count  # noqa: E402
-from support.traffic import metadata  # noqa: E402
 
 PROPERTIES = {"offsets.topic.num.partitions": "1", "group.streams.initial.rebalance.delay.ms": "0",
               "group.streams.assignment.interval.ms": "0", "group.streams.num.standby.replicas": "1",

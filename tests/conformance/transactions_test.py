@@ -6,9 +6,10 @@ Each coordinates some transactional ids and leads some partitions, so markers go
 import pytest
 from confluent_kafka import Consumer, Producer, TopicPartition
 
+from support.cluster_metadata import metadata
 from support.clusters import Cluster, broker, controller
 from support.nodes import ApacheKafka, Kraftlab, java, run
-from support.traffic import QUIET, create_topic, metadata
+from support.traffic import QUIET, create_topic
 
 PARTITIONS = 4
 IDS = [f"app-{n}" for n in range(6)]

@@ -7,18 +7,13 @@ import signal
 
 import pytest
 from confluent_kafka import Consumer, Producer, TopicPartition
-from confluent_kafka.admin import AdminClient, NewTopic
 from playwright.sync_api import expect
 from real_console import RealConsole, lab_command
 
 from support import clusters, nodes, own_tools
 from support.clusters import wait_until
 from support.consoles import Console
-
-
-def create(bootstrap, name, assignment, **config):
-    admin = AdminClient({"bootstrap.servers": bootstrap})
-    admin.create_topics([NewTopic(name, len(assignment), replica_assignment=assignment, config=config)])[name].result()
+from support.traffic import create_topic
 
 
 def write(bootstrap, topic, records):
@@ -43,7 +38,7 @@ def lab_cluster(folder, page):
     lab_command(folder, "cluster", 3, "--port", port)
     try:
         addresses = [f"127.0.0.1:{port + node}" for node in range(3)]
-        create(addresses[0], "payments", [[1, 2]], **{"min.insync.replicas": "2"})
+        create_topic(",".join(addresses), "payments", assignment=[[1, 2]], min_insync_replicas="2")
         write(addresses[0], "payments", 10)
         with RealConsole(
             folder, "--cluster", "--bootstrap", ",".join(addresses), "--live", str(folder / "cluster/live")
@@ -124,7 +119,7 @@ def test_two_brokers_that_lab_did_not_start(tmp_path, new_page, kind):
         clusters.Cluster(tmp_path, parts) as cluster,
         RealConsole(tmp_path / "state", "--bootstrap", cluster[1].bootstrap) as console,
     ):
-        create(cluster[1].bootstrap, "payments", [[1, 2]])
+        create_topic(cluster.bootstrap, "payments", assignment=[[1, 2]])
         write(cluster[1].bootstrap, "payments", 10)
         page.goto(f"{console.address}/cluster")
         expect(cells(page)).to_have_text(["leader ends at 10", "in sync ends at 10"])
@@ -151,8 +146,8 @@ def test_hundreds_of_partitions_come_in_pages(tmp_path, new_page):
         nodes.Kraftlab(tmp_path) as broker,
         RealConsole(tmp_path / "state", "--bootstrap", broker.bootstrap) as console,
     ):
-        create(broker.bootstrap, "many", [[1]] * 210)
-        create(broker.bootstrap, "payments", [[1]])
+        create_topic(broker.bootstrap, "many", assignment=[[1]] * 210)
+        create_topic(broker.bootstrap, "payments", assignment=[[1]])
         page.goto(f"{console.address}/cluster")
         expect(page.get_by_text("1–50 of 211 partitions")).to_be_visible()
         page.get_by_role("button", name="Next").click()
@@ -178,7 +173,7 @@ def test_charts_have_a_past_and_a_gap_while_the_broker_is_dead(tmp_path):
         return console.json("GET", "/api/charts/groups/billing")["series"]["lag"]
 
     with nodes.Kraftlab(tmp_path) as broker:
-        create(broker.bootstrap, "payments", [[1]])
+        create_topic(broker.bootstrap, "payments", assignment=[[1]])
         write(broker.bootstrap, "payments", 30)
         consumer = Consumer({"bootstrap.servers": broker.bootstrap, "group.id": "billing"})
         commit(10)

@@ -8,9 +8,10 @@ import time
 import pytest
 from confluent_kafka import Consumer
 
+from support.cluster_metadata import metadata
 from support.clusters import Cluster, broker, combined, wait_until
 from support.nodes import Kraftlab
-from support.traffic import QUIET, Traffic, create_topic, metadata
+from support.traffic import QUIET, Traffic, create_topic
 
 FAKETIME = next(pathlib.Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"), None)
 

@@ -10,9 +10,10 @@ import shutil
 import confluent_kafka
 import pytest
 
+from support.cluster_metadata import metadata
 from support.clusters import Cluster, broker, controller
 from support.nodes import Kraftlab
-from support.traffic import Traffic, create_topic, metadata
+from support.traffic import Traffic, create_topic
 
 TOPIC = "ledger"
 

@@ -6,11 +6,11 @@ import resource
 
 import pytest
 from confluent_kafka import Producer
-from confluent_kafka.admin import AdminClient, NewTopic
 
+from support.cluster_metadata import metadata
 from support.clusters import Cluster, broker, combined, controller, wait_until
 from support.nodes import Kraftlab
-from support.traffic import QUIET, metadata
+from support.traffic import QUIET, create_topic
 
 FILE_BYTES_MAX = 500_000
 VALUE = bytes(50_000)
@@ -26,11 +26,6 @@ def full_disk(node):
     resource.prlimit(node.process.pid, resource.RLIMIT_FSIZE, (FILE_BYTES_MAX, resource.RLIM_INFINITY))
     yield
     resource.prlimit(node.process.pid, resource.RLIMIT_FSIZE, (resource.RLIM_INFINITY, resource.RLIM_INFINITY))
-
-
-def create(bootstrap, replicas):
-    admin = AdminClient({"bootstrap.servers": bootstrap, **QUIET})
-    admin.create_topics([NewTopic("t", 1, replica_assignment=[replicas])])["t"].result(30)
 
 
 def failures(bootstrap, records, timeout_ms=15_000):
@@ -53,10 +48,10 @@ def partition(node):
 )
 def test_the_others_take_over_and_the_broker_returns_when_there_is_room(tmp_path, shape, replicas):
     with Cluster(tmp_path, SHAPES[shape]) as cluster:
-        create(cluster.bootstrap, replicas)
+        create_topic(cluster.bootstrap, "t", assignment=[replicas])
         with full_disk(cluster[1]):
             assert failures(cluster.bootstrap, 20) == 0
-            assert sorted(partition(cluster[2]).isrs) == [2, 3]
+            wait_until(lambda: sorted(partition(cluster[2]).isrs) == [2, 3], "broker 2 knows the smaller ISR", 10)
             assert "is full, so other brokers take over" in cluster[1].log_text()
         wait_until(lambda: len(partition(cluster[2]).isrs) == 3, "the broker is in sync again", 60, 0.3)
 
@@ -65,7 +60,7 @@ def test_a_full_directory_beside_another_goes_offline(tmp_path):
     cluster = Cluster(tmp_path, SHAPES["three voters"])
     cluster[1].properties |= {"log.dirs": f"{tmp_path}/a,{tmp_path}/b", "metadata.log.dir": cluster[1].data}
     with cluster:
-        create(cluster.bootstrap, [1, 2, 3])
+        create_topic(cluster.bootstrap, "t", assignment=[[1, 2, 3]])
         with full_disk(cluster[1]):
             assert failures(cluster.bootstrap, 20) == 0
         assert "Stopping serving logs in dir" in cluster[1].log_text()
@@ -73,7 +68,7 @@ def test_a_full_directory_beside_another_goes_offline(tmp_path):
 
 
 def test_a_broker_that_nobody_can_replace_refuses_until_there_is_room(node):
-    create(node.bootstrap, [1])
+    create_topic(node.bootstrap, "t", assignment=[[1]])
     with full_disk(node):
         assert failures(node.bootstrap, 20, timeout_ms=1000) > 0
         assert partition(node).leader == 1

@@ -11,8 +11,8 @@ import confluent_kafka
 import pytest
 
 from support import nodes
+from support.cluster_metadata import await_topic, metadata
 from support.metrics import http_get
-from support.traffic import metadata
 from support.consoles import Requests
 
 
@@ -78,6 +78,7 @@ class Stream:
     def __init__(self, cluster, topic):
         made = cluster.tool("kafka-topics.sh", "--create", "--topic", topic, "--partitions", 3)
         assert made.returncode == 0, made.stdout + made.stderr
+        await_topic(cluster.bootstrap, topic)
         self.cluster, self.topic, self.sent, self.failures = cluster, topic, [], []
         self.connect(cluster.bootstrap)
 
@@ -115,7 +116,7 @@ class Stream:
 
 def test_watch_tells_leaders_and_the_quorum_as_they_change(whole):
     whole.tool("kafka-topics.sh", "--create", "--topic", "a-watched", "--replica-assignment", "1:2:3")
-    whole.until(lambda: "a-watched" in metadata(f"127.0.0.1:{whole.port}").topics, "node 1 knows the topic")
+    await_topic(whole.bootstrap, "a-watched")
     command = [os.path.join(os.environ["KRAFTLAB_ROOT"], "lab"), "cluster", "watch"]
     with subprocess.Popen(command, env=whole.environment, stdout=subprocess.PIPE, text=True) as watch:
         try:
@@ -162,7 +163,7 @@ def test_a_controller_that_is_cut_off_is_replaced(whole):
     others = [i for i in range(1, 4) if i != first]
     whole.until(lambda: whole.controller() in others, "another controller")
     # The node that is cut off still says that it leads, and librdkafka may ask only this node for metadata.
-    reachable = f"127.0.0.1:{whole.port + others[0] - 1}"
+    reachable = ",".join(f"127.0.0.1:{whole.port + other - 1}" for other in others)
     whole.until(lambda: first not in metadata(reachable).brokers, "the node is fenced")
     stream.connect(reachable)
     stream.send(100)

@@ -10,9 +10,9 @@ import pytest
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic
 
 from support import clusters, nodes
+from support.cluster_metadata import await_topic, metadata
 from support.folders import BUILD
 from support.members import kafka_python_member
-from support.traffic import metadata
 
 
 class Tap:
@@ -59,12 +59,12 @@ def tapped(request, tmp_path_factory):
     folder = tmp_path_factory.mktemp("tapped")
     parts = {node: clusters.combined(request.param) for node in (1, 2, 3)}
     with clusters.Cluster(folder, parts, properties={"group.initial.rebalance.delay.ms": "0"}) as cluster:
-        clusters.wait_until(lambda: all(len(metadata(node.bootstrap).brokers) == 3 for node in cluster.brokers),
-                            "each broker knows the others", 60)
+        clusters.wait_until(lambda: len(metadata(cluster.bootstrap).brokers) == 3, "each broker knows the others")
         with Tap(folder, cluster[2].bootstrap) as tap:
             topic = NewTopic("orders", num_partitions=6, replication_factor=1)
             admin = AdminClient({"bootstrap.servers": tap.bootstrap})  # its futures end with it
             admin.create_topics([topic])["orders"].result(60)
+            await_topic(cluster.bootstrap, "orders")
             yield cluster, tap
 
 

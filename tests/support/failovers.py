@@ -11,8 +11,9 @@ import time
 
 from confluent_kafka import Producer
 
+from support.cluster_metadata import metadata
 from support.clusters import wait_until
-from support.traffic import QUIET, create_topic, metadata, read_numbers
+from support.traffic import QUIET, create_topic, read_numbers
 
 TOPIC = "numbers"
 NODES = PARTITIONS = (0, 1, 2)

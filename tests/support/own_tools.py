@@ -5,6 +5,7 @@ import json
 import subprocess
 
 from support import nodes
+from support.cluster_metadata import await_topic
 from support.java_tools import Ended
 
 
@@ -25,6 +26,7 @@ def properties(*settings, option="--command-property"):
 
 def create_topic(bootstrap, topic, *options):
     check("kafka-topics", "--bootstrap-server", bootstrap, "--create", "--topic", topic, *options)
+    await_topic(bootstrap, topic)
 
 
 @contextlib.contextmanager

@@ -13,17 +13,19 @@ import time
 from confluent_kafka import Consumer, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 
+from support.cluster_metadata import await_topic
+
 QUIET = {"log_level": 0, "socket.timeout.ms": 10000}
 
 
-def create_topic(bootstrap, name, partitions=1, replicas=1, **config):
+def create_topic(bootstrap, name, partitions=1, replicas=1, assignment=None, **config):
+    """Returns when every broker of `bootstrap` knows the topic. An assignment lists each partition's brokers."""
     admin = AdminClient({"bootstrap.servers": bootstrap, **QUIET})
-    topic = NewTopic(name, partitions, replicas, config={k.replace("_", "."): v for k, v in config.items()})
+    config = {k.replace("_", "."): v for k, v in config.items()}
+    topic = (NewTopic(name, len(assignment), replica_assignment=assignment, config=config) if assignment
+             else NewTopic(name, partitions, replicas, config=config))
     admin.create_topics([topic], request_timeout=30)[name].result(30)
-
-
-def metadata(bootstrap, timeout=10):
-    return AdminClient({"bootstrap.servers": bootstrap, **QUIET}).list_topics(timeout=timeout)
+    await_topic(bootstrap, name)
 
 
 class Traffic:
