@@ -64,6 +64,7 @@ def follow_evidence(page, question):
 
 
 @pytest.mark.timeout(600)
+@pytest.mark.timing  # step 2 must fail rule 10.4, which is INCONCLUSIVE on a busy machine
 def test_lab_10_is_taken_with_its_questions(course, page):
     questions = tomllib.loads((GROUPS / "questions.toml").read_text())["questions"]
     steps = tomllib.loads((GROUPS / "author/steps.toml").read_text())["steps"]

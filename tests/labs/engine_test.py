@@ -3,6 +3,7 @@ wrong solution fails on the same rule as on our broker. All share one Kafka, whi
 each run; but for lab 03, whose Kafka is what the learner's compose file says."""
 
 import pytest
+from timed_rules import TIMED_LABS
 
 from support import grading, nodes
 
@@ -33,8 +34,14 @@ def first(folder, lab, expect):
     pytest.skip(f"no such solution of {folder.name} can run here")
 
 
-@pytest.mark.parametrize("expect", ["pass", "fail"])
-@pytest.mark.parametrize("folder, lab", ONE_NODE, ids=[folder.name for folder, _ in ONE_NODE])
+def cases():
+    for folder, lab in ONE_NODE:
+        marks = [pytest.mark.timing] if lab["id"] in TIMED_LABS else []
+        yield pytest.param(folder, lab, "pass", id=f"{folder.name}-pass")
+        yield pytest.param(folder, lab, "fail", id=f"{folder.name}-fail", marks=marks)
+
+
+@pytest.mark.parametrize("folder, lab, expect", list(cases()))
 def test_a_lab_judges_alike_on_apache_kafka(folder, lab, expect, scratch, tmp_path, compiled,
                                             monkeypatch):
     solution = first(folder, lab, expect)

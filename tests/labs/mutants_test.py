@@ -7,6 +7,7 @@ from pathlib import Path
 
 import mutants
 import pytest
+from timed_rules import TIMED_LABS
 
 from support.grading import LABS, grade, skip_without
 
@@ -47,6 +48,7 @@ def cases(everything):
     for folder, lab, name in everything:
         if (lab["id"], name) not in SURVIVORS:
             marks = [] if (lab["id"], name) in IN_CI else [pytest.mark.long]
+            marks += [pytest.mark.timing] if lab["id"] in TIMED_LABS else []
             yield pytest.param(folder, lab, name, id=f"{lab['id']}-{name}", marks=marks)
 
 

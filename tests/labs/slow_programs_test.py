@@ -5,6 +5,7 @@ import re
 import shutil
 
 import pytest
+from timed_rules import TIMED_LABS
 
 from support.folders import ROOT
 from support.grading import LABS, grade, skip_without
@@ -19,7 +20,6 @@ def compute(end):
         pass
 concurrent.futures.ThreadPoolExecutor().submit(compute, time.monotonic() + 45).result()
 """
-TIMED = ("09", "10", "19", "21")  # their subject is time, so a run may be INCONCLUSIVE
 
 
 def labs(in_ci):
@@ -52,7 +52,7 @@ def test_a_reference_that_is_suspended_four_fifths_of_the_time_does_not_fail(fol
         run = main.with_name("run")
         run.write_text(run.read_text().replace("\n", "\n" + SUSPEND_ALL, 1))
     _, verdict = grade(tmp_path, lab["id"], main.parent, timeout=800)
-    assert verdict["outcome"] == "PASS" or (lab["id"] in TIMED and "could not run" in verdict["trouble"]), verdict
+    assert verdict["outcome"] == "PASS" or (lab["id"] in TIMED_LABS and "could not run" in verdict["trouble"]), verdict
 
 
 def test_a_late_reading_is_not_held_against_a_program_that_was_suspended(tmp_path):

@@ -9,6 +9,7 @@ import os
 import subprocess
 
 import pytest
+from timed_rules import marks_for
 
 from support import cache, recordings
 from support.folders import BUILD
@@ -18,6 +19,12 @@ RUNS = int(os.environ.get("KRAFTLAB_RUNS") or 1)
 NEEDS = {lab["id"]: lab.get("needs", "") for _, lab in LABS}
 ALWAYS_LIVE = {lab["id"]: next(one for one in lab["solutions"] if one["expect"] == "pass") for _, lab in LABS}
 STATUS = {"pass": 0, "fail": 1}
+
+
+def cases():
+    for case in solutions():
+        _, _, solution, _ = case.values
+        yield pytest.param(*case.values, id=case.id, marks=[*case.marks, *marks_for(solution.get("rule"))])
 
 
 def grade_live(lab, folder, solution, state):
@@ -33,7 +40,7 @@ def grade_live(lab, folder, solution, state):
 
 
 @pytest.mark.timeout(300 + 20 * RUNS)
-@pytest.mark.parametrize("lab, folder, solution, seed", list(solutions()), indirect=["seed"])
+@pytest.mark.parametrize("lab, folder, solution, seed", list(cases()), indirect=["seed"])
 def test_solution_is_judged_as_its_lab_says(lab, folder, solution, tmp_path, compiled, seed, request):
     skip_without(NEEDS[lab])
     skip_without(solution.get("needs", ""))

@@ -6,6 +6,7 @@ import shutil
 import tomllib
 
 import pytest
+from timed_rules import marks_for
 
 from support.grading import LABS, grade, kraftlab, skip_without
 
@@ -60,6 +61,7 @@ def each_step():
         steps = steps_of(folder)
         for last, step in enumerate(steps):
             marks = [] if lab["id"] in IN_CI else [pytest.mark.long]
+            marks += marks_for(step["verdict"])
             yield pytest.param(folder, lab, steps[: last + 1], id=f"{lab['id']}-{step['step']}", marks=marks)
 
 
