@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154  # tests/run sets the folders, $only and $pattern
 # ./lab test --long: what is too slow for CI. Each part has a function long_PART.
 
-long_parts=(forms solutions bugs warnings sanitizers)
+long_parts=(forms solutions fuzzers seeds bugs warnings sanitizers)
 
 run_long() {
   local part
@@ -13,13 +13,31 @@ run_long() {
 # Everything that --all runs, with the tests that it skips and the long form of the others. The labs'
 # solutions have a part of their own.
 long_forms() {
-  KRAFTLAB_LONG=1 KRAFTLAB_SIM_SEEDS=${KRAFTLAB_SIM_SEEDS:-1000} KRAFTLAB_FAILOVERS=${KRAFTLAB_FAILOVERS:-100} run_suites
+  KRAFTLAB_LONG=1 KRAFTLAB_FAILOVERS=${KRAFTLAB_FAILOVERS:-100} run_suites
 }
 
 # Each solution on several seeds.
 long_solutions() {
   local -x KRAFTLAB_LONG=1 KRAFTLAB_RUNS=${KRAFTLAB_RUNS:-3}
   lab=all run_solutions
+}
+
+# Five minutes for each of the six.
+long_fuzzers() {
+  KRAFTLAB_FUZZ_SECONDS=${KRAFTLAB_FUZZ_SECONDS:-1800} run_fuzzers
+}
+
+long_seeds() {
+  build_optimized kraftlab-sim
+  simulate_new_seeds "$optimized" 1000
+}
+
+# simulate_new_seeds BUILD COUNT. The clock gives the first seed, so no earlier run has had these.
+simulate_new_seeds() {
+  local count=${KRAFTLAB_SIM_SEEDS:-$2} first=${KRAFTLAB_SEED:-$(date +%s%3N)}
+  local name="$count simulated seeds, from $first"
+  heading "$name"
+  record_command "$name" "$1/kraftlab-sim" --from "$first" --seeds "$count" --jobs "$(nproc)"
 }
 
 long_bugs() {
@@ -40,6 +58,6 @@ long_sanitizers() {
 # That broker is too slow for the timing tests.
 run_all_sanitized() {
   run_ctest sanitized-ctest "$sanitized" -R "^unit_node\\..*$pattern"
-  record_command "simulated seeds with sanitizers" "$sanitized/kraftlab-sim" --seeds "${KRAFTLAB_SIM_SEEDS:-100}"
+  simulate_new_seeds "$sanitized" 100
   run_parallel_tests sanitized-pytest clients faults labs
 }

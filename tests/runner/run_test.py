@@ -45,6 +45,7 @@ class Project:
         for name in re.findall(r"\w+/\w+_test.py", (TESTS / "runner/sanitizers.sh").read_text()):
             self.write(f"tests/{name}", "")
         self.write("build-release/CTestTestfile.cmake", SEEDS)
+        self.script("build-release/kraftlab-sim", 'echo "$*" >>sim-calls')
         self.write("tests/conformance/java/Some.java", "")
         self.unit_test("true")
         self.python_tests("def test_fine(): pass")
@@ -320,10 +321,30 @@ def test_the_long_run_has_every_part_and_a_sanitizers_report_fails_it(project):
     project.with_solutions()
     status, summary = project.run("--long")
     assert status == 1 and "FAILED: the sanitizers' reports" in summary
-    assert summary.endswith("\n15 passed, 1 failed, 2 skipped\n")
+    assert summary.endswith("\n17 passed, 1 failed, 2 skipped\n")
     calls = (project.root / "lab-calls").read_text()
     for call in ("sim --bugs", "-DKRAFTLAB_JUMBO=OFF -DKRAFTLAB_WERROR=ON", "-DKRAFTLAB_SANITIZE=ON"):
         assert call in calls
+
+
+def test_each_long_run_simulates_other_seeds_and_names_them_if_one_fails(project):
+    assert project.run("--long", "--only", "seeds")[0] == 0
+    project.script("build-release/kraftlab-sim", 'echo "$*" >>sim-calls; exit 1')
+    status, summary = project.run("--long", "--only", "seeds")
+    earlier, later = re.findall(r"--from (\d+) --seeds 1000 ", (project.root / "sim-calls").read_text())
+    assert 10**12 < int(earlier) < int(later)
+    assert status == 1 and f"FAILED: 1000 simulated seeds, from {later}\n" in summary
+
+
+def test_the_long_run_gives_each_fuzzer_five_minutes(project):
+    project.script("tests/fuzz/run", 'echo "$KRAFTLAB_FUZZ_SECONDS" >seconds')
+    assert project.run("--long", "--only", "fuzzers")[0] == 0
+    assert int((project.root / "seconds").read_text()) == 300 * len(list(TESTS.glob("fuzz/*_fuzz.cc")))
+
+
+def test_the_weekly_workflow_has_every_part():
+    [parts] = re.findall(r"long_parts=\((.*)\)", (TESTS / "runner/long.sh").read_text())
+    assert f"part: [{', '.join(parts.split())}]" in (TESTS.parent / ".github/workflows/weekly.yml").read_text()
 
 
 def test_every_python_package_has_a_version():

@@ -3,6 +3,7 @@
 
 # Without optimization these take five times as long, so the long run has them on the release build.
 searches='^(simulation\.Simulation|settings\.ExtremeSettings)\.'
+optimized=$build-release
 
 # build_in FOLDER TARGETS [CMAKE_OPTION...]
 build_in() {
@@ -30,16 +31,20 @@ tree_with_broker() {
   rm -rf "$1/distribution" && cp -r "$build/kafka" "$1/distribution" && cp "$1/kafka/libs/kafka-server" "$1/distribution/libs/"
 }
 
-# The broker of the packages: for the simulation's many seeds, the stock clients and the hostile ones.
-test_release_build() {
-  local folder=$build-release
-  heading "build: the optimized broker"
-  KRAFTLAB_BUILD=$folder "$root/lab" _build-release kafka-server simulation_test settings_test || stop "the optimized build failed"
+# build_optimized TARGET...
+build_optimized() {
+  heading "build with optimization: $*"
+  KRAFTLAB_BUILD=$optimized "$root/lab" _build-release "$@" || stop "the optimized build failed"
   check_warnings
-  tree_with_broker "$folder" || stop "the tree with the optimized broker could not be copied"
-  export KRAFTLAB_OPTIMIZED_DIST=$folder/distribution
+}
+
+# The broker of the packages: for the simulation's searches, the stock clients and the hostile ones.
+test_release_build() {
+  build_optimized kafka-server simulation_test settings_test
+  tree_with_broker "$optimized" || stop "the tree with the optimized broker could not be copied"
+  export KRAFTLAB_OPTIMIZED_DIST=$optimized/distribution
   heading "the simulation, on the optimized broker"
-  run_ctest optimized-ctest "$folder" -R "$searches"
+  run_ctest optimized-ctest "$optimized" -R "$searches"
 }
 
 # What CI has of the searches: the optimized build would cost it about ten minutes.
