@@ -143,8 +143,8 @@ constexpr ErrorInfo error_rows[] = {
      "The group was rebalancing, so the offset was not stored. The partition's next owner reads "
      "those records again.",
      "`CommitFailedException`, `CommitFailedError`, `RebalanceInProgressException`, "
-     "`RebalanceInProgressError`, `Broker`, `The group is rebalancing`, `A rebalance for the group "
-     "is in progress`"},
+     "`RebalanceInProgressError`, `Broker: Group rebalance in progress`, `The group is "
+     "rebalancing`, `A rebalance for the group is in progress`"},
     {RebalanceInProgress, ApiKey::Heartbeat, Contextual, "slow-rebalance", "rebalance.md",
      "This response tells a member to join again."},
     {RebalanceInProgress, any_api, Routine, "persistent-error", "rebalance.md",
@@ -287,8 +287,9 @@ constexpr ErrorInfo error_rows[] = {
      "failed`, `Not authorized to access topics`, `The client is not authorized to access this "
      "topic`"},
     {GroupAuthorizationFailed, any_api, Fatal, "not-authorized", "security.md", denied,
-     "`GroupAuthorizationException`, `GroupAuthorizationFailedError`, `Broker`, `Not authorized to "
-     "access group`, `The client is not authorized to access this group`"},
+     "`GroupAuthorizationException`, `GroupAuthorizationFailedError`, `Broker: Group authorization "
+     "failed`, `Not authorized to access group`, `The client is not authorized to access this "
+     "group`"},
     {ClusterAuthorizationFailed, any_api, Fatal, "not-authorized", "security.md", denied,
      "`ClusterAuthorizationException`, `ClusterAuthorizationFailedError`, `Broker: Cluster "
      "authorization failed`, `Cluster authorization failed`, `The client is not authorized to send "
