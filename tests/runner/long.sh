@@ -37,7 +37,14 @@ simulate_new_seeds() {
   local count=${KRAFTLAB_SIM_SEEDS:-$2} first=${KRAFTLAB_SEED:-$(date +%s%3N)}
   local name="$count simulated seeds, from $first"
   heading "$name"
-  record_command "$name" "$1/kraftlab-sim" --from "$first" --seeds "$count" --jobs "$(nproc)"
+  record_command "$name" simulate_each "$1/kraftlab-sim" < <(seq "$first" $((first + count - 1)))
+}
+
+# Each seed of the input has its own process, so a crash names its seed and stops no other.
+simulate_each() {
+  # shellcheck disable=SC2016  # the inner shell expands them
+  xargs -n 1 -P "$(nproc)" sh -c \
+    'output=$("$0" --from "$1" --seeds 1 2>&1) || { printf "%s\nfailed: %s --seed %s\n" "$output" "$0" "$1"; exit 1; }' "$1"
 }
 
 long_bugs() {

@@ -319,7 +319,7 @@ def test_the_long_run_has_every_part_and_a_sanitizers_report_fails_it(project):
     for folder in ("faults", "labs"):
         project.write(f"tests/{folder}/{folder}_test.py", (project.root / "tests/clients/some_test.py").read_text())
     project.with_solutions()
-    status, summary = project.run("--long")
+    status, summary = project.run("--long", KRAFTLAB_SIM_SEEDS="2")
     assert status == 1 and "FAILED: the sanitizers' reports" in summary
     assert summary.endswith("\n17 passed, 1 failed, 2 skipped\n")
     calls = (project.root / "lab-calls").read_text()
@@ -327,13 +327,18 @@ def test_the_long_run_has_every_part_and_a_sanitizers_report_fails_it(project):
         assert call in calls
 
 
-def test_each_long_run_simulates_other_seeds_and_names_them_if_one_fails(project):
-    assert project.run("--long", "--only", "seeds")[0] == 0
-    project.script("build-release/kraftlab-sim", 'echo "$*" >>sim-calls; exit 1')
-    status, summary = project.run("--long", "--only", "seeds")
-    earlier, later = re.findall(r"--from (\d+) --seeds 1000 ", (project.root / "sim-calls").read_text())
-    assert 10**12 < int(earlier) < int(later)
-    assert status == 1 and f"FAILED: 1000 simulated seeds, from {later}\n" in summary
+def test_each_long_run_simulates_other_seeds(project):
+    for _ in range(2):
+        assert project.run("--long", "--only", "seeds", KRAFTLAB_SIM_SEEDS="10")[0] == 0
+    assert len(set((project.root / "sim-calls").read_text().splitlines())) == 20
+
+
+def test_a_crash_of_the_simulation_names_its_seed_and_stops_no_other(project, capsys):
+    project.script("build-release/kraftlab-sim", 'echo "$*" >>sim-calls; [ "$2" != 8 ] || kill -SEGV $$')
+    status, summary = project.run("--long", "--only", "seeds", KRAFTLAB_SEED="7", KRAFTLAB_SIM_SEEDS="20")
+    assert status == 1 and "FAILED: 20 simulated seeds, from 7\n" in summary
+    assert re.findall(r"failed: .* --seed (\d+)", capsys.readouterr().out) == ["8"]
+    assert len((project.root / "sim-calls").read_text().splitlines()) == 20
 
 
 def test_the_long_run_gives_each_fuzzer_five_minutes(project):

@@ -211,7 +211,9 @@ void Checker::check_joined(const MetadataImage& image, const TopicIdPartition& k
   check_eligible(image, key, partition, before);
   before = {partition.isr, partition.leader_epoch, partition.partition_epoch, {}};
   for (const int32_t id : partition.isr) {
-    before.broker_epochs[id] = image.broker(id)->epoch;
+    if (const BrokerImage* broker = image.broker(id)) {
+      before.broker_epochs[id] = broker->epoch;
+    }
   }
   SimMachine* machine = partition.leader < 0 ? nullptr : process_of(image, partition.leader);
   Partition* leader =
@@ -231,7 +233,8 @@ void Checker::check_eligible(const MetadataImage& image, const TopicIdPartition&
     return;
   }
   for (const auto& [id, epoch] : before.broker_epochs) {
-    if (contains(partition.replicas, id) && image.broker(id)->epoch == epoch &&
+    const BrokerImage* broker = image.broker(id);  // an unregistered broker leaves the ELR, too
+    if (contains(partition.replicas, id) && broker != nullptr && broker->epoch == epoch &&
         !contains(partition.isr, id) && !contains(partition.eligible_leader_replicas, id)) {
       throw Violation("who leaves a small ISR stays eligible",
                       fmt::format("{}-{}: ISR {}, it was {}, and the ELR is {}",

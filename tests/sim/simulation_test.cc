@@ -34,6 +34,11 @@ TEST(Simulation, NoRuleIsBroken) {
   }
 }
 
+TEST(Simulation, NoRuleIsBrokenWhenABrokerOfASmallIsrIsUnregistered) {
+  const Outcome outcome = run_seed({.seed = 1798869154818, .shape = {}, .without = {}});
+  EXPECT_TRUE(outcome.ok()) << outcome.rule << ": " << outcome.what;
+}
+
 TEST(Simulation, NoRuleIsBrokenWhileReplicasMoveAllTheTime) {
   for (uint64_t seed = 5; seed <= 8; ++seed) {
     const Outcome outcome = run_seed({.seed = seed, .shape = {}, .without = {}, .moves = true});
