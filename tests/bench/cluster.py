@@ -31,7 +31,7 @@ class KafkaNode(nodes.ApacheKafka):
                 "kafka.Kafka", self.file]
 
 
-KINDS = {"ours": nodes.Kraftlab, "kafka": KafkaNode}
+KINDS = {"ours": nodes.Kraftlab, "optimized": nodes.Optimized, "kafka": KafkaNode}
 
 
 class Trio:

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from cluster import NODES, Trio
 from security import separate_from_load, start_broker
-from servers import Server, free_ports
+from servers import NAMES, Server, free_ports
 
 if TYPE_CHECKING:
     from measures import Bench
@@ -61,7 +61,7 @@ def start_three(bench: "Bench", kind: str, running: contextlib.ExitStack) -> Con
     running.callback(server.remove)
     server.start()
     bench.load("create", topic=TOPIC.removesuffix("-0"), topics=1, partitions=1)
-    return Contender("kraftlab" if kind == "ours" else "Kafka", server, len(NODES))
+    return Contender(NAMES[kind], server, len(NODES))
 
 
 def stored_bytes(contender: Contender) -> float:

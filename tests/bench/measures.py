@@ -15,7 +15,7 @@ import groups
 import growth.table
 import security
 import transactions
-from servers import ApacheKafka, Floor, Ours, free_ports
+from servers import NAMES, ApacheKafka, Floor, Optimized, Ours, free_ports
 
 MEGABYTE = 1_000_000
 BATCH_BYTES = 100 * 1000
@@ -83,6 +83,8 @@ class Bench:
             return Floor(folder, ports, self.options.programs)
         if kind == "ours":
             return Ours(folder, ports, self.options.ours)
+        if kind == "optimized":
+            return Optimized(folder, ports, cluster.KINDS[kind].tree())
         return ApacheKafka(folder, ports, self.options.kafka_libs)
 
     def usage(self):
@@ -241,7 +243,7 @@ class Bench:
     def round(self, kinds):
         measured = {}
         for kind in kinds:
-            name = {"floor": "floor", "ours": "kraftlab", "kafka": "Kafka"}[kind]
+            name = NAMES[kind]
             found = measured[name] = {}
             if "load" in self.options.only:
                 found.update(self.load_measures(kind))

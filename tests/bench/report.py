@@ -75,7 +75,7 @@ MEASURES = [
     ("evidence.fetch.chance_percent", "  two runs without one differ by", "%", None),
 ]
 
-FLOOR, OURS, KAFKA = "floor", "kraftlab", "Kafka"
+FLOOR, OURS, OPTIMIZED, KAFKA = "floor", "kraftlab", "optimized", "Kafka"
 
 
 def number(value):
@@ -118,27 +118,32 @@ def verdict(rounds, key, target):
     return f"{text} {'yes' if reached else 'NO'}", reached
 
 
+def optimized_if_measured(rounds):
+    return [OPTIMIZED] if OPTIMIZED in rounds[0] else []
+
+
 def summary(rounds):
     """The table as data."""
-    rows = []
+    rows, beside = [], optimized_if_measured(rounds)
     for key, label, unit, target in MEASURES:
-        if not any(values_of(rounds, server, key) for server in (FLOOR, OURS, KAFKA)):
+        if not any(values_of(rounds, server, key) for server in (FLOOR, OURS, KAFKA, *beside)):
             continue  # its group was not asked for
         row = {"key": key, "label": label.strip(), "unit": unit}
-        for server in (FLOOR, OURS, KAFKA):
+        for server in (FLOOR, OURS, KAFKA, *beside):
             row[server] = values_of(rounds, server, key)
             row[f"{server}/floor"] = ratios_of(rounds, server, key)
         text, row["reached"] = verdict(rounds, key, target)
         row["target"] = list(target) if target else None
         rows.append((row, [f"{label} [{unit}]", spread(row[FLOOR]), spread(row[OURS]),
                            spread(row[KAFKA]), spread(row[f"{OURS}/floor"], "x"), text,
-                           spread(row[f"{KAFKA}/floor"], "x")]))
+                           spread(row[f"{KAFKA}/floor"], "x"), *(spread(row[one]) for one in beside)]))
     return [row for row, _ in rows], [cells for _, cells in rows]
 
 
 def table(rounds):
     _, cells = summary(rounds)
-    return aligned([["", FLOOR, OURS, "Apache Kafka", f"{OURS} / floor", "target", "Kafka / floor"]] + cells)
+    return aligned([["", FLOOR, OURS, "Apache Kafka", f"{OURS} / floor", "target", "Kafka / floor",
+                     *optimized_if_measured(rounds)]] + cells)
 
 
 def aligned(lines):

@@ -1,4 +1,4 @@
-"""The three servers of the bench: how each is formatted, started and stopped.
+"""The servers of the bench: how each is formatted, started and stopped.
 
 Every server is a child of this process, listens on loopback and keeps its data in a folder of its
 own. Nothing here looks for processes by name.
@@ -12,6 +12,7 @@ import time
 from pathlib import Path
 
 CLUSTER_ID = "5L6g3nShT-eMCtK--X86sw"
+NAMES = {"floor": "floor", "ours": "kraftlab", "optimized": "optimized", "kafka": "Kafka"}  # by the word of --servers
 
 PROPERTIES = """\
 process.roles=broker,controller
@@ -141,6 +142,10 @@ class Ours(Broker):
         """Records what the broker sees into that file, as a graded run does."""
         with open(self.properties, "a") as file:
             file.write(f"kraftlab.evidence.path={evidence}\n")
+
+
+class Optimized(Ours):
+    name = "optimized"
 
 
 class ApacheKafka(Broker):

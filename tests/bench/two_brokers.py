@@ -24,7 +24,7 @@ from growth.cost import cpu_s
 from support import clusters, nodes
 from support.producers import RawProducer, error_codes
 
-KINDS = {"ours": nodes.Kraftlab, "kafka": nodes.ApacheKafka}
+KINDS = {"ours": nodes.Kraftlab, "optimized": nodes.Optimized, "kafka": nodes.ApacheKafka}
 ASSIGNMENTS = {"written": [[1, 2], [2, 1]], "idle": [[1, 2], [2, 1]], "__consumer_offsets": [[1, 2]]}
 CONSUMERS = 60
 PARTITIONS = 3000
@@ -204,12 +204,14 @@ def main():
     chosen = parser.parse_args().only or [*KINDS, "growth"]
     if "kafka" in chosen and nodes.libs() is None:
         parser.error("set KRAFTLAB_KAFKA_LIBS to the folder of Apache Kafka's jars, or add --only ours")
+    if "optimized" in chosen and not nodes.Optimized.tree().exists():
+        parser.error("build the optimized broker with ./lab bench --smoke, or add --only ours")
     os.environ["KRAFTLAB_LOG_FILE"] = ""
     for kind in (kind for name, kind in KINDS.items() if name in chosen):
         with two_brokers(kind) as cluster:
             for event in (nothing, kill, restart, pause, reassignment, creation, deletion, stop):
                 written, committed = longest_waits(cluster, event)
-                print(f"{kind.name:9}{event.__name__:13} write {written:6.2f} s, commit {committed:6.2f} s", flush=True)
+                print(f"{kind.name:10}{event.__name__:13} write {written:6.2f} s, commit {committed:6.2f} s", flush=True)
     if "growth" in chosen:
         small, large = creation_cpu_s(800), creation_cpu_s(8000)
         print(f"CPU time to create 800 partitions: {small:.2f} s; 8,000: {large:.2f} s; ratio {large / small:.1f}")

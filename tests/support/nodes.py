@@ -18,7 +18,7 @@ import subprocess
 import threading
 import time
 
-from support.folders import DIST
+from support.folders import DIST, OPTIMIZED_DIST
 
 READY = "Kafka Server started"
 CLUSTER_ID = "5L6g3nShT-eMCtK--X86sw"
@@ -194,13 +194,21 @@ class Node:
 
 class Kraftlab(Node):
     name = "kraftlab"
+    tree = staticmethod(dist)
 
     def format(self):
-        subprocess.run([dist() / "bin/kafka-storage.sh", "format", "-t", CLUSTER_ID, "-c", self.file,
+        subprocess.run([self.tree() / "bin/kafka-storage.sh", "format", "-t", CLUSTER_ID, "-c", self.file,
                         *self.format_options], check=True, capture_output=True, text=True)
 
     def start_command(self):
-        return [dist() / "bin/kafka-server-start.sh", self.file]
+        return [self.tree() / "bin/kafka-server-start.sh", self.file]
+
+
+class Optimized(Kraftlab):
+    """For the benchmarks, which compare both builds in one run."""
+
+    name = "optimized"
+    tree = staticmethod(lambda: OPTIMIZED_DIST)
 
 
 class ApacheKafka(Node):
