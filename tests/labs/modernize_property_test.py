@@ -68,9 +68,12 @@ def resolved(services, name, beside):
     base = resolved(services, own["extends"]["service"], beside) if "extends" in own else {}
     variables = as_map(beside.get(own.get("env_file"), "").splitlines())
     variables |= base.get("environment", {}) | as_map(own.get("environment", {}))
+    mounts = [*base.get("volumes", []), *own.get("volumes", [])]
+    by_target = {each["target"] if isinstance(each, dict) else each.split(":")[1]: each for each in mounts}
     return (
         base
         | own
+        | ({"volumes": list(by_target.values())} if mounts else {})
         | {
             "environment": {
                 key: re.sub(r"\$\{\w+:-([^}]*)\}", r"\1", str(value))
@@ -121,7 +124,7 @@ def assert_tools_reach(command, brokers):
     command = command if isinstance(command, str) else " ".join(command)
     assert "zk" not in command and "cub" not in command and "jps" not in command, command
     if waits := re.fullmatch(r"nc -z (\w+) (\d+)", command):
-        assert f":{waits[2]}," in brokers[waits[1]]["environment"]["KAFKA_LISTENERS"]
+        assert waits[2] in re.findall(r":(\d+)", brokers[waits[1]]["environment"]["KAFKA_LISTENERS"])
         return
     [(host, port)] = re.findall(r"/opt/kafka/bin/[a-z-]+\.sh --bootstrap-server (\w+):(\d+)", command)
     assert host == "localhost" or f"://{host}:{port}" in brokers[host]["environment"]["KAFKA_ADVERTISED_LISTENERS"]
@@ -145,6 +148,8 @@ def test_a_compose_file_is_not_harmed(seed, tmp_path):
     for names in old.clusters:
         brokers = {name: after[name] for name in names}
         assert_one_cluster(brokers, tmp_path)
+        data = [mount for each in brokers.values() for mount in each.get("volumes", []) if mount != "./certs:/certs:ro"]
+        assert len(set(data)) == len(data), "two brokers share a volume"
         for name, broker in brokers.items():
             assert broker["image"] == "apache/kafka:4.3.0"
             assert_nothing_is_dropped_silently(before[name], broker, text)
