@@ -149,7 +149,8 @@ Finding workers_take_few(const Model& model) {
     most = std::max(most, by_frame[range.frame] += range.size());
   }
   for (const AcquiredRange& range : acquisitions) {
-    if (by_frame[range.frame] > acquired_max) {
+    const bool asked_for_few = range.max_records > 0 && range.max_records <= acquired_max;
+    if (by_frame[range.frame] > acquired_max && !asked_for_few) {
       return fail_with({expected,
                         msg("frame {}: {} acquires {} orders at once", range.frame, range.client_id,
                             by_frame[range.frame]),
@@ -159,7 +160,12 @@ Finding workers_take_few(const Model& model) {
                        true);
     }
   }
-  return pass_with(expected, msg("the largest one acquired {}", most), acquisitions);
+  // Records that were acquired together are delivered again together, also beyond the limit.
+  return pass_with(expected,
+                   most > acquired_max
+                       ? msg("the broker once returned {}, more than the worker asked for", most)
+                       : msg("the largest one acquired {}", most),
+                   acquisitions);
 }
 
 // An acknowledgement came without the order's result. That may have gone to another topic.

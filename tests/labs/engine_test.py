@@ -2,6 +2,10 @@
 wrong solution fails on the same rule as on our broker. All share one Kafka, which is emptied before
 each run; but for lab 03, whose Kafka is what the learner's compose file says."""
 
+import json
+import lzma
+from pathlib import Path
+
 import pytest
 
 from support import grading, nodes
@@ -66,6 +70,15 @@ def test_each_solution_is_judged_alike_on_a_new_apache_kafka(lab, folder, soluti
                             "--solution", str(folder / solution["path"]))
     [verdict] = grading.verdicts_in(done.stdout)
     grading.check_verdict(verdict, solution)
+
+
+def test_a_worker_that_asked_for_five_orders_may_get_six(tmp_path):
+    """A run of unusual_five_tries, in which Apache Kafka delivered five orders of a dead worker after a released one."""
+    stored = Path(__file__).with_name("six_orders_from_apache_kafka.xz")
+    (tmp_path / "evidence").write_bytes(lzma.decompress(stored.read_bytes()))
+    verdict = json.loads(grading.kraftlab(tmp_path, "replay", tmp_path / "evidence", "--json").stdout)
+    [finding] = [one for one in verdict["findings"] if one["rule"] == "19.2"]
+    assert finding["outcome"] == "PASS" and "returned 6, more than the worker asked for" in str(finding), finding
 
 
 @pytest.mark.long

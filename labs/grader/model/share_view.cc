@@ -62,14 +62,14 @@ void for_share_fetches(const Model& model, const auto& visit) {
         ShareFact fact = share_fact(model, exchange, request);
         if (answer->error_code != 0) {
           fact.error = answer->error_code;
-          visit(fact, *answer, ShareFetchResponse::PartitionData{});
+          visit(fact, request, *answer, ShareFetchResponse::PartitionData{});
         }
         for (const auto& topic : answer->responses) {
           fact.topic = model.topic_named("", topic.topic_id);
           for (const auto& partition : topic.partitions) {
             fact.partition = partition.partition_index;
             fact.error = partition.error_code;
-            visit(fact, *answer, partition);
+            visit(fact, request, *answer, partition);
           }
         }
       });
@@ -107,11 +107,13 @@ const char* verb_of(AcknowledgeType type) {
 
 std::vector<AcquiredRange> acquisitions_of(const Model& model) {
   std::vector<AcquiredRange> all;
-  for_share_fetches(model, [&](const ShareFact& fact, const auto& answer, const auto& partition) {
+  for_share_fetches(model, [&](const ShareFact& fact, const auto& request, const auto& answer,
+                               const auto& partition) {
     for (const auto& range : partition.acquired_records) {
       all.push_back({{fact, range.first_offset, range.last_offset},
                      range.delivery_count,
-                     answer.acquisition_lock_timeout_ms});
+                     answer.acquisition_lock_timeout_ms,
+                     request.max_records});
     }
   });
   return all;

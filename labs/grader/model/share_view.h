@@ -35,6 +35,7 @@ struct ShareRange : ShareFact {
 struct AcquiredRange : ShareRange {
   int16_t delivery_count = 0;
   int32_t lock_ms = 0;
+  int32_t max_records = 0;  // of the request; only the mode record_limit keeps strictly to it
 };
 
 // It counts from `arrived_us`, if it took_effect().
