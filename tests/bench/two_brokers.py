@@ -211,7 +211,9 @@ def main():
         with two_brokers(kind) as cluster:
             for event in (nothing, kill, restart, pause, reassignment, creation, deletion, stop):
                 written, committed = longest_waits(cluster, event)
-                print(f"{kind.name:10}{event.__name__:13} write {written:6.2f} s, commit {committed:6.2f} s", flush=True)
+                print(
+                    f"{kind.name:10}{event.__name__:13} write {written:6.2f} s, commit {committed:6.2f} s", flush=True
+                )
     if "growth" in chosen:
         small, large = creation_cpu_s(800), creation_cpu_s(8000)
         print(f"CPU time to create 800 partitions: {small:.2f} s; 8,000: {large:.2f} s; ratio {large / small:.1f}")
