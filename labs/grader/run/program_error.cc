@@ -92,12 +92,12 @@ std::optional<ProgramError> error_with_place(OutputLines lines,
   if (auto error = error_in_template(lines, files)) {
     return error;
   }
+  const RE2 names_error(R"(^(Exception in |panic: |crash: |blocked: |  what\(\):))");
   std::string thrown;  // Java, Go and C++ name the error above the calls
   for (size_t at = 0; at < lines.size(); ++at) {
     const std::string& line = lines[at];
     const bool explains_abort = thrown.starts_with("what():") && line.starts_with("crash: ");
-    if (RE2::PartialMatch(line, R"(^(Exception in |panic: |crash: |blocked: |  what\(\):))") &&
-        !explains_abort) {
+    if (RE2::PartialMatch(line, names_error) && !explains_abort) {
       thrown = kafka::trim(line);
     }
     auto error = place_named_in(line, files);
@@ -137,11 +137,22 @@ ProgramError error_without_place(std::vector<std::string> lines) {
               lines.size() == 1 ? lines.front() : ""};  // otherwise the learner reads the output
 }
 
+// A program that prints in a loop leaves millions of lines. A compiler's error comes first, and a
+// crash comes last.
+std::vector<std::string> first_and_last_lines(std::string_view output) {
+  constexpr size_t end_bytes = size_t{128} * 1024;
+  if (output.size() <= 2 * end_bytes) {
+    return split_at('\n', std::string(output));
+  }
+  return split_at('\n', std::string(output.substr(0, end_bytes)) + '\n' +
+                            std::string(output.substr(output.size() - end_bytes)));
+}
+
 }  // namespace
 
 ProgramError first_error_in(std::string_view output, const std::vector<std::string>& files) {
   constexpr size_t text_bytes_max = 800;  // a schema registry names its reasons late
-  const std::vector<std::string> lines = split_at('\n', std::string(output));
+  const std::vector<std::string> lines = first_and_last_lines(output);
   ProgramError error =
       last_traceback(lines, files)
           .value_or(error_with_place(lines, files).value_or(error_without_place(lines)));

@@ -60,6 +60,17 @@ TEST(FirstError, WithoutAPlaceIsNoLineOfTheGrader) {
   EXPECT_EQ(error_told_in(""), ":0 ");
 }
 
+TEST(FirstError, IsSoughtOnlyAtBothEndsOfAFlood) {
+  std::string flood;
+  for (int i = 0; i < 100'000; ++i) {
+    flood += "y\n";
+  }
+  const std::string error = "./main.go:12:5: undefined: x\n";
+  EXPECT_EQ(error_told_in(error + flood + flood), "main.go:12 syntax undefined: x");
+  EXPECT_EQ(error_told_in(flood + flood + error), "main.go:12 syntax undefined: x");
+  EXPECT_EQ(error_told_in(flood + error + flood), ":0 ");
+}
+
 TEST(FirstError, IsShortValidText) {
   EXPECT_EQ(error_told_in("\x1b[1m\xff"), ":0  [1m\uFFFD");
   EXPECT_EQ(error_told_in(std::string(100'000, 'x')), ":0 " + std::string(800, 'x') + "...");
