@@ -182,7 +182,7 @@ def test_texts_come_in_the_chosen_language_as_far_as_they_exist(course, page):
     page.goto(f"{course.address}/lab/01")
     language = page.locator("select.language")
     language.select_option("ru")
-    expect(page.get_by_role("article")).to_contain_text("Цель")
+    expect(page.get_by_role("article")).to_contain_text("Что проверяется")
     page.get_by_role("link", name="Результат").click()
     expect(page.get_by_role("region", name="Вердикт")).to_contain_text("Не пройдено: топик создан не так")
     expect(page.get_by_role("region", name="Запуски")).to_contain_text("топик создан не так")

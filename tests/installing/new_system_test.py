@@ -203,7 +203,7 @@ def unpacked(release, tmp_path_factory):
     root = tmp_path_factory.mktemp("archive")
     subprocess.run(["tar", "-xf", next(release.glob("*.tar.gz")), "--strip-components=1"], cwd=root, check=True)
     folders = {"ROOT": root, "BUILD": root / "build", "DIST": root / "build/kafka", "STATE": root / ".lab"}
-    folders["OPTIMIZED_DIST"] = folders["DIST"]
+    folders |= {"OPTIMIZED_DIST": folders["DIST"], "PACKAGES": release}
     return (
         os.environ | {f"KRAFTLAB_{name}": str(path) for name, path in folders.items()} | {"LAB_PYTHON": sys.executable}
     )
