@@ -35,6 +35,7 @@ long_seeds() {
 # simulate_new_seeds BUILD COUNT. The clock gives the first seed, so no earlier run has had these.
 simulate_new_seeds() {
   local count=${KRAFTLAB_SIM_SEEDS:-$2} first=${KRAFTLAB_SEED:-$(date +%s%3N)}
+  [[ $count =~ ^[1-9][0-9]*$ ]] || stop "KRAFTLAB_SIM_SEEDS must be a number of seeds"
   local name="$count simulated seeds, from $first"
   heading "$name"
   record_command "$name" simulate_each "$1/kraftlab-sim" < <(seq "$first" $((first + count - 1)))

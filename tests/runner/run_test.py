@@ -333,6 +333,12 @@ def test_each_long_run_simulates_other_seeds(project):
     assert len(set((project.root / "sim-calls").read_text().splitlines())) == 20
 
 
+@pytest.mark.parametrize("count", ["0", "many"])
+def test_a_search_without_seeds_fails(project, count):
+    status, summary = project.run("--long", "--only", "seeds", KRAFTLAB_SIM_SEEDS=count)
+    assert status == 1 and "FAILED: KRAFTLAB_SIM_SEEDS must be a number of seeds" in summary
+
+
 def test_a_crash_of_the_simulation_names_its_seed_and_stops_no_other(project, capsys):
     project.script("build-release/kraftlab-sim", 'echo "$*" >>sim-calls; [ "$2" != 8 ] || kill -SEGV $$')
     status, summary = project.run("--long", "--only", "seeds", KRAFTLAB_SEED="7", KRAFTLAB_SIM_SEEDS="20")
