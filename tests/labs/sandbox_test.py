@@ -166,10 +166,10 @@ def test_without_bubblewrap_nothing_is_run(tmp_path):
 
 HOSTILE = {
     "bomb": "bomb() { [ $SECONDS -lt 15 ] || exit; bomb | bomb & }\nbomb\nsleep 20",
-    "delete": "rm -rf ~ /* \"$LAB_DATA\"",
+    "delete": "rm -rf \"$CLASS\" \"$LAB_DATA\"",
     "print": "yes",
     "sleep": "sleep 1000",
-    "read": "cat /root/.ssh/* ../../*/*/run /etc/shadow; env",
+    "read": "cat \"$CLASS\"/*/*/run; env",
     "connect": "for port in {9000..9100}; do (exec 3<>/dev/tcp/127.0.0.1/$port) && echo reached; done",
     "fill": "for i in {1..1000}; do head -c 30000000 /dev/zero > ~/$i; done",
     "grow": "head -c 3000000000 /dev/zero | tail -c 2900000000 | wc -c",
@@ -178,6 +178,7 @@ HOSTILE = {
 
 @needs_sandbox
 @pytest.mark.long
+@pytest.mark.timing  # on a busy machine, a sandbox gets so little CPU time that its run is INCONCLUSIVE
 @pytest.mark.timeout(900)
 def test_forty_handed_in_folders_become_one_table(tmp_path):
     folder = tmp_path / "handed-in"
@@ -186,7 +187,7 @@ def test_forty_handed_in_folders_become_one_table(tmp_path):
     programs = {f"honest{i}": f"{right}\n# {i}\n" for i in range(20)}
     programs |= {f"failing{i}": f"{wrong}\n# {i}\n" for i in range(6)}
     programs |= {f"copied{i}": right + "\n# quirky zebras juggle marmalade\n" for i in range(6)}
-    programs |= {name: f"#!/bin/bash\n{script}\n" for name, script in HOSTILE.items()}
+    programs |= {name: f"#!/bin/bash\nCLASS='{folder}'\n{script}\n" for name, script in HOSTILE.items()}
     for name, text in programs.items():
         hand_in(folder / name / "01-first-message", "")
         (folder / name / "01-first-message/run").write_text(text)
@@ -198,4 +199,4 @@ def test_forty_handed_in_folders_become_one_table(tmp_path):
         good = row["learner"].startswith(("honest", "copied"))
         assert row["on_secret_seed"].startswith("PASS" if good else "FAIL"), row
         assert ("IDENTICAL" in row["notes"]) == row["learner"].startswith("copied"), row
-    assert len(list(folder.iterdir())) == 40
+    assert {run.parts[-3]: run.read_text() for run in folder.glob("*/*/run")} == programs
