@@ -1,11 +1,24 @@
 """What a change of leader does to records."""
 
+from confluent_kafka import Producer
+
 from labs.diagnoses.scenario import Scenarios, Steps, info, problem
 from labs.diagnoses.scene import Scene, three_brokers
 from labs.two_clients import TOPIC
 from support.clusters import wait_until
 
 scenarios = Scenarios()
+
+
+def send_five_orders(producer: Producer) -> None:
+    for number in range(5):
+        producer.produce(TOPIC, b"order %d" % number)
+
+
+def kill_the_leader(s: Scene) -> None:
+    """A broker buffers its recording, so a kill right after a request would also lose that request."""
+    wait_until(lambda: any(b"order 4" in part.read_bytes() for part in s.live.glob("1-*")), "node 1 has recorded them")
+    s.cluster("kill 1")
 
 
 @scenarios.add(
@@ -20,8 +33,9 @@ def lost_leader(s: Scene) -> Steps:
     with s.producer(acks=1) as producer:
         s.send(producer, [None])
         s.cluster("cut 1 2")
-        s.send(producer, [None] * 5)
-        s.cluster("kill 1")
+        send_five_orders(producer)
+        assert producer.flush(60) == 0
+        kill_the_leader(s)
     yield "lost"
     s.write(acks="all", retries=0)
     yield "rejected"
@@ -37,11 +51,10 @@ def retry_at_the_next_leader(s: Scene) -> Steps:
     with s.producer(acks="all", linger_ms=100) as producer:
         s.send(producer, [None])
         s.cluster("cut 1 3")
-        for number in range(5):
-            producer.produce(TOPIC, b"order %d" % number)
+        send_five_orders(producer)
         logs = list(s.folder.glob(f"**/{TOPIC}-0/*.log"))
         wait_until(lambda: sum(b"order 4" in log.read_bytes() for log in logs) == 2, "node 2 has the records")
-        s.cluster("kill 1")
+        kill_the_leader(s)
         assert producer.flush(60) == 0
     yield "repeated"
 
@@ -57,8 +70,9 @@ def loss_without_acknowledgments(s: Scene) -> Steps:
     with s.producer(acks=0) as producer:
         s.send(producer, [None])
         s.cluster("cut 1 2")
-        s.send(producer, [None] * 5)
-        s.cluster("kill 1")
+        send_five_orders(producer)
+        assert producer.flush(60) == 0
+        kill_the_leader(s)
     yield "killed"
     s.cluster("heal")
     s.cluster("restart 1")
