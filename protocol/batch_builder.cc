@@ -30,7 +30,9 @@ BatchBuilder& BatchBuilder::add_at(int64_t offset, int64_t timestamp, std::optio
     base_timestamp_ = timestamp;
     max_timestamp_ = timestamp;
   }
-  const int64_t timestamp_delta = timestamp - base_timestamp_;
+  // The difference wraps around, and so does the reader's sum.
+  const auto timestamp_delta = static_cast<int64_t>(static_cast<uint64_t>(timestamp) -
+                                                    static_cast<uint64_t>(base_timestamp_));
   const auto offset_delta = static_cast<int32_t>(offset - fields_.base_offset);
   write_record(records_, timestamp_delta, offset_delta, key, value, headers);
   max_timestamp_ = std::max(max_timestamp_, timestamp);

@@ -181,7 +181,7 @@ Result<bool> RecordReader::next(RecordView& record) {
   const int64_t timestamp_delta = reader.varlong();
   record.timestamp = append_time_.value_or(static_cast<int64_t>(
       static_cast<uint64_t>(base_timestamp_) + static_cast<uint64_t>(timestamp_delta)));
-  record.offset = base_offset_ + reader.varint();
+  record.offset = add_sat(base_offset_, reader.varint());
   record.key = take_nullable(reader);
   record.value = take_nullable(reader);
   record.headers = take_headers(reader);

@@ -38,6 +38,7 @@
 
 #include "protocol/compression.h"
 #include "protocol/result.h"
+#include "protocol/saturating.h"
 #include "protocol/wire.h"
 
 namespace kafka {
@@ -94,8 +95,9 @@ class BatchView {
   int32_t base_sequence() const { return field<int32_t>(batch::base_sequence); }
   int32_t count() const { return field<int32_t>(batch::count); }
 
-  int64_t last_offset() const { return base_offset() + last_offset_delta(); }
-  int64_t next_offset() const { return last_offset() + 1; }
+  // The checksum does not cover the base offset, so it can be any number.
+  int64_t last_offset() const { return add_sat(base_offset(), last_offset_delta()); }
+  int64_t next_offset() const { return add_sat(last_offset(), 1); }
   size_t size() const { return batch::bytes_before_length_counts + static_cast<size_t>(length()); }
   // The sequence of the last record; after the largest int32 the next sequence is 0.
   int32_t last_sequence() const;

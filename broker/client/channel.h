@@ -4,9 +4,9 @@
 
 #include <optional>
 
-#include "broker/base/saturating.h"
 #include "broker/client/broker_link.h"
 #include "broker/client/worker.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "broker/base/saturating.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 

@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "broker/base/check.h"
-#include "broker/base/saturating.h"
 #include "broker/client/common/console.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 

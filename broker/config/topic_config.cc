@@ -5,10 +5,10 @@
 #include <algorithm>
 
 #include "broker/base/check.h"
-#include "broker/base/saturating.h"
 #include "broker/base/text.h"
 #include "broker/config/binding.h"
 #include "broker/config/config_table.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 namespace {

@@ -9,10 +9,10 @@
 
 #include "broker/base/check.h"
 #include "broker/base/loggers.h"
-#include "broker/base/saturating.h"
 #include "broker/io/log_format.h"
 #include "broker/io/network.h"
 #include "broker/io/peers.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 

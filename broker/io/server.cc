@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "broker/base/loggers.h"
-#include "broker/base/saturating.h"
 #include "broker/io/log_format.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 

@@ -6,7 +6,6 @@
 #include <cstdlib>
 #include <utility>
 
-#include "broker/base/saturating.h"
 #include "broker/core/group/coordinator.h"
 #include "broker/core/share/state_shard.h"
 #include "broker/core/txn/coordinator.h"
@@ -18,6 +17,7 @@
 #include "broker/node/node.h"
 #include "broker/node/security/authenticator.h"
 #include "broker/node/zookeeper/zookeeper_driver.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 

@@ -16,7 +16,6 @@
 
 #include "broker/base/check.h"
 #include "broker/base/loggers.h"
-#include "broker/base/saturating.h"
 #include "broker/config/broker_config_checks.h"
 #include "broker/core/controller/features.h"
 #include "broker/core/controller/uuids.h"
@@ -36,6 +35,7 @@
 #include "broker/node/parts.h"
 #include "broker/node/storage/producer_expiry.h"
 #include "broker/zookeeper/properties.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 

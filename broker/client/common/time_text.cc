@@ -7,8 +7,8 @@
 #include <chrono>
 #include <string>
 
-#include "broker/base/saturating.h"
 #include "broker/client/common/text.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "broker/base/saturating.h"
 #include "broker/base/text.h"
 #include "broker/client/common/time_text.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 

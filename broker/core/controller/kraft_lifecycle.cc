@@ -5,12 +5,12 @@
 #include <utility>
 
 #include "broker/base/check.h"
-#include "broker/base/saturating.h"
 #include "broker/core/controller/bootstrap.h"
 #include "broker/core/controller/features.h"
 #include "broker/core/controller/image_records.h"
 #include "broker/core/controller/kraft.h"
 #include "broker/core/controller/uuids.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 

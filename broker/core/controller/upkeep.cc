@@ -1,11 +1,11 @@
 // Upkeep: what the active controller does without being asked.
 #include <algorithm>
 
-#include "broker/base/saturating.h"
 #include "broker/config/config_def.h"
 #include "broker/core/controller/controller.h"
 #include "broker/core/controller/delegation_tokens.h"
 #include "broker/core/controller/partition_updates.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "broker/base/check.h"
-#include "broker/base/saturating.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "broker/base/java_text.h"
-#include "broker/base/saturating.h"
 #include "broker/core/group/limits.h"
 #include "broker/core/group/shard.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 

@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/base/saturating.h"
 #include "broker/core/log/file_names.h"
 #include "broker/core/log/log.h"
 #include "broker/core/log/position_cache.h"
 #include "broker/core/log/segment.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 

@@ -4,10 +4,10 @@
 //                      ^ first_dirty   ^ end
 #include <algorithm>
 
-#include "broker/base/saturating.h"
 #include "broker/core/log/cleaning.h"
 #include "broker/core/log/log.h"
 #include "broker/core/log/segment.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 

@@ -4,12 +4,12 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/base/saturating.h"
 #include "broker/core/log/epochs.h"
 #include "broker/core/log/file_names.h"
 #include "broker/core/log/log.h"
 #include "broker/core/log/producer_state.h"
 #include "broker/core/log/segment.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 

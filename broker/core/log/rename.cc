@@ -1,13 +1,13 @@
 // Log: its directory gets another name: because the topic is deleted, or because this log takes the
 // place of one in another log directory.
 #include "broker/base/check.h"
-#include "broker/base/saturating.h"
 #include "broker/core/log/deletion_queue.h"
 #include "broker/core/log/epochs.h"
 #include "broker/core/log/log.h"
 #include "broker/core/log/log_directory.h"
 #include "broker/core/log/producer_state.h"
 #include "broker/core/log/segment.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 

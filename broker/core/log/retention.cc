@@ -9,10 +9,10 @@
 // Compaction is in cleaning.h.
 #include <algorithm>
 
-#include "broker/base/saturating.h"
 #include "broker/core/log/log.h"
 #include "broker/core/log/producer_state.h"
 #include "broker/core/log/segment.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/base/saturating.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 

@@ -4,7 +4,7 @@
 #include <cmath>
 #include <numeric>
 
-#include "broker/base/saturating.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 

@@ -5,12 +5,12 @@
 #include <utility>
 
 #include "broker/base/loggers.h"
-#include "broker/base/saturating.h"
 #include "broker/config/broker_config.h"
 #include "broker/io/log_format.h"
 #include "broker/node/metrics/metrics.h"
 #include "broker/node/node.h"
 #include "broker/node/rpc/to_controller.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 

@@ -5,13 +5,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/base/saturating.h"
 #include "broker/base/text.h"
 #include "broker/core/controller/image.h"
 #include "protocol/api/17_sasl_handshake.h"
 #include "protocol/api/18_api_versions.h"
 #include "protocol/api/36_sasl_authenticate.h"
 #include "protocol/record_batch.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 namespace {

@@ -14,10 +14,10 @@
 #include <algorithm>
 
 #include "broker/base/loggers.h"
-#include "broker/base/saturating.h"
 #include "broker/io/log_format.h"
 #include "broker/node/node.h"
 #include "broker/node/parts.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 

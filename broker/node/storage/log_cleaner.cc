@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "broker/base/loggers.h"
-#include "broker/base/saturating.h"
 #include "broker/core/log/cleaning.h"
 #include "broker/io/log_format.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 

@@ -17,10 +17,10 @@
 
 #include "broker/base/check.h"
 #include "broker/base/loggers.h"
-#include "broker/base/saturating.h"
 #include "broker/core/controller/partition_change.h"
 #include "broker/io/log_format.h"
 #include "broker/node/storage/storage.h"
+#include "protocol/saturating.h"
 
 namespace kafka {
 

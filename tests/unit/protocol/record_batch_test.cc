@@ -105,6 +105,16 @@ TEST(RecordBatch, BaseOffsetAndEpochAreOutsideOfTheChecksum) {
   EXPECT_TRUE(view(bytes).crc_matches());
 }
 
+TEST(RecordBatch, OffsetsStopAtTheLargestNumber) {
+  Bytes bytes = three_records();
+  set_base_offset(bytes, INT64_MAX - 1);
+  EXPECT_EQ(view(bytes).last_offset(), INT64_MAX);
+  EXPECT_EQ(view(bytes).next_offset(), INT64_MAX);
+  std::vector<int64_t> offsets;
+  ASSERT_TRUE(for_each_record(bytes, [&](const auto& one) { offsets.push_back(one.offset); }));
+  EXPECT_EQ(offsets, (std::vector{INT64_MAX - 1, INT64_MAX, INT64_MAX}));
+}
+
 TEST(RecordBatch, MaxTimestampIsSetWithANewChecksum) {
   Bytes bytes = three_records();
   set_max_timestamp(bytes, now_ms + 99, true);

@@ -13,9 +13,9 @@
 #include <set>
 #include <variant>
 
-#include "broker/base/saturating.h"
 #include "broker/evidence/faults.h"
 #include "labs/grader/story/pictures/kinds.h"
+#include "protocol/saturating.h"
 
 namespace kraftlab::pictures {
 namespace {

@@ -80,6 +80,21 @@ TEST_F(RecoveryTest, GarbageBehindTheLastBatchIsCutForEveryByteFlipped) {
   }
 }
 
+TEST_F(RecoveryTest, ABatchWhoseOffsetsPassTheLargestNumberIsCut) {
+  create();
+  append_some(4);
+  const int64_t end = log_->log_end_offset();
+  log_.reset();
+  Bytes bytes = files_.contents(file(0, ".log"));
+  Bytes damaged = BatchBuilder().add(1, {}, {}).add(1, {}, {}).build();
+  set_base_offset(damaged, INT64_MAX);
+  bytes.insert(bytes.end(), damaged.begin(), damaged.end());
+  files_ = SimFiles();
+  files_.put(file(0, ".log"), bytes);
+  kill_and_reopen();
+  EXPECT_EQ(log_->log_end_offset(), end);
+}
+
 TEST_F(RecoveryTest, WhatFollowsATornSegmentGoesWithIt) {
   config_->segment_bytes = 500;
   create();
