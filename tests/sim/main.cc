@@ -33,6 +33,7 @@ constexpr std::string_view usage =
     "  --shape NAME   three, five, separate, two-brokers or mixed\n"
     "  --moves        replicas move between two log directories all the time\n"
     "  --replays      the only faults are clean stops and repeated requests\n"
+    "  --damage       the only faults are files that change while their broker is down\n"
     "  --jobs N       run N seeds in parallel processes (1)\n"
     "  --shrink       remove faults from a failing seed as long as it still fails\n"
     "  --trace        with --seed: print all events and the nodes' logs\n"
@@ -116,6 +117,8 @@ std::optional<Arguments> parse(int count, char** values, int& exit_code) {
       arguments.run.moves = true;
     } else if (word == "--replays") {
       arguments.run.replays = true;
+    } else if (word == "--damage") {
+      arguments.run.damage = true;
     } else if (word == "--trace") {
       arguments.run.trace = true;
     } else if (i + 1 < count && take_value(arguments, word, values[i + 1])) {
@@ -164,10 +167,11 @@ void explain(const Arguments& arguments, const Outcome& failed) {
     }
   }
   tell(again);
-  fmt::print("\nagain: {} --seed {} --seconds {}{}{}{}\n", arguments.program, failed.seed,
+  fmt::print("\nagain: {} --seed {} --seconds {}{}{}{}{}\n", arguments.program, failed.seed,
              arguments.run.seconds,
              arguments.run.shape.empty() ? "" : " --shape " + arguments.run.shape,
-             arguments.run.moves ? " --moves" : "", arguments.run.replays ? " --replays" : "");
+             arguments.run.moves ? " --moves" : "", arguments.run.replays ? " --replays" : "",
+             arguments.run.damage ? " --damage" : "");
 }
 
 // Every jobs-th seed, beginning with from + number. Returns how many failed.

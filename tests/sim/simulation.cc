@@ -49,8 +49,9 @@ class Simulation {
         run_us_(options.seconds * 1'000'000),
         heal_us_(run_us_ * 3 / 4),
         world_(options.seed, options.trace),
-        kinds_(options.replays ? std::vector{FaultKind::Stop, FaultKind::Replay}
-                               : draw_kinds(draw_)),
+        kinds_(options.replays  ? std::vector{FaultKind::Stop, FaultKind::Replay}
+               : options.damage ? std::vector{FaultKind::ChangedFiles}
+                                : draw_kinds(draw_)),
         wire_(world_),
         checker_(world_),
         history_(world_) {

@@ -23,6 +23,7 @@ struct RunOptions {
   bool trace = false;        // keep the whole story, with what the nodes log
   bool moves = false;        // replicas move between two log directories all the time
   bool replays = false;      // the only faults are clean stops and repeated requests
+  bool damage = false;       // the only faults are changed files
 };
 
 struct Outcome {
