@@ -99,15 +99,22 @@ void FaultInjector::strike(const Fault& fault) {
 }
 
 // Without other faults, the brokers know that an active controller's broker has left, also if the
-// quorum ends with it.
+// quorum ends with it. As in Apache Kafka, it does not wait for a broker that is fenced or stopping,
+// such as one that has not yet returned from a full disk.
 void FaultInjector::stop(const Fault& fault, bool is_calm) {
   const auto& node = cluster_.machine(fault.node).node;
   if (is_calm && node && node->is_active_controller()) {
-    world_.at(world_.now_us() + fault.for_us - 1, nobody, [this, fault, strikes = strikes_] {
+    auto awaited = cluster_.brokers();
+    std::erase_if(awaited, [&](int32_t id) {
+      const BrokerImage* broker = node->image().broker(id);
+      return broker == nullptr || !broker->usable();
+    });
+    const int64_t back_us = world_.now_us() + fault.for_us;
+    world_.at(back_us - 1, nobody, [this, fault, awaited, strikes = strikes_] {
       if (strikes != strikes_ || cluster_.machine(fault.node).node) {
         return;
       }
-      for (const int32_t id : cluster_.brokers()) {
+      for (const int32_t id : awaited) {
         const auto& other = cluster_.machine(id).node;
         const BrokerImage* left = other ? other->image().broker(fault.node) : nullptr;
         if (left != nullptr && left->usable() && other->is_serving()) {

@@ -39,6 +39,11 @@ TEST(Simulation, NoRuleIsBrokenWhenABrokerOfASmallIsrIsUnregistered) {
   EXPECT_TRUE(outcome.ok()) << outcome.rule << ": " << outcome.what;
 }
 
+TEST(Simulation, NoRuleIsBrokenWhenTheControllerStopsBeforeABrokerReturnsFromAFullDisk) {
+  const Outcome outcome = run_seed({.seed = 1798883967031, .shape = {}, .without = {}});
+  EXPECT_TRUE(outcome.ok()) << outcome.rule << ": " << outcome.what;
+}
+
 TEST(Simulation, NoRuleIsBrokenWhileReplicasMoveAllTheTime) {
   for (uint64_t seed = 5; seed <= 8; ++seed) {
     const Outcome outcome = run_seed({.seed = seed, .shape = {}, .without = {}, .moves = true});
