@@ -115,6 +115,13 @@ TEST(RecordBatch, OffsetsStopAtTheLargestNumber) {
   EXPECT_EQ(offsets, (std::vector{INT64_MAX - 1, INT64_MAX, INT64_MAX}));
 }
 
+TEST(RecordBatch, TimestampsAreKeptIfTheirDifferenceOverflows) {
+  const Bytes bytes = BatchBuilder().add(-1, {}, {}).add(INT64_MAX, {}, {}).build();
+  std::vector<int64_t> times;
+  ASSERT_TRUE(for_each_record(bytes, [&](const auto& one) { times.push_back(one.timestamp); }));
+  EXPECT_EQ(times, (std::vector<int64_t>{-1, INT64_MAX}));
+}
+
 TEST(RecordBatch, MaxTimestampIsSetWithANewChecksum) {
   Bytes bytes = three_records();
   set_max_timestamp(bytes, now_ms + 99, true);
