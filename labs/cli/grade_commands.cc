@@ -22,6 +22,7 @@
 #include "labs/grader/language/recorded_text.h"
 #include "labs/grader/model/access_view.h"
 #include "labs/grader/model/json_text.h"
+#include "labs/grader/run/calendar.h"
 #include "labs/grader/run/cluster_run.h"
 #include "labs/grader/run/run.h"
 #include "labs/grader/run/run_kit.h"
@@ -209,6 +210,12 @@ Result<Graded> plan_of(const Places& places, const std::string& wanted,
       return kafka::fail(kafka::ErrorCode::InvalidRequest,
                          fmt::format("lab {} is graded by logins, which only kraftlab's broker "
                                      "records; leave out --engine kafka",
+                                     lab.id));
+    }
+    if (has_calendar(code->make_data(0))) {
+      return kafka::fail(kafka::ErrorCode::InvalidRequest,
+                         fmt::format("lab {} moves the broker's clock, which only kraftlab's "
+                                     "broker allows; leave out --engine kafka",
                                      lab.id));
     }
     auto kafka = TRY(find_kafka(fs::absolute(places.state)));

@@ -129,3 +129,9 @@ def test_without_apache_kafka_it_says_how_to_get_it(tmp_path, monkeypatch):
     done = grading.kraftlab(tmp_path, "grade", "01", "--engine", "kafka", "--solution",
                             str(tmp_path))
     assert done.returncode == 1 and "./lab test --all fetches them" in done.stderr
+
+
+@pytest.mark.parametrize("lab", [NEEDS_OUR_CLOCK, "13", "14", "15", "18", "20", "25", "26", "27"])
+def test_a_lab_that_cannot_run_there_is_refused_before_the_run(lab, tmp_path):
+    done = grading.kraftlab(tmp_path, "grade", lab, "--engine", "kafka")
+    assert done.returncode == 1 and f"lab {lab} " in done.stderr and "--engine kafka" in done.stderr
