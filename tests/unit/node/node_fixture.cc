@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <chrono>
 #include <cstdlib>
 #include <future>
@@ -20,7 +21,11 @@ namespace kafka {
 
 namespace {
 
+#ifdef KRAFTLAB_SANITIZE  // it makes the node several times slower
+constexpr int wait_ms = 50'000;
+#else
 constexpr int wait_ms = 10'000;
+#endif
 constexpr int16_t create_topics_version = 7;
 
 int64_t wall_clock_ms() {
@@ -46,6 +51,8 @@ TestClient::TestClient(int32_t port) : fd_(::socket(AF_INET, SOCK_STREAM | SOCK_
   if (::connect(fd_, reinterpret_cast<sockaddr*>(&address), sizeof(address)) != 0) {
     ADD_FAILURE() << "cannot connect to port " << port;
   }
+  const timeval timeout = {.tv_sec = wait_ms / 1000};
+  EXPECT_EQ(::setsockopt(fd_, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof(timeout)), 0);
 }
 
 TestClient::~TestClient() {
@@ -58,6 +65,7 @@ void TestClient::send_bytes(std::string_view bytes) {
   while (!bytes.empty()) {
     const ssize_t sent = ::send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
     if (sent <= 0) {
+      EXPECT_NE(errno, EAGAIN) << "the node read nothing for " << wait_ms << " ms";
       return;  // the node closed: whoever receives finds out
     }
     bytes.remove_prefix(static_cast<size_t>(sent));
