@@ -15,7 +15,8 @@ with_sanitizers() {
   mkdir -p "$findings"
   # Reports go to files, because a test that kills its broker does not read the broker's output.
   # Some tests preload a library, which AddressSanitizer refuses by default.
-  local -x ASAN_OPTIONS=log_path=$findings/address:verify_asan_link_order=0
+  # An allocator that releases memory reads the clock, and so would call libfaketime while that initializes.
+  local -x ASAN_OPTIONS=log_path=$findings/address:verify_asan_link_order=0:allocator_release_to_os_interval_ms=-1
   local -x UBSAN_OPTIONS=log_path=$findings/undefined:halt_on_error=1:print_stacktrace=1
   local -x KRAFTLAB_DIST=$sanitized/distribution KRAFTLAB_OPTIMIZED_DIST=''
   "${@:2}"
