@@ -67,5 +67,6 @@ long_sanitizers() {
 run_all_sanitized() {
   run_ctest sanitized-ctest "$sanitized" -R "^unit_node\\..*$pattern"
   simulate_new_seeds "$sanitized" 100
+  heading "the suites in Python, on the sanitized broker"
   run_parallel_tests sanitized-pytest clients faults labs
 }
