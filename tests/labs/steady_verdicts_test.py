@@ -37,7 +37,8 @@ def test_files_that_have_failed_must_confirm_their_pass(tmp_path):
     unlucky = tmp_path / "unlucky"
     unlucky.touch()
     program(
-        tmp_path / "work/02-first-program", f"case $LAB_DATA in *-7/* | *-7-*) [ -e {unlucky} ] && exit;; esac; solve"
+        tmp_path / "work/02-first-program",
+        f"case ${{LAB_DATA##*/runs/}} in *-7/* | *-7-*) [ -e {unlucky} ] && exit;; esac; solve",
     )
 
     def graded(seed):
