@@ -100,7 +100,8 @@ Turns::World NodeParts::world_of_turns() {
               }};
 }
 
-// Requests that wait are tried as long as others may wait for that; the rest in the next event.
+// Requests that wait are tried for one turn; the rest in a later event. The loop takes only 128
+// ready sockets between two such events, so a client behind thousands waits for dozens of turns.
 void NodeParts::try_parked() {
   constexpr int steps_per_look = 32;  // at the clock
   int64_t end_us = 0;
@@ -109,7 +110,7 @@ void NodeParts::try_parked() {
       continue;
     }
     const int64_t now_us = host->work_clock_us();
-    end_us = end_us == 0 ? now_us + Turns::event_us_max : end_us;
+    end_us = end_us == 0 ? now_us + Turns::turn_us_max : end_us;
     if (now_us >= end_us) {
       slow_events.note("requests that wait for partitions");
       tried_parked_ = true;

@@ -249,14 +249,15 @@ def describe_one_broker_often(port, broker_id=1, times=5000):
     return len(ask(port, describe_configs_request(broker_id, times)))
 
 
-def leave_with_many_parked(port, topic, connections=3000, fetches=120):
-    """Connections that go away all at once, while each has so many fetches that wait."""
+def many_parked(port, topic, connections=3000, fetches=120):
+    """An ExitStack of connections, each of which has so many fetches that wait."""
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (max(soft, min(hard, connections + 1000)), hard))
     request = fetch_request(topic, [0]) * fetches
     with contextlib.ExitStack() as all_of_them:
         for _ in range(connections):
             all_of_them.enter_context(connect(port)).sendall(request)
+        return all_of_them.pop_all()
 
 
 def metadata_of_unknown_topics(port, names=30_000):

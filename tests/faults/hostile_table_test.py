@@ -42,7 +42,7 @@ WORK = {
     "Produce requests that unpack to much, from clients that leave": lambda port: load.leave_bombs(port, "packed"),
     "500 new connections": load.connect_at_once,
     "a DescribeConfigs that names the broker 5,000 times": load.describe_one_broker_often,
-    "3,000 connections with 120 parked fetches each": lambda port: load.leave_with_many_parked(port, "honest"),
+    "3,000 connections with 120 parked fetches each": lambda port: load.many_parked(port, "honest").close(),
     "a Metadata with 30,000 unknown names": load.metadata_of_unknown_topics,
     "a DeleteTopics of 100,000 unknown topics": lists.delete_unknown_topics,
     "an ElectLeaders of 100,000 partitions": lists.elect_unknown_partitions,
@@ -99,3 +99,19 @@ def test_no_client_stops_the_others(tmp_path, attackers, records, rows):
     table = "".join(f"\n{wait:8.0f} ms {growth:6.0f} MB  {name}" for name, wait, growth in seen)
     print(table)
     assert all(wait < factor * LONGEST_WAIT_MS and growth <= GROWTH_MB for _, wait, growth in seen), table
+
+
+@pytest.mark.long
+@pytest.mark.timing
+def test_a_request_behind_thousands_of_closed_connections_is_served_soon(tmp_path):
+    """The pause puts all of them before the honest request, which the table's row does only by chance."""
+    if is_quick_build():
+        pytest.skip("needs the optimized broker")
+    with Kraftlab(tmp_path / "node", {"kraftlab.live.path": tmp_path / "live"}) as node:
+        load.create_topic(node.port, "honest")
+        with load.HonestClient(node, "honest") as honest, load.many_parked(node.port, "honest") as connections:
+            honest.longest_wait_ms(requests=100)
+            with load.paused(node):
+                connections.close()
+            wait = honest.longest_wait_ms(requests=100)
+    assert wait < LONGEST_WAIT_MS / 2  # in the table, the connections' own requests need the other half
