@@ -44,6 +44,11 @@ TEST(Simulation, NoRuleIsBrokenWhenTheControllerStopsBeforeABrokerReturnsFromAFu
   EXPECT_TRUE(outcome.ok()) << outcome.rule << ": " << outcome.what;
 }
 
+TEST(Simulation, NoRuleIsBrokenWhenALeaderChangesTheVotersAndResignsInOneStep) {
+  const Outcome outcome = run_seed({.seed = 1798915126720, .shape = {}, .without = {}});
+  EXPECT_TRUE(outcome.ok()) << outcome.rule << ": " << outcome.what;
+}
+
 TEST(Simulation, NoRuleIsBrokenWhileReplicasMoveAllTheTime) {
   for (uint64_t seed = 5; seed <= 8; ++seed) {
     const Outcome outcome = run_seed({.seed = seed, .shape = {}, .without = {}, .moves = true});

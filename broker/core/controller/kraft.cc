@@ -170,7 +170,10 @@ Result<> Kraft::append_control(std::vector<RaftControlRecord> records, TimeMs no
   TRY(append_control_batch(records, place, batch));
   const int64_t last_offset = place.base_offset + static_cast<int64_t>(records.size()) - 1;
   TRY(append(std::move(batch), last_offset, now_ms));
-  pending_.push_back({{}, std::move(records), place.base_offset, last_offset, place.timestamp});
+  // It may have resigned in the same step, and then the next leader may replace this batch.
+  if (raft_->is_leader()) {
+    pending_.push_back({{}, std::move(records), place.base_offset, last_offset, place.timestamp});
+  }
   return {};
 }
 
