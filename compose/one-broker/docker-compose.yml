@@ -83,12 +83,12 @@ services:
       timeout: 5s
       retries: 30
 
-  # Starts no container. It builds the same image as kraftlab:latest, for your own compose files.
+  # `docker compose build latest` tags the same image as kraftlab:latest, for your own compose files.
   latest:
     <<: *builder
     image: kraftlab:latest
+    profiles: [latest]  # so that `up` does not need that tag
     scale: 0
-    depends_on: [broker]
 
 volumes:
   broker:

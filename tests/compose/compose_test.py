@@ -183,7 +183,7 @@ def test_the_file_runs_this_release_and_builds_each_tag_once(file):
     """Two builds of one tag race in containerd's image store."""
     ours = [each for name, each in yaml.safe_load(file.read_text())["services"].items() if name != "kafdrop"]
     assert [each["image"] for each in ours if "build" in each] == [RELEASE_IMAGE, IMAGE]
-    assert {each["image"] for each in ours if each.get("scale") != 0} == {RELEASE_IMAGE}
+    assert {each["image"] for each in ours if "profiles" not in each} == {RELEASE_IMAGE}
     assert {each["pull_policy"] for each in ours} == {"never"}
 
 
