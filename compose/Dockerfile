@@ -41,7 +41,8 @@ RUN set -eu; \
     if [ ! -d build/kafka ]; then \
       cmake --preset "$PRESET" -B build -DCMAKE_EXE_LINKER_FLAGS=-s \
         -DKRAFTLAB_TESTS=OFF -DKRAFTLAB_BENCH=OFF; \
-      cmake --build build --target distribution -j "$(./lab _jobs)"; \
+      mkdir .lab; \
+      ./lab _build distribution; \
     fi; \
     mkdir -p /image/opt /image/etc/kafka/secrets /image/var/lib/kafka/live /image/mnt/shared/config; \
     cp -r build/kafka /image/opt/kafka; \
