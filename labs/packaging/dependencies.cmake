@@ -7,13 +7,25 @@ macro(require found package)  # the package has its name in packages.txt
   endif()
 endmacro()
 
+# A library that is found below a prefix has its headers there, and the precompiled headers need them, too.
+cmake_path(CONVERT "$ENV{CMAKE_PREFIX_PATH}" TO_CMAKE_PATH_LIST prefixes)
+foreach(prefix IN LISTS CMAKE_PREFIX_PATH prefixes)
+  if(IS_DIRECTORY "${prefix}/include")
+    include_directories(SYSTEM "${prefix}/include")
+  endif()
+endforeach()
+
+# The compiler's implicit folders include those of its flags. CMake leaves them out of the command line.
 macro(require_header variable header package)
-  find_path(${variable} ${header})
+  find_path(${variable} ${header} HINTS ${CMAKE_CXX_IMPLICIT_INCLUDE_DIRECTORIES})
   require(${variable} ${package})
+  if(${variable})
+    include_directories(SYSTEM ${${variable}})
+  endif()
 endmacro()
 
 macro(require_library variable name package)
-  find_library(${variable} ${name})
+  find_library(${variable} ${name} PATHS ${CMAKE_CXX_IMPLICIT_LINK_DIRECTORIES})
   require(${variable} ${package})
 endmacro()
 

@@ -118,6 +118,26 @@ def test_cmake_names_the_command_that_installs_every_missing_library(tmp_path):
     assert [re.sub(r"1\.\d+-dev", "1.81-dev", name) for name in named] == needed
 
 
+@pytest.mark.parametrize(
+    "variable, value",
+    [("CMAKE_PREFIX_PATH", "{}"), ("CMAKE_INCLUDE_PATH", "{}/include"), ("CXXFLAGS", "-I{}/include"), ("CPPFLAGS", "-isystem {}/include")],
+)
+def test_the_compiler_gets_a_header_from_where_the_user_says(project, monkeypatch, variable, value):
+    (project.root / "prefix/include").mkdir(parents=True)
+    (project.root / "prefix/include/only_here.h").write_text("constexpr int only_here = 1;\n")
+    project.edit(FILES[0], "#include <only_here.h>\nstatic_assert(only_here == 1);")
+    lists, rooms = project.root / "CMakeLists.txt", "include(labs/packaging/units.cmake)"
+    finding = """include(labs/packaging/dependencies.cmake)
+        require_header(ONLY_HERE only_here.h only-here)
+        if(missing_packages)
+          message(FATAL_ERROR ${missing_packages})
+        endif()
+        """
+    lists.write_text(lists.read_text().replace(rooms, finding + rooms))
+    monkeypatch.setenv(variable, value.format(project.root / "prefix"))
+    assert project.build() == (["core"], "")
+
+
 def test_a_long_build_says_how_far_it_is_and_names_a_note(project):
     (project.root / "labs/cli/build_seconds.txt").write_text("300 slow_step\n")
     with open(project.root / "CMakeLists.txt", "a") as file:
