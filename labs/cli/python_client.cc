@@ -25,6 +25,13 @@ int install_python_client(const Places& places) {
   const std::string venv = std::filesystem::absolute(places.state) / "venv";
   if (const std::string own = from_environment("LAB_PYTHON");
       !own.empty() && !own.starts_with(venv)) {
+    const auto tried =
+        output_of({.arguments = {own, "-c", "import confluent_kafka.schema_registry.avro, psycopg"}},
+                  std::chrono::steady_clock::now() + std::chrono::seconds(30));
+    if (tried && tried->exit_code == 0) {
+      fmt::print("confluent-kafka and psycopg are already installed for {}.\n", own);
+      return 0;
+    }
     return refuse(
         fmt::format("LAB_PYTHON selects your own interpreter. Unset it, or run: {} -m pip "
                     "install 'confluent-kafka[avro]' 'psycopg[binary]'",

@@ -2,6 +2,7 @@
 
 import re
 import subprocess
+import sys
 
 import pytest
 
@@ -56,6 +57,27 @@ def test_the_workbenchs_host_gets_no_command_of_the_container(request, tmp_path)
     for words in (["up", "--port", port], ["switch", "two-brokers"]):
         said = lab(*words).stdout
         assert f"127.0.0.1:{port}" in said and "kcat: docker compose run lab\n" in said and "Console: http" in said
+        assert f"Only that shell can reach 127.0.0.1:{port}" in said
         assert not re.search(r"export |\./lab \w|kafka-\S+\.sh", said), said
     assert lab("cluster", "3", "--port", port).returncode == 1
     assert "open it: docker compose run lab" in lab("env").stderr
+
+
+def test_the_workbenchs_host_learns_where_the_logins_are(request, tmp_path):
+    lab = Lab(tmp_path)
+    request.addfinalizer(lambda: lab("down"))
+    lab.options["env"]["KRAFTLAB_HOST_COMMAND"] = "docker compose run lab"
+    said = lab("up", "--secure", "--port", str(nodes.free_block(4))).stdout
+    assert f"client files in {lab.state}/broker/secure," in said and "$LOGINS" not in said, said
+    assert (lab.state / "broker/secure/admin.conf").exists()
+
+
+def test_install_python_asks_only_for_what_the_users_interpreter_lacks(tmp_path):
+    lab = Lab(tmp_path)
+    lab.options["env"]["LAB_PYTHON"] = sys.executable
+    done = lab("install-python")
+    assert done.returncode == 0 and "already" in done.stdout, done.stdout + done.stderr
+    subprocess.run([sys.executable, "-m", "venv", "--without-pip", tmp_path / "empty"], check=True)
+    lab.options["env"]["LAB_PYTHON"] = str(tmp_path / "empty/bin/python")
+    done = lab("install-python")
+    assert done.returncode != 0 and f"{tmp_path}/empty/bin/python -m pip install" in done.stderr
