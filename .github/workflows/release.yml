@@ -19,12 +19,12 @@ jobs:
           apt-get update
           apt-get install -y --no-install-recommends ca-certificates git
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # The version comes from git describe.
           persist-credentials: false
       - run: ./lab release "$GITHUB_REF_NAME"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: packages
           path: |
@@ -47,7 +47,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           name: packages
       - name: Build the image from the archive's programs
@@ -59,8 +59,33 @@ jobs:
           docker build -t kraftlab -t "kraftlab:$version" -f tree/compose/Dockerfile tree
           docker save kraftlab | gzip >kraftlab-image.tar.gz
           sha256sum kraftlab-image.tar.gz >kraftlab-image.tar.gz.sha256
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: image
           path: kraftlab-image.tar.gz*
           if-no-files-found: error
+
+  # A maintainer reads the draft, and publishes it.
+  draft:
+    needs: image
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v8
+        with:
+          name: packages
+          path: files
+      - uses: actions/download-artifact@v8
+        with:
+          name: image
+          path: files
+      - name: Attach the files to a draft release
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+        run: |
+          manual="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/notes/manual"
+          gh release create "$GITHUB_REF_NAME" files/* --draft --verify-tag --title "kraftlab ${GITHUB_REF_NAME#v}" \
+            --notes "The manual says how to [install]($manual/installing.md) and [upgrade]($manual/releases.md) kraftlab."

@@ -26,15 +26,15 @@ jobs:
           apt-get update
           apt-get install -y --no-install-recommends ca-certificates git procps zstd
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0 # Some tests read the commits of earlier releases.
           persist-credentials: false
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v6
         with:
           go-version: "1.25" # Debian's Go is too old for lab 19 and the twin test.
           cache: false
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: |
             ~/.cache
@@ -42,13 +42,13 @@ jobs:
             ~/go/pkg/mod
           key: ${{ inputs.name }}-${{ github.sha }}
           restore-keys: ${{ inputs.name }}-
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         if: inputs.artifact
         with:
           name: ${{ inputs.artifact }}
           path: build/release
       - run: ${{ inputs.command }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: test-reports-${{ inputs.name }}

@@ -100,8 +100,8 @@ def test_a_template_serves_three_learners_and_their_teacher(release, tmp_path):
     assert {"LICENSE", "NOTICE"} <= names
     workflow = yaml.safe_load((course / ".github/workflows/classroom.yml").read_text())
     steps = workflow["jobs"]["grade"]["steps"]
-    assert [step["with"]["command"] for step in steps if "command" in step.get("with", {})] == [
-        "./lab grade 01", "./lab grade 02"]
+    assert [(step["run"], step["if"]) for step in steps if step.get("name", "").startswith("lab ")] == [
+        ("./lab grade 01", "${{ !cancelled() }}"), ("./lab grade 02", "${{ !cancelled() }}")]
     for name, solution in {"anna": CONSOLE, "ben": LATEST, "carla": None}.items():
         learner = dict(os.environ, KRAFTLAB_STATE=str(tmp_path / name), KRAFTLAB_WORK=str(tmp_path / name / "work"),
                        KRAFTLAB_BUILD=str(course / "build"))

@@ -1,11 +1,11 @@
 name: Autograding
 on: [push, workflow_dispatch]
-permissions: {checks: write, actions: read, contents: read}
+permissions: {contents: read}
 jobs:
   grade:
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - name: what the learners' programs need
         run: |
           sudo apt-get update -q
@@ -16,11 +16,6 @@ jobs:
       - name: what a teacher collects
         if: always()
         run: ./lab export --to handed-in || true
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with: {name: handed-in, path: handed-in, if-no-files-found: ignore}
-      - uses: classroom-resources/autograding-grading-reporter@v1
-        if: always()
-        env:
-@results@
-        with: {runners: "@runners@"}
