@@ -6,6 +6,7 @@
 #include "broker/evidence/quorum_events.h"
 #include "broker/evidence/state.h"
 #include "labs/grader/diagnoses/statuses.h"
+#include "labs/grader/model/fetcher_client.h"
 #include "protocol/frame.h"
 #include "protocol/record_batch.h"
 
@@ -126,8 +127,8 @@ Recording Window::recording() const {
 }
 
 bool Window::is_between_nodes(const Entry& entry, const std::string& client_id) {
-  if ((client_id.starts_with("broker-") && client_id.contains("-fetcher-")) ||
-      (entry.type == Type::Connection && entry.text == "CONTROLLER")) {
+  const bool is_to_controller = entry.type == Type::Connection && entry.text == "CONTROLLER";
+  if (is_to_controller || is_fetcher_client_id(client_id)) {
     node_connections_.insert(entry.connection);
   } else if (entry.type == Type::Connection || entry.type == Type::Disconnection) {
     node_connections_.erase(entry.connection);

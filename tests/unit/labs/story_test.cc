@@ -110,6 +110,14 @@ TEST_F(StoryWords, ProcessesWithOneClientIdShareANameOnlyOneAfterTheOther) {
   EXPECT_EQ(story_of(model(), {}, entries).clients, (Lines{"shop", "shop (2)"}));
 }
 
+TEST_F(StoryWords, AFollowerIsNoClientOnAnyListener) {
+  produce({{0, 1}});
+  client = 2;
+  client_id = "broker-3-fetcher-0";
+  look_up("orders");
+  EXPECT_EQ(story_of(model(), {}, entries).clients, Lines{"shop"});
+}
+
 TEST_F(StoryWords, AConnectionWhoseProcessIsNotKnownIsNoNewClient) {
   for (client = 1; client <= 3; ++client) {
     produce({{0, 1}});

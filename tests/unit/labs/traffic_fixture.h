@@ -27,6 +27,7 @@ class RecordedTraffic {
   uint64_t client = 1;  // its connection and its process
   int16_t error = 0;    // of the next requests
   int64_t timestamp_ms = 0;
+  std::string client_id = "shop";
   std::map<int32_t, int64_t> log_ends;
 
   RecordedTraffic() { event(kafka::evidence::PartitionLayout{{"orders", 0}, id_, {1}, {0}}); }
@@ -100,7 +101,7 @@ class RecordedTraffic {
     kafka::Writer asked;
     kafka::Writer answered;
     EXPECT_TRUE(kafka::encode_request_frame(
-        {static_cast<int16_t>(Request::key), version, 1, "shop"}, request, asked));
+        {static_cast<int16_t>(Request::key), version, 1, client_id}, request, asked));
     EXPECT_TRUE(kafka::encode_response_frame(version, 1, response, answered));
     kafka::evidence::set_request(add(Type::Request),
                                  kafka::text_of(asked.bytes()).substr(kafka::frame_size_bytes));
