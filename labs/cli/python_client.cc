@@ -25,9 +25,9 @@ int install_python_client(const Places& places) {
   const std::string venv = std::filesystem::absolute(places.state) / "venv";
   if (const std::string own = from_environment("LAB_PYTHON");
       !own.empty() && !own.starts_with(venv)) {
-    const auto tried =
-        output_of({.arguments = {own, "-c", "import confluent_kafka.schema_registry.avro, psycopg"}},
-                  std::chrono::steady_clock::now() + std::chrono::seconds(30));
+    const auto tried = output_of(
+        {.arguments = {own, "-c", "import confluent_kafka.schema_registry.avro, psycopg"}},
+        std::chrono::steady_clock::now() + std::chrono::seconds(30));
     if (tried && tried->exit_code == 0) {
       fmt::print("confluent-kafka and psycopg are already installed for {}.\n", own);
       return 0;

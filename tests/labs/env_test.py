@@ -73,11 +73,13 @@ def test_the_workbenchs_host_learns_where_the_logins_are(request, tmp_path):
 
 
 def test_install_python_asks_only_for_what_the_users_interpreter_lacks(tmp_path):
+    subprocess.run([sys.executable, "-m", "venv", "--without-pip", tmp_path / "own"], check=True)
+    [packages] = tmp_path.glob("own/lib/*/site-packages")
     lab = Lab(tmp_path)
-    lab.options["env"]["LAB_PYTHON"] = sys.executable
+    lab.options["env"]["LAB_PYTHON"] = str(tmp_path / "own/bin/python")
+    for module in ("confluent_kafka/schema_registry/avro", "psycopg"):
+        done = lab("install-python")
+        assert done.returncode != 0 and f"{tmp_path}/own/bin/python -m pip install" in done.stderr
+        (packages / module).mkdir(parents=True)
     done = lab("install-python")
-    assert done.returncode == 0 and "already" in done.stdout, done.stdout + done.stderr
-    subprocess.run([sys.executable, "-m", "venv", "--without-pip", tmp_path / "empty"], check=True)
-    lab.options["env"]["LAB_PYTHON"] = str(tmp_path / "empty/bin/python")
-    done = lab("install-python")
-    assert done.returncode != 0 and f"{tmp_path}/empty/bin/python -m pip install" in done.stderr
+    assert done.returncode == 0 and "already installed" in done.stdout, done.stdout + done.stderr

@@ -120,7 +120,12 @@ def test_cmake_names_the_command_that_installs_every_missing_library(tmp_path):
 
 @pytest.mark.parametrize(
     "variable, value",
-    [("CMAKE_PREFIX_PATH", "{}"), ("CMAKE_INCLUDE_PATH", "{}/include"), ("CXXFLAGS", "-I{}/include"), ("CPPFLAGS", "-isystem {}/include")],
+    [
+        ("CMAKE_PREFIX_PATH", "{}"),
+        ("CMAKE_INCLUDE_PATH", "{}/include"),
+        ("CXXFLAGS", "-I{}/include"),
+        ("CPPFLAGS", "-isystem {}/include"),
+    ],
 )
 def test_the_compiler_gets_a_header_from_where_the_user_says(project, monkeypatch, variable, value):
     (project.root / "prefix/include").mkdir(parents=True)
