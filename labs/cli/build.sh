@@ -139,14 +139,25 @@ plan_build() {  # plan_build TARGET...
   if ((left > 120)); then say "Meanwhile, read notes/topic.md: how Kafka names and keeps your messages."; fi
 }
 
-# Builds a part of the plan. The progress that it shows is that of the whole plan.
-build_stage() {  # build_stage TARGET...
-  local log=$state/build.log jobs target
+make_targets() {  # make_targets TARGET...
+  local log=$state/build.log jobs
   jobs=$(build_jobs)
   if uses_make; then
-    cmake --build "$build" -j "$jobs" --target "$@" >>"$log" 2>&1 || build_failed
+    cmake --build "$build" -j "$jobs" --target "$@" >>"$log" 2>&1
   else  # The pipe, on descriptor 3, carries nothing: its end tells that ninja has ended.
-    ninja -C "$build" -j "$jobs" "$@" 3>&1 >>"$log" 2>&1 | show_progress "$jobs" || build_failed
+    ninja -C "$build" -j "$jobs" "$@" 3>&1 >>"$log" 2>&1 | show_progress "$jobs"
+  fi
+}
+
+# Builds a part of the plan. The progress that it shows is that of the whole plan.
+build_stage() {  # build_stage TARGET...
+  local log=$state/build.log target
+  if ! make_targets "$@"; then
+    # An upgraded package's headers have the time at which it was made, so only the compiler notices them.
+    grep -q 'has been modified since the precompiled header' "$log" || build_failed
+    note "The system's headers have changed, so everything is compiled again ..."
+    find "$build/CMakeFiles" -name '*.h.o' -delete
+    make_targets "$@" || build_failed
   fi
   for target in "$@"; do touch -r "$build/.planned" "$build/.built-$target"; done
   if [[ -n $(cached KRAFTLAB_ALONE) ]] && grep -q ': warning: ' "$log"; then

@@ -107,6 +107,22 @@ def test_make_finds_a_chain_of_precompiled_headers_from_a_subfolder(project):
     assert subprocess.run("cmake -B build && cmake --build build", shell=True, cwd=project.root).returncode == 0
 
 
+def test_the_build_survives_an_upgrade_of_a_header_that_was_precompiled(project):
+    library = project.root / "library.h"
+    library.write_text("constexpr int version = 9;\n")
+    (project.root / "first.h").write_text('#include "library.h"\n')
+    with open(project.root / "CMakeLists.txt", "a") as file:
+        file.write(f"""find_package(fmt)
+            include("{ROOT}/labs/packaging/precompiled_headers.cmake")
+            add_precompiled_header(first first.h)
+            use_precompiled_header(core first)""")
+    project.build()
+    library.write_text("constexpr int version = 10;\n")
+    os.utime(library, (1e9, 1e9))  # as dpkg does
+    project.edit(FILES[0], "static_assert(version == 10);")
+    assert "first" in project.build()[0]
+
+
 def test_cmake_names_the_command_that_installs_every_missing_library(tmp_path):
     hidden = [f"-DCMAKE_FIND_ROOT_PATH={tmp_path}"]
     hidden += [f"-DCMAKE_FIND_ROOT_PATH_MODE_{kind}=ONLY" for kind in ("INCLUDE", "LIBRARY", "PACKAGE")]
