@@ -18,6 +18,7 @@ from support.rotation import chosen
 from support.solutions import FIRST_LANGUAGES, cheapest, kind_of, name_of
 
 RUNS = int(os.environ.get("KRAFTLAB_RUNS") or 1)
+RUN_SECONDS = 350  # a little more than the longest time limit of a lab
 NEEDS = {lab["id"]: lab.get("needs", "") for _, lab in LABS}
 STATUS = {"pass": 0, "fail": 1}
 # CI grades these programs on these seeds, too: {"08-reference_cpp": [4711]}.
@@ -73,7 +74,7 @@ def check_like_a_stored_run(state, name, verdict):
     assert f"[  PASSED  ] {len(tests)} test" in done.stdout, done.stdout + done.stderr
 
 
-@pytest.mark.timeout(300 + 20 * RUNS)
+@pytest.mark.timeout(60 + RUN_SECONDS * RUNS)
 @pytest.mark.parametrize("lab, folder, name, program, seed", list(cases()), indirect=["seed"])
 def test_solution_is_judged_as_its_lab_says(lab, folder, name, program, tmp_path, compiled):
     skip_without(NEEDS[lab])
@@ -82,7 +83,7 @@ def test_solution_is_judged_as_its_lab_says(lab, folder, name, program, tmp_path
     runs = RUNS if program["expect"] == "pass" else max(min(RUNS, 5), RUNS // 5)
     solution = folder / program["path"] if "path" in program else make_program(folder, program, tmp_path)
     options = ["--json", "--runs", str(runs), "--solution", solution]
-    done = kraftlab(tmp_path, "grade", lab, *options, timeout=240 + 20 * runs)
+    done = kraftlab(tmp_path, "grade", lab, *options, timeout=RUN_SECONDS * runs)
     verdicts = list(verdicts_in(done.stdout))
     assert len(verdicts) == runs, done.stderr
     for verdict in verdicts:
