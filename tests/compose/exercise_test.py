@@ -97,6 +97,8 @@ def replaced(file, old, new):
 def test_the_readme_without_an_image_and_then_the_exercise(engine, learner):
     engine.docker("rmi", "--no-prune", IMAGE, RELEASE_IMAGE)
     learner.follow(section((ROOT / "README.md").read_text(), "Run two brokers with Kafdrop"), engine.context)
+    assert engine.docker("image", "inspect", IMAGE, check=False).returncode != 0
+    learner.type("docker compose build latest\n")
     assert engine.inspect(IMAGE, "image")["RootFS"] == engine.inspect(RELEASE_IMAGE, "image")["RootFS"]
     learner.follow(section(EXERCISE, "Start"))
     engine.docker("exec", "kafka1", "sh", "-ec", SEND_TO_THE_OTHER_BROKER)
@@ -124,5 +126,5 @@ def test_a_new_release_replaces_the_image(engine, learner):
         learner.type("docker compose up --wait\n")
         for container in ("controller", "kafka1", "kafka2", "console"):
             assert engine.docker("exec", container, "cat", "config/changed").stdout == "new"
-        learner.type("docker compose build\n")
+        learner.type("docker compose build latest\n")
     assert engine.docker("run", "--rm", IMAGE, "cat", "config/changed").stdout == "new"
