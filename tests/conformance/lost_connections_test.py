@@ -1,14 +1,13 @@
 """A network that loses a connection tells neither end, as when a container gets another address."""
 
 import contextlib
-import socket
-import threading
 
 import pytest
 
 from support import nodes, own_tools
 from support.cluster_metadata import metadata
 from support.clusters import Cluster, broker, controller, wait_until
+from support.lossy_relay import LossyRelay
 from support.traffic import Traffic, create_topic
 
 HOUR = "3600000"
@@ -18,41 +17,6 @@ SETTINGS = {
     "broker.session.timeout.ms": "4000",
     "broker.heartbeat.interval.ms": "500",
 }
-
-
-class LossyRelay:
-    """After lose(), the connections that were open pass neither bytes nor their end."""
-
-    def __init__(self, target):
-        self.target, self.sockets, self.lost = target, [], set()
-        self.listener = socket.create_server(("127.0.0.1", 0))
-        self.port = self.listener.getsockname()[1]
-        threading.Thread(target=self.accept, daemon=True).start()
-
-    def lose(self):
-        self.lost.update(self.sockets)
-
-    def close(self):
-        self.listener.shutdown(socket.SHUT_RDWR)
-        for one in (self.listener, *self.sockets):
-            one.close()
-
-    def accept(self):
-        with contextlib.suppress(OSError):  # close() ends it
-            while True:
-                client, server = self.listener.accept()[0], socket.socket()
-                self.sockets += [client, server]
-                server.connect_ex(("127.0.0.1", self.target))  # copy() passes a refusal on
-                for ends in ((client, server), (server, client)):
-                    threading.Thread(target=self.copy, args=ends, daemon=True).start()
-
-    def copy(self, source, sink):
-        with contextlib.suppress(OSError):
-            while (data := source.recv(65536)) and sink not in self.lost:
-                sink.sendall(data)
-        if sink not in self.lost:
-            with contextlib.suppress(OSError):
-                sink.shutdown(socket.SHUT_RDWR)
 
 
 def replicate_from_1_to_2(cluster, topic):

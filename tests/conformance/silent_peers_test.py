@@ -9,6 +9,7 @@ import pytest
 
 from support import java_tools, nodes, own_tools
 from support.clusters import Cluster, broker, controller, wait_until
+from support.lossy_relay import LossyRelay
 from support.nodes import ApacheKafka, Kraftlab
 from support.producers import RawProducer
 
@@ -16,6 +17,7 @@ pytestmark = pytest.mark.usefixtures("kafka_libs")
 
 ONE_TIMEOUT_BUT_NOT_TWO_S = 50  # request.timeout.ms is 30 s
 NEVER = 600_000
+SYNC_GROUP = 14
 ONE_PARTITION = {"offsets.topic.num.partitions": 1, "share.coordinator.state.topic.num.partitions": 1}
 READERS = {
     "classic": ["kafka-console-consumer", "--group", "classic", "--from-beginning"],
@@ -27,13 +29,16 @@ READERS = {
 
 @contextlib.contextmanager
 def two_brokers(folder, kind, coordinators="1:2", properties=None):
-    """Broker 1 leads the topic t."""
+    """Yields the cluster and the relay that broker 1 advertises. Broker 1 leads the topic t."""
     parts = {1: broker(kind), 2: broker(kind), 3: controller(kind)}
-    with Cluster(folder, parts, properties=ONE_PARTITION | (properties or {})) as cluster:
-        own_tools.create_topic(cluster.bootstrap, "t", "--replica-assignment", "1:2")
-        for topic in ("__consumer_offsets", "__share_group_state"):
-            own_tools.create_topic(cluster.bootstrap, topic, "--replica-assignment", coordinators)
-        yield cluster
+    cluster = Cluster(folder, parts, properties=ONE_PARTITION | (properties or {}))
+    with contextlib.closing(LossyRelay(cluster[1].port)) as relay:
+        cluster[1].properties["advertised.listeners"] = f"PLAINTEXT://127.0.0.1:{relay.port}"
+        with cluster:
+            own_tools.create_topic(cluster.bootstrap, "t", "--replica-assignment", "1:2")
+            for topic in ("__consumer_offsets", "__share_group_state"):
+                own_tools.create_topic(cluster.bootstrap, topic, "--replica-assignment", coordinators)
+            yield cluster, relay
 
 
 def console(cluster, tool, *options, **streams):
@@ -54,7 +59,7 @@ def console(cluster, tool, *options, **streams):
     ],
 )
 def test_the_console_tools_leave_a_paused_broker_after_one_request_timeout(tmp_path, kind, coordinators):
-    with two_brokers(tmp_path, kind, coordinators) as cluster, contextlib.ExitStack() as stack:
+    with two_brokers(tmp_path, kind, coordinators) as (cluster, _), contextlib.ExitStack() as stack:
         group = ["--entity-type", "groups", "--entity-name", "share"]
         earliest = ["--alter", "--add-config", "share.auto.offset.reset=earliest"]
         own_tools.check("kafka-configs", "--bootstrap-server", cluster.bootstrap, *group, *earliest)
@@ -88,7 +93,7 @@ def test_the_console_tools_leave_a_paused_broker_after_one_request_timeout(tmp_p
 @pytest.mark.parametrize("kind", [Kraftlab, pytest.param(ApacheKafka, marks=pytest.mark.long)])
 def test_a_consumer_leaves_a_coordinator_that_is_paused_during_sync_group(tmp_path, kind):
     session = {"broker.session.timeout.ms": 3000, "broker.heartbeat.interval.ms": 500}
-    with two_brokers(tmp_path, kind, properties=session) as cluster, (tmp_path / "read").open("w") as output:
+    with two_brokers(tmp_path, kind, properties=session) as (cluster, relay), (tmp_path / "read").open("w") as output:
         own_tools.check("kafka-console-producer", "--bootstrap-server", cluster.bootstrap, "--topic", "t", stdin="x")
         leader = RawProducer(cluster[1])  # of the group; it never sends the assignment
         join = {
@@ -106,6 +111,8 @@ def test_a_consumer_leaves_a_coordinator_that_is_paused_during_sync_group(tmp_pa
         with console(cluster, *READERS["classic"], *own_tools.properties("request.timeout.ms=5000"), stdout=output):
             wait_until(lambda: len(members()) == 2, "the consumer has joined")
             assert leader.ask("JoinGroup", 6, MemberId=member, **join)["Leader"] == member
+            # Before that, the consumer is still in JoinGroup, where it rightly waits for max.poll.interval.ms.
+            wait_until(lambda: SYNC_GROUP in relay.api_keys, "the consumer has sent SyncGroup")
             cluster[1].process.send_signal(signal.SIGSTOP)
             wait_until(lambda: (tmp_path / "read").read_text() == "x\n", "the consumer reads from broker 2")
 
