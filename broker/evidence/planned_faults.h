@@ -23,9 +23,10 @@ class PlannedFaults {
 
   Files& files() { return files_; }               // the node's, in place of `disk`
   int64_t clock_ms() const { return moved_ms_; }  // by how much the wall clock is wrong
-  // After each move of the clock it says once that retention and compaction have caught up: retention
-  // was checked twice since, and `compacted_ms` (when there was last nothing to compact) lies
-  // between. The number is that of the move, from 1; 0: nothing new.
+  // Called at each check of retention. Once the clock has moved, it says whether retention and
+  // compaction have caught up: since the last move and the last such answer, retention was checked,
+  // and then there was nothing to compact (`compacted_ms`). The number is that of the move, from 1;
+  // 0: not yet.
   int take_caught_up(int64_t now_ms, int64_t compacted_ms);
   bool take_rebalance() { return std::exchange(rebalance_, false); }
   std::optional<ErrorCode> refusal_of(uint64_t connection, uint64_t sequence) const {
@@ -67,7 +68,6 @@ class PlannedFaults {
   int moves_ = 0;  // of the clock
   int checked_move_ = 0;
   int64_t checked_ms_ = 0;
-  int caught_up_ = 0;
   bool rebalance_ = false;  // at the end of the event
   std::optional<std::pair<uint64_t, uint64_t>> refused_;  // the latest: it is dispatched next
   ErrorCode refusal_ = ErrorCode::None;
@@ -80,7 +80,11 @@ inline int PlannedFaults::take_caught_up(int64_t now_ms, int64_t compacted_ms) {
     checked_ms_ = now_ms;
     return 0;
   }
-  return compacted_ms > checked_ms_ && std::exchange(caught_up_, moves_) != moves_ ? moves_ : 0;
+  if (compacted_ms <= checked_ms_) {
+    return 0;
+  }
+  checked_ms_ = now_ms;
+  return moves_;
 }
 
 }  // namespace kafka

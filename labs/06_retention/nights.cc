@@ -1,15 +1,12 @@
 // The fixture that lets the nights of a calendar pass (labs/grader/run/calendar.h).
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <map>
-#include <utility>
-#include <variant>
+#include <cstdlib>
+#include <string>
+#include <string_view>
 
 #include "labs/06_retention/rules.h"
-#include "labs/grader/model/model.h"
 #include "labs/grader/run/calendar.h"
-#include "labs/grader/run/evidence_watch.h"
 #include "labs/grader/run/run_kit.h"
 #include "labs/grader/run/topic_setup.h"
 #include "labs/local/os/text_file.h"
@@ -19,7 +16,6 @@ namespace {
 
 using std::chrono::steady_clock;
 
-constexpr std::chrono::seconds evening_max{2};  // a topic's settings may keep the cleaner away
 constexpr std::chrono::milliseconds night_look_interval{10};
 
 // The night before an act begins when the day's compaction is over, and ends when the broker has
@@ -29,66 +25,43 @@ struct Nights : RunFixture {
   Result<> before_act(size_t act) override;
 };
 
-// A later move counts, too: a program that writes to the calendar moves the clock ahead of the
-// grader, and the broker reports only the last of several moves.
-bool await_cleanup(const FixtureRun& run, size_t move, size_t last_move) {
+// Once its clock has moved, the broker logs a line after each round that leaves nothing due. A later
+// move counts, too: a program that writes to the calendar moves the clock ahead of the grader.
+size_t rounds_since(const FixtureRun& run, size_t move) {
+  constexpr std::string_view words = "caught up with move ";
+  const std::string log = read_file(run.folder / "broker.log");
+  size_t rounds = 0;
+  for (size_t at = log.find(words); at != std::string::npos; at = log.find(words, at + 1)) {
+    rounds += std::strtoul(log.c_str() + at + words.size(), nullptr, 10) >= move ? 1 : 0;
+  }
+  return rounds;
+}
+
+Result<> await_rounds(const FixtureRun& run, size_t move, size_t rounds, const std::string& day) {
   const Deadline deadline = steady_clock::now() + own_step_max;
   while (steady_clock::now() < deadline &&
          !run.broker->wait_until(steady_clock::now() + night_look_interval)) {
-    const std::string log = read_file(run.folder / "broker.log");
-    for (size_t later = move; later <= last_move; ++later) {
-      if (log.contains(fmt::format("caught up with move {} of the clock", later))) {
-        return true;
-      }
+    if (rounds_since(run, move) >= rounds) {
+      return {};
     }
   }
-  return false;
-}
-
-// Whether a compacted topic has a closed segment that the cleaner has not passed.
-bool has_dirty_segment(const Model& model) {
-  std::map<kafka::TopicPartition, int64_t> active_bases;
-  std::map<kafka::TopicPartition, int64_t> clean_ends;
-  for (const Event& event : model.events) {
-    if (const auto* layout = std::get_if<kafka::evidence::PartitionLayout>(&event.state)) {
-      active_bases[layout->partition] = layout->segments.empty() ? 0 : layout->segments.back();
-    } else if (const auto* log = std::get_if<kafka::evidence::LogState>(&event.state)) {
-      clean_ends[log->partition] = std::max(log->compacted_to, log->log_start_offset);
-    }
-  }
-  return std::ranges::any_of(active_bases, [&](const auto& one) {
-    return clean_ends[one.first] < one.second &&
-           model.config_of(one.first.topic)["cleanup.policy"].contains("compact");
-  });
-}
-
-// A tombstone's delete.retention.ms counts from the start of a cleaning, and the broker reports only
-// the end. If the clock jumped in between, nobody could tell on which day the tombstone expires.
-Result<> await_cleaner(const FixtureRun& run) {
-  EvidenceWatch watch(run.folder / "evidence");
-  const Deadline deadline = steady_clock::now() + evening_max;
-  do {
-    const auto file = TRY(watch.read());
-    auto history = TRY(read_history(file));
-    if (!has_dirty_segment(model_of(std::move(history)))) {
-      break;
-    }
-  } while (steady_clock::now() < deadline &&
-           !run.broker->wait_until(steady_clock::now() + night_look_interval));
-  return {};
+  return kafka::fail(
+      kafka::ErrorCode::RequestTimedOut,
+      fmt::format("the broker did not finish retention and compaction before day {}: {}", day,
+                  last_lines(run.folder / "broker.log")));
 }
 
 Result<> Nights::before_act(size_t act) {
   const RunData& data = run_.data;
   const std::string& day = data.acts.at(act).at("DAY");
-  TRY(await_cleaner(run_));
-  TRY(produce_lines(run_.bootstrap, {.name = std::string(calendar_topic)}, {"day " + day}));
-  if (!await_cleanup(run_, act, data.acts.size() - 1)) {
-    return kafka::fail(kafka::ErrorCode::RequestTimedOut,
-                       fmt::format("the broker did not finish retention and compaction before day "
-                                   "{}: {}",
-                                   day, last_lines(run_.folder / "broker.log")));
+  // A tombstone's delete.retention.ms counts from the start of a cleaning, and the evidence has only
+  // its end. If the clock jumped in between, nobody could tell on which day the tombstone expires.
+  // The next round may have begun before the day's last write, so this waits for two.
+  if (act > 1) {  // the first day has no tombstone
+    TRY(await_rounds(run_, act - 1, rounds_since(run_, act - 1) + 2, day));
   }
+  TRY(produce_lines(run_.bootstrap, {.name = std::string(calendar_topic)}, {"day " + day}));
+  TRY(await_rounds(run_, act, 1, day));
   const std::string prefix = morning_list_prefix(day);
   for (const auto& [list, lines] : data.lists) {
     if (list.starts_with(prefix)) {

@@ -6,7 +6,7 @@
 //               the grader writes the morning's records, if the lab has any
 //
 // The programs keep the real clock. The run's topics have LogAppendTime, so the records' timestamps
-// come from the broker. This header plans the days, and labs/06_retention/nights.h lets them pass.
+// come from the broker. This header plans the days, and labs/06_retention/nights.cc lets them pass.
 #pragma once
 
 #include <fmt/format.h>
