@@ -122,6 +122,7 @@ def run_with(properties, tool, node, *options):
     return own_tools.run(tool, *arguments, stdin="\n".join(properties), timeout=60)
 
 
+@pytest.mark.timing  # the broker has two seconds to show that it runs
 @pytest.mark.parametrize(
     "command",
     [

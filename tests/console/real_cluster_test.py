@@ -164,6 +164,7 @@ def test_hundreds_of_partitions_come_in_pages(tmp_path, new_page):
         expect(page).to_have_url(re.compile(r"/cluster\?topic=pay&under_replicated=1$"))
 
 
+@pytest.mark.timing  # a broker that needs two seconds for a response leaves a gap, too
 def test_charts_have_a_past_and_a_gap_while_the_broker_is_dead(tmp_path):
     def commit(offset):
         consumer.commit(offsets=[TopicPartition("payments", 0, offset)], asynchronous=False)
