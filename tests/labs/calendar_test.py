@@ -4,6 +4,7 @@ import json
 import shutil
 
 import pytest
+
 from support.folders import ROOT
 from support.grading import grade, kraftlab, skip_without
 
@@ -12,7 +13,7 @@ THROTTLE_THE_CLEANER = """
 from confluent_kafka.admin import AlterConfigOpType, ConfigEntry, ConfigResource
 
 if DAY == "1":
-    limit = ConfigEntry("log.cleaner.io.max.bytes.per.second", "400", incremental_operation=AlterConfigOpType.SET)
+    limit = ConfigEntry("log.cleaner.io.max.bytes.per.second", "300", incremental_operation=AlterConfigOpType.SET)
     admin = AdminClient({"bootstrap.servers": BOOTSTRAP})
     broker = ConfigResource("broker", "1", incremental_configs=[limit])
     admin.incremental_alter_configs([broker])[broker].result()
