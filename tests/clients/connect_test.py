@@ -167,7 +167,7 @@ def copy_files_and_tables(folder, postgres, servers, bootstrap, rounds, replicas
     pump(folder, servers, bootstrap, [Files(folder, bootstrap), Tables(postgres, bootstrap)], rounds, replicas)
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_files_and_tables_are_copied(kafka_libs, tmp_path, postgres):
     with nodes.Kraftlab(tmp_path / "kraftlab", SHORT_SESSIONS) as node:
         copy_files_and_tables(tmp_path, postgres, [node], node.bootstrap, rounds=1)

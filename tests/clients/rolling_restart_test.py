@@ -91,7 +91,7 @@ def test_three_kinds_of_groups_go_through_a_rolling_restart(kafka_libs, tmp_path
     assert dict(counts.by_word) == {word: list(range(1, 5 * LINES + 1)) for word in WORDS}
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_a_share_group_moves_to_apache_kafka_and_back_without_a_rebalance(kafka_libs, tmp_path):
     """At first both brokers lead partitions and coordinate. Then each of them does everything alone."""
     parts = {1: controller(nodes.Kraftlab), 2: broker(nodes.Kraftlab), 3: broker(nodes.ApacheKafka)}

@@ -45,7 +45,7 @@ def count_words(folder, servers, bootstrap, properties, rounds, replicas=1):
 
 
 @BOTH_PROTOCOLS
-@pytest.mark.rotating
+@pytest.mark.long
 def test_each_word_is_counted_exactly_once(properties, kafka_libs, tmp_path):
     with nodes.Kraftlab(tmp_path / "kraftlab", SOON) as node:
         count_words(tmp_path, [node], node.bootstrap, properties, rounds=1)

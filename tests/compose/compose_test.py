@@ -120,7 +120,7 @@ def test_a_controller_does_not_advertise_to_clients(engine, container):
     assert "is not supported on a KRaft controller" in engine.docker("logs", name).stderr
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_it_stands_in_for_apache_kafka_in_testcontainers(engine, container, tmp_path):
     """Testcontainers holds the container in a loop until its own script is there, and that knows the
     port that clients will dial; then it waits for a line in the log."""
@@ -287,7 +287,7 @@ def await_in_sync(engine, name, topic, count, seconds=60):
     wait_until(lambda: in_sync(engine, name, topic, count), f"{topic} is in sync", seconds)
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 @pytest.mark.parametrize("folder, controller", [("two-brokers", "controller"), ("zookeeper", "zookeeper")])
 def test_two_brokers_of_which_either_dies(engine, cluster, folder, controller):
     cluster(folder, controller, "kafka1", "kafka2")
@@ -336,7 +336,7 @@ def test_three_controllers_of_which_one_dies(engine, cluster):
     assert sorted(receive(bootstrap, "orders", 400)) == sorted(stream.sent)
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_the_settings_are_those_of_apache_kafkas_image(kafka_libs, tmp_path):
     """image/configure writes what Apache Kafka's image would, from the same variables."""
     variables = {"KAFKA_NODE_ID": "7", "KAFKA_PROCESS_ROLES": "broker,controller",

@@ -13,7 +13,6 @@ from support.clusters import wait_until
 from support.engine import IMAGE
 
 FILES = pathlib.Path(__file__).parent / "files"
-long, rotating = pytest.mark.long, pytest.mark.rotating
 
 pytestmark = pytest.mark.timeout(300, func_only=True)
 
@@ -47,21 +46,22 @@ def assert_data_outlives_the_containers(stack, address):
 @pytest.mark.parametrize(
     "name",
     [
-        pytest.param("bitnami-defaults", marks=rotating),
-        pytest.param("health-without-sh", marks=rotating),
-        pytest.param("workdir", marks=rotating),
-        pytest.param("sh-is-bash", marks=rotating),
-        pytest.param("zookeeper-with-kafka-variable", marks=rotating),
-        pytest.param("broker-that-runs-a-tool", marks=long),
-        pytest.param("bitnami-prefix", marks=long),
-        pytest.param("health-nc", marks=long),
+        "bitnami-defaults",
+        "health-without-sh",
+        "workdir",
+        "sh-is-bash",
+        "zookeeper-with-kafka-variable",
+        "broker-that-runs-a-tool",
+        "bitnami-prefix",
+        "health-nc",
     ],
 )
+@pytest.mark.long
 def test_a_group_reads_and_the_health_check_passes(stack, name):
     working(stack(name))
 
 
-@rotating
+@pytest.mark.long
 def test_a_schema_registry_keeps_its_schemas_and_passes_its_health_check(stack):
     running = stack("schema-registry")
 
@@ -97,12 +97,12 @@ def test_relative_paths_of_every_image_lead_to_the_same_files(engine, tmp_path):
     engine.docker("run", "--rm", "--network=none", "--read-only", IMAGE, "./opt/kafka/bin/kafka-topics.sh", "--version")
 
 
-@rotating
+@pytest.mark.long
 def test_an_image_that_bundles_zookeeper_keeps_its_data(stack):
     assert_data_outlives_the_containers(working(stack("bundled-zookeeper")), "kafka:9092")
 
 
-@rotating
+@pytest.mark.long
 def test_a_port_without_a_number_is_explained(stack):
     running = stack("random-port")
     running.up()
@@ -122,12 +122,12 @@ def test_wurstmeister(stack):
     assert "orders-0" in running.run("kafka", "ls /kafka/kafka-logs-kafka")
 
 
-@long
+@pytest.mark.long
 def test_wurstmeister_keeps_its_data(stack):
     assert_data_outlives_the_containers(working(stack("wurstmeister")), "localhost:9092")
 
 
-@long
+@pytest.mark.long
 def test_confluent(stack):
     running = working(stack("confluent"))
     assert "orders" in topics(running, "kafka:29092", "--list").split()
@@ -136,19 +136,19 @@ def test_confluent(stack):
     assert_data_outlives_the_containers(running, "kafka:29092")
 
 
-@long
+@pytest.mark.long
 def test_bitnami_with_zookeeper(stack):
     assert_data_outlives_the_containers(working(stack("bitnami-zookeeper")), "kafka:9092")
 
 
-@long
+@pytest.mark.long
 def test_a_container_without_a_sign_is_zookeeper_and_broker(stack):
     running = working(stack("nameless-zookeeper"))
     assert {"2181", "9092"} <= running.listening()["coordinator"]
     assert "198.51.100.7:9092" in running.run(HOST, "kafka-broker-api-versions --bootstrap-server localhost:9092")
 
 
-@long
+@pytest.mark.long
 def test_an_ensemble_is_refused(stack):
     with pytest.raises(StoppedError, match="ensemble"):
         working(stack("ensemble"))
@@ -174,7 +174,7 @@ def await_one_quorum(stack, without=None):
     return voters(stack, "k1")
 
 
-@rotating
+@pytest.mark.long
 def test_three_nodes_with_bootstrap_servers_are_one_cluster(stack):
     running = stack("three-dynamic")
     running.up()
@@ -182,7 +182,7 @@ def test_three_nodes_with_bootstrap_servers_are_one_cluster(stack):
     running.await_working()
 
 
-@long
+@pytest.mark.long
 def test_they_stay_one_cluster_in_any_order_and_after_the_first_lost_its_data(engine, stack):
     def await_waiting(node):
         wait_until(lambda: "This node has no data" in running.logs(node), f"{node} waits", 60)

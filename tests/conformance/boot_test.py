@@ -139,7 +139,7 @@ class Relay:
         raise AssertionError(f"{self.node.name} wrote no snapshot")
 
 
-@pytest.fixture(params=[pytest.param("static", marks=pytest.mark.rotating), "standalone"])
+@pytest.fixture(params=[pytest.param("static", marks=pytest.mark.long), "standalone"])
 def relay(request, tmp_path, java_tools):
     if not shutil.which("kcat"):
         pytest.skip("kcat is not here")
@@ -173,7 +173,7 @@ def test_a_directory_changes_hands(relay, first):
     relay.leave("clean")
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_snapshots_change_hands(relay):
     """The log is read from a snapshot on, whoever wrote it."""
     small = {"metadata.log.max.record.bytes.between.snapshots": "1000"}
@@ -193,7 +193,7 @@ def test_snapshots_change_hands(relay):
         relay.leave("clean")
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_transactions_that_apache_kafka_left(relay):
     """Committed transactional records are served from Apache Kafka's directory, and kept."""
     relay.take(nodes.ApacheKafka)

@@ -34,7 +34,7 @@ def offsets_read_by(name, node, read):
     return [record[0] for record in records]
 
 
-@pytest.mark.parametrize("name", ["kafkajs", pytest.param("kafka-go", marks=pytest.mark.rotating)])
+@pytest.mark.parametrize("name", ["kafkajs", pytest.param("kafka-go", marks=pytest.mark.long)])
 def test_no_segment_is_left_with_only_an_empty_batch(compacted, name):
     offsets = offsets_read_by(name, compacted, clients.Read("prices", 0, False, 0, LAST_PRICE))
     active = max(int(file.stem) for file in (compacted.data / "prices-0").glob("*.log"))

@@ -70,7 +70,7 @@ def compacted(kind, folder, ports):
 
 
 @pytest.mark.usefixtures("kafka_libs")
-@pytest.mark.rotating
+@pytest.mark.long
 def test_the_same_records_stay_and_each_reads_the_others_files(tmp_path):
     ports = free_ports(2)
     theirs, ours = tmp_path / "theirs", tmp_path / "ours"

@@ -99,7 +99,7 @@ def recovery_point(data, topic):
     return 0
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_our_log_reads_what_apache_kafka_wrote(java_tools, dump, log_files, tmp_path):
     properties = {"log.segment.bytes": "1048576", "num.partitions": "1"}
     with nodes.ApacheKafka(tmp_path / "kafka", properties) as kafka:
@@ -166,7 +166,7 @@ def snapshot_entries(file):
     return contents[:2], sorted(contents[at:at + 46] for at in range(10, len(contents), 46))
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_transactions_leave_the_same_files(log_files, tmp_path):
     """From the batches alone, our log makes the transaction indexes and snapshots of Apache Kafka."""
     properties = {"log.segment.bytes": "1048576", "num.partitions": "1"}

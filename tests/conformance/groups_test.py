@@ -201,7 +201,7 @@ def described(java_tools, node, *groups):
     return [(command, said) for command, _, said in tool.said]
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_groups_move_with_their_data_directory(java_tools, tmp_path):
     """Apache Kafka's log of groups is ours, and ours is Apache Kafka's; consumer groups of the new
     protocol (KIP-848) keep their offsets on the way."""

@@ -96,7 +96,7 @@ def told(kind, folder, classes):
     return shown
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_kafdrop_sees_what_it_sees_of_apache_kafka(classes, tmp_path):
     ours = told(Kraftlab, tmp_path / "ours", classes)
     assert Diagnoses(tmp_path / "ours/live").current(level="problem") == []

@@ -49,7 +49,7 @@ def test_a_follower_does_not_wait_on_its_connection_to_a_leader_that_died(tmp_pa
     "settings, seconds_max",
     [
         pytest.param({"controller.socket.timeout.ms": 3000}, 25, id="set"),
-        pytest.param({}, 45, id="default", marks=[pytest.mark.timing, pytest.mark.rotating]),
+        pytest.param({}, 45, id="default", marks=pytest.mark.serial),
     ],
 )
 def test_a_broker_replaces_its_lost_connection_to_the_controller(tmp_path, either_kind, settings, seconds_max):

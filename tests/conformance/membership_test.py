@@ -118,7 +118,7 @@ def test_a_broker_reaches_the_controller_on_its_second_listener(tmp_path, either
         create_topic(cluster.bootstrap, "new")
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 @pytest.mark.usefixtures("kafka_libs")
 def test_our_broker_catches_up_with_a_leader_that_cuts_its_responses(tmp_path):
     cluster = Cluster(tmp_path, {1: broker(nodes.Kraftlab), 9: controller(nodes.ApacheKafka)})

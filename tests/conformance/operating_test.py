@@ -79,7 +79,7 @@ def test_a_folder_of_a_newer_release_is_refused_with_the_way_out(kafka_libs, tmp
     assert WAY_OUT in log
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_a_node_that_joins_a_newer_cluster_ends_with_the_way_out(kafka_libs, tmp_path):
     cluster = Cluster(tmp_path, {1: controller(ApacheKafka), 2: broker(Kraftlab)})
     cluster[1].properties |= NEWER

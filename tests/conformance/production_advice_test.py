@@ -179,8 +179,7 @@ def test_a_slow_reader_misses_a_tombstone(client):
     assert state == {b"pear": b"2", b"plum": b"3"}
 
 
-@pytest.mark.long
-@pytest.mark.timing
+@pytest.mark.serial
 def test_a_quota_makes_librdkafka_write_twice_unless_it_is_idempotent(broker, client, capfd):
     """notes/quotas.md. The idempotent producer's pause ends first, so its duplicate would come first, too."""
     for name in ("idempotent", "plain"):

@@ -78,7 +78,7 @@ def test_a_clean_stop_is_not_felt(tmp_path):
         traffic.check()
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_a_real_broker_under_our_controllers(kafka_libs, tmp_path):
     parts = {1: controller(Kraftlab), 2: controller(Kraftlab), 3: controller(Kraftlab), 4: broker(ApacheKafka)}
     with Cluster(tmp_path, parts, dynamic=True) as cluster:
@@ -96,7 +96,7 @@ def test_a_real_broker_under_our_controllers(kafka_libs, tmp_path):
         assert "asked us to exit controlled shutdown" in cluster[4].log_text()
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_our_broker_under_a_real_controller(kafka_libs, tmp_path):
     parts = {1: controller(ApacheKafka), 2: broker(Kraftlab)}
     with Cluster(tmp_path, parts) as cluster:
@@ -176,7 +176,7 @@ def test_our_quorum_tool_says_what_apache_kafkas_says(java_tools, tmp_path):
 
 
 @pytest.mark.parametrize("dynamic", [True, False], ids=["dynamic voters", "static voters"])
-@pytest.mark.rotating
+@pytest.mark.long
 def test_a_mixed_quorum_moves_its_leadership(kafka_libs, tmp_path, dynamic):
     parts = {1: controller(Kraftlab), 2: controller(Kraftlab), 3: controller(ApacheKafka), 4: broker(Kraftlab)}
     with Cluster(tmp_path, parts, dynamic=dynamic) as cluster:
@@ -218,7 +218,7 @@ def status(*server):
     return said.stdout if said.returncode == 0 else said.stderr
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_a_real_broker_joins_a_controller_that_moved(kafka_libs, tmp_path):
     """Apache Kafka's broker dials the address in the voter record. Ours is renewed by the controller itself."""
     cluster = Cluster(tmp_path, {1: combined(Kraftlab), 2: broker(ApacheKafka)}, dynamic=True)

@@ -48,13 +48,12 @@ def console(cluster, tool, *options, **streams):
     return own_tools.running(command, **streams)
 
 
-@pytest.mark.timing
-@pytest.mark.rotating
+@pytest.mark.serial
 @pytest.mark.parametrize(
     "kind, coordinators",
     [
         (Kraftlab, "2:1"),
-        pytest.param(ApacheKafka, "2:1", marks=pytest.mark.long),
+        (ApacheKafka, "2:1"),
         (Kraftlab, "1:2"),  # here Apache Kafka's consumer can need longer with group.protocol=consumer
     ],
 )

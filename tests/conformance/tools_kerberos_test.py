@@ -65,7 +65,7 @@ def kdc(tmp_path, monkeypatch):
         yield config
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_a_keytab_and_a_ticket_log_in_and_a_stranger_is_told_why_not(kdc, kafka_libs, tmp_path, monkeypatch):
     monkeypatch.setenv("JAVA_TOOL_OPTIONS", f"-Djava.security.krb5.conf={kdc}")
     properties = {

@@ -57,7 +57,7 @@ def committed(cluster, at_least):
     return values
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_old_clients_commit_on_both(cluster):
     expected = []
     for transactional_id in IDS:
@@ -74,7 +74,7 @@ def test_old_clients_commit_on_both(cluster):
     assert sorted(committed(cluster, len(expected))) == sorted(expected)
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_new_clients_commit_on_both(cluster):
     """Apache Kafka's producer of 4.3 leaves AddPartitionsToTxn to the brokers (KIP-890)."""
     for transactional_id in IDS:

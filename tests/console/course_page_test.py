@@ -70,7 +70,7 @@ def test_a_verdict_about_a_later_step_is_not_called_the_next_steps_problem(cours
     expect(verdict(page).get_by_text("Expected")).to_be_hidden()
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_from_lab_up_to_a_passed_lab_with_the_keyboard_alone(lab, page):
     """With one's own editor, so without the token."""
     up = lab("up", "--port", str(nodes.free_block(2)))

@@ -12,7 +12,7 @@ from support import clusters, nodes
 from support.clusters import wait_until
 from support.consoles import Requests
 
-pytestmark = pytest.mark.rotating
+pytestmark = pytest.mark.long
 
 
 class Shop:

@@ -98,7 +98,7 @@ def page(experiment, new_page):
 
 
 @pytest.mark.timeout(600)
-@pytest.mark.rotating
+@pytest.mark.long
 def test_each_guided_round_shows_what_its_correct_prediction_says(experiment, page):
     start, add = "Start three consumers", "Add consumer D"
     button(page, "Start the experiment").click()
@@ -126,7 +126,7 @@ def test_each_guided_round_shows_what_its_correct_prediction_says(experiment, pa
     picture(page, "summary")
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_a_second_group_gets_every_order_while_a_slow_consumer_falls_behind(experiment, page):
     page.get_by_label("Partitions").select_option("1")
     button(page, "Start your own run").click()

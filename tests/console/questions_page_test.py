@@ -163,8 +163,7 @@ def test_a_grade_that_waits_shows_its_checks_and_the_likely_cause(course, page):
     expect(verdict).to_contain_text("Likely cause: <b>shop</b> started at the end")
 
 
-@pytest.mark.rotating
-@pytest.mark.timing  # the run must not be INCONCLUSIVE
+@pytest.mark.serial  # the run must not be INCONCLUSIVE
 def test_a_wrong_prediction_opens_its_question(course, page):
     folder = begin(course, page, "13")
     for name in ("main.py", "run"):
@@ -179,8 +178,7 @@ def test_a_wrong_prediction_opens_its_question(course, page):
 
 
 @pytest.mark.timeout(600)
-@pytest.mark.timing  # step 2 must fail rule 10.4, which is INCONCLUSIVE on a busy machine
-@pytest.mark.rotating
+@pytest.mark.serial  # step 2 must fail rule 10.4, which is INCONCLUSIVE on a busy machine
 def test_lab_10_is_taken_with_its_questions(course, page):
     questions = tomllib.loads((GROUPS / "questions.toml").read_text())["questions"]
     steps = tomllib.loads((GROUPS / "author/steps.toml").read_text())["steps"]

@@ -143,7 +143,7 @@ def test_two_brokers_that_lab_did_not_start(tmp_path, new_page, kind):
         cluster.kill()
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_hundreds_of_partitions_come_in_pages(tmp_path, new_page):
     page = new_page()
     with (
@@ -164,7 +164,6 @@ def test_hundreds_of_partitions_come_in_pages(tmp_path, new_page):
         expect(page).to_have_url(re.compile(r"/cluster\?topic=pay&under_replicated=1$"))
 
 
-@pytest.mark.timing  # a broker that needs two seconds for a response leaves a gap, too
 def test_charts_have_a_past_and_a_gap_while_the_broker_is_dead(tmp_path):
     def commit(offset):
         consumer.commit(offsets=[TopicPartition("payments", 0, offset)], asynchronous=False)
@@ -194,7 +193,7 @@ def test_charts_have_a_past_and_a_gap_while_the_broker_is_dead(tmp_path):
             assert console.json("GET", "/api/charts/cluster")["series"]["offline"][-2:] == [0, None]
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_a_reassignment_is_drawn_as_it_proceeds(tmp_path, new_page):
     page = new_page()
     with lab_cluster(tmp_path, page) as addresses:

@@ -12,7 +12,7 @@ from support.consoles import Requests
 from support.folders import ROOT
 from support.lab_script import Lab
 
-pytestmark = pytest.mark.rotating
+pytestmark = pytest.mark.long
 
 
 @pytest.fixture

@@ -212,7 +212,7 @@ def test_without_the_labs_no_page_names_their_command(new_page, node):
             expect(page.locator("body")).not_to_contain_text(re.compile(r"\./lab|Notes"))
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_a_step_is_ticked_while_its_grade_goes_on_and_after_a_stop(course, page):
     """The second stage of lab 28 never ends for this program, which hangs at its first slow write."""
     course.order("start", "28", **{"in": "python"})

@@ -87,8 +87,7 @@ def seconds_to_be_served(port, flood_address):
     return float("inf")
 
 
-@pytest.mark.long  # its bounds are for the optimized broker
-@pytest.mark.timing
+@pytest.mark.serial  # its bounds are for the optimized broker
 @pytest.mark.timeout(400)
 @pytest.mark.parametrize(
     ("address", "rows"),

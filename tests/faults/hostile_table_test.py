@@ -101,8 +101,7 @@ def test_no_client_stops_the_others(tmp_path, attackers, records, rows):
     assert all(wait < factor * LONGEST_WAIT_MS and growth <= GROWTH_MB for _, wait, growth in seen), table
 
 
-@pytest.mark.long
-@pytest.mark.timing
+@pytest.mark.serial
 def test_a_request_behind_thousands_of_closed_connections_is_served_soon(tmp_path):
     """The pause puts all of them before the honest request, which the table's row does only by chance."""
     if is_quick_build():

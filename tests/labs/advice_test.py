@@ -81,14 +81,14 @@ def test_a_waiting_program_is_shown_its_checks_and_the_likely_cause(tmp_path: Pa
     assert "✓ every order is stored" in shown and "likely cause: the consumer started at the end" in shown, shown
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 @pytest.mark.parametrize("statement", ['set(*configuration(), "a", std::cout);', "create<int>(*configuration());"])
 def test_a_compiler_error_is_at_the_learners_line(statement: str, tmp_path: Path) -> None:
     edit(tmp_path, "01", "cpp", ("int main() {", "int main() {" + statement))
     assert graded(tmp_path, "01")["first_error"]["file"] == "main.cc"
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_a_setting_may_be_a_number_or_a_boolean(tmp_path: Path) -> None:
     sets = """auto c = configuration(); std::string a, b;
         set(*c, "retries", 0); set(*c, "enable.auto.commit", false);

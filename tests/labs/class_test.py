@@ -87,7 +87,7 @@ def release(tmp_path_factory):
     return archive
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_a_template_serves_three_learners_and_their_teacher(release, tmp_path):
     course = tmp_path / "course"
     made = subprocess.run([ROOT / "lab", "class", "new", course, "--archive", release, "--labs", "01,02"],
@@ -122,7 +122,7 @@ def test_a_template_serves_three_learners_and_their_teacher(release, tmp_path):
         "anna": "PASS", "ben": "FAIL", "carla": "NOT RUN"}
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_a_template_has_all_that_a_learner_gets_of_each_lab(release, tmp_path):
     subprocess.run([ROOT / "lab", "class", "new", tmp_path, "--archive", release], check=True, capture_output=True)
     for_teachers = {".cc", ".h", ".po"}
@@ -132,7 +132,7 @@ def test_a_template_has_all_that_a_learner_gets_of_each_lab(release, tmp_path):
     assert (tmp_path / "labs/chapters.toml").exists()
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_an_unpacked_release_makes_a_template_in_a_path_of_any_script(release, tmp_path):
     folder = tmp_path / "Мои курсы" / "teacher's ল্যাব"
     folder.mkdir(parents=True)
@@ -164,7 +164,7 @@ def test_stray_files_change_no_line_of_the_grid(handed_in, tmp_path):
     assert "no learner's folder: 01-first-message.evidence" in kraftlab(tmp_path, "verify", str(folder)).stdout
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_a_shared_server_has_the_chosen_labs_and_each_learners_own_python(release):
     own = {name: value for name, value in os.environ.items() if not name.startswith(("KRAFTLAB_", "LAB_"))}
     with tempfile.TemporaryDirectory() as server:  # pytest's folders are closed to other users

@@ -47,13 +47,13 @@ def test_librdkafka():
     check_column("librdkafka", confluent_kafka.libversion()[0], reported)
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_java(java_tools):
     reported = properties(java_tools.check(java_tools.program("labs/client_defaults/ClientDefaults.java"), *KEYS))
     check_column("Java", reported["version"], reported)
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_franz_go(compiled):
     skip_without("go")
     program = subprocess.check_output(

@@ -13,7 +13,7 @@ from support.grading import skip_without
 SCRIPT = DIST / "bin/connect-standalone.sh"
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_the_quickstart_copies_a_file(tmp_path, compiled):
     skip_without("java")
     [port] = nodes.free_ports(1)

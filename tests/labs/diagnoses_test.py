@@ -64,7 +64,7 @@ def follow(scenario: Scenario, scene: Scene) -> None:
 @pytest.mark.parametrize(
     "scenario",
     [
-        pytest.param(one, marks=[] if str(one) in IN_EACH_RUN else [pytest.mark.long, pytest.mark.timing])
+        pytest.param(one, marks=[] if str(one) in IN_EACH_RUN else [pytest.mark.serial])
         for one in SCENARIOS
     ],
     ids=str,

@@ -40,13 +40,13 @@ def first(folder, lab, expect):
 
 def cases():
     for folder, lab in ONE_NODE:
-        marks = [pytest.mark.timing] if grading.has_timed_rule(lab["id"]) else []
+        marks = [pytest.mark.serial] if grading.has_timed_rule(lab["id"]) else []
         yield pytest.param(folder, lab, "pass", id=f"{folder.name}-pass")
         yield pytest.param(folder, lab, "fail", id=f"{folder.name}-fail", marks=marks)
 
 
 @pytest.mark.parametrize("folder, lab, expect", list(cases()))
-@pytest.mark.rotating
+@pytest.mark.long
 def test_a_lab_judges_alike_on_apache_kafka(folder, lab, expect, scratch, tmp_path, compiled,
                                             monkeypatch):
     solution = first(folder, lab, expect)
@@ -106,7 +106,7 @@ def test_the_death_of_apache_kafka_is_not_the_programs_failure(tmp_path):
     assert "ended by signal 9" in verdict["trouble"] and verdict["trouble"].endswith("broker.log")
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_verify_runs_again_where_the_run_was_made(scratch, tmp_path, compiled, monkeypatch):
     grading.skip_without_sandbox()
     folder, lab = ONE_NODE[0]

@@ -49,7 +49,7 @@ def fill_mirror(folder):
         jar.symlink_to(nodes.libs() / jar.name)
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_all_starters_and_references_compile_without_a_warning(ready_machine, tmp_path):
     classpath = run(LAB_JAVA, "--classpath", variables=ready_machine).stdout.strip()
     sources = [*ROOT.glob("labs/*/app/java/*.java"), *ROOT.glob("labs/*/author/*/*.java")]
@@ -59,7 +59,7 @@ def test_all_starters_and_references_compile_without_a_warning(ready_machine, tm
     assert done.returncode == 0 and (tmp_path / "Main.class").exists(), done.stderr
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_the_jars_come_from_mavens_mirror_once_if_maven_fails(new_machine, tmp_path):
     (tmp_path / "mvn").symlink_to("/bin/false")
     new_machine["PATH"] = f"{tmp_path}:{os.environ['PATH']}"
@@ -81,7 +81,7 @@ def test_the_jars_come_from_mavens_mirror_once_if_maven_fails(new_machine, tmp_p
     assert (second.stdout, second.stderr) == (first.stdout, "")
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_maven_reads_its_own_settings(new_machine, tmp_path):
     """The exact mirror wins over an earlier wildcard, and its URL comes from a variable."""
     mirror = shutil.copytree(nodes.libs().with_name("maven"), tmp_path / "mirror", copy_function=os.symlink)
@@ -145,7 +145,7 @@ def test_a_machine_without_a_recent_jdk_is_told_what_to_install(version, program
     assert "optional JDK 17" in run(BUILD / "kraftlab", "doctor", variables=variables).stdout
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_a_program_starts_from_the_archive_in_any_locale(ready_machine, tmp_path):
     (tmp_path / "город.txt").write_text("ঢাকা")
     (tmp_path / "Show.java").write_text("""class Show {

@@ -9,7 +9,6 @@ import mutants
 import pytest
 
 from support.grading import LABS, grade, has_timed_rule, skip_without
-from support.rotation import chosen
 
 LISTED = tomllib.loads((Path(__file__).parent / "mutants/survivors.toml").read_text())
 EQUIVALENT, UNDETECTED = (
@@ -17,30 +16,7 @@ EQUIVALENT, UNDETECTED = (
     for kind in ("equivalent", "undetected")
 )
 SURVIVORS = EQUIVALENT | UNDETECTED
-ROTATING = {
-    ("02", "commit_first"),
-    ("07", "waits_of_five_seconds"),
-    ("10", "auto_commit"),
-    ("10", "short_waits"),
-    ("11", "waits_of_five_seconds"),
-    ("11", "swallow_exceptions"),
-    ("13", "several_threads"),
-    ("16", "ignore_delivery_errors"),
-    ("17", "send_again_from_the_start"),
-    ("19", "ignore_delivery_errors"),
-    ("20", "swallow_exceptions"),
-    ("21", "sleep_for_a_wait"),
-    ("22", "ignore_delivery_errors"),
-    ("22", "sleep_for_a_wait"),
-    ("23", "read_uncommitted"),
-    ("23", "skip_after_an_abort"),
-    ("18", "a reset connection ends the broker"),
-    ("18", "frames above 64 KiB close"),
-    ("18", "a batch that does not fit is skipped"),
-    ("18", "the offset 0 counts as none"),
-    ("18", "all groups are one"),
-}
-IN_CI = chosen(ROTATING, 2)
+IN_CI = {("02", "commit_first"), ("18", "the offset 0 counts as none")}
 CLIENTS = [(folder, lab, name) for folder, lab in LABS for name in mutants.client_mutants(folder)]
 BROKERS = [(folder, lab, name) for folder, lab in LABS if lab["id"] == "18" for name in mutants.broker.SWITCHES]
 
@@ -49,7 +25,7 @@ def cases(everything):
     for folder, lab, name in everything:
         if (lab["id"], name) not in SURVIVORS:
             marks = [] if (lab["id"], name) in IN_CI else [pytest.mark.long]
-            marks += [pytest.mark.timing] if has_timed_rule(lab["id"]) else []
+            marks += [pytest.mark.serial] if has_timed_rule(lab["id"]) else []
             yield pytest.param(folder, lab, name, id=f"{lab['id']}-{name}", marks=marks)
 
 
@@ -84,7 +60,7 @@ def test_a_broker_fails_the_stage_whose_text_it_breaks(folder, lab, name, tmp_pa
 
 def test_the_lists_name_only_mutants_that_exist(tmp_path):
     existing = {(lab["id"], name) for _, lab, name in CLIENTS + BROKERS}
-    assert SURVIVORS | ROTATING <= existing and not SURVIVORS & ROTATING
+    assert SURVIVORS | IN_CI <= existing and not SURVIVORS & IN_CI
     for number, (folder, _, name) in enumerate(BROKERS):
         compile(
             (mutants.make_broker_mutant(folder, name, tmp_path / str(number)) / "main.py").read_text(), name, "exec"

@@ -19,13 +19,11 @@ from support.notes import CODE_BLOCK, DELETE_TOPICS, END_OF_OUTPUT, SHELL_SETUP,
 from support.zookeeper import shell_on_a_new_machine
 
 NOTES = [note.stem for note in sorted((ROOT / "notes").glob("*.md")) if "." not in note.stem and commands_of(note.stem)]
-AGAINST_THE_CLOCK = {"client_errors", "failover", "high_watermark"}  # they show what holds for only a few seconds
 OF_ZOOKEEPER = "kraft_and_zookeeper"  # it starts its own servers, on their usual ports
-assert AGAINST_THE_CLOCK < set(NOTES), "no commands were found"
-COMPILE_JAVA = {"client_errors", "streams"}
-MARKS = [(pytest.mark.timing, AGAINST_THE_CLOCK), (pytest.mark.rotating, COMPILE_JAVA)]
-EXPERIMENTS = [pytest.param(name, marks=[mark for mark, names in MARKS if name in names])
-               for name in NOTES if name != OF_ZOOKEEPER]
+# Both compile Java, and the first shows what holds for only a few seconds.
+MARKS = {"client_errors": pytest.mark.serial, "streams": pytest.mark.long}
+assert set(MARKS) < set(NOTES), "no commands were found"
+EXPERIMENTS = [pytest.param(name, marks=MARKS.get(name, ())) for name in NOTES if name != OF_ZOOKEEPER]
 READERS = [pytest.param(("kraftlab", "bash"), id="kraftlab"),
            pytest.param(("kraftlab", "zsh"), id="zsh", marks=pytest.mark.long),
            pytest.param(("kafka", "bash"), id="kafka", marks=[pytest.mark.long, pytest.mark.timeout(900)])]
@@ -125,8 +123,7 @@ def test_a_note_shows_what_its_commands_print(name, reader):
     reader.follow(name)
 
 
-@pytest.mark.long
-@pytest.mark.timing
+@pytest.mark.serial
 @pytest.mark.timeout(1800)
 def test_all_notes_work_one_after_another(reader):
     for name in NOTES:

@@ -48,13 +48,13 @@ def failure(state):
             "go",
             "var p *int; *p = 1",
             "the program crashed.*main.go, line LINE: .*nil pointer",
-            marks=pytest.mark.rotating,
+            marks=pytest.mark.long,
         ),
         pytest.param(
             "java",
             "((String) null).length();",
             "Main.java, line LINE: .*NullPointerException",
-            marks=pytest.mark.rotating,
+            marks=pytest.mark.long,
         ),
     ],
 )
@@ -69,9 +69,9 @@ def test_a_crash(language, statement, cause, tmp_path):
     [
         ("sh", "from-beginning", "from-begining"),
         ("python", "auto.offset.reset", "auto.ofset.reset"),
-        pytest.param("cpp", "auto.offset.reset", "auto.ofset.reset", marks=pytest.mark.rotating),
-        pytest.param("go", "ConsumeTopics", "ConsumeTopic", marks=pytest.mark.rotating),
-        pytest.param("java", "earliest", "earlist", marks=pytest.mark.rotating),
+        pytest.param("cpp", "auto.offset.reset", "auto.ofset.reset", marks=pytest.mark.long),
+        pytest.param("go", "ConsumeTopics", "ConsumeTopic", marks=pytest.mark.long),
+        pytest.param("java", "earliest", "earlist", marks=pytest.mark.long),
     ],
 )
 def test_a_wrong_option(language, right, wrong, tmp_path):
@@ -89,7 +89,7 @@ def other_broker(tmp_path):
     lab("down")
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 @pytest.mark.parametrize("language", SOURCES)
 def test_a_wrong_address(language, tmp_path, other_broker):
     edited_reference(tmp_path, language, r'"\$BOOTSTRAP"|[\w.]+[(\[]"BOOTSTRAP"[)\]]', f'"{other_broker}"')

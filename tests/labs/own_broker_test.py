@@ -127,10 +127,8 @@ def running(reference, port, log_dir, compiled):
             broker.kill()
 
 
-@pytest.mark.parametrize(
-    "reference", ["reference_python", "reference_cpp", pytest.param("reference_java", marks=pytest.mark.long)]
-)
-@pytest.mark.rotating
+@pytest.mark.parametrize("reference", ["reference_python", "reference_cpp", "reference_java"])
+@pytest.mark.long
 def test_kcat_uses_a_reference_and_apache_kafka_reads_its_files(reference, tmp_path, compiled):
     """The commands at the end of the lab's README, with no recorder in between."""
     skip_without("java" if reference == "reference_java" else "")

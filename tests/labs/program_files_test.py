@@ -47,7 +47,7 @@ def try_files(state, language, files, encoding="utf-8"):
 
 
 @pytest.mark.parametrize(
-    "language", ["cpp", "python", *(pytest.param(one, marks=pytest.mark.rotating) for one in ("go", "java"))]
+    "language", ["cpp", "python", *(pytest.param(one, marks=pytest.mark.long) for one in ("go", "java"))]
 )
 def test_a_program_that_is_killed_loses_no_output(language, tmp_path, monkeypatch):
     monkeypatch.delenv("PYTHONUNBUFFERED", raising=False)
@@ -56,7 +56,7 @@ def test_a_program_that_is_killed_loses_no_output(language, tmp_path, monkeypatc
 
 
 @pytest.mark.parametrize("language", HELPERS)
-@pytest.mark.rotating
+@pytest.mark.long
 def test_only_a_real_main_keeps_a_file_out_of_the_program(language, tmp_path):
     done = try_files(tmp_path, language, HELPERS[language])
     assert done.returncode == 0 and "in main()" in done.stdout, done

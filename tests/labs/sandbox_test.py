@@ -47,7 +47,7 @@ def graded(state, solution, lab="01"):
     *(pytest.param(path[:2], f"labs/{path}", marks=pytest.mark.long) for path in (
         "23_windows/author/reference_java", "24_connect/author/reference_sh", "25_operate/author/reference_sh",
         "26_shop/author/reference_python")),
-    pytest.param("13", "labs/13_two_brokers/author/reference_cpp", marks=pytest.mark.rotating)])
+    pytest.param("13", "labs/13_two_brokers/author/reference_cpp", marks=pytest.mark.long)])
 def test_an_honest_program_passes(lab, solution, tmp_path):
     verdict, log = graded(tmp_path, ROOT / solution, lab)
     assert verdict["outcome"] == "PASS", json.dumps(verdict, indent=1) + log
@@ -177,8 +177,7 @@ HOSTILE = {
 
 
 @needs_sandbox
-@pytest.mark.long
-@pytest.mark.timing  # on a busy machine, a sandbox gets so little CPU time that its run is INCONCLUSIVE
+@pytest.mark.serial  # on a busy machine, a sandbox gets so little CPU time that its run is INCONCLUSIVE
 @pytest.mark.timeout(900)
 def test_forty_handed_in_folders_become_one_table(tmp_path):
     folder = tmp_path / "handed-in"

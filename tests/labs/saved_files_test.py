@@ -36,7 +36,7 @@ def test_answers_with_an_added_ending_are_refused_before_the_run(two_brokers, tm
 @pytest.mark.parametrize(
     ("language", "needs"),
     [
-        pytest.param("cpp", "", marks=pytest.mark.rotating),
+        pytest.param("cpp", "", marks=pytest.mark.long),
         ("python", "python:confluent_kafka"),
         pytest.param("go", "go", marks=pytest.mark.long),
     ],

@@ -21,7 +21,7 @@ concurrent.futures.ThreadPoolExecutor().submit(compute, time.monotonic() + 45).r
 """
 
 
-def labs(in_ci):
+def labs(in_ci=None):
     for folder, lab in LABS:
         yield pytest.param(folder, lab, id=lab["id"], marks=[] if lab["id"] == in_ci else [pytest.mark.long])
 
@@ -33,8 +33,7 @@ def copy_of_reference(folder, lab, place):
 
 
 @pytest.mark.timeout(900)
-@pytest.mark.rotating
-@pytest.mark.parametrize(("folder", "lab"), list(labs("16")))
+@pytest.mark.parametrize(("folder", "lab"), list(labs()))
 def test_a_reference_passes_with_twelve_seconds_before_each_start(folder, lab, tmp_path):
     run = copy_of_reference(folder, lab, tmp_path) / "run"
     run.write_text(run.read_text().replace("\n", "\nsleep 12\n", 1))
@@ -68,8 +67,7 @@ def test_a_late_reading_is_not_held_against_a_program_that_was_suspended(tmp_pat
     assert status == 2 and "could not run" in verdict["trouble"], verdict
 
 
-@pytest.mark.long
-@pytest.mark.timing  # the broker keeps its idle priority, so on a busy machine it cannot end its evidence
+@pytest.mark.serial  # the broker keeps its idle priority, so on a busy machine it cannot end its evidence
 def test_a_broker_that_gets_no_processor_is_not_held_against_the_program(tmp_path):
     """For longer than lab 22's limit of idleness, while the programs run on another processor."""
     folder, lab = next((folder, lab) for folder, lab in LABS if lab["id"] == "22")

@@ -1,7 +1,7 @@
 """Every solution and step of every lab, graded live: each must get the verdict that it declares.
 
 The stored runs (runs/README.md) test the rules. A replay cannot show that a fault still fires, so CI grades one
-reference of each lab, and a few other programs that the commit chooses."""
+reference of each lab, and a few other programs."""
 
 import json
 import lzma
@@ -13,9 +13,8 @@ from record_runs import make_program, programs_of
 
 from support import stored_runs
 from support.folders import BUILD
-from support.grading import LABS, check_verdict, has_timed_rule, kraftlab, skip_without, timed_rules, verdicts_in
-from support.rotation import chosen
-from support.solutions import FIRST_LANGUAGES, cheapest, kind_of, name_of
+from support.grading import LABS, check_verdict, kraftlab, skip_without, timed_rules, verdicts_in
+from support.solutions import cheapest, kind_of, name_of
 
 RUNS = int(os.environ.get("KRAFTLAB_RUNS") or 1)
 RUN_SECONDS = 350  # a little more than the longest time limit of a lab
@@ -23,39 +22,24 @@ NEEDS = {lab["id"]: lab.get("needs", "") for _, lab in LABS}
 STATUS = {"pass": 0, "fail": 1}
 # CI grades these programs on these seeds, too: {"08-reference_cpp": [4711]}.
 FOUND_A_BUG = {}
-# Their runs take the most CPU time. If they get too little, a wrong solution can fail another rule.
-HEAVY_LABS = ("24", "25", "26")
+# Besides a reference of each lab. A wrong program is only here if the machine's load cannot change the rule that it fails.
+ALSO_IN_CI = {"02-reference_cpp"}
 
 
-def graded_in_ci():
-    references, wrong, others = {("02", "reference_cpp")}, set(), set()
-    for folder, lab in LABS:
-        reference = cheapest(folder, [one for one in lab["solutions"] if kind_of(one["path"]) == "reference"])
-        references.add((lab["id"], name_of(reference["path"])))
-        stored = stored_runs.names(lab["id"])
-        depends_on_load = has_timed_rule(lab["id"]) or lab["id"] in HEAVY_LABS
-        for name in programs_of(folder, lab):
-            kind, _, language = name.partition("_")
-            if depends_on_load and kind != "reference":
-                continue
-            is_usual = lab["id"] == "02" or language in FIRST_LANGUAGES  # lab 02 tries each client
-            if kind in ("wrong", "mistake", "step") and name in stored:
-                wrong.add((lab["id"], name))
-            elif kind == "unusual" or (kind in ("app", "reference") and is_usual):
-                others.add((lab["id"], name))
-    return references | chosen(wrong, 5) | chosen(others - references, 5)
+def reference_in_ci(folder, lab):
+    return name_of(cheapest(folder, [one for one in lab["solutions"] if kind_of(one["path"]) == "reference"])["path"])
 
 
 def cases():
-    in_ci = graded_in_ci()
     for folder, lab in LABS:
         for name, program in programs_of(folder, lab).items():
             values, case = (lab["id"], folder, name, program), f"{lab['id']}-{name}"
-            timing = [pytest.mark.timing] if program.get("rule") in timed_rules() else []
-            long = [] if (lab["id"], name) in in_ci and not program.get("long") else [pytest.mark.long]
-            yield pytest.param(*values, None, id=case, marks=timing + long)
+            serial = [pytest.mark.serial] if program.get("rule") in timed_rules() else []
+            is_in_ci = case in ALSO_IN_CI or name == reference_in_ci(folder, lab)
+            long = [] if is_in_ci and not program.get("long") else [pytest.mark.long]
+            yield pytest.param(*values, None, id=case, marks=serial + long)
             for seed in FOUND_A_BUG.get(case, ()):
-                yield pytest.param(*values, seed, id=f"{case}-{seed}", marks=timing)
+                yield pytest.param(*values, seed, id=f"{case}-{seed}", marks=serial)
 
 
 def check_like_a_stored_run(state, name, verdict):

@@ -9,7 +9,7 @@ from confluent_kafka import Consumer, Producer, TopicPartition
 from support.folders import ROOT
 from support.learner import environment_of
 
-each_language = pytest.mark.parametrize("language", [pytest.param("cpp", marks=pytest.mark.rotating), "python"])
+each_language = pytest.mark.parametrize("language", [pytest.param("cpp", marks=pytest.mark.long), "python"])
 
 
 @pytest.fixture
@@ -50,7 +50,7 @@ def test_a_missing_file_is_an_error(run_starter, language):
     assert done.returncode == 1 and ("cannot open" in done.stderr or "No such file" in done.stderr)
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_a_sale_needs_a_number_but_no_key(run_starter, node):
     producer = Producer({"bootstrap.servers": node.bootstrap, "enable.idempotence": True})
     producer.produce("sales", "100")

@@ -106,7 +106,7 @@ def test_a_rebalance_and_all_records_are_in_the_recordings(tapped):
 
 
 @pytest.mark.skipif(nodes.libs() is None, reason="needs Apache Kafka's jars")
-@pytest.mark.rotating
+@pytest.mark.long
 def test_a_java_client_stays_on_the_tap_as_well(tapped):
     _, tap = tapped
     producer = confluent_kafka.Producer({"bootstrap.servers": tap.bootstrap, "client.id": "cafe"})

@@ -53,19 +53,19 @@ def try_reference(state, lab, old="", new=""):
     return " ".join(done.stdout.split())
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_a_try_starts_the_reader_of_lab_14_and_sees_it_finish(tmp_path):
     shown = try_reference(tmp_path, "14")
     assert re.search(r"topic seen \(records: [1-9]", shown) and "finished its work" in shown, shown
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_a_try_says_what_a_stuck_service_has_left(tmp_path):
     shown = try_reference(tmp_path, "21", "+ pause_ms", "+ 1000 * pause_ms")
     assert "was stuck" in shown and "unfinished records in retry" in shown, shown
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_a_try_lists_no_deleted_record(tmp_path):
     visits = try_reference(tmp_path, "06").split("topic visits ")[1]
     assert re.search(r"offset ([1-9]\d*):.* \1 deleted", visits) and "offset 0:" not in visits, visits
@@ -128,7 +128,7 @@ PROGRAMS = {
 }
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 @pytest.mark.parametrize("language", PROGRAMS)
 def test_a_change_to_any_source_file_takes_effect(language, tmp_path):
     folder = begin(tmp_path, language)

@@ -233,7 +233,7 @@ with socket.socket(socket.AF_INET6) as client:
     expect_fail(verdict, "03.6", "orders lacks")
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_the_users_own_database_is_left_alone(tmp_path, monkeypatch):
     skip_without("postgresql")
     skip_without("python:kafka")
@@ -295,9 +295,9 @@ def test_a_port_that_somebody_else_has_is_no_fault_of_the_compose_file(tmp_path)
     assert done.returncode == 2 and "port 9093 is already in use" in done.stdout, done
 
 
-@pytest.mark.parametrize("language", ["python", *(pytest.param(one, marks=pytest.mark.long) for one in ("cpp", "go"))])
+@pytest.mark.parametrize("language", ["python", "cpp", "go"])
 @pytest.mark.timeout(300)
-@pytest.mark.rotating
+@pytest.mark.long
 def test_each_starter_of_lab_14_has_a_reader_to_repair(language, tmp_path):
     """Newer clients find by themselves where two logs diverge."""
     skip_without({"python": "python:confluent_kafka", "cpp": "", "go": "go"}[language])

@@ -104,7 +104,7 @@ def test_the_same_data_starts_with_and_without_it(lab):
     assert own_tools.check("kafka-console-consumer", *as_user(lab, "bob"), *read) == "one\n"
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_apache_kafkas_tools_take_the_client_files(lab, java_tools):
     up(lab, "--secure")
     java_tools.check("kafka-topics", *as_user(lab, "admin"), "--create", "--topic", "hidden")

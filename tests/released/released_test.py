@@ -94,7 +94,7 @@ def test_a_run_with_the_data_of_arm64_keeps_its_verdict(unpack):
         assert not done.stderr and summary_of(json.loads(done.stdout)) == then, done
 
 
-@pytest.mark.rotating  # the console's test also reads every run
+@pytest.mark.long  # the console's test also reads every run
 def test_a_run_can_be_read(release):
     for run in release.verdicts:
         outcome, replayed = expected_today(release, run)["outcome"], release.checkout.lab("replay", run)

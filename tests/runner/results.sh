@@ -105,13 +105,11 @@ finish() {
   awk -F'\t' -v seconds="$SECONDS" '
     { count[$1]++ }
     $1 == "skipped" && $3 ~ /^too slow for CI/ { long++; next }
-    $1 == "skipped" && $3 ~ /^other commits/ { rotating++; next }
     $1 == "skipped" { if (!skips[$3]++) reasons[++reason_count] = $3; names[$3] = names[$3] "  " $2 "\n" }
     $1 == "retried" { retried = retried "PASSED ONLY AT THE SECOND TRY: " $2 "\n" }
     $1 == "failed" { failed = failed "FAILED: " $2 ($3 == "" ? "" : ": " $3) "\n" }
     END {
       for (i = 1; i <= reason_count; i++) printf "SKIPPED %d: %s\n%s", skips[reasons[i]], reasons[i], names[reasons[i]]
-      if (rotating) printf "SKIPPED %d: other commits run them, and so does ./lab test --long\n", rotating
       if (long) printf "SKIPPED %d: too slow for CI: ./lab test --long runs them\n", long
       printf "%s%s\ntotal time: %d s\n", retried, failed, seconds
       printf "%d passed, %d failed, %d skipped\n", count["passed"] + count["retried"], count["failed"], count["skipped"]

@@ -1,6 +1,5 @@
 """tests/run, on a small project of its own: real ctest and pytest, and scripts in place of the build."""
 
-import datetime
 import os
 import re
 import shutil
@@ -10,9 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from support.rotation import group_of
-
-pytestmark = pytest.mark.rotating
+pytestmark = pytest.mark.long
 
 TESTS = Path(__file__).resolve().parents[1]
 FAILS_ONCE = """
@@ -203,25 +200,6 @@ def test_a_name_selects_a_test_in_a_subfolder(project):
     status, summary = project.run("-k", "below")
     assert status == 0 and re.search(r"(?m)^ +\d+ +\d+  clients.deep.deep_test$", summary)
     assert re.search(r"(?m)^ +\d+ +\d+  the suites in Python$", summary)
-
-
-def test_a_group_of_the_rotating_files_runs_and_so_does_a_changed_one(project):
-    text = "import pytest\n@pytest.mark.rotating\ndef test_costly(): assert False\n"
-    in_group = {group_of(f"tests/clients/file_{number}_test.py"): number for number in range(200)}
-    for number in in_group.values():
-        project.write(f"tests/clients/file_{number}_test.py", text)
-    project.commit("--amend")
-
-    def files_run(*options):
-        return set(map(int, re.findall(r"FAILED: clients.file_(\d+)_test", project.run(*options)[1])))
-
-    due = files_run("--all")
-    date = subprocess.check_output(["git", "-C", project.root, "log", "-1", "--format=%cs"], text=True)
-    assert due == {in_group[datetime.date.fromisoformat(date.strip()).toordinal() % 10]}
-    other = min(set(in_group.values()) - due)
-    project.write(f"tests/clients/file_{other}_test.py", f"{text}\n")
-    assert files_run("--all") == due | {other}
-    assert len(files_run("-k", "costly")) == 10
 
 
 def test_a_changed_file_that_does_not_compile_alone_fails_the_run(project):

@@ -25,7 +25,7 @@ with_sanitizers() {
 
 # Stock clients, a request of every API, and leaders that are killed and stopped under load.
 run_sanitized_selection() {
-  with_sanitizers kafka-server run_parallel_tests sanitized-pytest -m 'not timing and not rotating' \
+  with_sanitizers kafka-server run_parallel_tests sanitized-pytest \
     clients/round_trip_test.py clients/committed_reads_test.py conformance/authorization_test.py faults/failover_test.py
 }
 

@@ -1,7 +1,7 @@
 """A pytest plugin for tests that run on both brokers.
 
 Apache Kafka's side shows that a test's assertions and stored results are true of Apache Kafka. No change to kraftlab's
-broker can break that, so this side gets the mark `rotating`.
+broker can break that, so this side gets the mark `long`.
 """
 
 import os
@@ -30,7 +30,7 @@ class Pairing(NamedTuple):
 OUR_TOOLS_ON_KAFKA = Pairing("ours", nodes.ApacheKafka)
 PAIRINGS = [
     Pairing("ours", nodes.Kraftlab),
-    pytest.param(Pairing("java", nodes.Kraftlab), marks=pytest.mark.rotating),
+    pytest.param(Pairing("java", nodes.Kraftlab), marks=pytest.mark.long),
     OUR_TOOLS_ON_KAFKA,
     Pairing("java", nodes.ApacheKafka),
 ]
@@ -52,8 +52,8 @@ def can_record(item):
 
 
 def pytest_itemcollected(item):
-    if is_kafkas_side(item) and not IS_RECORDING:
-        item.add_marker(pytest.mark.rotating)
+    if is_kafkas_side(item):
+        item.add_marker(pytest.mark.long)
 
 
 def pytest_collection_modifyitems(items):

@@ -156,6 +156,6 @@ def test_no_entry_excuses_admitting_more():
 
 
 @pytest.mark.timeout(600)
-@pytest.mark.rotating
+@pytest.mark.long
 def test_both_brokers_admit_the_same_clients(stores, tmp_path):
     assert search(SEEDS, tmp_path, kept=stores.folder) == []

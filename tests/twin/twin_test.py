@@ -22,7 +22,7 @@ def readers(kafka_libs):
 
 
 @pytest.mark.timeout(1800)
-@pytest.mark.rotating
+@pytest.mark.long
 def test_no_client_can_tell_the_brokers_apart(readers, tmp_path):
     search = Search(readers, shrink_seconds=120, shrinks_max=1)
     search.run(SEEDS, tmp_path)

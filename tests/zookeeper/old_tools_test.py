@@ -88,7 +88,7 @@ def transcript(tools, folder, zookeeper_kind, broker_kind):
         return printed, znodes(client)
 
 
-@pytest.mark.rotating
+@pytest.mark.long
 def test_they_print_and_leave_the_same_on_both(tmp_path):
     tools = JavaTools(old_jars())
     ours, our_znodes = transcript(tools, tmp_path / "ours", ZooKeeper, OldBroker)
@@ -99,7 +99,7 @@ def test_they_print_and_leave_the_same_on_both(tmp_path):
 
 
 @pytest.mark.parametrize(
-    "server", [ZooKeeper, pytest.param(RealZooKeeper, marks=pytest.mark.rotating)], ids=["kraftlab", "zookeeper"]
+    "server", [ZooKeeper, pytest.param(RealZooKeeper, marks=pytest.mark.long)], ids=["kraftlab", "zookeeper"]
 )
 def test_srvr_has_the_lines_that_health_checks_look_for(server, tmp_path):
     with server(tmp_path) as zookeeper:
