@@ -20,7 +20,6 @@
 #include "broker/config/config_def.h"
 #include "broker/core/controller/controller.h"
 #include "broker/core/controller/features.h"
-#include "broker/core/controller/new_partitions.h"
 #include "broker/core/controller/partition_updates.h"
 
 namespace kafka {
@@ -163,9 +162,6 @@ PartitionRules Controller::partition_rules(const TopicImage& topic,
     const BrokerImage* broker = state_.broker(id);
     return broker != nullptr && id != change.leaves && id != change.unclean &&
            (id == change.returns || broker->usable()) && is_online(directory, *broker);
-  };
-  rules.directory_of_new_replica = [this](int32_t id) {
-    return NewPartitions(state_).directory_for(id);
   };
   rules.elr_enabled = state_.feature_level(elr_feature) > 0;
   rules.metadata_version = state_.metadata_version();

@@ -55,6 +55,8 @@
 
 namespace kafka {
 
+class NewPartitions;  // new_partitions.h
+
 // The most records in one batch. A request that needs more gets POLICY_VIOLATION.
 inline constexpr size_t max_records_per_batch = 10'000;
 inline constexpr int64_t producer_id_block_size = 1000;
@@ -237,7 +239,7 @@ class Controller {
   Result<std::optional<PartitionChangeRecord>> reassign(
       const std::string& topic_name,
       const AlterPartitionReassignmentsRequest::ReassignablePartition& wanted,
-      bool may_change_factor) const;
+      bool may_change_factor, NewPartitions& placed) const;
   Result<std::optional<PartitionChangeRecord>> cancel_reassignment(
       const TopicImage& topic, int32_t partition_id, const PartitionImage& partition) const;
   Result<const PartitionImage*> assign_directory(const BrokerImage& broker, const Uuid& directory,

@@ -34,6 +34,7 @@ Decision<AlterPartitionReassignmentsResponse> Controller::decide_reassign_partit
   Decision<AlterPartitionReassignmentsResponse> decision;
   decision.reply.allow_replication_factor_change = request.allow_replication_factor_change;
   decision.reply.error_message = std::nullopt;
+  NewPartitions placed(state_);
   for (const auto& asked : request.topics) {
     auto& answers = decision.reply.responses.emplace_back();
     answers.name = asked.name;
@@ -41,7 +42,7 @@ Decision<AlterPartitionReassignmentsResponse> Controller::decide_reassign_partit
       auto& answer = answers.partitions.emplace_back();
       answer.partition_index = wanted.partition_index;
       answer.error_message = std::nullopt;
-      auto record = reassign(asked.name, wanted, request.allow_replication_factor_change);
+      auto record = reassign(asked.name, wanted, request.allow_replication_factor_change, placed);
       if (!record) {
         answer.error_code = static_cast<int16_t>(record.error().code);
         if (!record.error().message.empty()) {
@@ -63,7 +64,8 @@ Decision<AlterPartitionReassignmentsResponse> Controller::decide_reassign_partit
 
 Result<std::optional<PartitionChangeRecord>> Controller::reassign(const std::string& topic_name,
                                                                   const Wanted& wanted,
-                                                                  bool may_change_factor) const {
+                                                                  bool may_change_factor,
+                                                                  NewPartitions& placed) const {
   const TopicImage* topic = state_.topic(topic_name);
   if (topic == nullptr) {
     return fail(ErrorCode::UnknownTopicOrPartition,
@@ -83,8 +85,9 @@ Result<std::optional<PartitionChangeRecord>> Controller::reassign(const std::str
   target.replicas = std::move(running.replicas);
   target.removing_replicas = std::move(running.removing);
   target.adding_replicas = std::move(running.adding);
-  return change_partition(topic->id, wanted.partition_index, *partition, std::move(target),
-                          partition_rules(*topic, {}));
+  PartitionRules rules = partition_rules(*topic, {});
+  rules.directory_of_new_replica = [&placed](int32_t id) { return placed.directory_for(id); };
+  return change_partition(topic->id, wanted.partition_index, *partition, std::move(target), rules);
 }
 
 Result<std::optional<PartitionChangeRecord>> Controller::cancel_reassignment(

@@ -241,6 +241,22 @@ TEST_F(Topics, APartitionGoesToTheEmptiestDirectory) {
   EXPECT_EQ(used.size(), 3u);
 }
 
+TEST_F(Topics, TheNewReplicasOfOneReassignmentUseAllDirectories) {
+  add_broker(2, {}, 2);
+  create({assigned("t", {{0, {1}}, {1, {1}}, {2, {1}}, {3, {1}}})});
+  AlterPartitionReassignmentsRequest request;
+  request.topics.emplace_back().name = "t";
+  for (int32_t index = 0; index < 4; ++index) {
+    request.topics[0].partitions.push_back({index, std::vector<int32_t>{1, 2}});
+  }
+  apply(controller_.decide_reassign_partitions(request).records);
+  std::map<Uuid, int> used;
+  for (const PartitionImage& partition : state().topic("t")->partitions) {
+    ++used[partition.directories.at(1)];
+  }
+  EXPECT_EQ(used, (std::map<Uuid, int>{{{2, 1}, 2}, {{2, 2}, 2}}));
+}
+
 TEST_F(Topics, PartitionsAreAddedAtTheEnd) {
   create({topic("t", 2)});
   EXPECT_EQ(grow("t", 2), ErrorCode::InvalidPartitions);
