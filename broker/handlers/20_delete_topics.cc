@@ -1,5 +1,5 @@
 // DeleteTopics: by name or by id. The answer leaves when the removal is durable; the logs have
-// their -delete names by then, and go after file.delete.delay.ms.
+// their -delete names by then, and go after log.segment.delete.delay.ms.
 //
 //   v1  throttled replies go out first    v4  flexible
 //   v2  throttling by quota               v5  error messages (KIP-599)

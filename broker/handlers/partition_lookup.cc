@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <vector>
+
 #include "broker/base/types.h"
 #include "broker/node/storage/storage.h"
 
@@ -27,7 +30,9 @@ Result<Partition*> missing(Node& node, const TopicImage* topic, int32_t index,
     return fail(ErrorCode::UnknownTopicOrPartition,
                 fmt::format("topic {} has no partition {}", topic->name, index));
   }
-  if (node.storage().is_out_of_reach({topic->name, index})) {
+  const std::vector<int32_t>& replicas = topic->partition(index)->replicas;
+  if (std::ranges::count(replicas, node.config().node_id) > 0 &&
+      node.storage().is_out_of_reach({topic->name, index})) {
     return fail(ErrorCode::KafkaStorageError,
                 fmt::format("the log directory of {}-{} is offline", topic->name, index));
   }

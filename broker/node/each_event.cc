@@ -88,6 +88,7 @@ void NodeParts::finish_event() {
   directories->finish_event();
   peers.finish_event();
   arm_purgatory();
+  arm_deletions();
 }
 
 Turns::World NodeParts::world_of_turns() {

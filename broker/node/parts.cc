@@ -67,9 +67,8 @@ void NodeParts::attach(Node& owner) {
           .announce = [this](const Partition& replica) { directories->announce(replica); },
           .knows =
               [this](const Partition& replica) { return directories->controller_knows(replica); }});
-  log_cleaner =
-      std::make_unique<LogCleaner>(config, files, random, storage, replicas, host->background(),
-                                   timers, now_ms, [this] { arm_deletions(); });
+  log_cleaner = std::make_unique<LogCleaner>(config, files, random, storage, replicas,
+                                             host->background(), timers, now_ms);
   lifecycle = std::make_unique<BrokerLifecycle>(owner, timers, now_ms);
   controller_registration = std::make_unique<ControllerRegistration>(owner, timers, now_ms);
   authenticator = std::make_unique<Authenticator>(owner, server);

@@ -29,7 +29,7 @@ namespace kafka {
 namespace {
 
 void set_topic_config(TopicReplicas& replicas, const MetadataImage& image,
-                      const BrokerConfig& broker) {
+                      const BrokerConfig& broker, int64_t now_ms) {
   const ConfigMap& set = image.topic_configs(replicas.name);
   const auto throttled = [&](const char* name) {
     const auto found = set.find(name);
@@ -41,7 +41,7 @@ void set_topic_config(TopicReplicas& replicas, const MetadataImage& image,
   replicas.log_config = std::make_shared<const LogConfig>(to_log_config(*replicas.config, broker));
   for (const std::unique_ptr<Partition>& partition : replicas.partitions) {
     if (partition) {
-      partition->log().set_config(replicas.log_config);
+      partition->reconfigure(now_ms);
     }
   }
 }
@@ -63,7 +63,7 @@ int64_t quota_rate(const BrokerConfig& config, std::string_view name) {
 TopicReplicas& NodeParts::topic_replicas(const TopicImage& topic) {
   TopicReplicas& replicas_of_topic = replicas.topic(topic.id, topic.name);
   if (!replicas_of_topic.config) {
-    set_topic_config(replicas_of_topic, metadata.kraft().image(), config);
+    set_topic_config(replicas_of_topic, metadata.kraft().image(), config, now_ms);
   }
   return replicas_of_topic;
 }
@@ -127,7 +127,6 @@ void NodeParts::remove_replica(const TopicImage& topic, int32_t index) {
            to_string(gone->name()));
   close_replica(topic.name, gone->key());
   storage.remove_partition(*gone, now_ms);
-  arm_deletions();
 }
 
 // Tells every part that uses a replica that it was removed.
@@ -178,7 +177,6 @@ void NodeParts::publish(const MetadataDelta& delta) {
   reload_configs(delta);
   if (!delta.changed_brokers.empty()) {
     note_brokers();
-    isr->look_at_all();
   }
   const bool was_published = is_published();
   remove_topics(delta);
@@ -264,7 +262,7 @@ void NodeParts::reload_configs(const MetadataDelta& delta) {
   }
   const auto reload = [&](const TopicImage& topic) {
     if (TopicReplicas* known = replicas.find_topic(topic.id)) {
-      set_topic_config(*known, image, config);
+      set_topic_config(*known, image, config, now_ms);
     }
   };
   if (broker_changed) {
@@ -290,6 +288,8 @@ void NodeParts::reconfigure(BrokerConfig changed) {
   }
   apply_limits();
   set_replication_quotas();
+  storage.set_deletion_delay(config);
+  log_cleaner->reconfigure();
   // A store may have been replaced under its old name, so an unchanged value counts, too.
   const auto sets_security = [](const BrokerConfig& one) {
     return std::ranges::any_of(one.layers().broker_dynamic,
@@ -359,7 +359,6 @@ void NodeParts::remove_log(const Unpublished& removed) {
   std::vector<std::unique_ptr<Partition>>& partitions = removed.of_deleted_topic->partitions;
   if (index < partitions.size() && partitions[index]) {
     storage.remove_partition(*partitions[index], now_ms);
-    arm_deletions();
   }
 }
 

@@ -349,7 +349,6 @@ void NodeParts::start_upkeep() {
   });
   log_cleaner->start();
   expire_producers_regularly(*node);
-  arm_deletions();
 }
 
 // All write only what changed, so an idle broker touches no file. A minute after a write, the
@@ -375,7 +374,6 @@ void NodeParts::schedule_checkpoints() {
 
 void NodeParts::check_retention() {
   storage.apply_retention(now_ms, Storage::Retained::NotCompacted);
-  arm_deletions();
   const int move =
       planned_faults ? planned_faults->take_caught_up(now_ms, log_cleaner->idle_ms()) : 0;
   if (move > 0) {
@@ -386,14 +384,13 @@ void NodeParts::check_retention() {
 
 void NodeParts::arm_deletions() {
   const int64_t next = storage.next_deletion_ms();
-  if (next >= deletions_timer_ms_) {
+  if (!serving || next >= deletions_timer_ms_) {
     return;
   }
   deletions_timer_ms_ = next;
   timers.run_at(next, now_ms, [this] {
     deletions_timer_ms_ = INT64_MAX;
     storage.run_deletions(now_ms);
-    arm_deletions();
   });
 }
 

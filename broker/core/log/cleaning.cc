@@ -1,7 +1,5 @@
 #include "broker/core/log/cleaning.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 
@@ -108,12 +106,6 @@ Cleaning::NextWork Cleaning::next_to_scan() {
 
 Result<> Cleaning::start_copying() {
   const int64_t end = scan_->key_scan.end();
-  if (map_is_full_ && end <= part_.first_dirty) {
-    return fail(ErrorCode::InvalidConfig,
-                fmt::format("log.cleaner.dedupe.buffer.size={} has no room for the keys of the "
-                            "batch at offset {}",
-                            settings_.key_map_bytes_max, part_.first_dirty));
-  }
   const auto producers = TRY(log_.producer_states());
   scan_->survivors.emplace(
       scan_->keys,

@@ -9,9 +9,7 @@
 //
 // A crash at any moment leaves a whole log: leftovers.h says how the next start finds it.
 //
-// The log is in use meanwhile. Retention waits for the cleaning. Anything else that removes or
-// renames segments (truncation, a deleted topic, a move to another directory) ends the cleaning, and
-// a later one starts again:
+// The log is in use meanwhile. activities.cc says what waits for a cleaning, and what ends it.
 //
 //   next()  core thread   reads nothing, but says what to read
 //   run()   any thread    reads the records, sorts them out and writes the survivors

@@ -1,6 +1,9 @@
 #include "broker/core/log/deletion_queue.h"
 
 #include <algorithm>
+#include <utility>
+
+#include "protocol/saturating.h"
 
 namespace kafka {
 
@@ -13,8 +16,26 @@ constexpr int files_per_directory = 16;  // an estimate
 }  // namespace
 
 void DeletionQueue::add(std::string path, bool is_directory, int64_t due_ms) {
-  const auto later = std::ranges::upper_bound(entries_, due_ms, {}, &Entry::due_ms);
-  entries_.insert(later, {std::move(path), due_ms, is_directory});
+  insert({std::move(path), due_ms, is_directory});
+}
+
+void DeletionQueue::add_removed_log(std::string directory, int64_t now_ms) {
+  insert({std::move(directory), add_sat(now_ms, log_delay_ms_), true, now_ms});
+}
+
+void DeletionQueue::insert(Entry entry) {
+  const auto later = std::ranges::upper_bound(entries_, entry.due_ms, {}, &Entry::due_ms);
+  entries_.insert(later, std::move(entry));
+}
+
+void DeletionQueue::set_log_delay(int64_t delay_ms) {
+  log_delay_ms_ = delay_ms;
+  for (Entry& entry : std::exchange(entries_, {})) {
+    if (entry.log_removed_ms) {
+      entry.due_ms = add_sat(*entry.log_removed_ms, delay_ms);
+    }
+    insert(std::move(entry));
+  }
 }
 
 Result<> DeletionQueue::run(Files& files, int64_t now_ms) {

@@ -30,7 +30,8 @@ Result<FlushJob> Log::prepare_flush() {
 
 Result<FlushJob> Log::prepare_flush(bool with_active_indexes) {
   TRY(fit_for_appending());
-  FlushJob job{.end_offset = log_end_offset_, .truncations = truncations_, .syncs = {}};
+  FlushJob job{
+      .log = self_, .end_offset = log_end_offset_, .truncations = truncations_, .syncs = {}};
   for (size_t i = 0; i < segments_.size(); ++i) {
     const bool active = i + 1 == segments_.size();
     const int64_t end = active ? log_end_offset_ : segments_[i + 1]->base_offset();

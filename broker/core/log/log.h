@@ -126,6 +126,8 @@ struct LogRead {
 // An fsync that must finish before the recovery point may move: call run() on any thread,
 // then pass the job to Log::finish_flush on the core thread. Appends may continue meanwhile.
 struct FlushJob {
+  std::weak_ptr<class Log> log =
+      {};  // empty once that log is gone: no other log may take the result
   int64_t end_offset = 0;
   int64_t begun_ms = 0;      // when, if it counts for flush.ms
   uint32_t truncations = 0;  // of the log before it: a job from before a truncation proves nothing
@@ -142,7 +144,6 @@ class Log {
 
   const std::string& directory() const { return directory_; }
   const LogConfig& config() const { return *config_; }
-  void set_config(std::shared_ptr<const LogConfig> config) { config_ = std::move(config); }
   bool broken() const { return broken_; }
   // The disk failed: the log writes nothing more.
   void break_down(const Error& why);
@@ -159,6 +160,15 @@ class Log {
   int64_t recovered_bytes() const { return recovered_bytes_; }  // scanned by open
   int64_t cut_bytes() const { return cut_bytes_; }              // of a torn tail, removed by open
   uint32_t truncations() const { return truncations_; }         // since open
+
+  // -- What may happen to it now (activities.cc) -------------------------------------------------
+
+  bool may_be_cleaned() const;
+  bool may_apply_retention() const;
+  // Each of these ends a cleaning that it contradicts.
+  void set_config(std::shared_ptr<const LogConfig> config);
+  void set_moving(bool moving);  // it is being copied to another log directory
+  void mark_uncleanable();       // its cleaning failed, and would fail again
 
   // -- Records that open found missing (lost_records.cc) -----------------------------------------
 
@@ -203,6 +213,9 @@ class Log {
   // The same range copied to memory, without a batch that max_bytes would cut; the first batch is
   // always whole. Empty at max_offset. For readers inside the broker (offsets, metadata).
   Result<Bytes> read_bytes(int64_t offset, int32_t max_bytes, int64_t max_offset);
+
+  // The size of the batches from the one that holds `first` up to `end`.
+  Result<int64_t> bytes_between(int64_t first, int64_t end);
 
   // -- Transactions (transactions.cc) ------------------------------------------------------------
 
@@ -289,7 +302,7 @@ class Log {
 
   // -- The directory's name (rename.cc) ----------------------------------------------------------
 
-  // The topic was deleted: renames the directory to -delete, to go after file.delete.delay.ms.
+  // The topic was deleted: renames the directory to -delete, and queues its deletion.
   Result<> remove(const Uuid& unique, int64_t now_ms);
   // Renames the directory within its parent; the log continues to work.
   Result<> rename_directory(const std::string& name);
@@ -383,6 +396,7 @@ class Log {
   Result<FlushJob> prepare_flush(bool with_active_indexes);
   Result<> sync_names(const std::string& directory, bool& unsynced, FlushJob& job);
 
+  const std::shared_ptr<Log> self_{this, [](Log*) {}};  // owns nothing: it is for FlushJob::log
   Files& files_;
   std::string directory_;
   std::shared_ptr<const LogConfig> config_;
@@ -413,6 +427,8 @@ class Log {
   uint32_t truncations_ = 0;
   int32_t leader_epoch_ = no_epoch;  // begun, but nothing appended in it yet
   bool broken_ = false;
+  bool moving_ = false;
+  bool uncleanable_ = false;
   bool changed_ = false;  // since open: close has something to write
   bool directory_unsynced_ = false;
   bool parent_unsynced_ = false;

@@ -11,7 +11,7 @@
 //     log-start-offset-checkpoint        only partitions whose start was moved (DeleteRecords)
 //     cleaner-offset-checkpoint          how far compacted topics are compacted
 //     orders-0/  orders-1/               partitions: log.h
-//     orders-2.<32 hex digits>-delete/   a deleted topic's, until file.delete.delay.ms is over
+//     orders-2.<32 hex digits>-delete/   a deleted topic's, until its delay is over
 //     orders-3.<32 hex digits>-future/   the copy of a replica that moves here from another one
 //     orders-4.<32 hex digits>-stray/    never touched
 //

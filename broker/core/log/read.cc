@@ -93,6 +93,19 @@ Result<LogRead> Log::read_segment(size_t index, int64_t position, int32_t max_by
   return read;
 }
 
+Result<int64_t> Log::bytes_between(int64_t first, int64_t end) {
+  int64_t bytes = 0;
+  for (size_t i = segment_of(first); i < segments_.size() && segments_[i]->base_offset() < end;
+       ++i) {
+    const int64_t size = segments_[i]->size();
+    const auto from = TRY(position_of(i, first));
+    const auto to =
+        TRY(base_after(i) <= end ? Result<std::optional<int64_t>>(size) : position_of(i, end));
+    bytes += to.value_or(size) - from.value_or(size);
+  }
+  return bytes;
+}
+
 Result<Bytes> Log::read_bytes(int64_t offset, int32_t max_bytes, int64_t max_offset) {
   const auto found = TRY(read(offset, max_bytes, max_offset, true));
   Bytes bytes(static_cast<size_t>(found.records.length));

@@ -7,7 +7,6 @@
 #include "broker/core/log/log_directory.h"
 #include "broker/core/log/producer_state.h"
 #include "broker/core/log/segment.h"
-#include "protocol/saturating.h"
 
 namespace kafka {
 
@@ -30,7 +29,7 @@ Result<> Log::remove(const Uuid& unique, int64_t now_ms) {
   if (deletions_ == nullptr) {
     return remove_tree(files_, directory_);
   }
-  deletions_->add(directory_, true, add_sat(now_ms, config_->file_delete_delay_ms));
+  deletions_->add_removed_log(directory_, now_ms);
   return {};
 }
 

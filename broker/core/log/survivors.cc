@@ -31,6 +31,7 @@ Result<bool> KeyScan::add(const BatchView& batch) {
         break;
       }
       if (record.key && record.offset >= first_dirty_ && !keys_.put(*record.key, record.offset)) {
+        reached(record.offset);
         return false;
       }
     }

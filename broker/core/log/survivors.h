@@ -43,7 +43,7 @@ class KeyScan {
 
   // False if the map is full: the log is compacted up to end() this time.
   Result<bool> add(const BatchView& batch);
-  // All batches below this offset are in the map.
+  // All records below this offset are in the map. It may be inside a batch.
   int64_t end() const { return end_; }
   void reached(int64_t offset) { end_ = std::max(end_, offset); }
 

@@ -55,6 +55,26 @@ bool Partition::set_role(PartitionRole role, int64_t now_ms) {
   return new_epoch;
 }
 
+// A lower min.insync.replicas commits the records that waited for more replicas, and a higher one
+// fails the requests that wait.
+void Partition::reconfigure(int64_t now_ms) {
+  log_->set_config(topic_.log_config);
+  if (is_leader() && high_watermark_ < log_->log_end_offset()) {
+    advance_high_watermark(now_ms);
+    note_moved();
+  }
+}
+
+void Partition::begin_move(std::unique_ptr<FutureReplica> future) {
+  future_ = std::move(future);
+  log_->set_moving(true);
+}
+
+std::unique_ptr<FutureReplica> Partition::end_move() {
+  log_->set_moving(false);
+  return std::move(future_);
+}
+
 // Somebody changed our files, and another replica leads: what it has comes in the place of ours.
 void Partition::fetch_lost_records_again() {
   if (leader_ < 0) {

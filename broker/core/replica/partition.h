@@ -137,14 +137,16 @@ class Partition {
   // Set while the replica moves to another log directory.
   FutureReplica* future() { return future_.get(); }
   const FutureReplica* future() const { return future_.get(); }
-  void begin_move(std::unique_ptr<FutureReplica> future) { future_ = std::move(future); }
-  std::unique_ptr<FutureReplica> end_move() { return std::move(future_); }
+  void begin_move(std::unique_ptr<FutureReplica> future);
+  std::unique_ptr<FutureReplica> end_move();
   // The future replica's log replaces the current one, which is returned.
   std::unique_ptr<Log> finish_move() { return std::exchange(log_, end_move()->take_log()); }
 
   // Applies the metadata. Ignores anything older than the current role: a controller's answer may
   // arrive before the metadata log does. True if the leader epoch is new.
   bool set_role(PartitionRole role, int64_t now_ms);
+  // Applies the settings that its topic has now.
+  void reconfigure(int64_t now_ms);
   bool is_leader() const { return leader_ == context_.local_id; }
   int32_t leader() const { return leader_; }
   int32_t leader_epoch() const { return leader_epoch_; }
@@ -174,6 +176,9 @@ class Partition {
   Result<AppendInfo> append_as_leader(std::span<uint8_t> batches, int16_t acks, TimeMs now_ms,
                                       const AppendTerms& terms = {});
 
+  // Whether the ISR has min.insync.replicas members. Without them, the high watermark stands still.
+  bool has_enough_replicas() const;
+
   // Whether every record below `offset` is committed, as acks_all requires.
   // NOT_ENOUGH_REPLICAS_AFTER_APPEND if the ISR has become too small.
   Result<bool> is_committed(int64_t offset) const;
@@ -190,8 +195,9 @@ class Partition {
   const FollowerState* follower(int32_t id) const;
   const std::vector<FollowerState>& followers() const { return followers_; }
 
-  // Proposes an ISR that matches the followers' positions: adds replicas that caught up and, with
-  // `shrink`, removes those that lag. True if there is a proposal to send to the controller.
+  // Proposes an ISR that matches the followers' positions: adds replicas whose fetch in this event
+  // showed that they caught up or, with `shrink`, removes those that lag. True if there is a
+  // proposal to send to the controller.
   bool propose_isr(bool shrink, int64_t now_ms);
   // The proposal as a request. Call it only while a proposal is pending.
   AlterPartitionRequest::PartitionData proposal() const;
@@ -227,7 +233,6 @@ class Partition {
   void forget_isr_waiting() { isr_waiting_ = false; }
 
  private:
-  bool has_enough_replicas() const;
   void set_high_watermark(int64_t offset);
   void advance_high_watermark(int64_t now_ms);
   void fetch_lost_records_again();

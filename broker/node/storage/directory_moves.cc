@@ -242,10 +242,6 @@ Result<> DirectoryMoves::finish(Partition& partition) {
   if (future.unsynced_bytes() > portion_bytes) {
     return sync(partition);
   }
-  if (storage_.is_flushing()) {
-    wait(partition.key(), 1);  // the job knows the log that it flushes by the partition
-    return {};
-  }
   if (future.log().recovery_point() < original.recovery_point()) {
     TRY(future.log().flush());
   }

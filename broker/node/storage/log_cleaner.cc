@@ -20,23 +20,46 @@ constexpr int32_t pieces_per_second_min = 10;
 
 void LogCleaner::start() {
   if (config_.log_cleaner_enable) {
+    started_with_ = settings();
     look_after(0);
   } else {
     idle_ms_ = INT64_MAX;
   }
 }
 
+LogCleaner::Settings LogCleaner::settings() const {
+  return {.threads = config_.log_cleaner_threads,
+          .backoff_ms = config_.log_cleaner_backoff_ms,
+          .dedupe_buffer_size = config_.log_cleaner_dedupe_buffer_size,
+          .io_buffer_size = config_.log_cleaner_io_buffer_size,
+          .io_buffer_load_factor = config_.log_cleaner_io_buffer_load_factor,
+          .io_max_bytes_per_second = config_.log_cleaner_io_max_bytes_per_second};
+}
+
+void LogCleaner::reconfigure() {
+  if (!started_with_ || *started_with_ == settings()) {
+    return;
+  }
+  started_with_ = settings();
+  if (Partition* partition = replicas_.find(current_.topic_id, current_.partition)) {
+    partition->log().stop_cleaning();
+  }
+  moved_bytes_ = 0;
+  if (timer_) {
+    timers_.cancel(*timer_);
+    look_after(0);
+  }
+}
+
 // ---- Which log ----
 
 void LogCleaner::end_round(int64_t delay_ms) {
-  if (storage_.apply_retention(now_ms_, Storage::Retained::Compacted)) {
-    on_replaced_();
-  }
+  storage_.apply_retention(now_ms_, Storage::Retained::Compacted);
   look_after(delay_ms);
 }
 
 void LogCleaner::look_after(int64_t delay_ms) {
-  timers_.run_at(add_sat(now_ms_, delay_ms), now_ms_, [this] { look(); });
+  timer_ = timers_.run_at(add_sat(now_ms_, delay_ms), now_ms_, [this] { look(); });
 }
 
 void LogCleaner::look() {
@@ -65,15 +88,15 @@ void LogCleaner::look() {
 }
 
 void LogCleaner::consider(Partition& partition, Candidate& dirtiest) {
-  const Log& log = partition.log();
-  if (!log.config().compact || log.broken() || uncleanable_.contains(partition.key())) {
+  Log& log = partition.log();
+  if (!log.may_be_cleaned()) {
     return;
   }
   const auto part = find_due(partition);
   if (!part) {
     log_error(log_cleaner_logger, "Cannot find out what to compact in {}: {}", log.directory(),
               part.error().message);
-    uncleanable_.insert(partition.key());
+    log.mark_uncleanable();
     return;
   }
   const Candidate own{&partition, !cleaned_in_cycle_.contains(partition.key()), part->ratio()};
@@ -124,7 +147,7 @@ void LogCleaner::step() {
     return;
   }
   if (partition == nullptr || partition->log().cleaning() == nullptr) {
-    end_round(0);  // segments were removed meanwhile
+    end_round(0);  // the log has ended the cleaning
     return;
   }
   const Result<bool> more = run_next(*partition);
@@ -137,15 +160,11 @@ void LogCleaner::step() {
 
 // False: all is done.
 Result<bool> LogCleaner::run_next(Partition& partition) {
-  Cleaning& cleaning = *partition.log().cleaning();
-  const int64_t replaced_before = cleaning.bytes_before();
-  const auto work = TRY(cleaning.next(now_ms_));
-  if (cleaning.bytes_before() != replaced_before) {
-    on_replaced_();
-  }
+  const auto work = TRY(partition.log().cleaning()->next(now_ms_));
   if (work == nullptr) {
     return false;
   }
+  timer_.reset();
   background_.run([this, work] { work->run(files_); }, [this, work] { on_done(*work); });
   return true;
 }
@@ -160,14 +179,14 @@ void LogCleaner::on_done(CleaningWork& work) {
       return;
     }
   }
-  timers_.run_at(now_ms_ + pause_ms(), now_ms_, [this] { step(); });
+  timer_ = timers_.run_at(now_ms_ + pause_ms(), now_ms_, [this] { step(); });
 }
 
 // How long to wait until no more than log.cleaner.io.max.bytes.per.second were moved.
 int64_t LogCleaner::pause_ms() const {
   const double allowed_ms = static_cast<double>(moved_bytes_) * 1000 /
                             std::max(config_.log_cleaner_io_max_bytes_per_second, 1.0);
-  constexpr double pause_ms_max = 60'000;  // the limit may be raised meanwhile
+  constexpr double pause_ms_max = 60'000;  // the log may have ended the cleaning meanwhile
   return static_cast<int64_t>(
       std::clamp(allowed_ms - static_cast<double>(now_ms_ - began_ms_), 0.0, pause_ms_max));
 }
@@ -199,7 +218,7 @@ void LogCleaner::give_up(Partition& partition, const Error& why) {
            why.message);
   partition.log().stop_cleaning();
   if (!may_pass) {
-    uncleanable_.insert(partition.key());
+    partition.log().mark_uncleanable();
   }
   end_round(std::max<int64_t>(config_.log_cleaner_backoff_ms, 1));
 }

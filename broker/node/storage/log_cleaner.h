@@ -7,8 +7,8 @@
 //
 // A piece takes a few milliseconds, so clients and other work come in between.
 //
-// As in Apache Kafka, the cleaner also applies retention to these logs, between two cleanings. So
-// retention never ends a cleaning, as a truncation or a deletion does (core/log/cleaning.h).
+// As in Apache Kafka, the cleaner also applies retention to these logs, between two cleanings. Each
+// log says whether it may be cleaned, and ends its own cleaning (core/log/activities.cc).
 //
 // No log is cleaned a second time while another one that is due waits for its first time. (In Apache
 // Kafka a log that is always the dirtiest keeps all others waiting.)
@@ -19,8 +19,8 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <memory>
+#include <optional>
 #include <unordered_set>
 
 #include "broker/base/env.h"
@@ -40,10 +40,8 @@ struct DirtyPart;
 class LogCleaner {
  public:
   // `background` reads, sorts out, writes and fsyncs records.
-  // `on_replaced` is called when files of a log have to be removed after a while.
   LogCleaner(const BrokerConfig& config, Files& files, Random& random, Storage& storage,
-             ReplicaTable& replicas, DiskThread& background, Timers& timers, const TimeMs& now_ms,
-             std::function<void()> on_replaced)
+             ReplicaTable& replicas, DiskThread& background, Timers& timers, const TimeMs& now_ms)
       : config_(config),
         files_(files),
         random_(random),
@@ -51,14 +49,26 @@ class LogCleaner {
         replicas_(replicas),
         background_(background),
         timers_(timers),
-        now_ms_(now_ms),
-        on_replaced_(std::move(on_replaced)) {}
+        now_ms_(now_ms) {}
 
   void start();
+  // As in Apache Kafka, the cleaner starts again if one of its settings has changed.
+  void reconfigure();
   int64_t idle_ms() const { return idle_ms_; }  // when there was last nothing to compact
   void stop() { stopped_ = true; }  // Log::close() removes the files of what is under way
 
  private:
+  struct Settings {
+    int64_t threads = 0;
+    int64_t backoff_ms = 0;
+    int64_t dedupe_buffer_size = 0;
+    int64_t io_buffer_size = 0;
+    double io_buffer_load_factor = 0;
+    double io_max_bytes_per_second = 0;
+
+    friend bool operator==(const Settings&, const Settings&) = default;
+  };
+  Settings settings() const;
   void end_round(int64_t delay_ms);
   void look_after(int64_t delay_ms);
   void look();
@@ -85,7 +95,8 @@ class LogCleaner {
   DiskThread& background_;
   Timers& timers_;
   const TimeMs& now_ms_;
-  std::function<void()> on_replaced_;
+  std::optional<Settings> started_with_;
+  std::optional<TimerId> timer_;  // of the next look or step; none while a piece is under way
   TopicIdPartition current_;
   int64_t began_ms_ = 0;
   int64_t moved_bytes_ = 0;  // since then, read and written
@@ -93,8 +104,6 @@ class LogCleaner {
   bool stopped_ = false;
   // A cycle ends when no log that is due has been left out.
   std::unordered_set<TopicIdPartition> cleaned_in_cycle_;
-  // Their cleaning failed, and would fail again.
-  std::unordered_set<TopicIdPartition> uncleanable_;
 };
 
 }  // namespace kafka

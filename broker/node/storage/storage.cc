@@ -64,6 +64,7 @@ Result<> Storage::open(const BrokerConfig& config) {
     }
   }
   set_cordoned(config);
+  set_deletion_delay(config);
   const Result<> opened = open_metadata_directory(config);
   return opened ? leave_out_unusable(config) : opened;
 }
@@ -375,7 +376,6 @@ void Storage::flush_changed(TimeMs now_ms, Flushed which) {
     return;
   }
   struct Flush {
-    TopicIdPartition key;
     FlushJob job;
     Result<> outcome;
   };
@@ -390,7 +390,7 @@ void Storage::flush_changed(TimeMs now_ms, Flushed which) {
     Result<FlushJob> job = written ? log.prepare_flush() : std::unexpected(written.error());
     if (job) {
       job->begun_ms = now_ms;
-      flushes->push_back({partition.key(), std::move(*job), {}});
+      flushes->push_back({std::move(*job), {}});
     } else {
       log_error(log_manager_logger, "Cannot flush {}: {}", log.directory(), job.error().message);
     }
@@ -404,13 +404,10 @@ void Storage::flush_changed(TimeMs now_ms, Flushed which) {
   const auto finish = [this, flushes] {
     flushing_ = false;
     for (Flush& flush : *flushes) {
-      Partition* partition = replicas_.find(flush.key.topic_id, flush.key.partition);
-      if (partition == nullptr) {
-        continue;
-      }
-      const Result<> done = partition->log().finish_flush(flush.job, flush.outcome);
-      if (!done) {
-        log_error(log_manager_logger, "Cannot flush {}: {}", partition->log().directory(),
+      const std::shared_ptr<Log> log = flush.job.log.lock();
+      if (const Result<> done = log ? log->finish_flush(flush.job, flush.outcome) : Result<>{};
+          !done) {
+        log_error(log_manager_logger, "Cannot flush {}: {}", log->directory(),
                   done.error().message);
       }
     }
@@ -422,11 +419,10 @@ void Storage::flush_changed(TimeMs now_ms, Flushed which) {
   flushes->empty() ? finish() : disk_.run(run, finish);
 }
 
-bool Storage::apply_retention(TimeMs now_ms, Retained which) {
-  bool has_removed = false;
+void Storage::apply_retention(TimeMs now_ms, Retained which) {
   replicas_.for_each([&](Partition& partition) {
     const bool is_meant = partition.log().config().compact == (which == Retained::Compacted);
-    if (!is_meant || partition.log().broken()) {
+    if (!is_meant || !partition.log().may_apply_retention()) {
       return;
     }
     const auto removed = partition.log().apply_retention(now_ms, partition.high_watermark());
@@ -439,10 +435,12 @@ bool Storage::apply_retention(TimeMs now_ms, Retained which) {
                to_string(partition.name()), partition.log().log_start_offset(),
                why_removed(*removed, partition.log().config(), now_ms.wall));
       partition.note_moved();
-      has_removed = true;
     }
   });
-  return has_removed;
+}
+
+void Storage::set_deletion_delay(const BrokerConfig& config) {
+  deletions_.set_log_delay(resolve_topic_config({}, config).file_delete_delay_ms);
 }
 
 void Storage::run_deletions(TimeMs now_ms) {

@@ -5,7 +5,7 @@
 //   every 5 s, if something changed   writes high watermarks to replication-offset-checkpoint
 //   every 60 s, if something changed  fsync, then recovery-point and log-start checkpoints
 //   every 5 min                       retention, except in compacted logs (log_cleaner.h)
-//   when a segment or topic went      removes its files, after file.delete.delay.ms
+//   when a segment or topic went      removes its files, after a delay (deletion_queue.h)
 //   at a clean stop                   all of it, and writes .kafka_cleanshutdown
 //
 // fsync runs on the disk thread. After any disk failure in a directory, that directory is offline
@@ -119,11 +119,10 @@ class Storage {
   Directory* find_directory(std::string_view absolute_path);
 
   // A replica moves to another directory (storage_moves.cc): its future replica is made, given up,
-  // or takes its place. For that it has to have everything, and nothing may be flushing.
+  // or takes its place. For that it has to have everything.
   Result<> begin_move(Partition& partition, Directory& to, TimeMs now_ms);
   void cancel_move(Partition& partition, TimeMs now_ms);
   Result<> finish_move(Partition& partition, TimeMs now_ms);
-  bool is_flushing() const { return flushing_; }
   // Where the log of a partition is to be made that this broker does not have yet.
   void prefer_directory(const TopicPartition& partition, const Directory& directory);
 
@@ -144,9 +143,10 @@ class Storage {
   // writes the checkpoints.
   enum class Flushed { All, Due };
   void flush_changed(TimeMs now_ms, Flushed which = Flushed::All);
-  // The log cleaner does it for compacted logs. True if any segment was removed.
+  // The log cleaner does it for compacted logs.
   enum class Retained { Compacted, NotCompacted };
-  bool apply_retention(TimeMs now_ms, Retained which);
+  void apply_retention(TimeMs now_ms, Retained which);
+  void set_deletion_delay(const BrokerConfig& config);  // of whole logs
   void run_deletions(TimeMs now_ms);
   int64_t next_deletion_ms() const;
 

@@ -21,7 +21,6 @@
 #include "broker/core/log/segment_sizes.h"
 #include "broker/io/log_format.h"
 #include "broker/node/storage/storage.h"
-#include "protocol/saturating.h"
 
 namespace kafka {
 
@@ -47,9 +46,17 @@ bool has_the_originals_segments(Log& copy, Log& original) {
          });
 }
 
+// The cleaner works on the original while the copy's directory is offline, or not in log.dirs.
+bool has_the_originals_size(Log& copy, Log& original) {
+  const auto copied = copy.bytes_between(copy.log_start_offset(), copy.log_end_offset());
+  const auto left = original.bytes_between(copy.log_start_offset(), copy.log_end_offset());
+  return copied && left && *copied == *left;
+}
+
 Result<> resume_copy(FutureReplica& copy, Log& original, TimeMs now_ms) {
   TRY(copy.follow(original, now_ms));
-  if (has_the_originals_segments(copy.log(), original)) {
+  if (has_the_originals_segments(copy.log(), original) &&
+      has_the_originals_size(copy.log(), original)) {
     return {};
   }
   log_warn(log_manager_logger, "{} has other records than {}, so the copy begins again",
@@ -144,8 +151,7 @@ Result<> Storage::finish_move(Partition& partition, TimeMs now_ms) {
     return renamed;
   }
   copy.set_config(partition.topic().log_config);
-  deletions_.add(original.directory(), true,
-                 add_sat(now_ms, partition.topic().log_config->file_delete_delay_ms));
+  deletions_.add_removed_log(original.directory(), now_ms);
   --partitions_in(*from);
   from->news.recovery_point_fell = to->news.recovery_point_fell = true;  // writes the checkpoints
   partition.finish_move();

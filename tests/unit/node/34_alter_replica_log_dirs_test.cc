@@ -144,6 +144,19 @@ TEST_F(AlterReplicaLogDirsTest, ATopicThatIsToComeIsMadeWhereItWasWanted) {
   }
 }
 
+TEST_F(AlterReplicaLogDirsTest, TheOldDirectoryIsFreedAfterTheBrokersDelay) {
+  start_with_two({{"log.segment.delete.delay.ms", "0"}});
+  create_topic("orders", 1, {{"file.delete.delay.ms", "86400000"}});
+  produce("orders");
+  const std::string from = place_of("orders").directory;
+  EXPECT_EQ(move("orders", 0, other_than(from)), ErrorCode::None);
+  EXPECT_TRUE(comes_true([&] {
+    return std::ranges::none_of(std::filesystem::directory_iterator(from), [](const auto& entry) {
+      return entry.path().filename().string().starts_with("orders");
+    });
+  }));
+}
+
 TEST_F(AlterReplicaLogDirsTest, ATopicIsDeletedInTheMiddleOfAMove) {
   start_with_two({{"replica.alter.log.dirs.io.max.bytes.per.second", "1"},
                   {"log.segment.delete.delay.ms", "0"}});

@@ -6,88 +6,11 @@
 #include "protocol/api/08_offset_commit.h"
 #include "protocol/api/09_offset_fetch.h"
 #include "protocol/api/10_find_coordinator.h"
-#include "tests/unit/node/directory_moves_fixture.h"
+#include "tests/unit/node/log_cleaner_fixture.h"
 #include "tests/unit/node/node_fixture.h"
 
 namespace kafka {
 namespace {
-
-constexpr Uuid tables_id{8, 8};
-
-// A broker as far as its log cleaner goes, with compacted partitions.
-class CleaningBroker {
- public:
-  CleaningBroker(SimFiles& files, SeededRandom& random, const BrokerConfig& config, int partitions)
-      : storage_(files, random, disk_, replicas_),
-        cleaner_(config, files, random, storage_, replicas_, disk_, timers_, now_ms_,
-                 [this] { ++replaced_; }) {
-    must(storage_.open(config));
-    TopicReplicas& topic = replicas_.topic(tables_id, "tables");
-    topic.config = std::make_shared<TopicConfig>();
-    topic.log_config = std::make_shared<const LogConfig>(
-        LogConfig{.delete_old = false, .compact = true, .min_cleanable_dirty_ratio = 0.2});
-    for (int i = 0; i < partitions; ++i) {
-      const Uuid any = storage_.directory_ids().front();
-      Partition* partition = *must(storage_.open_partition(topic, i, any, true, now_ms_));
-      partition->set_role({1, 3, 1, {1}, {1}}, now_ms_);
-    }
-    must(storage_.remove_clean_shutdown_markers());
-    storage_.finish_opening();
-  }
-
-  // Records of one key, in a closed segment.
-  void fill(int32_t partition, int records) {
-    for (int i = 0; i < records; ++i) {
-      BatchBuilder builder;
-      builder.add(now_ms_.wall, bytes_of("key"), bytes_of(std::to_string(i)));
-      Bytes batch = builder.build();
-      must(replicas_.find(tables_id, partition)->append_as_leader(batch, 1, now_ms_));
-    }
-    must(log(partition).roll(now_ms_));
-  }
-  void run_event() {
-    now_ms_ = {now_ms_.steady + 1, now_ms_.wall + 1};
-    timers_.run_due(now_ms_);
-    disk_.run_next();
-  }
-  // How many milliseconds it takes until the partition is compacted up to there.
-  int64_t run_until_cleaned(int32_t partition, int64_t offset) {
-    const int64_t began_ms = now_ms_;
-    while (log(partition).cleaned_to() < offset && now_ms_ - began_ms < 1'000'000) {
-      run_event();
-    }
-    EXPECT_EQ(log(partition).cleaned_to(), offset);
-    return now_ms_ - began_ms;
-  }
-
-  Log& log(int32_t partition) { return replicas_.find(tables_id, partition)->log(); }
-  LogCleaner& cleaner() { return cleaner_; }
-  void check_retention() { storage_.apply_retention(now_ms_, Storage::Retained::NotCompacted); }
-  int replaced() const { return replaced_; }
-  void close() { must(storage_.close(1)); }
-
- private:
-  template <class T>
-  static Result<T> must(Result<T> result) {
-    EXPECT_TRUE(result) << (result ? "" : result.error().message);
-    return result;
-  }
-
-  TimeMs now_ms_ = start_ms;
-  StepwiseDisk disk_;
-  ReplicaTable replicas_{1};
-  Storage storage_;
-  Timers timers_{[](int64_t) {}};
-  LogCleaner cleaner_;
-  int replaced_ = 0;
-};
-
-class LogCleanerTest : public DirectoryMovesTest {
- protected:
-  std::unique_ptr<CleaningBroker> start_cleaning(int partitions = 1) {
-    return std::make_unique<CleaningBroker>(files_, random_, config_, partitions);
-  }
-};
 
 TEST_F(LogCleanerTest, TheDirtiestLogIsCompactedFirst) {
   const auto broker = start_cleaning(3);
@@ -99,7 +22,7 @@ TEST_F(LogCleanerTest, TheDirtiestLogIsCompactedFirst) {
     broker->run_until_cleaned(partition, 100);
     EXPECT_LT(broker->log(partition).size_bytes(), 200);
   }
-  EXPECT_EQ(broker->replaced(), 3);
+  EXPECT_LT(broker->storage().next_deletion_ms(), INT64_MAX);
   broker->fill(0, 1);
   broker->fill(1, 5);
   broker->run_until_cleaned(1, 105);

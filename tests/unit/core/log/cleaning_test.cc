@@ -161,20 +161,26 @@ TEST_F(CleaningTest, AFullKeyMapCompactsUpToWhereItReached) {
   EXPECT_EQ(records().size(), 20u);
 }
 
-TEST_F(CleaningTest, ABatchThatFillsTheWholeKeyMapIsReported) {
+TEST_F(CleaningTest, ABatchWithMoreKeysThanTheMapHoldsIsCompactedInSeveralRounds) {
   settings_.key_map_bytes_max = 0;
   create();
   std::vector<KeyedText> many;
   for (int i = 0; i < 100; ++i) {
-    many.push_back({"key" + std::to_string(i), "1"});
+    many.push_back({"key" + std::to_string(i % 50), std::to_string(i)});
   }
   put(many);
   roll();
-  begin_cleaning();
-  const auto work = value_of(log_->cleaning()->next(now));
-  work->run(files_);
-  value_of(log_->cleaning()->take(*work));
-  EXPECT_EQ(log_->cleaning()->next(now).error().code, ErrorCode::InvalidConfig);
+  clean();
+  EXPECT_GT(log_->cleaned_to(), 0);
+  EXPECT_EQ(records().size(), 100U);
+  for (int round = 0; round < 100 && log_->cleaned_to() < 100; ++round) {
+    clean();
+  }
+  Texts last;
+  for (int i = 50; i < 100; ++i) {
+    last.push_back(fmt::format("{0} key{1}={0}", i, i % 50));
+  }
+  EXPECT_EQ(records(), last);
 }
 
 TEST_F(CleaningTest, TheLastBatchOfAProducerKeepsItsHeader) {

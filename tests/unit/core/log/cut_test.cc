@@ -183,6 +183,7 @@ TEST_F(CutTest, DeletedFilesKeepTheirDotDeletedNameUntilTheDelayIsOver) {
 TEST_F(CutTest, ADeletedTopicsDirectoryIsRenamedAndGoesLater) {
   DeletionQueue deletions;
   options_.deletions = &deletions;
+  config_->file_delete_delay_ms = INT64_MAX;  // it counts only for segments
   create_with_segments(5);
   const LogRead read = value_of(log_->read(0, 1000, 5, true));
   value_of(log_->remove(Uuid{0x0123456789abcdef, 0xfedcba9876543210}, now));
@@ -433,6 +434,16 @@ TEST(DeletionQueue, AShortDelayDoesNotWaitForALongOneBeforeIt) {
   value_of(deletions.run(files, 20));
   EXPECT_EQ(deletions.size(), 1u);
   EXPECT_EQ(deletions.next_due_ms(), 30);
+}
+
+TEST(DeletionQueue, ALogWaitsForTheBrokersCurrentDelayAndASegmentForItsOwn) {
+  DeletionQueue deletions;
+  deletions.add("/segment", false, 5'000);
+  deletions.set_log_delay(INT64_MAX);
+  deletions.add_removed_log("/log", 100);
+  EXPECT_EQ(deletions.next_due_ms(), 5'000);
+  deletions.set_log_delay(10);
+  EXPECT_EQ(deletions.next_due_ms(), 110);
 }
 
 TEST(DeletionQueue, ManyDirectoriesAreRemovedInSeveralRuns) {
