@@ -26,9 +26,9 @@ struct FollowerState {
   int64_t last_caught_up_ms = 0;
   int64_t last_fetch_ms = 0;
   int64_t leader_end_at_last_fetch = no_offset;
-  // It has fetched since it left the ISR. While the high watermark stands still, the log end offset
-  // alone would let a dead follower join again.
-  bool fetched_outside_isr = false;
+  // Its fetch in the current event showed that it may join the ISR. While the high watermark stands
+  // still, the log end offset alone would let a dead follower join.
+  bool has_just_caught_up = false;
 
   // The leadership begins, or continues in a new epoch. Replicas in the ISR get a full lag time
   // from now on. The others get none, so that they do not hold the high watermark back.

@@ -14,10 +14,6 @@ void IsrChanges::look_at_waiting(int64_t now_ms) {
   }
 }
 
-void IsrChanges::look_at_all(int64_t now_ms) {
-  replicas_.for_each([&](Partition& partition) { consider(partition, false, now_ms); });
-}
-
 void IsrChanges::look_for_laggards(int64_t now_ms) {
   replicas_.for_each([&](Partition& partition) { consider(partition, true, now_ms); });
 }

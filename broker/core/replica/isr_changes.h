@@ -26,10 +26,9 @@ class IsrChanges {
 
   explicit IsrChanges(ReplicaTable& replicas) : replicas_(replicas) {}
 
-  // Checks partitions where a follower caught up; all partitions, if other brokers became eligible;
-  // and, from time to time, whether followers lag.
+  // Checks partitions where a follower caught up, after each event; and, from time to time, whether
+  // followers lag.
   void look_at_waiting(int64_t now_ms);
-  void look_at_all(int64_t now_ms);
   void look_for_laggards(int64_t now_ms);
 
   std::optional<AlterPartitionRequest> next(int64_t now_ms);

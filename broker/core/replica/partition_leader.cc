@@ -125,11 +125,10 @@ void Partition::update_follower(FollowerState& state, const PartitionFetch& fetc
   const bool start_moved = state.log_start_offset != from.log_start_offset;
   state.on_fetch(fetch.offset, from.log_start_offset, from.broker_epoch, log_->log_end_offset(),
                  now_ms);
-  state.fetched_outside_isr = !isr_.may_hold(state.id);
-  if (!isr_waiting_ && !isr_.proposed() && !isr_.holds(state.id) && may_join_isr(state) &&
-      is_in_sync(state)) {
-    isr_waiting_ = true;
-    context_.isr_waiting.push_back(this);
+  state.has_just_caught_up =
+      !isr_.proposed() && !isr_.holds(state.id) && may_join_isr(state) && is_in_sync(state);
+  if (state.has_just_caught_up && !std::exchange(isr_waiting_, true)) {
+    context_.isr_waiting.push_back(this);  // for propose_isr(), at the end of this event
   }
   advance_high_watermark(now_ms);
   if (start_moved) {
@@ -176,15 +175,15 @@ bool Partition::is_in_sync(const FollowerState& follower) const {
 }
 
 bool Partition::propose_isr(bool shrink, int64_t now_ms) {
-  if (!is_leader() || isr_.proposed()) {
-    return false;
-  }
   std::vector<int32_t> wanted = isr_.committed();
   for (FollowerState& follower : followers_) {
-    if (!isr_.holds(follower.id) && may_join_isr(follower) && is_in_sync(follower) &&
-        std::exchange(follower.fetched_outside_isr, false)) {
+    if (std::exchange(follower.has_just_caught_up, false) && !isr_.holds(follower.id) &&
+        may_join_isr(follower) && is_in_sync(follower)) {
       wanted.push_back(follower.id);
     }
+  }
+  if (!is_leader() || isr_.proposed()) {
+    return false;
   }
   if (wanted.size() == isr_.committed().size()) {
     std::erase_if(wanted, [&](int32_t id) {

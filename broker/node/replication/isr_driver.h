@@ -18,8 +18,6 @@ class IsrDriver {
 
   // From now on laggards are looked for, twice within replica.lag.time.max.ms.
   void start();
-  // Brokers came or went: somebody may have become eligible.
-  void look_at_all() { changes_.look_at_all(now_ms_); }
   // At the end of an event: sends what there is to send.
   void finish_event();
   void stop() { stopped_ = true; }

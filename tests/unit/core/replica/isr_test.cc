@@ -103,6 +103,16 @@ TEST_F(IsrTest, AFollowerThatWasRemovedJoinsOnlyWhenItFetchesAgain) {
   EXPECT_TRUE(at(1).propose_isr(false, now_ms_));
 }
 
+TEST_F(IsrTest, AFollowerThatFetchedWhileItWasFencedJoinsOnlyWhenItFetchesAgain) {
+  elect(1, 0, {1});
+  set_live({{1, {100, false}}});
+  fetch(2);
+  set_live({{1, {100, false}}, {2, {100, false}}});
+  EXPECT_FALSE(at(1).propose_isr(true, now_ms_));
+  fetch(2);
+  EXPECT_TRUE(at(1).propose_isr(false, now_ms_));
+}
+
 // With an ISR of one every append is committed at once; a follower would never catch up.
 TEST_F(IsrTest, TheHighWatermarkWaitsForWhoIsAboutToJoin) {
   elect(1, 0, {1});
@@ -300,6 +310,23 @@ TEST_F(IsrTest, BelowMinInsyncReplicasNothingIsCommitted) {
   elect(1, 0, {1, 2});
   settle();
   EXPECT_TRUE(*at(1).is_committed(1));
+}
+
+TEST_F(IsrTest, LoweringMinInsyncReplicasCommitsWhatWaited) {
+  auto config = std::make_shared<TopicConfig>();
+  config->min_insync_replicas = 2;
+  TopicReplicas& topic = *table(1).find_topic(topic_id);
+  topic.config = config;
+  topic.log_config = std::make_shared<LogConfig>(at(1).log().config());
+  elect(1, 0, {1, 2});
+  produce(1, {"a"});
+  elect(1, 0, {1});
+  now_ms_ += 2 * lag_ms;
+  at(1).reconfigure(now_ms_);
+  EXPECT_EQ(at(1).high_watermark(), 0);
+  config->min_insync_replicas = 1;
+  at(1).reconfigure(now_ms_);
+  EXPECT_EQ(at(1).high_watermark(), 1);
 }
 
 // Case 3: the retry of a batch that is appended and not committed has to wait as the first did.
