@@ -7,6 +7,7 @@
 //   old leader   unload()            clients that wait are told NOT_COORDINATOR; the shard is gone
 //   new leader   begin_loading()     an empty shard; clients are told COORDINATOR_LOAD_IN_PROGRESS
 //                CoordinatorLoader   applies every record of the partition to the shard
+//                allow_reads()       only if its last records cannot be committed for now
 //                finish_loading()    the shard answers
 //
 // A request that changes something:
@@ -39,6 +40,9 @@
 
 namespace kafka {
 
+// What a request does with a shard. A request that needs the latest state counts as a write.
+enum class ShardAccess { Write, Read };
+
 template <class Shard>
 class CoordinatorRuntime {
  public:
@@ -59,6 +63,8 @@ class CoordinatorRuntime {
   int32_t partition_count() const { return partition_count_; }
   // Unloads the shard of an earlier leader epoch. Give the new shard to a CoordinatorLoader.
   Shard& begin_loading(int32_t partition, int32_t leader_epoch, Output& out);
+  // The shard has every record below the high watermark. From now on it answers reads.
+  void allow_reads(int32_t partition) { shards_.at(partition)->readable_ = true; }
   void finish_loading(int32_t partition, int64_t now_ms);
   void unload(int32_t partition, Output& out);
   // The epoch that a partition is loaded or loading for; -1: this broker does not lead it.
@@ -68,7 +74,7 @@ class CoordinatorRuntime {
   // ---- requests
   // The shard that answers for a key. NOT_COORDINATOR: this broker does not lead its partition.
   // COORDINATOR_LOAD_IN_PROGRESS: the partition is being read.
-  Result<Shard*> shard_for(std::string_view key) const;
+  Result<Shard*> shard_for(std::string_view key, ShardAccess access = ShardAccess::Write) const;
   // Appends the Decision that `rule(shard)` returns. Without a shard, it sends `refusal` with the
   // error in its response.
   template <class Rule>
@@ -154,13 +160,14 @@ const Shard* CoordinatorRuntime<Shard>::shard(int32_t partition) const {
 // ---- requests
 
 template <class Shard>
-Result<Shard*> CoordinatorRuntime<Shard>::shard_for(std::string_view key) const {
+Result<Shard*> CoordinatorRuntime<Shard>::shard_for(std::string_view key,
+                                                    ShardAccess access) const {
   const auto at =
       partition_count_ > 0 ? shards_.find(partition_of_key(key, partition_count_)) : shards_.end();
   if (at == shards_.end()) {
     return fail(ErrorCode::NotCoordinator, "this broker is not the coordinator");
   }
-  if (!at->second->active()) {
+  if (!(access == ShardAccess::Read ? at->second->is_readable() : at->second->active())) {
     return fail(ErrorCode::CoordinatorLoadInProgress, "the coordinator is loading");
   }
   return at->second.get();

@@ -60,6 +60,7 @@ class CoordinatorShard {
   int32_t partition() const { return partition_; }
   int32_t leader_epoch() const { return leader_epoch_; }
   bool active() const { return active_; }  // its partition has been read
+  bool is_readable() const { return active_ || readable_; }  // CoordinatorRuntime::allow_reads()
 
   // Appends the records, and replies once they are committed. Without records it replies at once.
   void append(Decision decision, Output& out);
@@ -100,6 +101,7 @@ class CoordinatorShard {
   int32_t partition_ = -1;
   int32_t leader_epoch_ = -1;
   bool active_ = false;
+  bool readable_ = false;
   uint64_t* last_token_ = nullptr;  // the runtime's: no two appends share a token
   std::map<uint64_t, UnderWay> under_way_;
 };

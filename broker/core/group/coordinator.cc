@@ -13,11 +13,12 @@ GroupCoordinator::GroupCoordinator(const GroupSettings& settings, Random& random
       settings_(settings),
       random_(random) {}
 
-Result<GroupShard*> GroupCoordinator::shard_for(std::string_view group_id) const {
+Result<GroupShard*> GroupCoordinator::shard_for(std::string_view group_id,
+                                                ShardAccess access) const {
   if (group_id.size() > name_bytes_max) {
     return fail(ErrorCode::InvalidGroupId, "the group id is too long");
   }
-  return CoordinatorRuntime::shard_for(group_id);
+  return CoordinatorRuntime::shard_for(group_id, access);
 }
 
 // The empty group id is good for offsets, as ever, but it has no members.

@@ -67,7 +67,7 @@ class GroupCoordinator : public CoordinatorRuntime<GroupShard> {
                                                   int16_t version) const;
   template <HeartbeatGroup Kind>
   typename Kind::Description describe_as(const std::string& group_id) const {
-    const auto shard = shard_for(group_id);
+    const auto shard = shard_for(group_id, ShardAccess::Read);
     const auto group =
         shard ? (*shard)->template find_as<Kind>(group_id) : std::unexpected(shard.error());
     auto described = group ? (*group)->describe(settings_.image())
@@ -117,7 +117,8 @@ class GroupCoordinator : public CoordinatorRuntime<GroupShard> {
 
  private:
   // The shard that answers for a group, or why there is none.
-  Result<GroupShard*> shard_for(std::string_view group_id) const;
+  Result<GroupShard*> shard_for(std::string_view group_id,
+                                ShardAccess access = ShardAccess::Write) const;
   Result<GroupShard*> shard_for_members(std::string_view group_id) const;
   // room.cc: lets others give way when what a request adds would be too much.
   void make_room(const ClientKey& newcomer, size_t bytes, TimeMs now_ms, GroupOutput& out);

@@ -176,7 +176,8 @@ GroupOutput GroupCoordinator::commit_offsets(const OffsetCommitRequest& request,
 
 OffsetFetchResponse::OffsetFetchResponseGroup GroupCoordinator::fetch_offsets(
     const OffsetFetchRequest::OffsetFetchRequestGroup& request, bool require_stable) const {
-  const auto shard = shard_for(request.group_id);
+  const auto shard =
+      shard_for(request.group_id, require_stable ? ShardAccess::Write : ShardAccess::Read);
   if (shard) {
     return (*shard)->fetch_offsets(request, require_stable);
   }
@@ -243,7 +244,7 @@ DescribeGroupsResponse::DescribedGroup GroupCoordinator::describe(const std::str
                                                                   int16_t version) const {
   DescribeGroupsResponse::DescribedGroup described;
   described.group_id = group_id;
-  const auto shard = shard_for(group_id);
+  const auto shard = shard_for(group_id, ShardAccess::Read);
   if (!shard) {
     described.error_code = static_cast<int16_t>(shard.error().code);
     return described;
@@ -260,7 +261,7 @@ DescribeGroupsResponse::DescribedGroup GroupCoordinator::describe(const std::str
 }
 
 const AnyGroup* GroupCoordinator::find(const std::string& group_id) const {
-  const auto shard = shard_for(group_id);
+  const auto shard = shard_for(group_id, ShardAccess::Read);
   return shard ? (*shard)->find(group_id) : nullptr;
 }
 
@@ -269,7 +270,7 @@ ListGroupsResponse GroupCoordinator::list(const ListGroupsRequest& request) cons
   const std::set<std::string> states = trimmed_lower(request.states_filter);
   const std::set<std::string> types = trimmed_lower(request.types_filter);
   for (const auto& [partition, shard] : shards()) {
-    if (!shard->active()) {
+    if (!shard->is_readable()) {
       response.groups.clear();
       response.error_code = static_cast<int16_t>(ErrorCode::CoordinatorLoadInProgress);
       return response;

@@ -68,12 +68,12 @@ TransactionCoordinator::TransactionCoordinator(TransactionSettings settings)
     : CoordinatorRuntime([this] { return std::make_unique<TransactionShard>(settings_, ledger_); }),
       settings_(std::move(settings)) {}
 
-Result<TransactionShard*> TransactionCoordinator::shard_for(
-    const std::string& transactional_id) const {
+Result<TransactionShard*> TransactionCoordinator::shard_for(const std::string& transactional_id,
+                                                            ShardAccess access) const {
   if (transactional_id.empty() || transactional_id.size() > transactional_id_bytes_max) {
     return fail(ErrorCode::InvalidRequest, "a transactional id is empty or too long");
   }
-  return CoordinatorRuntime::shard_for(transactional_id);
+  return CoordinatorRuntime::shard_for(transactional_id, access);
 }
 
 // ---- requests of producers
@@ -215,7 +215,7 @@ DescribeTransactionsResponse::TransactionState TransactionCoordinator::describe(
     const std::string& transactional_id) const {
   DescribeTransactionsResponse::TransactionState state;
   state.transactional_id = transactional_id;
-  if (const auto shard = shard_for(transactional_id)) {
+  if (const auto shard = shard_for(transactional_id, ShardAccess::Read)) {
     (*shard)->describe(state);
   } else {
     state.error_code = static_cast<int16_t>(shard.error().code);
@@ -226,7 +226,7 @@ DescribeTransactionsResponse::TransactionState TransactionCoordinator::describe(
 ListTransactionsResponse TransactionCoordinator::list(const ListTransactionsRequest& request,
                                                       TimeMs now_ms) const {
   ListTransactionsResponse response;
-  if (std::ranges::any_of(shards(), [](const auto& each) { return !each.second->active(); })) {
+  if (!std::ranges::all_of(shards(), [](const auto& each) { return each.second->is_readable(); })) {
     response.error_code = static_cast<int16_t>(ErrorCode::CoordinatorLoadInProgress);
     return response;
   }
@@ -247,8 +247,8 @@ ListTransactionsResponse TransactionCoordinator::list(const ListTransactionsRequ
   const auto passes = [](const auto& filter, const auto& value) {
     return filter.empty() || std::ranges::find(filter, value) != filter.end();
   };
-  for_each_active([&](const TransactionShard& shard) {
-    shard.for_each([&](const std::string& id, const Transaction& transaction) {
+  for (const auto& [partition, shard] : shards()) {
+    shard->for_each([&](const std::string& id, const Transaction& transaction) {
       const bool long_enough = request.duration_filter < 0 ||
                                now_ms.wall - transaction.started_at > request.duration_filter;
       if (long_enough && (!pattern || pattern->matches(id)) &&
@@ -258,7 +258,7 @@ ListTransactionsResponse TransactionCoordinator::list(const ListTransactionsRequ
             {id, transaction.producer_id, std::string(name(transaction.state))});
       }
     });
-  });
+  }
   return response;
 }
 

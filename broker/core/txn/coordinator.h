@@ -52,7 +52,8 @@ class TransactionCoordinator : public CoordinatorRuntime<TransactionShard> {
 
  private:
   // The shard that answers for an id, or why there is none.
-  Result<TransactionShard*> shard_for(const std::string& transactional_id) const;
+  Result<TransactionShard*> shard_for(const std::string& transactional_id,
+                                      ShardAccess access = ShardAccess::Write) const;
   ErrorCode add(const PartitionsRequest& request, int16_t client_version, uint64_t parked_id,
                 TimeMs now_ms, TransactionOutput& out);
 

@@ -94,6 +94,13 @@ void TransactionShard::stored(const TransactionPurpose& purpose, ErrorCode error
   finish_parked(purpose, error, out);
 }
 
+// Its ids stay busy, because the records may still be committed.
+void TransactionShard::timed_out(TransactionPurpose& purpose, ErrorCode error, TimeMs /*now*/,
+                                 TransactionOutput& out) {
+  finish_parked(purpose, error, out);
+  purpose.parked_id = 0;
+}
+
 void TransactionShard::finish_parked(const TransactionPurpose& purpose, ErrorCode error,
                                      TransactionOutput& out) {
   const auto at = ledger_.parked.find(purpose.parked_id);

@@ -85,6 +85,8 @@ class TransactionShard : public CoordinatorShard<TransactionOutput, TransactionP
   void activate(int64_t now_ms) override;
   void stored(const TransactionPurpose& purpose, ErrorCode error, TimeMs now_ms,
               TransactionOutput& out) override;
+  void timed_out(TransactionPurpose& purpose, ErrorCode error, TimeMs now_ms,
+                 TransactionOutput& out) override;
   void abandon(ErrorCode error, TransactionOutput& out) override;
   void advance(TimeMs now_ms, TransactionOutput& out) override;
   int64_t next_deadline_ms() const override;

@@ -36,6 +36,15 @@ AppendTerms terms_of(const std::optional<OpenTransaction>& transaction) {
           .verification = transaction ? transaction->verification : 0};
 }
 
+std::optional<int32_t> own_timeout_ms(const auto& /*record*/) {
+  return std::nullopt;
+}
+
+// As in Apache Kafka, the write of a transaction's state has that transaction's timeout.
+std::optional<int32_t> own_timeout_ms(const TransactionRecord& record) {
+  return record.transaction ? std::optional(record.transaction->timeout_ms) : std::nullopt;
+}
+
 }  // namespace
 
 template <class Shard>
@@ -61,9 +70,10 @@ void CoordinatorDriver<Shard>::run(Output output) {
 template <class Shard>
 void CoordinatorDriver<Shard>::append(Append append, Output& next) {
   const int32_t index = append.partition;
-  if (writes_.timeout_ms) {
-    deadlines_.push_back({now_ms_ + *writes_.timeout_ms, index, append.token});
-  }
+  const int64_t at_ms =
+      now_ms_ + own_timeout_ms(append.records->front()).value_or(writes_.timeout_ms);
+  deadlines_.insert(std::ranges::upper_bound(deadlines_, at_ms, {}, &WriteDeadline::at_ms),
+                    {at_ms, index, append.token});
   if (writes_.linger_ms <= 0 || append.transaction) {
     write_lingering(index, next);
     write({&append, 1}, next);
@@ -250,10 +260,14 @@ void CoordinatorDriver<Shard>::unload(int32_t partition) {
   }
 }
 
-// The coordinator answers only after it has read the whole partition, and all of that is committed.
-// The next leader may lack the last records of this log. So no client may learn of them yet, and no
-// transaction may end because of them. (Apache Kafka's transaction coordinator sends the markers at
-// once.)
+// The coordinator reads its partition as the high watermark advances, and decides nothing before all
+// of it is committed. The next leader may lack the last records of this log. So no client may learn
+// of them yet, and no transaction may end because of them. (Apache Kafka's transaction coordinator
+// sends the markers at once.)
+//
+// A new leader's high watermark may be behind an acknowledged commit until its followers have
+// fetched, so reads wait, too. Below min.insync.replicas that wait has no end. The coordinator then
+// answers reads from the records below the high watermark, as Apache Kafka's group coordinator does.
 template <class Shard>
 void CoordinatorDriver<Shard>::load(Partition& partition) {
   Output output;
@@ -284,13 +298,16 @@ void CoordinatorDriver<Shard>::load_some(int32_t index, int32_t leader_epoch) {
     loading_.erase(found);
     return;
   }
+  found->second.is_read = !*more;
   if (*more) {
     timers_.run_at(now_ms_, now_ms_,
                    [this, index, leader_epoch] { load_some(index, leader_epoch); });
     return;
   }
-  found->second.is_read = partition->high_watermark() < found->second.offset;
-  if (found->second.is_read) {
+  if (partition->high_watermark() < partition->log().log_end_offset()) {
+    if (!partition->has_enough_replicas()) {
+      coordinator_.allow_reads(index);
+    }
     return;  // on_moved() continues
   }
   if (const auto unreadable = found->second.loader->counts().unreadable; unreadable > 0) {
@@ -302,11 +319,12 @@ void CoordinatorDriver<Shard>::load_some(int32_t index, int32_t leader_epoch) {
   arm();
 }
 
-// Reads the next part; true when there is more.
+// Reads the next part below the high watermark; true when there is more.
 template <class Shard>
 Result<bool> CoordinatorDriver<Shard>::load_step(Partition& partition, Loading& loading) {
   Log& log = partition.log();
-  const auto bytes = TRY(log.read_bytes(loading.offset, load_bytes, log.log_end_offset()));
+  const int64_t end = partition.high_watermark();
+  const auto bytes = TRY(log.read_bytes(loading.offset, load_bytes, end));
   if (bytes.empty()) {
     return false;
   }
@@ -317,7 +335,7 @@ Result<bool> CoordinatorDriver<Shard>::load_step(Partition& partition, Loading& 
   if (!walked) {
     return std::unexpected(walked.error());
   }
-  return loading.offset < log.log_end_offset();
+  return loading.offset < end;
 }
 
 template <class Shard>

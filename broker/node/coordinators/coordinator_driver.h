@@ -3,7 +3,7 @@
 //
 //   this broker becomes the leader    on_role() -> load(): reads the partition, 4 MiB an event, so
 //     of a partition                  that other requests are served in between, and waits until
-//                                     what it has read is committed
+//                                     all of it is committed
 //   ... and no longer is              on_role() or on_removed() -> unload()
 //   the high watermark moves          on_moved(): tells the coordinator which appends are committed,
 //                                     as for acks=all
@@ -77,7 +77,7 @@ class CoordinatorDriver : public PartitionListener {
   struct Loading {
     int32_t leader_epoch;
     int64_t offset;        // of the next batch to read
-    bool is_read = false;  // and waits for the high watermark
+    bool is_read = false;  // up to the high watermark, and waits for that to move
     std::unique_ptr<CoordinatorLoader<Shard>> loader = {};
   };
 

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 
 #include "protocol/compression.h"
 
@@ -10,8 +9,8 @@ namespace kafka {
 
 struct CoordinatorWrites {
   Codec codec = Codec::None;
-  int32_t linger_ms = 0;                   // how long records wait for others, to share a batch
-  std::optional<int32_t> timeout_ms = {};  // for the high watermark; nullopt: no limit
+  int32_t linger_ms = 0;        // how long records wait for others, to share a batch
+  int32_t timeout_ms = 30'000;  // for the high watermark, unless a record has its own timeout
 };
 
 }  // namespace kafka
