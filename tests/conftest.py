@@ -12,27 +12,14 @@ from support.java_tools import JavaTools
 
 os.environ["KRAFTLAB_LOG_FILE"] = ""  # all nodes share one tree, and each test keeps its nodes' output
 
-pytest_plugins = ["support.kafka_side", "support.scheduling"]
+pytest_plugins = ["support.data_folders", "support.kafka_side", "support.long_tests", "support.scheduling"]
 ON_THE_OPTIMIZED_BROKER = ("clients/", "faults/")
 
 
-def pytest_addoption(parser):
-    parser.addoption("--lab", help="of the tests that name a lab, only those of this one; `all`: of every lab")
-
-
-def is_long(item):
-    return any(item.get_closest_marker(name) for name in ("long", "serial"))
-
-
-def pytest_collection_modifyitems(config, items):
-    lab = config.getoption("--lab")
-    if lab not in (None, "all"):
-        items[:] = [item for item in items if item.callspec.params["lab"] == lab]
+def pytest_collection_modifyitems(items):
     for item in items:
         if item.get_closest_marker("timeout") is None:
             item.add_marker(pytest.mark.timeout(300))
-        if is_long(item) and not (lab or os.environ.get("KRAFTLAB_LONG") or os.environ.get("KRAFTLAB_RECORD_KAFKA")):
-            item.add_marker(pytest.mark.skip(reason="too slow for CI: ./lab test --long runs it"))
 
 
 def pytest_runtest_logreport(report):

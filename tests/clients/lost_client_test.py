@@ -82,7 +82,6 @@ def kind_of(client_id):
     return client_id.rpartition("-")[0]
 
 
-@pytest.mark.timing
 def test_only_clients_that_cannot_reach_the_advertised_address_are_told_of(tmp_path):
     [nowhere] = free_ports(1)
     with node_that_advertises(tmp_path / "wrong", "127.0.0.1", nowhere) as wrong, \

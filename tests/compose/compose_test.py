@@ -87,14 +87,13 @@ def test_without_a_variable_it_is_one_node_for_this_machine(engine, container):
     assert "cluster.id=5L6g3nShT-eMCtK--X86sw" in meta
 
 
-@pytest.mark.timing
-def test_it_stops_within_a_second_and_goes_on_where_it_was(engine, container):
+def test_it_stops_within_a_second_and_goes_on_where_it_was(engine, container, limit):
     name = container()
     assert produce_and_read(engine, name, "kept") == ["one", "two"]
     began = time.monotonic()
     engine.docker("kill", "--signal", "TERM", name)
     assert engine.docker("wait", name).stdout == "0\n"
-    assert time.monotonic() - began < 1
+    assert time.monotonic() - began < limit(1)
     engine.docker("start", name)
     await_log(engine, name, f"(?s){RUNNING}.*{RUNNING}")
     assert read(engine, name, "kept", 2) == ["one", "two"]
@@ -287,8 +286,8 @@ def await_in_sync(engine, name, topic, count, seconds=60):
     wait_until(lambda: in_sync(engine, name, topic, count), f"{topic} is in sync", seconds)
 
 
-@pytest.mark.long
-@pytest.mark.parametrize("folder, controller", [("two-brokers", "controller"), ("zookeeper", "zookeeper")])
+@pytest.mark.parametrize("folder, controller", [
+    ("two-brokers", "controller"), pytest.param("zookeeper", "zookeeper", marks=pytest.mark.long)])
 def test_two_brokers_of_which_either_dies(engine, cluster, folder, controller):
     cluster(folder, controller, "kafka1", "kafka2")
     script(engine, "docker exec kafka1 /opt/kafka/bin/kafka-topics.sh --create --topic orders --partitions 3 "

@@ -78,20 +78,19 @@ def test_the_tool_prints_the_same(shared_either, java_tools, stored):
 # ---- clients
 
 
-@pytest.mark.timing
-def test_members_come_and_go(either):
+def test_members_come_and_go(either, limit):
     create(either, "t", 4)
     fill(either, "t", 4, COUNT // 4)
     first = Member(either, "g", "t", "first")
     wait_until(lambda: shared([first], 4) and len(first.got) == COUNT, "all records at one member")
-    second = Member(either, "g", "t", "second")
+    second = Member(either, "g", "t", "second", **{"session.timeout.ms": 300_000})
     wait_until(lambda: shared([first, second], 4), "two members share")
     fill(either, "t", 4, 5)
     wait_until(lambda: len(first.got) + len(second.got) == COUNT + 20, "the new records")
     second.close()  # says so: nobody waits for its session to end
     began = time.monotonic()
     wait_until(lambda: shared([first], 4), "one member has all again")
-    assert time.monotonic() - began < 5.5, "a member that leaves is not waited for"
+    assert time.monotonic() - began < limit(5.5), "a member that leaves is not waited for"
     assert len(set(first.got + second.got)) == COUNT, "nothing twice but what was produced twice"
     first.close()
 

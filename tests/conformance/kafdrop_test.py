@@ -96,8 +96,7 @@ def told(kind, folder, classes):
     return shown
 
 
-@pytest.mark.long
-def test_kafdrop_sees_what_it_sees_of_apache_kafka(classes, tmp_path):
+def test_kafdrop_sees_a_broker_die_and_return(classes, tmp_path):
     ours = told(Kraftlab, tmp_path / "ours", classes)
     assert Diagnoses(tmp_path / "ours/live").current(level="problem") == []
     dead = ours["one dead"]
@@ -106,5 +105,8 @@ def test_kafdrop_sees_what_it_sees_of_apache_kafka(classes, tmp_path):
     assert "the controller is one of them: true" in dead, dead
     assert "lag orders-1 from 0 to 50 lag 43" in dead, dead
     assert ours["returned"].count("offline []") == ours["whole"].count("offline []")
-    theirs = told(ApacheKafka, tmp_path / "theirs", classes)
-    assert ours == theirs
+
+
+@pytest.mark.long
+def test_kafdrop_sees_what_it_sees_of_apache_kafka(classes, tmp_path):
+    assert told(Kraftlab, tmp_path / "ours", classes) == told(ApacheKafka, tmp_path / "theirs", classes)

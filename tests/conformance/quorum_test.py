@@ -27,8 +27,7 @@ def start_again(cluster, node_id):
                    f"controller {node_id} catches up")
 
 
-@pytest.mark.timing
-def test_one_controller_and_two_brokers_of_ours(tmp_path):
+def test_one_controller_and_two_brokers_of_ours(tmp_path, limit):
     parts = {1: controller(Kraftlab), 2: broker(Kraftlab), 3: broker(Kraftlab)}
     with Cluster(tmp_path, parts) as cluster:
         create_topic(cluster.bootstrap, "numbers", replicas=2)
@@ -37,18 +36,17 @@ def test_one_controller_and_two_brokers_of_ours(tmp_path):
             cluster[leader].kill()
             traffic.more(200)
             start_again(cluster, leader)
-            wait_until(lambda: len(partition_of(cluster, "numbers").isrs) == 2, "both in sync", 5)
+            wait_until(lambda: len(partition_of(cluster, "numbers").isrs) == 2, "both in sync", limit(5))
             other = partition_of(cluster, "numbers").leader
             cluster[other].kill()
             traffic.more(200)
         # Its only other broker was dead a moment ago: librdkafka begins anew from its bootstrap
         # servers and looks for leaders once a second; the brokers had elected after 10 ms.
-        assert traffic.longest_gap < 2.5
+        assert traffic.longest_gap < limit(2.5)
         traffic.check()
 
 
-@pytest.mark.timing
-def test_three_nodes_of_ours_lose_the_active_controller(tmp_path):
+def test_three_nodes_of_ours_lose_the_active_controller(tmp_path, limit):
     with Cluster(tmp_path, {i: combined(Kraftlab) for i in (1, 2, 3)}) as cluster:
         create_topic(cluster.bootstrap, "numbers", partitions=3, replicas=3, min_insync_replicas="2")
         active = cluster.quorum().leader
@@ -58,13 +56,12 @@ def test_three_nodes_of_ours_lose_the_active_controller(tmp_path):
             traffic.more(300)
             assert cluster.quorum().leader != active
             start_again(cluster, active)
-            wait_until(lambda: len(partition_of(cluster, "numbers", led).isrs) == 3, "all in sync", 10)
-        assert traffic.longest_gap < 2
+            wait_until(lambda: len(partition_of(cluster, "numbers", led).isrs) == 3, "all in sync", limit(10))
+        assert traffic.longest_gap < limit(2)
         traffic.check(group="readers")
 
 
-@pytest.mark.timing
-def test_a_clean_stop_is_not_felt(tmp_path):
+def test_a_clean_stop_is_not_felt(tmp_path, limit):
     with Cluster(tmp_path, {i: combined(Kraftlab) for i in (1, 2, 3)}, dynamic=True) as cluster:
         create_topic(cluster.bootstrap, "numbers", replicas=3)
         with Traffic(cluster.bootstrap, "numbers") as traffic:
@@ -73,8 +70,8 @@ def test_a_clean_stop_is_not_felt(tmp_path):
                 assert cluster[leader].stop() == 0
                 traffic.more(100)
                 start_again(cluster, leader)
-                wait_until(lambda: len(partition_of(cluster, "numbers").isrs) == 3, "all in sync", 10)
-        assert traffic.longest_gap < 1
+                wait_until(lambda: len(partition_of(cluster, "numbers").isrs) == 3, "all in sync", limit(10))
+        assert traffic.longest_gap < limit(1)
         traffic.check()
 
 
@@ -252,8 +249,7 @@ def test_all_controllers_move_at_once(tmp_path):
                                for i in cluster.voters), "every voter record is renewed", 15)
 
 
-@pytest.mark.timing
-def test_the_quorum_tool_says_soon_that_there_is_no_leader(tmp_path):
+def test_the_quorum_tool_says_soon_that_there_is_no_leader(tmp_path, limit):
     with Cluster(tmp_path, {i: combined(Kraftlab) for i in (1, 2, 3)}) as cluster:
         leader = cluster.quorum().leader  # it would believe for another three seconds that it leads
         dead, alive = (i for i in cluster.voters if i != leader)
@@ -264,7 +260,7 @@ def test_the_quorum_tool_says_soon_that_there_is_no_leader(tmp_path):
             said = list(tools.map(lambda server: status(*server), [
                 ("--bootstrap-server", cluster[alive].bootstrap),
                 ("--bootstrap-controller", cluster[alive].bootstrap_controller)]))
-        assert time.monotonic() - began < 15
+        assert time.monotonic() - began < limit(15)
         for text in said:
             assert "The metadata quorum has no leader. Of 3 controllers 1 answers, 2 must run" in text, text
             assert f"controller {alive} at {cluster[alive].bootstrap_controller} answers" in text

@@ -50,7 +50,7 @@ def same_bytes(cluster, ids, topic):
     assert logs[ids[0]], "there is nothing in the logs"
 
 
-def kill_leaders(cluster, topic, replicas, rounds, timeout=5):
+def kill_leaders(cluster, topic, replicas, rounds, timeout):
     for _ in range(rounds):
         leader = partition_of(cluster, topic).leader
         cluster[leader].kill()
@@ -59,29 +59,27 @@ def kill_leaders(cluster, topic, replicas, rounds, timeout=5):
         in_sync(cluster, topic, replicas, timeout)
 
 
-@pytest.mark.timing
-def test_leaders_killed_one_after_the_other(tmp_path):
+def test_leaders_killed_one_after_the_other(tmp_path, limit):
     parts = {1: controller(Kraftlab), **{i: broker(Kraftlab) for i in (2, 3, 4)}}
     with Cluster(tmp_path, parts) as cluster:
         create_topic(cluster.bootstrap, "numbers", replicas=3, min_insync_replicas="2")
         with Traffic(cluster.bootstrap, "numbers") as traffic:
             in_sync(cluster, "numbers", 3)
-            for _ in kill_leaders(cluster, "numbers", 3, rounds=4):
+            for _ in kill_leaders(cluster, "numbers", 3, rounds=4, timeout=limit(5)):
                 traffic.more(100)
             traffic.more(50)
         traffic.check()
         same_bytes(cluster, (2, 3, 4), "numbers")
 
 
-@pytest.mark.timing
-def test_two_brokers_in_turn(tmp_path):
+def test_two_brokers_in_turn(tmp_path, limit):
     """The two-broker exercise: with one dead the other goes on, and both have all of it afterwards."""
     parts = {1: controller(Kraftlab), 2: broker(Kraftlab), 3: broker(Kraftlab)}
     with Cluster(tmp_path, parts) as cluster:
         create_topic(cluster.bootstrap, "numbers", replicas=2)
         with Traffic(cluster.bootstrap, "numbers") as traffic:
             in_sync(cluster, "numbers", 2)
-            for _ in kill_leaders(cluster, "numbers", 2, rounds=3):
+            for _ in kill_leaders(cluster, "numbers", 2, rounds=3, timeout=limit(5)):
                 traffic.more(100)
         traffic.check()
         same_bytes(cluster, (2, 3), "numbers")
@@ -102,10 +100,10 @@ def test_a_replica_that_was_away_catches_up(tmp_path):
         same_bytes(cluster, (2, 3), "numbers")
 
 
-@pytest.mark.timing
-def test_a_follower_that_hangs_falls_out_and_comes_back(tmp_path):
+def test_a_follower_that_hangs_falls_out_and_comes_back(tmp_path, limit):
     parts = {1: controller(Kraftlab), 2: broker(Kraftlab), 3: broker(Kraftlab)}
-    with Cluster(tmp_path, parts, properties={"replica.lag.time.max.ms": "1000"}) as cluster:
+    only_for_its_lag = {"replica.lag.time.max.ms": "1000", "broker.session.timeout.ms": "600000"}
+    with Cluster(tmp_path, parts, properties=only_for_its_lag) as cluster:
         create_topic(cluster.bootstrap, "numbers", replicas=2)
         with Traffic(cluster.bootstrap, "numbers") as traffic:
             in_sync(cluster, "numbers", 2)
@@ -113,11 +111,11 @@ def test_a_follower_that_hangs_falls_out_and_comes_back(tmp_path):
             follower = next(i for i in (2, 3) if i != leader)
             cluster[follower].process.send_signal(signal.SIGSTOP)
             try:
-                wait_until(lambda: partition_of(cluster[leader], "numbers").isrs == [leader], "it falls out", 5)
+                wait_until(lambda: partition_of(cluster[leader], "numbers").isrs == [leader], "it falls out", limit(5))
                 traffic.more(100)
             finally:
                 cluster[follower].process.send_signal(signal.SIGCONT)
-            wait_until(lambda: len(partition_of(cluster[leader], "numbers").isrs) == 2, "it is back", 5)
+            wait_until(lambda: len(partition_of(cluster[leader], "numbers").isrs) == 2, "it is back", limit(5))
         traffic.check()
         same_bytes(cluster, (2, 3), "numbers")
 

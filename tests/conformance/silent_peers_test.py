@@ -121,7 +121,6 @@ def run_with(properties, tool, node, *options):
     return own_tools.run(tool, *arguments, stdin="\n".join(properties), timeout=60)
 
 
-@pytest.mark.timing  # the broker has two seconds to show that it runs
 @pytest.mark.parametrize(
     "command",
     [
@@ -130,12 +129,14 @@ def run_with(properties, tool, node, *options):
         "kafka-configs --alter --topic t --add-config retention.ms=1",
     ],
 )
-def test_a_tool_does_not_blame_the_broker_for_a_dead_controller(tmp_path, command):
+def test_a_tool_does_not_blame_the_broker_for_a_dead_controller(tmp_path, command, limit):
     tool, *options = command.split()
     with Cluster(tmp_path, {1: broker(Kraftlab), 2: controller(Kraftlab)}) as cluster:
         own_tools.create_topic(cluster.bootstrap, "t")
         cluster[2].kill()
-        ended = run_with(["request.timeout.ms=2000", "default.api.timeout.ms=2500"], tool, cluster[1], *options)
+        wait_ms = 1000 * limit(2, generous=8)  # the broker has so long to show that it runs
+        timeouts = [f"request.timeout.ms={wait_ms}", f"default.api.timeout.ms={wait_ms + 500}"]
+        ended = run_with(timeouts, tool, cluster[1], *options)
     assert ended.code == 1
     assert f"{cluster[1].bootstrap} is running, but has not responded" in ended.err
     assert "kafka-metadata-quorum.sh describe --status" in ended.err

@@ -42,9 +42,8 @@ def cluster(tmp_path):
         yield started
 
 
-@pytest.mark.timing
 @pytest.mark.parametrize("failure", FAILURES)
-def test_every_tool_does_without_a_broker(java_tools, cluster, failure, tmp_path_factory):
+def test_every_tool_does_without_a_broker(java_tools, cluster, failure, tmp_path_factory, limit):
     everyone, survivors = reached_by(cluster, 0, 1, 2), reached_by(cluster, 1, 2)
 
     def run(tools, brokers, name, cases):
@@ -53,7 +52,7 @@ def test_every_tool_does_without_a_broker(java_tools, cluster, failure, tmp_path
 
     def run_ours(cases, seconds_max):
         def limited(*arguments, **options):
-            return own_tools.run(*arguments, **options, timeout=seconds_max)
+            return own_tools.run(*arguments, **options, timeout=limit(seconds_max, generous=2 * API_TIMEOUT_S))
 
         return run(limited, everyone, OURS, cases)
 

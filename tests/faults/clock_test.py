@@ -34,8 +34,9 @@ class WithItsOwnDate(Kraftlab):
 class Member:
     """A consumer of the group; it keeps what it read last and how often it lost its partitions."""
 
-    def __init__(self, bootstrap, topic):
-        self.consumer = Consumer({"bootstrap.servers": bootstrap, "group.id": "readers", "session.timeout.ms": 6000,
+    def __init__(self, bootstrap, topic, session_s):
+        self.consumer = Consumer({"bootstrap.servers": bootstrap, "group.id": "readers",
+                                  "session.timeout.ms": 1000 * session_s,
                                   "heartbeat.interval.ms": 100, "auto.offset.reset": "earliest", **QUIET})
         self.last, self.revoked = None, 0
         self.consumer.subscribe([topic], on_revoke=self.on_revoke)
@@ -56,14 +57,13 @@ def who_leads(cluster):
 
 
 @pytest.mark.skipif(FAKETIME is None, reason="faketime is not installed")
-@pytest.mark.timing
-def test_a_wall_clock_that_jumps_changes_only_dates(tmp_path):
+def test_a_wall_clock_that_jumps_changes_only_dates(tmp_path, limit):
     nodes = {1: combined(WithItsOwnDate), 2: broker(WithItsOwnDate)}
     with Cluster(tmp_path, nodes, properties={"broker.heartbeat.interval.ms": "200",
                                               "offsets.topic.num.partitions": "1"}) as cluster:
         create_topic(cluster.bootstrap, "orders", replicas=2, message_timestamp_type="LogAppendTime")
         with Traffic(cluster.bootstrap, "orders") as traffic:
-            member = Member(cluster.bootstrap, "orders")
+            member = Member(cluster.bootstrap, "orders", limit(6))
             wait_until(lambda: member.read_to(1), "the consumer reads")
             epoch, leaders = cluster.quorum().epoch, who_leads(cluster)
             for hours in (1, -1, -3):
@@ -75,10 +75,10 @@ def test_a_wall_clock_that_jumps_changes_only_dates(tmp_path):
                 assert abs(ahead_s - 3600 * hours) < 60, f"{hours} h: the timestamp is {ahead_s:.0f} s ahead"
             assert member.revoked == 0
             assert (cluster.quorum().epoch, who_leads(cluster)) == (epoch, leaders)
-            another = Member(cluster.bootstrap, "orders")
+            another = Member(cluster.bootstrap, "orders", limit(6))
             wait_until(lambda: (member.read_to(0), another.consumer.poll(0.05), member.revoked)[-1],
-                       "a second member joins", 10)
+                       "a second member joins", limit(10))
             member.consumer.close()
             another.consumer.close()
-        assert traffic.longest_gap < 2
+        assert traffic.longest_gap < limit(2)
         traffic.check()

@@ -104,8 +104,7 @@ def test_a_half_closed_connection_gets_the_answers_that_had_to_wait(tmp_path):
         assert errors.count(0) == 1, "one of them leads"
 
 
-@pytest.mark.timing
-def test_abandoned_bombs_are_stored_and_hold_up_nobody(node):
+def test_abandoned_bombs_are_stored_and_hold_up_nobody(node, limit):
     create_topic(node.bootstrap, "bombs")
     create_topic(node.bootstrap, "honest")
     bomb = load.produce_request("bombs", [load.gzip_bomb(90_000_000)])
@@ -120,5 +119,5 @@ def test_abandoned_bombs_are_stored_and_hold_up_nobody(node):
     for _ in range(10):
         answer = load.ask(node.port, load.produce_request("honest", [LARGE_GZIP]))
         assert load.produce_errors(answer, "honest", 1) == [0]
-    assert time.monotonic() - began < 10 * one_bomb
+    assert time.monotonic() - began < limit(10 * one_bomb)
     wait_until(lambda: stored(node, "bombs") == 41, "all bombs are stored", 120, 0.5)

@@ -38,13 +38,13 @@ def read_all(bootstrap):
     return values
 
 
-def node_with(tmp_path, fault):
-    return Kraftlab(tmp_path, {"log.flush.offset.checkpoint.interval.ms": "50",
-                               "kraftlab.evidence.path": str(tmp_path / "evidence"), "kraftlab.faults": fault})
+def node_with(disk_path, fault):
+    return Kraftlab(disk_path, {"log.flush.offset.checkpoint.interval.ms": "50",
+                               "kraftlab.evidence.path": str(disk_path / "evidence"), "kraftlab.faults": fault})
 
 
-def test_a_failed_fsync_ends_the_broker_and_nothing_is_lost(tmp_path):
-    with node_with(tmp_path, f"fail-sync Produce of {TOPIC} at request 2") as node:
+def test_a_failed_fsync_ends_the_broker_and_nothing_is_lost(disk_path):
+    with node_with(disk_path, f"fail-sync Produce of {TOPIC} at request 2") as node:
         create_topic(node.bootstrap, TOPIC)
         producer = confluent_kafka.Producer({"bootstrap.servers": node.bootstrap, "acks": "all"})
         assert [send(producer, b"one"), send(producer, b"two")] == [0, 1]
@@ -60,8 +60,8 @@ def test_a_failed_fsync_ends_the_broker_and_nothing_is_lost(tmp_path):
         assert send(confluent_kafka.Producer({"bootstrap.servers": node.bootstrap}), b"three") == 2
 
 
-def test_a_write_that_fails_is_an_error_that_a_client_repeats(tmp_path):
-    with node_with(tmp_path, f"fail-write Produce of {TOPIC} at request 2 times 3") as node:
+def test_a_write_that_fails_is_an_error_that_a_client_repeats(disk_path):
+    with node_with(disk_path, f"fail-write Produce of {TOPIC} at request 2 times 3") as node:
         create_topic(node.bootstrap, TOPIC)
         producer = confluent_kafka.Producer({"bootstrap.servers": node.bootstrap, "acks": "all",
                                              "enable.idempotence": True})
@@ -71,8 +71,8 @@ def test_a_write_that_fails_is_an_error_that_a_client_repeats(tmp_path):
         assert node.stop() == 0
 
 
-def test_a_broker_whose_only_directory_is_removed_ends(tmp_path):
-    with Kraftlab(tmp_path) as node:
+def test_a_broker_whose_only_directory_is_removed_ends(disk_path):
+    with Kraftlab(disk_path) as node:
         create_topic(node.bootstrap, TOPIC)
         producer = confluent_kafka.Producer({"bootstrap.servers": node.bootstrap, "acks": "all"})
         assert send(producer, b"one") == 0
@@ -86,11 +86,10 @@ def test_a_broker_whose_only_directory_is_removed_ends(tmp_path):
         assert "FATAL Shutdown broker because the directory of the metadata log failed" in log
 
 
-@pytest.mark.timing
-def test_leaders_move_from_a_directory_that_vanishes(tmp_path):
+def test_leaders_move_from_a_directory_that_vanishes(disk_path, limit):
     """Apache Kafka 4.3.0 acknowledges into the deleted files for up to 5 s more: until its next checkpoint."""
-    cluster = Cluster(tmp_path, {1: controller(Kraftlab), 2: broker(Kraftlab), 3: broker(Kraftlab)})
-    more = {node_id: tmp_path / f"more-{node_id}" for node_id in (2, 3)}
+    cluster = Cluster(disk_path, {1: controller(Kraftlab), 2: broker(Kraftlab), 3: broker(Kraftlab)})
+    more = {node_id: disk_path / f"more-{node_id}" for node_id in (2, 3)}
     for node_id, directory in more.items():
         cluster[node_id].properties["log.dirs"] = f"{cluster[node_id].data},{directory}"
     with cluster:
@@ -101,11 +100,11 @@ def test_leaders_move_from_a_directory_that_vanishes(tmp_path):
                                  if pathlib.Path(more[leader], f"{TOPIC}-{number}").is_dir())
         with Traffic(cluster.bootstrap, TOPIC, partition) as traffic:
             traffic.more(20)
-            more[leader].rename(tmp_path / "away")
+            more[leader].rename(disk_path / "away")
             traffic.more(200)
         after = metadata(cluster.bootstrap).topics[TOPIC].partitions
         assert after[partition].leader not in (leader, -1)
         assert all(found.leader != -1 for found in after.values())
         assert cluster[leader].process.poll() is None, "the broker serves its other directory"
         traffic.check()
-        assert traffic.longest_gap < 2
+        assert traffic.longest_gap < limit(2)

@@ -37,20 +37,20 @@ def cluster(tmp_path):
         yield started
 
 
-@pytest.mark.parametrize("way", ["kill", "stop"])
-def test_no_acknowledged_record_is_lost(cluster, way):
+@pytest.mark.parametrize("way, rounds", [("kill", 4), ("stop", 2)])
+def test_no_acknowledged_record_is_lost(cluster, way, rounds):
     """It has no time limit, so it also runs under the sanitizers. end_leaders compares the records."""
-    assert len(end_leaders(cluster, way, 2)) == 2
+    assert len(end_leaders(cluster, way, rounds)) == rounds
 
 
 @pytest.mark.timeout(60 + 15 * FAILOVERS)
-@pytest.mark.timing
+@pytest.mark.serial
 def test_leaders_killed(cluster):
     # Of a few the longest is no percentile: one may have waited for librdkafka's scan once a second.
     assert tell("killed", end_leaders(cluster, "kill", FAILOVERS)) < (1 if FAILOVERS >= 100 else 2)
 
 
 @pytest.mark.timeout(60 + 15 * FAILOVERS)
-@pytest.mark.timing
+@pytest.mark.serial
 def test_leaders_stopped(cluster):
     assert tell("stopped", end_leaders(cluster, "stop", max(2, FAILOVERS // 3))) < 1

@@ -46,8 +46,8 @@ def partition(node):
 @pytest.mark.parametrize(
     "shape, replicas", [("three voters", [1, 2, 3]), ("the only voter", [1, 2, 3]), ("only a broker", [2, 1, 3])]
 )
-def test_the_others_take_over_and_the_broker_returns_when_there_is_room(tmp_path, shape, replicas):
-    with Cluster(tmp_path, SHAPES[shape]) as cluster:
+def test_the_others_take_over_and_the_broker_returns_when_there_is_room(disk_path, shape, replicas):
+    with Cluster(disk_path, SHAPES[shape]) as cluster:
         create_topic(cluster.bootstrap, "t", assignment=[replicas])
         with full_disk(cluster[1]):
             assert failures(cluster.bootstrap, 20) == 0
@@ -56,9 +56,9 @@ def test_the_others_take_over_and_the_broker_returns_when_there_is_room(tmp_path
         wait_until(lambda: len(partition(cluster[2]).isrs) == 3, "the broker is in sync again", 60, 0.3)
 
 
-def test_a_full_directory_beside_another_goes_offline(tmp_path):
-    cluster = Cluster(tmp_path, SHAPES["three voters"])
-    cluster[1].properties |= {"log.dirs": f"{tmp_path}/a,{tmp_path}/b", "metadata.log.dir": cluster[1].data}
+def test_a_full_directory_beside_another_goes_offline(disk_path):
+    cluster = Cluster(disk_path, SHAPES["three voters"])
+    cluster[1].properties |= {"log.dirs": f"{disk_path}/a,{disk_path}/b", "metadata.log.dir": cluster[1].data}
     with cluster:
         create_topic(cluster.bootstrap, "t", assignment=[[1, 2, 3]])
         with full_disk(cluster[1]):

@@ -159,12 +159,12 @@ class HonestClient:
     A wait is measured in CPU time of the broker's core thread, so other programs on this machine do not count.
     """
 
-    def __init__(self, node, topic, log_in=None):
+    def __init__(self, node, topic, log_in=None, timeout=WALL_CLOCK_WAIT_SECONDS_MAX):
         """`log_in` returns a connection to a secured listener."""
         log_in = log_in or (lambda: connect(node.port))
         self.ours, theirs = multiprocessing.Pipe()
         self.process = multiprocessing.get_context("fork").Process(
-            target=send_records, args=(log_in, node.process.pid, topic, theirs), daemon=True)
+            target=send_records, args=(log_in, node.process.pid, topic, timeout, theirs), daemon=True)
 
     def __enter__(self):
         self.process.start()
@@ -187,11 +187,11 @@ def scheduler_seconds(pid):
         return [int(word) / 1e9 for word in file.read().split()[:2]]
 
 
-def send_records(log_in, broker_pid, topic, orders):
+def send_records(log_in, broker_pid, topic, timeout, orders):
     request = produce_request(topic, [batch(record(b"an honest record"))])
     longest, left = 0.0, None
     with log_in() as connection:
-        connection.settimeout(WALL_CLOCK_WAIT_SECONDS_MAX)
+        connection.settimeout(timeout)
         while True:
             waited, worked = scheduler_seconds("self")[1], scheduler_seconds(broker_pid)[0]
             connection.sendall(request)

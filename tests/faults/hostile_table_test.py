@@ -74,16 +74,16 @@ def heeds_sigterm_within(node, cpu_seconds):
 
 
 # Whoever shares the attackers' address is as well off as others.
-@pytest.mark.timing  # its sockets have timeouts
-@pytest.mark.timeout(400)  # it takes one minute on a quiet machine
-@pytest.mark.parametrize("attackers, records, rows", [
-    ("127.0.0.1", False, WORK | MEMORY),
-    pytest.param("127.0.0.1", True, WORK, marks=pytest.mark.long),
+@pytest.mark.timeout(900)  # it takes one minute on a quiet machine
+@pytest.mark.parametrize("attackers, records, rows, limit", [
+    ("127.0.0.1", False, WORK | MEMORY, "generous"),
+    pytest.param("127.0.0.1", False, WORK | MEMORY, "strict", marks=pytest.mark.serial),
+    pytest.param("127.0.0.1", True, WORK, "strict", marks=pytest.mark.serial),
     pytest.param("127.0.0.2", False, MEMORY | {"fetch sessions of 100,000 unknown partitions":
                                    lambda port: memory.sessions_of_unknown_partitions(port, sessions=5)},
-                 marks=pytest.mark.long),
-], ids=["from the same address", "with a recording", "from another address"])
-def test_no_client_stops_the_others(tmp_path, attackers, records, rows):
+                 "strict", marks=pytest.mark.serial),
+], ids=["generous", "from the same address", "with a recording", "from another address"], indirect=["limit"])
+def test_no_client_stops_the_others(tmp_path, attackers, records, rows, limit):
     held, seen = [], []
     factor = QUICK_BUILD_FACTOR if is_quick_build() else 1
     with Kraftlab(tmp_path / "node", {"kraftlab.live.path": tmp_path / "live"} if records else {}) as node:
@@ -91,14 +91,16 @@ def test_no_client_stops_the_others(tmp_path, attackers, records, rows):
             load.create_topic(node.port, topic, partitions)
         memory.have_groups(node.port)
         resident = memory.Memory(node.process.pid)
-        with load.HonestClient(node, "honest") as honest, memory.attackers_at(attackers):
+        honest = load.HonestClient(node, "honest", timeout=limit(load.WALL_CLOCK_WAIT_SECONDS_MAX))
+        with honest, memory.attackers_at(attackers):
             for name, attack in rows.items():
                 held.append(attack(node.port))
                 seen.append((name, honest.longest_wait_ms(requests=100), resident.growth()))
-        heeds_sigterm_within(node, cpu_seconds=factor)
+        heeds_sigterm_within(node, cpu_seconds=limit(factor))
     table = "".join(f"\n{wait:8.0f} ms {growth:6.0f} MB  {name}" for name, wait, growth in seen)
     print(table)
-    assert all(wait < factor * LONGEST_WAIT_MS and growth <= GROWTH_MB for _, wait, growth in seen), table
+    wait_ms_max = 1000 * limit(factor * LONGEST_WAIT_MS / 1000, generous=5)
+    assert all(wait < wait_ms_max and growth <= GROWTH_MB for _, wait, growth in seen), table
 
 
 @pytest.mark.serial

@@ -93,9 +93,9 @@ def check(found, acknowledged, starts, context):
 
 
 @pytest.mark.timeout(900)
-def test_kill_9_loses_no_acknowledged_record(tmp_path, seed):
+def test_kill_9_loses_no_acknowledged_record(disk_path, seed):
     chance = random.Random(seed)
-    node = nodes.Kraftlab(tmp_path / "node", {"log.segment.bytes": "1048576"})
+    node = nodes.Kraftlab(disk_path / "node", {"log.segment.bytes": "1048576"})
     node.start()
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
     admin.create_topics([NewTopic(TOPIC, PARTITIONS, 1)])[TOPIC].result(30)

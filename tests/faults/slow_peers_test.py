@@ -17,6 +17,7 @@ from support.producers import RawProducer, batch, error_codes
 
 pytestmark = pytest.mark.usefixtures("kafka_libs")  # for the schemas of requests
 
+ESTABLISHED, TIME_WAIT = "01", "06"  # in /proc/net/tcp
 LONGER_THAN_A_TEST_MS = 600_000
 NO_SESSION_TIMEOUT = {"broker.session.timeout.ms": LONGER_THAN_A_TEST_MS}
 
@@ -55,9 +56,9 @@ def await_log(node, text):
     wait_until(lambda: text in node.log_text(), f"the log says: {text}")
 
 
-def connections_to(node):
+def connections_to(node, wanted=ESTABLISHED):
     rows = [line.split() for line in Path("/proc/net/tcp").read_text().splitlines()]
-    return {local for _, local, remote, state, *_ in rows if remote.endswith(f":{node.port:04X}") and state == "01"}
+    return {local for _, local, remote, state, *_ in rows if remote.endswith(f":{node.port:04X}") and state == wanted}
 
 
 def test_a_new_partition_does_not_make_a_follower_abandon_its_fetch(cluster):
@@ -135,7 +136,6 @@ def use_hosts_file(node, hosts):
     node.start_command = lambda: prefix + command
 
 
-@pytest.mark.timing
 def test_fast_failover_follows_brokers_that_swap_their_addresses(tmp_path):
     cluster, hosts = two_brokers(tmp_path), tmp_path / "hosts"
     hosts.touch()
@@ -148,16 +148,18 @@ def test_fast_failover_follows_brokers_that_swap_their_addresses(tmp_path):
     with cluster:
         assert [node.stop() for node in cluster.brokers] == [0, 0]
         hosts.write_text("127.0.0.3 broker1\n127.0.0.2 broker2\n")
+        closed = connections_to(cluster[1], TIME_WAIT)
         cluster[1].start()
-        cluster[2].start()  # meanwhile, the controller finds broker 1
+        wait_until(lambda: connections_to(cluster[1], TIME_WAIT) - closed, "the controller has probed broker 1")
+        cluster[2].start()
         cluster[1].kill()
         await_log(cluster[3], "Fencing broker 1: its connection closed")
 
 
-@pytest.mark.timing
 @pytest.mark.parametrize("reason", ["is unknown here", "Connection refused", "a broker's listener", "nothing responds"])
-def test_a_wrong_address_of_the_controller_is_named_with_the_reason(reason, shared_node, tmp_path):
-    node, hosts = two_brokers(tmp_path, {"initial.broker.registration.timeout.ms": 4000})[2], tmp_path / "hosts"
+def test_a_wrong_address_of_the_controller_is_named_with_the_reason(reason, shared_node, tmp_path, limit):
+    patience = {"initial.broker.registration.timeout.ms": 1000 * limit(4, generous=8)}  # a connection has 10 s
+    node, hosts = two_brokers(tmp_path, patience)[2], tmp_path / "hosts"
     hosts.touch()
     use_hosts_file(node, hosts)
     with socket.create_server(("127.0.0.1", 0)) as silent, socket.socket() as closed:

@@ -63,10 +63,7 @@ def follow(scenario: Scenario, scene: Scene) -> None:
 
 @pytest.mark.parametrize(
     "scenario",
-    [
-        pytest.param(one, marks=[] if str(one) in IN_EACH_RUN else [pytest.mark.serial])
-        for one in SCENARIOS
-    ],
+    [pytest.param(one, marks=[] if str(one) in IN_EACH_RUN else [pytest.mark.serial]) for one in SCENARIOS],
     ids=str,
 )
 def test_a_live_scenario(scenario: Scenario, tmp_path: Path) -> None:

@@ -99,12 +99,12 @@ def files_in(folder):
 
 
 @pytest.fixture
-def far_work(tmp_path):
+def far_work(disk_path):
     """./lab, and its folder of lab 01, which is on another file system than the backups."""
     with tempfile.TemporaryDirectory(dir="/dev/shm") as work:
-        if os.stat(work).st_dev == tmp_path.stat().st_dev:
+        if os.stat(work).st_dev == disk_path.stat().st_dev:
             pytest.skip("there is no second file system")
-        lab = Lab(tmp_path)
+        lab = Lab(disk_path)
         lab.options["env"]["KRAFTLAB_WORK"] = work
         assert lab("start", "01", "--in", "sh").returncode == 0
         folder = Path(work, LAB)

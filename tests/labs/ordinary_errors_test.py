@@ -89,8 +89,9 @@ def other_broker(tmp_path):
     lab("down")
 
 
-@pytest.mark.long
-@pytest.mark.parametrize("language", SOURCES)
+@pytest.mark.parametrize(
+    "language", ["sh", "python", *(pytest.param(one, marks=pytest.mark.long) for one in ("cpp", "go", "java"))]
+)
 def test_a_wrong_address(language, tmp_path, other_broker):
     edited_reference(tmp_path, language, r'"\$BOOTSTRAP"|[\w.]+[(\[]"BOOTSTRAP"[)\]]', f'"{other_broker}"')
     if language == "cpp":

@@ -104,10 +104,10 @@ def test_a_program_that_hangs_before_its_first_request_fails_long_before_the_tim
     assert status == 1 and "made no more progress" in verdict["program"], verdict
 
 
-@pytest.mark.timing
-def test_a_run_that_still_advances_at_the_time_limit_is_inconclusive(tmp_path, monkeypatch):
+def test_a_run_that_still_advances_at_the_time_limit_is_inconclusive(tmp_path, monkeypatch, limit):
     toml = shutil.copytree(ROOT / "labs", tmp_path / "course/labs", symlinks=True) / "01_first_message/lab.toml"
-    toml.write_text(re.sub(r"time_limit_s = \d+", "time_limit_s = 3", toml.read_text()))
+    seconds = limit(3, generous=15)  # the program needs 18
+    toml.write_text(re.sub(r"time_limit_s = \d+", f"time_limit_s = {seconds}", toml.read_text()))
     monkeypatch.setenv("KRAFTLAB_ROOT", str(tmp_path / "course"))
     run = tmp_path / "program/run"
     run.parent.mkdir()

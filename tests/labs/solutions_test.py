@@ -22,8 +22,15 @@ NEEDS = {lab["id"]: lab.get("needs", "") for _, lab in LABS}
 STATUS = {"pass": 0, "fail": 1}
 # CI grades these programs on these seeds, too: {"08-reference_cpp": [4711]}.
 FOUND_A_BUG = {}
-# Besides a reference of each lab. A wrong program is only here if the machine's load cannot change the rule that it fails.
-ALSO_IN_CI = {"02-reference_cpp"}
+# Besides a reference of each lab. A wrong program is only here if load cannot change the rule that it fails.
+ALSO_IN_CI = {
+    *(f"02-reference_{client}" for client in ("cpp", "aiokafka", "kafka_python", "go", "java")),
+    "04-wrong_default_partitioner",
+    "07-wrong_report_ignored",
+    "08-wrong_plain_retry",
+    "12-wrong_uncommitted",
+    "13-wrong_acks_1",
+}
 
 
 def reference_in_ci(folder, lab):

@@ -65,7 +65,6 @@ def test_a_try_says_what_a_stuck_service_has_left(tmp_path):
     assert "was stuck" in shown and "unfinished records in retry" in shown, shown
 
 
-@pytest.mark.long
 def test_a_try_lists_no_deleted_record(tmp_path):
     visits = try_reference(tmp_path, "06").split("topic visits ")[1]
     assert re.search(r"offset ([1-9]\d*):.* \1 deleted", visits) and "offset 0:" not in visits, visits

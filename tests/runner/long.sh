@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154  # tests/run sets the folders, $only and $pattern
+# shellcheck shell=bash disable=SC2154  # tests/run sets the folders, $only, $pattern and $folder
 # ./lab test --long: what is too slow for CI. Each part has a function long_PART.
 
 long_parts=(forms solutions fuzzers seeds bugs warnings sanitizers)
@@ -14,6 +14,15 @@ run_long() {
 # solutions have a part of their own.
 long_forms() {
   KRAFTLAB_LONG=1 KRAFTLAB_FAILOVERS=${KRAFTLAB_FAILOVERS:-100} run_suites
+}
+
+# The long tests that concern $folder.
+run_long_for_folder() {
+  local -x KRAFTLAB_LONG=1 KRAFTLAB_FAILOVERS=${KRAFTLAB_FAILOVERS:-100}
+  build_or_stop all
+  check_sources_of_folder
+  if [[ $folder/ =~ ^(broker|protocol|tests/(sim|clients|faults))/ ]]; then test_release_build; fi
+  if fetch_peers; then run_python_suites; fi
 }
 
 # Each solution on several seeds.
@@ -57,10 +66,10 @@ long_sanitizers() {
   if fetch_peers; then with_sanitizers "kafka-server unit_node kraftlab-sim" run_all_sanitized; fi
 }
 
-# That broker is too slow for the timing tests.
+# That broker needs more memory than the hostile table allows.
 run_all_sanitized() {
   run_ctest sanitized-ctest "$sanitized" -R "^unit_node\\..*$pattern"
   simulate_new_seeds "$sanitized" 100
   heading "the suites in Python, on the sanitized broker"
-  run_parallel_tests sanitized-pytest clients faults labs
+  run_parallel_tests sanitized-pytest clients faults labs --ignore=faults/hostile_table_test.py
 }

@@ -3,7 +3,7 @@
 #
 #   OUTCOME <tab> NAME <tab> REASON <tab> SECONDS <tab> CPU_SECONDS
 #
-# OUTCOME is passed, failed, skipped, or retried (passed at last).
+# OUTCOME is passed, failed or skipped.
 
 begin_results() {
   rm -rf "$reports"
@@ -76,18 +76,6 @@ results_of() {
 # record_report STATUS REPORT
 record_report() { results_of "$1" "$2" >>"$reports/results.tsv"; }
 
-# record_two_tries STATUS REPORT SECOND_STATUS SECOND_REPORT: a failure is forgiven only if the second
-# report has that very test as passed.
-record_two_tries() {
-  awk -F'\t' -v OFS='\t' '
-    $1 == "first" { is_first = 1; next }
-    !is_first { if (second[$2] != "failed") second[$2] = $1; next }
-    $1 == "failed" && second[$2] == "passed" { $1 = "retried" }
-    { print; in_first[$2] }
-    END { for (name in second) if (second[name] == "failed" && !(name in in_first)) print "failed", name, "" }
-  ' < <(results_of "$3" "$4"; echo first; results_of "$1" "$2") >>"$reports/results.tsv"
-}
-
 # Otherwise a missing tool would leave a run green.
 fail_unlisted_skips() {
   local results=$reports/results.tsv
@@ -98,7 +86,7 @@ fail_unlisted_skips() {
 
 # Prints the summary, and exits.
 finish() {
-  if [[ ! -s $reports/results.tsv ]]; then record failed "no test ran" "check the name after -k"; fi
+  if [[ ! -s $reports/results.tsv ]]; then record failed "no test ran" "check the name after -k, or the folder after --for"; fi
   if [[ ${CI:-} == true ]]; then fail_unlisted_skips || record failed "the skips could not be checked"; fi
   heading "summary"
   print_times
@@ -106,13 +94,12 @@ finish() {
     { count[$1]++ }
     $1 == "skipped" && $3 ~ /^too slow for CI/ { long++; next }
     $1 == "skipped" { if (!skips[$3]++) reasons[++reason_count] = $3; names[$3] = names[$3] "  " $2 "\n" }
-    $1 == "retried" { retried = retried "PASSED ONLY AT THE SECOND TRY: " $2 "\n" }
     $1 == "failed" { failed = failed "FAILED: " $2 ($3 == "" ? "" : ": " $3) "\n" }
     END {
       for (i = 1; i <= reason_count; i++) printf "SKIPPED %d: %s\n%s", skips[reasons[i]], reasons[i], names[reasons[i]]
       if (long) printf "SKIPPED %d: too slow for CI: ./lab test --long runs them\n", long
-      printf "%s%s\ntotal time: %d s\n", retried, failed, seconds
-      printf "%d passed, %d failed, %d skipped\n", count["passed"] + count["retried"], count["failed"], count["skipped"]
+      printf "%s\ntotal time: %d s\n", failed, seconds
+      printf "%d passed, %d failed, %d skipped\n", count["passed"], count["failed"], count["skipped"]
       exit (count["failed"] > 0)
     }' "$reports/results.tsv"
   exit

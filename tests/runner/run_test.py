@@ -9,8 +9,6 @@ from pathlib import Path
 
 import pytest
 
-pytestmark = pytest.mark.long
-
 TESTS = Path(__file__).resolve().parents[1]
 FAILS_ONCE = """
 def test_flaky():
@@ -54,12 +52,6 @@ class Project:
         self.write(
             ".lab/long/warnings/build.ninja", f"rule c\n command = g++ -c $in\nbuild a.o: c {root}/broker/a.cc\n"
         )
-        self.commit()
-
-    def commit(self, *options):
-        git = ["git", "-C", self.root, "-c", "user.name=test", "-c", "user.email=test@localhost"]
-        for words in (["init", "-q"], ["add", "broker", "tests/clients"], ["commit", "-qm", "all", *options]):
-            subprocess.run([*git, *words], check=True)
 
     def write(self, name, text):
         (self.root / name).parent.mkdir(parents=True, exist_ok=True)
@@ -109,32 +101,60 @@ def test_a_python_test_that_fails_once_fails_the_run(project):
     project.python_tests(FAILS_ONCE)
     status, summary = project.run("--all")
     assert status == 1 and "FAILED: clients.some_test::test_flaky: assert not True\n" in summary
-    assert summary.endswith("\n5 passed, 1 failed, 0 skipped\n")
+    assert summary.endswith("\n4 passed, 1 failed, 0 skipped\n")
 
 
-def test_a_timing_test_runs_last_and_is_named_if_it_needs_a_second_try(project):
-    project.python_tests(f"@pytest.mark.timing{FAILS_ONCE}\ndef test_other(): assert not Path('tried').exists()")
-    status, summary = project.run("--all")
-    assert status == 0 and "PASSED ONLY AT THE SECOND TRY: clients.some_test::test_flaky\n" in summary
-    assert summary.endswith("\n7 passed, 0 failed, 0 skipped\n")
+def test_a_limit_is_generous_in_ci_and_strict_in_the_long_run(project):
+    project.python_tests("def test_gap(limit): assert 3 < limit(2)")
+    status, summary = project.run("-k", "test_gap")
+    assert status == 0 and summary.endswith("\n1 passed, 0 failed, 1 skipped\n")
+    status, summary = project.run("--long", "-k", "test_gap")
+    assert status == 1 and "FAILED: clients.some_test::test_gap[strict]" in summary
+    assert summary.endswith("\n1 passed, 1 failed, 0 skipped\n")
 
 
-def test_a_timing_test_waits_for_the_linters(project):
-    project.python_tests("@pytest.mark.timing\ndef test_alone(): assert Path('../linted').exists()\n")
-    project.write("tests/clients/other_test.py", "def test_other(): open('../tested', 'w').close()")
-    linter = "until [ -e tested ]; do sleep 0.1; done; sleep 5; touch linted"
-    with subprocess.Popen(["flock", "--shared", ".lab/lint.running", "sh", "-c", linter], cwd=project.root):
-        status, summary = project.run("--all")
-    assert status == 0 and "SECOND TRY" not in summary
+@pytest.mark.long
+def test_a_serial_test_runs_last_and_only_once(project):
+    project.python_tests(f"@pytest.mark.serial{FAILS_ONCE}\ndef test_other(): assert not Path('tried').exists()")
+    status, summary = project.run("--long", "-k", "some_test")
+    assert status == 1 and "FAILED: clients.some_test::test_flaky" in summary
+    assert summary.endswith("\n1 passed, 1 failed, 0 skipped\n")
 
 
-@pytest.mark.parametrize("second_try", ["assert False", "pytest.skip('no')", "os._exit(0)"])
-def test_a_timing_test_must_pass_its_second_try(second_try, project):
-    project.python_tests(f"@pytest.mark.timing{FAILS_ONCE}    {second_try}")
-    status, summary = project.run("--all")
-    assert status == 1 and "FAILED: clients.some_test::test_flaky: assert not True\n" in summary
+def test_ci_runs_the_simulations_scenarios_and_the_long_run_its_searches(project):
+    names = ["simulation.Simulation.Scenario", "simulation.SimulationSearch.Many", "settings.ExtremeSettings.All"]
+    for folder in ("build", "build-release"):
+        project.write(f"{folder}/CTestTestfile.cmake", "".join(f"add_test({name} false)\n" for name in names))
+    for options, run in ([], []), (["--all"], names[:1]), (["--long", "--only", "forms"], names):
+        assert set(re.findall(r"FAILED: (s\w+\.\w+\.\w+)", project.run(*options)[1])) == set(run)
 
 
+@pytest.mark.long
+def test_a_folder_selects_the_long_tests_that_concern_it(project):
+    tests = "import pytest\ndef test_quick(): assert False\n@pytest.mark.long\ndef test_slow(): assert False\n"
+    for name in ("tests/console/page_test.py", "tests/fixture/search_test.py", "labs/console/page/app.mjs"):
+        project.write(name, tests)
+    status, summary = project.run("--long", "--for", "labs/console/page/")
+    assert status == 1 and re.findall(r"FAILED: (\S+):", summary) == ["console.page_test::test_slow"]
+    assert project.run("--long", "--for", "labs/nowhere") == project.run("--for", "labs/console") == (2, "")
+
+
+@pytest.mark.skipif(shutil.disk_usage("/dev/shm").free < 8 << 30, reason="this machine has no large tmpfs")
+def test_the_data_is_on_a_tmpfs_and_only_that_of_failed_tests_is_kept(project):
+    project.python_tests(
+        "@pytest.mark.parametrize('passes', [True, False])\ndef test_data(passes, tmp_path, disk_path):\n"
+        "    (tmp_path / f'{passes}.log').touch()\n"
+        "    Path('../folders').write_text(f'{tmp_path} {disk_path}')\n"
+        "    assert passes"
+    )
+    project.run("-k", "test_data")
+    in_memory, on_disk = map(Path, (project.root / "folders").read_text().split())
+    assert in_memory.is_relative_to("/dev/shm") and not on_disk.is_relative_to("/dev/shm")
+    assert not Path(*in_memory.parts[:4]).exists() and not on_disk.exists()
+    assert {file.name for file in project.root.glob(".lab/test-reports/pytest-data/**/*.log")} == {"False.log"}
+
+
+@pytest.mark.long
 def test_the_package_check_takes_exactly_one_release(project):
     project.write("tests/installing/new_system_test.py", "def test_packages(): pass")
     for kind in ("tar.gz", "deb", "whl"):
@@ -145,6 +165,7 @@ def test_the_package_check_takes_exactly_one_release(project):
     assert project.run("--packages", "release") == (2, "")
 
 
+@pytest.mark.long
 def test_a_finding_of_the_fuzzers_fails_the_run(project):
     project.script("tests/fuzz/run", "exit 1")
     for options in (["--all"], ["--all", "-k", "fuzzing"]):
@@ -158,6 +179,7 @@ def test_a_suite_that_ends_without_a_report_fails(project):
     assert status == 1 and "wrote no report" in summary
 
 
+@pytest.mark.long
 def test_without_apache_kafka_ci_fails_after_a_retry_and_others_count_each_skip(project):
     project.script("bin/mvn", "echo try >>tries; exit 1")
     project.python_tests("@pytest.mark.parametrize('n', [1, 2])\ndef test_same(n, kafka_libs): pass")
@@ -179,6 +201,7 @@ def test_without_the_python_clients_ci_fails_and_others_count_each_skip(project)
     assert status == 0 and "some_test.py::test_two\n" in summary and summary.endswith(" 2 skipped\n")
 
 
+@pytest.mark.long
 def test_a_long_test_is_counted_and_runs_with_long(project):
     project.python_tests("@pytest.mark.long\ndef test_slow(): assert False")
     status, summary = project.run("--all")
@@ -188,6 +211,7 @@ def test_a_long_test_is_counted_and_runs_with_long(project):
     assert status == 1 and "FAILED: clients.some_test::test_slow" in summary
 
 
+@pytest.mark.long
 def test_a_name_must_select_a_test_of_some_suite(project):
     assert project.run("--all", "-k", "fine")[1].endswith("\n1 passed, 0 failed, 0 skipped\n")
     assert project.run("-k", "fine")[1].endswith("\n1 passed, 0 failed, 0 skipped\n")
@@ -195,6 +219,7 @@ def test_a_name_must_select_a_test_of_some_suite(project):
     assert status == 1 and "no test ran" in summary
 
 
+@pytest.mark.long
 def test_a_name_selects_a_test_in_a_subfolder(project):
     project.write("tests/clients/deep/deep_test.py", "def test_below(): pass")
     status, summary = project.run("-k", "below")
@@ -202,10 +227,11 @@ def test_a_name_selects_a_test_in_a_subfolder(project):
     assert re.search(r"(?m)^ +\d+ +\d+  the suites in Python$", summary)
 
 
-def test_a_changed_file_that_does_not_compile_alone_fails_the_run(project):
+@pytest.mark.long
+def test_a_source_of_the_folder_that_does_not_compile_alone_fails_the_run(project):
     project.write("broker/a.cc", "std::string text;")
-    status, summary = project.run("--all")
-    assert status == 1 and "FAILED: the recently changed files, each alone with GCC\n" in summary
+    status, summary = project.run("--long", "--for", "broker")
+    assert status == 1 and "FAILED: the sources in broker, each alone with GCC\n" in summary
 
 
 def test_ci_fails_for_a_skip_that_is_not_listed(project):
@@ -217,6 +243,7 @@ def test_ci_fails_for_a_skip_that_is_not_listed(project):
     assert summary.endswith(" 1 failed, 1 skipped\n")
 
 
+@pytest.mark.long
 def test_a_sanitizers_report_fails_each_run_although_its_test_passes(project):
     project.write(
         "tests/faults/failover_test.py",
@@ -229,6 +256,7 @@ def test_a_sanitizers_report_fails_each_run_although_its_test_passes(project):
         assert status == 1 and "FAILED: the sanitizers' reports" in summary
 
 
+@pytest.mark.long
 def test_a_test_has_the_same_seed_except_in_the_long_run(project):
     project.python_tests("def test_seed(): print(os.environ['KRAFTLAB_GRADE_SEED'], file=open('../seeds', 'a'))")
     for variables in ({}, {}, {"KRAFTLAB_LONG": "1"}):
@@ -258,6 +286,7 @@ def test_a_name_builds_only_the_programs_of_its_tests(project):
         assert set((project.root / "lab-calls").read_text().splitlines()[-1].split()) == {"_build", *built}
 
 
+@pytest.mark.long
 def test_a_lab_grades_all_of_its_solutions_and_installs_no_more_than_they_need(project):
     project.with_solutions()
     assert project.run("--lab", "8")[1].endswith("\n1 passed, 0 failed, 0 skipped\n")
@@ -266,13 +295,13 @@ def test_a_lab_grades_all_of_its_solutions_and_installs_no_more_than_they_need(p
     assert project.run("--lab", "99")[0] == 2
 
 
-def test_a_lab_grades_its_timed_solutions_last_and_tries_them_again(project):
+@pytest.mark.long
+def test_a_lab_grades_its_serial_solutions_only_once(project):
     project.with_solutions()
     file = project.root / "tests/labs/solutions_test.py"
     fails_once = "\n    with open('tried', 'a') as mark: assert mark.write('x') and mark.tell() > 1"
-    file.write_text(file.read_text().replace("long", "timing").replace(" pass", fails_once))
-    status, summary = project.run("--lab", "08")
-    assert status == 0 and "PASSED ONLY AT THE SECOND TRY" in summary
+    file.write_text(file.read_text().replace("long", "serial").replace(" pass", fails_once))
+    assert project.run("--lab", "08")[1].endswith("\n0 passed, 1 failed, 0 skipped\n")
 
 
 def test_recording_takes_names_and_then_rewrites_the_verdicts(project):
@@ -289,6 +318,7 @@ def test_recording_the_diagnoses_takes_names_of_scenarios(project):
     assert project.run("--record", "diagnoses", "slow_poll")[1].endswith("\n1 passed, 0 failed, 0 skipped\n")
 
 
+@pytest.mark.long
 def test_the_long_run_has_every_part_and_a_sanitizers_report_fails_it(project):
     sanitized = "build-sanitized"
     project.unit_test("true", sanitized)
@@ -304,7 +334,7 @@ def test_the_long_run_has_every_part_and_a_sanitizers_report_fails_it(project):
     project.with_solutions()
     status, summary = project.run("--long", KRAFTLAB_SIM_SEEDS="2")
     assert status == 1 and "FAILED: the sanitizers' reports" in summary
-    assert summary.endswith("\n17 passed, 1 failed, 2 skipped\n")
+    assert summary.endswith("\n18 passed, 1 failed, 2 skipped\n")
     calls = (project.root / "lab-calls").read_text()
     for call in ("sim --bugs", "-DKRAFTLAB_JUMBO=OFF -DKRAFTLAB_WERROR=ON", "-DKRAFTLAB_SANITIZE=ON"):
         assert call in calls

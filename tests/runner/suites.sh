@@ -1,8 +1,9 @@
-# shellcheck shell=bash disable=SC2154  # tests/run sets the folders, $all, $long, $lab and $pattern
+# shellcheck shell=bash disable=SC2154  # tests/run sets the folders, $all, $long, $lab, $pattern and $folder
 # Builds the programs and runs the suites: ctest, the fuzzers, pytest.
 
-# Without optimization these take five times as long, so the long run has them on the release build.
-searches='^(simulation\.Simulation|settings\.ExtremeSettings)\.'
+# The plain run leaves these out. Without optimization they take five times as long, so CI has only the scenarios.
+scenarios='^simulation\.Simulation\.'
+searches='^(simulation\.Simulation(Search)?|settings\.ExtremeSettings)\.'
 optimized=$build-release
 
 # build_in FOLDER TARGETS [CMAKE_OPTION...]
@@ -47,17 +48,17 @@ test_release_build() {
   run_ctest optimized-ctest "$optimized" -R "$searches"
 }
 
-# What CI has of the searches: the optimized build would cost it about ten minutes.
-test_first_seeds() {
-  heading "the simulation's first seeds"
-  KRAFTLAB_SIM_SEEDS=${KRAFTLAB_SIM_SEEDS:-12} run_ctest seeds-ctest "$build" -R '^simulation\.Simulation\.NoRuleIsBroken$'
+test_scenarios() {
+  heading "the simulation's first seeds and its scenarios"
+  KRAFTLAB_SIM_SEEDS=${KRAFTLAB_SIM_SEEDS:-12} run_ctest scenarios-ctest "$build" -R "$scenarios"
 }
 
 # run_ctest REPORT_NAME FOLDER [OPTION...]
 run_ctest() {
   local report=$reports/$1.xml no_tests=error
   if [[ -n $pattern ]]; then no_tests=ignore; fi  # the name may be in another suite
-  ctest --test-dir "$2" --output-on-failure -j2 --no-tests="$no_tests" --output-junit "$report" "${@:3}" |
+  env ${data_folder:+"TMPDIR=$data_folder"} \
+    ctest --test-dir "$2" --output-on-failure -j2 --no-tests="$no_tests" --output-junit "$report" "${@:3}" |
     grep -vE '^ *(Start|[0-9]+/[0-9]+ Test.* Passed)'
   record_report "${PIPESTATUS[0]}" "$report"
 }
@@ -99,9 +100,10 @@ fetch_peers() {
 
 # pytest_to REPORT [OPTION...]: the status is 0 also if no test is selected.
 pytest_to() {
-  (cd "$root/tests" && "$state/venv/bin/python" -m pytest -q -rfE -o cache_dir="${1%.xml}-cache" \
-    --junitxml="$1" ${pattern:+-k "$pattern"} "${@:2}")
+  (cd "$root/tests" && "$state/venv/bin/python" -m pytest -q -rfE -p no:cacheprovider --junitxml="$1" \
+    ${data_folder:+"--basetemp=$data_folder/pytest"} ${pattern:+-k "$pattern"} ${folder:+"--for=$folder"} "${@:2}")
   local status=$?
+  if ((status == 1)); then keep_data_of_failures "$1"; fi
   return $((status == 5 ? 0 : status))
 }
 
@@ -113,23 +115,16 @@ python_suites() {
 # run_parallel_tests REPORT_NAME SUITE...
 run_parallel_tests() {
   local report=$reports/$1.xml
-  pytest_to "$report" -n 6 --dist loadscope --no-loadscope-reorder -m 'not timing' "${@:2}"
+  pytest_to "$report" -n 6 --dist loadscope --no-loadscope-reorder -m 'not serial' "${@:2}"
   record_report $? "$report"
 }
 
-# run_timing_tests REPORT_NAME WORKERS SUITE...
-run_timing_tests() {
-  local first=$reports/$1.xml second=$reports/$1-again.xml workers=$2 status
-  shift 2
-  heading "the tests that depend on the machine's speed, $((workers ? workers : 1)) at a time"
-  flock "$state/lint.running" true  # even at idle priority, a linter beside them causes pauses of 100 ms
-  pytest_to "$first" -n "$workers" -m timing "$@"
-  status=$?
-  if ((status != 1)); then record_report "$status" "$first"; return; fi
-  heading "a second try for those that failed"
-  pytest_to "$second" -m timing --last-failed --last-failed-no-failures none \
-    -o cache_dir="${first%.xml}-cache" "$@"
-  record_two_tries "$status" "$first" $? "$second"
+# run_serial_tests REPORT_NAME SUITE...
+run_serial_tests() {
+  local report=$reports/$1.xml
+  heading "the tests that need an idle machine, one at a time"
+  pytest_to "$report" -m serial "${@:2}"
+  record_report $? "$report"
 }
 
 # Those of $lab. The workers share this one file.
@@ -138,9 +133,9 @@ run_solutions() {
   build_or_stop "distribution kraftlab model-probe stored_runs"
   fetch_peers || return 0
   heading "the labs' solutions"
-  pytest_to "$report" -n 4 -m 'not timing' --lab "$lab" labs/solutions_test.py
+  pytest_to "$report" -n 4 -m 'not serial' --lab "$lab" labs/solutions_test.py
   record_report $? "$report"
-  run_timing_tests solutions-timing 0 --lab "$lab" labs/solutions_test.py
+  run_serial_tests solutions-serial --lab "$lab" labs/solutions_test.py
 }
 
 # The runs $run_names of $lab, or all of its runs; then the texts of their verdicts.
@@ -165,7 +160,7 @@ record_kafka() {
   fetch_peers || stop "recording needs the Python clients"
   [[ -n ${KRAFTLAB_KAFKA_LIBS:-} ]] || stop "recording needs Apache Kafka"
   heading "recording Apache Kafka's results"
-  KRAFTLAB_RECORD_KAFKA=1 run_parallel_tests recording -n 2 -m '' conformance twin
+  KRAFTLAB_RECORD_KAFKA=1 run_parallel_tests recording -n 2 conformance twin
 }
 
 # The files of ./lab release in the folder $packages.
@@ -177,8 +172,21 @@ run_package_check() {
   record_report $? "$report"
 }
 
+# With the options for pytest.
+run_python_suites() {
+  local suites
+  mapfile -t suites < <(python_suites)
+  heading "the suites in Python"
+  if ((long)); then
+    run_parallel_tests pytest "${suites[@]}" "$@"
+    run_serial_tests serial "${suites[@]}" "$@"
+  else
+    run_parallel_tests pytest "${suites[@]}" -m '' "$@"  # so that the summary counts the serial tests as skipped
+  fi
+}
+
 run_suites() {
-  local suites has_peers=0 left_out=()
+  local left_out=()
   build_or_stop "$(needed_targets)"
   heading "unit, golden, socket, simulation and end-to-end tests"
   if [[ -n $pattern ]]; then KRAFTLAB_SIM_SEEDS=${KRAFTLAB_SIM_SEEDS:-60} run_ctest ctest "$build" -R "$pattern"
@@ -186,22 +194,14 @@ run_suites() {
   fi
   if [[ -z $pattern ]] && ((!all)); then record skipped "the simulation's many seeds" "./lab test --all runs more of them"; fi
   ((all)) || return 0
-  if [[ -z $pattern ]] && ((long)); then test_release_build; elif [[ -z $pattern ]]; then test_first_seeds; fi
-  if [[ -z $pattern ]] && ((!long)); then check_changed_sources; fi
-  if [[ fuzzing == *"$pattern"* ]]; then run_fuzzers; fi
-  if fetch_peers; then has_peers=1; fi
-  mapfile -t suites < <(python_suites)
-  if ((has_peers)); then
-    heading "the suites in Python"
-    if ((long)); then left_out=(--ignore=labs/solutions_test.py); fi
-    run_parallel_tests pytest "${suites[@]}" "${left_out[@]}"
+  if [[ -z $pattern ]] && ((long)); then
+    test_release_build
+    left_out=(--ignore=labs/solutions_test.py)
+  elif [[ -z $pattern ]]; then
+    test_scenarios
   fi
-  ((has_peers)) || return 0
+  if [[ fuzzing == *"$pattern"* ]]; then run_fuzzers; fi
+  fetch_peers || return 0
+  run_python_suites "${left_out[@]}"
   if [[ -z $pattern ]] && ((!long)); then run_sanitized_selection; fi
-  # Those of faults/ measure milliseconds under load. The others mostly wait for a timeout.
-  local suite others=()
-  for suite in "${suites[@]}"; do
-    if [[ $suite == faults ]]; then run_timing_tests timing-faults 0 faults; else others+=("$suite"); fi
-  done
-  if ((${#others[@]})); then run_timing_tests timing 3 "${others[@]}"; fi
 }

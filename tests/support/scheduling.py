@@ -11,7 +11,6 @@ FIRST = (
     "released/",
     "labs/notes_test.py",
     "conformance/boot_test.py",
-    "runner/",
     "faults/hostile_table_test.py",
 )
 # The browser has to wait for Docker (support/fixed_ports.py). The solutions are many short tests, which fill the gaps.

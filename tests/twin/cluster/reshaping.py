@@ -20,7 +20,8 @@ class Reshaping:
             yield
             traffic.more(3)
         traffic.check()
-        self.tool("kafka-topics", "--delete", "--topic", LOAD)
+        # A controller that loses its leadership cannot say whether the deletion will be committed.
+        eventually(lambda: self.tool("kafka-topics", "--delete", "--if-exists", "--topic", LOAD))
 
     def tool(self, name, *arguments):
         ended = own_tools.run(name, "--bootstrap-server", self.cluster[self.view.running[0]].bootstrap, *arguments)

@@ -19,7 +19,8 @@ namespace {
 class PosixFilesTest : public ::testing::Test {
  protected:
   PosixFilesTest() {
-    std::string name = (std::filesystem::temp_directory_path() / "files-test-XXXXXX").string();
+    // On the build's disk, because tests/run makes TMPDIR a tmpfs.
+    std::string name = (std::filesystem::current_path() / "files-test-XXXXXX").string();
     path_ = ::mkdtemp(name.data());
   }
   ~PosixFilesTest() override { std::filesystem::remove_all(path_); }
