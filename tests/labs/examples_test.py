@@ -1,157 +1,361 @@
-"""The steps' titles and examples. An example is compiled beside its lab's starter, or runs against a broker."""
+"""Each step's example runs against a broker, and its result is checked. The code in hints is compiled."""
 
 import ast
+import contextlib
+import dataclasses
+import functools
+import itertools
 import os
 import re
-import shutil
 import subprocess
-import textwrap
 
-import confluent_kafka
 import pytest
-from confluent_kafka.admin import AdminClient, NewTopic
-from confluent_kafka.schema_registry import SchemaRegistryClient
+from confluent_kafka import Consumer, ConsumerGroupTopicPartitions, KafkaError, Producer, TopicPartition
+from confluent_kafka.admin import AdminClient, ConfigResource, NewTopic
 
-from support import nodes
-from support.folders import ROOT
+from support import nodes, snippet_programs
+from support.clusters import wait_until
 from support.grading import LABS, skip_without
 from support.postgres import Postgres
 from support.registry import Registry
+from support.snippets import EXAMPLES, FENCED, FRAGMENTS, examples_in, fragments_in, steps_in, without_gaps
 
-RUNTIME = ROOT / "labs/runtime"
-WITH_DATABASE = ROOT / "labs/16_postgres"
+WRITTEN_MS = 1767225600000
+TOO_LARGE = r"(?i)too.large|larger than"
+STARTERS_VARIABLES = {"CLIENT_ID": "starter", "GROUP": "starter", "SOURCE": "unused", "ROLE": "shop", "STEP": "morning"}
+STARTERS_VARIABLES |= dict.fromkeys(("PAUSE_MS", "ATTEMPTS", "WINDOW_MS", "GRACE_MS"), "1")
 each_lab = pytest.mark.parametrize("folder", dict(LABS), ids=lambda folder: folder.name)
 
 
-def examples_in(readme, language=r"\w+"):
-    return [textwrap.dedent(code) for code in re.findall(rf"(?ms)^   ```{language}\n(.*?)^   ```", readme.read_text())]
+class Trial:
+    """One example, and a broker of its own."""
+
+    def __init__(self, example, command, node, folder):
+        self.example, self.command, self.node, self.folder = example, command, node, folder
+        self.settings = {"bootstrap.servers": node.bootstrap}
+        self.admin = AdminClient(self.settings | {"log_level": 0})  # it outlives the broker
+        self.groups = (f"readers-{number}" for number in itertools.count())
+        self.variables = STARTERS_VARIABLES | {"BOOTSTRAP": node.bootstrap, "LAB_DATA": str(folder)}
+        self.variables["PATH"] = f"{nodes.dist() / 'bin'}:{os.environ['PATH']}"
+
+    def attempt(self, given=""):
+        self.variables["READERS"] = next(self.groups)  # a new group does not wait for the last attempt's member
+        environment = os.environ | self.variables | {"GIVEN": given}
+        output = {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "text": True}
+        return subprocess.run(self.command, env=environment, cwd=self.folder, timeout=120, **output)
+
+    def run(self, given=""):
+        done = self.attempt(given)
+        assert done.returncode == 0, done.stdout
+        return done.stdout
+
+    def create_weather(self, partitions=3):
+        self.admin.create_topics([NewTopic("weather", partitions, 1)])["weather"].result()
+
+    def give_one_record(self):
+        self.create_weather()
+        producer = Producer(self.settings)
+        producer.produce("weather", "cloudy", "Oslo", partition=2, timestamp=WRITTEN_MS, headers={"station": "5"})
+        assert producer.flush(30) == 0
+
+    def give_records(self, partitions, in_transaction):
+        """Returns their values. Each has a batch, and so a fetch, of its own."""
+        producer = Producer(self.settings | ({"transactional.id": "weather"} if in_transaction else {}))
+        if in_transaction:
+            producer.init_transactions()
+            producer.begin_transaction()
+        values = [f"sunny-{number}" for number in range(len(partitions))]
+        for value, partition in zip(values, partitions, strict=True):
+            producer.produce("weather", value, partition=partition)
+            assert producer.flush(30) == 0
+        if in_transaction:
+            producer.commit_transaction()
+        return values
+
+    def reject_writes(self):
+        limit = ["--topic", "weather", "--add-config", "max.message.bytes=20"]
+        nodes.run([nodes.dist() / "bin/kafka-configs.sh", "--bootstrap-server", self.node.bootstrap, "--alter", *limit])
+        wait_until(lambda: self.setting("weather", "max.message.bytes") == "20", "the topic's limit")
+
+    def setting(self, topic, name):
+        [described] = self.admin.describe_configs([ConfigResource("topic", topic)]).values()
+        return described.result()[name].value
+
+    def stored(self):
+        """The committed records of `weather`."""
+        reading = {
+            "group.id": "test",
+            "enable.partition.eof": True,
+            "enable.auto.commit": False,
+            "fetch.wait.max.ms": 10,
+        }
+        records, ended = [], set()
+        with contextlib.closing(Consumer(self.settings | reading)) as consumer:
+            consumer.assign([TopicPartition("weather", partition, 0) for partition in range(3)])
+            while len(ended) < 3:
+                message = consumer.poll()
+                if message.error():
+                    assert message.error().code() == KafkaError._PARTITION_EOF
+                    ended.add(message.partition())
+                else:
+                    records.append(message)
+        return records
+
+    def wait_for_record(self):
+        """A transaction's marker is written after its commit has returned."""
+        wait_until(lambda: b"sunny" in [record.value() for record in self.stored()], "the example's record")
+        [record] = [record for record in self.stored() if record.value() == b"sunny"]
+        return record
+
+    def committed(self):
+        request = ConsumerGroupTopicPartitions(self.variables["READERS"], [TopicPartition("weather", 2)])
+        [offsets] = self.admin.list_consumer_group_offsets([request], require_stable=True).values()
+        return offsets.result().topic_partitions[0].offset
 
 
-def examples_by_lab(language):
-    found = {folder: examples_in(folder / "README.md", language) for folder, _ in LABS}
-    assert any(found.values())
-    return {folder: examples for folder, examples in found.items() if examples}
+def creates_the_topic(trial):
+    trial.run()
+    assert len(trial.admin.list_topics().topics["weather"].partitions) == 3
+    assert trial.attempt().returncode != 0, "the topic exists"
 
 
-def with_helpers(folder, example):
-    starter = ast.parse((folder / "app/python/main.py").read_text())
-    helpers = "\n".join(ast.unparse(one) for one in starter.body if isinstance(one, ast.FunctionDef))
-    return f"from __future__ import annotations\n{helpers}\n{example}"
+def fails_if_rejected(trial):
+    trial.reject_writes()
+    done = trial.attempt()
+    assert re.search(TOO_LARGE, done.stdout), done.stdout
+    assert done.returncode != 0 or trial.example.language == "sh"  # Kafka's console producer only prints the error
 
 
-def succeeds(*command, **options):
-    done = subprocess.run(command, capture_output=True, text=True, **options)
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stdout
+def writes(trial, key=None):
+    trial.create_weather()
+    trial.run()
+    assert trial.wait_for_record().key() == key
+    fails_if_rejected(trial)
+
+
+def writes_with_a_header(trial):
+    trial.give_one_record()
+    assert re.search(r"(?m)\b5$", trial.run("record")), "the header of the record that was read"
+    [_, copy] = sorted(trial.stored(), key=lambda record: record.timestamp())
+    assert (copy.key(), copy.value(), copy.headers()) == (b"Oslo", b"cloudy", [("station", b"7")])
+    trial.reject_writes()
+    done = trial.attempt("record")
+    assert done.returncode != 0 and re.search(TOO_LARGE, done.stdout), done.stdout
+
+
+def prints_each_report(trial):
+    trial.create_weather()
+    assert re.search(r"sunny(: Success|' None|<nil>)|^null$", trial.run(), re.MULTILINE)
+    trial.wait_for_record()
+    trial.reject_writes()
+    assert re.search(TOO_LARGE, trial.run())
+
+
+def reads_two_records(trial):
+    trial.create_weather()
+    values = trial.give_records([1, 2], in_transaction=True)
+    assert sorted(re.findall(r"sunny-\d", trial.run())) == values
+
+
+def reads_to_the_end(trial):
+    if trial.example.language == "go":
+        text = " ".join(steps_in(trial.example.folder / "README.md").split())
+        assert "has one partition, unread records and no transactions" in text
+        trial.create_weather(partitions=1)
+        values = trial.give_records([0] * 6, in_transaction=False)
+    else:
+        trial.create_weather()
+        values = trial.give_records([1, 2, 2, 2, 2, 2], in_transaction=True)  # partition 0 stays empty
+    assert sorted(re.findall(r"sunny-\d", trial.run())) == values
+
+
+def commits(trial, given="record", offset=1):
+    trial.give_one_record()
+    trial.run(given)
+    assert trial.committed() == offset
+
+
+def prints(pattern):
+    def check(trial):
+        trial.give_one_record()
+        output = trial.run("record")
+        assert re.search(pattern, output), output
+
+    return check
+
+
+def prints_the_records_time(trial):
+    prints(r"\d+h\d+m" if trial.example.language == "go" else str(WRITTEN_MS))(trial)  # Go prints the age
+
+
+def configures_photos(trial):
+    trial.run()
+    assert trial.setting("photos", "max.message.bytes") == "5000000"
+
+
+def changes_the_retention(trial):
+    trial.create_weather()
+    trial.run()
+    wait_until(lambda: trial.setting("weather", "retention.ms") == "86400000", "the new retention")
+
+
+def reads_rows(trial):
+    skip_without("postgresql")
+    with Postgres() as database:
+        trial.variables |= {"PGHOST": "127.0.0.1", "PGPORT": str(database.port), "PGUSER": database.user}
+        trial.variables["PGDATABASE"] = "postgres"
+        assert re.search("Oslo:? 17", trial.run())
+
+
+def only_configures_a_client(trial):
+    request = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=weather"]
+    snippet_programs.succeeds(
+        "openssl", "req", "-x509", *request, "-keyout", "key", "-out", "weather.pem", cwd=trial.folder
+    )
+    trial.run()
+
+
+def changes_the_password(trial):
+    (writes if trial.example.language == "java" else only_configures_a_client)(trial)
+
+
+@contextlib.contextmanager
+def registry_for(trial):
+    with Registry(trial.node.bootstrap, trial.folder) as registry:
+        trial.variables["SCHEMA_REGISTRY_URL"] = registry.url
+        yield registry
+
+
+def sets_the_compatibility(trial):
+    with registry_for(trial) as registry:
+        trial.run()
+        assert registry.ask("GET", "/config/weather-value")["compatibilityLevel"] == "FORWARD"
+
+
+def catches_the_expected_error(trial):
+    with registry_for(trial):
+        assert re.search("no such subject|(?i:magic|avro)", trial.run())
+
+
+commits_in_a_transaction = functools.partial(commits, given="record, transaction", offset=42)
+CHECKS = {
+    "01-step1": creates_the_topic,
+    "01-step2": writes,
+    "01-step3": reads_two_records,
+    "02-step1": writes,
+    "02-step2": reads_to_the_end,
+    "02-step4": commits,
+    "04-step1": functools.partial(writes, key=b"Oslo"),
+    "04-step3": prints("offset 0 of 2"),
+    "06-step2": configures_photos,
+    "07-step3": prints_each_report,
+    "12-step2": writes,
+    "12-step3": commits_in_a_transaction,
+    "14-step2": changes_the_retention,
+    "16-step3": reads_rows,
+    "19-step2": only_configures_a_client,
+    "20-step2": only_configures_a_client,
+    "20-step5": changes_the_password,
+    "21-step2": writes_with_a_header,
+    "21-step3": prints_the_records_time,
+    "22-step1": sets_the_compatibility,
+    "22-step4": catches_the_expected_error,
+    "23-step1": prints_the_records_time,
+    "23-step2": prints("3600000 300000"),
+    "23-step4": commits_in_a_transaction,
+}
+# What the learner's program does next, where an example only prepares a value.
+SEQUELS = {
+    "01-step3-cpp": "for (auto& report : reports) std::cout << report;",
+    "01-step3-go": "log.Print(reports)",
+    "01-step3-java": "System.out.println(reports);",
+    "01-step3-python": "print(reports)",
+    "04-step3-cpp": "std::cout << text;",
+    "04-step3-java": "System.out.println(text);",
+    "06-step2-python": 'admin.create_topics([topic])["photos"].result()',
+    "06-step2-java": "admin.createTopics(List.of(topic)).all().get();",
+    "07-step3-cpp": 'auto own = create<RdKafka::Producer>(*conf); send(*own, "weather", "sunny"); own->flush(-1);',
+    "21-step2-cpp": "std::cout << station;",
+    "21-step2-python": "print(station)",
+    "21-step2-java": "System.out.println(station);",
+    "21-step3-cpp": "std::cout << written_ms;",
+    "21-step3-python": "print(written_ms)",
+    "21-step3-java": "System.out.println(writtenMs);",
+    "23-step1-cpp": "std::cout << written_ms;",
+    "23-step1-python": "print(written_ms)",
+    "23-step2-java": 'System.out.println(windows.size() + " " + windows.gracePeriodMs());',
+}
+
+
+def with_sequel(snippet):
+    return dataclasses.replace(snippet, code=f"{snippet.code}{SEQUELS.get(str(snippet), '')}\n")
+
+
+def has_own_modules(snippet):
+    """Those of Go take long to compile."""
+    return snippet.language == "go" and (snippet.folder / "app/go/go.mod").exists()
+
+
+@pytest.fixture(scope="module")
+def program(tmp_path_factory):
+    """Compiles a language's examples and hints once."""
+
+    @functools.cache
+    def build(language, own_modules):
+        skip_without(language if language in ("go", "java") else "")
+        snippets = [*map(with_sequel, EXAMPLES), *FRAGMENTS]
+        chosen = [one for one in snippets if (one.language, has_own_modules(one)) == (language, own_modules)]
+        assert chosen
+        return getattr(snippet_programs, language)(chosen, tmp_path_factory.mktemp(language))
+
+    return build
+
+
+def marks_of(example):
+    """Each Go example is linked and each Java example starts a JVM, so CI runs only lab 02's loop in those."""
+    is_slow = example.language in ("go", "java") and not str(example).startswith("02-step2")
+    return [pytest.mark.long] if is_slow else []
+
+
+@pytest.mark.parametrize("example", [pytest.param(one, id=str(one), marks=marks_of(one)) for one in EXAMPLES])
+def test_an_example_does_what_its_step_says(example, program, node, tmp_path):
+    command = program(example.language, has_own_modules(example))(with_sequel(example))
+    CHECKS[f"{example.lab}-{example.place}"](Trial(example, command, node, tmp_path))
+
+
+@pytest.mark.parametrize(
+    "language, own_modules",
+    [("cpp", False), ("go", False), ("java", False), pytest.param("go", True, marks=pytest.mark.long)],
+)
+def test_the_examples_and_hints_compile(language, own_modules, program):
+    program(language, own_modules)
+
+
+@pytest.mark.parametrize("fragment", [one for one in FRAGMENTS if one.language in ("python", "sh")], ids=str)
+def test_a_hint_in_python_or_shell_has_valid_syntax(fragment):
+    code = without_gaps(fragment.code)
+    if fragment.language == "sh":
+        snippet_programs.succeeds("sh", "-nc", code)
+    elif code.endswith(",\n"):  # some of a client's settings
+        ast.parse(f"{{{code}}}" if code.startswith('"') else f"client({code})")
+    else:
+        ast.parse(code)
 
 
 @each_lab
-def test_each_step_has_a_title_and_the_same_example_in_each_translation(folder):
-    without_comments = set()
+def test_each_step_has_a_title_and_all_code_is_under_a_step(folder):
     for readme in folder.glob("README*.md"):
-        steps = re.search(r"(?ms)^## (?:Steps|Шаги|ধাপ)\n.*?^## ", readme.read_text())
-        assert steps or (folder / "stages").exists(), readme
-        assert not re.findall(r"(?m)^\d\. (?!\*\*.{5,40}[.।]\*\* ).*", steps[0] if steps else ""), readme
-        without_comments.add(re.sub("(#|//) .*", "", "".join(examples_in(readme))))
-    assert len(without_comments) == 1
+        assert steps_in(readme) or (folder / "stages").exists(), readme
+        assert not re.findall(r"(?m)^\d\. (?!\*\*.{5,40}[.।]\*\* ).*", steps_in(readme)), readme
+        others = FENCED.findall(readme.read_text().replace(steps_in(readme), ""))
+        assert not {"cpp", "python", "go", "java"} & dict(others).keys(), readme
 
 
-def test_the_shell_examples_run(node, tmp_path):
-    tools = {"BOOTSTRAP": node.bootstrap, "PATH": f"{nodes.dist() / 'bin'}:{os.environ['PATH']}"}
-    tools["STEP"] = "morning"
-    script = "".join(dict.fromkeys(sum(examples_by_lab("sh").values(), [])))
-    assert {"sunny", "rainy"} <= set(succeeds("sh", "-ec", script, cwd=tmp_path, env=os.environ | tools).split())
+@each_lab
+def test_each_translation_has_the_same_code(folder):
+    def code_of(snippets):
+        return [re.sub(" *(#|//) .*", "", snippet.code) for snippet in snippets]
 
-
-@pytest.fixture
-def registry(node, tmp_path):
-    with Registry(node.bootstrap, tmp_path) as started:
-        yield SchemaRegistryClient({"url": started.url})
-
-
-def test_the_python_examples_run(node, registry, capsys):
-    """In the course's order, so the first two create the topic and write to it."""
-    settings = {"bootstrap.servers": node.bootstrap}
-    for folder, examples in examples_by_lab("python").items():
-        for example in examples if folder != WITH_DATABASE else []:
-            names = vars(confluent_kafka) | {"NewTopic": NewTopic, "bootstrap": node.bootstrap, "registry": registry}
-            names |= {"admin": AdminClient(settings), "producer": confluent_kafka.Producer(settings)}
-            reading = {"group.id": str(hash(example)), "auto.offset.reset": "earliest", "enable.auto.commit": False}
-            consumer = confluent_kafka.Consumer(settings | reading | {"enable.partition.eof": "EOF" in example})
-            if re.search(r"message\.|consumer\.commit", example) and "subscribe" not in example:
-                consumer.assign([confluent_kafka.TopicPartition("weather", partition) for partition in range(3)])
-                names["message"] = consumer.poll()
-            if "send_offsets_to_transaction" in example:
-                names["producer"] = confluent_kafka.Producer(settings | {"transactional.id": "example"})
-                names["producer"].init_transactions()
-                names["producer"].begin_transaction()
-            exec(with_helpers(folder, example), names | {"consumer": consumer})
-            consumer.close()
-    assert "40401" in capsys.readouterr().out.split()
-
-
-def test_the_python_example_reads_rows_from_a_database(monkeypatch, capsys):
-    skip_without("postgresql")
-    [example] = examples_by_lab("python")[WITH_DATABASE]
-    with Postgres() as database:
-        address = {"PGHOST": "127.0.0.1", "PGPORT": str(database.port), "PGUSER": database.user}
-        for name, value in (address | {"PGDATABASE": "postgres"}).items():
-            monkeypatch.setenv(name, value)
-        exec(with_helpers(WITH_DATABASE, example), {"subprocess": subprocess})
-    assert capsys.readouterr().out == "Oslo 17\n"
-
-
-def test_the_cpp_examples_compile(tmp_path):
-    headers, labs = {}, []
-    for folder, examples in examples_by_lab("cpp").items():
-        starter = (folder / "app/cpp/main.cc").read_text()
-        headers |= dict.fromkeys(re.findall(r"(?m)^#include .*\n", starter))
-        own = "extern Record& record; extern Writer& writer;" if "struct Record" in starter else ""
-        own += "extern Database& database;" if folder == WITH_DATABASE else ""
-        labs.append(f"""namespace lab{folder.name} {{ {re.sub("(?m)^#include .*", "", starter)}
-            void examples(RdKafka::Conf* conf, RdKafka::Message& message) {{
-              std::unique_ptr<RdKafka::Producer> producer, producer_;
-              std::unique_ptr<RdKafka::KafkaConsumer> consumer, consumer_;
-              {own} {"".join(f"{{ {example} }}" for example in examples)} }} }}\n""")
-    (tmp_path / "examples.cc").write_text("".join([*headers, *labs]))
-    includes = [f"-I{RUNTIME / 'cpp'}", "-I/usr/include/postgresql"]
-    succeeds("c++", "-std=c++20", "-fsyntax-only", *includes, tmp_path / "examples.cc")
-
-
-@pytest.mark.parametrize("has_own_modules", [False, pytest.param(True, marks=pytest.mark.long)])
-def test_the_go_examples_compile(has_own_modules, tmp_path):
-    """A starter with its own go.mod needs other modules, which take long to compile."""
-    skip_without("go")
-    packages = ["crypto/tls", "crypto/x509", "strings", "github.com/twmb/franz-go/pkg/sasl/scram"]
-    shutil.copytree(RUNTIME / "go", tmp_path, dirs_exist_ok=True)
-    for folder, examples in examples_by_lab("go").items():
-        shutil.copytree(folder / "app/go", tmp_path / folder.name)
-        used = [path for path in packages if f"{path.split('/')[-1]}." in "".join(examples)]
-        (tmp_path / folder.name / "examples.go").write_text(f"""package main
-            import ("context"; "log"; "time"; "github.com/twmb/franz-go/pkg/kgo"; "github.com/twmb/franz-go/pkg/kmsg")
-            import ({"; ".join(f'"{path}"' for path in used)})
-            var _, _, _ = log.Print, time.Now, kmsg.NewPtrCreateTopicsRequest
-            func examples(ctx context.Context, client *kgo.Client, record *kgo.Record, options []kgo.Opt) {{
-              {"; ".join(f"{{ {example} }}" for example in examples)} }}""")
-    for module in tmp_path.glob("*/go.mod" if has_own_modules else "go.mod"):
-        succeeds("go", "list", "-export", "./...", cwd=module.parent)  # it compiles, but does not link
-
-
-def test_the_java_examples_compile(tmp_path):
-    skip_without("java")
-    packages = ["admin", "consumer", "producer"]
-    imports = "import java.util.*; import java.util.concurrent.*;"
-    imports += "".join(f"import org.apache.kafka.clients.{name}.*;" for name in packages)
-    for folder, examples in examples_by_lab("java").items():
-        starter = (folder / "app/java/Main.java").read_text().rstrip().removesuffix("}")
-        (tmp_path / folder.name).mkdir()
-        for source in (folder / "app/java").glob("*.java"):
-            (tmp_path / folder.name / source.name).write_text(f"package lab{folder.name}; {source.read_text()}")
-        (tmp_path / folder.name / "Main.java").write_text(f"""package lab{folder.name}; {imports} {starter}
-            static class Examples {{
-              Admin admin; Properties settings; RecordMetadata report; ConsumerRecord<String, String> record;
-              KafkaProducer<String, String> producer; KafkaConsumer<String, String> consumer;
-              Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> next; org.apache.avro.Schema schema;
-              void all() throws Exception {{ {"".join(f"{{ {example} }}" for example in examples)} }} }} }}""")
-    quick = ("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-proc:none", "-encoding", "UTF-8")
-    succeeds("javac", *quick, "-cp", f"{nodes.libs()}/*", "-d", tmp_path, *tmp_path.glob("*/*.java"))
+    for text in [*folder.glob("README.*.md"), *folder.glob("hints/?.*.md")]:
+        read = examples_in if text.parent == folder else fragments_in
+        assert code_of(read(text)) == code_of(read(text.with_name(f"{text.name.split('.')[0]}.md"))), text
