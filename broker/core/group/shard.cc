@@ -145,8 +145,12 @@ void GroupShard::forget_group(const std::string& group_id, TimeMs now_ms) {
   }
 }
 
+// Heartbeats did not count while the partition was loading, however long that took.
 void GroupShard::activate(int64_t now_ms) {
   for (auto& [id, entry] : groups_) {
+    if (Group* classic = entry.group.classic()) {
+      classic->restart_sessions(now_ms);
+    }
     entry.group.if_kind([&](HeartbeatGroup auto& group) {
       for (const auto& [member_id, member] : group.members()) {
         begin_session(group, member_id, now_ms);

@@ -53,6 +53,7 @@ Result<> Log::take_over(Log& original) {
   used_offsets_end_ = original.used_offsets_end_;
   refetch_from_ = original.refetch_from_;
   gaps_ = original.gaps_;
+  cleaned_to_ = original.cleaned_to_;  // a truncation may have lowered it since the move began
   changed_ = true;
   if ((*ours)->entries() != (*history)->entries()) {
     **ours = **history;

@@ -182,6 +182,9 @@ bool Partition::propose_isr(bool shrink, int64_t now_ms) {
       wanted.push_back(follower.id);
     }
   }
+  if (is_leader() && shrink) {
+    advance_high_watermark(now_ms);  // it may have waited for a replica that never joined
+  }
   if (!is_leader() || isr_.proposed()) {
     return false;
   }

@@ -104,8 +104,7 @@ Result<> Storage::begin_move(Partition& partition, Directory& to, TimeMs now_ms)
   LogOptions options = log_options(partition.topic(), partition.index(), to, path, now_ms);
   options.create = true;
   options.log_start_offset = partition.log().log_start_offset();
-  options.recovery_point = options.high_watermark = 0;
-  options.cleaned_to = partition.log().cleaned_to();
+  options.recovery_point = options.high_watermark = options.cleaned_to = 0;
   Result<std::unique_ptr<Log>> log = Log::open(files_, std::move(options));
   if (!log) {
     (void)remove_tree(files_, path);  // else the next start would resume the move

@@ -81,6 +81,19 @@ TEST_F(LogActivities, ACopyThatWasOfflineDuringACleaningBeginsAgain) {
   EXPECT_EQ(partition().future()->log().size_bytes(), 0);
 }
 
+TEST_F(LogActivities, WhatReplacedTruncatedRecordsDuringAMoveIsDirtyAfterIt) {
+  broker_->cleaner().start();
+  broker_->run_until_cleaned(0, 100);
+  begin_move();
+  ASSERT_TRUE(partition().truncate_to(50));
+  const int64_t cleaned_to = log().cleaned_to();
+  ASSERT_LT(cleaned_to, 100);
+  broker_->fill(0, 100);
+  copy_everything();
+  ASSERT_TRUE(broker_->storage().finish_move(partition(), broker_->now_ms()));
+  EXPECT_EQ(log().cleaned_to(), cleaned_to);
+}
+
 TEST_F(LogActivities, ACleaningEndsWhenASettingSparesItsRecords) {
   const LogConfig compacted = log().config();
   LogConfig deleted = compacted;

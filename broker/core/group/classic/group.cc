@@ -68,11 +68,17 @@ Group Group::restored(std::string id, const GroupMetadataValue& value,
         stored.rebalance_timeout == -1 ? stored.session_timeout : stored.rebalance_timeout;
     member.protocols = {{value.protocol.value_or(""), stored.subscription}};
     member.assignment = stored.assignment;
-    Member& added = group.members_.add(std::move(member));
-    group.set_session_deadline(added, now_ms, added.session_timeout_ms);
+    group.members_.add(std::move(member));
   }
+  group.restart_sessions(now_ms);
   group.learn_subscriptions();
   return group;
+}
+
+void Group::restart_sessions(int64_t now_ms) {
+  for (auto& [id, member] : members_.all()) {
+    set_session_deadline(member, now_ms, member.session_timeout_ms);
+  }
 }
 
 void Group::become(GroupState state, TimeMs now_ms) {

@@ -135,6 +135,7 @@ class Group {
   // Restores the group from its record; each member's session timeout starts now.
   static Group restored(std::string id, const GroupMetadataValue& value,
                         const GroupSettings& settings, TimeMs now_ms);
+  void restart_sessions(int64_t now_ms);
 
   // Requests. An immediate answer is returned; later answers go through effects.
   void join(const JoinGroupRequest& request, const Joiner& joiner, TimeMs now_ms,

@@ -144,6 +144,18 @@ TEST_F(GroupDoor, WhileLoadingOnlyHeartbeatsAreAnsweredWell) {
   EXPECT_EQ(error_of(join(join_request())), ErrorCode::MemberIdRequired);
 }
 
+TEST_F(GroupDoor, ASessionBeginsWhenTheLoadingEnds) {
+  GroupMetadataValue stored{.protocol_type = "consumer", .generation = 1};
+  stored.members.push_back({.member_id = "m", .session_timeout = 10'000});
+  GroupOutput none;
+  coordinator.begin_loading(0, 6, none).apply(MetadataOfGroup{{"g"}, stored}, TimeMs{}, {});
+  coordinator.finish_loading(0, 60'000);
+  coordinator.advance({69'000, 69'000}, none);
+  EXPECT_EQ(coordinator.describe("g", 5).members.size(), 1U);
+  coordinator.advance({71'000, 71'000}, none);
+  EXPECT_EQ(coordinator.describe("g", 5).members.size(), 0U);
+}
+
 TEST_F(GroupDoor, AppendsCarryTheEpochOfTheirLeadership) {
   const GroupOutput output = coordinator.join(join_request(), {}, in_version(9), TimeMs{});
   ASSERT_EQ(output.appends.size(), 1U);

@@ -124,6 +124,18 @@ TEST_F(IsrTest, TheHighWatermarkWaitsForWhoIsAboutToJoin) {
   EXPECT_EQ(at(1).high_watermark(), 2) << "it is not any more";
 }
 
+TEST_F(IsrTest, TheHighWatermarkStopsWaitingForAReplicaThatNeverJoinsWithoutAnAppend) {
+  elect(1, 0, {1});
+  set_live({{1, {100, false}}});
+  fetch(2);
+  set_live({{1, {100, false}}, {2, {100, false}}});
+  produce(1, {"a"});
+  ASSERT_EQ(at(1).high_watermark(), 0);
+  now_ms_ += 2 * lag_ms;
+  EXPECT_FALSE(at(1).propose_isr(true, now_ms_));
+  EXPECT_EQ(at(1).high_watermark(), 1);
+}
+
 TEST_F(IsrTest, WhoDoesNotReachTheEndWithinTheLagTimeFallsOut) {
   elect(1, 0, {1, 2, 3});
   produce(1, {"a"});
